@@ -162,7 +162,7 @@ final class JournalMain {
             new SecureRandom(),
             Clock.systemUTC(),
             JournalSetup.SEGMENT_BYTES);
-    return Journal.open(setup, SELF, SECRET, records);
+    return Journal.open(setup, SELF, SECRET, records::accept);
   }
 
   private static void close(Journal journal) throws Exception {

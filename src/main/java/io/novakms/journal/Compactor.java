@@ -1,6 +1,5 @@
 package io.novakms.journal;
 
-import io.novakms.store.Change;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Optional;
@@ -14,6 +13,9 @@ import java.util.concurrent.locks.ReentrantLock;
  * these are.
  */
 final class Compactor {
+  /** A segment that is merely old may have to be copied in full, so it is read more slowly. */
+  private static final int AGED_SLOWDOWN = 4;
+
   private final SegmentFiles files;
   private final JournalWriter writer;
   private final ReentrantLock lock = new ReentrantLock();
@@ -22,6 +24,7 @@ final class Compactor {
   private Segment segment;
   private FrameReader reader;
   private long offset;
+  private int slowdown;
   private CompletableFuture<Void> releasing;
   private volatile long releasingNumber;
   private volatile JournalException problem;
@@ -42,14 +45,14 @@ final class Compactor {
   }
 
   /** Cleans until {@code maxBytes} were read, or there is nothing more to do now. */
-  void step(CurrentRecords current, long maxBytes) {
+  void step(CurrentRecords current, long maxBytes, long maxAgeMs) {
     if (problem != null || !lock.tryLock()) {
       return;
     }
     try {
       long left = maxBytes;
-      while (left > 0 && finishRelease() && hasSegment(current)) {
-        left -= next(current);
+      while (left > 0 && finishRelease() && hasSegment(current, maxAgeMs)) {
+        left -= slowdown * next(current);
       }
     } catch (JournalException e) {
       // There is no room now, or the journal takes nothing any more. The segment stays.
@@ -80,12 +83,14 @@ final class Compactor {
     return true;
   }
 
-  private boolean hasSegment(CurrentRecords current) throws IOException {
+  private boolean hasSegment(CurrentRecords current, long maxAgeMs) throws IOException {
     if (segment == null) {
-      long number = writer.toClean(current.journalBytes());
+      long wasteful = writer.toClean(current.journalBytes());
+      long number = wasteful != 0 ? wasteful : writer.retireAged(maxAgeMs);
       if (number == 0) {
         return false;
       }
+      slowdown = wasteful != 0 ? 1 : AGED_SLOWDOWN;
       segment = files.open(number);
       reader = new FrameReader(segment.file(), segment.codec(), segment.file().size());
       offset = SegmentHeader.BYTES;
@@ -114,9 +119,12 @@ final class Compactor {
 
   private void keepIfCurrent(Frame frame, CurrentRecords current) throws IOException {
     byte[] plaintext = segment.codec().open(frame);
-    Change change = segment.codec().decode(frame, plaintext, EntryCodec::decode);
-    current.ifCurrent(
-        change.app(), change.record(), () -> writer.append(FrameKind.ENTRY, plaintext, true));
+    Runnable copy = () -> writer.append(FrameKind.ENTRY, plaintext, true);
+    // An entry that forgets a record is not copied: that record is in this segment, or gone.
+    segment
+        .codec()
+        .decode(frame, plaintext, EntryCodec::decodeAny)
+        .deliverTo(change -> current.ifCurrent(change.app(), change.record(), copy));
   }
 
   private void release() throws IOException {

@@ -5,6 +5,7 @@ import io.novakms.model.KmsException;
 import io.novakms.model.KmsException.Kind;
 import io.novakms.model.Scheduler;
 import io.novakms.store.DataRecord;
+import io.novakms.store.Forgotten;
 import io.novakms.store.RecordLog;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -63,6 +64,28 @@ public final class DurableLog implements RecordLog, IncarnationLog {
   @Override
   public CompletableFuture<Void> append(IncarnationMark mark) {
     return isKept ? journal().append(mark) : CompletableFuture.completedFuture(null);
+  }
+
+  @Override
+  public void forget(Forgotten record) {
+    Journal journal = open;
+    try {
+      if (journal != null) {
+        journal.forget(record);
+      }
+    } catch (JournalException e) {
+      // The journal reports its problem itself, and a replay copes with the missing entry.
+    }
+  }
+
+  @Override
+  public boolean drain() {
+    try {
+      awaitDurable();
+      return true;
+    } catch (KmsException e) {
+      return false;
+    }
   }
 
   /** Runs {@code stores}, which must not wait, so that the records they store share one sync. */

@@ -4,6 +4,7 @@ import io.novakms.model.AppId;
 import io.novakms.model.Wallet;
 import io.novakms.store.Change;
 import io.novakms.store.DataRecord;
+import io.novakms.store.Forgotten;
 import io.novakms.store.LedgerKeys;
 import io.novakms.store.VectorClock;
 import java.math.BigInteger;
@@ -31,7 +32,30 @@ final class EntryCodec {
   private static final DataRecord LEDGER_COVER =
       DataRecord.tombstone("budget ledger", VectorClock.EMPTY, 0);
 
+  /** The record that releases before 1.6.0 see in place of a {@link Forgotten}, in the same way. */
+  private static final DataRecord FORGOTTEN_COVER =
+      DataRecord.tombstone("forgotten", VectorClock.EMPTY, 0);
+
+  /** The content of an entry: a record that was stored, or one that was forgotten. */
+  @FunctionalInterface
+  interface Content {
+    void deliverTo(JournalReader reader);
+  }
+
   private EntryCodec() {}
+
+  static byte[] encode(Forgotten record) {
+    AppId app = record.app();
+    AppId owner = LedgerKeys.isNamespace(app) ? LedgerKeys.owner(record.key()).orElseThrow() : app;
+    DataRecord name =
+        new DataRecord(
+            record.key(),
+            ByteBuffer.allocate(Long.BYTES).putLong(record.mark()).array(),
+            VectorClock.EMPTY,
+            record.updatedAtMs(),
+            0);
+    return covered(encodePlain(owner, FORGOTTEN_COVER), encodePlain(app, name));
+  }
 
   static byte[] encode(AppId app, DataRecord record) {
     byte[] entry = encodePlain(app, record);
@@ -40,7 +64,10 @@ final class EntryCodec {
     if (owner.isEmpty()) {
       return entry;
     }
-    byte[] cover = encodePlain(owner.get(), LEDGER_COVER);
+    return covered(encodePlain(owner.get(), LEDGER_COVER), entry);
+  }
+
+  private static byte[] covered(byte[] cover, byte[] entry) {
     return ByteBuffer.allocate(cover.length + entry.length).put(cover).put(entry).array();
   }
 
@@ -72,13 +99,30 @@ final class EntryCodec {
   }
 
   /**
-   * Reads what {@link #encode} wrote.
+   * Reads a stored record.
    *
    * @throws IllegalArgumentException where it is anything else
    */
   static Change decode(byte[] plaintext) {
     ByteBuffer buffer = ByteBuffer.wrap(plaintext);
+    return uncovered(decodePlain(buffer), buffer);
+  }
+
+  /** Reads any entry of a journal, and throws as {@link #decode} does. */
+  static Content decodeAny(byte[] plaintext) {
+    ByteBuffer buffer = ByteBuffer.wrap(plaintext);
     Change first = decodePlain(buffer);
+    if (buffer.hasRemaining() && first.record().equals(FORGOTTEN_COVER)) {
+      Change second = decodePlain(buffer);
+      DataRecord name = second.record();
+      return reader ->
+          reader.forgot(new Forgotten(second.app(), name.key(), name.updatedAtMs(), name.mark()));
+    }
+    Change change = uncovered(first, buffer);
+    return reader -> reader.stored(change);
+  }
+
+  private static Change uncovered(Change first, ByteBuffer buffer) {
     return buffer.hasRemaining() && first.record().equals(LEDGER_COVER)
         ? decodePlain(buffer)
         : first;

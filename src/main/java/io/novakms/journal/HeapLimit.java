@@ -24,7 +24,7 @@ final class HeapLimit {
 
   /** Returns whether {@code record} may be stored. After the first refusal, no record may. */
   boolean admits(DataRecord record) {
-    if (skipped == 0 && stored.getAsLong() < heap.maxOfStore()) {
+    if (skipped == 0 && stored.getAsLong() <= heap.maxOfStore()) {
       return true;
     }
     skipped += record.chargedBytes();

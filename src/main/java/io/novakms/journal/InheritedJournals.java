@@ -2,16 +2,15 @@ package io.novakms.journal;
 
 import io.novakms.diagnostics.LogContext;
 import io.novakms.model.Wallet;
-import io.novakms.store.Change;
 import io.novakms.store.DataRecord;
 import io.novakms.store.Merge;
 import io.novakms.store.RecordsUnderSecret;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Consumer;
 
 /**
  * The journals that nodes with other wallets wrote to this directory under the same master secret:
@@ -34,6 +33,10 @@ final class InheritedJournals {
 
   /** The part of the retention that is taken off, to be safe. */
   private static final int MARGIN = 8;
+
+  private static final Comparator<SegmentHistory> BY_AGE =
+      Comparator.comparingLong(SegmentHistory::latestMs)
+          .thenComparing(one -> one.incarnation().map(IncarnationMark::incarnation).orElse(0L));
 
   private final JournalSetup setup;
   private final Succession succession;
@@ -66,7 +69,7 @@ final class InheritedJournals {
    *     writing to it
    */
   static InheritedJournals read(
-      JournalSetup setup, SegmentFiles own, Succession succession, Consumer<Change> records) {
+      JournalSetup setup, SegmentFiles own, Succession succession, JournalReader records) {
     InheritedJournals found = new InheritedJournals(setup, succession);
     return Journal.whileClosed(
         setup,
@@ -112,6 +115,8 @@ final class InheritedJournals {
         requireMember(files.wallet(), e);
       }
     }
+    // Oldest first, or a value would return whose successor a later journal has forgotten.
+    all.sort(Comparator.comparing(left -> left.history, BY_AGE));
   }
 
   /** Whoever is a member may be alive, and change its files while they are read. */
@@ -122,7 +127,7 @@ final class InheritedJournals {
     LOG.log(Level.INFO, "skipped the journal of member {0}, which could not be read", wallet);
   }
 
-  private void deliver(SegmentFiles own, Consumer<Change> records) throws IOException {
+  private void deliver(SegmentFiles own, JournalReader records) throws IOException {
     List<SegmentHistory> later = new ArrayList<>(all.stream().map(left -> left.history).toList());
     if (later.stream().anyMatch(this::isOld)) {
       later.add(SegmentHistory.of(own));
@@ -138,7 +143,7 @@ final class InheritedJournals {
     }
   }
 
-  private void deliver(Inherited left, Consumer<Change> records) throws IOException {
+  private void deliver(Inherited left, JournalReader records) throws IOException {
     Wallet wallet = left.files.wallet();
     try {
       long count = left.history.deliver(records);

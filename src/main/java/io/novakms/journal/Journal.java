@@ -4,14 +4,13 @@ import io.novakms.crypto.MasterSecret;
 import io.novakms.journal.JournalException.Problem;
 import io.novakms.model.AppId;
 import io.novakms.model.Wallet;
-import io.novakms.store.Change;
 import io.novakms.store.DataRecord;
+import io.novakms.store.Forgotten;
 import java.io.Closeable;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Consumer;
 
 /**
  * A log of sealed records on disk (docs/design/journal.md).
@@ -60,7 +59,7 @@ public final class Journal {
    *     Problem#UNREADABLE}. Nothing was handed on then, unless the disk began to fail in between
    */
   public static Journal open(
-      JournalSetup setup, Wallet wallet, MasterSecret secret, Consumer<Change> records) {
+      JournalSetup setup, Wallet wallet, MasterSecret secret, JournalReader records) {
     try {
       Closeable diskLock = lock(setup);
       boolean opened = false;
@@ -124,6 +123,11 @@ public final class Journal {
     return writer.append(FrameKind.INCARNATION, incarnation.encoded(), true).copy();
   }
 
+  /** Notes that a record was forgotten; as {@link #append(AppId, DataRecord)}. */
+  void forget(Forgotten record) {
+    writer.append(FrameKind.ENTRY, EntryCodec.encode(record), false);
+  }
+
   /** Appends the completion mark of a rewrite; the result completes once it is on the disk. */
   CompletableFuture<Void> markRewritten() {
     return writer.append(FrameKind.REWRITTEN, new byte[0], true).thenRun(() -> isRewritten = true);
@@ -165,8 +169,16 @@ public final class Journal {
    * @param maxBytes how much of the oldest segment to read at most
    */
   public void maintain(CurrentRecords current, long maxBytes) {
+    maintain(current, maxBytes, Long.MAX_VALUE);
+  }
+
+  /**
+   * As above, and also cleans segments that are older than {@code maxAgeMs}. The age of a loaded
+   * segment counts from its end, so a replaced record can stay for twice that time.
+   */
+  void maintain(CurrentRecords current, long maxBytes, long maxAgeMs) {
     writer.retry();
-    compactor.step(current, maxBytes);
+    compactor.step(current, maxBytes, maxAgeMs);
   }
 
   /** Returns how far the journal reached when it was opened; empty if it had no incarnation. */

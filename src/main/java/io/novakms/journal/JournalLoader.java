@@ -1,8 +1,6 @@
 package io.novakms.journal;
 
-import io.novakms.store.Change;
 import java.io.IOException;
-import java.util.function.Consumer;
 
 /**
  * Reads what a former process left. First everything is checked; then the last segment is brought
@@ -24,7 +22,7 @@ final class JournalLoader {
    * @throws DamagedException where something is not as it was written
    * @throws IOException where the disk fails; what was handed on until then is authentic
    */
-  LoadedSegments load(Consumer<Change> records) throws IOException {
+  LoadedSegments load(JournalReader records) throws IOException {
     SegmentHistory history = SegmentHistory.of(files);
     long seal = history.last() == 0 ? 0 : repair(history);
     long torn = history.end() == null ? 0 : history.end().tornBytes();
@@ -32,6 +30,7 @@ final class JournalLoader {
     long count = history.deliver(records);
     return new LoadedSegments(
         history.segments(),
+        history.times(),
         history.last() + 1,
         seal,
         count,

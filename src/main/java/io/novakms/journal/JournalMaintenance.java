@@ -9,6 +9,7 @@ import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -30,6 +31,7 @@ final class JournalMaintenance {
   private final Scheduler scheduler;
   private final Executor executor;
   private final Consumer<JournalOpening> vanished;
+  private final BooleanSupplier isLost;
   private volatile boolean ended;
   private boolean begun;
 
@@ -44,6 +46,7 @@ final class JournalMaintenance {
    *     write to it
    * @param executor the threads of the disk
    * @param vanished is told of a journal whose files were removed or replaced
+   * @param isLost whether the node waits for a lost journal
    */
   JournalMaintenance(
       Supplier<JournalOpening> current,
@@ -52,7 +55,8 @@ final class JournalMaintenance {
       IncarnationKeeper incarnations,
       Scheduler scheduler,
       Executor executor,
-      Consumer<JournalOpening> vanished) {
+      Consumer<JournalOpening> vanished,
+      BooleanSupplier isLost) {
     this.current = current;
     this.store = store;
     this.log = log;
@@ -60,6 +64,7 @@ final class JournalMaintenance {
     this.scheduler = scheduler;
     this.executor = executor;
     this.vanished = vanished;
+    this.isLost = isLost;
   }
 
   /** Begins, once there is a journal; further calls do nothing. */
@@ -114,7 +119,7 @@ final class JournalMaintenance {
     if (journal.status().state() != State.FAILED) {
       opening.tidyInherited(store);
     }
-    journal.maintain(held, CLEANED_BYTES);
+    compact(journal, held);
     opening.advanceRewrite(executor);
     incarnations.goesOn();
     if (journal != last) {
@@ -122,6 +127,17 @@ final class JournalMaintenance {
       reported = State.OPEN;
     }
     logStatus(journal.status());
+  }
+
+  private void compact(Journal journal, CurrentRecords held) {
+    if (isLost.getAsBoolean()) {
+      // The lost segments may be copied back, and would be deleted if their numbers were released.
+      journal.maintain(held, CLEANED_BYTES);
+    } else {
+      // Twice this age leaves a quarter of a retention period for the compaction itself.
+      long maxAgeMs = store.limits().tombstoneRetention().toMillis() / 8 * 7;
+      journal.maintain(held, CLEANED_BYTES, maxAgeMs);
+    }
   }
 
   /** Logs a change for the worse, and its end, once. */

@@ -8,7 +8,6 @@ import io.novakms.model.KmsException;
 import io.novakms.model.Scheduler;
 import io.novakms.model.SecretHash;
 import io.novakms.model.Wallet;
-import io.novakms.store.Change;
 import io.novakms.store.DataRecord;
 import io.novakms.store.DataStore;
 import io.novakms.store.RecordsUnderSecret;
@@ -46,7 +45,7 @@ final class JournalOpening {
   private final SecretHash hash;
   private final Mode mode;
   private final Runnable nudged;
-  private final HeapLimit heap;
+  private final DataStore target;
   private final CompletableFuture<Journal> done = new CompletableFuture<>();
   private volatile long records;
   private volatile boolean nudges;
@@ -66,8 +65,8 @@ final class JournalOpening {
    *
    * @param nudged called at the end where {@link #nudge} was called before
    */
-  JournalOpening(SecretHash hash, Mode mode, HeapLimit heap, Runnable nudged) {
-    this.heap = heap;
+  JournalOpening(SecretHash hash, Mode mode, DataStore target, Runnable nudged) {
+    this.target = target;
     this.hash = hash;
     this.mode = mode;
     this.nudged = nudged;
@@ -158,21 +157,22 @@ final class JournalOpening {
       RecordsUnderSecret store,
       Memory memory,
       Scheduler scheduler) {
+    StoreReplay replay = new StoreReplay(target, store, setup.heap(), () -> records++);
     SegmentFiles own = new SegmentFiles(setup, self, secret);
     older = new OlderJournals(setup, self, secret, succession);
     inherited = new InheritedJournals(setup, succession);
     hasOthers = Journal.whileClosed(setup, own::hasOthers);
     if (memory == Memory.DURABLE && Journal.whileClosed(setup, () -> own.numbers().isEmpty())) {
       source = Source.STORE;
-      return Journal.open(setup, self, secret, change -> replay(change, store));
-    }
-    if (mode != Mode.AFRESH) {
-      inherited = InheritedJournals.read(setup, own, succession, change -> replay(change, store));
+      return Journal.open(setup, self, secret, replay);
     }
     // The node may have caught up and begun to delete the older journals since the consent.
     if (mode == Mode.READ_OLDER
         && !Journal.whileClosed(setup, () -> SegmentHistory.of(own).isRewritten())) {
-      older.read(change -> replay(change, store));
+      older.read(replay);
+    }
+    if (mode != Mode.AFRESH) {
+      inherited = InheritedJournals.read(setup, own, succession, replay);
     }
     if (secret.generation() > 0) {
       boolean isUnread =
@@ -183,9 +183,9 @@ final class JournalOpening {
     }
     // What others wrote is not in this node's journal yet.
     store.beginReplay();
-    Journal read = Journal.open(setup, self, secret, change -> replay(change, store));
+    Journal read = Journal.open(setup, self, secret, replay);
     try {
-      heap.requireAllAdmitted();
+      replay.requireComplete();
       new UnwrittenRecords(store, read, scheduler).write();
       return read;
     } catch (RuntimeException e) {
@@ -211,13 +211,6 @@ final class JournalOpening {
   /** Resumes the rewrite, if one is unfinished. Returns at once. */
   void advanceRewrite(Executor executor) {
     Optional.ofNullable(rewrite).ifPresent(begun -> begun.advance(executor));
-  }
-
-  private void replay(Change change, RecordsUnderSecret store) {
-    if (heap.admits(change.record())) {
-      store.replay(change.app(), change.record());
-    }
-    records++;
   }
 
   void complete(Journal read) {

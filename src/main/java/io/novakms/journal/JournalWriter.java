@@ -109,6 +109,14 @@ final class JournalWriter {
     return ask(() -> queue.toClean(currentBytes));
   }
 
+  /** See {@link WriteQueue#retireAged}. */
+  long retireAged(long maxAgeMs) {
+    long nowMs = setup.clock().millis();
+    long[] aged = {0};
+    change(() -> aged[0] = queue.retireAged(nowMs, maxAgeMs));
+    return aged[0];
+  }
+
   /** The segment {@code number} was deleted for good. */
   void released(long number) {
     change(() -> queue.table().release(number));

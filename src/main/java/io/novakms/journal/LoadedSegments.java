@@ -1,5 +1,6 @@
 package io.novakms.journal;
 
+import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
@@ -7,6 +8,7 @@ import java.util.TreeMap;
  * What a former process left, once it is loaded.
  *
  * @param segments lengths by number; the map is the receiver's
+ * @param times the latest time in each segment that has one, in Unix milliseconds
  * @param next the number of the next segment to be made
  * @param seal where the last segment has the seal behind which it has to say that the next one
  *     follows, before that is written to; 0 where it does, or there is none
@@ -20,6 +22,7 @@ import java.util.TreeMap;
  */
 record LoadedSegments(
     TreeMap<Long, Long> segments,
+    Map<Long, Long> times,
     long next,
     long seal,
     long records,

@@ -100,7 +100,14 @@ public final class NodeJournal {
     this.opened = opened;
     this.maintenance =
         new JournalMaintenance(
-            () -> current, store, log, incarnations, scheduler, setup.executor(), this::vanished);
+            () -> current,
+            store,
+            log,
+            incarnations,
+            scheduler,
+            setup.executor(),
+            this::vanished,
+            () -> listener.isLost());
   }
 
   /** Reports to {@code next} from now on; to be called before the first tick. */
@@ -261,12 +268,7 @@ public final class NodeJournal {
   private JournalOpening begin(MasterSecret secret, JournalOpening former) {
     log.shut();
     isOutdated = false;
-    JournalOpening next =
-        new JournalOpening(
-            secret.hash(),
-            mode(secret),
-            new HeapLimit(setup.heap(), () -> store.totals().bytes()),
-            opened);
+    JournalOpening next = new JournalOpening(secret.hash(), mode(secret), store, opened);
     boolean isHandedOver = former != null && handOver(former, secret);
     usedBy = null;
     CompletableFuture<Boolean> isSealed =

@@ -3,14 +3,12 @@ package io.novakms.journal;
 import io.novakms.crypto.MasterSecret;
 import io.novakms.diagnostics.LogContext;
 import io.novakms.model.Wallet;
-import io.novakms.store.Change;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Consumer;
 
 /**
  * The journals in a node's directory that are sealed under older generations of its master secret,
@@ -64,7 +62,7 @@ final class OlderJournals {
    *
    * @throws JournalException as {@link Journal#open}
    */
-  void read(Consumer<Change> records) {
+  void read(JournalReader records) {
     boolean isNeeded = true;
     for (int i = 0; isNeeded && i < own.size(); i++) {
       SegmentFiles files = own.get(i);

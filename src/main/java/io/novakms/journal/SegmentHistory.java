@@ -1,12 +1,12 @@
 package io.novakms.journal;
 
-import io.novakms.store.Change;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.Consumer;
 
 /** The segments of one journal as they are on the disk. Checks and reads them, and changes none. */
 final class SegmentHistory {
@@ -16,13 +16,13 @@ final class SegmentHistory {
   private final boolean mayLackOldest;
   private final TreeSet<Long> numbers;
   private final TreeMap<Long, Long> segments = new TreeMap<>();
+  private final Map<Long, Long> times = new HashMap<>();
   private long released;
   private long last;
   private SegmentEnd end;
   private IncarnationMark incarnation;
   private long incarnationSegment;
   private long cutSegment;
-  private long latestMs;
   private boolean isRewritten;
 
   private SegmentHistory(SegmentFiles files, boolean mayLackOldest) throws IOException {
@@ -97,7 +97,12 @@ final class SegmentHistory {
 
   /** The latest time that anything in it tells, in Unix milliseconds; 0 where nothing does. */
   long latestMs() {
-    return latestMs;
+    return times.values().stream().reduce(0L, Math::max);
+  }
+
+  /** Returns {@link #latestMs} of each segment that has a time, by number. */
+  Map<Long, Long> times() {
+    return times;
   }
 
   /** Whether nothing was written between {@code earlier} and this. */
@@ -108,7 +113,10 @@ final class SegmentHistory {
   }
 
   /** Hands on all records, in the order in which they were written; says how many. */
-  long deliver(Consumer<Change> records) throws IOException {
+  long deliver(JournalReader records) throws IOException {
+    if (!segments.isEmpty()) {
+      records.begin(latestMs(), incarnation != null && incarnation.known().isEmpty());
+    }
     long[] count = {0};
     for (long number : segments.keySet()) {
       try (Segment segment = files.open(number)) {
@@ -117,8 +125,10 @@ final class SegmentHistory {
             .run(
                 frame -> {
                   if (frame.kind() == FrameKind.ENTRY) {
-                    records.accept(codec.decode(frame, codec.open(frame), EntryCodec::decode));
-                    count[0]++;
+                    EntryCodec.Content entry =
+                        codec.decode(frame, codec.open(frame), EntryCodec::decodeAny);
+                    entry.deliverTo(records);
+                    entry.deliverTo(stored -> count[0]++);
                   }
                 });
       }
@@ -184,20 +194,22 @@ final class SegmentHistory {
       case INCARNATION ->
           noteMark(segment, codec.decode(frame, plaintext, IncarnationMark::decode));
       default ->
-          noteTime(codec.decode(frame, plaintext, EntryCodec::decode).record().updatedAtMs());
+          codec
+              .decode(frame, plaintext, EntryCodec::decodeAny)
+              .deliverTo(change -> noteTime(segment, change.record().updatedAtMs()));
     }
   }
 
   /** Segments are read from the last one to the first, and the last word counts. */
   private void noteMark(Segment segment, IncarnationMark mark) {
-    noteTime(mark.atMs());
+    noteTime(segment, mark.atMs());
     if (segment.number() >= incarnationSegment) {
       incarnationSegment = segment.number();
       incarnation = mark;
     }
   }
 
-  private void noteTime(long atMs) {
-    latestMs = Math.max(latestMs, atMs);
+  private void noteTime(Segment segment, long atMs) {
+    times.merge(segment.number(), atMs, Math::max);
   }
 }

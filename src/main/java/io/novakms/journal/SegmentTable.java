@@ -1,6 +1,8 @@
 package io.novakms.journal;
 
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.TreeMap;
 
 /** Which segments there are. Guarded by the journal's lock. */
@@ -9,23 +11,26 @@ final class SegmentTable {
   private static final int SLACK = 4;
 
   private final TreeMap<Long, Long> bytesByNumber;
+
+  /** When each segment was first written to; for a loaded segment, the latest time in it. */
+  private final Map<Long, Long> times = new HashMap<>();
+
   private final int segmentBytes;
   private long bytes;
   private long next;
   private long unfinished;
   private long released;
 
-  /**
-   * The segments that were loaded, all of them finished.
-   *
-   * @param next the number of the one that is made next
-   */
-  SegmentTable(TreeMap<Long, Long> loaded, long next, int segmentBytes) {
-    this.bytesByNumber = loaded;
+  /** The segments that were loaded, all of them finished. */
+  SegmentTable(LoadedSegments loaded, int segmentBytes) {
+    this.bytesByNumber = loaded.segments();
     this.segmentBytes = segmentBytes;
-    this.next = next;
+    this.next = loaded.next();
     this.unfinished = next;
-    this.bytes = loaded.values().stream().mapToLong(Long::longValue).sum();
+    this.bytes = bytesByNumber.values().stream().mapToLong(Long::longValue).sum();
+    bytesByNumber
+        .keySet()
+        .forEach(number -> times.put(number, loaded.times().getOrDefault(number, 0L)));
   }
 
   long next() {
@@ -40,8 +45,20 @@ final class SegmentTable {
   }
 
   /** All before {@code number} are finished. */
-  void writesTo(long number) {
+  void writesTo(long number, long nowMs) {
     unfinished = number;
+    times.putIfAbsent(number, nowMs);
+  }
+
+  boolean isFinished(long number) {
+    return number < unfinished;
+  }
+
+  /** Returns the oldest segment, finished or not, if it is older than {@code maxAgeMs}; else 0. */
+  long aged(long nowMs, long maxAgeMs) {
+    long oldest = bytesByNumber.isEmpty() ? 0 : bytesByNumber.firstKey();
+    // A time far in the future comes from a wrong clock, and must not keep the segment until then.
+    return Math.abs(nowMs - times.getOrDefault(oldest, nowMs)) > maxAgeMs ? oldest : 0;
   }
 
   /**
@@ -64,6 +81,7 @@ final class SegmentTable {
 
   void release(long number) {
     bytes -= bytesByNumber.remove(number);
+    times.remove(number);
     released++;
   }
 

@@ -41,11 +41,16 @@ final class Tail {
       if (spare == null) {
         throw problem == null ? new JournalException(Problem.BUSY, null) : problem;
       }
-      use(spare);
-      spare = null;
+      roll();
     }
     offset += size;
     return offset - size;
+  }
+
+  /** Gives all further places in the spare segment, which must exist. */
+  void roll() {
+    use(spare);
+    spare = null;
   }
 
   /** Takes a segment that was made. */

@@ -2,6 +2,7 @@ package io.novakms.journal;
 
 import io.novakms.journal.JournalException.Problem;
 import io.novakms.journal.JournalStatus.State;
+import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -43,7 +44,7 @@ final class WriteQueue {
   WriteQueue(LoadedSegments loaded, int segmentBytes) {
     this.loaded = loaded;
     this.segmentBytes = segmentBytes;
-    this.table = new SegmentTable(loaded.segments(), loaded.next(), segmentBytes);
+    this.table = new SegmentTable(loaded, segmentBytes);
     this.tail = new Tail(segmentBytes);
     if (loaded.isWhole()) {
       // Else that incarnation is over: written again, it would be behind the cut, as if it had gone
@@ -159,7 +160,7 @@ final class WriteQueue {
       writtenRecords += batch.size();
       syncs++;
       lastSync = now;
-      table.writesTo(batch.get(0).segment().number());
+      table.writesTo(batch.get(0).segment().number(), now.toEpochMilli());
     }
   }
 
@@ -202,6 +203,24 @@ final class WriteQueue {
   /** The number of the segment to clean next; 0 where there is none that is worth it. */
   long toClean(long currentBytes) {
     return isEnded() ? 0 : table.toClean(currentBytes, tail.problem() != null);
+  }
+
+  /**
+   * Returns the oldest segment if it is finished and older than {@code maxAgeMs}; else 0. If such a
+   * segment is still in use, this ends it, so that a later call returns it.
+   */
+  long retireAged(long nowMs, long maxAgeMs) {
+    long aged = isEnded() ? 0 : table.aged(nowMs, maxAgeMs);
+    if (aged == 0 || table.isFinished(aged)) {
+      return aged;
+    }
+    if (full == null && tail.spare() != null && tail.segment().number() == aged) {
+      tail.roll();
+      // A segment ends when the next one gets a frame. This frame repeats what is already known.
+      byte[] released = ByteBuffer.allocate(Long.BYTES).putLong(aged - 1).array();
+      take(FrameKind.RELEASED, released, true, new CompletableFuture<>());
+    }
+    return 0;
   }
 
   private boolean isEnded() {

@@ -139,7 +139,16 @@ final class AppUsage {
       hasRecords = !isEmpty;
       totals.namespaces(isEmpty ? -1 : 1);
     }
-    if (held.live() > maxBytes && !isOverReported) {
+    Fullness now = Fullness.of(held.live(), maxBytes);
+    if (now != fullness) {
+      totals.moved(fullness, now);
+      fullness = now;
+    }
+  }
+
+  /** Warns once if the live values exceed the quota. Expired values must have been settled. */
+  void warnIfOverQuota() {
+    if (!isExempt && held.live() > maxBytes && !isOverReported) {
       isOverReported = true;
       LOG.log(
           System.Logger.Level.WARNING,
@@ -148,11 +157,6 @@ final class AppUsage {
           app,
           quotaSetting,
           Long.toString(maxBytes));
-    }
-    Fullness now = Fullness.of(held.live(), maxBytes);
-    if (now != fullness) {
-      totals.moved(fullness, now);
-      fullness = now;
     }
   }
 

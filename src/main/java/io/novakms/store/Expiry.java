@@ -90,6 +90,20 @@ final class Expiry {
   }
 
   /**
+   * Returns the oldest entry that is past its retention, whoever has acknowledged it, or null.
+   *
+   * @param orExpired whether a value only needs to have expired
+   */
+  Entry firstDispensable(long nowMs, boolean orExpired) {
+    Entry value = firstValue();
+    Entry tombstone = tombstones.first();
+    boolean hasEnded = value != null && value.record.isExpired(nowMs);
+    return Entry.earlier(
+        hasEnded && (orExpired || isOver(value, nowMs)) ? value : null,
+        isOver(tombstone, nowMs) ? tombstone : null);
+  }
+
+  /**
    * Sets up to {@code most} values apart that have expired; returns how many. So each is counted
    * once.
    */

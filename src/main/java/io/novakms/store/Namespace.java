@@ -223,11 +223,33 @@ final class Namespace {
     entries.values().forEach(entry -> entry.isReplayed = false);
   }
 
-  /** Merges a record that the log gave back. It is not written to the log once more. */
+  /** See {@link RecordsUnderSecret#replay(AppId, DataRecord)}. */
   synchronized void replay(DataRecord logged, long forgetMs) {
-    merge(sharing(logged), null, forgetMs, LOGGED);
+    Entry previous = entries.get(logged.key());
+    if (previous != null && previous.isReplayed && previous.deadlineMs != Long.MAX_VALUE) {
+      requireOpen();
+      restore(sharing(logged), forgetMs);
+    } else {
+      merge(sharing(logged), null, forgetMs, LOGGED);
+    }
     Entry held = entries.get(logged.key());
     held.isReplayed |= held.record.equals(logged);
+  }
+
+  /** Forgets a record if it is still held, without writing to the log. */
+  synchronized void replay(Forgotten logged) {
+    requireOpen();
+    Entry held = entries.get(logged.key());
+    // An older release can copy the log's entry behind a later record of the key.
+    if (held != null && Forgotten.of(held).equals(logged)) {
+      forget(held, LOGGED);
+    }
+  }
+
+  /** See {@link Expiry#firstDispensable}. */
+  synchronized Entry firstDispensable(long nowMs, boolean orExpired) {
+    requireOpen();
+    return expiry.firstDispensable(nowMs, orExpired);
   }
 
   /** What is held, and was not replayed since {@link #beginReplay}. */
@@ -272,7 +294,7 @@ final class Namespace {
 
   /**
    * Returns whether {@code record} belongs to the history that all members had and this node has
-   * forgotten. A restarted member finds such records in its journal, and must not spread them.
+   * forgotten. A restarted member may find such records in its journal, and must not spread them.
    */
   private boolean isForgotten(DataRecord record, long forgetMs) {
     return expiry.isOver(record, forgetMs) && record.updatedAtMs() <= forgottenUntilMs;
@@ -284,12 +306,14 @@ final class Namespace {
    */
   int collect(long nowMs, long forgetMs) {
     settle(nowMs);
+    warnIfOverQuota(nowMs);
     int collected = 0;
     int before;
     do {
       before = collected;
       collected += collectSlice(forgetMs);
-    } while (collected - before == SLICE);
+      // Without the wait, a long sweep would fill the log's queue, and writes would be refused.
+    } while (collected - before == SLICE && log.drain());
     int left = LedgerKeys.isNamespace(app) ? 0 : MAX_REPLACED;
     while (left > 0 && replaceExpired(nowMs, forgetMs)) {
       left--;
@@ -306,8 +330,8 @@ final class Namespace {
   }
 
   /**
-   * Stores a record that was set aside, and that the log has, as one that arises here: it is passed
-   * on to all peers.
+   * Stores a record that the log has, without merging it, as one that arises here: it is passed on
+   * to all peers.
    */
   synchronized void restore(DataRecord record, long forgetMs) {
     own.meet(record);
@@ -346,6 +370,12 @@ final class Namespace {
         .map(entries::get)
         .filter(Objects::nonNull)
         .forEach(entry -> current.add(entry, null));
+  }
+
+  /** Settles under the lock, because a value that arrives expired counts as live until then. */
+  private synchronized void warnIfOverQuota(long nowMs) {
+    settle(nowMs);
+    usage.warnIfOverQuota();
   }
 
   private synchronized int settleSlice(long nowMs) {
@@ -389,7 +419,7 @@ final class Namespace {
       if (!over.isNotFed()) {
         forgottenUntilMs = Math.max(forgottenUntilMs, over.record.updatedAtMs());
       }
-      forget(over);
+      forget(over, log);
       collected++;
       over = expiry.firstOver(feed, forgetMs);
     }
@@ -414,7 +444,7 @@ final class Namespace {
         }
       }
     }
-    forget(expired);
+    forget(expired, log);
     return false;
   }
 
@@ -528,7 +558,8 @@ final class Namespace {
     listed.remove(entry.record.key());
   }
 
-  private void forget(Entry entry) {
+  private void forget(Entry entry, RecordLog to) {
+    to.forget(Forgotten.of(entry));
     own.forget(entry.record);
     replaced.add(entry.record);
     feed.forget(entry);

@@ -22,4 +22,15 @@ public interface RecordLog {
    *     then
    */
   void append(AppId app, DataRecord record);
+
+  /**
+   * Notes that a record is forgotten, under the same lock as {@link #append}. Never fails, because
+   * forgetting is what makes room on a full disk.
+   */
+  default void forget(Forgotten record) {}
+
+  /** Waits a bounded time for the pending entries, and returns whether they were written. */
+  default boolean drain() {
+    return true;
+  }
 }

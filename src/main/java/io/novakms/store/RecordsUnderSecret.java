@@ -195,9 +195,18 @@ public final class RecordsUnderSecret {
     namespaces.values().forEach(Namespace::beginReplay);
   }
 
-  /** Merges a record that the log of this store gave back, which is not written to it once more. */
+  /**
+   * Merges a record that a log gave back, without writing it to the log. It replaces a tombstone or
+   * a value with a TTL from the same log even if it is older: the log's writer can only have stored
+   * it after forgetting that record.
+   */
   public void replay(AppId app, DataRecord logged) {
     namespace(app, logged).replay(logged, forgetting.millis());
+  }
+
+  /** Forgets the record that the writer of a log forgot, if it is held. */
+  public void replay(Forgotten logged) {
+    Optional.ofNullable(namespaces.get(logged.app())).ifPresent(known -> known.replay(logged));
   }
 
   /**

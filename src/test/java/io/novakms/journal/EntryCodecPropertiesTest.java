@@ -54,7 +54,7 @@ class EntryCodecPropertiesTest {
     byte[] bytes = EntryCodec.encode(Fixtures.APP, record);
     bytes[Math.floorMod(index, bytes.length)] = value;
     try {
-      EntryCodec.decode(bytes);
+      EntryCodec.decodeAny(bytes);
     } catch (IllegalArgumentException e) {
       assertThat(e).isNotNull();
     }

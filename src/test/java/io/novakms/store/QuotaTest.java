@@ -136,6 +136,8 @@ class QuotaTest {
       for (int i = 0; i < 10; i++) {
         store.merge(APP, value("key-" + i, "9", clock(B, 1), NOW), B);
       }
+      store.collect();
+      store.collect();
       assertThat(log.lines())
           .singleElement(STRING)
           .contains("app " + APP + " exceeds MAX_APP_STORAGE_BYTES, 400,");

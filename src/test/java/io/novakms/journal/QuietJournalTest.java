@@ -1,0 +1,99 @@
+package io.novakms.journal;
+
+import static io.novakms.journal.AgeingNode.RETENTION_MS;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.novakms.store.DataRecord;
+import java.io.IOException;
+import java.util.List;
+import java.util.Random;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A journal that never grows enough to need compaction is compacted by age. */
+class QuietJournalTest {
+  private final AgeingNode node = new AgeingNode();
+
+  @BeforeEach
+  void start() {
+    node.restart();
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {7, 20, 21, 22, 100})
+  void oldValuesLeaveTheDiskWithinTwoRetentionPeriods(int hoursBetweenRestarts) throws IOException {
+    DataRecord replaced = node.put("credential", 0);
+    DataRecord deleted = node.put("token", 0);
+    DataRecord current = node.put("credential", 0);
+    node.store.delete(Fixtures.APP, "token");
+    assertThat(node.onDisk()).contains(replaced, deleted);
+
+    for (int hour = 1; hour < 48; hour++) {
+      node.sweepAfter(RETENTION_MS / 24);
+      if (hour % hoursBetweenRestarts == 0) {
+        node.restart();
+      }
+      node.maintain();
+    }
+
+    assertThat(node.onDisk()).contains(current).doesNotContain(replaced, deleted);
+  }
+
+  @Test
+  void journalIsRewrittenOnlyOnceInARetentionPeriod() {
+    node.put("key", 0);
+    for (int hour = 0; hour < 24; hour++) {
+      node.sweepAfter(RETENTION_MS / 24);
+      node.maintain();
+    }
+    assertThat(node.journal.status().orElseThrow().releasedSegments()).isEqualTo(1);
+    assertThat(node.disk.segments()).hasSize(2);
+  }
+
+  @Test
+  void clockThatWasAheadDoesNotKeepOldValues() throws IOException {
+    node.put("credential", 0);
+    DataRecord current = node.put("credential", 0);
+    node.clock.advance(-365 * RETENTION_MS);
+    node.maintain();
+    assertThat(node.onDisk()).containsExactly(current);
+  }
+
+  @Test
+  void nodeThatWaitsForItsLostJournalReleasesNoSegment() {
+    node.journal.reportTo(
+        new JournalListener() {
+          @Override
+          public boolean isLost() {
+            return true;
+          }
+        });
+    node.sweepAfter(0);
+    List<String> segments = node.disk.segments();
+    node.sweepAfter(2 * RETENTION_MS);
+    node.maintain();
+    assertThat(node.disk.segments()).isEqualTo(segments);
+  }
+
+  @Test
+  void diskFailureAndPowerCutAtAnyStepOfTheCompactionLoseNothing() {
+    boolean hasFailed = true;
+    for (int step = 1; hasFailed; step++) {
+      AgeingNode failing = new AgeingNode();
+      failing.restart();
+      failing.put("key", 0);
+      DataRecord current = failing.put("key", 0);
+      failing.clock.advance(RETENTION_MS);
+      long before = failing.disk.operations();
+      failing.disk.failsAt(step, new Random(step));
+      failing.maintain();
+      hasFailed = failing.disk.operations() >= before + step;
+      failing.disk.powerFails(new Random(step));
+
+      failing.restart();
+      assertThat(failing.store.get(Fixtures.APP, "key")).contains(current);
+    }
+  }
+}
