@@ -34,6 +34,9 @@ public final class OwnerKeyFile {
 
   private static final int SCRYPT_P = 1;
 
+  /** The block size that web3j always uses. */
+  private static final int SCRYPT_R = 8;
+
   private static final Pattern BARE = Pattern.compile("(?:0[xX])?([0-9a-fA-F]{64})");
   private static final ObjectMapper JSON =
       new ObjectMapper().disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES);
@@ -61,11 +64,15 @@ public final class OwnerKeyFile {
     byte[] secret = InsecureSecretAccess.bytes(key);
     try {
       WalletFile file =
-          Wallet.create(
-              new String(password),
-              ECKeyPair.create(new BigInteger(1, secret)),
-              SCRYPT_N,
-              SCRYPT_P);
+          new ScryptMemory(SCRYPT_N, SCRYPT_R)
+              .spendOn(
+                  path,
+                  () ->
+                      Wallet.create(
+                          new String(password),
+                          ECKeyPair.create(new BigInteger(1, secret)),
+                          SCRYPT_N,
+                          SCRYPT_P));
       ToolFiles.createForOwner(path, JSON.writeValueAsString(file) + "\n");
       return key;
     } catch (CipherException | JsonProcessingException e) {
@@ -106,7 +113,9 @@ public final class OwnerKeyFile {
       throw none();
     }
     try {
-      ECKeyPair keys = Wallet.decrypt(new String(password.get()), file);
+      ECKeyPair keys =
+          ScryptMemory.of(file)
+              .spendOn(path, () -> Wallet.decrypt(new String(password.get()), file));
       return Numeric.toBytesPadded(keys.getPrivateKey(), WalletKey.BYTES);
     } catch (CipherException e) {
       throw new ToolException(
