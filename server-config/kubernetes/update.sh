@@ -1,6 +1,6 @@
 #!/bin/sh
 # Replaces the pods that do not run the StatefulSet's newest revision, one at a time. Run it after
-# `kubectl apply`. It can be interrupted and run again.
+# `kubectl apply`, and after a change of a Secret. It can be interrupted and run again.
 #
 # A pod that provably holds neither the master secret nor data, as after a first start with a
 # mistyped setting, is replaced at once. Every other pod waits until all the others are ready.
@@ -8,6 +8,7 @@
 # Usage: update.sh [NAMESPACE]
 #
 # WAIT_SECONDS (default 600) limits each wait. kubectl's current context selects the cluster.
+# CHECK_SECRETS=no ignores Secrets, for a user who may not read them or patch the StatefulSet.
 set -eu
 
 namespace=${1:-nova-kms}
@@ -114,6 +115,23 @@ replace_empty_pods() {
   [ -n "$replaced" ]
 }
 
+# Pods read their environment only at their start, and a changed Secret makes no new revision. So this
+# notes the Secrets' versions in the pods' template. A hash of their content could reveal a password.
+note_secret_versions() {
+  fields='{..secretRef.name} {..secretKeyRef.name} {..secret.secretName} {..secret.name}'
+  names=$(kube get statefulset nova-kms -o "jsonpath=$fields") || return 1
+  versions=
+  for name in $(echo "$names" | tr ' ' '\n' | LC_ALL=C sort -u); do
+    version=$(kube get secret "$name" --ignore-not-found -o 'jsonpath={.metadata.resourceVersion}') || return 1
+    versions="${versions:+$versions,}$name=${version:-absent}"
+  done
+  kube patch statefulset nova-kms --field-manager=nova-kms-update --type=merge --patch \
+    '{"spec":{"template":{"metadata":{"annotations":{"nova-kms/secret-versions":"'"$versions"'"}}}}}' >/dev/null
+}
+
+secrets=checked
+[ "${CHECK_SECRETS:-yes}" = no ] || note_secret_versions || secrets=unknown
+
 waited=0
 while :; do
   look
@@ -124,6 +142,8 @@ while :; do
     fi
   elif [ -z "$outdated" ]; then
     echo "All $replicas pods are ready and run revision $revision."
+    [ "$secrets" = checked ] || fail "the pods may still use former Secrets. The check needs get on \
+secrets and patch on statefulsets. If no Secret has changed, set CHECK_SECRETS=no"
     exit 0
   elif evict "$outdated"; then
     echo "Replacing $outdated."

@@ -35,6 +35,11 @@ class KubernetesUpdateTest {
   private static final String KUBECTL =
       """
       case $* in
+        *secretRef*) echo 'tls settings tls' ;;
+        *"get secret"*) [ "$SECRET_VERSION" != forbidden ] && echo "$SECRET_VERSION" ;;
+        *"patch statefulset"*)
+          if [ -f patch ] && [ "$(cat patch)" != "$*" ]; then sed s/,new,/,old,/ pods >next && mv next pods; fi
+          echo "$*" >patch ;;
         *"get statefulset"*) echo "2,$OBSERVED,$(grep -c . pods),$(($(grep -c ',True,$' pods) - YOUNG)),new" ;;
         *"get pods"*) cat pods ;;
         *"create --raw"*/eviction*)
@@ -80,6 +85,29 @@ class KubernetesUpdateTest {
   void replacesEveryOutdatedPodAndTheOneThatIsDownFirst() throws Exception {
     assertThat(run("old,False,", "old,True,", "old,True,").status()).isZero();
     assertThat(evicted()).containsExactly("nova-kms-0", "nova-kms-2", "nova-kms-1");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"8", ""})
+  void replacesAllPodsOnlyAfterASecretHasChangedOrGone(String version) throws Exception {
+    set("SECRET_VERSION", "7");
+    run("new,True,", "new,True,", "new,True,");
+    assertThat(Tool.run(script).status()).isZero();
+    assertThat(evicted()).isEmpty();
+
+    set("SECRET_VERSION", version);
+
+    assertThat(Tool.run(script).status()).isZero();
+    assertThat(evicted()).hasSize(3);
+  }
+
+  @Test
+  void doesNotReportSuccessIfItCannotReadTheSecrets() throws Exception {
+    set("SECRET_VERSION", "forbidden");
+    assertStops("may still use former Secrets", "new,True,", "new,True,", "new,True,");
+
+    set("CHECK_SECRETS", "no");
+    assertThat(Tool.run(script).status()).isZero();
   }
 
   @Test
