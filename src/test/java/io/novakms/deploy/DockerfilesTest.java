@@ -100,6 +100,9 @@ class DockerfilesTest {
             .toList();
 
     assertThat(PARSED.get(server).copied())
+        .as("the sources, of which a release archive has none in target")
+        .noneMatch(source -> source.startsWith("target/"))
+        .map(source -> source.replace("${FILES}", "target"))
         .filteredOn(source -> source.startsWith("target/"))
         .isNotEmpty()
         .allMatch(source -> letIn.stream().anyMatch(one -> one.matches(Path.of(source))));
