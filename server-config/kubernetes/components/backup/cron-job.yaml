@@ -1,15 +1,3 @@
-# Choose a storage class whose disks do not fail together with the nodes'.
-apiVersion: v1
-kind: PersistentVolumeClaim
-metadata:
-  name: nova-kms-backups
-spec:
-  accessModes:
-    - ReadWriteOnce
-  resources:
-    requests:
-      storage: 20Gi
----
 # Downloads a backup and the custody file from the first node that gives a complete backup.
 apiVersion: batch/v1
 kind: CronJob
