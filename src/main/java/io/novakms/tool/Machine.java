@@ -1,7 +1,6 @@
 package io.novakms.tool;
 
 import io.novakms.config.ConfigException;
-import io.novakms.config.Egress;
 import io.novakms.config.KmsConfig;
 import io.novakms.crypto.CryptoProviders;
 import io.novakms.model.AppId;
@@ -12,7 +11,7 @@ import io.novakms.registry.rpc.JsonRpc;
 import io.novakms.tee.KeystoreTee;
 import io.novakms.tee.TeeKeys;
 import io.novakms.wiring.World;
-import io.novakms.wiring.server.ServerWorld;
+import io.novakms.wiring.server.ToolWorld;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -79,7 +78,7 @@ public final class Machine {
   public static World world(Optional<Path> authorities) {
     Executor threads = task -> new Thread(task).start();
     try {
-      return new ServerWorld(Egress.ofProgram(System.getenv()), authorities, threads, threads);
+      return new ToolWorld(System.getenv(), authorities, threads);
     } catch (ConfigException | IllegalArgumentException e) {
       throw new ToolException(e.getMessage());
     }
