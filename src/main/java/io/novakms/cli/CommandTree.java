@@ -13,6 +13,7 @@ import io.novakms.cli.node.RotateCommand;
 import io.novakms.cli.secret.SecretCommand;
 import io.novakms.cli.setup.InitAppCommand;
 import io.novakms.cli.setup.InitCommand;
+import io.novakms.cli.setup.InitKubernetesCommand;
 import io.novakms.cli.setup.ServerCommand;
 import java.util.List;
 import picocli.CommandLine;
@@ -25,6 +26,7 @@ final class CommandTree {
       List.of(
           DevCommand.class,
           InitCommand.class,
+          InitKubernetesCommand.class,
           ServerCommand.class,
           RegistryCommand.class,
           CustodianCommand.class,

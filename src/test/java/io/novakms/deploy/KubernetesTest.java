@@ -75,8 +75,31 @@ class KubernetesTest {
       check(object);
     }
 
-    JsonNode labels = objects.get(1).at("/spec/jobTemplate/spec/template/metadata/labels");
+    JsonNode labels = objects.get(0).at("/spec/jobTemplate/spec/template/metadata/labels");
     assertThat(labels.path("app.kubernetes.io/name").asText()).isEqualTo("nova-kms-backup");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"base/namespace.yaml", "components/backup/volume-claim.yaml"})
+  void objectWithDataIsLeftOutByKustomizeAndKeptByToolsThatPrune(String file) throws IOException {
+    JsonNode object = Overlay.objects(file).get(0);
+    JsonNode notes = object.at("/metadata/annotations");
+
+    check(object);
+    assertThat(notes.path("config.kubernetes.io/local-config").textValue()).isEqualTo("true");
+    assertThat(notes.path("argocd.argoproj.io/sync-options").asText())
+        .contains("Prune=false", "Delete=false");
+    assertThat(notes.path("kustomize.toolkit.fluxcd.io/prune").asText()).isEqualTo("disabled");
+  }
+
+  @Test
+  void guideNeedsAtMostTenCommandsForAValueAndABackup() throws IOException {
+    String commands =
+        GuideCommands.section("kubernetes", "## From contracts to a first backup")
+            .replaceAll("(?s)(\\A|```\n).*?(```sh\n|\\z)", "");
+
+    assertThat(commands).contains("secret set", "backup.sh").doesNotContain(";", "&&");
+    assertThat(commands.lines()).hasSizeLessThanOrEqualTo(10);
   }
 
   @Test

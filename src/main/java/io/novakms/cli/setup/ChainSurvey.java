@@ -55,6 +55,11 @@ final class ChainSurvey {
     return new ChainSurvey(providers, unmeasured, failure);
   }
 
+  /** Returns the same findings for nodes that read the chain through {@code others}. */
+  ChainSurvey forProviders(List<URI> others) {
+    return new ChainSurvey(others, pace, failure);
+  }
+
   /**
    * Returns the settings for this chain.
    *

@@ -61,7 +61,7 @@ public final class DevelopmentCa {
     if (Files.notExists(directory.resolve(CERTIFICATE))) {
       NewDirectory.requireUnused(directory);
       NewDirectory.create(directory);
-      TlsIdentity created = create();
+      TlsIdentity created = create(NAME);
       ToolFiles.createForOwner(
           directory.resolve(KEY), new Pem("PRIVATE KEY", created.key().getEncoded()).text());
       ToolFiles.createForOwner(directory.resolve(CERTIFICATE), created.certificatePem());
@@ -72,7 +72,17 @@ public final class DevelopmentCa {
 
   /** Creates an authority whose key is only in memory. */
   public static DevelopmentCa inMemory() {
-    return new DevelopmentCa(create());
+    return new DevelopmentCa(create(NAME));
+  }
+
+  /** Creates an authority for the one certificate of a cluster. Its key is only in memory. */
+  static DevelopmentCa forOneCluster() {
+    return new DevelopmentCa(create(new X500Principal("CN=Nova KMS cluster CA")));
+  }
+
+  /** Returns a new key with a certificate for {@code host} that expires with the authority. */
+  TlsIdentity issueForLifetime(String host) {
+    return issue(List.of(host), certificate().getNotAfter().toInstant());
   }
 
   /** Returns the authority's own certificate. */
@@ -131,11 +141,11 @@ public final class DevelopmentCa {
     return Instant.now().minus(Duration.ofDays(1));
   }
 
-  private static TlsIdentity create() {
+  private static TlsIdentity create(X500Principal name) {
     try {
       KeyPair keys = newKeys();
       X509v3CertificateBuilder builder =
-          builder(NAME, NAME, keys.getPublic(), start().plus(CA_LIFETIME))
+          builder(name, name, keys.getPublic(), start().plus(CA_LIFETIME))
               .addExtension(Extension.basicConstraints, true, new BasicConstraints(0))
               .addExtension(
                   Extension.keyUsage, true, new KeyUsage(KeyUsage.keyCertSign | KeyUsage.cRLSign));

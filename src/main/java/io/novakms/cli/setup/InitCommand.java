@@ -119,7 +119,7 @@ public final class InitCommand extends Subcommand {
     // The first plan checks the user's settings before the chain is asked.
     KmsConfig own = plan(trusted.isPresent(), Map.of()).get(0).config();
     ChainSurvey chain = ChainSurvey.of(own.chain().urls(), cluster.authorities());
-    List<NodeDirectory> nodes = plan(trusted.isPresent(), chain.settings(own, hasOwnPace()));
+    List<NodeDirectory> nodes = plan(trusted.isPresent(), chain.settings(own, hasOwnPace(chosen)));
     Optional<TlsIdentity> existing =
         Optional.ofNullable(tls.existing).map(files -> TlsIdentity.read(files.chain, files.key));
     Optional<DevelopmentCa> ca = Optional.ofNullable(tls.developmentCa).map(DevelopmentCa::in);
@@ -153,7 +153,7 @@ public final class InitCommand extends Subcommand {
   }
 
   /** Returns whether the user has chosen the tick, or a lease that a longer tick could exceed. */
-  private boolean hasOwnPace() {
+  static boolean hasOwnPace(Map<String, String> chosen) {
     return Stream.of(ChainTiming.TICK, "KMS_GATE_LEASE_SECONDS").anyMatch(chosen::containsKey);
   }
 

@@ -74,13 +74,7 @@ final class Installation {
       throw new ToolException("On Windows, run the server command with the runnable jar");
     }
     Path home = home();
-    // In a checkout, the home is the directory target.
-    Path scripts =
-        Stream.of(home, home.getParent())
-            .map(directory -> directory.resolve("server-config/payara"))
-            .filter(Files::isDirectory)
-            .findFirst()
-            .orElse(home.resolve("server-config/payara"));
+    Path scripts = serverConfig("payara");
     List<String> line = new ArrayList<>(List.of("sh", existing(scripts.resolve(START_SCRIPT))));
     line.addAll(javaOptions);
     line.addAll(
@@ -102,6 +96,14 @@ final class Installation {
             "--deploy",
             existing(home.resolve("nova-kms.war"))));
     return line;
+  }
+
+  /** Returns the directory {@code server-config/NAME} of this installation, which may be absent. */
+  static Path serverConfig(String name) {
+    Path released = home().resolve("server-config").resolve(name);
+    // In a checkout, the home is the directory target.
+    Path checkedOut = home().resolveSibling("server-config").resolve(name);
+    return Stream.of(released, checkedOut).filter(Files::isDirectory).findFirst().orElse(released);
   }
 
   /** The classes are in {@code HOME/lib/nova-kms-command.jar} or {@code HOME/classes}. */

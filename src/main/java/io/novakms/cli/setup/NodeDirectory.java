@@ -113,13 +113,7 @@ final class NodeDirectory {
     ToolFiles.createForOwner(
         path.resolve(SETTINGS),
         "# The node's settings: see docs/reference/settings.md.\n" + settingsText);
-    ToolFiles.createForOwner(
-        path.resolve(TLS_PROPERTIES),
-        "javax.net.ssl.keyStore="
-            + TLS_STORE
-            + "\njavax.net.ssl.keyStoreType=PKCS12\njavax.net.ssl.keyStorePassword="
-            + tlsPassword
-            + "\n");
+    ToolFiles.createForOwner(path.resolve(TLS_PROPERTIES), tlsProperties(TLS_STORE, tlsPassword));
     ToolFiles.createForOwner(path.resolve(TLS_STORE), "");
     try {
       Files.write(path.resolve(TLS_STORE), tlsStore);
@@ -137,7 +131,16 @@ final class NodeDirectory {
     return identity;
   }
 
-  private static String newPassword() {
+  /** Returns the content of {@link #TLS_PROPERTIES}. */
+  static String tlsProperties(String keyStore, String password) {
+    return "javax.net.ssl.keyStore="
+        + keyStore
+        + "\njavax.net.ssl.keyStoreType=PKCS12\njavax.net.ssl.keyStorePassword="
+        + password
+        + "\n";
+  }
+
+  static String newPassword() {
     byte[] random = new byte[PASSWORD_BYTES];
     new SecureRandom().nextBytes(random);
     return Hex.encode(random);

@@ -60,9 +60,18 @@ final class TlsIdentity {
     return chain.get(0);
   }
 
+  /** Returns the certificates in a PEM file, without anything else that it contains. */
+  static String certificatesIn(Path file) {
+    return String.join("", readChain(file).stream().map(TlsIdentity::pem).toList());
+  }
+
   String certificatePem() {
+    return pem(certificate());
+  }
+
+  private static String pem(X509Certificate certificate) {
     try {
-      return new Pem("CERTIFICATE", certificate().getEncoded()).text();
+      return new Pem("CERTIFICATE", certificate.getEncoded()).text();
     } catch (CertificateEncodingException e) {
       throw new IllegalStateException("a parsed certificate can't be encoded", e);
     }

@@ -1,0 +1,146 @@
+package io.novakms.cli.setup;
+
+import io.novakms.config.KmsConfig;
+import io.novakms.config.LoadedConfig;
+import io.novakms.config.ProxyExceptions;
+import io.novakms.config.TypedText;
+import io.novakms.config.TypedUrl;
+import io.novakms.dev.NodeSettings;
+import io.novakms.model.Wallet;
+import io.novakms.tool.ToolException;
+import java.net.URI;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
+/** The checked settings of the nodes on Kubernetes, divided between a ConfigMap and a Secret. */
+final class PodSettings {
+  static final String OPERATORS = "KMS_OPERATORS";
+  static final String BACKUP_OPERATORS = "KMS_BACKUP_OPERATORS";
+  static final String DOMAIN = "NODE_DOMAIN";
+  static final String KEYS_PASSWORD = "KMS_KEYSTORE_PASSWORD";
+
+  private static final Set<String> MANAGED =
+      Set.of(
+          "IN_ENCLAVE",
+          "KMS_KEYSTORE_FILE",
+          KEYS_PASSWORD,
+          "NODE_PRIVATE_KEY",
+          "HTTPS_PORT",
+          "KMS_DATA_DIR",
+          "KMS_CA_FILE",
+          "NODE_INSTANCE_URL");
+
+  /** The URLs of providers and proxies often contain credentials. */
+  private static final Pattern SECRET =
+      Pattern.compile("(?i)NODE_URL|MASTER_SECRET_HEX|HTTPS?_PROXY|.*_(TOKEN|PASSWORD)");
+
+  private final Map<String, String> defaults;
+  private final Map<String, String> own = new LinkedHashMap<>();
+  private final LoadedConfig loaded;
+
+  /**
+   * Checks the settings as a node will.
+   *
+   * @param defaults the settings of the shipped overlay
+   * @throws ToolException if one is invalid, or can't work in a pod
+   */
+  PodSettings(Map<String, String> defaults, Map<String, String> chosen) {
+    this.defaults = defaults;
+    chosen.forEach((name, value) -> own.put(name, checked(name, value)));
+    Map<String, String> all = new LinkedHashMap<>(defaults);
+    all.putAll(own);
+    // The loader would look for this file, which exists only in the pod.
+    all.remove("KMS_CA_FILE");
+    all.putAll(
+        Map.of(
+            "IN_ENCLAVE",
+            "false",
+            "KMS_DATA_DIR",
+            "data",
+            KEYS_PASSWORD,
+            NodeDirectory.newPassword()));
+    this.loaded = NodeSettings.load(all);
+    if (!get(DOMAIN).matches("[a-z0-9][a-z0-9.-]*")) {
+      throw new ToolException(DOMAIN + " must be a DNS name in lower case");
+    }
+    if (config().chain().urls().stream()
+        .anyMatch(url -> ProxyExceptions.NONE.cover(TypedUrl.host(url), port(url)))) {
+      throw new ToolException(
+          "NODE_URL names a loopback address, which in a pod is the pod itself. Name a provider"
+              + " that pods can reach with --set NODE_URL=URL");
+    }
+  }
+
+  private static String checked(String name, String value) {
+    if (MANAGED.contains(name) || !name.matches("[A-Za-z_]\\w*")) {
+      throw new ToolException("--set can't set " + name + ". Patch the manifests afterwards");
+    }
+    String text = TypedText.unquoted(value);
+    if (text.chars().anyMatch(Character::isISOControl)) {
+      throw new ToolException(name + " must not contain a line break");
+    }
+    return text;
+  }
+
+  /** Returns these settings, with {@code others} for those that the user did not choose. */
+  PodSettings orElse(Map<String, String> others) {
+    Map<String, String> all = new LinkedHashMap<>(own);
+    others.forEach(all::putIfAbsent);
+    return new PodSettings(defaults, all);
+  }
+
+  /** Returns these settings, with {@code wallet} added to the list {@code name}. */
+  PodSettings adding(String name, Wallet wallet) {
+    Map<String, String> all = new LinkedHashMap<>(own);
+    all.put(name, (has(name) ? get(name) + "," : "") + wallet.address());
+    return new PodSettings(defaults, all);
+  }
+
+  boolean has(String name) {
+    return !get(name).isEmpty();
+  }
+
+  String get(String name) {
+    return own.getOrDefault(name, defaults.getOrDefault(name, ""));
+  }
+
+  KmsConfig config() {
+    return loaded.config();
+  }
+
+  /** Returns the node's warnings about the chosen settings, such as unknown names. */
+  List<String> warnings() {
+    return loaded.warnings().stream()
+        .filter(warning -> own.keySet().stream().anyMatch(warning::contains))
+        .toList();
+  }
+
+  /** Returns the ports of the chain's providers. */
+  List<Integer> providerPorts() {
+    return config().chain().urls().stream().map(PodSettings::port).distinct().toList();
+  }
+
+  /** Returns the lines for the ConfigMap. Kustomize would make quotes part of a value. */
+  String publicLines() {
+    return own.keySet().stream()
+        .filter(SECRET.asMatchPredicate().negate())
+        .map(name -> name + "=" + own.get(name) + "\n")
+        .collect(Collectors.joining());
+  }
+
+  /** Returns a copy of the settings that belong in a Secret. */
+  Map<String, String> secrets() {
+    Map<String, String> secrets = new LinkedHashMap<>(own);
+    secrets.keySet().removeIf(SECRET.asMatchPredicate().negate());
+    return secrets;
+  }
+
+  private static int port(URI url) {
+    int standard = "https".equalsIgnoreCase(url.getScheme()) ? 443 : 80;
+    return TypedUrl.port(url) < 0 ? standard : TypedUrl.port(url);
+  }
+}
