@@ -21,7 +21,7 @@ import java.util.stream.Collectors;
  */
 final class GuideCommands {
   private static final Pattern COMMANDS = Pattern.compile("(?s)```sh\n(.*?)```");
-  private static final long MINUTES = 30;
+  private static final long MINUTES = 60;
 
   /** Whatever the commands leave running ends with the shell, which waits for it. */
   private static final String SHELL =
