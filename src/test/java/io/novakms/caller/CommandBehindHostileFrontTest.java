@@ -172,11 +172,11 @@ class CommandBehindHostileFrontTest {
 
     Result result =
         prefix.equals("/apps/")
-            ? behindFront("secret", "delete", "absent", "--app", APP)
-            : behindFront("kv", "get", "absent");
+            ? behindFront("secret", "delete", "absent", "--app", APP, "--json")
+            : behindFront("kv", "get", "absent", "--json");
 
     assertThat(result.status()).isEqualTo(ExitCode.UNAVAILABLE.number());
-    assertThat(result.err()).contains("HTTP 404");
+    assertThat(result.err()).contains("HTTP 404", "{\"code\":\"not_believed\"");
     assertThat(direct("kv", "get", "absent").status()).isEqualTo(ExitCode.NOT_FOUND.number());
   }
 

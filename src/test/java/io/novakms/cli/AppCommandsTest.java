@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.cli.TestShell.Result;
+import io.novakms.crypto.StrictJson;
 import io.novakms.dev.DevCluster;
 import io.novakms.dev.DevOptions;
 import java.io.IOException;
@@ -64,6 +65,36 @@ class AppCommandsTest {
     assertThat(shell.piping("2").run("kv", "put", "lock", "--if-absent").status()).isEqualTo(1);
     shell.piping("3").run("kv", "put", "lock", "--if-version", first.get("version").asText()).ok();
     assertThat(shell.run("kv", "get", "lock").out()).isEqualTo("3");
+  }
+
+  @Test
+  void onlyTheHoldersVersionReleasesALock() {
+    String former = shell.run("kv", "put", "job", "--json").json().path("version").asText();
+    String held = shell.run("kv", "put", "job", "--json").json().path("version").asText();
+
+    assertError(shell.run("kv", "put", "job", "--if-absent", "--json"), 1, "conflict");
+    assertError(shell.run("kv", "delete", "job", "--if-version", former, "--json"), 1, "conflict");
+    assertError(shell.run("kv", "delete", "job", "--if-version", "", "--json"), 1, "bad_request");
+    shell.run("kv", "delete", "job", "--if-version", held).ok();
+    assertError(shell.run("kv", "get", "job", "--json"), 4, "not_found");
+    assertError(shell.run("kv", "delete", "job", "--if-version", held, "--json"), 1, "conflict");
+  }
+
+  @Test
+  void errorCodeTellsARefusedInstanceFromAWrongOption() {
+    Path stranger = directory.resolve("stranger");
+    shell.run("init-app", stranger).ok();
+
+    assertError(shell.run("kv", "put", "a", "--app-keys", stranger, "--json"), 1, "unauthorized");
+    assertError(shell.run("kv", "put", "a", "--ttl-ms=soon", "--json"), 2, "failed");
+    assertThat(shell.run("kv", "get", "absent").err()).doesNotContain("{");
+  }
+
+  private static void assertError(Result result, int status, String code) {
+    String last = result.err().lines().reduce((earlier, later) -> later).orElseThrow();
+    assertThat(StrictJson.value(last).path("code").asText()).as(last).isEqualTo(code);
+    assertThat(result.status()).isEqualTo(status);
+    assertThat(result.out()).isEmpty();
   }
 
   @Test

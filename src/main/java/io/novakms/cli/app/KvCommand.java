@@ -99,14 +99,24 @@ public final class KvCommand {
   @Command(
       name = "delete",
       description = "Delete a value. Exits with 4 if there was none.",
-      footer = "  nova-kms kv delete greeting")
+      footer = {"  nova-kms kv delete greeting", "  nova-kms kv delete lock --if-version VERSION"})
   static final class Delete extends AppCommand {
     @Parameters(paramLabel = "KEY", description = "The key.")
     private String key;
 
+    @Option(
+        names = "--if-version",
+        paramLabel = "VERSION",
+        description = "Delete only if the value has this version. Otherwise exit with 1.")
+    private String ifVersion;
+
     @Override
     void run(ClusterCaller nodes) {
-      output().result(write(nodes, "DELETE", Output.object().put("key", key)));
+      ObjectNode body = Output.object().put("key", key);
+      if (ifVersion != null) {
+        body.put("if_version", ifVersion);
+      }
+      output().result(write(nodes, "DELETE", body));
     }
   }
 

@@ -1,0 +1,34 @@
+package io.novakms.cli;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.novakms.caller.CallException;
+import io.novakms.tool.Terminal;
+import java.util.Locale;
+import java.util.stream.Collectors;
+
+/**
+ * The last line of standard error if an error ends a command that has {@code --json}. Standard
+ * output stays empty, because scripts take any text there for a result.
+ */
+final class JsonError {
+  private JsonError() {}
+
+  /** Describes the exception that ends a command with {@code exit}. */
+  static ObjectNode of(Exception failure, ExitCode exit) {
+    // The message of a library's exception may quote a secret.
+    String message = exit == ExitCode.INTERNAL ? exit.meaning() : failure.getMessage();
+    return Output.object()
+        .put("code", code(failure, exit))
+        .put("message", message.lines().map(Terminal::shown).collect(Collectors.joining("\n")));
+  }
+
+  private static String code(Exception failure, ExitCode exit) {
+    if (failure instanceof CallException call) {
+      // A 404 that the node did not seal must not tell a script that the value is absent.
+      return call.isRefusal() && exit == ExitCode.UNAVAILABLE
+          ? CallException.NOT_BELIEVED
+          : call.code();
+    }
+    return exit.name().toLowerCase(Locale.ROOT);
+  }
+}
