@@ -27,7 +27,8 @@ record ShareResponse(JsonNode content, boolean isAccepted, boolean isBound) {
       NodeClient.Answer answer, CustodianKey key, TeePublicKey node, Binding request) {
     if (!answer.isGood() && !answer.body().has("sealed")) {
       throw new UnknownOutcomeException(
-          "a response that anyone can have written says " + error(answer.body()));
+          error(answer.body())
+              + ". That error is not authenticated, so it may come from a proxy instead of the node");
     }
     JsonNode content;
     try {

@@ -7,10 +7,10 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** {@code KMS_TRUST} in the commands that can name an image. None of their files exists. */
 class StrictTrustTest {
@@ -60,10 +60,10 @@ class StrictTrustTest {
         .contains("KMS_TRUST must be `default` or `strict`, not strikt");
   }
 
-  @ParameterizedTest
-  @ValueSource(strings = {"secret set token --app 2", "secret import - --app 2", "key verify none"})
-  void otherwiseTheCommandWarns(String command) {
-    assertThat(run(new TestShell(), command).err()).startsWith("Warning: without --measurement");
+  @Test
+  void otherwiseKeyVerifyWarns() {
+    assertThat(run(new TestShell(), "key verify none").err())
+        .startsWith("Warning: without --measurement");
   }
 
   private static Result run(TestShell shell, String command) {

@@ -95,7 +95,7 @@ abstract class NodeSubcommand extends Subcommand {
   }
 
   /** Prints what each other member took, and what it may lack. */
-  final void printDelivery(JsonNode delivery) {
+  private void printDelivery(JsonNode delivery) {
     output().line(delivery.path("summary").asText());
     delivery.path("delivered").forEach(member -> output().line("  sent     " + member.asText()));
     delivery.path("lacking").forEach(member -> output().line("  missing  " + member.asText()));

@@ -143,7 +143,7 @@ final class RestoreCommand extends NodeSubcommand {
             restored,
             () -> {
               new RestoreOutput(output()).merged(restored);
-              printDelivery(delivery);
+              new RestoreOutput(output()).replicated(delivery);
             });
     warnIfIncomplete(restored);
     JsonNode problem = restored.path("data_problem");

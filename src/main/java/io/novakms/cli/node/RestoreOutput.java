@@ -45,6 +45,15 @@ final class RestoreOutput {
     apps(report, "changed");
   }
 
+  /**
+   * Prints whether the other members have the records. The counts of the final push are left out,
+   * because most records are replicated before it, during the merge.
+   */
+  void replicated(JsonNode delivery) {
+    output.line("Replication: " + delivery.path("summary").asText() + ".");
+    delivery.path("lacking").forEach(member -> output.line("  missing  " + member.asText()));
+  }
+
   /** Prints the result of copying one app's values. */
   void copied(JsonNode result, boolean isDryRun) {
     if (result.path("values").asLong() == 0) {

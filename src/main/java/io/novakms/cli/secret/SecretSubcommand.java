@@ -8,8 +8,13 @@ import io.novakms.cli.Subcommand;
 import io.novakms.cli.WalletOptions;
 import io.novakms.crypto.CryptoProviders;
 import io.novakms.model.AppId;
+import io.novakms.model.KmsException;
 import io.novakms.model.SecretName;
+import io.novakms.registry.OwnedContracts;
+import io.novakms.registry.rpc.JsonRpc;
+import io.novakms.registry.tx.PatientRpc;
 import io.novakms.tool.AttestationCheck;
+import io.novakms.tool.ClusterSettings;
 import io.novakms.tool.Measurements;
 import io.novakms.tool.ToolException;
 import io.novakms.tool.UnnamedImage;
@@ -63,10 +68,32 @@ abstract class SecretSubcommand extends Subcommand {
 
   /** As {@link #open}, for a command that sends a secret's value. */
   final RemoteSecrets openToStore() {
-    if (measurements.isEmpty()) {
-      output().progress("Warning: " + UnnamedImage.SECRET.warningUnder(cluster.settings()) + ".");
+    if (!measurements.isEmpty()) {
+      return open();
     }
-    return open();
+    String warning = UnnamedImage.SECRET.warningUnder(cluster.settings());
+    RemoteSecrets secrets = open();
+    if (mayRunInEnclaves()) {
+      output().progress("Warning: " + warning + ".");
+    }
+    return secrets;
+  }
+
+  /**
+   * Returns false if no version of the KMS was ever enrolled with a measurement. The nodes are not
+   * asked, because a false node would deny being an enclave.
+   */
+  private boolean mayRunInEnclaves() {
+    ClusterSettings settings = cluster.settings();
+    try (JsonRpc provider = cluster.provider()) {
+      OwnedContracts registry =
+          new OwnedContracts(
+              new PatientRpc(provider), settings.appRegistry(), settings.kmsRegistry());
+      return registry.versions(registry.app(settings.app())).stream()
+          .anyMatch(version -> !version.measurement().matches("0x0+"));
+    } catch (KmsException e) {
+      return true;
+    }
   }
 
   private AllowedImages allowedImages() {

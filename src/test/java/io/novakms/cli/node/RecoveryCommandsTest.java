@@ -98,7 +98,9 @@ class RecoveryCommandsTest {
     assertThat(alone.out()).contains("1 new", "missing  " + other.wallet());
 
     other.start(OLD).awaitGate("open");
-    assertThat(run("restore", "--upload", backup).ok().out()).doesNotContain("missing");
+    assertThat(run("restore", "--upload", backup).ok().out())
+        .contains("have everything")
+        .doesNotContain("missing", ": 0 records");
     assertThat(other.status().at("/data_store/total_keys").asInt()).isEqualTo(1);
   }
 

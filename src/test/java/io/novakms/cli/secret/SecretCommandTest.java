@@ -49,6 +49,7 @@ class SecretCommandTest {
 
     assertThat(secret("openai.key")).contains("sk-123");
     assertThat(result.out() + result.err()).contains("openai.key").doesNotContain("sk-123");
+    assertThat(result.err()).doesNotContain("--measurement");
   }
 
   @Test
