@@ -313,6 +313,18 @@ public enum AdminOperation {
               AppDataOperations.DELETION,
               done -> "app " + done.left().app() + ": " + done.deleted() + " values deleted")),
 
+  CHECK_SAFETY(
+      "check_safety",
+      Access.READ,
+      () ->
+          new Action<>(
+              "checkSafety",
+              "Lists what is unsafe about this node's settings, files, process and server",
+              List.of(),
+              (on, given) -> on.safety.run(),
+              SafetyCheck.REPORT,
+              report -> report.findings().size() + " findings")),
+
   /** Returns a chunk of a backup. JMX does not offer it. */
   DOWNLOAD("download", Access.BACKUP_READ),
 

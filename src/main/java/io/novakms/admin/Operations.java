@@ -10,16 +10,19 @@ final class Operations {
   final BackupOperations backups;
   final RotationOperations rotation;
   final AppDataOperations appData;
+  final SafetyCheck safety;
 
   @Inject
   Operations(
       NodeOperations node,
       BackupOperations backups,
       RotationOperations rotation,
-      AppDataOperations appData) {
+      AppDataOperations appData,
+      SafetyCheck safety) {
     this.node = node;
     this.backups = backups;
     this.rotation = rotation;
     this.appData = appData;
+    this.safety = safety;
   }
 }

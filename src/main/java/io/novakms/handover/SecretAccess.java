@@ -2,6 +2,8 @@ package io.novakms.handover;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.config.KmsConfig;
+import io.novakms.crypto.Sha256;
+import io.novakms.model.Hex;
 import io.novakms.model.Measurement;
 import io.novakms.model.Wallet;
 import java.util.ArrayList;
@@ -15,6 +17,7 @@ import java.util.stream.Stream;
 public record SecretAccess(KmsConfig.PeerAttestation policy, KmsConfig.Custody custody) {
   private static final String ANY_NODE = "any registered node";
   private static final int SIGNER_DIGITS = 12;
+  private static final int GROUP_DIGITS = 16;
 
   /**
    * Returns whether the node whose {@code /status} has this {@code node} object claims to give the
@@ -50,6 +53,15 @@ public record SecretAccess(KmsConfig.PeerAttestation policy, KmsConfig.Custody c
     return custodians == 0
         ? nodes
         : nodes + "; " + custody.threshold() + " of " + custodians + " custodians";
+  }
+
+  /** Returns a fingerprint of the custodians' keys, in any order; empty without custodians. */
+  public Optional<String> custodianGroup() {
+    return custody.custodians().stream()
+        .map(custodian -> custodian.publicKey().hex())
+        .sorted()
+        .reduce(String::concat)
+        .map(keys -> Sha256.hexOf(Hex.decode(keys)).substring(0, GROUP_DIGITS));
   }
 
   private String images() {

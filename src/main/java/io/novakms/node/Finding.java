@@ -8,7 +8,7 @@ import java.util.Locale;
 
 /**
  * Something that needs an operator's attention, as the node's page and {@code nova-kms cluster
- * status} show it. Findings are public, so none contains a secret or names an app.
+ * status} show it. Many findings are public, so none contains a secret or names an app.
  *
  * @param code names the kind of finding for programs
  * @param summary what is wrong; like the other texts, in whole sentences
@@ -22,17 +22,19 @@ public record Finding(
 
   /** How soon a finding must be acted on. */
   public enum Severity {
-    /** Requests fail or data is missing now. */
+    /** Requests fail, data is missing, or keys are exposed now. */
     CRITICAL,
     /** That may happen later. */
     WARNING
   }
 
-  static Finding critical(String code, String summary, String consequence, String nextStep) {
+  /** Creates a critical finding. */
+  public static Finding critical(String code, String summary, String consequence, String nextStep) {
     return new Finding(code, Severity.CRITICAL, summary, consequence, nextStep);
   }
 
-  static Finding warning(String code, String summary, String consequence, String nextStep) {
+  /** Creates a warning. */
+  public static Finding warning(String code, String summary, String consequence, String nextStep) {
     return new Finding(code, Severity.WARNING, summary, consequence, nextStep);
   }
 

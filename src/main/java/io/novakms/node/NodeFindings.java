@@ -16,7 +16,16 @@ public final class NodeFindings {
   private static final int PERCENT = 100;
   private static final String RENEW = "See 'Renew a certificate' in docs/guide/deploy.md.";
 
-  private static final Finding NO_CUSTODIANS =
+  /** The finding of a node that has {@code KMS_DEV_IDENTITY=true}. */
+  public static final Finding DEV_IDENTITY =
+      Finding.critical(
+          "dev_identity",
+          "KMS_DEV_IDENTITY is true.",
+          "Anyone who reaches the node can act as any app, without a signature.",
+          "Remove the setting and restart the node. If others could reach it, check the audit log for requests that the apps did not make.");
+
+  /** The finding of a node that has no {@code KMS_CUSTODIANS}. */
+  public static final Finding NO_CUSTODIANS =
       Finding.warning(
           "no_custodians",
           "There are no custodians.",
@@ -49,8 +58,11 @@ public final class NodeFindings {
 
   /** Returns the findings at the time of {@code now}, critical ones first. Reads only memory. */
   public static List<Finding> of(NodeObserver node, NodeSnapshot now, KmsConfig config) {
-    boolean needsCustodians =
-        config.secret().custody().custodians().isEmpty() && !node.vitals().isDevelopment();
+    boolean isProduction = !node.vitals().isDevelopment();
+    boolean needsCustodians = isProduction && !config.secret().custody().isOn();
+    // These findings are public. Only the node's page tells outsiders about this setting anyway.
+    boolean showsDevIdentity =
+        isProduction && config.auth().devIdentity() && config.http().console();
     return Stream.of(
             node.dataProblem().map(NodeFindings::lostJournal),
             when(now.standing().replaced().isPresent(), SECRET_REPLACED),
@@ -61,6 +73,7 @@ public final class NodeFindings {
             when(node.certificates().reloadFailed(), NOT_LOADED),
             when(node.certificates().unmonitored(), NOT_MONITORED),
             store(now.store()),
+            when(showsDevIdentity, DEV_IDENTITY),
             when(needsCustodians, NO_CUSTODIANS))
         .flatMap(Optional::stream)
         .sorted(Finding.BY_URGENCY)

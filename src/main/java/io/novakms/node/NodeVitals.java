@@ -8,8 +8,7 @@ import java.util.function.Supplier;
 /**
  * What an operator asks about a node first, besides its {@link NodeSnapshot}.
  *
- * @param isDevelopment whether the node is one of {@code nova-kms dev}, or lets apps in without a
- *     signature
+ * @param isDevelopment whether the node is one of {@code nova-kms dev}
  * @param lastBackup returns when this process last completed a backup
  * @param balance returns the wei in the node's wallet, without waiting; empty if that is unknown
  */

@@ -83,6 +83,13 @@ public final class OwnedContracts {
     return !code.equals("0x") && !code.startsWith("0xef0100");
   }
 
+  /** Returns how many signatures a Safe requires; empty if {@code contract} is not a Safe. */
+  public Optional<BigInteger> safeThreshold(Wallet contract) {
+    return askUnlessRefused(ContractRead.of(contract, "getThreshold"), Function.identity())
+        .filter(hex -> hex.matches("0x\\p{XDigit}{64}"))
+        .map(hex -> AbiReader.of(hex).number(0));
+  }
+
   /** The master secret's hash; empty where none is set. */
   public Optional<SecretHash> masterSecretHash() {
     byte[] hash = ask(kms.masterSecretHash(), hex -> AbiReader.of(hex).word(0));

@@ -49,9 +49,6 @@ public final class StatusGraph {
     WalletBalance balance =
         new WalletBalance(
             () -> registry.chain.balance(node.tee.wallet()), node.scheduler, node.ticker);
-    return new NodeVitals(
-        node.world.isDevelopment() || node.config.auth().devIdentity(),
-        backups::lastCompleted,
-        balance::wei);
+    return new NodeVitals(node.world.isDevelopment(), backups::lastCompleted, balance::wei);
   }
 }

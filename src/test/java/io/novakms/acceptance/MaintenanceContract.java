@@ -7,8 +7,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.acceptance.JmxAddress.Login;
+import io.novakms.admin.OpenJson;
 import io.novakms.crypto.StrictJson;
 import io.novakms.testing.ControlTool;
 import io.novakms.testing.ControlTool.Run;
@@ -54,6 +56,17 @@ interface MaintenanceContract extends NodeContract {
       assertThat((CompositeData[]) jmx.get("Peers")).isEmpty();
       assertThat((Long) ((CompositeData) jmx.get("Store")).get("keys")).isPositive();
       assertThat(((CompositeData) jmx.get("Limits")).get("tickSeconds")).isEqualTo(1L);
+    }
+  }
+
+  @Test
+  default void safetyCheckReadsTheServersVersionAndSetUp() throws JMException, IOException {
+    try (JmxNode jmx = asOperator()) {
+      JsonNode report = OpenJson.ofResult(jmx.invoke("checkSafety"));
+
+      assertThat(report.findValuesAsText("code")).doesNotContain("server_not_set_up");
+      assertThat(report.path("not_checked").toString())
+          .containsPattern("Whether (Payara|WildFly) \\d+\\.\\d+\\.\\d+");
     }
   }
 

@@ -28,7 +28,8 @@ final class AdminNode {
                 graph.bean(ClusterRestore.class),
                 graph.bean(AppCopier.class)),
             graph.bean(RotationOperations.class),
-            graph.bean(AppDataOperations.class));
+            graph.bean(AppDataOperations.class),
+            graph.bean(SafetyCheck.class));
     return Registration.of(
         server,
         NodeBean.of(

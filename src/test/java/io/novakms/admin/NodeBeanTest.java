@@ -331,7 +331,8 @@ class NodeBeanTest {
             "abortRotation",
             "appUsage",
             "checkAppDeletion",
-            "deleteAppData");
+            "deleteAppData",
+            "checkSafety");
     assertThat(info.getOperations())
         .allMatch(operation -> operation.getDescriptor().getFieldValue("openType") != null)
         .allMatch(operation -> operation.getImpact() == MBeanOperationInfo.ACTION);

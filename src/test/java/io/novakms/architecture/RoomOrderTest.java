@@ -58,6 +58,7 @@ class RoomOrderTest {
           "sync.process",
           "budget",
           "node",
+          "safety",
           "metrics",
           "transport",
           "wiring",

@@ -97,6 +97,16 @@ class InitCommandTest {
   }
 
   @Test
+  void warnsAboutUnsafeSettingsAndSaysWhatTheKeyFilesGiveAway() {
+    TestShell.Result result =
+        shell.run("init", node, "--dev-ca", ca, "--set=KMS_DEV_IDENTITY=true", "--json");
+
+    assertThat(result.json().path("findings").findValuesAsText("code"))
+        .containsExactly("dev_identity", "no_custodians", "private_peers");
+    assertThat(result.err()).contains("Warning (dev_identity)", "can fetch the master secret");
+  }
+
+  @Test
   void portsOfSetAreConsecutiveUnlessTheyTurnAListenerOff() {
     Path second = directory.resolve("second");
 

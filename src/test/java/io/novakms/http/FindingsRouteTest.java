@@ -30,10 +30,28 @@ class FindingsRouteTest extends ServedNode {
   }
 
   @Test
-  void developmentNodeNeedsNoCustodians() {
+  void developmentIdentityIsAFindingAndHidesNoOther() {
     serve(Map.of("KMS_DEV_IDENTITY", "true"));
 
-    assertThat(findings()).isEmpty();
+    assertThat(findings().findValuesAsText("code"))
+        .containsExactly("dev_identity", "no_custodians");
+  }
+
+  @Test
+  void statusDoesNotAdvertiseUnsafeSettings() {
+    serve(
+        Map.of(
+            "KMS_DEV_IDENTITY",
+            "true",
+            "KMS_CONSOLE",
+            "false",
+            "KMS_WRITE_CONCERN",
+            "local",
+            "KMS_TRUSTED_PROXIES",
+            "0.0.0.0/0"));
+
+    assertThat(get("/status").at("/node/findings").findValuesAsText("code"))
+        .containsExactly("no_custodians");
   }
 
   @ParameterizedTest

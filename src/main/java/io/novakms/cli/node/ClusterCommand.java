@@ -7,6 +7,6 @@ import picocli.CommandLine.Command;
     name = "cluster",
     description = "Inspect all nodes together, and replace one safely.",
     synopsisSubcommandLabel = "COMMAND",
-    subcommands = {ClusterStatusCommand.class, ReplaceCommand.class},
+    subcommands = {ClusterStatusCommand.class, ClusterCheckCommand.class, ReplaceCommand.class},
     footer = "  nova-kms cluster status --settings cluster.env")
 public final class ClusterCommand {}

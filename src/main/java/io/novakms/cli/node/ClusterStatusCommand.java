@@ -94,7 +94,8 @@ final class ClusterStatusCommand extends Subcommand {
             .put("serving", serving)
             .put("majority", staleSince.isEmpty() ? view.majority() : null);
     json.put("members_as_of", staleSince.map(Instant::toString).orElse(null));
-    json.put("secret_access", staleSince.isEmpty() ? view.secretAccess() : "unknown");
+    json.put(
+        "secret_access", staleSince.isEmpty() ? SecretAccessUnion.of(view.members()) : "unknown");
     ArrayNode members = json.putArray("members");
     view.members().forEach(member -> members.add(json(member)));
     ArrayNode links = json.putArray("broken_links");

@@ -2,7 +2,6 @@ package io.novakms.cli.node;
 
 import io.novakms.cli.ClusterNodes;
 import io.novakms.cli.LastKnownNodes;
-import io.novakms.handover.SecretAccess;
 import io.novakms.model.Majority;
 import io.novakms.model.Wallet;
 import io.novakms.registry.ChainSnapshot;
@@ -54,7 +53,8 @@ record ClusterView(List<MemberReport> members) {
     return new ClusterView(asked.stream().map(CompletableFuture::join).toList());
   }
 
-  private static CompletableFuture<MemberReport> inParallel(Supplier<MemberReport> question) {
+  /** Runs {@code question} on a thread of its own. */
+  static <T> CompletableFuture<T> inParallel(Supplier<T> question) {
     return CompletableFuture.supplyAsync(question, task -> new Thread(task).start());
   }
 
@@ -75,33 +75,6 @@ record ClusterView(List<MemberReport> members) {
   /** Returns the member with {@code wallet}. */
   Optional<MemberReport> member(Wallet wallet) {
     return members.stream().filter(member -> member.wallet().equals(wallet)).findFirst();
-  }
-
-  /** Returns who can obtain the master secret from the members that serve, as they report it. */
-  String secretAccess() {
-    List<MemberReport> serving = members.stream().filter(MemberReport::serves).toList();
-    if (serving.isEmpty()) {
-      return "unknown, because no member serves";
-    }
-    Optional<MemberReport> weakest =
-        serving.stream()
-            .filter(member -> !SecretAccess.isRestrictedAt(member.status().path("node")))
-            .findFirst();
-    if (weakest.isPresent()) {
-      return accessAt(weakest.get());
-    }
-    String access =
-        serving.stream().map(ClusterView::accessAt).distinct().collect(Collectors.joining("; or "));
-    return members.stream().allMatch(MemberReport::isRunning)
-        ? access
-        : access + " (unknown for the members that did not answer)";
-  }
-
-  private static String accessAt(MemberReport member) {
-    return member
-        .status()
-        .at("/node/attestation/secret_access")
-        .asText(SecretAccess.through(member.wallet()));
   }
 
   /** Returns the number of members that a write needs. */

@@ -7,37 +7,57 @@ import io.novakms.cli.Output;
 import io.novakms.node.ClusterFindings;
 import io.novakms.node.ClusterFindings.Member;
 import io.novakms.node.Finding;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
-/** The findings of {@code cluster status}. One that several members report is listed once. */
+/** The findings of a cluster. One that several members report is listed once. */
 final class FindingsReport {
   private final ClusterView view;
 
   /** The URLs of the members that report each finding; none if it is about the whole cluster. */
-  private final Map<Finding, List<String>> reporters = new LinkedHashMap<>();
+  private final Map<Finding, Set<String>> reporters = new LinkedHashMap<>();
 
   FindingsReport(ClusterCheck check) {
     this.view = check.view();
     // A majority can't be counted among members that may have changed.
     if (check.staleSince().isEmpty()) {
-      ClusterFindings.of(view.members().stream().map(this::seen).toList())
-          .forEach(finding -> reporters.put(finding, new ArrayList<>()));
+      ClusterFindings.of(view.members().stream().map(this::seen).toList()).forEach(this::add);
     }
     for (MemberReport member : view.members()) {
-      for (JsonNode finding : member.findings()) {
-        reporters
-            .computeIfAbsent(Finding.parse(finding), any -> new ArrayList<>())
-            .add(member.url());
-      }
+      addAll(member.findings(), member.url());
     }
   }
 
+  /** Adds a finding about the whole cluster. */
+  void add(Finding finding) {
+    reporters.putIfAbsent(finding, new LinkedHashSet<>());
+  }
+
+  /** Adds the findings that the member at {@code url} reports. */
+  void addAll(JsonNode findings, String url) {
+    for (JsonNode finding : findings) {
+      reporters.computeIfAbsent(Finding.parse(finding), any -> new LinkedHashSet<>()).add(url);
+    }
+  }
+
+  /** Removes the findings that have one of {@code codes}, and returns them as JSON. */
+  ArrayNode waive(Set<String> codes) {
+    List<Finding> waived = sorted().stream().filter(one -> codes.contains(one.code())).toList();
+    ArrayNode json = json(waived);
+    waived.forEach(reporters::remove);
+    return json;
+  }
+
   ArrayNode json() {
+    return json(sorted());
+  }
+
+  private ArrayNode json(List<Finding> findings) {
     ArrayNode all = Output.object().arrayNode();
-    for (Finding finding : sorted()) {
+    for (Finding finding : findings) {
       ObjectNode json = finding.json();
       reporters.get(finding).forEach(json.putArray("nodes")::add);
       all.add(json);
@@ -54,6 +74,7 @@ final class FindingsReport {
       }
       output.line("  Consequence: " + finding.consequence());
       output.line("  Next step: " + finding.nextStep());
+      output.line("  Code: " + finding.code());
     }
     List<String> older =
         view.members().stream()

@@ -9,7 +9,8 @@ interface NodeAccess extends AutoCloseable {
   /** Returns the time limit for {@code operation}, which is somewhat more than the node's own. */
   static Duration timeLimit(AdminOperation operation) {
     return switch (operation) {
-      case STATUS, TICK, RESUME, LOST, READ_OLDER_JOURNAL, USE_SECRET -> Duration.ofSeconds(30);
+      case STATUS, TICK, RESUME, LOST, READ_OLDER_JOURNAL, USE_SECRET, CHECK_SAFETY ->
+          Duration.ofSeconds(30);
       case PUSH, PULL, DOWNLOAD, APP_USAGE, CHECK_APP_DELETION -> Duration.ofSeconds(90);
       case ROTATE_CHECK, ROTATE_PREPARE, ROTATE_CONFIRM, ROTATE_ABORT -> Duration.ofMinutes(3);
       case DRAIN, BACKUP, BACKUP_AND_PRUNE, CHECK_BACKUP, UPLOAD, DELETE_APP_DATA ->

@@ -114,7 +114,8 @@ public final class StatusResponse {
         .with("predecessors", texts(policy.older().predecessors()))
         .with("refused_measurements", texts(policy.older().refused()))
         .with("legacy_handover", policy.older().legacyHandover())
-        .with("secret_access", handover.access().describe(exposing));
+        .with("secret_access", handover.access().describe(exposing))
+        .with("custodian_group", handover.access().custodianGroup());
   }
 
   private static List<String> texts(List<Measurement> images) {

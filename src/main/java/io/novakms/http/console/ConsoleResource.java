@@ -119,7 +119,9 @@ public class ConsoleResource {
         .with(
             "problems",
             Stream.concat(observer.urlProblem().stream(), observer.dataProblem().stream()).toList())
-        .with("vitals", ConsoleVitals.of(observer.vitals(), observer.certificates(), requests))
+        .with(
+            "vitals",
+            ConsoleVitals.of(observer.vitals(), config, observer.certificates(), requests))
         .json();
   }
 

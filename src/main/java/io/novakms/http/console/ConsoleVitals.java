@@ -1,5 +1,6 @@
 package io.novakms.http.console;
 
+import io.novakms.config.KmsConfig;
 import io.novakms.http.api.Facts;
 import io.novakms.metrics.RecentRequests;
 import io.novakms.node.CertificateStatus;
@@ -18,9 +19,12 @@ final class ConsoleVitals {
    *     backup is then left out too
    */
   static Facts of(
-      NodeVitals node, CertificateStatus certificate, Optional<RecentRequests.Totals> requests) {
+      NodeVitals node,
+      KmsConfig config,
+      CertificateStatus certificate,
+      Optional<RecentRequests.Totals> requests) {
     return new Facts()
-        .with("development", node.isDevelopment())
+        .with("development", node.isDevelopment() || config.auth().devIdentity())
         .with("requests", requests.map(ConsoleVitals::requests))
         .with(
             "backup",

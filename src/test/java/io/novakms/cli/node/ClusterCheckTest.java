@@ -4,9 +4,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.novakms.caller.NodeAddress;
 import io.novakms.cli.Output;
+import io.novakms.crypto.CryptoProviders;
+import io.novakms.devnet.DevChain;
+import io.novakms.model.TeePublicKey;
 import io.novakms.node.Finding;
+import io.novakms.safety.Inspection;
+import io.novakms.tee.TeeKeys;
 import io.novakms.testing.Members;
+import java.net.URI;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -120,6 +128,82 @@ class ClusterCheckTest {
 
     assertThat(findings().findValuesAsText("code")).containsExactly("members_down");
     assertThat(findings().at("/0/consequence").asText()).contains("Once they stop: Writes fail");
+  }
+
+  @Test
+  void secretAccessNamesTheCustodiansThatTheFirstMemberLacks() {
+    access(0, "any registered node", null);
+    access(1, "any registered node; 2 of 3 custodians", "a");
+    access(2, "any registered node; 2 of 3 custodians", "a");
+
+    assertThat(SecretAccessUnion.of(members))
+        .isEqualTo("any registered node; 2 of 3 custodians of https://node-1, https://node-2");
+  }
+
+  @Test
+  void secretAccessKeepsGroupsOfOneSizeApartAndCountsClosedAndSilentMembers() {
+    access(0, "any registered node; 2 of 3 custodians", "a");
+    access(1, "any registered node; 2 of 3 custodians", "b");
+    node(1).put("service_available", false).put("master_secret_initialized", true);
+    members.set(2, MemberReport.silent(Members.wallet(3), "https://node-2", "no route"));
+
+    assertThat(SecretAccessUnion.of(members))
+        .contains("custodians of https://node-0; 2 of 3 custodians of https://node-1 (unknown");
+  }
+
+  @Test
+  void secretAccessNamesEveryMembersImagesAndSharedCustodiansOnce() {
+    for (int i = 0; i < members.size(); i++) {
+      access(i, "image " + i % 2 + "; 2 of 3 custodians", "a")
+          .put("policy", "require")
+          .put("legacy_handover", false);
+    }
+
+    assertThat(SecretAccessUnion.of(members)).isEqualTo("image 0; or image 1; 2 of 3 custodians");
+  }
+
+  @Test
+  void safetyCheckFindsABrokenLinkAndAMemberInGrace() {
+    broken.add(new BrokenLinks.Link(members.get(0), members.get(1)));
+    node(2).put("grace_left_ms", 1000);
+    Inspection found = new Inspection();
+
+    new ClusterRules(List.of(), found).checkConnections(check);
+
+    assertThat(found.findings()).map(Finding::code).containsExactly("in_grace", "link_broken");
+  }
+
+  @Test
+  void safetyCheckFindsUnsafeRecords() {
+    TeePublicKey key = TeeKeys.generate(CryptoProviders.available()).envelopeKeys().publicKey();
+    NodeAddress node = new NodeAddress(URI.create("http://kms.example"), DevChain.OWNER, key);
+    Inspection found = new Inspection();
+
+    new ClusterRules(List.of(), found).checkRecords(List.of(node));
+
+    assertThat(found.findings())
+        .map(Finding::code)
+        .containsExactly("node_key_public", "few_members", "node_without_tls");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"3600, 0", "3601, 1", ", 1"})
+  void backupCountsUpToItsMaximumAge(Integer seconds, int findings) {
+    ObjectNode report = Output.object().put("backup_age_seconds", seconds);
+    report.putArray("findings");
+    Inspection found = new Inspection();
+
+    new ClusterRules(List.of(new MemberSafety("https://node-0", report, "")), found)
+        .checkReports(Duration.ofHours(1));
+
+    assertThat(found.findings()).hasSize(findings);
+  }
+
+  private ObjectNode access(int index, String line, String group) {
+    return node(index)
+        .putObject("attestation")
+        .put("secret_access", line)
+        .put("custodian_group", group);
   }
 
   private JsonNode findings() {

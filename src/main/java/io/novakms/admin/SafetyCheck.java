@@ -1,0 +1,94 @@
+package io.novakms.admin;
+
+import static io.novakms.admin.Shown.LONG;
+import static io.novakms.admin.Shown.STRING;
+import static io.novakms.admin.Shown.WORD;
+import static io.novakms.admin.Shown.all;
+
+import io.novakms.config.KmsConfig;
+import io.novakms.node.Finding;
+import io.novakms.node.NodeFindings;
+import io.novakms.node.NodeObserver;
+import io.novakms.node.NodeSnapshot;
+import io.novakms.safety.Inspection;
+import io.novakms.safety.KeyFileRules;
+import io.novakms.safety.ProcessRules;
+import io.novakms.safety.SettingRules;
+import io.novakms.safety.SharedSettings;
+import io.novakms.wiring.server.ServerRules;
+import jakarta.enterprise.context.Dependent;
+import jakarta.inject.Inject;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** One node's part of {@code nova-kms cluster check}. Only operators may see the result. */
+@Dependent
+final class SafetyCheck {
+  private static final Shown<Finding> FINDING =
+      new Fields<Finding>()
+          .with("code", STRING.of(Finding::code))
+          .with("severity", WORD.of(Finding::severity))
+          .with("summary", STRING.of(Finding::summary))
+          .with("consequence", STRING.of(Finding::consequence))
+          .with("nextStep", STRING.of(Finding::nextStep))
+          .as("FindingData");
+
+  private static final Shown<Map.Entry<String, String>> SETTING =
+      new Fields<Map.Entry<String, String>>()
+          .with("name", STRING.of(Map.Entry::getKey))
+          .with("value", STRING.of(Map.Entry::getValue))
+          .as("SettingData");
+
+  static final Shown<Report> REPORT =
+      new Fields<Report>()
+          .with("findings", all(FINDING).of(Report::findings))
+          .with("notChecked", all(STRING).of(Report::unchecked))
+          .with("settings", all(SETTING).of(report -> report.settings().entrySet()))
+          .with(
+              "backupAgeSeconds", LONG.maybe(report -> report.backupAge().map(Duration::toSeconds)))
+          .as("SafetyData");
+
+  private final NodeObserver node;
+  private final KmsConfig config;
+
+  /**
+   * The result.
+   *
+   * @param settings the settings that all members must share
+   * @param backupAge the time since this process last saved a complete backup
+   */
+  record Report(
+      List<Finding> findings,
+      List<String> unchecked,
+      Map<String, String> settings,
+      Optional<Duration> backupAge) {}
+
+  @Inject
+  SafetyCheck(NodeObserver node, KmsConfig config) {
+    this.node = node;
+    this.config = config;
+  }
+
+  Report run() {
+    NodeSnapshot now = node.snapshot();
+    Inspection found = new Inspection();
+    NodeFindings.of(node, now, config).forEach(found::add);
+    SettingRules.check(config, node.vitals().isDevelopment()).forEach(found::add);
+    ServerRules.check(found);
+    if (config.inEnclave()) {
+      found.skip("That only the front reaches the enclave, and no other cluster has its signer.");
+    } else {
+      boolean isPod = System.getenv("KUBERNETES_SERVICE_HOST") != null;
+      KeyFileRules.check(config.tee().keystore(), Path.of("/etc/nova-kms"), isPod, found);
+      new ProcessRules(Path.of("/"), found).check();
+    }
+    return new Report(
+        found.findings(),
+        found.unchecked(),
+        SharedSettings.of(config),
+        node.vitals().lastBackup().get().map(saved -> Duration.between(saved, now.takenAt())));
+  }
+}

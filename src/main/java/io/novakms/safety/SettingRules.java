@@ -1,0 +1,183 @@
+package io.novakms.safety;
+
+import io.novakms.config.KmsConfig;
+import io.novakms.model.Wallet;
+import io.novakms.model.WriteConcern;
+import io.novakms.node.Finding;
+import io.novakms.node.NodeFindings;
+import java.net.URI;
+import java.util.List;
+import java.util.Locale;
+import java.util.stream.Stream;
+
+/** Finds the unsafe settings of one node. No finding quotes a secret or a provider's URL. */
+public final class SettingRules {
+  private static final int MIN_PROVIDERS = 3;
+  private static final String CHAIN_PAGE = "docs/design/chain.md#settings-for-a-public-chain.";
+
+  private final KmsConfig config;
+  private final Inspection found = new Inspection();
+
+  private SettingRules(KmsConfig config) {
+    this.config = config;
+  }
+
+  /**
+   * Returns the findings, critical ones first.
+   *
+   * @param isDevelopment whether {@code nova-kms dev} runs the node, which then needs neither
+   *     custodians nor signatures
+   */
+  public static List<Finding> check(KmsConfig config, boolean isDevelopment) {
+    SettingRules rules = new SettingRules(config);
+    if (!isDevelopment) {
+      rules.checkProduction();
+    }
+    rules.checkSecret();
+    rules.checkData();
+    rules.checkAccess();
+    rules.checkChain();
+    return rules.found.findings();
+  }
+
+  private void checkProduction() {
+    if (config.auth().devIdentity()) {
+      found.add(NodeFindings.DEV_IDENTITY);
+    }
+    if (!config.secret().custody().isOn()) {
+      found.add(NodeFindings.NO_CUSTODIANS);
+    }
+  }
+
+  private void checkSecret() {
+    KmsConfig.Secret secret = config.secret();
+    if (secret.seed().isPresent()) {
+      found.warn(
+          "seed_set",
+          "MASTER_SECRET_HEX is set.",
+          "Anyone who reads the node's settings has the master secret.",
+          "Remove it once the cluster serves. Without custodians, keep a copy offline.");
+    }
+    if (config.inEnclave() && !secret.attestation().older().tiedOnly()) {
+      found.warn(
+          "trust_not_strict",
+          "The enclave does not have KMS_TRUST=strict.",
+          "Its settings may let the registry's owner obtain or replace the master secret.",
+          "Make the cluster strict. See docs/guide/verify.md.");
+    }
+    if (!config.inEnclave() && config.tee().keystorePassword().isEmpty()) {
+      found.warn(
+          "no_keystore_password",
+          "KMS_KEYSTORE_PASSWORD is not set.",
+          "Anyone who reads the key store can obtain the master secret.",
+          "Replace the node with one that has a password. See docs/guide/members.md.");
+    }
+    if (!secret.continuity().asks() && secret.continuity().origin().isEmpty()) {
+      found.warn(
+          "new_secret_accepted",
+          "KMS_NEW_SECRET is accept.",
+          "An unrelated master secret can replace every key without an operator's consent.",
+          "Set KMS_NEW_SECRET=ask, or KMS_SECRET_ORIGIN.");
+    }
+  }
+
+  private void checkData() {
+    WriteConcern concern = config.writes().concern();
+    if (concern.atLeast(WriteConcern.MAJORITY) != concern) {
+      found.warn(
+          "weak_write_concern",
+          "KMS_WRITE_CONCERN is " + concern.code() + ".",
+          "The loss of a minority of the nodes can lose acknowledged writes.",
+          "Set it to majority.");
+    }
+    if (config.dataDir().isEmpty()) {
+      found.warn(
+          "no_journal",
+          "KMS_DATA_DIR is not set.",
+          "If all nodes stop at once, every write since the last backup is lost.",
+          "Set it to a directory that survives restarts.");
+    }
+    if (!config.secret().continuity().asksIfEmpty()) {
+      found.warn(
+          "empty_start_accepted",
+          "KMS_EMPTY_START is accept.",
+          "A cluster that has lost all data can open and report every value as absent.",
+          "Set KMS_EMPTY_START=ask.");
+    }
+  }
+
+  private void checkAccess() {
+    KmsConfig.Auth auth = config.auth();
+    Stream.concat(auth.operators().stream(), auth.backupOperators().stream())
+        .filter(PublishedKeys::contains)
+        .map(SettingRules::publicOperator)
+        .forEach(found::add);
+    if (auth.trustedProxies().stream().anyMatch(Networks::isWide)) {
+      found.warn(
+          "proxies_open",
+          "KMS_TRUSTED_PROXIES includes a large part of the internet.",
+          "Clients can forge their addresses for rate limits, metrics and the audit log.",
+          "List only your reverse proxies.");
+    }
+    KmsConfig.Metrics metrics = config.metrics();
+    if (metrics.enabled()
+        && metrics.token().isEmpty()
+        && metrics.allowed().stream().anyMatch(Networks::isWide)) {
+      found.warn(
+          "metrics_open",
+          "KMS_METRICS_ALLOW includes a large part of the internet.",
+          "Outsiders can watch the node's traffic and storage.",
+          "List only the scraper, or set KMS_METRICS_TOKEN.");
+    }
+    if (config.peers().allowPrivateAddresses()) {
+      found.warn(
+          "private_peers",
+          "KMS_ALLOW_PRIVATE_PEERS is true.",
+          "A registered URL can make the node send requests into its private network.",
+          "Remove the setting, unless the cluster is in one private network.");
+    }
+  }
+
+  private static Finding publicOperator(Wallet wallet) {
+    return Finding.critical(
+        "operator_key_public",
+        "The private key of the operator " + wallet + " is public.",
+        "Anyone can act as that operator.",
+        "Replace it in KMS_OPERATORS and KMS_BACKUP_OPERATORS.");
+  }
+
+  private void checkChain() {
+    KmsConfig.Chain chain = config.chain();
+    List<URI> remote = chain.urls().stream().filter(url -> !Networks.isPrivate(url)).toList();
+    long hosts =
+        chain.urls().stream().map(url -> url.getHost().toLowerCase(Locale.ROOT)).distinct().count();
+    if (!remote.isEmpty() && hosts < MIN_PROVIDERS) {
+      found.warn(
+          "few_providers",
+          "NODE_URL has fewer than three different hosts.",
+          "One provider can stop the node, and a sole provider can invent members and apps.",
+          "Use three independent providers, unless this is your own chain node or light client.");
+    }
+    if (remote.stream().anyMatch(Networks::isUnencrypted)) {
+      found.warn(
+          "provider_without_tls",
+          "NODE_URL has a remote provider without TLS.",
+          "Anyone on the network path can answer in that provider's place.",
+          "Use its https URL.");
+    }
+    if (chain.maxAge().isZero()) {
+      found.warn(
+          "no_max_block_age",
+          "CHAIN_MAX_AGE_SECONDS is 0.",
+          "A provider that is stuck at an old block hides every later revocation.",
+          "Choose a value from " + CHAIN_PAGE);
+    }
+    if (chain.confirmations() == 0) {
+      found.warn(
+          "no_confirmations",
+          "CHAIN_CONFIRMATIONS is 0.",
+          "The node acts on blocks that a reorganization can undo.",
+          "Unless every block is final, choose a value from " + CHAIN_PAGE);
+    }
+  }
+}

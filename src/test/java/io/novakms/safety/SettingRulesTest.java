@@ -1,0 +1,118 @@
+package io.novakms.safety;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.novakms.config.KmsConfig;
+import io.novakms.crypto.CryptoProviders;
+import io.novakms.dev.NodeSettings;
+import io.novakms.node.Finding;
+import io.novakms.tee.TeeKeys;
+import io.novakms.testing.TestCustodians;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class SettingRulesTest {
+  private final Map<String, String> settings = new HashMap<>(new TestCustodians().asSettings());
+
+  SettingRulesTest() {
+    set("NOVA_APP_REGISTRY_ADDRESS=0x" + "11".repeat(20));
+    set("KMS_REGISTRY_ADDRESS=0x" + "22".repeat(20));
+    set("KMS_APP_ID=1 IN_ENCLAVE=false KMS_KEYSTORE_PASSWORD=hidden KMS_DATA_DIR=data");
+    set("KMS_NEW_SECRET=ask KMS_EMPTY_START=ask CHAIN_CONFIRMATIONS=2 CHAIN_MAX_AGE_SECONDS=60");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          dev_identity | KMS_DEV_IDENTITY=yes
+          no_custodians | KMS_CUSTODIANS= KMS_CUSTODY_THRESHOLD=
+          seed_set | MASTER_SECRET_HEX=5a5a5a5a5a5a5a5a5a5a5a5a5a5a5a5a5a5a5a5a5a5a5a5a5a5a5a5a5a5a5a5a
+          trust_not_strict | IN_ENCLAVE=true KMS_KEYSTORE_PASSWORD=
+          no_keystore_password | KMS_KEYSTORE_PASSWORD=
+          new_secret_accepted | KMS_NEW_SECRET=
+          empty_start_accepted | KMS_EMPTY_START=
+          weak_write_concern | KMS_WRITE_CONCERN=local
+          weak_write_concern | KMS_WRITE_CONCERN=one
+          no_journal | KMS_DATA_DIR=
+          operator_key_public | KMS_OPERATORS=0xf39Fd6e51aad88F6F4ce6aB8827279cffFb92266
+          operator_key_public | KMS_BACKUP_OPERATORS=0x7e5f4552091a69125d5dfcb7b8c2659029395bdf
+          proxies_open | KMS_TRUSTED_PROXIES=0.0.0.0/0
+          proxies_open | KMS_TRUSTED_PROXIES=0.0.0.0/1,128.0.0.0/1
+          proxies_open | KMS_TRUSTED_PROXIES=10.0.0.0/7
+          metrics_open | KMS_METRICS_ALLOW=127.0.0.1,::/0
+          private_peers | KMS_ALLOW_PRIVATE_PEERS=true
+          few_providers | NODE_URL=https://a.example/hidden,https://A.example/2,https://b.example
+          provider_without_tls | NODE_URL=http://a.example/hidden,https://b.example,https://c.example
+          no_max_block_age | CHAIN_MAX_AGE_SECONDS=0
+          no_confirmations | CHAIN_CONFIRMATIONS=0
+          """)
+  void unsafeSettingHasOneDocumentedFindingWithoutSecrets(String code, String changes)
+      throws IOException {
+    set(changes);
+
+    List<Finding> found = SettingRules.check(config(), false);
+
+    assertThat(found).map(Finding::code).containsExactly(code);
+    assertThat(found + " " + SharedSettings.of(config())).doesNotContain("hidden", "5a5a5a5a5a");
+    assertThat(Files.readString(Path.of("docs/reference/findings.md"))).contains("`" + code + "`");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "KMS_WRITE_CONCERN=all",
+        "KMS_TRUSTED_PROXIES=10.0.0.0/8,fd00::/8,203.0.113.0/24",
+        "KMS_METRICS_ALLOW=0.0.0.0/0 KMS_METRICS_TOKEN=0123456789abcdef",
+        "KMS_METRICS_ALLOW=0.0.0.0/0 KMS_METRICS=false",
+        "NODE_URL=http://[::1]:8545,http://localhost:8546",
+        "NODE_URL=https://a.example,https://b.example,http://10.0.0.5"
+      })
+  void safeSettingHasNoFinding(String changes) {
+    set(changes);
+
+    assertThat(SettingRules.check(config(), false)).isEmpty();
+  }
+
+  @Test
+  void developmentNodeNeedsNeitherSignaturesNorCustodians() {
+    set("KMS_DEV_IDENTITY=true KMS_CUSTODIANS= KMS_CUSTODY_THRESHOLD=");
+
+    assertThat(SettingRules.check(config(), true)).isEmpty();
+  }
+
+  @Test
+  void orderAndUnitsAreNotADifferenceButACustodiansKeyIs() {
+    Map<String, String> before = SharedSettings.of(config());
+    List<String> custodians = Arrays.asList(settings.get("KMS_CUSTODIANS").split(", *"));
+    Collections.reverse(custodians);
+    set("CHAIN_MAX_AGE_SECONDS=1m KMS_CUSTODIANS=" + String.join(",", custodians));
+    assertThat(SharedSettings.of(config())).isEqualTo(before);
+
+    String key = TeeKeys.generate(CryptoProviders.available()).envelopeKeys().publicKey().hex();
+    set("KMS_CUSTODIANS=" + String.join(",", custodians).replaceFirst("=\\w+", "=" + key));
+    assertThat(SharedSettings.of(config())).isNotEqualTo(before);
+  }
+
+  private void set(String changes) {
+    for (String change : changes.split(" ")) {
+      String[] parts = change.split("=", 2);
+      settings.compute(parts[0], (name, old) -> parts[1].isEmpty() ? null : parts[1]);
+    }
+  }
+
+  private KmsConfig config() {
+    return NodeSettings.load(settings).config();
+  }
+}
