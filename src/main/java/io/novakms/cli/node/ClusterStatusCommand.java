@@ -62,6 +62,10 @@ final class ClusterStatusCommand extends Subcommand {
         .result(
             json,
             () -> {
+              if (KubernetesNames.hideAll(check.view().members())) {
+                KubernetesNames.explain(check.view().members(), output());
+                return;
+              }
               print(json, check.view());
               findings.print(output());
             });
