@@ -93,8 +93,8 @@ public final class Main {
             .setUsageHelpWidth(HELP_WIDTH)
             .setOut(new PrintWriter(shell.out(), true))
             .setErr(new PrintWriter(shell.err(), true))
-            .setParameterExceptionHandler((e, typed) -> misused(e))
-            .setExecutionExceptionHandler((e, failed, parsed) -> failed(e, failed.getErr()));
+            .setParameterExceptionHandler((e, typed) -> misused(e, typed))
+            .setExecutionExceptionHandler((e, failed, parsed) -> failed(e, failed));
     Map<String, String> codes = new LinkedHashMap<>();
     Stream.of(ExitCode.values()).forEach(code -> codes.put("  " + code.number(), code.meaning()));
     line.getCommandSpec().usageMessage().exitCodeListHeading("%nExit codes:%n").exitCodeList(codes);
@@ -127,7 +127,7 @@ public final class Main {
     };
   }
 
-  private static int misused(ParameterException e) {
+  private static int misused(ParameterException e, String[] typed) {
     CommandLine command = e.getCommandLine();
     PrintWriter err = command.getErr();
     if (!command.getSubcommands().isEmpty() && !(e instanceof UnmatchedArgumentException)) {
@@ -138,7 +138,19 @@ public final class Main {
       UnmatchedArgumentException.printSuggestions(e, err);
       err.println("See '" + command.getCommandSpec().qualifiedName() + " --help'.");
     }
+    // Parsing may have stopped before it reached the option.
+    if (Stream.of(typed).takeWhile(word -> !word.equals("--")).anyMatch("--json"::equals)) {
+      err.println(JsonError.of(e, ExitCode.FAILED));
+    }
     return ExitCode.FAILED.number();
+  }
+
+  private static int failed(Exception e, CommandLine command) {
+    int status = failed(e, command.getErr());
+    if (NovaKmsCommand.of(command.getCommandSpec()).output().isJson()) {
+      command.getErr().println(JsonError.of(e, ExitCode.of(e)));
+    }
+    return status;
   }
 
   private static int failed(Exception e, PrintWriter err) {
