@@ -45,6 +45,9 @@ final class RegisterCommand extends RegistryCommand.Change {
   @Option(names = "--node", paramLabel = "URL", description = "A running node to ask for its keys.")
   private URI node;
 
+  @Option(names = "--if-new", description = "Succeed if the instance is already registered.")
+  private boolean ifNew;
+
   @Option(names = "--url", paramLabel = "URL", description = RegistryCommand.URL)
   private URI url;
 

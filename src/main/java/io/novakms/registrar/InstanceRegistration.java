@@ -109,7 +109,7 @@ record InstanceRegistration(
               + app.id()
               + ". Check --app, or remove the wallet first");
     }
-    if (!namesVersion() && wallets == 1) {
+    if (!namesVersion() && wallets == 1 && !arguments.has("--if-new")) {
       throw new ToolException(
           already(known)
               + ": update changes a node's URL and key, and register --version moves a wallet to"
