@@ -190,7 +190,7 @@ paths:
               [status, tick, push, pull, drain, resume, lost, backup, restore, download, upload,
                restore_older, read_older_journal, rotate_check, rotate_prepare, rotate_confirm,
                rotate_abort, use_secret, app_usage, check_app_deletion, delete_app_data,
-               backup_and_prune, check_backup, restore_app]
+               backup_and_prune, check_backup, restore_app, check_safety]
       requestBody:
         content:
           application/json:
@@ -2883,6 +2883,10 @@ components:
         records:
           description: The number of records so far.
           type: integer
+        findings:
+          description: For `check_safety`, the node's findings, including those that are not public.
+          type: array
+          items: {$ref: "#/components/schemas/Finding"}
         generations:
           description: For `download`, the digits by which names of backups refer to this cluster.
           type: array
@@ -4697,7 +4701,7 @@ components:
       properties:
         code: {description: The kind of finding. Later releases may add kinds, type: string}
         severity:
-          description: Whether requests fail or data is missing now, or that may happen later
+          description: Whether requests fail, data is missing or keys are exposed now, or may be later
           type: string
           enum: [critical, warning]
         summary: {description: What is wrong, type: string}
@@ -4790,6 +4794,9 @@ components:
             Who can obtain the master secret, in one line for people. It considers this node's
             settings, and the members that say that they serve with weaker ones
           type: string
+        custodian_group:
+          description: A fingerprint of the custodians' public keys; null without custodians
+          type: [string, "null"]
     StatusResponse.ChainView:
       description: The chain.
       type: object
