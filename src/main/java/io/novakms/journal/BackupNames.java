@@ -2,14 +2,17 @@ package io.novakms.journal;
 
 import io.novakms.crypto.MasterSecret;
 import io.novakms.model.SecretHash;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
+import java.time.format.DateTimeParseException;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -26,7 +29,8 @@ public final class BackupNames {
   private static final int SECRET_DIGITS = 8;
   private static final String INCOMPLETE = "-incomplete";
   private static final Pattern GENERATED =
-      Pattern.compile("backup-\\d{8}-\\d{6}-\\d{3}(?:-incomplete)?-([0-9a-f]{8})\\.backup");
+      Pattern.compile(
+          "backup-(?<time>\\d{8}-\\d{6}-\\d{3})(?:-incomplete)?-(?<secret>[0-9a-f]{8})\\.backup");
 
   private BackupNames() {}
 
@@ -75,7 +79,7 @@ public final class BackupNames {
     int keptWithRecords = 1;
     for (String name : names.stream().sorted(Comparator.reverseOrder()).toList()) {
       Matcher parts = GENERATED.matcher(name);
-      if (name.equals(latest) || !parts.matches() || !generations.contains(parts.group(1))) {
+      if (name.equals(latest) || !parts.matches() || !generations.contains(parts.group("secret"))) {
         continue;
       }
       boolean hasRecords = !isEmpty.test(name);
@@ -87,6 +91,27 @@ public final class BackupNames {
       }
     }
     return surplus;
+  }
+
+  /**
+   * Returns the backups, of any cluster, whose names show that they are older than {@code maxAge}.
+   * The age counts up to the earlier of {@code now} and the time of {@code latest}, so that one
+   * clock that is ahead does not make every backup old.
+   */
+  public static List<String> olderThan(
+      Duration maxAge, Collection<String> names, String latest, Instant now) {
+    Instant limit = timeOf(latest).filter(now::isAfter).orElse(now).minus(maxAge);
+    return names.stream().filter(name -> timeOf(name).filter(limit::isAfter).isPresent()).toList();
+  }
+
+  private static Optional<Instant> timeOf(String name) {
+    try {
+      return Optional.of(GENERATED.matcher(name))
+          .filter(Matcher::matches)
+          .map(parts -> TIME.parse(parts.group("time"), Instant::from));
+    } catch (DateTimeParseException e) {
+      return Optional.empty();
+    }
   }
 
   private static String digits(SecretHash hash) {

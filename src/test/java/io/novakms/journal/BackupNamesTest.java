@@ -2,6 +2,8 @@ package io.novakms.journal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -61,6 +63,17 @@ class BackupNamesTest {
   void nameWithADirectoryIsNotGenerated() {
     assertThat(BackupNames.isGenerated(of(1, OURS))).isTrue();
     assertThat(BackupNames.isGenerated("../" + of(1, OURS))).isFalse();
+  }
+
+  @Test
+  void ageCountsUpToTheEarlierOfTwoClocks() {
+    List<String> names = List.of(of(0, OURS), of(1, OURS), of(2, OURS), of(3, OURS), "notes");
+    Duration age = Duration.ofDays(2);
+    Instant fourth = Instant.parse("2027-01-04T02:00:00Z");
+
+    assertThat(BackupNames.olderThan(age, names, of(9, OURS), fourth)).containsExactly(of(1, OURS));
+    assertThat(BackupNames.olderThan(age, names, of(4, OURS), Instant.MAX))
+        .containsExactly(of(1, OURS));
   }
 
   private static String of(int day, String end) {

@@ -10,8 +10,10 @@ import io.novakms.cli.Output;
 import io.novakms.tool.ToolException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -50,6 +52,15 @@ final class BackupCommand extends NodeSubcommand {
   private Integer keep;
 
   @Option(
+      names = "--max-age-days",
+      paramLabel = "N",
+      description =
+          "After a complete backup, delete this cluster's backups in the directory of --download that"
+              + " are older than N days, complete or not, even if --keep would keep them. An empty"
+              + " backup never displaces one with records.")
+  private Integer maxAgeDays;
+
+  @Option(
       names = "--custody-file",
       paramLabel = "FILE",
       description =
@@ -68,6 +79,7 @@ final class BackupCommand extends NodeSubcommand {
   ExitCode run(NodeAccess node) {
     boolean isPiped = Path.of("-").equals(target);
     requireValidOptions(isPiped);
+    requireValidMaxAge(isPiped);
     output().progress("Making the backup.");
     if (target == null) {
       return report(node, writeOnNode(node));
@@ -100,6 +112,18 @@ final class BackupCommand extends NodeSubcommand {
     }
   }
 
+  private void requireValidMaxAge(boolean isPiped) {
+    if (maxAgeDays == null) {
+      return;
+    }
+    if (maxAgeDays < 1) {
+      throw new ToolException("--max-age-days must be at least 1");
+    }
+    if (target == null || isPiped || !Files.isDirectory(target)) {
+      throw new ToolException("--max-age-days needs --download with an existing directory");
+    }
+  }
+
   private ObjectNode writeOnNode(NodeAccess node) {
     return keep == null
         ? node.call(AdminOperation.BACKUP, Output.object())
@@ -115,8 +139,11 @@ final class BackupCommand extends NodeSubcommand {
     Download download = new Download(node, output());
     Path file = target.resolve(download.name());
     ObjectNode result = finish(node, NewFile.save(file, download::writeTo), file);
-    if (keep != null && result.path("complete").asBoolean()) {
-      new BackupDirectory(target).prune(download, keep).forEach(result.putArray("deleted")::add);
+    Optional<Duration> maxAge = Optional.ofNullable(maxAgeDays).map(Duration::ofDays);
+    if ((keep != null || maxAge.isPresent()) && result.path("complete").asBoolean()) {
+      new BackupDirectory(target)
+          .prune(download, keep == null ? Integer.MAX_VALUE : keep, maxAge, output())
+          .forEach(result.putArray("deleted")::add);
     }
     return result;
   }

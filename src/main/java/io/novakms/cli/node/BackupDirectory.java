@@ -12,6 +12,7 @@ import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
@@ -20,16 +21,28 @@ import java.util.stream.Stream;
 
 /** A directory of downloaded backups. */
 record BackupDirectory(Path path) {
-  /** Deletes the backups that {@code latest} makes surplus, and returns their names. */
-  List<String> prune(Download latest, int keep) {
+  /**
+   * Deletes the backups that {@code latest} makes surplus by their number or their age, and returns
+   * their names. Age deletes only what a limit of one backup would, so it has the same safeguards.
+   */
+  List<String> prune(Download latest, int keep, Optional<Duration> maxAge, Output output) {
     try {
+      List<String> names = names(LinkOption.NOFOLLOW_LINKS);
+      List<String> tooMany = surplus(names, latest, keep);
+      List<String> tooOld =
+          maxAge
+              .map(age -> BackupNames.olderThan(age, names, latest.name(), Instant.now()))
+              .orElse(List.of());
       List<String> surplus =
-          BackupNames.surplus(
-              names(LinkOption.NOFOLLOW_LINKS),
-              latest.name(),
-              latest.generations(),
-              keep,
-              this::isEmpty);
+          surplus(names, latest, 1).stream()
+              .filter(name -> tooMany.contains(name) || tooOld.contains(name))
+              .toList();
+      tooOld.stream()
+          .filter(name -> !surplus.contains(name))
+          .forEach(
+              name ->
+                  output.progress(
+                      "Warning: " + name + " is too old, but stays: " + whyKept(latest)));
       for (String name : surplus) {
         Files.deleteIfExists(path.resolve(name));
       }
@@ -40,6 +53,16 @@ record BackupDirectory(Path path) {
           (latest.name() + " is saved, but older backups cannot be deleted. Check the permissions")
               + (" of " + path));
     }
+  }
+
+  private List<String> surplus(List<String> names, Download latest, int keep) {
+    return BackupNames.surplus(names, latest.name(), latest.generations(), keep, this::isEmpty);
+  }
+
+  private String whyKept(Download latest) {
+    return isEmpty(latest.name())
+        ? "the new backup is empty."
+        : "it belongs to another master secret.";
   }
 
   /**

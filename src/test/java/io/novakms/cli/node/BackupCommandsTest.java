@@ -86,12 +86,13 @@ class BackupCommandsTest {
         .until(
             () -> node.get("/nodes").toLowerCase(Locale.ROOT).contains(absent.wallet().address()));
     String metric = metric();
-    Result alone = run("backup", "--download", backups, "--keep", 1, "--json");
+    Path old = Files.copy(second, backups.resolve(name(second).replaceFirst("\\d{8}", "20200101")));
+    Result alone = run("backup", "--download", backups, "--keep", 1, "--max-age-days", 1, "--json");
 
     assertThat(alone.status()).isEqualTo(1);
     assertThat(alone.err()).contains("may lack values", absent.wallet().toString());
     assertThat(run("backup", "--keep", 1).status()).isEqualTo(1);
-    assertThat(List.of(second, third)).allMatch(Files::exists);
+    assertThat(List.of(old, second, third)).allMatch(Files::exists);
     assertThat(metric()).isEqualTo(metric).doesNotContain("NaN");
     String saved = StrictJson.object(alone.out()).path("file").asText();
     Result drill = run("restore", "--upload", saved, "--dry-run");
@@ -101,6 +102,31 @@ class BackupCommandsTest {
     assertThat(drill.status()).isEqualTo(1);
     assertThat(run("restore", "--upload", backups, "--dry-run").ok().err())
         .contains("Using " + third, name(Path.of(saved)) + ": it is incomplete");
+  }
+
+  @Test
+  void ageDeletesThisClustersOldBackupsAfterACompleteOneWithRecords() throws IOException {
+    Path recent = download();
+    String oldName = name(recent).replaceFirst("\\d{8}", "20200101");
+    Path old = Files.copy(recent, backups.resolve(oldName));
+    Path incomplete =
+        Files.copy(recent, backups.resolve(oldName.replaceFirst("-\\w+\\.", "-incomplete$0")));
+    Path foreign =
+        Files.copy(recent, backups.resolve("backup-20200101-020000-000-cccccccc.backup"));
+    Object[] nightly = {"backup", "--download", backups, "--max-age-days", 30};
+
+    assertThat(run("backup", "--max-age-days", 30).err()).contains("needs --download");
+    assertThat(run("backup", "--download", backups, "--max-age-days", 0).status()).isEqualTo(2);
+    assertThat(run(nightly).ok().err()).contains(name(foreign) + " is too old, but stays");
+    assertThat(List.of(old, incomplete)).noneMatch(Files::exists);
+    Files.copy(recent, old);
+    download("--keep", 9, "--max-age-days", 30);
+    assertThat(old).doesNotExist();
+
+    Files.copy(recent, old);
+    restart(Map.of("KMS_DATA_DIR", Files.createDirectory(directory.resolve("empty")).toString()));
+    assertThat(run(nightly).ok().err()).contains("the new backup is empty");
+    assertThat(List.of(old, recent, foreign)).allMatch(Files::exists);
   }
 
   @Test
