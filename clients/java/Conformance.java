@@ -155,6 +155,21 @@ public final class Conformance {
                 .orElseGet(() -> kms.sign(key, algorithm(ask), message));
         answer.put("signature", signed.signature());
       }
+      default -> carryOutEncryption(kms, ask, answer);
+    }
+  }
+
+  private static void carryOutEncryption(NovaKms kms, JsonNode ask, ObjectNode answer) {
+    NovaKms cipher = ask.has("erasable_key") ? kms.withErasableKey(text(ask, "erasable_key")) : kms;
+    byte[] value = Base64.getDecoder().decode(text(ask, "value"));
+    byte[] associated = text(ask, "associated_data").getBytes(StandardCharsets.UTF_8);
+    switch (text(ask, "do")) {
+      case "encrypt" ->
+          answer.put(
+              "value", cipher.inFormat(ask.path("format").asInt()).encrypt(value, associated));
+      case "decrypt" -> answer.put("value", cipher.decrypt(value, associated));
+      case "create_erasable_key" -> kms.createErasableKey(text(ask, "name"));
+      case "erase_key" -> kms.eraseKey(text(ask, "name"));
       default -> fail(answer, "unsupported", "this client has no such call");
     }
   }

@@ -24,6 +24,9 @@ ERRORS = {
     nova_kms.Conflict: "conflict",
     nova_kms.StorageFull: "storage_full",
     nova_kms.SecretNotSet: "not_found",
+    nova_kms.KeyErased: "key_erased",
+    nova_kms.KeyMissing: "key_missing",
+    nova_kms.InvalidCiphertext: "invalid_ciphertext",
     nova_kms.PolicyDenied: "policy_denied",
     nova_kms.Refused: "refused",
     nova_kms.Unavailable: "unavailable",
@@ -121,6 +124,27 @@ def carry_out_extension(kms: NovaKms, ask: dict[str, Any], timeout: float) -> di
         case "put_many":
             values = {key: base64.b64decode(value) for key, value in ask["values"].items()}
             kms.put_many(values, timeout=timeout)
+            return {}
+        case _:
+            return carry_out_encryption(kms, ask, timeout)
+
+
+def carry_out_encryption(kms: NovaKms, ask: dict[str, Any], timeout: float) -> dict[str, Any]:
+    """Performs the calls for ciphertexts and erasable keys."""
+    data = base64.b64decode(ask.get("value", "")), ask.get("associated_data", "")
+    name = ask.get("erasable_key")
+    match ask["do"]:
+        case "encrypt":
+            sealed = kms.encrypt(*data, format=ask["format"], erasable_key=name, timeout=timeout)
+            return {"value": base64.b64encode(sealed).decode()}
+        case "decrypt":
+            opened = kms.decrypt(*data, erasable_key=name, timeout=timeout)
+            return {"value": base64.b64encode(opened).decode()}
+        case "create_erasable_key":
+            kms.create_erasable_key(ask["name"], timeout=timeout)
+            return {}
+        case "erase_key":
+            kms.erase_key(ask["name"], timeout=timeout)
             return {}
         case _:
             return {"error": "unsupported", "message": "this client has no such call"}

@@ -11,6 +11,9 @@ const ERRORS = [
   [nova.Conflict, 'conflict'],
   [nova.StorageFull, 'storage_full'],
   [nova.SecretNotSet, 'not_found'],
+  [nova.KeyErased, 'key_erased'],
+  [nova.KeyMissing, 'key_missing'],
+  [nova.InvalidCiphertext, 'invalid_ciphertext'],
   [nova.PolicyDenied, 'policy_denied'],
   [nova.Refused, 'refused'],
   [nova.Unavailable, 'unavailable'],
@@ -55,6 +58,9 @@ async function perform(kms, ask) {
     ifAbsent,
     ifVersion,
     policy,
+    format: ask.format,
+    associatedData: ask.associated_data,
+    erasableKey: ask.erasable_key,
     timeoutMs: 0.8 * ask.deadline_ms,
   };
   switch (ask.do) {
@@ -99,6 +105,16 @@ async function perform(kms, ask) {
         new Map(Object.entries(ask.values).map(([key, value]) => [key, decode(value)])),
         options,
       );
+      return {};
+    case 'encrypt':
+      return { value: encode(await kms.encrypt(decode(ask.value), options)) };
+    case 'decrypt':
+      return { value: encode(await kms.decrypt(decode(ask.value), options)) };
+    case 'create_erasable_key':
+      await kms.createErasableKey(ask.name, options);
+      return {};
+    case 'erase_key':
+      await kms.eraseKey(ask.name, options);
       return {};
     default:
       return { error: 'unsupported', message: 'this client has no such call' };

@@ -12,7 +12,7 @@ from programs import REPOSITORY, nova_kms
 def test_examples_of_the_guide_run() -> None:
     pages = [
         (REPOSITORY / "docs" / "guide" / name).read_text(encoding="utf-8")
-        for name in ("keys-and-values.md", "signing.md")
+        for name in ("keys-and-values.md", "encryption.md", "signing.md")
     ]
     examples = re.findall(r"```python\n(.*?)```", "".join(pages), re.DOTALL)
     # test_manual.py runs the example that needs Tink.

@@ -15,12 +15,12 @@ from nova_kms.testing import FakeKms
 
 
 def run_lock_recipe(kms: NovaKms) -> dict[str, Any]:
-    return run_recipe(kms, "def acquire")
+    return run_recipe(kms, "keys-and-values.md", "def acquire")
 
 
-def run_recipe(kms: NovaKms, marker: str) -> dict[str, Any]:
+def run_recipe(kms: NovaKms, name: str, marker: str) -> dict[str, Any]:
     """Runs the example that contains ``marker``, and returns the names that it defines."""
-    page = (REPOSITORY / "docs" / "guide" / "keys-and-values.md").read_text(encoding="utf-8")
+    page = (REPOSITORY / "docs" / "guide" / name).read_text(encoding="utf-8")
     examples = re.findall(r"```python\n(.*?)```", page, re.DOTALL)
     (recipe,) = (example for example in examples if marker in example)
     names: dict[str, Any] = {"kms": kms}
@@ -70,7 +70,7 @@ def test_file_recipe_round_trips_and_notices_truncation(
     content = os.urandom(3 << 20)
     Path("model").write_bytes(content)
 
-    cipher = run_recipe(FakeKms(), "tink")["cipher"]
+    cipher = run_recipe(FakeKms(), "encryption.md", "tink")["cipher"]
 
     assert Path("model.copy").read_bytes() == content
     assert content[:32] not in Path("model.enc").read_bytes()
@@ -78,5 +78,23 @@ def test_file_recipe_round_trips_and_notices_truncation(
     with (
         pytest.raises(tink.TinkError),
         cipher.new_decrypting_stream(Path("model.enc").open("rb"), b"models/7") as source,
+    ):
+        source.read()
+
+
+def test_file_recipe_gives_each_file_its_own_key(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    tink = pytest.importorskip("tink")
+    monkeypatch.chdir(tmp_path)
+    Path("model").write_bytes(b"weights")
+    stolen = run_recipe(FakeKms(), "encryption.md", "tink")["cipher"]
+
+    run_recipe(FakeKms(), "encryption.md", "tink")
+
+    assert Path("model.key").read_bytes().startswith(b"NKE\x02")
+    with (
+        pytest.raises(tink.TinkError),
+        stolen.new_decrypting_stream(Path("model.enc").open("rb"), b"models/7") as source,
     ):
         source.read()

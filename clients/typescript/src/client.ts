@@ -6,19 +6,23 @@ import type { Directory, Node } from './directory.js';
 import {
   ciphertextGeneration,
   copyBytes,
+  inputsOf,
+  newInputs,
   opener,
-  ROOT_KEY_PATH,
+  pathOf,
   sealer,
   type Bytes,
+  type CiphertextFormat,
 } from './encryption.js';
 import { pinOf, type Environment } from './environment.js';
+import { ErasableKeys } from './erasable.js';
 import { InvalidCiphertext, NovaKmsError, UnexpectedKey } from './errors.js';
 import { checksummed, fromHex, prefixed, readAddress, type Hex } from './ethereum.js';
 import { readGeneration } from './generations.js';
 import { readText } from './json.js';
 import { jwtSigner, type JwtSigner } from './jwt.js';
 import { CAPSULE_URL } from './keys.js';
-import { LatestKeys } from './latest.js';
+import { LatestKeys, type Fetch } from './latest.js';
 import { keyIterator, MAX_PAGE_SIZE, type KeyIterator, type ListOptions } from './listing.js';
 import {
   op,
@@ -36,7 +40,13 @@ import { checkOptions, milliseconds } from './options.js';
 import { asPolicy, type PolicyLike } from './policy.js';
 import { PROBE_PATH, type Way } from './request.js';
 import { ADMINS, awaitSecret, openSecret, secretKey } from './secrets.js';
-import { capsuleWay, clusterWay, configuredWay, type ClusterOptions } from './settings.js';
+import {
+  capsuleWay,
+  clusterWay,
+  configuredFormat,
+  configuredWay,
+  type ClusterOptions,
+} from './settings.js';
 import { base58 } from './solana.js';
 import type {
   BudgetUsage,
@@ -74,9 +84,16 @@ export interface EncryptOptions extends CallOptions {
   policy?: PolicyLike;
   /** The default is the latest generation. Capsule mode can't learn that, and requires 0. */
   generation?: number;
+  /**
+   * 2 derives a key for each message, so a removed instance can't read later data. Clients before
+   * 1.6.0 read only 1, which is the default unless `NOVA_KMS_CLIENT_CIPHERTEXT_FORMAT` is set.
+   */
+  format?: CiphertextFormat;
+  /** The name of a key from `createErasableKey`. It implies format 2, and `decrypt` needs it too. */
+  erasableKey?: string;
 }
 
-export interface DecryptOptions extends Omit<EncryptOptions, 'generation'> {
+export interface DecryptOptions extends Omit<EncryptOptions, 'generation' | 'format'> {
   /** The oldest generation to accept. A thief of a generation can forge its ciphertexts. */
   minGeneration?: number;
 }
@@ -116,19 +133,23 @@ export class NovaKms {
   readonly #way: Way;
   readonly #timeoutMs: number;
   readonly #batches: Batches;
-  readonly #latest: LatestKeys;
+  readonly #latest = new LatestKeys();
+  readonly #erasable: ErasableKeys;
+  #format: CiphertextFormat = configuredFormat(process.env) ?? 1;
   #session = new Session();
 
   protected constructor(way: Way, timeoutMs = 30_000) {
     this.#way = way;
     this.#timeoutMs = milliseconds('timeoutMs', timeoutMs);
     this.#batches = new Batches(way);
-    this.#latest = new LatestKeys(way);
+    this.#erasable = new ErasableKeys(way, this.#batches);
   }
 
   /** Returns the client that the `NOVA_KMS_CLIENT_*` variables describe. */
   static configured(environment: Environment = process.env): NovaKms {
-    return new NovaKms(...configuredWay(environment));
+    const kms = new NovaKms(...configuredWay(environment));
+    kms.#format = configuredFormat(environment) ?? kms.#format;
+    return kms;
   }
 
   /** Returns a client that calls the nodes directly and accepts only proven responses. */
@@ -157,43 +178,66 @@ export class NovaKms {
   /** Asks a node for the latest generation, which is the number of rotations so far. */
   async latestGeneration(options?: CallOptions): Promise<number> {
     checkOptions(options);
-    return (await this.#latest.derive(PROBE_PATH, undefined, this.#deadline(options))).generation;
+    return (await this.#latest.derive(PROBE_PATH, undefined, this.#fetcher(options))).generation;
   }
 
   /**
    * Encrypts data so that any instance of this app can decrypt it, also after rotations. Text is
-   * encoded as UTF-8. The plaintext stays in this process, and the ciphertext is 53 bytes longer.
-   * The plaintext must be shorter than 2 GiB.
+   * encoded as UTF-8. The plaintext stays in this process, and the ciphertext is 54 bytes longer,
+   * or 53 in format 1. The plaintext must be shorter than 2 GiB.
    */
   async encrypt(plaintext: Uint8Array | string, options: EncryptOptions = {}): Promise<Bytes> {
-    checkOptions(options, 'associatedData', 'policy', 'generation');
-    const { associatedData = '', policy, generation, timeoutMs, signal } = options;
-    const seal = sealer(plaintext, copyBytes('associatedData', associatedData));
-    const root =
+    checkOptions(options, 'associatedData', 'policy', 'generation', 'format', 'erasableKey');
+    const { associatedData = '', policy, generation, erasableKey } = options;
+    const { format = erasableKey === undefined ? this.#format : 2 } = options;
+    const inputs = newInputs(format, erasableKey);
+    const seal = sealer(inputs, plaintext, copyBytes('associatedData', associatedData));
+    const fetchKey = this.#fetcher(options);
+    const found =
       generation === undefined
-        ? await this.#latest.derive(ROOT_KEY_PATH, policy, this.#deadline(options))
-        : {
-            generation,
-            key: await this.derive(ROOT_KEY_PATH, { policy, generation, timeoutMs, signal }),
-          };
-    return seal(root.key, root.generation);
+        ? await this.#latest.derive(pathOf(inputs), policy, fetchKey)
+        : { generation, ...(await fetchKey(op.derive(pathOf(inputs), { policy, generation }))) };
+    return seal(found.key, found.generation);
   }
 
   /**
-   * Decrypts a result of `encrypt` with the generation that it names. It rejects with
-   * `InvalidCiphertext` if the ciphertext is not authentic, or its generation is too old.
+   * Decrypts a result of `encrypt` with the format and generation that it names. It rejects with
+   * `InvalidCiphertext` if the ciphertext is not authentic, or its generation is too old, and with
+   * `KeyErased` or `KeyMissing` if its erasable key is gone.
    */
   async decrypt(ciphertext: Uint8Array, options: DecryptOptions = {}): Promise<Secret> {
-    checkOptions(options, 'associatedData', 'policy', 'minGeneration');
-    const { associatedData = '', policy, minGeneration = 0, timeoutMs, signal } = options;
+    checkOptions(options, 'associatedData', 'policy', 'minGeneration', 'erasableKey');
+    const { associatedData = '', policy, minGeneration = 0, erasableKey } = options;
     const generation = ciphertextGeneration(ciphertext);
     if (generation < readGeneration('minGeneration', minGeneration)) {
       throw new InvalidCiphertext(
         `the ciphertext has generation ${generation}, but at least ${minGeneration} is required`,
       );
     }
-    const open = opener(ciphertext, copyBytes('associatedData', associatedData));
-    return open(await this.derive(ROOT_KEY_PATH, { policy, generation, timeoutMs, signal }));
+    const inputs = inputsOf(ciphertext, erasableKey);
+    const open = opener(inputs, ciphertext, copyBytes('associatedData', associatedData));
+    const { key } = await this.#fetcher(options)(op.derive(pathOf(inputs), { policy, generation }));
+    return open(key);
+  }
+
+  /**
+   * Creates a key for `encrypt` that can be erased. It does nothing if the key exists, and rejects
+   * with `KeyErased` if it was erased. The key is a stored value, so custodians can't recover it
+   * without a backup. Its name stays visible to the nodes, so use an id and not personal data.
+   */
+  async createErasableKey(name: string, options?: CallOptions): Promise<void> {
+    checkOptions(options);
+    await this.#erasable.create(name, this.#deadline(options));
+  }
+
+  /**
+   * Makes all ciphertexts of an erasable key unreadable. It is safe to repeat, and rejects with
+   * `KeyMissing` if the key does not exist. The nodes' journals and backups hold copies of the key
+   * until they are compacted or deleted.
+   */
+  async eraseKey(name: string, options?: CallOptions): Promise<void> {
+    checkOptions(options);
+    await this.#erasable.erase(name, this.#deadline(options));
   }
 
   /** Returns a key's value, or undefined if it is proven that there is none. */
@@ -292,8 +336,8 @@ export class NovaKms {
       async (deadline) => {
         const stored = await this.#perform(get, deadline);
         if (!stored || !policy) return stored;
-        return openSecret(name, stored, (generation) =>
-          this.#perform(op.derive(ROOT_KEY_PATH, { policy, generation }), deadline),
+        return openSecret(name, stored, (path, generation) =>
+          this.#perform(op.derive(path, { policy, generation }), deadline),
         );
       },
     );
@@ -378,6 +422,17 @@ export class NovaKms {
       this.#session,
       options?.signal,
     );
+  }
+
+  /** Starts a call that derives a key, and reads the seed of any erasable key with it. */
+  #fetcher(options?: CallOptions & { erasableKey?: string }): Fetch {
+    const deadline = this.#deadline(options);
+    const name = options?.erasableKey;
+    return async (derive) => {
+      if (name !== undefined) return this.#erasable.derive(name, derive, deadline);
+      const response = (await this.#way.ask(derive.request(), deadline)) ?? {};
+      return { response, key: derive.result(response) };
+    };
   }
 
   async #perform<T>(operation: Operation<T>, deadline: Deadline): Promise<T> {

@@ -1,14 +1,15 @@
-// The ciphertext format of `encrypt`, which the clients for all languages share: `NKE`, the version,
-// the generation, a random salt of 32 bytes, and the output of AES-256-GCM. The salt gives each
-// message its own key, so the number of messages has no limit.
+// The ciphertext formats of `encrypt`, which the clients for all languages share: a header, followed
+// by the output of AES-256-GCM. The header's salt gives each message its own key. Format 1 computes
+// that key from one root key, and format 2 asks a node for it.
 import {
   createCipheriv,
   createDecipheriv,
-  hkdfSync,
   randomBytes,
   type Cipher,
   type Decipher,
 } from 'node:crypto';
+import { hkdf } from '@noble/hashes/hkdf';
+import { sha256 } from '@noble/hashes/sha2';
 import { InvalidCiphertext } from './errors.js';
 import { MAX_GENERATION } from './generations.js';
 import { readText } from './json.js';
@@ -17,9 +18,9 @@ import { Secret } from './values.js';
 export const ROOT_KEY_PATH = 'nova-kms/encrypt/v1';
 
 const MAGIC = Buffer.from('NKE');
-const VERSION = 1;
+const FORMAT_2_INFO = 'nova-kms/encrypt/v2';
 const SALT_BYTES = 32;
-const HEADER_BYTES = MAGIC.length + 2 + SALT_BYTES;
+const HEADER_BYTES = { 1: 37, 2: 38 };
 const KEY_BYTES = 32;
 const NONCE_BYTES = 12;
 const TAG_BYTES = 16;
@@ -29,69 +30,123 @@ const CHUNK_BYTES = 1 << 16;
 /** Bytes over an `ArrayBuffer`, as `Response` and `Blob` need them. It works with any TypeScript. */
 export type Bytes = ReturnType<Uint8Array['slice']>;
 
+/** The version of the ciphertext format. */
+export type CiphertextFormat = 1 | 2;
+
+/** The inputs of a message's key, apart from the generation and the policy. */
+export interface KeyInputs {
+  format: CiphertextFormat;
+  salt: Uint8Array;
+  erasableKey?: string;
+}
+
+/** Returns the inputs for a new message, with a random salt. */
+export function newInputs(format: unknown, erasableKey?: string): KeyInputs {
+  if (format !== 1 && format !== 2) throw new TypeError("'format' must be 1 or 2");
+  if (format === 1 && erasableKey !== undefined) {
+    throw new TypeError("an erasable key needs format 2; leave out 'format'");
+  }
+  return { format, salt: randomBytes(SALT_BYTES), erasableKey };
+}
+
+/** Reads a header, which must agree with the caller on whether there is an erasable key. */
+export function inputsOf(ciphertext: Uint8Array, erasableKey?: string): KeyInputs {
+  const { format, isErasable } = readHeader(ciphertext);
+  if (isErasable !== (erasableKey !== undefined)) {
+    throw new InvalidCiphertext(
+      isErasable
+        ? "the ciphertext was encrypted with an erasable key; pass its name as 'erasableKey'"
+        : 'the ciphertext was encrypted without an erasable key, but the call names one',
+    );
+  }
+  const end = HEADER_BYTES[format];
+  return { format, salt: new Uint8Array(ciphertext.subarray(end - SALT_BYTES, end)), erasableKey };
+}
+
+/** Returns the path of the derived key. It holds the salt because the audit log omits contexts. */
+export function pathOf({ format, salt }: KeyInputs): string {
+  return format === 1 ? ROOT_KEY_PATH : `${FORMAT_2_INFO}/${Buffer.from(salt).toString('hex')}`;
+}
+
 /**
  * Returns the generation that a ciphertext names. Only decryption shows that it is true.
  *
  * @throws InvalidCiphertext if the bytes are not a result of `encrypt`
  */
 export function ciphertextGeneration(ciphertext: Uint8Array): number {
+  return readHeader(ciphertext).generation;
+}
+
+function readHeader(ciphertext: Uint8Array): {
+  format: CiphertextFormat;
+  generation: number;
+  isErasable: boolean;
+} {
   if (!(ciphertext instanceof Uint8Array)) throw new TypeError("'ciphertext' must be a Uint8Array");
-  const isComplete = ciphertext.length >= HEADER_BYTES + TAG_BYTES;
+  const [version, generation = 0, flag = 0] = ciphertext.subarray(MAGIC.length);
+  const isComplete = ciphertext.length >= HEADER_BYTES[version === 2 ? 2 : 1] + TAG_BYTES;
   if (!isComplete || !MAGIC.equals(ciphertext.subarray(0, MAGIC.length))) {
     throw new InvalidCiphertext(
       'the bytes are not a complete result of encrypt(); if they were stored as Base64 or hex, decode them first',
     );
   }
-  const [version, generation = 0] = ciphertext.subarray(MAGIC.length);
-  if (version !== VERSION) {
+  if (version !== 1 && version !== 2) {
     throw new InvalidCiphertext(`the ciphertext has format version ${version}; upgrade the client`);
   }
   if (generation > MAX_GENERATION) {
     throw new InvalidCiphertext(`the ciphertext is damaged: it names generation ${generation}`);
   }
-  return generation;
+  if (version === 2 && flag > 1) {
+    throw new InvalidCiphertext(`the ciphertext is damaged: it has the unknown flag ${flag}`);
+  }
+  return { format: version, generation, isErasable: version === 2 && flag === 1 };
 }
 
 /**
  * Copies a plaintext into the memory that will hold its ciphertext, and returns the function that
- * encrypts it there under a new data key. The caller may then reuse its own buffer.
+ * encrypts it there under a new data key. The caller may then reuse its own buffer. That function's
+ * `key` is the derived key, followed by any erasable key's seed.
  */
 export function sealer(
+  inputs: KeyInputs,
   plaintext: Uint8Array | string,
   associatedData: Uint8Array,
-): (rootKey: Uint8Array, generation: number) => Bytes {
+): (key: Uint8Array, generation: number) => Bytes {
   const length = Buffer.byteLength(bytesOrText('plaintext', plaintext));
   if (length > MAX_PLAINTEXT_BYTES) {
     throw new RangeError(
       `'plaintext' must have at most ${MAX_PLAINTEXT_BYTES} bytes, but has ${length}; encrypt it in parts, with each part's number in its associated data`,
     );
   }
-  const sealed = new Uint8Array(HEADER_BYTES + length + TAG_BYTES);
-  const body = Buffer.from(sealed.buffer, HEADER_BYTES, length);
+  const { format, salt, erasableKey } = inputs;
+  const sealed = new Uint8Array(HEADER_BYTES[format] + length + TAG_BYTES);
+  const body = Buffer.from(sealed.buffer, HEADER_BYTES[format], length);
   if (typeof plaintext === 'string') body.write(plaintext);
   else body.set(plaintext);
-  return (rootKey, generation) => {
-    const header = Buffer.concat([MAGIC, Buffer.of(VERSION, generation), randomBytes(SALT_BYTES)]);
-    const cipher = createCipheriv('aes-256-gcm', ...dataKey(rootKey, header));
+  return (key, generation) => {
+    const flag = format === 1 ? [] : [Number(erasableKey !== undefined)];
+    const header = Buffer.concat([MAGIC, Buffer.of(format, generation, ...flag), salt]);
+    const cipher = createCipheriv('aes-256-gcm', ...dataKey(key, inputs));
     cipher.setAAD(Buffer.concat([header, associatedData]));
     transform(cipher, body);
     cipher.final();
     sealed.set(header);
-    sealed.set(cipher.getAuthTag(), HEADER_BYTES + length);
+    sealed.set(cipher.getAuthTag(), header.length + length);
     return sealed;
   };
 }
 
-/** Does the reverse of `sealer`, for a ciphertext that `ciphertextGeneration` has accepted. */
+/** Does the reverse of `sealer`, for a ciphertext that `inputsOf` has accepted. */
 export function opener(
+  inputs: KeyInputs,
   ciphertext: Uint8Array,
   associatedData: Uint8Array,
-): (rootKey: Uint8Array) => Secret {
-  const header = new Uint8Array(ciphertext.subarray(0, HEADER_BYTES));
-  const body = new Secret(ciphertext.subarray(HEADER_BYTES, -TAG_BYTES));
+): (key: Uint8Array) => Secret {
+  const header = new Uint8Array(ciphertext.subarray(0, HEADER_BYTES[inputs.format]));
+  const body = new Secret(ciphertext.subarray(header.length, -TAG_BYTES));
   const tag = new Uint8Array(ciphertext.subarray(-TAG_BYTES));
-  return (rootKey) => {
-    const cipher = createDecipheriv('aes-256-gcm', ...dataKey(rootKey, header), {
+  return (key) => {
+    const cipher = createDecipheriv('aes-256-gcm', ...dataKey(key, inputs), {
       authTagLength: TAG_BYTES,
     });
     cipher.setAAD(Buffer.concat([header, associatedData]));
@@ -102,7 +157,7 @@ export function opener(
     } catch {
       body.fill(0);
       throw new InvalidCiphertext(
-        'the ciphertext was changed, or was encrypted with other associated data, with another policy, or by another app or cluster',
+        'the ciphertext was changed, or was encrypted with other associated data, with another policy or erasable key, or by another app or cluster',
       );
     }
     return body;
@@ -132,10 +187,10 @@ function bytesOrText(name: string, value: unknown): Uint8Array | string {
   throw new TypeError(`'${name}' must be a Uint8Array or a string`);
 }
 
-function dataKey(rootKey: Uint8Array, header: Uint8Array): [key: Uint8Array, nonce: Uint8Array] {
-  const salt = header.subarray(-SALT_BYTES);
-  const derived = new Uint8Array(
-    hkdfSync('sha256', rootKey, salt, ROOT_KEY_PATH, KEY_BYTES + NONCE_BYTES),
-  );
+function dataKey(key: Uint8Array, inputs: KeyInputs): [key: Uint8Array, nonce: Uint8Array] {
+  const { format, salt, erasableKey = '' } = inputs;
+  const info = Buffer.from(format === 1 ? ROOT_KEY_PATH : FORMAT_2_INFO + erasableKey);
+  // Node's own HKDF takes at most 1,024 bytes of info, and a name can be longer.
+  const derived = hkdf(sha256, key, salt, info, KEY_BYTES + NONCE_BYTES);
   return [derived.subarray(0, KEY_BYTES), derived.subarray(KEY_BYTES)];
 }

@@ -138,6 +138,20 @@ export class InvalidCiphertext extends NovaKmsError {
   }
 }
 
+/** The erasable key was erased. Its data is unreadable, and its name can't be used again. */
+export class KeyErased extends NovaKmsError {
+  static {
+    brand(this, 'KeyErased');
+  }
+}
+
+/** The erasable key was never created, or its stored value was lost. This is not an erasure. */
+export class KeyMissing extends NovaKmsError {
+  static {
+    brand(this, 'KeyMissing');
+  }
+}
+
 /** A key proof does not show that the key belongs to the app. Do not trust the key. */
 export class InvalidProof extends NovaKmsError {
   static {

@@ -13,7 +13,7 @@ export {
 } from './client.js';
 export type { Deadline } from './deadline.js';
 export type { Directory, Node } from './directory.js';
-export { ciphertextGeneration } from './encryption.js';
+export { ciphertextGeneration, type CiphertextFormat } from './encryption.js';
 export type { Envelope } from './envelope.js';
 export type { Environment } from './environment.js';
 export * from './errors.js';

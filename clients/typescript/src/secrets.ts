@@ -1,5 +1,5 @@
 import { Deadline } from './deadline.js';
-import { ciphertextGeneration, opener } from './encryption.js';
+import { ciphertextGeneration, inputsOf, opener, pathOf } from './encryption.js';
 import { InvalidCiphertext, SecretNotSet, Unavailable, Undecided } from './errors.js';
 import { Value } from './values.js';
 
@@ -20,15 +20,16 @@ export function secretKey(name: string): string {
   return `nova-kms/secrets/${name}`;
 }
 
-/** Decrypts a secret that was set with a policy. `rootKey` derives that policy's key. */
+/** Decrypts a secret that was set with a policy. `derive` returns that policy's key. */
 export async function openSecret(
   name: string,
   stored: Value,
-  rootKey: (generation: number) => Promise<Uint8Array>,
+  derive: (path: string, generation: number) => Promise<Uint8Array>,
 ): Promise<Value> {
   try {
-    const key = await rootKey(ciphertextGeneration(stored));
-    const opened = new Value(opener(stored, Buffer.from(secretKey(name)))(key));
+    const inputs = inputsOf(stored);
+    const key = await derive(pathOf(inputs), ciphertextGeneration(stored));
+    const opened = new Value(opener(inputs, stored, Buffer.from(secretKey(name)))(key));
     return Object.assign(opened, { version: stored.version, updatedAtMs: stored.updatedAtMs });
   } catch (error) {
     if (!(error instanceof InvalidCiphertext)) throw error;

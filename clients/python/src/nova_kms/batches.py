@@ -108,6 +108,14 @@ class Batches:
             return e
 
 
+def successes(results: list[BatchResult]) -> list[Any]:
+    """Returns the results of a batch, or raises its first error."""
+    for result in results:
+        if isinstance(result, NovaKmsError):
+            raise result
+    return results
+
+
 def _check_independent(operations: Sequence[Operation]) -> None:
     is_written: dict[str, bool] = {}
     for operation in operations:

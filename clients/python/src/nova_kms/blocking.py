@@ -174,11 +174,13 @@ class NovaKms:
         *,
         policy: PolicyLike | None = None,
         generation: int | None = None,
+        format: int | None = None,  # noqa: A002
+        erasable_key: str | None = None,
         timeout: float | None = None,
     ) -> bytes:
         """Encrypts data so that any instance of this app can decrypt it, also after rotations.
 
-        The plaintext stays in this process. The ciphertext is 53 bytes longer.
+        The plaintext stays in this process. The ciphertext is 54 bytes longer, or 53 in format 1.
 
         Args:
             plaintext: The data, of at most 2^31 - 1 bytes.
@@ -187,11 +189,22 @@ class NovaKms:
             policy: Limits the app versions that get the key. :meth:`decrypt` needs the same one.
             generation: The generation to use; the latest if left out. Capsule mode can't learn the
                 latest, and requires 0.
+            format: 2 derives a key for each message, so a removed instance can't read later data.
+                Clients before 1.6.0 read only 1, which is the default unless
+                ``NOVA_KMS_CLIENT_CIPHERTEXT_FORMAT`` is set.
+            erasable_key: The name of a key from :meth:`create_erasable_key`. It implies format 2,
+                and :meth:`decrypt` needs the same name.
             timeout: Seconds.
         """
         return self._run(
             self._client.encrypt(
-                plaintext, associated_data, policy=policy, generation=generation, timeout=timeout
+                plaintext,
+                associated_data,
+                policy=policy,
+                generation=generation,
+                format=format,
+                erasable_key=erasable_key,
+                timeout=timeout,
             )
         )
 
@@ -202,9 +215,10 @@ class NovaKms:
         *,
         policy: PolicyLike | None = None,
         min_generation: int = 0,
+        erasable_key: str | None = None,
         timeout: float | None = None,
     ) -> bytes:
-        """Decrypts a result of :meth:`encrypt` with the generation that it names.
+        """Decrypts a result of :meth:`encrypt` with the format and generation that it names.
 
         Args:
             ciphertext: The result of :meth:`encrypt`.
@@ -212,10 +226,13 @@ class NovaKms:
             policy: The policy that :meth:`encrypt` was given.
             min_generation: The oldest generation to accept. Anyone who has stolen a generation can
                 forge its ciphertexts.
+            erasable_key: The name that :meth:`encrypt` was given.
             timeout: Seconds.
 
         Raises:
             InvalidCiphertext: If the ciphertext is not authentic, or its generation is too old.
+            KeyErased: If the erasable key was erased.
+            KeyMissing: If the erasable key does not exist.
         """
         return self._run(
             self._client.decrypt(
@@ -223,9 +240,31 @@ class NovaKms:
                 associated_data,
                 policy=policy,
                 min_generation=min_generation,
+                erasable_key=erasable_key,
                 timeout=timeout,
             )
         )
+
+    def create_erasable_key(self, name: str, *, timeout: float | None = None) -> None:
+        """Creates a key for :meth:`encrypt` that can be erased. It does nothing if the key exists.
+
+        The key is a stored value, so custodians can't recover it without a backup. Its name stays
+        visible to the nodes, so use an id and not personal data.
+
+        Raises:
+            KeyErased: If a key of this name was erased.
+        """
+        self._run(self._client.create_erasable_key(name, timeout=timeout))
+
+    def erase_key(self, name: str, *, timeout: float | None = None) -> None:
+        """Makes all ciphertexts of an erasable key unreadable. It is safe to repeat.
+
+        The nodes' journals and backups hold copies of the key until they are compacted or deleted.
+
+        Raises:
+            KeyMissing: If the key does not exist, so that a wrong name is not taken for an erasure.
+        """
+        self._run(self._client.erase_key(name, timeout=timeout))
 
     def get(
         self, key: str, *, consistent: bool = False, timeout: float | None = None

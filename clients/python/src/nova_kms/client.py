@@ -12,22 +12,14 @@ from datetime import timedelta
 from types import TracebackType
 from typing import TYPE_CHECKING, Any, Literal, overload
 
-from .batches import Batches, BatchResult
+from .batches import Batches, BatchResult, successes
 from .budgets import usage_of, usage_request
 from .capsule import Capsule
 from .cluster import Cluster, Directory, Listed
-from .encryption import (
-    ROOT_KEY_PATH,
-    associated_bytes,
-    ciphertext_generation,
-    plaintext_view,
-    seal,
-    unseal,
-    view_of,
-)
+from .encryption import Header, associated_bytes, plaintext_view, seal, unseal, view_of
+from .erasable import ErasableKeys
 from .errors import (
     InvalidCiphertext,
-    NovaKmsError,
     SecretNotSet,
     Unavailable,
     Undecided,
@@ -47,6 +39,7 @@ from .operations import (
     GetPublicKey,
     Operation,
     Put,
+    Response,
     Sign,
     WriteConcern,
     malformed,
@@ -87,7 +80,9 @@ class AsyncNovaKms:
         self._way = way
         self._timeout = seconds("timeout", timeout)
         self._batches = Batches(way)
-        self._latest = LatestKeys(way)
+        self._latest = LatestKeys()
+        self._erasable = ErasableKeys(way, self._batches)
+        self._format = Settings(os.environ).ciphertext_format() or 1
         self._sessions = PerProcess(Session)
 
     @classmethod
@@ -132,7 +127,9 @@ class AsyncNovaKms:
     def configured(cls, environment: Mapping[str, str] | None = None) -> AsyncNovaKms:
         """As :meth:`nova_kms.NovaKms.configured`."""
         settings = Settings(os.environ if environment is None else environment)
-        return cls(settings.way(), settings.timeout() or DEFAULT_TIMEOUT)
+        client = cls(settings.way(), settings.timeout() or DEFAULT_TIMEOUT)
+        client._format = settings.ciphertext_format() or client._format
+        return client
 
     async def close(self) -> None:
         """As :meth:`nova_kms.NovaKms.close`."""
@@ -168,7 +165,8 @@ class AsyncNovaKms:
     async def latest_generation(self, *, timeout: float | None = None) -> int:
         """As :meth:`nova_kms.NovaKms.latest_generation`."""
         with self._call(timeout) as deadline:
-            generation, _ = await self._latest.derive(PROBE_PATH, None, deadline)
+            fetch = functools.partial(self._fetch_key, None, deadline)
+            generation, _ = await self._latest.derive(PROBE_PATH, None, fetch)
         return generation
 
     async def encrypt(
@@ -178,18 +176,21 @@ class AsyncNovaKms:
         *,
         policy: PolicyLike | None = None,
         generation: int | None = None,
+        format: int | None = None,  # noqa: A002
+        erasable_key: str | None = None,
         timeout: float | None = None,
     ) -> bytes:
         """As :meth:`nova_kms.NovaKms.encrypt`."""
         data, associated = plaintext_view(plaintext), associated_bytes(associated_data)
-        if generation is None:
-            with self._call(timeout) as deadline:
-                generation, key = await self._latest.derive(ROOT_KEY_PATH, policy, deadline)
-        else:
-            key = await self.derive(
-                ROOT_KEY_PATH, policy=policy, generation=generation, timeout=timeout
-            )
-        return seal(key, generation, data, associated)
+        default = self._format if erasable_key is None else 2
+        header = Header.new(default if format is None else format, 0, erasable_key)
+        with self._call(timeout) as deadline:
+            fetch = functools.partial(self._fetch_key, erasable_key, deadline)
+            if generation is None:
+                generation, key = await self._latest.derive(header.path, policy, fetch)
+            else:
+                _, key = await fetch(Derive(header.path, policy=policy, generation=generation))
+        return seal(key, header._replace(generation=generation), data, associated)
 
     async def decrypt(
         self,
@@ -198,20 +199,40 @@ class AsyncNovaKms:
         *,
         policy: PolicyLike | None = None,
         min_generation: int = 0,
+        erasable_key: str | None = None,
         timeout: float | None = None,
     ) -> bytes:
         """As :meth:`nova_kms.NovaKms.decrypt`."""
         data, associated = view_of("ciphertext", ciphertext), associated_bytes(associated_data)
-        generation = ciphertext_generation(ciphertext)
+        header = Header.read(data, erasable_key)
+        generation = header.generation
         if generation < check_generation("min_generation", min_generation):
             raise InvalidCiphertext(
                 f"the ciphertext has generation {generation}, but at least {min_generation} is "
                 "required"
             )
-        key = await self.derive(
-            ROOT_KEY_PATH, policy=policy, generation=generation, timeout=timeout
-        )
-        return unseal(key, data, associated)
+        derive = Derive(header.path, policy=policy, generation=generation)
+        with self._call(timeout) as deadline:
+            _, key = await self._fetch_key(erasable_key, deadline, derive)
+        return unseal(key, header, data, associated)
+
+    async def _fetch_key(
+        self, erasable_key: str | None, deadline: Deadline, derive: Derive
+    ) -> tuple[Response, bytes]:
+        if erasable_key is not None:
+            return await self._erasable.derive(erasable_key, derive, deadline)
+        response = await self._way.ask(derive.request(), deadline)
+        return response, derive.result(response)
+
+    async def create_erasable_key(self, name: str, *, timeout: float | None = None) -> None:
+        """As :meth:`nova_kms.NovaKms.create_erasable_key`."""
+        with self._call(timeout) as deadline:
+            await self._erasable.create(name, deadline)
+
+    async def erase_key(self, name: str, *, timeout: float | None = None) -> None:
+        """As :meth:`nova_kms.NovaKms.erase_key`."""
+        with self._call(timeout) as deadline:
+            await self._erasable.erase(name, deadline)
 
     async def get(
         self, key: str, *, consistent: bool = False, timeout: float | None = None
@@ -292,7 +313,7 @@ class AsyncNovaKms:
     ) -> dict[str, Value | None]:
         """As :meth:`nova_kms.NovaKms.get_many`."""
         gets = [Get(key, consistent=consistent) for key in dict.fromkeys(_several("keys", keys))]
-        results = _successes(await self.batch(gets, timeout=timeout))
+        results = successes(await self.batch(gets, timeout=timeout))
         return dict(zip((get.key for get in gets), results, strict=True))
 
     async def put_many(
@@ -304,7 +325,7 @@ class AsyncNovaKms:
     ) -> dict[str, Written]:
         """As :meth:`nova_kms.NovaKms.put_many`."""
         puts = [Put(key, value, ttl=ttl) for key, value in values.items()]
-        results = _successes(await self.batch(puts, timeout=timeout))
+        results = successes(await self.batch(puts, timeout=timeout))
         return dict(zip((put.key for put in puts), results, strict=True))
 
     async def secret(
@@ -551,10 +572,3 @@ def _several(name: str, texts: Iterable[str]) -> Iterable[str]:
     if isinstance(texts, str):
         raise TypeError(f"{name} must be a list, not one string")
     return texts
-
-
-def _successes(results: list[BatchResult]) -> list[Any]:
-    for result in results:
-        if isinstance(result, NovaKmsError):
-            raise result
-    return results

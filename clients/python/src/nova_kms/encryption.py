@@ -1,7 +1,7 @@
-"""The ciphertext format of ``encrypt``, which the clients for all languages share.
+"""The ciphertext formats of ``encrypt``, which the clients for all languages share.
 
-A ciphertext is ``NKE``, the version, the generation, a random salt of 32 bytes, and the output of
-AES-256-GCM. The salt gives each message its own key, so the number of messages has no limit.
+A ciphertext is a header, followed by the output of AES-256-GCM. The header's salt gives each
+message its own key. Format 1 computes that key from one root key, and format 2 asks a node for it.
 """
 
 from __future__ import annotations
@@ -11,6 +11,7 @@ import io
 import os
 import sys
 from collections.abc import Iterator
+from typing import NamedTuple
 
 from cryptography.exceptions import InvalidTag
 from cryptography.hazmat.primitives import hashes
@@ -24,14 +25,55 @@ from .values import Secret
 ROOT_KEY_PATH = "nova-kms/encrypt/v1"
 
 _MAGIC = b"NKE"
-_VERSION = 1
+_FORMAT_2_INFO = "nova-kms/encrypt/v2"
 _SALT_BYTES = 32
-_HEADER_BYTES = len(_MAGIC) + 2 + _SALT_BYTES
+_HEADER_BYTES = {1: 37, 2: 38}
 _KEY_BYTES = 32
 _NONCE_BYTES = 12
 _TAG_BYTES = 16
 _CHUNK_BYTES = 1 << 20
 _MAX_PLAINTEXT_BYTES = 2**31 - 1
+
+
+class Header(NamedTuple):
+    """The fields of a ciphertext's header, and the name of its erasable key if it has one."""
+
+    format: int
+    generation: int
+    salt: bytes
+    erasable_key: str | None
+
+    @classmethod
+    def new(cls, version: int, generation: int, erasable_key: str | None = None) -> Header:
+        """Returns a header with a random salt."""
+        if type(version) is not int or version not in _HEADER_BYTES:
+            raise ValueError("format must be 1 or 2")
+        if version == 1 and erasable_key is not None:
+            raise ValueError("an erasable key needs format 2; leave out format")
+        return cls(version, generation, os.urandom(_SALT_BYTES), erasable_key)
+
+    @classmethod
+    def read(cls, ciphertext: memoryview, erasable_key: str | None) -> Header:
+        """Reads a header, which must agree with the caller on whether there is an erasable key."""
+        version, generation, is_erasable = _fields(ciphertext)
+        if is_erasable != (erasable_key is not None):
+            raise InvalidCiphertext(
+                "the ciphertext was encrypted with an erasable key; pass its name as erasable_key"
+                if is_erasable
+                else "the ciphertext was encrypted without an erasable key, but the call names one"
+            )
+        salt = bytes(ciphertext[: _HEADER_BYTES[version]][-_SALT_BYTES:])
+        return cls(version, generation, salt, erasable_key)
+
+    @property
+    def path(self) -> str:
+        """The path of the derived key. It holds the salt because the audit log omits contexts."""
+        return ROOT_KEY_PATH if self.format == 1 else f"{_FORMAT_2_INFO}/{self.salt.hex()}"
+
+    def encode(self) -> bytes:
+        """Returns the first bytes of the ciphertext."""
+        flag = [] if self.format == 1 else [self.erasable_key is not None]
+        return _MAGIC + bytes([self.format, self.generation, *flag]) + self.salt
 
 
 def ciphertext_generation(ciphertext: bytes) -> int:
@@ -40,37 +82,46 @@ def ciphertext_generation(ciphertext: bytes) -> int:
     Raises:
         InvalidCiphertext: If the bytes are not a result of ``encrypt``.
     """
-    data = view_of("ciphertext", ciphertext)
-    if len(data) < _HEADER_BYTES + _TAG_BYTES or data[: len(_MAGIC)] != _MAGIC:
+    _, generation, _ = _fields(view_of("ciphertext", ciphertext))
+    return generation
+
+
+def _fields(data: memoryview) -> tuple[int, int, bool]:
+    """Checks a header, and returns its format, its generation and its flag."""
+    version, generation, flag = bytes(data[len(_MAGIC) :][:3]).ljust(3, b"\0")
+    shortest = _HEADER_BYTES.get(version, _HEADER_BYTES[1]) + _TAG_BYTES
+    if len(data) < shortest or data[: len(_MAGIC)] != _MAGIC:
         raise InvalidCiphertext(
             "the bytes are not a complete result of encrypt(); if they were stored as Base64 or "
             "hex, decode them first"
         )
-    version, generation = data[len(_MAGIC) : len(_MAGIC) + 2]
-    if version != _VERSION:
+    if version not in _HEADER_BYTES:
         raise InvalidCiphertext(f"the ciphertext has format version {version}; upgrade the client")
     if generation > MAX_GENERATION:
         raise InvalidCiphertext(f"the ciphertext is damaged: it names generation {generation}")
-    return generation
+    if version != 1 and flag > 1:
+        raise InvalidCiphertext(f"the ciphertext is damaged: it has the unknown flag {flag}")
+    return version, generation, version != 1 and flag == 1
 
 
-def seal(root_key: bytes, generation: int, plaintext: memoryview, associated_data: bytes) -> bytes:
-    """Encrypts under a new data key, which is derived from that generation's root key."""
-    header = _MAGIC + bytes([_VERSION, generation]) + os.urandom(_SALT_BYTES)
-    encryptor = _cipher(root_key, header).encryptor()
+def seal(key: bytes, fields: Header, plaintext: memoryview, associated_data: bytes) -> bytes:
+    """Encrypts. ``key`` is the derived key for the header, followed by any erasable key's seed."""
+    header = fields.encode()
+    encryptor = _cipher(key, fields).encryptor()
     encryptor.authenticate_additional_data(header + associated_data)
     # BytesIO takes over this buffer and returns it, so the result is never copied.
-    output = io.BytesIO(bytes(_HEADER_BYTES + len(plaintext) + _TAG_BYTES))
+    output = io.BytesIO(bytes(len(header) + len(plaintext) + _TAG_BYTES))
     output.write(header)
     output.writelines(_chunks(encryptor, plaintext))
     output.write(encryptor.finalize() + encryptor.tag)
     return output.getvalue()
 
 
-def unseal(root_key: bytes, ciphertext: memoryview, associated_data: bytes) -> bytes:
-    """Decrypts a ciphertext that :func:`ciphertext_generation` has accepted."""
-    header, body = bytes(ciphertext[:_HEADER_BYTES]), ciphertext[_HEADER_BYTES:-_TAG_BYTES]
-    decryptor = _cipher(root_key, header).decryptor()
+def unseal(key: bytes, fields: Header, ciphertext: memoryview, associated_data: bytes) -> bytes:
+    """Decrypts the ciphertext whose header is ``fields``. ``key`` is as for :func:`seal`."""
+    header = fields.encode()
+    body = ciphertext[len(header) : -_TAG_BYTES]
+    decryptor = _cipher(key, fields).decryptor()
     decryptor.authenticate_additional_data(header + associated_data)
     plaintext = _secret_of(_chunks(decryptor, body), len(body))
     try:
@@ -78,7 +129,7 @@ def unseal(root_key: bytes, ciphertext: memoryview, associated_data: bytes) -> b
     except InvalidTag:
         raise InvalidCiphertext(
             "the ciphertext was changed, or was encrypted with other associated data, with "
-            "another policy, or by another app or cluster"
+            "another policy or erasable key, or by another app or cluster"
         ) from None
     return plaintext
 
@@ -107,9 +158,10 @@ def associated_bytes(value: bytes | str) -> bytes:
     return value.encode() if isinstance(value, str) else bytes(view_of("associated_data", value))
 
 
-def _cipher(root_key: bytes, header: bytes) -> Cipher[modes.GCM]:
-    salt, info = header[-_SALT_BYTES:], ROOT_KEY_PATH.encode()
-    derived = HKDF(hashes.SHA256(), _KEY_BYTES + _NONCE_BYTES, salt, info).derive(root_key)
+def _cipher(key: bytes, header: Header) -> Cipher[modes.GCM]:
+    info = ROOT_KEY_PATH if header.format == 1 else _FORMAT_2_INFO + (header.erasable_key or "")
+    hkdf = HKDF(hashes.SHA256(), _KEY_BYTES + _NONCE_BYTES, header.salt, info.encode())
+    derived = hkdf.derive(key)
     return Cipher(algorithms.AES(derived[:_KEY_BYTES]), modes.GCM(derived[_KEY_BYTES:]))
 
 

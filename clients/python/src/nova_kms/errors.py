@@ -109,5 +109,13 @@ class InvalidCiphertext(NovaKmsError):
     """The bytes are not a result of ``encrypt`` for this app, policy and associated data."""
 
 
+class KeyErased(NovaKmsError):
+    """The erasable key was erased. Its data is unreadable, and its name can't be used again."""
+
+
+class KeyMissing(NovaKmsError):
+    """The erasable key was never created, or its stored value was lost. This is not an erasure."""
+
+
 class InvalidProof(NovaKmsError):
     """A key proof does not show that the key belongs to the app. Do not trust the key."""

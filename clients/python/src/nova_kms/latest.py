@@ -2,29 +2,30 @@
 
 from __future__ import annotations
 
+from collections.abc import Awaitable, Callable
+
 from .capsule import USE_NODES
 from .errors import Refused
 from .generations import generations_of
-from .operations import Derive
+from .operations import Derive, Response
 from .policy import PolicyLike
-from .request import Deadline, Way
+
+Fetch = Callable[[Derive], Awaitable[tuple[Response, bytes]]]
+"""Performs a derivation, and returns the response and the key."""
 
 
 class LatestKeys:
     """Derives keys of the latest generation, and never returns to an earlier one."""
 
-    def __init__(self, way: Way) -> None:
-        self._way = way
+    def __init__(self) -> None:
         # A set, because threads can add to it without a lock and without losing the highest.
         self._reported = {0}
 
-    async def derive(
-        self, path: str, policy: PolicyLike | None, deadline: Deadline
-    ) -> tuple[int, bytes]:
+    async def derive(self, path: str, policy: PolicyLike | None, fetch: Fetch) -> tuple[int, bytes]:
         """Returns the latest generation and its key. Only a rotation costs a second request."""
         while True:
             derive = Derive(path, policy=policy, generation=max(self._reported.copy()))
-            response = await self._way.ask(derive.request(), deadline)
+            response, key = await fetch(derive)
             latest = generations_of(response).latest
             if latest is None:
                 raise Refused(
@@ -34,5 +35,5 @@ class LatestKeys:
                     "unsupported",
                 )
             if latest == derive.generation:
-                return latest, derive.result(response)
+                return latest, key
             self._reported.add(latest)

@@ -34,6 +34,10 @@ class Settings:
         """Returns the seconds that a call may take, if they are set."""
         return self._optional("DEADLINE", _duration)
 
+    def ciphertext_format(self) -> int | None:
+        """Returns the default format of ``encrypt``, if it is set."""
+        return self._optional("CIPHERTEXT_FORMAT", _format)
+
     def pin(self, given: str | None = None) -> str | None:
         """Returns the address of the pinned cluster key. An argument overrides the variable."""
         if given is None:
@@ -141,6 +145,12 @@ def _boolean(text: str) -> bool:
     if text.lower() not in ("true", "false"):
         raise ValueError("it must be true or false")
     return text.lower() == "true"
+
+
+def _format(text: str) -> int:
+    if text not in ("1", "2"):
+        raise ValueError("it must be 1 or 2")
+    return int(text)
 
 
 def _duration(text: str) -> float:

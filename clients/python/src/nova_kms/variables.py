@@ -14,6 +14,7 @@ _KNOWN = tuple(
     for name in (
         "CAPSULE_URL",
         "CA_FILE",
+        "CIPHERTEXT_FORMAT",
         "CLUSTER_KEY",
         "DEADLINE",
         "FALLBACK_NODES",

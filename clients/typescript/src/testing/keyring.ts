@@ -5,7 +5,7 @@ import { secp256k1 } from '@noble/curves/secp256k1';
 import { hkdf } from '@noble/hashes/hkdf';
 import { sha256 } from '@noble/hashes/sha2';
 import { UNKNOWN_GENERATION } from '../answer.js';
-import { ROOT_KEY_PATH, sealer } from '../encryption.js';
+import { newInputs, ROOT_KEY_PATH, sealer } from '../encryption.js';
 import { Refused } from '../errors.js';
 import {
   addressOf,
@@ -111,7 +111,7 @@ export class Keyring {
   encrypt(policy: Policy, plaintext: Uint8Array | string, associatedData: string): Uint8Array {
     const salt = this.#salt('app', policy.toJSON());
     const rootKey = expand(this.#secret(this.#latest), salt, ROOT_KEY_PATH, GENERATION_BYTES);
-    return sealer(plaintext, Buffer.from(associatedData))(rootKey, this.#latest);
+    return sealer(newInputs(1), plaintext, Buffer.from(associatedData))(rootKey, this.#latest);
   }
 
   /** Its proofs name a cluster that does not exist. */

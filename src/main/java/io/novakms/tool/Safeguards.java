@@ -29,6 +29,7 @@ public final class Safeguards {
       Stream.of(
               "CAPSULE_URL",
               "CA_FILE",
+              "CIPHERTEXT_FORMAT",
               "CLUSTER_KEY",
               "DEADLINE",
               "FALLBACK_NODES",

@@ -25,6 +25,7 @@ final class Kit {
             TroubledScenes.all(),
             ExtensionScenes.all(),
             GenerationScenes.all(),
+            EncryptionScenes.all(),
             CapsuleScenes.all())
         .flatMap(List::stream)
         .toList();

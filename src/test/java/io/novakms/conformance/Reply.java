@@ -23,6 +23,9 @@ record Reply(String asked, ObjectNode answer) {
           "storage_full",
           "refused",
           "policy_denied",
+          "invalid_ciphertext",
+          "key_erased",
+          "key_missing",
           "unavailable");
 
   /**

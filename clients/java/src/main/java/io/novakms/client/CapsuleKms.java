@@ -32,6 +32,7 @@ final class CapsuleKms implements NovaKms {
   private final Duration deadline;
   private final Function<Deadline, Pauses> retries;
   private final boolean hasChosenGeneration;
+  private final int format;
 
   CapsuleKms(CapsuleApi api, boolean trustsAbsence, Duration deadline) {
     this(api, trustsAbsence, deadline, Pauses::new);
@@ -43,7 +44,7 @@ final class CapsuleKms implements NovaKms {
       boolean trustsAbsence,
       Duration deadline,
       Function<Deadline, Pauses> retries) {
-    this(api, trustsAbsence, deadline, retries, false);
+    this(api, trustsAbsence, deadline, retries, false, 1);
   }
 
   private CapsuleKms(
@@ -51,7 +52,9 @@ final class CapsuleKms implements NovaKms {
       boolean trustsAbsence,
       Duration deadline,
       Function<Deadline, Pauses> retries,
-      boolean hasChosenGeneration) {
+      boolean hasChosenGeneration,
+      int format) {
+    this.format = format;
     this.hasChosenGeneration = hasChosenGeneration;
     this.retries = retries;
     this.api = api;
@@ -61,7 +64,7 @@ final class CapsuleKms implements NovaKms {
 
   @Override
   public NovaKms within(Duration deadline) {
-    return new CapsuleKms(api, trustsAbsence, deadline, retries, hasChosenGeneration);
+    return new CapsuleKms(api, trustsAbsence, deadline, retries, hasChosenGeneration, format);
   }
 
   @Override
@@ -69,7 +72,18 @@ final class CapsuleKms implements NovaKms {
     if (Generations.checked(generation) != 0) {
       throw unsupported("generations other than 0");
     }
-    return new CapsuleKms(api, trustsAbsence, deadline, retries, true);
+    return new CapsuleKms(api, trustsAbsence, deadline, retries, true, format);
+  }
+
+  @Override
+  public NovaKms inFormat(int format) {
+    return new CapsuleKms(
+        api,
+        trustsAbsence,
+        deadline,
+        retries,
+        hasChosenGeneration,
+        KeyInputs.checkedFormat(format));
   }
 
   @Override
@@ -81,7 +95,8 @@ final class CapsuleKms implements NovaKms {
               + USE_NODES,
           null);
     }
-    return Ciphertexts.encrypt(derive(Ciphertexts.PATH), 0, plaintext, associatedData);
+    KeyInputs inputs = KeyInputs.random(format, Optional.empty());
+    return Ciphertexts.encrypt(derive(inputs.path()), 0, inputs, plaintext, associatedData);
   }
 
   @Override

@@ -1,11 +1,10 @@
 package io.novakms.client;
 
 import io.novakms.client.NovaKmsException.InvalidCiphertext;
-import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
-import java.security.SecureRandom;
 import java.util.Arrays;
 import java.util.Optional;
+import java.util.function.Function;
 import javax.crypto.AEADBadTagException;
 import javax.crypto.Cipher;
 import javax.crypto.spec.GCMParameterSpec;
@@ -15,57 +14,45 @@ import org.bouncycastle.crypto.generators.HKDFBytesGenerator;
 import org.bouncycastle.crypto.params.HKDFParameters;
 
 /**
- * The ciphertext format that all Nova KMS clients share
- * (docs/guide/keys-and-values.md#after-a-rotation).
+ * The ciphertext formats that all Nova KMS clients share
+ * (docs/reference/clients.md#the-ciphertext-format).
  */
 final class Ciphertexts {
-  /** The derivation path of the root key, and the HKDF info of each message's key. */
-  static final String PATH = "nova-kms/encrypt/v1";
-
   static final int KEY_BYTES = 32;
 
   private static final byte[] MAGIC = {'N', 'K', 'E'};
-  private static final byte VERSION = 1;
   private static final int VERSION_AT = 3;
   private static final int GENERATION_AT = 4;
-  private static final int SALT_AT = 5;
-  private static final int HEADER_BYTES = 37;
+  private static final int FLAG_AT = 5;
   private static final int NONCE_BYTES = 12;
   private static final int TAG_BYTES = 16;
 
   /** The ciphertext must fit into the longest array that every JVM allows. */
-  private static final int MAX_PLAINTEXT_BYTES = Integer.MAX_VALUE - 8 - HEADER_BYTES - TAG_BYTES;
-
-  private static final SecureRandom RANDOM = new SecureRandom();
+  private static final int MAX_CIPHERTEXT_BYTES = Integer.MAX_VALUE - 8;
 
   private Ciphertexts() {}
 
-  /** Encrypts with a fresh salt, and wipes {@code rootKey}. */
-  static byte[] encrypt(byte[] rootKey, int generation, byte[] plaintext, byte[] associatedData) {
-    byte[] salt = new byte[HEADER_BYTES - SALT_AT];
-    RANDOM.nextBytes(salt);
-    return encrypt(rootKey, generation, salt, plaintext, associatedData);
-  }
-
+  /** Encrypts, and wipes {@code key}: the derived key, followed by any erasable key's seed. */
   static byte[] encrypt(
-      byte[] rootKey, int generation, byte[] salt, byte[] plaintext, byte[] associatedData) {
-    byte[] header = TeeKeys.concat(MAGIC, new byte[] {VERSION, (byte) generation}, salt);
-    byte[] ciphertext =
-        Arrays.copyOf(header, HEADER_BYTES + TAG_BYTES + checkedLength(plaintext.length));
+      byte[] key, int generation, KeyInputs inputs, byte[] plaintext, byte[] associatedData) {
+    byte[] header = header(generation, inputs);
+    int length = checkedLength(inputs.format(), plaintext.length);
+    byte[] ciphertext = Arrays.copyOf(header, header.length + length + TAG_BYTES);
     try {
-      cipher(Cipher.ENCRYPT_MODE, rootKey, header, associatedData)
-          .doFinal(plaintext, 0, plaintext.length, ciphertext, HEADER_BYTES);
+      cipher(Cipher.ENCRYPT_MODE, key, inputs, header, associatedData)
+          .doFinal(plaintext, 0, length, ciphertext, header.length);
       return ciphertext;
     } catch (GeneralSecurityException e) {
       throw new IllegalStateException("this Java cannot encrypt with AES-256-GCM", e);
     }
   }
 
-  static int checkedLength(int plaintextBytes) {
-    if (plaintextBytes > MAX_PLAINTEXT_BYTES) {
+  static int checkedLength(int format, int plaintextBytes) {
+    int max = MAX_CIPHERTEXT_BYTES - headerBytes(format) - TAG_BYTES;
+    if (plaintextBytes > max) {
       throw new IllegalArgumentException(
           "encrypt takes at most "
-              + MAX_PLAINTEXT_BYTES
+              + max
               + " bytes, not "
               + plaintextBytes
               + "; split the data into parts");
@@ -73,9 +60,26 @@ final class Ciphertexts {
     return plaintextBytes;
   }
 
-  /** Derives the root key that {@code ciphertext} names, and decrypts it. */
+  /** Decrypts a ciphertext that has no erasable key. */
   static byte[] decrypt(
       NovaKms kms,
+      byte[] ciphertext,
+      byte[] associatedData,
+      Optional<Policy> policy,
+      int minGeneration) {
+    return decrypt(
+        derivation -> derivation.callOn(kms),
+        Optional.empty(),
+        ciphertext,
+        associatedData,
+        policy,
+        minGeneration);
+  }
+
+  /** Decrypts with the key that {@code keys} returns for the derivation that the header names. */
+  static byte[] decrypt(
+      Function<Operation<byte[]>, byte[]> keys,
+      Optional<String> erasableKey,
       byte[] ciphertext,
       byte[] associatedData,
       Optional<Policy> policy,
@@ -86,16 +90,16 @@ final class Ciphertexts {
       throw new InvalidCiphertext(
           "the ciphertext is of generation " + generation + ", below the minimum " + minGeneration);
     }
-    NovaKms source = kms.inGeneration(generation);
-    byte[] rootKey = policy.isPresent() ? source.derive(PATH, policy.get()) : source.derive(PATH);
+    KeyInputs inputs = inputs(ciphertext, erasableKey);
+    byte[] header = Arrays.copyOf(ciphertext, headerBytes(inputs.format()));
+    byte[] key = keys.apply(inputs.derivation(policy).inGeneration(generation));
     try {
-      return cipher(
-              Cipher.DECRYPT_MODE, rootKey, Arrays.copyOf(ciphertext, HEADER_BYTES), associatedData)
-          .doFinal(ciphertext, HEADER_BYTES, ciphertext.length - HEADER_BYTES);
+      return cipher(Cipher.DECRYPT_MODE, key, inputs, header, associatedData)
+          .doFinal(ciphertext, header.length, ciphertext.length - header.length);
     } catch (AEADBadTagException e) {
       throw new InvalidCiphertext(
-          "the ciphertext was changed, or was made with other associated data, another policy, or"
-              + " by another app or cluster");
+          "the ciphertext was changed, or was made with other associated data, another policy or"
+              + " erasable key, or by another app or cluster");
     } catch (GeneralSecurityException e) {
       throw new IllegalStateException("this Java cannot decrypt with AES-256-GCM", e);
     }
@@ -103,33 +107,69 @@ final class Ciphertexts {
 
   /** Checks the header, and returns the generation that it names. */
   static int generation(byte[] ciphertext) {
-    if (ciphertext.length < HEADER_BYTES + TAG_BYTES
+    if (ciphertext.length <= VERSION_AT
+        || ciphertext.length < headerBytes(ciphertext[VERSION_AT]) + TAG_BYTES
         || !Arrays.equals(ciphertext, 0, MAGIC.length, MAGIC, 0, MAGIC.length)) {
       throw new InvalidCiphertext(
           "the data is not a complete result of encrypt; if it was stored as Base64 or hex, decode"
               + " it first");
     }
-    if (ciphertext[VERSION_AT] != VERSION) {
+    if (ciphertext[VERSION_AT] != 1 && ciphertext[VERSION_AT] != 2) {
       throw new InvalidCiphertext(
           "the ciphertext has format version "
               + Byte.toUnsignedInt(ciphertext[VERSION_AT])
-              + ", and this client reads only version 1");
+              + ", and this client reads only versions 1 and 2");
     }
     int generation = Byte.toUnsignedInt(ciphertext[GENERATION_AT]);
     if (generation > Generations.MAX) {
       throw new InvalidCiphertext("the ciphertext is damaged: it names generation " + generation);
     }
+    if (flag(ciphertext) > 1) {
+      throw new InvalidCiphertext(
+          "the ciphertext is damaged: it has the unknown flag " + flag(ciphertext));
+    }
     return generation;
   }
 
+  /** Reads a checked header, which must agree on whether there is an erasable key. */
+  private static KeyInputs inputs(byte[] ciphertext, Optional<String> erasableKey) {
+    boolean isErasable = flag(ciphertext) == 1;
+    if (isErasable != erasableKey.isPresent()) {
+      throw new InvalidCiphertext(
+          isErasable
+              ? "the ciphertext was encrypted with an erasable key; name it with withErasableKey"
+              : "the ciphertext was encrypted without an erasable key, but the call names one");
+    }
+    int end = headerBytes(ciphertext[VERSION_AT]);
+    byte[] salt = Arrays.copyOfRange(ciphertext, end - KeyInputs.SALT_BYTES, end);
+    return new KeyInputs(ciphertext[VERSION_AT], salt, erasableKey);
+  }
+
+  private static byte[] header(int generation, KeyInputs inputs) {
+    byte flag = (byte) (inputs.erasableKey().isPresent() ? 1 : 0);
+    byte[] fields =
+        inputs.format() == 1
+            ? new byte[] {1, (byte) generation}
+            : new byte[] {2, (byte) generation, flag};
+    return TeeKeys.concat(MAGIC, fields, inputs.salt());
+  }
+
+  private static int flag(byte[] ciphertext) {
+    return ciphertext[VERSION_AT] == 2 ? Byte.toUnsignedInt(ciphertext[FLAG_AT]) : 0;
+  }
+
+  private static int headerBytes(int format) {
+    return FLAG_AT + (format == 2 ? 1 : 0) + KeyInputs.SALT_BYTES;
+  }
+
   /** Each message has its own key, so GCM's limit on messages per key does not apply. */
-  private static Cipher cipher(int mode, byte[] rootKey, byte[] header, byte[] associatedData)
+  private static Cipher cipher(
+      int mode, byte[] key, KeyInputs inputs, byte[] header, byte[] associatedData)
       throws GeneralSecurityException {
-    byte[] salt = Arrays.copyOfRange(header, SALT_AT, HEADER_BYTES);
     byte[] material = new byte[KEY_BYTES + NONCE_BYTES];
     try {
       HKDFBytesGenerator hkdf = new HKDFBytesGenerator(new SHA256Digest());
-      hkdf.init(new HKDFParameters(rootKey, salt, PATH.getBytes(StandardCharsets.UTF_8)));
+      hkdf.init(new HKDFParameters(key, inputs.salt(), inputs.info()));
       hkdf.generateBytes(material, 0, material.length);
       Cipher cipher = Cipher.getInstance("AES/GCM/NoPadding");
       cipher.init(
@@ -140,7 +180,7 @@ final class Ciphertexts {
       cipher.updateAAD(associatedData);
       return cipher;
     } finally {
-      Arrays.fill(rootKey, (byte) 0);
+      Arrays.fill(key, (byte) 0);
       Arrays.fill(material, (byte) 0);
     }
   }

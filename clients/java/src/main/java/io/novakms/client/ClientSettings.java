@@ -105,7 +105,8 @@ final class ClientSettings {
     if (find("fallback-nodes").isPresent()) {
       throw wrong("fallback-nodes", why, null);
     }
-    return new CapsuleKms(new CapsuleApi(url), trustsAbsence, deadline);
+    return new CapsuleKms(new CapsuleApi(url), trustsAbsence, deadline)
+        .inFormat(ciphertextFormat());
   }
 
   /** Returns a client of {@code given}, with the pin and the fallback that the code left open. */
@@ -120,7 +121,20 @@ final class ClientSettings {
               + " NOVA_KMS_CLIENT_CLUSTER_KEY, or call Nodes.pinnedTo";
       throw wrong("fallback-nodes", why, null);
     }
-    return new ClusterKms(new Cluster(nodes, keys, new Http(http)), NovaKms.DEADLINE);
+    return new ClusterKms(
+        new Cluster(nodes, keys, new Http(http)), NovaKms.DEADLINE, ciphertextFormat());
+  }
+
+  /** Returns the default format of {@code encrypt}. */
+  int ciphertextFormat() {
+    return setting("ciphertext-format", ClientSettings::format).orElse(1);
+  }
+
+  private static int format(String text) {
+    if (!text.equals("1") && !text.equals("2")) {
+      throw new IllegalArgumentException("it must be 1 or 2");
+    }
+    return Integer.parseInt(text);
   }
 
   /**

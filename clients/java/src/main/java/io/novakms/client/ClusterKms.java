@@ -2,71 +2,156 @@ package io.novakms.client;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.novakms.client.LatestKeys.Fetched;
+import io.novakms.client.Requests.Outcome;
 import io.novakms.client.Requests.Request;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.function.IntFunction;
 
 /** Turns calls into the protocol's requests. */
 sealed class ClusterKms implements NovaKms permits FakeKms {
   private final Requests cluster;
   private final Batches batches;
   private final LatestKeys latest;
+  private final ErasableKeys erasable;
   private final Duration deadline;
   private final OptionalInt generation;
+  private final int format;
+  private final Optional<String> erasableKey;
 
   ClusterKms(Requests cluster, Duration deadline) {
-    this.cluster = cluster;
-    this.batches = new Batches(cluster);
-    this.latest = new LatestKeys(cluster);
-    this.deadline = Deadline.positive(deadline);
-    this.generation = OptionalInt.empty();
+    this(cluster, deadline, ClientSettings.ofProcess().ciphertextFormat());
   }
 
-  private ClusterKms(ClusterKms shared, Duration deadline, OptionalInt generation) {
+  ClusterKms(Requests cluster, Duration deadline, int format) {
+    this.cluster = cluster;
+    this.batches = new Batches(cluster);
+    this.latest = new LatestKeys();
+    this.erasable = new ErasableKeys(cluster, batches);
+    this.deadline = Deadline.positive(deadline);
+    this.generation = OptionalInt.empty();
+    this.format = format;
+    this.erasableKey = Optional.empty();
+  }
+
+  private ClusterKms(
+      ClusterKms shared,
+      Duration deadline,
+      OptionalInt generation,
+      int format,
+      Optional<String> erasableKey) {
     this.cluster = shared.cluster;
     this.batches = shared.batches;
     this.latest = shared.latest;
+    this.erasable = shared.erasable;
     this.deadline = Deadline.positive(deadline);
     this.generation = generation;
+    this.format = format;
+    this.erasableKey = erasableKey;
   }
 
   @Override
   public NovaKms within(Duration deadline) {
-    return new ClusterKms(this, deadline, generation);
+    return new ClusterKms(this, deadline, generation, format, erasableKey);
   }
 
   @Override
   public NovaKms inGeneration(int generation) {
-    return new ClusterKms(this, deadline, OptionalInt.of(Generations.checked(generation)));
+    return new ClusterKms(
+        this, deadline, OptionalInt.of(Generations.checked(generation)), format, erasableKey);
+  }
+
+  @Override
+  public NovaKms inFormat(int format) {
+    if (KeyInputs.checkedFormat(format) == 1 && erasableKey.isPresent()) {
+      throw new IllegalArgumentException("an erasable key needs format 2; leave out inFormat");
+    }
+    return new ClusterKms(this, deadline, generation, format, erasableKey);
+  }
+
+  @Override
+  public NovaKms withErasableKey(String name) {
+    return new ClusterKms(this, deadline, generation, 2, Optional.of(ErasableKeys.checked(name)));
+  }
+
+  @Override
+  public void createErasableKey(String name) {
+    erasable.create(ErasableKeys.checked(name), Deadline.in(deadline));
+  }
+
+  @Override
+  public void eraseKey(String name) {
+    erasable.erase(ErasableKeys.checked(name), Deadline.in(deadline));
   }
 
   @Override
   public int latestGeneration() {
-    return latest.derive(Operation.derive("nova-kms/version"), Deadline.in(deadline)).generation();
+    Operation<byte[]> probe = Operation.derive("nova-kms/version");
+    Deadline end = Deadline.in(deadline);
+    return latest
+        .derive(number -> fetch(probe.inGeneration(number), Optional.empty(), end))
+        .generation();
   }
 
   @Override
   public byte[] encrypt(byte[] plaintext, byte[] associatedData) {
-    return encrypt(Operation.derive(Ciphertexts.PATH), plaintext, associatedData);
+    return encrypt(plaintext, associatedData, Optional.empty());
   }
 
   @Override
   public byte[] encrypt(byte[] plaintext, byte[] associatedData, Policy policy) {
-    return encrypt(
-        Operation.derive(Ciphertexts.PATH, "", Ciphertexts.KEY_BYTES, policy),
-        plaintext,
-        associatedData);
+    return encrypt(plaintext, associatedData, Optional.of(policy));
   }
 
-  private byte[] encrypt(Operation<byte[]> rootKey, byte[] plaintext, byte[] associatedData) {
+  private byte[] encrypt(byte[] plaintext, byte[] associatedData, Optional<Policy> policy) {
+    KeyInputs inputs = KeyInputs.random(format, erasableKey);
+    Deadline end = Deadline.in(deadline);
+    IntFunction<Fetched> keys =
+        number -> fetch(inputs.derivation(policy).inGeneration(number), erasableKey, end);
     LatestKeys.Key key =
         generation.isPresent()
-            ? new LatestKeys.Key(run(rootKey), generation.getAsInt())
-            : latest.derive(rootKey, Deadline.in(deadline));
-    return Ciphertexts.encrypt(key.bytes(), key.generation(), plaintext, associatedData);
+            ? new LatestKeys.Key(keys.apply(generation.getAsInt()).key(), generation.getAsInt())
+            : latest.derive(keys);
+    return Ciphertexts.encrypt(key.bytes(), key.generation(), inputs, plaintext, associatedData);
+  }
+
+  @Override
+  public byte[] decrypt(byte[] ciphertext, byte[] associatedData, int minGeneration) {
+    return Ciphertexts.decrypt(
+        this::decryptionKey,
+        erasableKey,
+        ciphertext,
+        associatedData,
+        Optional.empty(),
+        minGeneration);
+  }
+
+  @Override
+  public byte[] decrypt(
+      byte[] ciphertext, byte[] associatedData, Policy policy, int minGeneration) {
+    return Ciphertexts.decrypt(
+        this::decryptionKey,
+        erasableKey,
+        ciphertext,
+        associatedData,
+        Optional.of(policy),
+        minGeneration);
+  }
+
+  private byte[] decryptionKey(Operation<byte[]> derivation) {
+    return fetch(derivation, erasableKey, Deadline.in(deadline)).key();
+  }
+
+  private Fetched fetch(Operation<byte[]> derivation, Optional<String> seedName, Deadline end) {
+    if (seedName.isPresent()) {
+      return erasable.derive(seedName.get(), derivation, end);
+    }
+    Outcome response = cluster.ask(derivation.newRequest(0), end);
+    return new Fetched(response, derivation.read(response));
   }
 
   @Override

@@ -2,30 +2,29 @@ package io.novakms.client;
 
 import io.novakms.client.Requests.Outcome;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.IntFunction;
 
 /**
  * Derives keys of the latest generation. It starts with the highest generation that it has seen, so
  * a node that has missed a rotation cannot lead it back to an older key. Thread-safe.
  */
 final class LatestKeys {
-  private final Requests cluster;
   private final AtomicInteger highestSeen = new AtomicInteger();
 
   /** A derived key and its generation. */
   record Key(byte[] bytes, int generation) {}
 
-  LatestKeys(Requests cluster) {
-    this.cluster = cluster;
-  }
+  /** A derivation's response and its key. */
+  record Fetched(Outcome response, byte[] key) {}
 
   /** Takes one request, and one more if the response names a newer generation. */
-  Key derive(Operation<byte[]> derivation, Deadline deadline) {
+  Key derive(IntFunction<Fetched> ofGeneration) {
     while (true) {
       int generation = highestSeen.get();
-      Outcome outcome = cluster.ask(derivation.newRequest(generation), deadline);
-      int latest = Generations.latest(Responses.found(outcome));
+      Fetched fetched = ofGeneration.apply(generation);
+      int latest = Generations.latest(Responses.found(fetched.response()));
       if (latest == generation) {
-        return new Key(derivation.read(outcome), generation);
+        return new Key(fetched.key(), generation);
       }
       highestSeen.accumulateAndGet(latest, Math::max);
     }

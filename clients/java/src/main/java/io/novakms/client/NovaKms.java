@@ -105,6 +105,49 @@ public interface NovaKms {
     throw unsupported("generations");
   }
 
+  /**
+   * Returns the same cluster with another ciphertext format for {@link #encrypt}. Format 2 derives
+   * a key for each message, so a removed instance can't read later data. Clients before 1.6.0 read
+   * only format 1, which is the default unless {@code NOVA_KMS_CLIENT_CIPHERTEXT_FORMAT} is set.
+   * {@link #decrypt} always reads both.
+   */
+  default NovaKms inFormat(int format) {
+    throw unsupported("ciphertext formats");
+  }
+
+  /**
+   * Returns the same cluster, whose {@link #encrypt} and {@link #decrypt} use format 2 and a key
+   * from {@link #createErasableKey}. They read the key at each call, and throw {@link
+   * NovaKmsException.KeyErased} or {@link NovaKmsException.KeyMissing} if it is gone. No other call
+   * is affected, so stored values and derived keys do not become erasable.
+   *
+   * @throws NovaKmsException.Refused in Capsule mode
+   */
+  default NovaKms withErasableKey(String name) {
+    throw unsupported("erasable keys");
+  }
+
+  /**
+   * Creates a key for {@link #withErasableKey}, and does nothing if it exists. The key is a stored
+   * value, so custodians can't recover it without a backup.
+   *
+   * @param name stays visible to the nodes, so use an id and not personal data
+   * @throws NovaKmsException.KeyErased if a key of this name was erased
+   */
+  default void createErasableKey(String name) {
+    throw unsupported("erasable keys");
+  }
+
+  /**
+   * Makes all ciphertexts of an erasable key unreadable. It is safe to repeat. The nodes' journals
+   * and backups hold copies of the key until they are compacted or deleted.
+   *
+   * @throws NovaKmsException.KeyMissing if the key does not exist
+   */
+  default void eraseKey(String name) {
+    throw unsupported("erasable keys");
+  }
+
   /** Encrypts {@code plaintext} without associated data. */
   default byte[] encrypt(byte[] plaintext) {
     return encrypt(plaintext, new byte[0]);
@@ -113,8 +156,9 @@ public interface NovaKms {
   /**
    * Encrypts {@code plaintext} so that only this app can decrypt it. It derives a key of the latest
    * generation, or of the one chosen with {@link #inGeneration}, and encrypts in this process. The
-   * result is 53 bytes longer, and the Python and TypeScript clients can decrypt it too. The
-   * plaintext may have up to 2,147,483,586 bytes, and must fit into memory twice.
+   * result is 53 bytes longer (54 in {@link #inFormat format 2}), and the Python and TypeScript
+   * clients can decrypt it too. The plaintext may have up to 2,147,483,586 bytes (one fewer in
+   * format 2), and must fit into memory twice.
    *
    * @param associatedData context that is authenticated but not stored, such as a row's id
    * @throws NovaKmsException.Refused in Capsule mode, unless you choose {@code inGeneration(0)}

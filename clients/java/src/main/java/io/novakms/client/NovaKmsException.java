@@ -175,6 +175,24 @@ public abstract sealed class NovaKmsException extends RuntimeException {
     }
   }
 
+  /** The erasable key was erased. Its data is unreadable, and its name can't be used again. */
+  public static final class KeyErased extends Refused {
+    private static final long serialVersionUID = 1L;
+
+    KeyErased(String message) {
+      super(message, null);
+    }
+  }
+
+  /** The erasable key was never created, or its stored value was lost. This is not an erasure. */
+  public static final class KeyMissing extends Refused {
+    private static final long serialVersionUID = 1L;
+
+    KeyMissing(String message) {
+      super(message, null);
+    }
+  }
+
   /**
    * No node gave an answer that can be believed in time. The outcome of a write is unknown: it may
    * have taken effect, or may still do so. The same holds for a charge to a budget.

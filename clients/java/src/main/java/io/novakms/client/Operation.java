@@ -75,7 +75,7 @@ public final class Operation<T> {
     return derive(path, context, length, Optional.of(policy));
   }
 
-  private static Operation<byte[]> derive(
+  static Operation<byte[]> derive(
       String path, String context, int length, Optional<Policy> policy) {
     ObjectNode body = Json.object().put("path", path).put("context", context).put("length", length);
     return new Operation<>(
@@ -233,6 +233,20 @@ public final class Operation<T> {
   /** Returns the batch entry that does the same as {@code single}. */
   JsonNode entry(Request single) {
     return Json.object().put("op", name).setAll(single.body().orElse(fields));
+  }
+
+  /** Returns this operation with its whole response as the result. Only {@link Batches} runs it. */
+  Operation<Outcome> unread() {
+    Operation<Outcome> unread =
+        new Operation<>(
+            name,
+            fields,
+            request,
+            outcome -> outcome,
+            kms -> {
+              throw new IllegalStateException("no public call returns a whole response");
+            });
+    return generation.isPresent() ? unread.inGeneration(generation.getAsInt()) : unread;
   }
 
   T read(Outcome outcome) {

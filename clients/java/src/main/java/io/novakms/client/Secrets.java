@@ -11,6 +11,7 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.regex.Pattern;
@@ -59,8 +60,9 @@ final class Secrets {
     Objects.requireNonNull(policy, "policy");
     Value stored = read(kms, name);
     try {
-      byte[] opened =
-          kms.decrypt(stored.bytes(), key(name).getBytes(StandardCharsets.UTF_8), policy);
+      // The client's erasable key, if it has one, does not apply to secrets.
+      byte[] place = key(name).getBytes(StandardCharsets.UTF_8);
+      byte[] opened = Ciphertexts.decrypt(kms, stored.bytes(), place, Optional.of(policy), 0);
       return new Value(opened, stored.updatedAtMs(), stored.version());
     } catch (InvalidCiphertext e) {
       throw new InvalidCiphertext(

@@ -20,6 +20,7 @@ final class SettingNames {
       Stream.of(
               "ca-file",
               "capsule-url",
+              "ciphertext-format",
               "cluster-key",
               "deadline",
               "fallback-nodes",

@@ -11,6 +11,7 @@ import io.novakms.client.NovaKmsException.Refused;
 import java.lang.management.ManagementFactory;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -35,7 +36,7 @@ class CiphertextsTest {
             Ciphertexts.encrypt(
                 bytes(known, "root_key"),
                 known.get("generation").intValue(),
-                bytes(known, "salt"),
+                new KeyInputs(1, bytes(known, "salt"), Optional.empty()),
                 bytes(known, "plaintext"),
                 bytes(known, "associated_data")))
         .isEqualTo(bytes(known, "ciphertext"));
@@ -84,7 +85,7 @@ class CiphertextsTest {
   @Test
   void plaintextThatNoArrayCouldHoldEncryptedIsRefusedWithTheLimit() {
     assertThatIllegalArgumentException()
-        .isThrownBy(() -> Ciphertexts.checkedLength(2_147_483_587))
+        .isThrownBy(() -> Ciphertexts.checkedLength(1, 2_147_483_587))
         .withMessageContaining("at most 2147483586 bytes");
   }
 

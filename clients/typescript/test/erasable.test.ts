@@ -1,0 +1,76 @@
+// Ciphertext format 2 and erasable keys in the fake. The conformance kit plays them with real nodes.
+import assert from 'node:assert/strict';
+import crypto from 'node:crypto';
+import { syncBuiltinESMExports } from 'node:module';
+import { test } from 'node:test';
+import { InvalidCiphertext, KeyErased, KeyMissing, NovaKms, Undecided } from 'nova-kms';
+import { FakeKms } from 'nova-kms/testing';
+import { vectors } from './programs.js';
+
+const SETTING = 'NOVA_KMS_CLIENT_CIPHERTEXT_FORMAT';
+const bytes = (hex: string) => Buffer.from(hex, 'hex');
+
+test('the known ciphertexts of format 2 are read and written', async (t) => {
+  const known = JSON.parse(vectors('ciphertexts.json'));
+  const kms = new FakeKms(bytes(known.master_secret), { appId: known.app_id });
+  const random = t.mock.method(crypto, 'randomBytes');
+  syncBuiltinESMExports();
+  t.after(() => {
+    random.mock.restore();
+    syncBuiltinESMExports();
+  });
+  for (const { erasable_key: erasableKey, ...v } of known.cases) {
+    if (erasableKey) await kms.put(`nova-kms/erasable/${erasableKey}`, bytes(v.stored_value));
+    const options = { associatedData: bytes(v.associated_data), erasableKey };
+    random.mock.mockImplementationOnce(() => bytes(v.ciphertext).subarray(6, 38));
+    const ciphertext = await kms.encrypt(bytes(v.plaintext), { ...options, format: 2 });
+    assert.equal(Buffer.from(ciphertext).toString('hex'), v.ciphertext);
+    assert.equal((await kms.decrypt(ciphertext, options)).hex(), `0x${v.plaintext}`);
+  }
+});
+
+test('every flipped bit and truncation of format 2 is rejected', async () => {
+  const kms = new FakeKms(Uint8Array.from({ length: 64 * 32 }, (_, i) => i % 251));
+  await kms.createErasableKey('k');
+  for (const options of [{}, { erasableKey: 'k' }]) {
+    const sealed = await kms.encrypt('data', { ...options, format: 2 });
+    for (let bit = 0; bit < 8 * sealed.length; bit++) {
+      const changed = sealed.map((byte, i) => (i === bit >> 3 ? byte ^ (1 << (bit % 8)) : byte));
+      await assert.rejects(kms.decrypt(changed, options), InvalidCiphertext);
+      await assert.rejects(kms.decrypt(sealed.subarray(0, bit >> 3), options), InvalidCiphertext);
+    }
+  }
+});
+
+test('a key with the longest name follows a rotation, and works until it is erased', async () => {
+  const kms = new FakeKms();
+  const erasableKey = 'ü'.repeat(1015);
+  await assert.rejects(kms.eraseKey(erasableKey), KeyMissing);
+  await Promise.all([kms.createErasableKey(erasableKey), kms.createErasableKey(erasableKey)]);
+  const minGeneration = kms.rotate();
+  const sealed = await kms.encrypt('data', { erasableKey });
+  assert.equal((await kms.decrypt(sealed, { erasableKey, minGeneration })).text(), 'data');
+  await assert.rejects(kms.decrypt(sealed), /InvalidCiphertext.*pass its name/);
+  kms.failNext();
+  await assert.rejects(kms.decrypt(sealed, { erasableKey }), Undecided);
+  await Promise.all([kms.eraseKey(erasableKey), kms.eraseKey(erasableKey)]);
+  await assert.rejects(kms.createErasableKey(erasableKey), KeyErased);
+  await assert.rejects(kms.decrypt(sealed, { erasableKey }), KeyErased);
+});
+
+test('the setting changes only the default format', async (t) => {
+  assert.equal((await new FakeKms().encrypt(''))[3], 1);
+  t.after(() => Reflect.deleteProperty(process.env, SETTING));
+  process.env[SETTING] = '"2"\r';
+  assert.equal((await new FakeKms().encrypt(''))[3], 2);
+  assert.equal((await new FakeKms().encrypt('', { format: 1 }))[3], 1);
+  const wrong = { NOVA_KMS_CLIENT_VIA: 'capsule', [SETTING]: 'v2' };
+  assert.throws(() => NovaKms.configured(wrong), /CIPHERTEXT_FORMAT.*1 or 2/);
+});
+
+test('a wrong format or name is a TypeError', async () => {
+  const names = ['', null, 17, '\ud800'].map((erasableKey) => ({ erasableKey }));
+  for (const options of [{ format: '2' }, { format: 1, erasableKey: 'k' }, ...names]) {
+    await assert.rejects(new FakeKms().encrypt('', options as object), TypeError);
+  }
+});

@@ -1,0 +1,200 @@
+package io.novakms.conformance;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.novakms.testing.TlsEnd.Told;
+import java.util.Arrays;
+import java.util.Base64;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/** Both ciphertext formats, and erasable keys. */
+final class EncryptionScenes {
+  private static final String GROUP = "encryption";
+  private static final String TEXT = "4111 1111";
+  private static final String ROW = "cards/17";
+  private static final String NAME = "kunden/müller +1";
+  private static final String STORED = "nova-kms/erasable/" + NAME;
+  private static final String NONE = "";
+  private static final int LATEST = 1;
+  private static final int FLAG_AT = 5;
+
+  private EncryptionScenes() {}
+
+  static List<Scene> all() {
+    return List.of(
+        must(
+            "both ciphertext formats are written and read",
+            "Encrypt with the latest generation and a new salt. Decrypt as the header says.",
+            EncryptionScenes::usesBothFormats),
+        must(
+            "a message's key is not cached",
+            "Ask a node at each call, so that access ends with the instance's removal.",
+            EncryptionScenes::asksEachTime),
+        must(
+            "an erasable key is created, used and erased",
+            "Create the seed with if_absent, read it at each call, and replace it by the byte 0.",
+            EncryptionScenes::erases),
+        must(
+            "an erasable key works at a node without batches",
+            "After a 404 for /kms/batch, read the seed and derive the key one by one.",
+            EncryptionScenes::erasesWithoutBatches),
+        must(
+            "a missing erasable key is neither created nor reported as erased",
+            "It may be a typing mistake or lost data. Report key_missing, and write nothing.",
+            EncryptionScenes::reportsAMissingKey),
+        must(
+            "a ciphertext does not match the call",
+            "If the call names an erasable key, accept only format 2 with the flag 1.",
+            EncryptionScenes::refusesAMismatch),
+        must(
+            "a node that is cut off still has the seed",
+            "It may have missed an erasure. Read the seed with 'consistent'.",
+            stage -> {
+              stage.knowsNodes(0);
+              ObjectNode call = decrypt(known(stage, create(stage)), NAME);
+              stage.cluster().cutPeers();
+              stage.askInVain(call).isError("undecided", "unavailable");
+            }),
+        new Scene(
+            GROUP,
+            "a call with an erasable key is one request",
+            false,
+            "Read the seed and derive the key in one batch.",
+            EncryptionScenes::sendsOneRequest));
+  }
+
+  private static Scene must(String title, String lesson, Scene.Plot plot) {
+    return new Scene(GROUP, title, true, lesson, plot);
+  }
+
+  private static void usesBothFormats(Stage stage) {
+    for (int format : List.of(1, 2)) {
+      ReferenceCiphertext latest = new ReferenceCiphertext(format, LATEST);
+      if (Arrays.equals(encrypts(stage, latest), encrypts(stage, latest))) {
+        throw new Complaint("encrypt used the same salt twice");
+      }
+      ObjectNode call = decrypt(known(stage, new ReferenceCiphertext(format, 0)), NONE);
+      stage.ask(call).isValue(TEXT);
+      stage.ask(call.put("associated_data", "cards/18")).isError("invalid_ciphertext");
+    }
+  }
+
+  private static void asksEachTime(Stage stage) {
+    stage.knowsNodes(0);
+    ObjectNode call = decrypt(encrypts(stage, new ReferenceCiphertext(2, LATEST)), NONE);
+    stage.ask(call).isValue(TEXT);
+    stage.lies(0, (node, asked) -> Stage.closed());
+    stage.askInVain(call).isError("unavailable");
+  }
+
+  private static void erases(Stage stage) {
+    ObjectNode call = decrypt(encrypts(stage, create(stage)), NAME);
+    stage.ask("create_erasable_key", "name", NAME).done();
+    stage.ask(call).isValue(TEXT);
+    stage.isStored(stage.ask("erase_key", "name", NAME).done(), STORED, "\0");
+    stage.ask("erase_key", "name", NAME).done();
+    stage.ask("create_erasable_key", "name", NAME).isError("key_erased");
+    stage.ask(encrypt(2, NAME)).isError("key_erased");
+    stage.ask(call).isError("key_erased");
+  }
+
+  private static void erasesWithoutBatches(Stage stage) {
+    Told noRoute =
+        new Told(404, Map.of("Content-Type", "application/json"), Stage.words("not_found"));
+    stage.knowsNodes(0);
+    stage.lies(
+        0, (node, asked) -> asked.target().startsWith("/kms/batch") ? noRoute : node.ask(asked));
+    erases(stage);
+  }
+
+  private static void reportsAMissingKey(Stage stage) {
+    ObjectNode call =
+        decrypt(known(stage, new ReferenceCiphertext(2, 0, NAME, new byte[32])), NAME);
+    stage.ask(encrypt(2, NAME)).isError("key_missing");
+    stage.ask("erase_key", "name", NAME).isError("key_missing");
+    stage.ask(call).isError("key_missing");
+    stage.get(STORED).isError("not_found");
+    for (String damaged : List.of("\1", "\0\0", "x".repeat(33))) {
+      stage.put(STORED, damaged);
+      stage.ask(encrypt(2, NAME)).isError("key_missing");
+    }
+  }
+
+  private static void refusesAMismatch(Stage stage) {
+    byte[] erasable = known(stage, create(stage));
+    stage.ask(decrypt(erasable, NONE)).isError("invalid_ciphertext");
+    for (int format : List.of(1, 2)) {
+      stage
+          .ask(decrypt(known(stage, new ReferenceCiphertext(format, 0)), NAME))
+          .isError("invalid_ciphertext");
+    }
+    byte[] unknownFlag = known(stage, new ReferenceCiphertext(2, 0));
+    unknownFlag[FLAG_AT] = 2;
+    stage.ask(decrypt(unknownFlag, NONE)).isError("invalid_ciphertext");
+  }
+
+  /** The best of three tries counts, because a slow node causes retries. */
+  private static void sendsOneRequest(Stage stage) {
+    stage.knowsNodes(0);
+    ReferenceCiphertext erasable = create(stage);
+    AtomicInteger requests = new AtomicInteger();
+    stage.lies(
+        0,
+        (node, asked) -> {
+          requests.incrementAndGet();
+          return node.ask(asked);
+        });
+    encrypts(stage, erasable);
+    for (int tries = 0; tries < 3; tries++) {
+      requests.set(0);
+      stage.ask(decrypt(encrypts(stage, erasable), NAME)).isValue(TEXT);
+      if (requests.get() == 2) {
+        return;
+      }
+    }
+    throw new Complaint("encrypt and decrypt sent " + requests + " requests, and not 2");
+  }
+
+  private static ReferenceCiphertext create(Stage stage) {
+    stage.ask("create_erasable_key", "name", NAME).done();
+    byte[] stored = stage.ask("get", "key", STORED, "consistent", "").bytes("value");
+    if (stored.length != 33 || stored[0] != 1) {
+      throw new Complaint("create_erasable_key did not store the byte 1 and a seed of 32 bytes");
+    }
+    return new ReferenceCiphertext(2, LATEST, NAME, Arrays.copyOfRange(stored, 1, stored.length));
+  }
+
+  /** Requires the specified bytes for the salt that the client chose, and returns them. */
+  private static byte[] encrypts(Stage stage, ReferenceCiphertext reference) {
+    byte[] given = stage.ask(encrypt(reference.format(), reference.erasableKey())).bytes("value");
+    int saltAt = Math.min(reference.start().length, given.length);
+    byte[] salt = Arrays.copyOfRange(given, saltAt, saltAt + ReferenceCiphertext.SALT_BYTES);
+    if (!Arrays.equals(given, reference.encrypt(stage, salt, TEXT, ROW))) {
+      throw new Complaint(
+          "encrypt did not give format " + reference.format() + " with the latest generation");
+    }
+    return given;
+  }
+
+  private static byte[] known(Stage stage, ReferenceCiphertext reference) {
+    return reference.encrypt(
+        stage, "z".repeat(ReferenceCiphertext.SALT_BYTES).getBytes(UTF_8), TEXT, ROW);
+  }
+
+  private static ObjectNode encrypt(int format, String erasableKey) {
+    return request("encrypt", TEXT.getBytes(UTF_8), erasableKey).put("format", format);
+  }
+
+  private static ObjectNode decrypt(byte[] ciphertext, String erasableKey) {
+    return request("decrypt", ciphertext, erasableKey);
+  }
+
+  private static ObjectNode request(String call, byte[] value, String erasableKey) {
+    ObjectNode request = NaiveClient.object().put("do", call).put("associated_data", ROW);
+    request.put("value", Base64.getEncoder().encodeToString(value));
+    return erasableKey.isEmpty() ? request : request.put("erasable_key", erasableKey);
+  }
+}
