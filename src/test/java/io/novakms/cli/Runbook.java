@@ -23,7 +23,8 @@ final class Runbook {
   private static final String PASSWORD = "only for this test";
   private static final Pattern BLOCK = Pattern.compile("(?s)```sh\n(.*?) *```");
   private static final Pattern ASSIGNMENT = Pattern.compile("(\\w+)=\\$\\((.*)\\)");
-  private static final Pattern FILE = Pattern.compile(".*\\.(json|key|pem)|shop|temporary");
+  private static final Pattern FILE =
+      Pattern.compile(".*\\.(json|key|pem|backup)|shop(-.)?|temporary");
 
   private final String page;
   private final TestShell shell;

@@ -56,8 +56,10 @@ class AppInProductionIT {
           GuideCommands.run(
               NAME,
               "```sh\ncp \"$NOVA_KMS_SETTINGS\" .\n```\n"
-                  + GuideCommands.replaced(
-                      GuideCommands.pages(NAME), "remove WALLET", "remove $(wallet_of shop-a)")
+                  + GuideCommands.pages(NAME)
+                  + GuideCommands.block("leaked=$(wallet_of shop-a)")
+                  + GuideCommands.section("leaked-app-key", "## 1. Remove the instance")
+                  + GuideCommands.block("nova-kms derive database --app-keys shop-c")
                   + CLIENT,
               "NOVA_KMS_SETTINGS=" + settings,
               "NOVA_KMS_KEY_FILE=" + cluster.ownerKey(),

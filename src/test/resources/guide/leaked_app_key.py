@@ -1,0 +1,228 @@
+"""The app and the thief of LeakedAppKeyTest, which passes its directory and the leaked wallet.
+
+Each line of the input is a JSON string: the name of a step, or a Python example of the runbook.
+Each line of the output is the result, as a JSON array.
+"""
+
+from __future__ import annotations
+
+import json
+import os
+import sys
+from collections.abc import Callable
+from typing import Any
+from unittest.mock import Mock
+
+from nova_kms import Derive, InvalidCiphertext, KeyErased, KeyMissing, NovaKms, Refused, eip191
+from nova_kms.encryption import Header, seal, unseal
+
+SEEDS = "nova-kms/erasable/"
+SECRETS = "nova-kms/secrets/"
+VALUES = {key: b"genuine" for key in ("payee", "limit", "untouched", "wallet/eth/app/x")}
+# The audit log cuts the second name within a surrogate pair. The third would block a restore.
+PLANTED = ["new", "x" + "\U0001f511" * 200, "nova-kms/restored/before-leak/payee"]
+RULE = {"chain_id": 1, "to": ["0x" + "11" * 20], "max_value": 1, "max_fee": 1, "charge": ["b"]}
+POLICY = {
+    "policy": 1,
+    "budgets": {"b": {"max": 1, "seconds": 86400}},
+    "allow": [{"transaction": RULE}],
+}
+
+
+def keys_of(instance: str) -> dict[str, str]:
+    """Returns the settings of an instance."""
+    return {
+        "NOVA_KMS_CLIENT_VIA": "nodes",
+        "NOVA_KMS_CLIENT_DEADLINE": "PT2M",
+        "NOVA_KMS_CLIENT_WALLET_KEY_FILE": f"{instance}/wallet.key",
+        "NOVA_KMS_CLIENT_TEE_KEY_FILE": f"{instance}/tee.key",
+    }
+
+
+def works(call: Callable[..., object], *arguments: Any, **options: Any) -> bool:
+    """Returns whether a call succeeds. An unknown outcome fails the test."""
+    try:
+        call(*arguments, **options)
+    except (Refused, InvalidCiphertext, KeyErased, KeyMissing):
+        return False
+    return True
+
+
+class Thief:
+    """Uses a leaked instance, and keeps everything that the nodes return."""
+
+    def __init__(self) -> None:
+        """Connects with a client that records which of its methods were called."""
+        self.kms = Mock(wraps=NovaKms.configured({**os.environ, **keys_of("shop-a")}))
+        self.keys: dict[tuple[str, int], bytes] = {}
+        self.values: dict[str, bytes] = {}
+        self.signatures: list[str] = []
+        self.chosen = [Header.new(1, 0), Header.new(2, 0)]
+
+    def read(self, headers: list[Header]) -> None:
+        """Fetches all values, the keys of these messages, and the keys that are easy to guess."""
+        kms = self.kms
+        self.values = kms.get_many([*kms.keys(), *kms.iter_keys()])
+        assert kms.secret("token") == kms.get(SECRETS + "token")
+        paths = ["database", "database/2", *(header.path for header in headers + self.chosen)]
+        for path, key in zip(paths, kms.batch(map(Derive, paths)), strict=True):
+            self.keys[path, 0] = key
+        assert not works(kms.derive, "database", generation=kms.latest_generation() + 1)
+        kms.decrypt(kms.encrypt(b"", format=2))
+
+    def sign(self) -> None:
+        """Collects signatures for later use."""
+        kms = self.kms
+        self.signatures = [kms.sign(key, "pay").signature for key in ("treasury", "treasury/2")]
+        for call in (kms.public_key, kms.address, kms.checksum_address, kms.solana_address):
+            call("treasury")
+        kms.account("treasury")
+        kms.signing_key("treasury", "ed25519")
+        kms.usage("treasury", policy=POLICY)
+
+    def write(self, wallet: str) -> None:
+        """Changes every kind of stored value."""
+        kms = self.kms
+        kms.set_admins([wallet])
+        kms.delete("limit")
+        kms.delete("wallet/eth/app/x")
+        kms.put_many(dict.fromkeys([*PLANTED, "payee", "wallet/eth/app/x"], b"thief"))
+        kms.erase_key("stays")
+        kms.create_erasable_key("planted")
+        kms.put(SEEDS + "leaves", self.values[SEEDS + "leaves"])
+
+    def unused_calls(self) -> set[str]:
+        """Returns the client's methods that reach a node and that the thief has not called."""
+        public = {name for name in vars(NovaKms) if not name.startswith("_")}
+        used = {call[0] for call in self.kms.method_calls}
+        return public - used - {"nodes", "capsule", "configured", "close"}
+
+    def opens(self, ciphertext: bytes, place: bytes = b"", name: str | None = None) -> bool:
+        """Returns whether any kept key decrypts a ciphertext."""
+        data, seed = memoryview(ciphertext), self.values[SEEDS + name][1:] if name else b""
+        header = Header.read(data, name)
+        return any(works(unseal, key + seed, header, data, place) for key in self.keys.values())
+
+    def forgeries(self) -> list[bytes]:
+        """Returns a new ciphertext of each format, made without a node."""
+        return [seal(self.keys[h.path, 0], h, memoryview(b"forged"), b"") for h in self.chosen]
+
+    def signed_as(self, address: str) -> bool:
+        """Returns whether a kept signature is valid for an address."""
+        return address in [eip191.signer("pay", signature) for signature in self.signatures]
+
+
+class Leak:
+    """The app's data and configuration, which the runbook's examples change through ``names``."""
+
+    def __init__(self, wallet: str) -> None:
+        """Connects the app and the thief."""
+        self.app = NovaKms.configured({**os.environ, **keys_of("shop-b")})
+        self.thief = Thief()
+        self.rows: dict[bytes, bytes] = {}
+        self.old_rows: dict[bytes, bytes] = {}
+        self.erasable: dict[str, bytes] = {}
+        self.names: dict[str, Any] = {"leaked": wallet, "rows": self.rows, "erased": ["leaves"]}
+
+    def prepare(self) -> None:
+        """Creates the data that the backup holds."""
+        app = self.app
+        app.put_many(VALUES)
+        for place, version in {b"format 1": 1, b"fetched": 2, b"unseen": 2}.items():
+            self.rows[place] = self.old_rows[place] = app.encrypt(place, place, format=version)
+        for name in ("stays", "leaves"):
+            app.create_erasable_key(name)
+            self.erasable[name] = app.encrypt(b"data", erasable_key=name)
+        self.names.update(database_key=app.derive("database"), treasury=app.address("treasury"))
+
+    def steal(self) -> None:
+        """Lets the thief use every call, while the app keeps working."""
+        seen = [(self.rows[b"fetched"], None), (self.erasable["leaves"], "leaves")]
+        self.thief.read([Header.read(memoryview(data), name) for data, name in seen])
+        self.app.erase_key("leaves")
+        self.app.put("untouched", b"later")
+        self.thief.sign()
+        self.thief.write(self.names["leaked"])
+        assert not self.thief.unused_calls(), self.thief.unused_calls()
+
+    def abilities(self) -> list[str]:
+        """Tries each row of the runbook's table, and returns those that succeed."""
+        tried = {**self._with_values(), **self._with_ciphertexts(), **self._with_keys()}
+        return [ability for ability, succeeds in tried.items() if succeeds]
+
+    def losses(self) -> list[str]:
+        """Returns the genuine data that the app can no longer read."""
+        lost = [] if self.app.get("untouched") == b"later" else ["untouched"]
+        return lost + [p.decode() for p, row in self.rows.items() if self._decrypt(row, p) != p]
+
+    def _decrypt(self, ciphertext: bytes, place: bytes = b"") -> bytes:
+        return self.app.decrypt(
+            ciphertext, place, min_generation=self.names.get("min_generation", 0)
+        )
+
+    def _with_values(self) -> dict[str, bool]:
+        app, stolen = self.app, self.thief.values
+        values = app.get_many(app.keys())
+        secrets = [value for key, value in values.items() if key.startswith(SECRETS)]
+        changed = [key for key in VALUES if values.get(key) not in (b"genuine", b"later")]
+        planted = values.keys() & {*PLANTED, SEEDS + "planted"}
+        usable = [
+            n for n, data in self.erasable.items() if works(app.decrypt, data, erasable_key=n)
+        ]
+        return {
+            "Call the nodes as the app": works(self.thief.kms.get, "payee"),
+            "Have the app use planted values, or miss deleted ones": bool(changed or planted),
+            "Keep an erasable key erased, or an erased one usable": usable != ["stays"],
+            "Know or have chosen the app's current secrets": secrets != [b"new"],
+            "Know the values that they read": stolen["payee"] == VALUES["payee"],
+        }
+
+    def _with_ciphertexts(self) -> dict[str, bool]:
+        thief, old = self.thief, self.old_rows
+        later = self.app.encrypt(b"later", format=2)
+        # The app's setting follows the format of its migrated rows.
+        following = self.app.encrypt(b"next", format=self.rows[b"format 1"][3])
+        accepted = {works(self._decrypt, forged) for forged in thief.forgeries()}
+        assert len(accepted) == 1, "the page says that forgeries of both formats last equally long"
+        return {
+            "Decrypt a format 2 message without having fetched its key before": (
+                works(thief.kms.decrypt, later)
+                or thief.opens(later)
+                or thief.opens(old[b"unseen"], b"unseen")
+                or thief.opens(self.erasable["stays"], name="stays")
+            ),
+            "Decrypt what the app encrypts next, if it uses format 1": thief.opens(following),
+            "Decrypt exposed rows of the current database": any(
+                thief.opens(row, place) for place, row in self.rows.items()
+            ),
+            "Forge ciphertexts that the app accepts": any(accepted),
+            "Decrypt old copies of format 1 data": thief.opens(old[b"format 1"], b"format 1"),
+            "Decrypt old copies of the format 2 messages whose keys they fetched, even after an "
+            "erasure": thief.opens(self.erasable["leaves"], name="leaves"),
+        }
+
+    def _with_keys(self) -> dict[str, bool]:
+        keys, signed_as = self.thief.keys.values(), self.thief.signed_as
+        return {
+            "Know the app's current derived keys": self.names["database_key"] in keys,
+            "Use the old derived keys": self.app.derive("database") in keys,
+            "Use signatures of the app's current signing keys": signed_as(self.names["treasury"]),
+            "Use signatures of the old signing keys, wherever those are still accepted": signed_as(
+                self.app.address("treasury")
+            ),
+        }
+
+
+def main() -> None:
+    """Answers each line of the input."""
+    os.chdir(sys.argv[1])
+    os.environ.update(keys_of("shop-c"))
+    leak = Leak(sys.argv[2])
+    for request in map(json.loads, sys.stdin):
+        is_step = request.isidentifier()
+        result = getattr(leak, request)() if is_step else exec(request, leak.names)  # noqa: S102
+        print(json.dumps(result or []), flush=True)
+
+
+if __name__ == "__main__":
+    main()
