@@ -8,6 +8,8 @@ import io.novakms.cli.Output;
 import io.novakms.cli.Subcommand;
 import io.novakms.config.KmsConfig;
 import io.novakms.config.TypedText;
+import io.novakms.node.Finding;
+import io.novakms.safety.SettingRules;
 import io.novakms.tool.ToolException;
 import io.novakms.tool.ToolFiles;
 import java.net.URI;
@@ -144,12 +146,26 @@ public final class InitCommand extends Subcommand {
               identity.wallet().address()));
     }
     result.set("chain", chain.json(nodes.get(0).config()));
+    List<Finding> findings = SettingRules.check(nodes.get(0).config(), false);
+    result.putArray("findings").addAll(findings.stream().map(Finding::json).toList());
     output().result(result, () -> output().table(rows));
     chain.report(nodes.get(0).config()).forEach(output()::progress);
     nodes.get(0).warnings().forEach(output()::progress);
-    output().progress("Keep a copy of keys.p12 and node.env: they are the node's identity.");
+    findings.forEach(this::warn);
+    output()
+        .progress(
+            "keys.p12 and node.env are the node's identity. Once it is registered, anyone who has both can fetch the master secret, so keep a copy only where that secret would be safe.");
     output().progress("Next: nova-kms registry register --identity DIR, then nova-kms server DIR");
+    output().progress("Before going live: nova-kms cluster check");
     return ExitCode.OK;
+  }
+
+  private void warn(Finding finding) {
+    output()
+        .progress(
+            "Warning (%s): %s %s %s"
+                .formatted(
+                    finding.code(), finding.summary(), finding.consequence(), finding.nextStep()));
   }
 
   /** Returns whether the user has chosen the tick, or a lease that a longer tick could exceed. */
