@@ -51,13 +51,21 @@ final class Installation {
   private static List<String> ofRunnableJar(Path jar, List<String> javaOptions) {
     List<String> line = new ArrayList<>();
     if (File.separatorChar == '/') {
-      line.addAll(List.of("sh", "-c", startScript(), START_SCRIPT));
+      line.addAll(shell());
+      line.addAll(List.of("-c", startScript(), START_SCRIPT));
     } else {
       line.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
     }
     line.addAll(javaOptions);
     line.addAll(List.of("-jar", runnable(jar)));
     return line;
+  }
+
+  /** Prefers Bash, because dash drops variables such as {@code mp.config.profile}. */
+  private static List<String> shell() {
+    return Files.isExecutable(Path.of("/bin/bash"))
+        ? List.of("/bin/bash", "--posix")
+        : List.of("sh");
   }
 
   /** The build copies the script into the command's jar, so that every node starts the same way. */
@@ -75,7 +83,8 @@ final class Installation {
     }
     Path home = home();
     Path scripts = serverConfig("payara");
-    List<String> line = new ArrayList<>(List.of("sh", existing(scripts.resolve(START_SCRIPT))));
+    List<String> line = new ArrayList<>(shell());
+    line.add(existing(scripts.resolve(START_SCRIPT)));
     line.addAll(javaOptions);
     line.addAll(
         List.of(

@@ -10,9 +10,7 @@ import io.novakms.tee.TeeKeys;
 import io.novakms.tool.SettingsFile;
 import io.novakms.tool.ToolException;
 import io.novakms.tool.ToolFiles;
-import java.io.IOException;
 import java.net.URI;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.LinkedHashMap;
@@ -109,17 +107,12 @@ final class NodeDirectory {
   IdentityFile write(TlsIdentity tls, Optional<String> authorities) {
     String tlsPassword = newPassword();
     byte[] tlsStore = tls.keyStore(tlsPassword.toCharArray());
-    NewDirectory.create(path);
+    NewDirectory.createForNode(path);
     ToolFiles.createForOwner(
         path.resolve(SETTINGS),
         "# The node's settings: see docs/reference/settings.md.\n" + settingsText);
     ToolFiles.createForOwner(path.resolve(TLS_PROPERTIES), tlsProperties(TLS_STORE, tlsPassword));
-    ToolFiles.createForOwner(path.resolve(TLS_STORE), "");
-    try {
-      Files.write(path.resolve(TLS_STORE), tlsStore);
-    } catch (IOException e) {
-      throw new ToolException(path.resolve(TLS_STORE) + " can't be written");
-    }
+    ToolFiles.createForOwner(path.resolve(TLS_STORE), tlsStore);
     authorities.ifPresent(
         pem -> ToolFiles.createForOwner(path.resolve(DevelopmentCa.CERTIFICATE), pem));
     TeeKeys keys =
