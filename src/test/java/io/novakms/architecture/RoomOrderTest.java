@@ -42,6 +42,7 @@ class RoomOrderTest {
           "audit",
           "handover",
           "peer",
+          "trust",
           "quorum",
           "message",
           "secret",

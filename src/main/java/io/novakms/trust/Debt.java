@@ -1,0 +1,50 @@
+package io.novakms.trust;
+
+import io.novakms.model.Wallet;
+import java.util.Optional;
+
+/**
+ * The evidence that a store lacks data. The position that it owes is in the {@link JournalNote}.
+ *
+ * @param witness the member that reported the loss, if one did
+ * @param limit only a journal whose last incarnation is below this number can end the debt. A later
+ *     one was written during the debt
+ * @param hasNewWrites whether this process may have acknowledged a write during the debt
+ */
+public record Debt(Cause cause, Optional<Wallet> witness, long limit, boolean hasNewWrites) {
+  /** The limit of a debt that no journal can end. */
+  public static final long NO_JOURNAL = 0;
+
+  /** The limit of an empty start, which knows nothing about the missing journal. */
+  public static final long ANY_JOURNAL = Long.MAX_VALUE;
+
+  /** What the node has found out. */
+  public enum Cause {
+    /** The process has no data yet, and is still looking for it. This is not reported as a loss. */
+    STARTING,
+    /** The node started empty, and no member has data to send. */
+    NO_SOURCE,
+    /** The data directory has no journal of the noted wallet. */
+    MISSING,
+    /** The journal ends before the noted or reported position. */
+    OLD_COPY,
+    /** An earlier process found the loss. */
+    EARLIER
+  }
+
+  static Debt of(Cause cause, long limit) {
+    return new Debt(cause, Optional.empty(), limit, false);
+  }
+
+  Debt because(Cause next) {
+    return new Debt(next, witness, limit, hasNewWrites);
+  }
+
+  /**
+   * Returns the limit for the next process. A journal that returns to this process is merged with
+   * the new writes in memory, but one that returns during a restart takes their place.
+   */
+  public long limitAfterRestart() {
+    return hasNewWrites ? NO_JOURNAL : limit;
+  }
+}

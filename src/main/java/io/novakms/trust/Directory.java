@@ -1,0 +1,93 @@
+package io.novakms.trust;
+
+import io.novakms.journal.FoundJournals;
+import io.novakms.journal.FoundJournals.Found;
+import io.novakms.journal.FoundJournals.Reading;
+import io.novakms.journal.JournalPosition;
+import io.novakms.model.Wallet;
+import io.novakms.trust.JournalNote.Reach;
+import java.util.Set;
+
+/**
+ * The evidence in a data directory.
+ *
+ * @param marked the journals that were last written in debt. They add records and prove nothing
+ * @param incarnation the lowest incarnation that this process can begin
+ */
+public record Directory(FoundJournals found, Set<Found> marked, long incarnation) {
+  /** Copies the set. */
+  public Directory {
+    marked = Set.copyOf(marked);
+  }
+
+  boolean is(Reading reading) {
+    return found.reading() == reading;
+  }
+
+  /** Returns whether the directory has the noted journal, last written before {@code limit}. */
+  boolean covers(Wallet self, JournalNote note, long limit) {
+    return found.journals().stream()
+        .filter(journal -> !marked.contains(journal) && journal.position().incarnation() < limit)
+        .anyMatch(journal -> isNoted(journal, self, note));
+  }
+
+  private boolean isNoted(Found journal, Wallet self, JournalNote note) {
+    if (note.reach().isEmpty()) {
+      return standsAlone(journal);
+    }
+    Reach reach = note.reach().get();
+    if (journal.wallet().equals(reach.wallet())) {
+      return reaches(journal, reach.position());
+    }
+    // A journal under a new wallet may have taken over the noted one, and deleted it.
+    return !reach.wallet().equals(self) && !note.isLost() && standsAlone(journal);
+  }
+
+  /**
+   * A journal that was begun beside older ones is no better than they are, until it replaces them.
+   */
+  private boolean standsAlone(Found journal) {
+    int generation = journal.position().generation();
+    return journal.isRewritten()
+        || found.journals().stream().allMatch(other -> other.position().generation() >= generation);
+  }
+
+  private static boolean reaches(Found journal, JournalPosition noted) {
+    int generation = journal.position().generation();
+    return !journal.position().isBefore(noted)
+        && (generation == noted.generation()
+            || generation > noted.generation() && journal.isRewritten());
+  }
+
+  /** Returns whether a journal, marked or not, continues the incarnation of {@code reach}. */
+  boolean continues(Reach reach) {
+    return found.journals().stream()
+        .filter(journal -> journal.wallet().equals(reach.wallet()))
+        .filter(journal -> journal.position().incarnation() == reach.position().incarnation())
+        .anyMatch(journal -> reaches(journal, reach.position()));
+  }
+
+  /** Returns whether the noted journal may be one of those that were not read. */
+  boolean mayHide(JournalNote note) {
+    return is(Reading.WITHOUT_OLDER)
+        && note.reach().stream().allMatch(at -> at.position().generation() < found.generation());
+  }
+
+  /**
+   * Returns whether {@code wallet} has written to a journal beside older ones that it had not read.
+   */
+  boolean hasInterimJournalOf(Wallet wallet) {
+    return found.journals().stream()
+        .anyMatch(journal -> journal.wallet().equals(wallet) && !standsAlone(journal));
+  }
+
+  boolean hasJournalOf(Wallet wallet) {
+    return found.journals().stream().anyMatch(journal -> journal.wallet().equals(wallet));
+  }
+
+  /** Returns this directory once other members have replaced the journals that were not read. */
+  Directory replaced() {
+    FoundJournals all = new FoundJournals(Reading.COMPLETE, found.generation(), found.journals());
+    return new Directory(all, marked, incarnation);
+  }
+}

@@ -1,0 +1,50 @@
+package io.novakms.trust;
+
+import io.novakms.journal.JournalPosition;
+import io.novakms.model.Wallet;
+import java.util.Optional;
+
+/** Everything that can change whether a store is trusted. */
+public sealed interface TrustEvent {
+  /** The node has read its data directory, and has not yet begun an incarnation in it. */
+  record Read(Directory directory) implements TrustEvent {}
+
+  /** The journal in use has reached {@code position} on the disk. */
+  record Reached(JournalPosition position) implements TrustEvent {}
+
+  /** {@code member} has seen an earlier process of this node at {@code position}. */
+  record Reported(Wallet member, JournalPosition position) implements TrustEvent {}
+
+  /** The node has merged the data of the coverage's sources, which had all caught up. */
+  record Merged(Coverage coverage) implements TrustEvent {}
+
+  /**
+   * The node has looked for a snapshot.
+   *
+   * @param mayOpen whether it has one, or may open without
+   * @param foundNoSource whether every member was asked, and none has one to give
+   */
+  record Searched(boolean mayOpen, boolean foundNoSource) implements TrustEvent {}
+
+  /**
+   * The store has received all records of a complete backup.
+   *
+   * @param at the member at which it was restored; empty for this node
+   * @param loss the {@link Trust#currentLoss} from before the records arrived
+   */
+  record Restored(Optional<Wallet> at, long loss) implements TrustEvent {}
+
+  /** The events without details. */
+  enum Simple implements TrustEvent {
+    /** A member without debt has given its snapshot. */
+    SNAPSHOT_TAKEN,
+    /** The node is about to store a write whose caller may still wait for acknowledgements. */
+    NEW_WRITE,
+    /** A tick has found the node ready, although it may be drained. */
+    READY,
+    /** The gate has opened to apps. */
+    SERVED_APPS,
+    /** An operator has accepted the loss of this node's data. */
+    LOSS_ACCEPTED
+  }
+}
