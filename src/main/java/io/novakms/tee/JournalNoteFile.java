@@ -9,14 +9,14 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Optional;
 
-/** The file {@code KEYSTORE.journal}, which holds {@link SealedSecrets#journalNote}. */
+/** A file beside the keystore that holds one line about the node's journal. */
 final class JournalNoteFile {
-  private static final int MAX_BYTES = 512;
+  private static final int MAX_BYTES = 1 << 20;
 
   private final Path path;
 
-  JournalNoteFile(Path keystore) {
-    this.path = keystore.toAbsolutePath().resolveSibling(keystore.getFileName() + ".journal");
+  JournalNoteFile(Path keystore, String suffix) {
+    this.path = keystore.toAbsolutePath().resolveSibling(keystore.getFileName() + suffix);
   }
 
   Optional<String> read() throws IOException {

@@ -49,6 +49,7 @@ public final class SealedSecretFile implements SealedSecrets {
   private final Pkcs12 file;
   private final SealedCandidateFile candidates;
   private final JournalNoteFile note;
+  private final JournalNoteFile trustNote;
 
   /**
    * The file beside {@code keystore}.
@@ -58,7 +59,8 @@ public final class SealedSecretFile implements SealedSecrets {
   public SealedSecretFile(Path keystore, String password) {
     this.file = new Pkcs12(beside(keystore), password, REMEDY);
     this.candidates = new SealedCandidateFile(keystore, password);
-    this.note = new JournalNoteFile(keystore);
+    this.note = new JournalNoteFile(keystore, ".journal");
+    this.trustNote = new JournalNoteFile(keystore, ".trust");
   }
 
   /** Where the secrets are of the node that has its keys in {@code keystore}. */
@@ -121,6 +123,17 @@ public final class SealedSecretFile implements SealedSecrets {
   @Override
   public void keepJournalNote(String line) throws IOException {
     note.write(line);
+    file.syncDirectory();
+  }
+
+  @Override
+  public Optional<String> trustNote() throws IOException {
+    return trustNote.read();
+  }
+
+  @Override
+  public void keepTrustNote(String line) throws IOException {
+    trustNote.write(line);
     file.syncDirectory();
   }
 

@@ -93,4 +93,12 @@ public interface SealedSecrets {
    * The line is not secret. When this returns, it outlives a loss of power.
    */
   default void keepJournalNote(String line) throws IOException {}
+
+  /** Returns the text that {@link #keepTrustNote} stored last; empty if there is none. */
+  default Optional<String> trustNote() throws IOException {
+    return Optional.empty();
+  }
+
+  /** Stores a second line as {@link #keepJournalNote} does. Releases before 1.6.0 ignore it. */
+  default void keepTrustNote(String line) throws IOException {}
 }

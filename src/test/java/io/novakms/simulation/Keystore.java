@@ -19,6 +19,7 @@ final class Keystore implements SealedSecrets {
   private List<Map.Entry<byte[], byte[]>> candidates = List.of();
   private boolean isUnreadable;
   private Optional<String> note = Optional.empty();
+  private Optional<String> trustNote = Optional.empty();
 
   /** An empty keystore; {@code crypto} derives keys from what it gives. */
   Keystore(CryptoProviders crypto) {
@@ -30,6 +31,7 @@ final class Keystore implements SealedSecrets {
     secrets.clear();
     candidates = List.of();
     note = Optional.empty();
+    trustNote = Optional.empty();
   }
 
   /** Returns the keystore of a machine that has a disk. */
@@ -106,11 +108,27 @@ final class Keystore implements SealedSecrets {
     note = Optional.of(line);
   }
 
+  @Override
+  public Optional<String> trustNote() {
+    return trustNote;
+  }
+
+  @Override
+  public void keepTrustNote(String line) {
+    trustNote = Optional.of(line);
+  }
+
+  /** Loses the file that releases before 1.6.0 do not write. */
+  void loseTrustNote() {
+    trustNote = Optional.empty();
+  }
+
   /** Replaces all files with copies of those of {@code other}. */
   void overwriteWith(Keystore other) {
     secrets.clear();
     secrets.putAll(other.secrets);
     candidates = other.candidates;
     note = other.note;
+    trustNote = other.trustNote;
   }
 }
