@@ -19,6 +19,7 @@ import io.novakms.sync.RecordIntake;
 import io.novakms.sync.repair.ReceivedRecords;
 import io.novakms.sync.repair.RefusedRecords;
 import io.novakms.sync.repair.RepairHandler;
+import io.novakms.testing.MemoryTrust;
 import java.security.SecureRandom;
 import java.time.Clock;
 import java.time.Duration;
@@ -56,7 +57,9 @@ final class RepairSide {
     RefusedRecords refused =
         new RefusedRecords(config.store().maxClockSkew(), clock, System::nanoTime);
     this.catchUp =
-        new CatchUp(new KnownIncarnations(() -> self, store.feed()::epoch, peer -> true, clock));
+        new CatchUp(
+            new KnownIncarnations(() -> self, store.feed()::epoch, peer -> true, clock),
+            new MemoryTrust());
     this.handler =
         new RepairHandler(
             new ReceivedRecords(intake, refused),

@@ -9,12 +9,13 @@ import io.novakms.model.SecretHash;
 import io.novakms.model.Wallet;
 import io.novakms.node.ClusterRestore;
 import io.novakms.node.DrainResult;
-import io.novakms.node.JournalLoss;
 import io.novakms.node.Maintenance;
 import io.novakms.node.NodeObserver;
+import io.novakms.node.StoreTrust;
 import io.novakms.quorum.CatchUp;
 import io.novakms.secret.SecretChoice;
 import io.novakms.sync.snapshot.PullReport;
+import io.novakms.trust.TrustEvent;
 import jakarta.enterprise.context.Dependent;
 import jakarta.inject.Inject;
 import java.time.Duration;
@@ -42,7 +43,7 @@ final class NodeOperations {
   private final NodeObserver observer;
   private final CatchUp catchUp;
   private final Optional<NodeJournal> journal;
-  private final JournalLoss journalLoss;
+  private final StoreTrust trust;
   private final ClusterRestore restore;
   private final SecretChoice choice;
 
@@ -52,14 +53,14 @@ final class NodeOperations {
       NodeObserver observer,
       CatchUp catchUp,
       Optional<NodeJournal> journal,
-      JournalLoss journalLoss,
+      StoreTrust trust,
       ClusterRestore restore,
       SecretChoice choice) {
     this.maintenance = maintenance;
     this.observer = observer;
     this.catchUp = catchUp;
     this.journal = journal;
-    this.journalLoss = journalLoss;
+    this.trust = trust;
     this.restore = restore;
     this.choice = choice;
   }
@@ -118,7 +119,7 @@ final class NodeOperations {
   }
 
   Collection<Wallet> declareLost(String wallets) {
-    if (AWAITED.equals(wallets) && journalLoss.isLost()) {
+    if (AWAITED.equals(wallets) && trust.isLost()) {
       throw new KmsException(
           Kind.CONFLICT,
           "this node has lost its own data, which 'awaited' does not cover. First restore a"
@@ -127,7 +128,7 @@ final class NodeOperations {
     }
     catchUp.lost(named(wallets));
     if (SELF.equals(wallets)) {
-      journalLoss.accept("an operator accepted the loss");
+      trust.apply(TrustEvent.Simple.LOSS_ACCEPTED);
     }
     maintenance.tickNow();
     return catchUp.status().waitingFor();

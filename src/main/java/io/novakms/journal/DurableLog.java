@@ -23,6 +23,7 @@ public final class DurableLog implements RecordLog, IncarnationLog {
   private final boolean isKept;
   private final Scheduler scheduler;
   private volatile Journal open;
+  private volatile JournalListener listener = JournalListener.NONE;
 
   private DurableLog(boolean isKept, Scheduler scheduler) {
     this.isKept = isKept;
@@ -44,6 +45,10 @@ public final class DurableLog implements RecordLog, IncarnationLog {
     open = journal;
   }
 
+  void reportTo(JournalListener next) {
+    listener = next;
+  }
+
   /** Whether records go to {@code journal} now. */
   boolean isOf(Journal journal) {
     return open == journal;
@@ -57,7 +62,9 @@ public final class DurableLog implements RecordLog, IncarnationLog {
   @Override
   public void append(AppId app, DataRecord record) {
     if (isKept) {
-      journal().append(app, record);
+      Journal journal = journal();
+      listener.appending(record);
+      journal.append(app, record);
     }
   }
 

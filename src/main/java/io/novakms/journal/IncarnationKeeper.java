@@ -39,11 +39,10 @@ public interface IncarnationKeeper {
   void leave(Function<IncarnationMark, CompletableFuture<Void>> journal);
 
   /**
-   * Sets whether the node can catch up only from enough members that have caught up. It must while
-   * an unread journal may hold acknowledged records, so that no loss is taken for granted. Setting
-   * it ends the present incarnation, and is followed by {@link #begin}.
+   * Ends the present incarnation, because an unread journal may hold records that it acknowledged.
+   * Must be followed by {@link #begin}.
    */
-  void requireCaughtUpMembers(boolean isRequired);
+  void abandon();
 
   /** Returns whether the present incarnation has caught up. */
   boolean hasCaughtUp();

@@ -107,6 +107,14 @@ final class InheritedJournals {
     return all.stream().anyMatch(left -> left.isRead && left.history.isRewritten());
   }
 
+  /** Returns those whose records were read. */
+  List<FoundJournals.Found> found() {
+    return all.stream()
+        .filter(left -> left.isRead)
+        .flatMap(left -> left.history.found().stream())
+        .toList();
+  }
+
   private void find(SegmentFiles own) throws IOException {
     for (SegmentFiles files : own.ofOtherWallets()) {
       try {

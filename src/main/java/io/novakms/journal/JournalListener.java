@@ -1,7 +1,8 @@
 package io.novakms.journal;
 
 import io.novakms.model.SecretHash;
-import java.util.Optional;
+import io.novakms.store.DataRecord;
+import java.io.IOException;
 
 /** Learns what a {@link NodeJournal} finds in its directory. Called on the threads of the disk. */
 public interface JournalListener {
@@ -9,14 +10,17 @@ public interface JournalListener {
   JournalListener NONE = new JournalListener() {};
 
   /**
-   * Reports a journal that has been read, before anything is appended to it. A journal that the
-   * node itself has begun anew is not reported.
+   * Reports the journals that have been read, before an incarnation begins in them.
    *
    * @param origin the hash of generation 0 of the master secret
-   * @param position how far this wallet's journal reaches; empty if there was none
-   * @param hasOthers whether there are journals of other wallets, or of older generations
+   * @throws IOException if the directory can't be judged; the journal is then not used
    */
-  default void found(SecretHash origin, Optional<JournalPosition> position, boolean hasOthers) {}
+  default void found(SecretHash origin, FoundJournals found) throws IOException {}
+
+  /**
+   * Reports a record before it is appended. Called on the writer's thread, under its key's lock.
+   */
+  default void appending(DataRecord record) {}
 
   /** Reports that files of the open journal were removed or replaced. */
   default void vanished() {}

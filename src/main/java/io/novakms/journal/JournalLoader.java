@@ -39,15 +39,7 @@ final class JournalLoader {
         history.incarnationSegment(),
         history.isWhole(),
         history.isRewritten(),
-        history
-            .incarnation()
-            .map(
-                mark ->
-                    new JournalPosition(
-                        mark.incarnation(),
-                        files.generation(),
-                        history.last(),
-                        history.end().offset())));
+        history.found().map(FoundJournals.Found::position));
   }
 
   /**

@@ -1,6 +1,8 @@
 package io.novakms.journal;
 
 import io.novakms.crypto.MasterSecret;
+import io.novakms.journal.FoundJournals.Found;
+import io.novakms.journal.FoundJournals.Reading;
 import io.novakms.journal.JournalException.Problem;
 import io.novakms.journal.JournalRewrite.Source;
 import io.novakms.model.AppId;
@@ -11,7 +13,9 @@ import io.novakms.model.Wallet;
 import io.novakms.store.DataRecord;
 import io.novakms.store.DataStore;
 import io.novakms.store.RecordsUnderSecret;
+import java.util.ArrayList;
 import java.util.EnumSet;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -49,7 +53,6 @@ final class JournalOpening {
   private final CompletableFuture<Journal> done = new CompletableFuture<>();
   private volatile long records;
   private volatile boolean nudges;
-  private volatile boolean hasOthers;
   private volatile Throwable failure;
   private volatile InheritedJournals inherited;
   private volatile Journal journal;
@@ -117,9 +120,13 @@ final class JournalOpening {
     return done.copy();
   }
 
-  /** Returns whether there were journals of other wallets or of older generations. */
-  boolean hasOthers() {
-    return hasOthers;
+  /** Returns the journals that {@link #read} has read; {@code own} is its result. */
+  FoundJournals found(Wallet self, Journal own, int generation) {
+    List<Found> all = new ArrayList<>(inherited.found());
+    all.addAll(older.found());
+    own.loadedPosition().ifPresent(at -> all.add(new Found(self, at, own.isRewritten())));
+    Reading reading = isUnread(own) ? Reading.WITHOUT_OLDER : Reading.COMPLETE;
+    return new FoundJournals(mode == Mode.AFRESH ? Reading.SET_ASIDE : reading, generation, all);
   }
 
   /** How many records were read by now. */
@@ -161,7 +168,6 @@ final class JournalOpening {
     SegmentFiles own = new SegmentFiles(setup, self, secret);
     older = new OlderJournals(setup, self, secret, succession);
     inherited = new InheritedJournals(setup, succession);
-    hasOthers = Journal.whileClosed(setup, own::hasOthers);
     if (memory == Memory.DURABLE && Journal.whileClosed(setup, () -> own.numbers().isEmpty())) {
       source = Source.STORE;
       return Journal.open(setup, self, secret, replay);

@@ -107,7 +107,6 @@ final class JournalRewrite {
     // one.
     copies.await(incarnations.keepIn(journal::append));
     copies.await(journal.markRewritten());
-    incarnations.requireCaughtUpMembers(false);
     LOG.log(Level.INFO, "the journal is complete under the newest generation of the master secret");
   }
 

@@ -113,6 +113,7 @@ public final class NodeJournal {
   /** Reports to {@code next} from now on; to be called before the first tick. */
   public void reportTo(JournalListener next) {
     listener = next;
+    log.reportTo(next);
   }
 
   /** Returns how far the journal reached that this process found at its start, if it found one. */
@@ -334,8 +335,8 @@ public final class NodeJournal {
               scheduler);
       if (opening.mode() != Mode.AFRESH) {
         base = base.or(journal::loadedPosition);
-        listener.found(secret.firstHash(), journal.loadedPosition(), opening.hasOthers());
       }
+      reportOrClose(secret, journal, opening);
       JournalStatus status = journal.status();
       LOG.log(Level.INFO, "read the journal: {0} records", status.loadedRecords());
       if (status.tornBytes() > 0) {
@@ -367,6 +368,15 @@ public final class NodeJournal {
     } catch (RuntimeException | LinkageError e) {
       LOG.log(Level.ERROR, "the journal could not be opened", e);
       opening.fail(e);
+    }
+  }
+
+  private void reportOrClose(MasterSecret secret, Journal journal, JournalOpening opening) {
+    try {
+      listener.found(secret.firstHash(), opening.found(self.get(), journal, secret.generation()));
+    } catch (IOException e) {
+      journal.close();
+      throw JournalException.of(e);
     }
   }
 
@@ -405,7 +415,9 @@ public final class NodeJournal {
     if (usedBy.equals(completeMemory)) {
       incarnations.keepIn(journal::append);
     } else {
-      incarnations.requireCaughtUpMembers(opening.isUnread(journal));
+      if (opening.isUnread(journal)) {
+        incarnations.abandon();
+      }
       incarnations.begin(
           opening.hash(), journal.formerIncarnation(), opening.isWhole(journal), journal::append);
     }

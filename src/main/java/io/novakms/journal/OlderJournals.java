@@ -25,6 +25,8 @@ final class OlderJournals {
   /** This wallet's journal in each older generation, newest first. */
   private final List<SegmentFiles> own = new ArrayList<>();
 
+  private final List<FoundJournals.Found> found = new ArrayList<>();
+
   /** How many calls of {@link #delete} in a row found that a journal's wallet is not a member. */
   private Map<SegmentFiles, Integer> absences;
 
@@ -74,9 +76,16 @@ final class OlderJournals {
               () -> {
                 SegmentHistory history = SegmentHistory.of(files);
                 history.deliver(records);
+                found.addAll(inherited.found());
+                history.found().ifPresent(found::add);
                 return !history.isRewritten() && areNeeded(older, inherited);
               });
     }
+  }
+
+  /** Returns the journals that {@link #read} has read. */
+  List<FoundJournals.Found> found() {
+    return List.copyOf(found);
   }
 
   /** Renames them as {@link InheritedJournals#setAside} does, and returns the new names. */

@@ -115,14 +115,6 @@ final class SegmentFiles {
     return disk.list().stream().anyMatch(name -> isSegment(name) && isUnderSecret(name));
   }
 
-  /** Returns whether another wallet, or an older generation of this secret, has a segment. */
-  boolean hasOthers() throws IOException {
-    return disk.list().stream()
-        .filter(name -> isSegment(name) && !name.startsWith(identity.filePrefix()))
-        .anyMatch(
-            name -> isUnderSecret(name) || earlier.stream().anyMatch(one -> isUnder(one, name)));
-  }
-
   /**
    * Returns whether one of the segments with these numbers was removed, replaced or overwritten.
    */

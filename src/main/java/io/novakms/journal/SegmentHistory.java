@@ -80,6 +80,14 @@ final class SegmentHistory {
     return Optional.ofNullable(incarnation);
   }
 
+  /** Returns whose journal this is and how far it reaches; empty if it has no incarnation. */
+  Optional<FoundJournals.Found> found() {
+    return incarnation()
+        .map(
+            mark -> new JournalPosition(mark.incarnation(), files.generation(), last, end.offset()))
+        .map(position -> new FoundJournals.Found(files.wallet(), position, isRewritten));
+  }
+
   /** The segment that says so; 0 where none does. */
   long incarnationSegment() {
     return incarnationSegment;

@@ -26,6 +26,8 @@ final class IncarnationViewJson {
   /** The field that says whether the sender has caught up. */
   static final String CAUGHT_UP = "vouches";
 
+  private static final String IN_DEBT = "in_debt";
+
   /** The largest number that every JSON parser reads exactly. */
   private static final long MAX_INCARNATION = (1L << 53) - 1;
 
@@ -46,12 +48,21 @@ final class IncarnationViewJson {
   static void write(ObjectNode body, MemoryState memory) {
     write(body, memory.view());
     body.put(CAUGHT_UP, memory.isCaughtUp());
+    if (memory.isInDebt()) {
+      body.put(IN_DEBT, true);
+    }
+  }
+
+  /** Returns whether the sender has a debt. Release 1.5.0 states it only as a loss. */
+  static boolean isInDebt(JsonNode body) {
+    return !body.path(CAUGHT_UP).asBoolean(false)
+        && (body.path(IN_DEBT).booleanValue() || body.path("process").path("loss").asLong() != 0);
   }
 
   /** What {@code body} says of the memory of {@code member}, unknown where that is nothing. */
   static MemoryState memory(JsonNode body, Wallet member) {
     return read(body, member)
-        .map(view -> new MemoryState(view, body.path(CAUGHT_UP).asBoolean(false)))
+        .map(view -> new MemoryState(view, body.path(CAUGHT_UP).asBoolean(false), isInDebt(body)))
         .orElseGet(() -> MemoryState.unknown(member));
   }
 

@@ -156,4 +156,9 @@ public record RepairRequest(
     }
     return json.valueStream().map(number -> number(number, end)).toList();
   }
+
+  /** Returns whether the sender of {@code request} states that it has a debt. */
+  public static boolean isFromDebtor(JsonNode request) {
+    return IncarnationViewJson.isInDebt(request);
+  }
 }

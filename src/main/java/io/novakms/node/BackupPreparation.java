@@ -82,7 +82,7 @@ public final class BackupPreparation {
       DataStore store,
       boolean hasJournal,
       WriteConcern concern,
-      JournalLoss loss) {}
+      StoreTrust trust) {}
 
   /** The ways to reach the other members. */
   public record Cluster(
@@ -160,9 +160,10 @@ public final class BackupPreparation {
       if (catchUp.members().isEmpty()) {
         return Optional.of("this node does not know the members yet");
       }
-      Optional<String> obstacle = local.loss().backupObstacle();
-      if (obstacle.isPresent()) {
-        return obstacle;
+      if (local.trust().followGate().isEmptyStart()) {
+        return Optional.of(
+            "this node started empty, and has not received the cluster's data from a member or a"
+                + " complete backup");
       }
       try {
         return isMembershipCurrent() ? mergeMajority() : compareInOutage();

@@ -9,6 +9,7 @@ import io.novakms.sync.SyncContext;
 import io.novakms.sync.process.LossReports;
 import io.novakms.sync.process.ProcessWatch;
 import io.novakms.sync.repair.Repair;
+import io.novakms.trust.TrustEvent;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -35,7 +36,7 @@ public final class ClusterRestore {
 
   private static final Duration MAJORITY_POLL = Duration.ofSeconds(2);
 
-  private final JournalLoss loss;
+  private final StoreTrust trust;
   private final Gate gate;
   private final Maintenance maintenance;
   private final Cluster cluster;
@@ -57,8 +58,8 @@ public final class ClusterRestore {
   public record Result(DrainResult delivery, Optional<String> problem) {}
 
   /** Creates the restore of a node. */
-  public ClusterRestore(JournalLoss loss, Gate gate, Maintenance maintenance, Cluster cluster) {
-    this.loss = loss;
+  public ClusterRestore(StoreTrust trust, Gate gate, Maintenance maintenance, Cluster cluster) {
+    this.trust = trust;
     this.gate = gate;
     this.maintenance = maintenance;
     this.cluster = cluster;
@@ -68,11 +69,11 @@ public final class ClusterRestore {
   /** Pushes the merged records within {@code time}, and ends losses if the backup is complete. */
   public Result finish(BackupReport backup, Duration time) {
     if (!backup.replacesLostData()) {
-      return new Result(maintenance.pushNow(time), loss.problem());
+      return new Result(maintenance.pushNow(time), trust.problem());
     }
     long end = context.ticker().nanos() + time.toNanos();
-    long patience = context.ticker().nanos() + (loss.isLost() ? MAJORITY_TIME.toNanos() : 0);
-    loss.restored("a complete backup was restored");
+    long patience = context.ticker().nanos() + (trust.isLost() ? MAJORITY_TIME.toNanos() : 0);
+    trust.apply(new TrustEvent.Restored(Optional.empty(), trust.current().currentLoss()));
     awaitOpening();
     DrainResult delivery = maintenance.pushNow(left(end));
     while (delivery.notReplicated() > 0 && mayWait(patience)) {
@@ -82,7 +83,7 @@ public final class ClusterRestore {
     Set<Wallet> waiting = new ConcurrentSkipListSet<>();
     gate.lastVerifiedSecret()
         .ifPresent(secret -> await(recoverMembers(secret, waiting), left(end)));
-    return new Result(delivery, loss.problem().or(() -> describe(waiting)));
+    return new Result(delivery, trust.problem().or(() -> describe(waiting)));
   }
 
   /**
@@ -90,7 +91,7 @@ public final class ClusterRestore {
    */
   public void awaitOpening() {
     long end = context.ticker().nanos() + OPENING_TIME.toNanos();
-    while (loss.isAboutToOpen() && mayWait(end)) {
+    while (trust.followGate().isRestored() && mayWait(end)) {
       maintenance.tickNow();
       await(new CompletableFuture<>(), OPENING_POLL);
     }

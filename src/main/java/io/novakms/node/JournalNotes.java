@@ -2,35 +2,46 @@ package io.novakms.node;
 
 import io.novakms.crypto.MasterSecret;
 import io.novakms.diagnostics.LogContext;
+import io.novakms.model.SecretHash;
+import io.novakms.model.Wallet;
+import io.novakms.quorum.MembershipLog;
 import io.novakms.tee.SealedSecrets;
 import io.novakms.tee.TeeException;
+import io.novakms.trust.Debt;
+import io.novakms.trust.JournalNote;
+import io.novakms.trust.Trust;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.util.Optional;
 
 /**
- * Keeps the {@link JournalNote} beside the keystore. An enclave has no such place, and keeps the
- * note in memory only. Not thread-safe.
+ * Keeps the {@link JournalNote} and the {@link TrustNote} beside the keystore. An enclave has no
+ * such place. Not thread-safe.
  */
 final class JournalNotes {
   private static final System.Logger LOG = LogContext.logger("io.novakms.journal");
 
   private final Optional<SealedSecrets> place;
+  private final boolean keepsJournal;
+  private Optional<TrustNote> supplement = Optional.empty();
+  private Optional<MembershipLog> memberships = Optional.empty();
   private Optional<JournalNote> note = Optional.empty();
   private String stored = "";
   private boolean isLoaded;
   private boolean isReported;
 
-  JournalNotes(Optional<SealedSecrets> place) {
+  JournalNotes(Optional<SealedSecrets> place, boolean keepsJournal) {
     this.place = place;
+    this.keepsJournal = keepsJournal;
   }
 
   /** Reads the note once. Must be called before this process stores a master secret. */
-  void load(boolean keepsJournal) {
+  void load() {
     if (isLoaded || place.isEmpty()) {
       return;
     }
     isLoaded = true;
+    supplement = keepsJournal ? readSupplement() : Optional.empty();
     try {
       Optional<String> text = place.get().journalNote();
       stored = text.orElse("");
@@ -47,7 +58,7 @@ final class JournalNotes {
       note = Optional.of(JournalNote.UNKNOWN);
     }
     if (note.isEmpty()) {
-      store(JournalNote.NONE);
+      store(JournalNote.NONE, Optional.empty());
     } else if (!keepsJournal) {
       LOG.log(
           Level.WARNING,
@@ -64,24 +75,87 @@ final class JournalNotes {
     }
   }
 
-  /** Returns the note; empty if this node has had no journal. */
-  Optional<JournalNote> get() {
-    return note;
+  private Optional<TrustNote> readSupplement() {
+    String problem =
+        "can't read the .trust file beside the keystore, so this node takes the last settled"
+            + " membership from the registry and the other members";
+    try {
+      Optional<String> text = place.orElseThrow().trustNote();
+      Optional<TrustNote> read = text.flatMap(TrustNote::parse);
+      if (text.isPresent() && read.isEmpty()) {
+        LOG.log(Level.WARNING, problem);
+      }
+      return read;
+    } catch (IOException e) {
+      LOG.log(Level.WARNING, problem, e);
+      return Optional.empty();
+    }
   }
 
-  /** Replaces the note. A failure is logged once, and the next call tries again. */
-  void set(JournalNote next) {
-    note = Optional.of(next);
-    store(next.text());
+  /** Returns the note; empty if this node keeps no journal, or has had none under that secret. */
+  Optional<JournalNote> about(SecretHash origin) {
+    return note.filter(known -> keepsJournal && known.isAbout(origin));
   }
 
-  private void store(String text) {
-    if (place.isEmpty() || text.equals(stored)) {
+  /** Returns the limit of the debt that was stored with the present note. */
+  Optional<Long> limit(SecretHash origin) {
+    return supplement
+        .filter(known -> known.origin().equals(origin))
+        .flatMap(TrustNote::debt)
+        .filter(debt -> debt.note().equals(stored))
+        .map(TrustNote.Limit::incarnation);
+  }
+
+  /** Returns the memberships that were stored by this wallet under that secret. */
+  MembershipLog memberships(SecretHash origin, Wallet self) {
+    return supplement
+        .filter(known -> known.origin().equals(origin) && known.wallet().equals(self))
+        .map(TrustNote::memberships)
+        .orElse(MembershipLog.EMPTY);
+  }
+
+  /** Sets the memberships for the next {@link #store}. */
+  void know(MembershipLog known) {
+    memberships = Optional.of(known);
+  }
+
+  /** Stores what a restart must know. A failure is logged once, and the next call tries again. */
+  void store(Trust trust) {
+    if (!keepsJournal || trust.subject().origin().isEmpty()) {
+      return;
+    }
+    SecretHash origin = trust.subject().origin().get();
+    Wallet self = trust.subject().self();
+    note = trust.note().or(() -> note);
+    if (note.isPresent() && !note.get().isAbout(origin)) {
+      // Both files stay with the former secret until this one has a journal.
+      return;
+    }
+    String text = note.map(JournalNote::text).orElse(JournalNote.NONE);
+    Optional<TrustNote.Limit> debt =
+        trust
+            .debt()
+            .map(Debt::limitAfterRestart)
+            .filter(limit -> limit != Debt.ANY_JOURNAL)
+            .map(limit -> new TrustNote.Limit(text, limit));
+    TrustNote next =
+        new TrustNote(origin, self, memberships.orElseGet(() -> memberships(origin, self)), debt);
+    store(text, Optional.of(next).filter(any -> supplement.filter(next::saysTheSameAs).isEmpty()));
+  }
+
+  private void store(String text, Optional<TrustNote> changed) {
+    if (place.isEmpty()) {
       return;
     }
     try {
-      place.get().keepJournalNote(text);
-      stored = text;
+      if (!text.equals(stored)) {
+        place.get().keepJournalNote(text);
+        stored = text;
+      }
+      if (changed.isPresent()) {
+        place.get().keepTrustNote(changed.get().text());
+        supplement = changed;
+      }
       isReported = false;
     } catch (IOException e) {
       if (!isReported) {

@@ -44,7 +44,7 @@ public final class NodeObserver {
       DataStore store,
       Optional<NodeJournal> journal,
       KnownIncarnations incarnations,
-      JournalLoss loss) {}
+      StoreTrust trust) {}
 
   /** The other members, and the replication to them. */
   public record Cluster(
@@ -87,9 +87,9 @@ public final class NodeObserver {
     return node.process().urlProblem();
   }
 
-  /** See {@link JournalLoss#problem}. */
+  /** See {@link StoreTrust#problem}. */
   public Optional<String> dataProblem() {
-    return data.loss().problem();
+    return data.trust().problem();
   }
 
   /** The state now. */

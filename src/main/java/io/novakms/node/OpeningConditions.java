@@ -21,7 +21,7 @@ public final class OpeningConditions {
   private final Optional<NodeJournal> journal;
   private final SecondHolder second;
   private final SnapshotPull pull;
-  private final JournalLoss loss;
+  private final TrustDuties trust;
   private final ProcessWatch process;
   private final WarmUp warmUp;
 
@@ -37,7 +37,7 @@ public final class OpeningConditions {
       Optional<NodeJournal> journal,
       SecondHolder second,
       SnapshotPull pull,
-      JournalLoss loss,
+      TrustDuties trust,
       ProcessWatch process,
       WarmUp warmUp) {
     this.members = members;
@@ -45,7 +45,7 @@ public final class OpeningConditions {
     this.journal = journal;
     this.second = second;
     this.pull = pull;
-    this.loss = loss;
+    this.trust = trust;
     this.process = process;
     this.warmUp = warmUp;
   }
@@ -53,7 +53,6 @@ public final class OpeningConditions {
   /** Tries once, in bounded time. Returns what is missing, or empty if the node may open. */
   public Optional<NotReady> missing(VerifiedSecret secret, PeerSet peers) {
     members.classify(peers);
-    loss.begin(secret);
     return stale
         .missing(secret, peers)
         .or(() -> pull.prepare(secret))
@@ -64,7 +63,7 @@ public final class OpeningConditions {
                         own.missing(secret.secret(), () -> stale.withUnreadJournal(secret, peers))))
         .or(() -> process.introduce(secret, peers))
         .or(() -> second.missing(secret, peers))
-        .or(() -> loss.missingSnapshot(secret, peers))
+        .or(() -> trust.missingSnapshot(secret, peers))
         .or(warmUp::missing);
   }
 }

@@ -4,6 +4,11 @@ import io.novakms.model.KmsException;
 import io.novakms.model.KmsException.Kind;
 import io.novakms.model.SecretHash;
 import io.novakms.model.Wallet;
+import io.novakms.trust.Coverage;
+import io.novakms.trust.Trust;
+import io.novakms.trust.TrustEvent;
+import io.novakms.trust.TrustKeeper;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
@@ -33,6 +38,9 @@ import java.util.TreeSet;
  *   <li>No other member: the node has all there is. That lasts as long as it is so.
  * </ul>
  *
+ * <p>A node with a debt ({@link Trust}) does not catch up, and its data counts for no other node:
+ * every majority must contain a member without debt whose data is here ({@link Coverage}).
+ *
  * <p>A member that was never seen is waited for like one that is away: it may hold something. An
  * operator's word ends that, {@link #lost}. Legacy members can't be asked: each has to be pulled
  * from in full. A member that joins later changes nothing for a memory that has caught up.
@@ -47,12 +55,14 @@ public final class CatchUp {
   private static final int MOST_SECRETS = 64;
 
   private final KnownIncarnations incarnations;
+  private final TrustKeeper trust;
   private final Memberships memberships = new Memberships();
 
   // All guarded by the lock of this object.
   private final Set<SecretHash> begun = new HashSet<>();
   private final Set<SecretHash> aside = new HashSet<>();
   private final Set<Wallet> pulled = new HashSet<>();
+  private final Set<Wallet> mergedInDebt = new HashSet<>();
   private final Set<Wallet> lost = new HashSet<>();
   private Optional<SecretHash> under = Optional.empty();
   private Optional<Members> members = Optional.empty();
@@ -77,8 +87,14 @@ public final class CatchUp {
   }
 
   /** A node that has no memory of any secret yet, and knows no members. */
-  public CatchUp(KnownIncarnations incarnations) {
+  public CatchUp(KnownIncarnations incarnations, TrustKeeper trust) {
     this.incarnations = incarnations;
+    this.trust = trust;
+  }
+
+  /** Returns whether this node's store can be trusted. */
+  public Trust trust() {
+    return trust.current();
   }
 
   /** The memory of the present secret is about to be set aside. */
@@ -137,6 +153,11 @@ public final class CatchUp {
     pulled.add(view.member());
     if (view.incarnation() == 0 || view.known().of(incarnations.own().member()) == incarnation) {
       recovery.merged(view, given.isCaughtUp());
+      if (given.isInDebt()) {
+        mergedInDebt.add(view.member());
+      } else {
+        mergedInDebt.remove(view.member());
+      }
     }
     settle();
   }
@@ -179,7 +200,10 @@ public final class CatchUp {
   /** As {@link #caughtUpView}, also where this node has not caught up. */
   public synchronized MemoryState state(SecretHash hash) {
     Optional<IncarnationView> caughtUpView = caughtUpView(hash);
-    return new MemoryState(caughtUpView.orElseGet(incarnations::own), caughtUpView.isPresent());
+    return new MemoryState(
+        caughtUpView.orElseGet(incarnations::own),
+        caughtUpView.isPresent(),
+        caughtUpView.isEmpty() && !trust().mayVouch());
   }
 
   /**
@@ -245,18 +269,18 @@ public final class CatchUp {
   private boolean isCaughtUp() {
     return under.isPresent()
         && incarnations.reported().isPresent()
-        && (isCaughtUp
-            || members.filter(known -> known.all().isEmpty() && !lacksCaughtUp(known)).isPresent());
-  }
-
-  /** A node with an unread journal of an older generation must not count itself as empty. */
-  private boolean lacksCaughtUp(Members known) {
-    return incarnations.requiresCaughtUpMembers()
-        && !recovery.hasEnoughCaughtUp(incarnations.own(), known.askable());
+        && trust().mayVouch()
+        && (isCaughtUp || members.filter(known -> known.all().isEmpty()).isPresent());
   }
 
   private void settle() {
     refresh();
+    if (!trust().mayVouch() && under.isPresent()) {
+      members.map(this::repayment).map(TrustEvent.Merged::new).ifPresent(trust::apply);
+    }
+    if (!trust().mayVouch()) {
+      return;
+    }
     if (!isCaughtUp && under.isPresent()) {
       isCaughtUp =
           members
@@ -274,11 +298,33 @@ public final class CatchUp {
     waiting.removeAll(pulled);
     waiting.removeAll(lost);
     waiting.addAll(recovery.waitingFor(incarnations.own(), known.askable()));
-    if (lacksCaughtUp(known)) {
-      waiting.addAll(known.all());
-    }
     waiting.addAll(recovery.waitingInChange(incarnations.own(), memberships));
+    if (!trust().mayVouch()) {
+      waiting.addAll(known.all());
+    } else if (waiting.isEmpty()) {
+      Set<Wallet> sources = recovery.mergedMembers(incarnations.own());
+      sources.removeAll(mergedInDebt);
+      sources.add(incarnations.own().member());
+      waiting.addAll(new Coverage(List.of(withSelf(known)), sources, lost).awaited());
+    }
     return waiting;
+  }
+
+  /** A debtor may have acknowledged writes in any membership that is still in force. */
+  private Coverage repayment(Members known) {
+    List<Set<Wallet>> inForce = new ArrayList<>(List.of(withSelf(known)));
+    if (memberships.isCoordinated()) {
+      memberships.log().active().forEach(roster -> inForce.add(roster.members()));
+    }
+    Set<Wallet> gone = new HashSet<>(memberships.departed());
+    gone.addAll(lost);
+    return new Coverage(inForce, recovery.caughtUpMembers(incarnations.own()), gone);
+  }
+
+  private Set<Wallet> withSelf(Members known) {
+    Set<Wallet> all = new HashSet<>(known.askable());
+    all.add(incarnations.own().member());
+    return all;
   }
 
   private void refresh() {
@@ -296,6 +342,7 @@ public final class CatchUp {
     incarnation = now;
     recovery = new MemoryRecovery();
     pulled.clear();
+    mergedInDebt.clear();
     lost.clear();
     isCaughtUp = false;
     created = false;

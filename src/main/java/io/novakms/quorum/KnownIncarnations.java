@@ -56,8 +56,6 @@ public final class KnownIncarnations implements IncarnationKeeper {
   private CompletableFuture<Void> saved = CompletableFuture.completedFuture(null);
   private long savedAtMs;
   private boolean hasBegun;
-  private volatile boolean requiresCaughtUpMembers;
-  private volatile boolean hasLostJournal;
   private volatile boolean wasSuperseded;
 
   /**
@@ -214,25 +212,9 @@ public final class KnownIncarnations implements IncarnationKeeper {
   }
 
   @Override
-  public synchronized void requireCaughtUpMembers(boolean isRequired) {
-    requiresCaughtUpMembers = isRequired;
-    if (isRequired) {
-      IncarnationState now = current();
-      state = born(now.memory(), now.incarnation() + 1, now.named(), now.others());
-    }
-  }
-
-  /** Returns what {@link #requireCaughtUpMembers} has set. */
-  boolean requiresCaughtUpMembers() {
-    return requiresCaughtUpMembers || hasLostJournal;
-  }
-
-  /**
-   * Sets whether this node has lost a journal. It then catches up only from enough members that
-   * have caught up, since the others may have lost their copies too.
-   */
-  public void setLostJournal(boolean isLost) {
-    hasLostJournal = isLost;
+  public synchronized void abandon() {
+    IncarnationState now = current();
+    state = born(now.memory(), now.incarnation() + 1, now.named(), now.others());
   }
 
   /** Ends the present incarnation, and any that the journal would continue. */

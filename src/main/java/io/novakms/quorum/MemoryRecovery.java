@@ -60,7 +60,7 @@ public final class MemoryRecovery {
   }
 
   /** Returns whether enough of {@code others} had caught up when their data was merged. */
-  boolean hasEnoughCaughtUp(IncarnationView self, Collection<Wallet> others) {
+  private boolean hasEnoughCaughtUp(IncarnationView self, Collection<Wallet> others) {
     return counted(self, caughtUp, others).size() >= new Majority(others.size() + 1).recovery();
   }
 
@@ -77,6 +77,16 @@ public final class MemoryRecovery {
     }
     waiting.removeAll(memberships.departed());
     return waiting;
+  }
+
+  /** Returns the members whose data was merged, and that are not known to have restarted since. */
+  Set<Wallet> mergedMembers(IncarnationView self) {
+    return counted(self, merged, merged.keySet());
+  }
+
+  /** Returns those of {@link #mergedMembers} that had caught up. */
+  Set<Wallet> caughtUpMembers(IncarnationView self) {
+    return counted(self, caughtUp, caughtUp.keySet());
   }
 
   private static Set<Wallet> counted(

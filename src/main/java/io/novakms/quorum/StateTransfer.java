@@ -2,6 +2,7 @@ package io.novakms.quorum;
 
 import io.novakms.model.Majority;
 import io.novakms.model.Wallet;
+import io.novakms.trust.Coverage;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -43,6 +44,12 @@ public final class StateTransfer {
   public Set<Wallet> awaited(List<Roster> former, MemoryState self, Set<Wallet> gone) {
     Set<Wallet> awaited = new TreeSet<>();
     former.forEach(roster -> awaited.addAll(awaited(roster, self, gone)));
+    Set<Wallet> sources = new HashSet<>(current(self));
+    sources.removeIf(member -> copied.getOrDefault(member, self).isInDebt());
+    if (awaited.isEmpty()) {
+      awaited.addAll(
+          new Coverage(former.stream().map(Roster::members).toList(), sources, gone).awaited());
+    }
     return awaited;
   }
 

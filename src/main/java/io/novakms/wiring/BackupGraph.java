@@ -46,7 +46,7 @@ final class BackupGraph {
                 storage.store,
                 node.disk.isPresent(),
                 concern,
-                opening.journalLoss),
+                opening.trust),
             new BackupPreparation.Cluster(
                 context,
                 node.members::current,

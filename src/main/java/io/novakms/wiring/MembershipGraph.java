@@ -28,7 +28,7 @@ final class MembershipGraph {
   MembershipGraph(LocalGraph node, StorageGraph storage, PeerGraph peers, ProcessGraph processes) {
     KmsConfig config = node.config;
     Duration lease = config.tick().lease();
-    this.catchUp = new CatchUp(storage.incarnations);
+    this.catchUp = new CatchUp(storage.incarnations, storage.trust);
     KnownMemberships.Node self =
         new KnownMemberships.Node(
             node.tee::wallet,

@@ -49,6 +49,7 @@ record NodeDuties(
 
             // Steps 2 and 3: verify this node, and check the master secret. Claims come before the
             // opening conditions, because a claim that this node forgot blocks the others' writes.
+            new Duty(SECRET_VERIFIED, "recall the debt and the membership", sync::recallTrust),
             new Duty(SECRET_VERIFIED, "check the registered URL", sync::checkUrl),
             new Duty(SECRET_VERIFIED, "read the membership", sync::readMembership),
             new Duty(SECRET_VERIFIED, "settle claims", sync::settleClaims),

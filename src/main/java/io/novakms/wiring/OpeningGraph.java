@@ -1,12 +1,12 @@
 package io.novakms.wiring;
 
-import io.novakms.node.JournalLoss;
 import io.novakms.node.OpeningConditions;
 import io.novakms.node.StaleData;
+import io.novakms.node.StoreTrust;
+import io.novakms.node.TrustDuties;
 import io.novakms.node.WarmUp;
 import io.novakms.quorum.CatchUp;
 import io.novakms.sync.CaughtUpPoll;
-import io.novakms.sync.process.LossReports;
 import io.novakms.sync.process.ProcessWatch;
 import io.novakms.sync.snapshot.SnapshotPull;
 import jakarta.enterprise.inject.Produces;
@@ -16,7 +16,8 @@ import jakarta.inject.Singleton;
 /** The parts of a node that decide whether its data is complete enough to open the gate. */
 @NodeScoped
 final class OpeningGraph {
-  @Produces @Singleton final JournalLoss journalLoss;
+  final StoreTrust trust;
+  final TrustDuties trustDuties;
   @Produces @Singleton final WarmUp warmUp;
   final StaleData stale;
   final ProcessWatch process;
@@ -34,15 +35,12 @@ final class OpeningGraph {
     CatchUp catchUp = membership.catchUp;
     SnapshotPull pull = replication.pull;
     this.stale = newStaleData(node, storage, peers, pull, catchUp);
-    LossReports losses = processes.fence.losses();
-    boolean asks = node.config.secret().continuity().asksIfEmpty();
-    this.journalLoss =
-        new JournalLoss(
-            new JournalLoss.Parts(
-                node.tee, storage.journal, storage.log, storage.incarnations, catchUp, pull),
-            new JournalLoss.Start(asks, secret.isNew, node.disk, node.gate, losses));
-    losses.reportTo(journalLoss);
-    storage.journal.ifPresent(journal -> journal.reportTo(journalLoss));
+    this.trust = storage.trust;
+    this.trustDuties =
+        new TrustDuties(
+            trust,
+            new TrustDuties.Local(storage.journal, storage.log, secret.isNew),
+            new TrustDuties.Cluster(catchUp, membership.known, pull, processes.fence.losses()));
     this.warmUp = new WarmUp(node.config.http().warmUp(), node.ticker, node.ticks::tickNow);
     this.process =
         new ProcessWatch(processes.own, processes.fence, processes.positions, membership.context);
@@ -53,10 +51,10 @@ final class OpeningGraph {
             storage.journal,
             secret.secondHolder,
             pull,
-            journalLoss,
+            trustDuties,
             process,
             warmUp);
-    node.shutdown.register(NodeShutdown.Part.JOURNAL_NOTE, journalLoss::note);
+    node.shutdown.register(NodeShutdown.Part.JOURNAL_NOTE, trustDuties::note);
   }
 
   private static StaleData newStaleData(

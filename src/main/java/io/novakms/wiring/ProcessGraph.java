@@ -26,6 +26,7 @@ final class ProcessGraph {
                 peers.proofs::secret,
                 storage.journal,
                 storage.incarnations,
+                storage.trust,
                 node.scheduler,
                 node.ticker));
     this.positions = new MemberPositions(storage.incarnations, node.disk);

@@ -20,7 +20,7 @@ public final class RestoreGraph {
       OpeningGraph opening) {
     this.restore =
         new ClusterRestore(
-            opening.journalLoss,
+            opening.trust,
             node.gate,
             tick.maintenance,
             new ClusterRestore.Cluster(

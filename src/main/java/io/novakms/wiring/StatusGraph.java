@@ -33,7 +33,7 @@ public final class StatusGraph {
                 node.config.instanceUrl(), node.tee, node.gate, tick.heartbeat, processes.own),
             secret.facts,
             new NodeObserver.Data(
-                storage.store, storage.journal, storage.incarnations, opening.journalLoss),
+                storage.store, storage.journal, storage.incarnations, opening.trust),
             new NodeObserver.Cluster(node.members, peers.health, replication.push, sync::snapshot),
             vitals(node, registry, files.backups),
             node.clock);

@@ -9,6 +9,7 @@ import io.novakms.journal.JournalSetup;
 import io.novakms.journal.NodeJournal;
 import io.novakms.model.Scheduler;
 import io.novakms.model.Wallet;
+import io.novakms.node.StoreTrust;
 import io.novakms.peer.ClusterClock;
 import io.novakms.quorum.KnownIncarnations;
 import io.novakms.store.DataStore;
@@ -19,6 +20,7 @@ import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
 import java.lang.System.Logger.Level;
 import java.time.Clock;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
@@ -34,6 +36,7 @@ final class StorageGraph {
   final KnownIncarnations incarnations;
   final DurableLog log;
   @Produces @Singleton final DataStore store;
+  @Produces @Singleton final StoreTrust trust;
   @Produces @Singleton final StoredValues values;
   @Produces @Singleton final Optional<NodeJournal> journal;
 
@@ -59,7 +62,16 @@ final class StorageGraph {
             node.disk.map(found -> log),
             config.longestAway());
     this.journal = node.disk.map(disk -> newJournal(node, disk));
+    this.trust = newTrust(node);
+    journal.ifPresent(kept -> kept.reportTo(trust));
     node.shutdown.register(NodeShutdown.Part.JOURNAL, () -> closeJournal(node.scheduler));
+  }
+
+  private StoreTrust newTrust(LocalGraph node) {
+    boolean asks = node.config.secret().continuity().asksIfEmpty();
+    Duration window = node.config.writes().timeout().plus(node.config.store().maxClockSkew());
+    return new StoreTrust(
+        new StoreTrust.Parts(node.tee, node.disk, incarnations, node.gate, agreed, asks, window));
   }
 
   private NodeJournal newJournal(LocalGraph node, Disk disk) {

@@ -56,15 +56,20 @@ public class SyncBean {
   }
 
   void readJournalNote() {
-    opening.journalLoss.load();
+    opening.trust.load();
   }
 
   void probePeers(TickFindings tick) {
     health.refresh(tick.members());
   }
 
+  void recallTrust(TickFindings tick) {
+    opening.trustDuties.begin(tick.secret());
+  }
+
   /** Keeps the gate closed if another process answers at this node's registered URL. */
   void checkUrl(TickFindings tick) {
+
     tick.require(() -> opening.process.duplicate(tick.secret(), tick.members()));
   }
 
@@ -87,8 +92,9 @@ public class SyncBean {
 
   void notePosition(TickFindings tick) {
     if (tick.missing().isEmpty()) {
-      opening.journalLoss.notePosition();
+      opening.trustDuties.awaitPosition();
     }
+    opening.trustDuties.note();
   }
 
   void deleteExpiredRecords() {
@@ -96,6 +102,7 @@ public class SyncBean {
   }
 
   void notePresence(TickFindings tick) {
+    opening.trustDuties.gateOpened();
     opening.stale.member(tick.members());
   }
 

@@ -176,7 +176,7 @@ final class JournaledNode {
     }
 
     @Override
-    public void requireCaughtUpMembers(boolean isRequired) {
+    public void abandon() {
       hasCaughtUp = false;
     }
 

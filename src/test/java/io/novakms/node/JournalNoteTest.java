@@ -3,13 +3,21 @@ package io.novakms.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.novakms.crypto.MasterSecret;
+import io.novakms.journal.FoundJournals;
 import io.novakms.journal.JournalPosition;
 import io.novakms.model.Hex;
 import io.novakms.model.SecretHash;
 import io.novakms.model.Wallet;
 import io.novakms.tee.SealedSecretFile;
+import io.novakms.trust.Directory;
+import io.novakms.trust.JournalNote;
+import io.novakms.trust.Trust;
+import io.novakms.trust.TrustEvent;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -26,8 +34,8 @@ class JournalNoteTest {
 
     assertThat(NOTE.text()).isEqualTo(text);
     assertThat(JournalNote.parse(text)).isEqualTo(NOTE);
-    assertThat(JournalNote.parse(JournalNote.UNKNOWN.lost().text()))
-        .isEqualTo(JournalNote.UNKNOWN.lost());
+    JournalNote lost = new JournalNote(Optional.empty(), Optional.empty(), true);
+    assertThat(JournalNote.parse(lost.text())).isEqualTo(lost);
   }
 
   @Test
@@ -35,22 +43,19 @@ class JournalNoteTest {
     JournalNote damaged = JournalNote.parse("1 0x22");
 
     assertThat(damaged.isAbout(ORIGIN)).isTrue();
-    assertThat(damaged.isCoveredBy(SELF, Optional.empty(), false)).isFalse();
-    assertThat(damaged.isCoveredBy(SELF, Optional.of(NOTED), false)).isTrue();
+    assertThat(isCovered(damaged)).isFalse();
+    assertThat(isCovered(damaged, NOTED)).isTrue();
   }
 
   @Test
   void journalThatAnEarlierReleaseContinuedIsAccepted() {
-    assertThat(NOTE.isCoveredBy(SELF, Optional.of(new JournalPosition(1000, 1, 8, 128)), false))
-        .isTrue();
-    assertThat(NOTE.isCoveredBy(SELF, Optional.of(new JournalPosition(2000, 1, 1, 128)), false))
-        .isTrue();
+    assertThat(isCovered(NOTE, new JournalPosition(1000, 1, 8, 128))).isTrue();
+    assertThat(isCovered(NOTE, new JournalPosition(2000, 1, 1, 128))).isTrue();
   }
 
   @Test
   void journalThatLacksOneFrameIsOld() {
-    assertThat(NOTE.isCoveredBy(SELF, Optional.of(new JournalPosition(1000, 1, 7, 4000)), true))
-        .isFalse();
+    assertThat(isCovered(NOTE, new JournalPosition(1000, 1, 7, 4000))).isFalse();
   }
 
   @Test
@@ -74,8 +79,18 @@ class JournalNoteTest {
   }
 
   private static Optional<JournalNote> loaded(SealedSecretFile secrets) {
-    JournalNotes notes = new JournalNotes(Optional.of(secrets));
-    notes.load(true);
-    return notes.get();
+    JournalNotes notes = new JournalNotes(Optional.of(secrets), true);
+    notes.load();
+    return notes.about(MasterSecret.of(Hex.decode("33".repeat(32))).hash());
+  }
+
+  private static boolean isCovered(JournalNote note, JournalPosition... own) {
+    List<FoundJournals.Found> journals =
+        Stream.of(own).map(at -> new FoundJournals.Found(SELF, at, true)).toList();
+    FoundJournals found = new FoundJournals(FoundJournals.Reading.COMPLETE, 1, journals);
+    Trust.Subject subject = new Trust.Subject(Optional.of(ORIGIN), SELF, false);
+    return Trust.start(subject, Optional.of(note), Optional.empty(), false, 1)
+        .after(new TrustEvent.Read(new Directory(found, Set.of(), 3000)))
+        .mayVouch();
   }
 }

@@ -11,6 +11,7 @@ import io.novakms.model.SecretHash;
 import io.novakms.model.Wallet;
 import io.novakms.secret.TestSecrets;
 import io.novakms.testing.ManualTime;
+import io.novakms.testing.MemoryTrust;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
@@ -33,7 +34,7 @@ class CatchUpTest {
   private final ManualTime time = new ManualTime();
   private final KnownIncarnations incarnations =
       new KnownIncarnations(() -> SELF, () -> memory, members::contains, time);
-  private final CatchUp catchUp = new CatchUp(incarnations);
+  private final CatchUp catchUp = new CatchUp(incarnations, new MemoryTrust());
 
   @Test
   void nothingIsKnownBeforeTheMembersAre() {
@@ -184,7 +185,7 @@ class CatchUpTest {
             time,
             Optional.of(new NoDisk()),
             Optional.of(Duration.ofDays(1)));
-    private final CatchUp catchUp = new CatchUp(incarnations);
+    private final CatchUp catchUp = new CatchUp(incarnations, new MemoryTrust());
 
     Restarted(boolean caughtUp) {
       former = new IncarnationMark(7, caughtUp, Map.of(B, 4L), time.millis());

@@ -39,7 +39,7 @@ public final class AccidentMutants implements Callable<String> {
             "a journal that is missing at the start is not noticed",
             List.of(
                 new Mutant.Edit(
-                    "node/JournalNote.java", "return hasOthers && !isLost;", "return true;"))));
+                    "trust/Transition.java", "found.covers(self, expected, limit())", "true"))));
   }
 
   /**

@@ -1,6 +1,7 @@
 package io.novakms.simulation;
 
 import io.novakms.model.WriteConcern;
+import io.novakms.trust.TrustEvent;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
@@ -249,11 +250,9 @@ final class Accidents {
 
   private void consent() {
     for (Machine machine : cluster.machines()) {
-      if (touched.contains(machine)
-          && machine.isRunning()
-          && machine.node().journalLoss().isLost()) {
+      if (touched.contains(machine) && machine.isRunning() && machine.node().trust().isLost()) {
         cluster.trace("the operator accepts the loss at " + machine.name());
-        machine.node().journalLoss().accept("the faults have ended");
+        machine.node().trust().apply(TrustEvent.Simple.LOSS_ACCEPTED);
       }
     }
     if (!touched.isEmpty()) {

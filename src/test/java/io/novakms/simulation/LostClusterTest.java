@@ -194,7 +194,7 @@ class LostClusterTest {
     cluster.nodes().becomes(first::isOpen);
 
     assertThat(first.node().catchUp().status().isCaughtUp()).isFalse();
-    assertThat(first.node().journalLoss().problem().orElseThrow()).contains("an old copy");
+    assertThat(first.node().trust().problem().orElseThrow()).contains("an old copy");
   }
 
   @Test
@@ -240,9 +240,7 @@ class LostClusterTest {
 
   private void assertRecovered() {
     cluster.awaitSettled();
-    cluster
-        .nodes()
-        .becomes(() -> all.stream().noneMatch(node -> node.node().journalLoss().isLost()));
+    cluster.nodes().becomes(() -> all.stream().noneMatch(node -> node.node().trust().isLost()));
     assertThat(all).allMatch(node -> read(node, "wallet") == 200 && read(node, "other") == 404);
   }
 

@@ -5,14 +5,14 @@ import java.util.concurrent.Callable;
 
 /** Deliberate faults that let a recovery lose data, found by {@link RecoveryRun}. */
 public final class RecoveryMutants implements Callable<String> {
-  private static final String LOSS = "node/JournalLoss.java";
+  private static final String LOSS = "trust/Transition.java";
 
   static List<Mutant> all() {
     return List.of(
         mutant(
             "recovery: an empty store counts as the cluster's data",
-            LOSS,
-            "start.isNew().test(secret)",
+            "node/TrustDuties.java",
+            "local.isNew().test(secret)",
             "true"),
         mutant(
             "recovery: an incomplete backup ends a loss",
@@ -22,13 +22,13 @@ public final class RecoveryMutants implements Callable<String> {
         mutant(
             "recovery: old copies vouch for each other",
             LOSS,
-            "!findings.covers.test(seen)",
+            "!found.covers(self, seen, Debt.ANY_JOURNAL)",
             "false"),
         mutant(
             "recovery: a restore ends the loss at one node only",
             LOSS,
-            "loss == currentLoss()",
-            "false"));
+            "backup.loss() == before.currentLoss()",
+            "backup.at().isEmpty()"));
   }
 
   private static Mutant mutant(String name, String file, String original, String mutated) {

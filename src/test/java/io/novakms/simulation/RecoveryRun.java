@@ -4,6 +4,7 @@ import io.novakms.crypto.InsecureSecretAccess;
 import io.novakms.crypto.MasterSecret;
 import io.novakms.crypto.RepeatableCrypto;
 import io.novakms.journal.BackupNames;
+import io.novakms.journal.RewriteState;
 import io.novakms.model.KmsException;
 import io.novakms.simulation.BackupCalls.Backup;
 import io.novakms.store.DataRecord;
@@ -21,15 +22,21 @@ import java.util.concurrent.CompletionException;
 
 /**
  * Checks the promise {@code noticed} against a tired operator. An accident hits any number of
- * members. The operator then applies the manual's remedies in random order, at any node and with
- * any saved file, while the nightly job makes and prunes backups and an app reads and writes. In
- * the end, one restore must recover the cluster.
+ * members. It may follow a rotation or the removal of a member. The operator then applies the
+ * manual's remedies in random order, at any node and with any saved file, and changes the registry,
+ * while the nightly job makes and prunes backups and an app reads and writes. In the end, one
+ * restore must recover the cluster. In a patient round, the app only reads and the operator
+ * consents to no loss, and putting the volumes back must be enough.
  *
  * <p>A value is excused only by the operator's consent, or by one of the losses that
  * docs/design/replication.md lists as unnoticed.
  */
 final class RecoveryRun {
   private static final Duration TWO_TICKS = Duration.ofSeconds(12);
+
+  /** After this time, no node takes a write for one that still waits for acknowledgements. */
+  private static final Duration QUIET = Duration.ofSeconds(35);
+
   private static final int ROUNDS = 2;
   private static final int STEPS = 8;
   private static final int KEEP = 2;
@@ -47,6 +54,9 @@ final class RecoveryRun {
   private final Map<Machine, SparseDisk> volumes = new HashMap<>();
   private final List<String> steps = new ArrayList<>();
   private final List<String> violations = new ArrayList<>();
+  private final List<Machine> retired = new ArrayList<>();
+  private boolean isPatient;
+  private boolean mayChangeMembers;
   private int keys;
   private int copies = 100;
 
@@ -55,17 +65,22 @@ final class RecoveryRun {
     DATA_DELETED,
     ALL_BUT_KEYS_DELETED,
     OLD_DATA,
+    OLD_DATA_OF_ONE_NODE,
     OLD_MACHINE
   }
 
   private enum Step {
     NIGHTLY_JOB,
-    RESTORE_LAST_FILE,
-    RESTORE_ANY_FILE,
     DRAIN,
     RESUME,
     RESTART,
+    READ_OLDER_JOURNAL,
+    ADD_NODE,
+    REPLACE_NODE,
     PUT_JOURNAL_BACK,
+    // The remaining steps consent to a loss.
+    RESTORE_LAST_FILE,
+    RESTORE_ANY_FILE,
     LOST_AWAITED,
     LOST_SELF
   }
@@ -78,7 +93,7 @@ final class RecoveryRun {
       settings.put("KMS_DATA_DIR", "/data");
     }
     this.cluster = new ChangingCluster(seed, chance.oneOf(List.of(1, 2, 3, 3, 3, 3, 5)), settings);
-    this.machines = cluster.machines();
+    this.machines = new ArrayList<>(cluster.machines());
     this.remedies = new Remedies(cluster);
   }
 
@@ -86,16 +101,7 @@ final class RecoveryRun {
   List<String> run() {
     try (cluster) {
       for (int round = 0; round < ROUNDS && violations.isEmpty(); round++) {
-        strike();
-        readAll();
-        apply(Step.NIGHTLY_JOB, chance.oneOf(machines));
-        for (int i = 0; i < STEPS && violations.isEmpty(); i++) {
-          apply(chance.oneOf(List.of(Step.values())), chance.oneOf(machines));
-          cluster.pass(Duration.ofSeconds(chance.below(12)));
-          write(chance.oneOf(machines));
-          readAll();
-        }
-        recover();
+        playRound();
       }
     } catch (AssertionError stuck) {
       broken("progress: " + stuck.getMessage());
@@ -103,7 +109,35 @@ final class RecoveryRun {
     return violations;
   }
 
+  private void playRound() {
+    isPatient = hasJournals && chance.once(0.5);
+    mayChangeMembers = hasJournals;
+    List<Step> choices =
+        List.copyOf(
+            EnumSet.range(Step.NIGHTLY_JOB, isPatient ? Step.PUT_JOURNAL_BACK : Step.LOST_SELF));
+    strike();
+    readAll();
+    apply(Step.NIGHTLY_JOB, chance.oneOf(machines));
+    for (int i = 0; i < STEPS && violations.isEmpty(); i++) {
+      apply(chance.oneOf(choices), chance.oneOf(machines));
+      cluster.pass(Duration.ofSeconds(chance.below(12)));
+      if (!isPatient) {
+        write(chance.oneOf(machines));
+      }
+      readAll();
+    }
+    if (violations.isEmpty()) {
+      recover();
+    }
+  }
+
   private void strike() {
+    retired.clear();
+    if (hasJournals && machines.size() == 2 && chance.once(0.5)) {
+      steps.add("the cluster shrinks");
+      retired.add(remove(machines.get(1)));
+      cluster.awaitSettled();
+    }
     write(machines.get(0));
     nightlyJob(machines.get(0));
     List<Machine> hit = new ArrayList<>(machines);
@@ -114,11 +148,15 @@ final class RecoveryRun {
     Map<Machine, Machine> snapshots = new HashMap<>();
     hit.forEach(node -> snapshots.put(node, node.copy(copies++)));
     Set<String> inSnapshots = Set.copyOf(promised);
+    if (hasJournals && retired.isEmpty() && chance.once(0.25)) {
+      steps.add("a rotation");
+      new Rotator(cluster).rotate(machines.get(0));
+    }
     write(machines.get(0));
     cluster.pass(TWO_TICKS);
     cluster.isolate(spared);
     write(hit.get(0));
-    cluster.pass(TWO_TICKS);
+    cluster.pass(isPatient ? QUIET : TWO_TICKS);
 
     Accident accident =
         hasJournals
@@ -128,7 +166,16 @@ final class RecoveryRun {
         accident + " at " + hit.stream().map(Machine::name).toList() + " of " + machines.size());
     byte[] secret = InsecureSecretAccess.bytes(hit.get(0).offeredSecret().orElseThrow().secret());
     volumes.clear();
-    hit.forEach(node -> damage(node, accident, snapshots.get(node)));
+    for (Machine node : hit) {
+      damage(
+          node,
+          accident,
+          snapshots.get(accident == Accident.OLD_DATA_OF_ONE_NODE ? hit.get(0) : node));
+    }
+    if (accident == Accident.ALL_BUT_KEYS_DELETED || accident == Accident.OLD_MACHINE) {
+      // No file is left that shows the former member's data to be old.
+      retired.clear();
+    }
     if (accident == Accident.MEMORY_LOST && !spared.isEmpty()) {
       excuseAllBut(spared, Map.of());
     } else if (accident == Accident.OLD_MACHINE && spared.isEmpty()) {
@@ -148,7 +195,7 @@ final class RecoveryRun {
     node.kill();
     volumes.put(node, node.disk().copy());
     switch (accident) {
-      case OLD_DATA -> node.disk().overwriteWith(snapshot.disk());
+      case OLD_DATA, OLD_DATA_OF_ONE_NODE -> node.disk().overwriteWith(snapshot.disk());
       case OLD_MACHINE -> node.restoreFrom(snapshot);
       case DATA_DELETED -> node.disk().removeAll();
       default -> {
@@ -168,7 +215,9 @@ final class RecoveryRun {
         case DRAIN -> remedies.drain(node);
         case RESUME -> remedies.resume(node);
         case RESTART -> restart(node, false);
-        case PUT_JOURNAL_BACK -> restart(node, node.node().journalLoss().isLost());
+        case PUT_JOURNAL_BACK -> restart(node, remedies.reportsLoss(node));
+        case READ_OLDER_JOURNAL -> remedies.readOlderJournal(node);
+        case ADD_NODE, REPLACE_NODE -> changeMembers(node, step == Step.REPLACE_NODE);
         case LOST_AWAITED -> declareMembersLost(node);
         default -> {
           excuseAllBut(machines, Map.of());
@@ -181,6 +230,33 @@ final class RecoveryRun {
       }
       steps.add("refused");
     }
+  }
+
+  /** Changes the registry once in a round. Removing a whole majority would be consent. */
+  private void changeMembers(Machine node, boolean replaces) {
+    if (!mayChangeMembers) {
+      return;
+    }
+    mayChangeMembers = false;
+    if (replaces && machines.size() > 2 && node.node().secret().lastVerified().isPresent()) {
+      remove(node);
+    }
+    Machine added = retired.isEmpty() ? cluster.add() : retired.get(0);
+    if (retired.remove(added)) {
+      cluster.nodes().register(added);
+    }
+    machines.add(added);
+    added.start();
+    cluster.nodes().becomes(() -> added.node().secret().lastVerified().isPresent());
+    cluster.pass(TWO_TICKS);
+  }
+
+  private Machine remove(Machine node) {
+    cluster.remove(node);
+    machines.remove(node);
+    cluster.pass(TWO_TICKS);
+    node.kill();
+    return node;
   }
 
   /** Without a journal, a restart is another accident, which no message advises. */
@@ -203,9 +279,10 @@ final class RecoveryRun {
         machines.stream()
             .filter(other -> node.node().catchUp().status().waitingFor().contains(other.wallet()))
             .toList();
+    boolean hasDebtor = awaited.stream().anyMatch(remedies::reportsLoss);
     List<String> given =
         promised.stream()
-            .filter(key -> isHeld(key, awaited) && !isHeld(key, List.of(node)))
+            .filter(key -> (hasDebtor || isHeld(key, awaited)) && !isHeld(key, List.of(node)))
             .toList();
     remedies.lost(node, "awaited");
     given.forEach(promised::remove);
@@ -243,7 +320,35 @@ final class RecoveryRun {
 
   private void recover() {
     cluster.pass(TWO_TICKS);
+    for (Machine member : machines) {
+      if (member
+          .node()
+          .journal()
+          .filter(own -> own.rewriteState() == RewriteState.UNREAD)
+          .isPresent()) {
+        apply(Step.READ_OLDER_JOURNAL, member);
+        cluster.pass(TWO_TICKS);
+      }
+    }
     Machine node = chance.oneOf(machines);
+    if (isPatient) {
+      machines.stream().filter(remedies::reportsLoss).forEach(this::mount);
+    } else {
+      restoreNewest(node);
+    }
+    machines.forEach(remedies::resume);
+    cluster.awaitSettled();
+    promised.stream()
+        .filter(key -> !cluster.get(node, key, true).isOk())
+        .forEach(key -> broken("noticed: " + key + " is not back"));
+  }
+
+  private void mount(Machine node) {
+    apply(Step.PUT_JOURNAL_BACK, node);
+    readAll();
+  }
+
+  private void restoreNewest(Machine node) {
     steps.add("the final restore at " + node.name());
     Backup newest =
         saved.descendingMap().values().stream()
@@ -253,11 +358,6 @@ final class RecoveryRun {
     if (!restore(node, newest)) {
       broken("progress: the restore failed");
     }
-    machines.forEach(remedies::resume);
-    cluster.awaitSettled();
-    promised.stream()
-        .filter(key -> !cluster.get(node, key, true).isOk())
-        .forEach(key -> broken("noticed: " + key + " is not back"));
   }
 
   private void write(Machine node) {

@@ -42,6 +42,15 @@ final class Remedies {
     run(node, AdminOperation.LOST, request().put("wallets", who));
   }
 
+  void readOlderJournal(Machine node) {
+    run(node, AdminOperation.READ_OLDER_JOURNAL, request());
+  }
+
+  /** Returns whether the node's status has a {@code data_problem}. */
+  boolean reportsLoss(Machine node) {
+    return node.node().observer().dataProblem().isPresent();
+  }
+
   private JsonNode run(Machine node, AdminOperation operation, JsonNode request) {
     return nodes.within(
         node.process(), () -> admin(node).run(operation, request, target -> {}, summary -> {}));

@@ -66,6 +66,14 @@ final class SparseDisk implements Disk {
     durableNames = new TreeMap<>(names);
   }
 
+  /** Adds copies of the {@code journal-*} files of {@code other}. */
+  void addJournalFilesOf(SparseDisk other) {
+    Map<String, File> files = other.copy().names;
+    files.keySet().removeIf(name -> !name.startsWith("journal-"));
+    names.putAll(files);
+    durableNames = new TreeMap<>(names);
+  }
+
   /** Removes all files. Those that are open can still be written, as on a real file system. */
   void removeAll() {
     names.clear();

@@ -140,6 +140,9 @@ class StolenSecretTest {
     for (Machine node : cluster.members()) {
       node.process().execute(() -> node.node().journal().ifPresent(NodeJournal::readOlderJournal));
     }
+    // The planted journals are also older than the noted ones, which needs a consent of its own.
+    cluster.nodes().becomes(() -> member.isClosedFor(Reason.JOURNAL_LOST));
+    new Remedies(cluster).lost(member, "self");
     cluster.nodes().becomes(member::isOpen);
     assertThat(cluster.get(member, "planted", false).isOk()).isTrue();
   }

@@ -21,9 +21,9 @@ import io.novakms.model.Ticker;
 import io.novakms.node.BackupPreparation;
 import io.novakms.node.Gate;
 import io.novakms.node.Heartbeat;
-import io.novakms.node.JournalLoss;
 import io.novakms.node.Maintenance;
 import io.novakms.node.NodeObserver;
+import io.novakms.node.StoreTrust;
 import io.novakms.node.WarmUp;
 import io.novakms.peer.PeerCache;
 import io.novakms.peer.PeerHealthMonitor;
@@ -87,8 +87,8 @@ public final class NodeGraph implements AutoCloseable {
     return bean(LocalGraph.class).ticker;
   }
 
-  public JournalLoss journalLoss() {
-    return bean(JournalLoss.class);
+  public StoreTrust trust() {
+    return bean(StoreTrust.class);
   }
 
   public Clock clock() {

@@ -71,6 +71,10 @@ final class ChangeProgress {
     }
     Attempt attempt = current.orElseThrow();
     attempt.awaited = attempt.transfer.awaited(log.former(), self, gone);
+    if (self.isInDebt()) {
+      // Its copy would disappear if its former journal took the place of the present one.
+      return false;
+    }
     attempt.preparedFor =
         attempt.awaited.isEmpty()
             ? Optional.of(attempt.target)

@@ -98,6 +98,15 @@ public final class KnownMemberships {
     return overdue(read);
   }
 
+  /** Merges the log of this node's previous process, so that a restart settles no change. */
+  public void restore(MembershipLog noted) {
+    try {
+      learn(noted);
+    } catch (IllegalArgumentException e) {
+      LOG.log(Level.WARNING, "the noted membership is ignored, because its block is in the future");
+    }
+  }
+
   /** Returns whether a peer has read a later membership than this node's provider shows. */
   boolean isBehind() {
     return unread().isPresent();

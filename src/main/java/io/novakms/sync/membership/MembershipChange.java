@@ -196,7 +196,8 @@ public final class MembershipChange {
   /** Uses the incarnation of claims, which ends with the process even if a journal is kept. */
   private MemoryState memory(VerifiedSecret secret) {
     MemoryState ofClaims = claims.memoryState();
+    boolean isInDebt = !context.catchUp().trust().mayVouch();
     boolean hasRecords = context.catchUp().caughtUpView(secret.hash()).isPresent();
-    return new MemoryState(ofClaims.view(), ofClaims.isCaughtUp() && hasRecords);
+    return new MemoryState(ofClaims.view(), ofClaims.isCaughtUp() && hasRecords, isInDebt);
   }
 }

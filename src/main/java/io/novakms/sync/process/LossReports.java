@@ -5,6 +5,8 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.journal.JournalPosition;
 import io.novakms.model.Wallet;
 import io.novakms.peer.PeerSet;
+import io.novakms.trust.TrustEvent;
+import io.novakms.trust.TrustKeeper;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
@@ -25,19 +27,15 @@ public final class LossReports {
   private final MemberPositions positions;
   private final Map<Wallet, Loss> reported = new ConcurrentHashMap<>();
   private final Map<Wallet, Loss> restored = new ConcurrentHashMap<>();
-  private volatile LossListener listener = LossListener.NONE;
+  private final TrustKeeper trust;
 
   /** One loss of one process of a member. */
   public record Loss(String process, long number) {}
 
-  LossReports(String process, MemberPositions positions) {
+  LossReports(String process, MemberPositions positions, TrustKeeper trust) {
+    this.trust = trust;
     this.process = process;
     this.positions = positions;
-  }
-
-  /** Reports to {@code next} from now on. Must be called before the first tick. */
-  public void reportTo(LossListener next) {
-    listener = next;
   }
 
   /** Returns the loss in the latest response of {@code member}. Older releases report none. */
@@ -52,7 +50,7 @@ public final class LossReports {
 
   /** Adds the reports for {@code receiver} to {@code field}, and returns it. */
   ObjectNode write(Wallet receiver, ObjectNode field) {
-    long own = listener.currentLoss();
+    long own = trust.current().currentLoss();
     if (own != 0) {
       field.put(LOSS, own);
     }
@@ -84,11 +82,11 @@ public final class LossReports {
     JsonNode behind = field.path(BEHIND);
     if (process.equals(behind.path(ID).textValue())) {
       JournalPosition.parse(behind.path(POSITION).asText())
-          .ifPresent(position -> listener.seenAt(sender, position));
+          .ifPresent(position -> trust.apply(new TrustEvent.Reported(sender, position)));
     }
     JsonNode backup = field.path(RESTORED);
     if (process.equals(backup.path(ID).textValue())) {
-      listener.restoredBy(sender, backup.path(LOSS).asLong());
+      trust.apply(new TrustEvent.Restored(Optional.of(sender), backup.path(LOSS).asLong()));
     }
   }
 

@@ -16,6 +16,8 @@ import io.novakms.peer.UrlPolicy;
 import io.novakms.quorum.KnownIncarnations;
 import io.novakms.secret.VerifiedSecret;
 import io.novakms.sync.process.OwnUrl.Target;
+import io.novakms.trust.Trust;
+import io.novakms.trust.TrustKeeper;
 import java.lang.System.Logger.Level;
 import java.net.URI;
 import java.time.Duration;
@@ -58,6 +60,7 @@ public final class OwnProcess {
       Supplier<Optional<VerifiedSecret>> secret,
       Optional<NodeJournal> journal,
       KnownIncarnations incarnations,
+      TrustKeeper trust,
       Scheduler scheduler,
       Ticker ticker) {}
 
@@ -180,6 +183,10 @@ public final class OwnProcess {
         .isPresent();
   }
 
+  TrustKeeper trust() {
+    return parts.trust();
+  }
+
   String id() {
     return id;
   }
@@ -207,7 +214,9 @@ public final class OwnProcess {
             || target == Target.THIS_PROCESS
             || target != Target.ANOTHER_PROCESS && isCaughtUpAnew;
     Optional<JournalPosition> position = parts.journal().flatMap(NodeJournal::position);
+    Optional<JournalPosition> base = parts.journal().flatMap(NodeJournal::base);
+    Trust trust = parts.trust().current();
     return new ProcessStatement(
-        id, isCleared, parts.journal().flatMap(NodeJournal::base), position);
+        id, isCleared, base.map(trust::announced), position.map(trust::announced));
   }
 }

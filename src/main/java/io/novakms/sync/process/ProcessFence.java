@@ -85,7 +85,7 @@ public final class ProcessFence extends AmendingTransport {
     super(transport);
     this.own = own;
     this.positions = positions;
-    this.losses = new LossReports(own.id(), positions);
+    this.losses = new LossReports(own.id(), positions, own.trust());
     this.parts = parts;
   }
 

@@ -89,8 +89,7 @@ public final class RepairHandler implements SyncHandler {
       // Before the sum is read: what comes meanwhile is in it, too.
       MemoryState memory = catchUp.durableState(request.secret().hash());
       long sum = theirs.sum() + LedgerJson.digest(request.inner());
-      return compare(
-          digest, new RepairRequest.Digest(sum, theirs.view()), request.caller(), memory);
+      return compare(digest, new RepairRequest.Digest(sum, theirs.view()), request, memory);
     }
     if (!asked.buckets().isEmpty()) {
       return RepairResponse.of(exchange(digest, asked.buckets(), asked.held()));
@@ -105,17 +104,17 @@ public final class RepairHandler implements SyncHandler {
   }
 
   private RepairResponse compare(
-      DigestView digest, RepairRequest.Digest theirs, Wallet peer, MemoryState memory) {
+      DigestView digest, RepairRequest.Digest theirs, SyncRequest request, MemoryState memory) {
     // Read before the sum: what is changed meanwhile is not known to be there.
     long head = feed.head();
     boolean isEqual = Ranges.total(digest) == theirs.sum();
     if (isEqual) {
       // A sender that has caught up has no need to tell its incarnation.
-      equal.found(peer, head, theirs.view().isEmpty());
+      equal.found(request.caller(), head, theirs.view().isEmpty());
       theirs
           .view()
-          .ifPresent(
-              view -> catchUp.merged(memory.view().incarnation(), new MemoryState(view, false)));
+          .map(view -> new MemoryState(view, false, RepairRequest.isFromDebtor(request.inner())))
+          .ifPresent(given -> catchUp.merged(memory.view().incarnation(), given));
     }
     return RepairResponse.of(
         new Comparison(

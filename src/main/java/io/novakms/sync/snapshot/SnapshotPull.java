@@ -17,6 +17,7 @@ import io.novakms.secret.VerifiedSecret;
 import io.novakms.store.SwitchOutcome;
 import io.novakms.sync.RecordIntake;
 import io.novakms.sync.SyncContext;
+import io.novakms.trust.Trust;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.HashSet;
@@ -49,8 +50,8 @@ import java.util.function.Supplier;
  *       last one that had all data is gone, and no member has one to give.
  * </ul>
  *
- * <p>One that {@linkplain #relyOnOthers gave up its data} or {@linkplain OwnData#LOST lost it} may
- * do so only by an operator's word, or with a restored backup.
+ * <p>One that {@linkplain #relyOnOthers gave up its data} or {@linkplain Trust#needsData lost it}
+ * may do so only by an operator's word, or with a restored backup.
  */
 public final class SnapshotPull {
   private static final System.Logger LOG = LogContext.logger("io.novakms.sync");
@@ -69,7 +70,6 @@ public final class SnapshotPull {
   // The secret under which this node has all data; null while it has not.
   private volatile SecretHash completeUnder;
   private volatile boolean reliesOnOthers;
-  private volatile OwnData ownData = OwnData.KEPT;
   private volatile Optional<Wallet> giver = Optional.empty();
   private volatile boolean findsNoSource;
   private SecretHash under;
@@ -135,11 +135,6 @@ public final class SnapshotPull {
     reliesOnOthers = relies;
   }
 
-  /** Sets what this node has without a snapshot. */
-  public void setOwnData(OwnData now) {
-    ownData = now;
-  }
-
   /**
    * Returns the member whose snapshot the latest call of {@link #missing} has completed, if any.
    */
@@ -171,7 +166,7 @@ public final class SnapshotPull {
     if (completeUnder != null) {
       return Optional.empty();
     }
-    if (peers.isAlone() && !reliesOnOthers && ownData != OwnData.LOST) {
+    if (peers.isAlone() && !reliesOnOthers && !context.catchUp().trust().needsData()) {
       return open(Level.INFO, "no snapshot is needed: the registry lists no other member");
     }
     sources.retain(peers);
@@ -179,8 +174,8 @@ public final class SnapshotPull {
     if (giver.isPresent()) {
       return open(Level.INFO, "took the snapshot of peer " + giver.get());
     }
-    OwnData own = ownData;
-    if (own == OwnData.RESTORED) {
+    Trust own = context.catchUp().trust();
+    if (own.isRestored()) {
       return open(Level.INFO, "no snapshot is needed: a complete backup was restored");
     }
     if (context.settings().openWithoutSnapshot()) {
@@ -194,7 +189,7 @@ public final class SnapshotPull {
         !reliesOnOthers
             && sources.noneServes(peers)
             && (hasOwnSecret() || sources.allWait(peers) || sources.someLostData());
-    if (reliesOnOthers || own == OwnData.LOST) {
+    if (reliesOnOthers || own.needsData()) {
       return peers.isAlone()
           ? awaiting(
               "this node set its data aside because other members had caught up, and the"
@@ -206,7 +201,7 @@ public final class SnapshotPull {
       return open(Level.INFO, "no snapshot is available: no other member serves yet");
     }
     // An empty snapshot must not open the members that wait for their lost data.
-    if (sources.allWait(peers) && (own == OwnData.KEPT || !sources.someLostData())) {
+    if (sources.allWait(peers) && (own.debt().isEmpty() || !sources.someLostData())) {
       return open(Level.WARNING, "no snapshot is available: all other members wait for one, too");
     }
     return Optional.of(sources.endOfAttempt(peers));

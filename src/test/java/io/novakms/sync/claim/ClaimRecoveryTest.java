@@ -11,6 +11,7 @@ import io.novakms.quorum.Incarnations;
 import io.novakms.quorum.KnownIncarnations;
 import io.novakms.quorum.MemoryState;
 import io.novakms.testing.ManualTime;
+import io.novakms.testing.MemoryTrust;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
@@ -36,7 +37,8 @@ class ClaimRecoveryTest {
   private final KnownIncarnations incarnations =
       new KnownIncarnations(() -> SELF, () -> memory, other -> !other.equals(SELF), time);
   private final ClaimRecovery recovery =
-      new ClaimRecovery(incarnations, new CatchUp(incarnations), time, time, AHEAD, LEASE);
+      new ClaimRecovery(
+          incarnations, new CatchUp(incarnations, new MemoryTrust()), time, time, AHEAD, LEASE);
 
   @Test
   void oneOfThreeNeedsBothOthers() {

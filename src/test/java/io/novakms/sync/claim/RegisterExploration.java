@@ -41,6 +41,7 @@ import io.novakms.sync.claim.ChangeFunction.Written;
 import io.novakms.sync.claim.ConditionalWrite.SealedValue;
 import io.novakms.sync.claim.Operation.Decided;
 import io.novakms.testing.Members;
+import io.novakms.testing.MemoryTrust;
 import io.novakms.testing.ScriptedPeers;
 import io.novakms.testing.UtcClock;
 import java.nio.ByteBuffer;
@@ -400,7 +401,7 @@ public final class RegisterExploration {
       store = new DataStore(wallet, StoreLimits.of(Replica.LIMITS), clock, chance);
       store.switchTo(SECRET.hash());
       incarnations = newIncarnations();
-      records = new CatchUp(newIncarnations());
+      records = new CatchUp(newIncarnations(), new MemoryTrust());
       records.begin(SECRET.hash(), true, isFirst);
       records.know(new io.novakms.quorum.Members(peers.byWallet().keySet(), Set.of()));
       memory = new ClaimMemory(this::nanos);

@@ -24,6 +24,7 @@ import io.novakms.sync.SyncExtensions;
 import io.novakms.sync.TaskQueue;
 import io.novakms.testing.ManualTime;
 import io.novakms.testing.Members;
+import io.novakms.testing.MemoryTrust;
 import io.novakms.testing.ReportedStatus;
 import io.novakms.testing.ScriptedPeers;
 import io.novakms.wiring.server.ExecutorScheduler;
@@ -65,7 +66,8 @@ class PeerReplicatorTest {
           time,
           new CatchUp(
               new KnownIncarnations(
-                  () -> Members.wallet(1), store.feed()::epoch, THEIRS::equals, time)));
+                  () -> Members.wallet(1), store.feed()::epoch, THEIRS::equals, time),
+              new MemoryTrust()));
   private final PeerReplicator replicator =
       new PeerReplicator(
           PEER,

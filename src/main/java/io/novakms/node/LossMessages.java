@@ -1,0 +1,67 @@
+package io.novakms.node;
+
+import io.novakms.trust.Debt;
+import io.novakms.trust.Trust;
+import io.novakms.trust.TrustEvent;
+import java.util.Optional;
+
+/** Explains a node's debt to its operator. */
+final class LossMessages {
+  private static final String MOUNT =
+      "Mount the volume or put the journal back, start members that have the data,";
+  private static final String START = "Start members that have the data,";
+  private static final String NEWER =
+      "The former journal alone would not end this, because it may lack writes made since. ";
+  private static final String REMEDY =
+      " or restore a complete backup at one node. To accept the loss, run 'nova-kms node lost self'";
+
+  private LossMessages() {}
+
+  /** Returns what was lost and what to do; empty if the node reports no loss. */
+  static Optional<String> problem(Trust trust) {
+    return trust
+        .debt()
+        .filter(any -> trust.isLost())
+        .map(
+            debt ->
+                cause(debt) + ", so acknowledged values may be missing. " + step(trust) + REMEDY);
+  }
+
+  private static String step(Trust trust) {
+    if (trust.directory().isEmpty()) {
+      return START;
+    }
+    return trust.awaitsJournal() ? MOUNT : NEWER + START;
+  }
+
+  private static String cause(Debt debt) {
+    return switch (debt.cause()) {
+      case STARTING, NO_SOURCE ->
+          "this node started empty, and has found no member with the cluster's data";
+      case MISSING -> "this node has had a journal, but KMS_DATA_DIR has none";
+      case EARLIER -> "this node lost its journal before its last restart";
+      case OLD_COPY ->
+          debt.witness()
+              .map(
+                  member ->
+                      "this node's journal is missing or an old copy, since member "
+                          + member
+                          + " has seen a later one")
+              .orElse("KMS_DATA_DIR has an old copy of this node's journal");
+    };
+  }
+
+  /** Returns why {@code event} has ended a debt. */
+  static String ending(TrustEvent event) {
+    if (event instanceof TrustEvent.Restored backup) {
+      return "a complete backup was restored"
+          + backup.at().map(at -> " at member " + at).orElse("");
+    }
+    if (event instanceof TrustEvent.Read) {
+      return "the lost journal is back";
+    }
+    return event == TrustEvent.Simple.LOSS_ACCEPTED
+        ? "an operator accepted the loss"
+        : "it has the data of the other members";
+  }
+}

@@ -1,0 +1,192 @@
+package io.novakms.node;
+
+import io.novakms.diagnostics.LogContext;
+import io.novakms.journal.Disk;
+import io.novakms.journal.FoundJournals;
+import io.novakms.journal.JournalListener;
+import io.novakms.model.SecretHash;
+import io.novakms.quorum.KnownIncarnations;
+import io.novakms.quorum.MembershipLog;
+import io.novakms.store.DataRecord;
+import io.novakms.tee.Tee;
+import io.novakms.trust.Directory;
+import io.novakms.trust.Trust;
+import io.novakms.trust.TrustEvent;
+import io.novakms.trust.TrustKeeper;
+import java.io.IOException;
+import java.lang.System.Logger.Level;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Holds the {@link Trust} of a node's store, and keeps it on the disk. It makes no decision itself.
+ * Thread-safe. Under its lock it only reads and writes files, so callers may hold other locks.
+ */
+public final class StoreTrust implements TrustKeeper, JournalListener {
+  private static final System.Logger LOG = LogContext.logger("io.novakms.journal");
+
+  private final Parts parts;
+  private volatile Trust state = Trust.NO_STORE;
+
+  // Guarded by the lock of this object.
+  private final JournalNotes notes;
+  private final Map<SecretHash, Trust> formerSecrets = new HashMap<>();
+  private Optional<DebtMarks> marks = Optional.empty();
+  private long openingsBefore;
+
+  /**
+   * The parts and settings of the node.
+   *
+   * @param disk empty if it keeps no journal
+   * @param asks {@code KMS_EMPTY_START=ask}
+   * @param writeWindow how old a write's timestamp can be while its caller still waits
+   */
+  public record Parts(
+      Tee tee,
+      Optional<Disk> disk,
+      KnownIncarnations incarnations,
+      Gate gate,
+      Clock clock,
+      boolean asks,
+      Duration writeWindow) {}
+
+  /** Creates an instance that has read nothing yet. It must listen to the journal. */
+  public StoreTrust(Parts parts) {
+    this.parts = parts;
+    this.notes = new JournalNotes(parts.tee().sealedSecrets(), parts.disk().isPresent());
+  }
+
+  /** Reads the notes, once. Must be called before the master secret is checked. */
+  public synchronized void load() {
+    notes.load();
+  }
+
+  /**
+   * Turns to the store of the secret with this origin, if that is not the present one.
+   *
+   * @param isNew whether this process knows that nothing was stored under that secret
+   * @return the memberships that were noted for that store; empty if nothing has changed
+   */
+  synchronized Optional<MembershipLog> use(SecretHash origin, boolean isNew) {
+    if (isAbout(origin)) {
+      return Optional.empty();
+    }
+    state.subject().origin().ifPresent(former -> formerSecrets.put(former, state));
+    Trust.Subject subject =
+        new Trust.Subject(Optional.of(origin), parts.tee().wallet(), parts.asks());
+    long number = 1 + formerSecrets.values().stream().mapToLong(Trust::number).max().orElse(0);
+    state =
+        formerSecrets.getOrDefault(
+            origin, Trust.start(subject, notes.about(origin), notes.limit(origin), isNew, number));
+    marks = parts.disk().map(disk -> new DebtMarks(disk, origin));
+    openingsBefore = parts.gate().openings();
+    return Optional.of(notes.memberships(origin, subject.self()));
+  }
+
+  boolean isAbout(SecretHash origin) {
+    return state.subject().origin().equals(Optional.of(origin));
+  }
+
+  @Override
+  public Trust current() {
+    return state;
+  }
+
+  @Override
+  public void apply(TrustEvent event) {
+    if (step(event)) {
+      parts.incarnations().end();
+    }
+  }
+
+  /**
+   * Returns whether the incarnation must end. Its acknowledgements must not count once its journal
+   * is lost, and the journal of the debt must look old once the lost one is back.
+   */
+  private synchronized boolean step(TrustEvent event) {
+    Trust before = state;
+    Trust after = before.after(event);
+    boolean isRead = event instanceof TrustEvent.Read;
+    if (isRead || !after.equals(before)) {
+      store(after);
+      state = after;
+    }
+    if (after.isLost() && !before.isLost()) {
+      LOG.log(Level.ERROR, "{0}", problem().orElseThrow());
+    } else if (before.isLost() && after.debt().isEmpty()) {
+      LOG.log(
+          Level.WARNING,
+          "this node no longer waits for its lost data: {0}",
+          LossMessages.ending(event));
+    }
+    return before.owesJournal() ? isRead : after.owesJournal();
+  }
+
+  private void store(Trust trust) {
+    notes.store(trust);
+    marks.ifPresent(files -> files.store(trust));
+  }
+
+  /** Notes the memberships, and repeats any write of a note or a mark that has failed. */
+  synchronized void keep(MembershipLog memberships) {
+    notes.know(memberships);
+    store(state);
+  }
+
+  /** Applies what the gate has done, and returns the resulting state. */
+  Trust followGate() {
+    if (parts.gate().isReady()) {
+      apply(TrustEvent.Simple.READY);
+    }
+    synchronized (this) {
+      if (parts.gate().openings() > openingsBefore) {
+        step(TrustEvent.Simple.SERVED_APPS);
+      }
+      return state;
+    }
+  }
+
+  /** Returns what was lost and what to do; empty if nothing is known to be missing. */
+  public Optional<String> problem() {
+    return LossMessages.problem(state);
+  }
+
+  @Override
+  public void found(SecretHash origin, FoundJournals found) throws IOException {
+    if (read(origin, found, parts.incarnations().incarnation())) {
+      parts.incarnations().end();
+    }
+  }
+
+  private synchronized boolean read(SecretHash origin, FoundJournals found, long incarnation)
+      throws IOException {
+    if (!isAbout(origin)) {
+      return false;
+    }
+    Set<FoundJournals.Found> marked = marks.orElseThrow().among(found.journals(), state.note());
+    return step(new TrustEvent.Read(new Directory(found, marked, incarnation)));
+  }
+
+  @Override
+  public void appending(DataRecord record) {
+    if (state.awaitsJournal()
+        && parts.clock().millis() - record.updatedAtMs() <= parts.writeWindow().toMillis()) {
+      step(TrustEvent.Simple.NEW_WRITE);
+    }
+  }
+
+  @Override
+  public void vanished() {
+    // Until it was noticed, acknowledgements were not durable, and the positions now begin again.
+    parts.incarnations().end();
+  }
+
+  @Override
+  public boolean isLost() {
+    return state.isLost();
+  }
+}
