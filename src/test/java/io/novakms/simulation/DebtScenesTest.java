@@ -1,0 +1,310 @@
+package io.novakms.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.novakms.crypto.InsecureSecretAccess;
+import io.novakms.crypto.MasterSecret;
+import io.novakms.journal.SmallFile;
+import io.novakms.model.Reason;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Lost data beside changes of the members, rotations, new wallets and other nodes' files. */
+@Tag("ci")
+class DebtScenesTest {
+  private static final Duration TICKS = Duration.ofSeconds(20);
+
+  /** After this time, no node takes a write for one that still waits for acknowledgements. */
+  private static final Duration QUIET = Duration.ofSeconds(35);
+
+  /** Removed members can no longer serve after this time. */
+  private static final Duration LEASE = Duration.ofSeconds(100);
+
+  private ChangingCluster cluster;
+  private Remedies operator;
+  private List<Machine> all;
+  private Machine first;
+
+  @AfterEach
+  void end() {
+    cluster.close();
+  }
+
+  @Test
+  void formerMemberThatIsRegisteredAgainEndsNoLoss() {
+    start(2);
+    Machine former = all.get(1);
+    cluster.remove(former);
+    cluster.awaitSettled();
+    former.kill();
+    write(first, "later");
+    first.kill();
+    first.disk().removeAll();
+    cluster.nodes().register(former);
+    cluster.pass(TICKS);
+
+    all.forEach(Machine::start);
+    cluster.pass(TICKS);
+    restart(all, node -> {});
+
+    assertUndecided("later");
+    assertThat(operator.reportsLoss(first)).isTrue();
+    operator.lost(first, "self");
+    assertRecovered();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void newNodeDoesNotVouchForTwoDeadDisks(boolean replacesOne) {
+    start(3);
+    List<Machine> two = all.subList(0, 2);
+    writeOnlyAt(two, "later");
+    restart(two, node -> node.disk().removeAll());
+
+    if (replacesOne) {
+      cluster.remove(all.get(1));
+      all.get(1).kill();
+    }
+    cluster.add().start();
+    cluster.pass(LEASE);
+    assertUndecided("later");
+    restart(cluster.members(), node -> {});
+    cluster.pass(LEASE);
+
+    assertUndecided("later");
+    operator.lost(first, "self");
+    assertRecovered();
+  }
+
+  @Test
+  void oneDeadDiskHealsBesideANewNode() {
+    start(3);
+    cluster.add().start();
+
+    restart(List.of(first), node -> node.disk().removeAll());
+
+    assertRecovered();
+  }
+
+  @Test
+  void oldDirectoryOfOneNodeCoversNoOtherNodesNote() {
+    start(3);
+    SparseDisk old = first.disk().copy();
+    write(first, "later");
+
+    restart(all, node -> node.disk().overwriteWith(old));
+
+    assertThat(all).allMatch(node -> node.isClosedFor(Reason.JOURNAL_LOST));
+  }
+
+  @Test
+  void consentToReadAnOlderJournalIsNotConsentToALoss() {
+    start(1);
+    SparseDisk old = first.disk().copy();
+    new Rotator(cluster).rotate(first);
+    write(first, "later");
+    SparseDisk volume = first.disk().copy();
+    restart(all, node -> node.disk().overwriteWith(old));
+
+    operator.readOlderJournal(first);
+    cluster.pass(TICKS);
+
+    assertThat(first.isClosedFor(Reason.JOURNAL_LOST)).isTrue();
+    restart(all, node -> node.disk().overwriteWith(volume));
+    assertRecovered();
+  }
+
+  @Test
+  void volumesThatAreMountedOneByOneNeedNoConsent() {
+    start(3);
+    Map<Machine, SparseDisk> volumes = unmount(all);
+
+    for (Machine node : all) {
+      restart(List.of(node), any -> node.disk().overwriteWith(volumes.get(node)));
+    }
+
+    assertRecovered();
+    DataCalls.ok(cluster.put(first, "lock", "a", true));
+  }
+
+  @Test
+  void volumesThatLackAWriteOfTheMeantimeEndNoLoss() {
+    start(3);
+    List<Machine> two = all.subList(0, 2);
+    Map<Machine, SparseDisk> volumes = unmount(two);
+    cluster.isolate(two);
+    DataCalls.ok(cluster.put(first, "meanwhile", "a", false));
+
+    restart(two, node -> node.disk().overwriteWith(volumes.get(node)));
+
+    assertUndecided("meanwhile");
+    assertThat(cluster.status(first).at("/node/data_problem").asText())
+        .contains("may lack writes made since");
+  }
+
+  @Test
+  void journalFilesEndAnEmptyStartUnderANewWalletUnlessTheyWereWrittenInDebt() {
+    start(1);
+    SparseDisk real = first.disk().copy();
+    byte[] secret = InsecureSecretAccess.bytes(first.offeredSecret().orElseThrow().secret());
+    restartWithNewWallet(secret, SparseDisk::removeAll);
+    SparseDisk temporary = first.disk().copy();
+
+    restartWithNewWallet(
+        secret,
+        disk -> {
+          disk.removeAll();
+          disk.addJournalFilesOf(temporary);
+        });
+    assertThat(first.isClosedFor(Reason.JOURNAL_LOST)).isTrue();
+    assertThat(first.disk().list()).contains("started-empty");
+
+    restartWithNewWallet(secret, disk -> disk.addJournalFilesOf(real));
+    assertRecovered();
+    assertThat(first.disk().list()).noneMatch(name -> name.matches("started-empty|.*\\.debt"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void nodeThatWaitedUnderTheFormerReleaseStillWaits(boolean startedEmpty) throws IOException {
+    start(1);
+    first.kill();
+    if (startedEmpty) {
+      Keystore.of(first).keepJournalNote("1 none");
+    }
+    SparseDisk volume = unmount(all).get(first);
+    first.kill();
+    Keystore.of(first).loseTrustNote();
+    for (String name : first.disk().list()) {
+      if (name.endsWith(".debt")) {
+        first.disk().delete(name);
+      }
+    }
+
+    restart(all, node -> {});
+    assertThat(first.isClosedFor(Reason.JOURNAL_LOST)).isTrue();
+
+    restart(all, node -> node.disk().overwriteWith(volume));
+    assertRecovered();
+  }
+
+  @Test
+  void lossThatWasAcceptedUnderTheFormerReleaseStaysAccepted() {
+    start(1);
+    unmount(all);
+    Keystore files = Keystore.of(first);
+    String position = first.node().journal().orElseThrow().position().orElseThrow().toString();
+    String accepted =
+        files.journalNote().orElseThrow().replaceAll("\\S+ lost", position + " present");
+
+    restart(all, node -> files.keepJournalNote(accepted));
+
+    assertThat(read(first, "other")).isEqualTo(404);
+  }
+
+  @Test
+  void falseReportsAboutAMajorityBlockAbsencesOnlyUntilTheOperatorConsents() throws IOException {
+    start(3);
+    first.kill();
+    SmallFile positions = new SmallFile(first.disk(), "positions");
+    String heard = new String(positions.read(1 << 12).orElseThrow(), StandardCharsets.US_ASCII);
+    String forged =
+        heard.replaceAll(
+            " [0-9a-f]{32} [0-9/]+", " " + "0".repeat(32) + " 999999999999999/0/1/128");
+    positions.write(forged.getBytes(StandardCharsets.US_ASCII));
+
+    restart(List.of(first), node -> {});
+    assertThat(all).allMatch(node -> read(node, "wallet") == 200);
+    assertUndecided("other");
+
+    operator.lost(all.get(1), "self");
+    assertRecovered();
+    cluster.pass(TICKS);
+    restart(all, node -> {});
+    assertRecovered();
+  }
+
+  private void start(int size) {
+    cluster =
+        new ChangingCluster(77, size, Map.of("KMS_DATA_DIR", "/data", "KMS_EMPTY_START", "ask"));
+    operator = new Remedies(cluster);
+    all = cluster.machines();
+    first = all.get(0);
+    write(first, "wallet");
+  }
+
+  private Map<Machine, SparseDisk> unmount(List<Machine> nodes) {
+    cluster.pass(QUIET);
+    Map<Machine, SparseDisk> volumes = new HashMap<>();
+    restart(
+        nodes,
+        node -> {
+          volumes.put(node, node.disk().copy());
+          node.disk().removeAll();
+        });
+    return volumes;
+  }
+
+  private void restart(List<Machine> nodes, Consumer<Machine> meanwhile) {
+    nodes.stream().filter(Machine::isRunning).forEach(Machine::kill);
+    nodes.forEach(meanwhile);
+    cluster.reconnect();
+    nodes.forEach(Machine::start);
+    cluster.pass(TICKS);
+  }
+
+  private void restartWithNewWallet(byte[] secret, Consumer<SparseDisk> meanwhile) {
+    restart(
+        all,
+        node -> {
+          cluster.remove(node);
+          node.renewKeys();
+          node.forgetSecrets();
+          cluster.nodes().register(node);
+          meanwhile.accept(node.disk());
+        });
+    MasterSecret again = MasterSecret.of(secret.clone());
+    first.node().secret().recovered(again, again.hash());
+    cluster.pass(TICKS);
+  }
+
+  private void writeOnlyAt(List<Machine> holders, String key) {
+    cluster.isolate(holders);
+    write(holders.get(0), key);
+  }
+
+  private void write(Machine node, String key) {
+    DataCalls.ok(cluster.put(node, key, "a", false));
+    cluster.pass(TICKS);
+  }
+
+  private int read(Machine node, String key) {
+    return cluster.get(node, key, false).status();
+  }
+
+  private void assertUndecided(String key) {
+    for (Machine node : cluster.members()) {
+      assertThat(read(node, key)).as("a read at " + node.name()).isEqualTo(503);
+      assertThat(cluster.put(node, key, "b", true).status())
+          .as("a claim at " + node.name())
+          .isEqualTo(503);
+    }
+  }
+
+  private void assertRecovered() {
+    cluster.awaitSettled();
+    assertThat(cluster.members())
+        .noneMatch(operator::reportsLoss)
+        .allMatch(node -> read(node, "wallet") == 200 && read(node, "never") == 404);
+  }
+}
