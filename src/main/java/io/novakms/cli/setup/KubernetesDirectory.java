@@ -68,7 +68,7 @@ final class KubernetesDirectory {
     this.path = path;
     this.manifests = manifests;
     this.images = TypedText.unquoted(images).replaceFirst("/+$", "");
-    if (!this.images.matches("[A-Za-z0-9][\\w.-]*(:[0-9]+)?(/[a-z0-9][a-z0-9._-]*)*")) {
+    if (!this.images.matches("[A-Za-z0-9][\\w.-]*(:[0-9]+)?(/[a-z0-9][a-z0-9._-]*)*+")) {
       throw new ToolException(
           "--images must look like registry.example.com/kms, without https:// or a tag");
     }
