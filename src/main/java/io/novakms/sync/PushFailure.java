@@ -1,6 +1,7 @@
 package io.novakms.sync;
 
 import io.novakms.diagnostics.LogContext;
+import io.novakms.diagnostics.RedactedFailure;
 import io.novakms.message.NotAcknowledgedException;
 import io.novakms.model.KmsException;
 import io.novakms.peer.Failures;
@@ -76,7 +77,7 @@ public record PushFailure(Kind kind, String detail) {
   public static PushFailure logged(String what, Throwable thrown) {
     PushFailure failure = of(thrown);
     if (failure.kind() == Kind.INTERNAL) {
-      LOG.log(Level.ERROR, what + " failed", thrown);
+      LOG.log(Level.ERROR, what + " failed", new RedactedFailure(thrown));
     }
     return failure;
   }

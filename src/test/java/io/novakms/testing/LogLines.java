@@ -16,6 +16,7 @@ public final class LogLines implements AutoCloseable {
   private final Logger logger;
   private final Level levelBefore;
   private final List<String> lines = new CopyOnWriteArrayList<>();
+  private final List<Throwable> failures = new CopyOnWriteArrayList<>();
   private final Handler handler =
       new Handler() {
         private final SimpleFormatter formatter = new SimpleFormatter();
@@ -23,6 +24,9 @@ public final class LogLines implements AutoCloseable {
         @Override
         public void publish(LogRecord line) {
           lines.add(formatter.formatMessage(line));
+          if (line.getThrown() != null) {
+            failures.add(line.getThrown());
+          }
         }
 
         @Override
@@ -39,6 +43,11 @@ public final class LogLines implements AutoCloseable {
     logger.setLevel(Level.ALL);
     handler.setLevel(Level.ALL);
     logger.addHandler(handler);
+  }
+
+  /** Returns the exceptions that were logged up to now. */
+  public List<Throwable> failures() {
+    return List.copyOf(failures);
   }
 
   /** What was logged up to now. */
