@@ -52,6 +52,20 @@ class BudgetRouteTest extends ServedApp {
   }
 
   @Test
+  void sameNonceOnAnotherChainIsChargedAgain() {
+    ObjectNode payment = AGENT.pay(1, 60);
+    ArrayNode rules = (ArrayNode) payment.at("/policy/allow");
+    ObjectNode onBase = rules.get(0).deepCopy();
+    onBase.withObjectProperty("transaction").put("chain_id", 8453);
+    rules.add(onBase);
+    app.call("POST", SIGN, payment);
+
+    payment.withObjectProperty("transaction").put("chainId", 8453).put("value", 40);
+
+    assertThat(Payments.charged(app.call("POST", SIGN, payment))).isEqualTo(40);
+  }
+
+  @Test
   void chargesAreThoseOfTheSpecification() {
     restartAsIn(PolicyVectors.AGENTS);
     mineBlock();

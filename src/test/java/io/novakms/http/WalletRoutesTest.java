@@ -30,6 +30,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.logging.Level;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
@@ -96,6 +97,18 @@ class WalletRoutesTest extends ServedApp {
   void nameThatCouldReachAnotherKeyIsRefused(String name) {
     assertThat(send(owner, SET, secret(name)).status()).isEqualTo(400);
     assertThat(storedKeys()).isEmpty();
+  }
+
+  @Test
+  void secretIsNotStoredWhileARequiredAuditLogCannotBeWritten() {
+    restart(Map.of("KMS_AUDIT_REQUIRED", "true"));
+    registerOwners();
+    audit.level(Level.OFF);
+
+    int status = send(owner, SET, secret("api.key")).status();
+
+    assertThat(node.store.keys(APP)).isEmpty();
+    assertThat(status).isEqualTo(503);
   }
 
   @Test

@@ -123,6 +123,25 @@ class BackupsTest {
   }
 
   @Test
+  void shortenedBackupWhoseEndMarkHasACorrectChecksumIsRefused() throws Exception {
+    String file = backupOfTwoRecords();
+    byte[] whole = disk.content(file);
+    int first = SegmentHeader.BYTES;
+    int end = first + FrameCodec.sizeAt(whole, first, first, whole.length);
+    byte[] header = Arrays.copyOf(whole, first);
+    // The checksum needs no secret, so any key gives a frame with a correct one.
+    FrameCodec forger =
+        new FrameCodec(
+            file,
+            SegmentHeader.decode(header).orElseThrow().number(),
+            TestSecrets.secret(2).keys().journalKey().cipher(header));
+    byte[] shortened = Arrays.copyOf(whole, end + Frame.MARK_BYTES);
+    System.arraycopy(forger.mark(FrameKind.CLOSED, end), 0, shortened, end, Frame.MARK_BYTES);
+
+    assertRefusedWhole(file, shortened);
+  }
+
+  @Test
   void eachTruncationAndAnyExtensionIsRefusedAndMergesNothing() throws Exception {
     String file = backupOfTwoRecords();
     byte[] bytes = disk.content(file).clone();

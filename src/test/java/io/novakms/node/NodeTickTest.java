@@ -112,6 +112,16 @@ class NodeTickTest {
   }
 
   @Test
+  void matchingSecretIsNotServedUntilItsHashIsConfirmed() {
+    seedAndShow(1);
+    chain.hashAwaits = Optional.of("the hash needs two more blocks");
+    assertTickEndsClosed(Reason.AWAITING_CHAIN);
+
+    chain.hashAwaits = Optional.empty();
+    assertTickEndsOpen();
+  }
+
+  @Test
   void unlistedNodeIsClosedAtOnceAndGoesNoFurther() {
     serveWith(1);
     chain.shows(chain.hash, PEER);

@@ -102,6 +102,17 @@ class AppAuthorizerTest {
   }
 
   @Test
+  void revocationThatARenewalReadsEndsTheCachedPermissionAtOnce() {
+    authorizer.authorize(wallet(1));
+    ticker.advance(TTL.dividedBy(2));
+    registry = failing(forbidden());
+
+    authorizer.recent().renewExpiringWithin(TTL);
+
+    assertRefused(Kind.FORBIDDEN);
+  }
+
+  @Test
   void noCallerSpeaksForTheCluster() {
     assertThatIllegalArgumentException()
         .isThrownBy(() -> caller(AppId.CLUSTER.value().longValue()))

@@ -261,6 +261,43 @@ class BudgetsTest {
   }
 
   @Test
+  void nodeWhoseClockDriftsAheadChargesNothingBeforeItsGateCloses() {
+    start(Map.of("MAX_CLOCK_SKEW_MS", "5000"));
+    ok(sign(node(1), DAILY.pay(1, 50)));
+    // One step of eight seconds would close the gate.
+    node(1).clock().setOffset(Duration.ofSeconds(4));
+    cluster.pass(Duration.ofSeconds(30));
+    node(1).clock().setOffset(Duration.ofSeconds(8));
+
+    // A read has no timestamp that the other members could refuse.
+    assertThat(await(begin(node(1), "/kms/public-key", DAILY.usage())).status()).isEqualTo(503);
+    Reply refused = sign(node(1), DAILY.pay(2, 10));
+
+    assertThat(refused.status()).isEqualTo(503);
+    assertThat(refused.message()).contains("cannot use budgets", "host's clock");
+    assertThat(used(node(0), DAILY)).isEqualTo(50);
+  }
+
+  @Test
+  void nodeThatMissedTheLatestChargeDoesNotDeleteItsLedger() {
+    start(Map.of("KMS_DATA_DIR", "/data", "KMS_NODE_TICK_SECONDS", "60"));
+    Payments key = new Payments("agent", 100, 600);
+    ok(sign(node(0), key.pay(1, 100)));
+    cluster.pass(Duration.ofMinutes(69));
+    List<Change> ended = ledgers(node(0));
+    // Once a write has failed, the node stores no records, but it can still make claims.
+    node(0).disk().setFull(true);
+    ok(cluster.put(node(1), "key", "value", false));
+    cluster.pass(Duration.ofSeconds(1));
+    ok(sign(node(1), key.pay(2, 100)));
+
+    cluster.pass(Duration.ofMinutes(9));
+
+    assertThat(ledgers(node(0))).hasSize(1).isEqualTo(ended);
+    assertThat(used(node(1), key)).isEqualTo(100);
+  }
+
+  @Test
   void ledgerDisappearsAnHourAfterItsLastChargeHasEnded() {
     start(Map.of("KMS_NODE_TICK_SECONDS", "60"));
     Payments other = new Payments("other", 100, 86_400);

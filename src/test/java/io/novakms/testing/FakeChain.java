@@ -17,6 +17,7 @@ public final class FakeChain implements Chain {
   public final List<SecretHash> submitted = new ArrayList<>();
   public final List<Member> members = new ArrayList<>();
   public Optional<SecretHash> hash = Optional.empty();
+  public Optional<String> hashAwaits = Optional.empty();
 
   /** Who is listed, with a record that can't be read. */
   public Set<Wallet> unknown = Set.of();
@@ -39,7 +40,17 @@ public final class FakeChain implements Chain {
     if (fault != null) {
       throw fault;
     }
-    return Members.snapshot(++block, hash, Map.of(), unknown, members.toArray(Member[]::new));
+    ChainSnapshot read =
+        Members.snapshot(++block, hash, Map.of(), unknown, members.toArray(Member[]::new));
+    return new ChainSnapshot(
+        read.block(),
+        hash,
+        hashAwaits,
+        read.members(),
+        read.ages(),
+        read.unknown(),
+        read.contradicted(),
+        read.roundTrips());
   }
 
   @Override

@@ -24,7 +24,7 @@ public final class CustodyFiles {
 
   private CustodyFiles() {}
 
-  static Tee tee() {
+  public static Tee tee() {
     return new KeystoreTee(TeeKeys.generate(CRYPTO), CRYPTO);
   }
 
