@@ -31,7 +31,9 @@ trap 'stopping=true; kill -TERM "$!" || true' TERM INT HUP
 # A script in the background ignores SIGQUIT, which asks Java for a thread dump.
 trap 'kill -QUIT "$(cat "$JBOSS_PIDFILE")" || true' QUIT
 
-"$wildfly/bin/standalone.sh" -Djboss.server.base.dir="$base" \
+# If Bash runs this script, it also runs WildFly's, whose sh would drop variables such as mp.config.profile.
+# shellcheck disable=SC3028 # Other shells leave BASH unset.
+${BASH:+"$BASH" --posix} "$wildfly/bin/standalone.sh" -Djboss.server.base.dir="$base" \
   -bmanagement="${MANAGEMENT_ADDRESS:-127.0.0.1}" &
 script=$!
 while :; do

@@ -27,7 +27,8 @@ import org.junit.jupiter.api.io.TempDir;
 class ServerCommandIT {
   private static final Duration START = Duration.ofMinutes(4);
   private static final String NODE = "'n\u0153ud 1'";
-  private static final String SERVER = "exec nova-kms server " + NODE + " --heap 384m 2>&1";
+  private static final String SERVER =
+      "exec env a.b=c nova-kms server " + NODE + " --heap 384m 2>&1";
 
   @AutoClose private final DevCluster registry = DevCluster.start(DevOptions.defaults());
   private final int healthPort = FreePorts.next();
@@ -56,6 +57,10 @@ class ServerCommandIT {
             .filteredOn(file -> file.matches(".*(payaramicro|/runtime/|/WEB-INF/).*"))
             .isNotEmpty()
             .allMatch(file -> file.contains("ud 1/payara-micro.tmp/"));
+
+        assertThat(launcher.run("cat /proc/" + node.pid() + "/environ").out())
+            .contains("a.b=c", "JAVA_TOOL_OPTIONS=-XX:+UseG1GC")
+            .doesNotContain("NOVA_KMS_ORIGINAL", "NOVA_KMS_SAVED");
 
         launcher.run("kill -HUP " + command.pid() + " " + node.pid()).ok();
         assertSecondServerIsRefused(launcher);

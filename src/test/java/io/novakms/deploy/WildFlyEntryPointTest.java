@@ -35,11 +35,23 @@ class WildFlyEntryPointTest {
     assertThat(outcome.status()).isIn(0, 143);
   }
 
+  @Test
+  void variableWithDotsReachesTheServer() throws Exception {
+    assertThat(runWithServer("printenv mp.config.profile").printed()).contains("prod");
+  }
+
   private Tool.Outcome runWithServer(String script) throws IOException, InterruptedException {
     Path home = directory.resolve("wildfly");
     Tool.install(home.resolve("bin/standalone.sh"), script);
     Path configuration = Files.createDirectories(home.resolve("standalone/configuration"));
     Files.createFile(configuration.resolve("standalone.xml"));
-    return Tool.run("sh", "server-config/docker/wildfly.sh", home.toString(), directory.toString());
+    return Tool.run(
+        "env",
+        "mp.config.profile=prod",
+        "bash",
+        "--posix",
+        "server-config/docker/wildfly.sh",
+        home.toString(),
+        directory.toString());
   }
 }
