@@ -68,6 +68,16 @@ public final class LauncherPipe {
     }
   }
 
+  /** Returns the caller's variables that the script's shell has dropped, and can't restore. */
+  List<String> lostVariables() {
+    if (Boolean.getBoolean(ENV_EXPANDS_PROPERTY)) {
+      return List.of();
+    }
+    return CallerEnvironment.undecoded().orElse(Map.of()).keySet().stream()
+        .filter(name -> !name.matches("[A-Za-z_]\\w*") && System.getenv(name) == null)
+        .toList();
+  }
+
   /**
    * Tells the script to start the program with {@code variables} added to the caller's.
    *

@@ -90,6 +90,11 @@ public final class UserProgram {
       return notStarted();
     }
     warnAboutPasswords(variables);
+    for (String name : launcher.lostVariables()) {
+      String warning =
+          "WARNING: the shell drops the variable %s. Install GNU coreutils 8.30 or newer.";
+      NovaKmsCommand.of(spec).output().progress(warning.formatted(name));
+    }
     launcher.send(variables);
     return 0;
   }

@@ -129,9 +129,11 @@ class ReplacedProcessIT {
     launcher.with("NOVA_KMS_JAVA_OPTIONS", "-Dnova-kms.env-expands=false").with("home", "a");
     String run = "nova-kms run --secret S0 -- sh -c 'cat; printf \"|%s\" $$ $home \"$S0\"'";
 
-    Result result = launcher.run("printf input | " + CONTAINER + run);
+    Result result = launcher.run("printf input | env a.b=c " + CONTAINER + run);
 
     assertThat(result.out()).as(result.err()).isEqualTo("input|1|a|" + SECRETS.get("S0"));
+    boolean shellDropsDots = launcher.run("env a.b=c /bin/sh -c 'printenv a.b'").status() != 0;
+    assertThat(result.err().contains("drops the variable a.b")).isEqualTo(shellDropsDots);
   }
 
   @Test
