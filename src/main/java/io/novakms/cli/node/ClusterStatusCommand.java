@@ -103,8 +103,9 @@ final class ClusterStatusCommand extends Subcommand {
     ArrayNode members = json.putArray("members");
     view.members().forEach(member -> members.add(json(member)));
     ArrayNode links = json.putArray("broken_links");
-    check
-        .broken()
+    check.broken().stream()
+        // A former record is to be removed, and says nothing about the network.
+        .filter(link -> !link.to().isReplaced())
         .forEach(
             link -> links.addObject().put("from", link.from().url()).put("to", link.to().url()));
     ArrayNode remove = json.putArray("records_to_remove");

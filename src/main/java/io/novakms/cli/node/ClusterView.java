@@ -1,5 +1,6 @@
 package io.novakms.cli.node;
 
+import io.novakms.caller.NodeAddress;
 import io.novakms.cli.ClusterNodes;
 import io.novakms.cli.LastKnownNodes;
 import io.novakms.model.Majority;
@@ -7,7 +8,10 @@ import io.novakms.model.Wallet;
 import io.novakms.registry.ChainSnapshot;
 import io.novakms.registry.Instance;
 import io.novakms.registry.Member;
+import java.net.URI;
 import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -21,8 +25,13 @@ import java.util.stream.Collectors;
  * The members in the registry, and what each says about itself.
  *
  * @param members in the order of the registry
+ * @param superseded the members whose URL a newer record also has
  */
-record ClusterView(List<MemberReport> members) {
+record ClusterView(List<MemberReport> members, Set<Wallet> superseded) {
+  ClusterView(List<MemberReport> members) {
+    this(members, Set.of());
+  }
+
   /** Reads the registry, and asks all members at once. */
   static ClusterView read(ClusterNodes nodes) {
     return of(nodes.read(), nodes);
@@ -38,7 +47,25 @@ record ClusterView(List<MemberReport> members) {
     List<MemberReport> members = new ArrayList<>();
     asked.forEach(report -> members.add(report.join()));
     registry.unknown().forEach((wallet, why) -> members.add(MemberReport.silent(wallet, "?", why)));
-    return new ClusterView(members);
+    return new ClusterView(members, supersededIn(registry));
+  }
+
+  private static Set<Wallet> supersededIn(ChainSnapshot registry) {
+    List<NodeAddress> newestFirst =
+        registry.members().stream()
+            .filter(Member::isEligible)
+            .map(Member::instance)
+            .sorted(Comparator.comparing(Instance::id).reversed())
+            .flatMap(instance -> ClusterNodes.addressOf(instance).stream())
+            .toList();
+    Set<URI> urls = new HashSet<>();
+    Set<Wallet> superseded = new HashSet<>();
+    for (NodeAddress node : newestFirst) {
+      if (!urls.add(node.url())) {
+        superseded.add(node.wallet());
+      }
+    }
+    return superseded;
   }
 
   /** Asks all of {@code known} at once. */
@@ -100,6 +127,9 @@ record ClusterView(List<MemberReport> members) {
     for (MemberReport member : members) {
       if (member.isReplaced()) {
         records.put(member.wallet(), "the node at its URL now has another wallet");
+      } else if (!member.isRunning() && superseded.contains(member.wallet())) {
+        records.put(
+            member.wallet(), "a newer record has its URL; remove it if its node was replaced");
       } else if (isDown(member)) {
         records.put(member.wallet(), "no member reaches it; remove it unless it will start again");
       }
