@@ -34,6 +34,7 @@ trap 'kill -QUIT "$(cat "$JBOSS_PIDFILE")" || true' QUIT
 # If Bash runs this script, it also runs WildFly's, whose sh would drop variables such as mp.config.profile.
 # shellcheck disable=SC3028 # Other shells leave BASH unset.
 ${BASH:+"$BASH" --posix} "$wildfly/bin/standalone.sh" -Djboss.server.base.dir="$base" \
+  -Djboss.unsupported.fail-boot-on-runtime-failure=true \
   -bmanagement="${MANAGEMENT_ADDRESS:-127.0.0.1}" &
 script=$!
 while :; do
@@ -42,6 +43,13 @@ while :; do
   # A trapped signal also ends the wait.
   kill -0 "$script" 2> /dev/null || break
 done
+
+# WildFly ends if a deployment or a listener fails at the start (WFLYSRV0056), and then logs its whole shutdown.
+if ! $stopping && grep -qs WFLYSRV0056 "$base/log/server.log"; then
+  echo "wildfly.sh: the node can't start, so the server has ended:" >&2
+  awk '/^[0-9]+-[0-9]+-[0-9]+ / { shown = /WFLYCTL0013/ } shown && !/^\t/' "$base/log/server.log" >&2
+  exit 1
+fi
 
 # standalone.sh exits with 0 if Java dies of a signal, so a supervisor would see no failure.
 if [ "$status" = 0 ] && ! $stopping; then
