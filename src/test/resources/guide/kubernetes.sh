@@ -28,6 +28,14 @@ try_token() {
   echo
 }
 
+# The first run of update.sh replaces all pods in any case. Later runs depend on this annotation.
+template_follows_the_secret() {
+  local version
+  version=$(kubectl -n nova-kms get secret nova-kms-secrets -o 'jsonpath={.metadata.resourceVersion}')
+  kubectl -n nova-kms get statefulset nova-kms -o 'jsonpath={.spec.template.metadata.annotations}' |
+    grep "nova-kms-secrets=$version,nova-kms-tls=[0-9]"
+}
+
 # Applies, as a dry run, an overlay of an earlier release that patches the claim. $2 adds components.
 apply_overlay() {
   mkdir -p earlier

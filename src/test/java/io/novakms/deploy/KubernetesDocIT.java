@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -84,6 +85,18 @@ class KubernetesDocIT {
             "postgres://db.example/shop");
   }
 
+  @AfterAll
+  static void removeImages() throws Exception {
+    if (Tool.isThere("podman")) {
+      Tool.run(
+          "podman",
+          "rmi",
+          "registry.example.com/shop",
+          "registry.example.com/kms/nova-kms-command:" + BuildVersion.VERSION,
+          "registry.example.com/kms/nova-kms:" + BuildVersion.VERSION + "-payara-micro");
+    }
+  }
+
   /** Returns the first page's contracts, on a chain that pods can reach. */
   private static String contracts() throws IOException {
     String text =
@@ -118,7 +131,7 @@ class KubernetesDocIT {
                 DERIVE + " > ../key; try_token leaked; set_token new",
                 "Pods keep their former settings",
                 """
-            try_token leaked; try_token new
+            try_token leaked; try_token new; template_follows_the_secret
             pods=$(ids pods) claims=$(ids pvc,secrets)
             kubectl apply -k kms; kms/manifests/update.sh; test "$pods" = "$(ids pods)"
             """,
