@@ -151,7 +151,7 @@ public final class InitCommand extends Subcommand {
     output().result(result, () -> output().table(rows));
     chain.report(nodes.get(0).config()).forEach(output()::progress);
     nodes.get(0).warnings().forEach(output()::progress);
-    findings.forEach(this::warn);
+    findings.stream().map(InitCommand::warning).forEach(output()::progress);
     output()
         .progress(
             "keys.p12 and node.env are the node's identity. Once it is registered, anyone who has both can fetch the master secret, so keep a copy only where that secret would be safe.");
@@ -160,12 +160,10 @@ public final class InitCommand extends Subcommand {
     return ExitCode.OK;
   }
 
-  private void warn(Finding finding) {
-    output()
-        .progress(
-            "Warning (%s): %s %s %s"
-                .formatted(
-                    finding.code(), finding.summary(), finding.consequence(), finding.nextStep()));
+  /** Returns the line that warns about an unsafe setting. */
+  static String warning(Finding finding) {
+    return "Warning (%s): %s %s %s"
+        .formatted(finding.code(), finding.summary(), finding.consequence(), finding.nextStep());
   }
 
   /** Returns whether the user has chosen the tick, or a lease that a longer tick could exceed. */

@@ -8,6 +8,8 @@ import io.novakms.cli.RunnableJar;
 import io.novakms.cli.Subcommand;
 import io.novakms.config.KmsConfig;
 import io.novakms.config.TypedText;
+import io.novakms.node.Finding;
+import io.novakms.safety.SettingRules;
 import io.novakms.tool.ToolException;
 import io.novakms.tool.ToolFiles;
 import java.nio.file.Path;
@@ -114,7 +116,24 @@ public final class InitKubernetesCommand extends Subcommand {
     ObjectNode result = Output.object().put("directory", directory.toString());
     result.put("operators", settings.get(PodSettings.OPERATORS));
     result.put("backup_operators", settings.get(PodSettings.BACKUP_OPERATORS));
-    output().result(result);
+    // Pods always have private addresses.
+    List<Finding> findings =
+        SettingRules.check(settings.config(), false).stream()
+            .filter(finding -> !finding.code().equals("private_peers"))
+            .toList();
+    result.putArray("findings").addAll(findings.stream().map(Finding::json).toList());
+    output()
+        .result(
+            result,
+            () ->
+                output()
+                    .line(
+                        "Created "
+                            + directory
+                            + " for the operators "
+                            + result.get("operators").asText()
+                            + "."));
+    findings.stream().map(InitCommand::warning).forEach(output()::progress);
     chain.report(settings.config()).forEach(output()::progress);
     settings.warnings().forEach(output()::progress);
     output().progress("Keep a private copy of " + directory + ": a recovery needs it.");
