@@ -57,10 +57,8 @@ record InstanceRegistration(
     for (NewInstance added : instances) {
       step(id, version, added, Optional.ofNullable(former.get(added))).ifPresent(steps::add);
     }
-    if (id.equals(cluster.app())) {
-      new MemberUrls(owner, arguments, contracts)
-          .requireFree(id, steps.stream().collect(Collectors.toMap(Step::wallet, Step::url)));
-    }
+    new MemberUrls(owner, arguments, contracts)
+        .requireFree(id, steps.stream().collect(Collectors.toMap(Step::wallet, Step::url)));
     checkAvailability(id, steps);
     return steps.isEmpty() || send(steps);
   }

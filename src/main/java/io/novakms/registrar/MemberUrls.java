@@ -22,11 +22,14 @@ import java.util.TreeSet;
  */
 record MemberUrls(Owner owner, Arguments arguments, OwnedContracts contracts) {
   /**
-   * Checks the URLs that nodes of the app {@code kms} are about to get.
+   * Checks the URLs that instances of {@code app} are about to get, if that app is the KMS.
    *
    * @throws ToolException if one is taken; with {@code --force}, that is only a warning
    */
-  void requireFree(AppId kms, Map<Wallet, String> urls) {
+  void requireFree(AppId app, Map<Wallet, String> urls) {
+    if (!contracts.kmsApp().equals(Optional.of(app))) {
+      return;
+    }
     Map<URI, Wallet> wanted = new HashMap<>();
     List<String> conflicts = new ArrayList<>();
     for (Wallet wallet : new TreeSet<>(urls.keySet())) {
@@ -42,7 +45,7 @@ record MemberUrls(Owner owner, Arguments arguments, OwnedContracts contracts) {
                           + url.get()
                           + ". Give each node its own URL."));
     }
-    for (Instance other : contracts.activeInstances(contracts.app(kms))) {
+    for (Instance other : contracts.activeInstances(contracts.app(app))) {
       Optional<URI> url = normalized(other.url()).filter(wanted::containsKey);
       if (url.isPresent() && !urls.containsKey(other.wallet()) && isMember(other)) {
         conflicts.add(

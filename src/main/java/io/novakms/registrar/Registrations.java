@@ -199,10 +199,8 @@ final class Registrations {
     NodeIdentity identity = proven();
     Instance known = registered(identity.wallet());
     String url = registeredUrl();
-    if (known.appId().equals(cluster.app())) {
-      new MemberUrls(owner, arguments, contracts())
-          .requireFree(known.appId(), Map.of(known.wallet(), url));
-    }
+    new MemberUrls(owner, arguments, contracts())
+        .requireFree(known.appId(), Map.of(known.wallet(), url));
     change(
         identity.wallet(),
         "change instance " + known.id() + " from " + Terminal.shown(known.url()) + " to " + url,
@@ -214,6 +212,7 @@ final class Registrations {
     Instance known = registered(wallet);
     String where = known.url().isBlank() ? "" : " at " + Terminal.shown(known.url());
     String what = "end the membership of instance " + known.id() + where;
+    boolean isNode = contracts().kmsApp().equals(Optional.of(known.appId()));
     int stopped = InstanceStatus.STOPPED.ordinal();
     if (contracts().isPlatform()) {
       String data = OwnerCalls.updateInstanceStatus(known.id(), stopped);
@@ -226,6 +225,12 @@ final class Registrations {
     } else {
       requireOwner();
       change(wallet, what, OwnerCalls.setInstanceStatus(known.id(), stopped));
+    }
+    if (!isNode) {
+      owner.explain(
+          "next",
+          "if this instance's keys leaked, its removal is not enough: a thief may still be an admin"
+              + " of the app. Follow docs/guide/leaked-app-key.md");
     }
   }
 

@@ -32,6 +32,18 @@ class PrintedChangesTest extends WithAppOnAnvil {
   }
 
   @Test
+  void onlyTheRemovalOfAnAppsInstancePointsToTheRunbook() {
+    Path runbook = Path.of("docs/guide/leaked-app-key.md");
+    change("enroll", "1.0").ok();
+    String node = register("node", 1, 1);
+    shell.with("NOVA_KMS_KEY_FILE", "");
+
+    assertThat(change("remove", wallet).ok().err()).contains(runbook.toString());
+    assertThat(change("remove", node).ok().err()).doesNotContain(runbook.toString());
+    assertThat(runbook).exists();
+  }
+
+  @Test
   void newAppIsNeverTheKmsItself() {
     JsonNode added = change("enroll", app(1).path("name").asText(), "--new-app", "--json").json();
 
