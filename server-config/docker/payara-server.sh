@@ -49,6 +49,10 @@ IFS=$newline
 # shellcheck disable=SC2086 # Split at the ends of lines, and there only.
 set -- $line
 unset IFS
+# The server would stay up without a node that can't start.
+java=$1
+shift
+set -- "$java" -Dkms.exit.on.failed.start=true "$@"
 # What asadmin would write to it: the password of the domain's own key store, which is Payara's default
 # for everybody, and keeps nothing.
 exec "$@" << END

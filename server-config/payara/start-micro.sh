@@ -164,6 +164,8 @@ esac
 set -- -Xms109m -XX:NewSize=45m "$@"
 # The cryptographic libraries are native. Java 24 and newer warn about them unless they are allowed.
 set -- --enable-native-access=ALL-UNNAMED "$@"
+# The server would stay up without a node that can't start, and log that it is ready.
+set -- -Dkms.exit.on.failed.start=true "$@"
 # Without a port the server can't start; at 0 the node does not listen.
 set -- "-Dkms.https.port=${HTTPS_PORT:-0}" "$@"
 # The server's services start one after the other: side by side they may trip over each other, and end it.

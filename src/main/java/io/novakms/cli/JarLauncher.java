@@ -37,6 +37,7 @@ public final class JarLauncher {
         args.length > 0 && (!args[0].startsWith("-") || OWN_OPTIONS.contains(args[0]));
     if (!isCommand) {
       ignoreSignal("HUP");
+      System.getProperties().putIfAbsent("kms.exit.on.failed.start", "true");
     }
     Class<?> program = isCommand ? loadCommand() : Class.forName(SERVER);
     program.getMethod("main", String[].class).invoke(null, (Object) args);

@@ -1,5 +1,6 @@
 package io.novakms.acceptance;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.novakms.devnet.Directories;
@@ -106,21 +107,25 @@ final class PayaraMicro implements ServerUnderTest {
   }
 
   @Override
-  public void start() {
-    startWith(Map.of());
-  }
-
-  @Override
   public String failToDeployWith(String setting, String value) {
     stop();
     Supplier<String> logged = logFromNow();
-    startWith(Map.of(setting, value));
+    launch(Map.of(setting, value));
+    await().atMost(READY).until(() -> !process.isAlive() || logged.get().contains("ready in "));
+    assertThat(logged.get()).doesNotContain("ready in ");
     return logged.get();
   }
 
-  private void startWith(Map<String, String> others) {
-    Supplier<String> logged = logFromNow();
+  /** Starts the process with {@code others} in its environment, and does not wait for it. */
+  Process launch(Map<String, String> others) {
     process = launcher.apply(command().with(plan.settings()).with(others), log());
+    return process;
+  }
+
+  @Override
+  public void start() {
+    Supplier<String> logged = logFromNow();
+    launch(Map.of());
     await()
         .atMost(READY)
         .pollInterval(Duration.ofMillis(200))

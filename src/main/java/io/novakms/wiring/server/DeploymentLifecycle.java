@@ -12,6 +12,7 @@ import java.lang.management.ManagementFactory;
  */
 public class DeploymentLifecycle implements Extension {
   void prepare(@Observes BeforeBeanDiscovery deployment) {
+    FailedStart.watch();
     if (PayaraProperties.isMicro()) {
       // Payara Micro deploys only once, and is not ready after a failure.
       return;

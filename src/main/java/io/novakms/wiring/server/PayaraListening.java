@@ -243,7 +243,11 @@ final class PayaraListening {
       setDeployed(true);
       isDeployed = true;
       hasFailedToOpen = false;
+    } catch (ReflectiveOperationException e) {
+      FailedStart.after("the node can't open its ports (HTTPS_PORT, HTTP_PORT)", e);
+      throw e;
     } finally {
+      FailedStart.stopWatching();
       check();
       atOpen.run();
     }

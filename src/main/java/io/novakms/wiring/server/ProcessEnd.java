@@ -4,9 +4,6 @@ import io.novakms.wiring.NodeShutdown;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.logging.Handler;
-import java.util.logging.LogManager;
-import java.util.stream.Stream;
 
 /** Ends this process, so that whatever started it starts it again. */
 final class ProcessEnd implements Runnable {
@@ -23,12 +20,6 @@ final class ProcessEnd implements Runnable {
   /** For the node and its server to end in good order. The server may wait for the lock, too. */
   private static final Duration IN_GOOD_ORDER = Duration.ofSeconds(40);
 
-  /** Set by a launcher whose server runs only this node, and whose settings nobody can correct. */
-  private static final String ON_INVALID_SETTINGS = "kms.exit.on.invalid.settings";
-
-  /** {@code EX_CONFIG} of {@code sysexits.h}. */
-  private static final int INVALID_SETTINGS = 78;
-
   private final NodeShutdown node;
 
   private ProcessEnd(NodeShutdown node) {
@@ -42,18 +33,6 @@ final class ProcessEnd implements Runnable {
   static Optional<Runnable> of(NodeShutdown node) {
     boolean isAllowed = ManagementFactory.getRuntimeMXBean().getInputArguments().contains(ALLOWED);
     return isAllowed ? Optional.of(new ProcessEnd(node)) : Optional.empty();
-  }
-
-  /**
-   * Ends the process if its launcher asks for that. The server would otherwise stay up without the
-   * node, and log that it is ready. It is halted, because its shutdown waits for the deployment
-   * that calls this method.
-   */
-  static void afterInvalidSettings() {
-    if (Boolean.getBoolean(ON_INVALID_SETTINGS)) {
-      Stream.of(LogManager.getLogManager().getLogger("").getHandlers()).forEach(Handler::flush);
-      Runtime.getRuntime().halt(INVALID_SETTINGS);
-    }
   }
 
   @Override

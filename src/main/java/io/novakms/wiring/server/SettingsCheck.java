@@ -35,8 +35,8 @@ public class SettingsCheck implements Extension {
       loaded = KmsConfigLoader.load(ConfigProvider.getConfig());
     } catch (ConfigException e) {
       ConfigException advised = new ConfigException(e.faults(), NEXT_STEP);
+      FailedStart.afterInvalidSettings(advised.getMessage());
       LOG.log(Level.ERROR, advised.getMessage());
-      ProcessEnd.afterInvalidSettings();
       throw advised;
     }
   }

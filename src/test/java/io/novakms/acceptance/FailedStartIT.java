@@ -1,0 +1,139 @@
+package io.novakms.acceptance;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.novakms.devnet.FreePorts;
+import io.novakms.testing.LocalServer;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInfo;
+
+/**
+ * Under each of the project's launchers, a node that can't start ends the process with the cause.
+ */
+@Tag("ci")
+class FailedStartIT {
+  private static final Path ENTRY_POINTS = Path.of("server-config", "docker").toAbsolutePath();
+  private static final Duration START = Duration.ofMinutes(8);
+  private static final String QUICK = "-XX:TieredStopAtLevel=1";
+  private static final String NO_DIRECTORY = "KMS_DATA_DIR can't be used";
+
+  private ServerPlan plan;
+
+  @BeforeEach
+  void plan(TestInfo test) {
+    String name = test.getTestMethod().orElseThrow().getName();
+    plan =
+        ServerPlan.withoutChain(
+            Path.of("target", "acceptance", "FailedStartIT", name).toAbsolutePath());
+  }
+
+  @Test
+  void microEndsIfItsDataDirectoryCannotBeCreated() throws IOException {
+    assertEnds(new PayaraMicro(plan).launch(unusableDirectory()), NO_DIRECTORY);
+  }
+
+  @Test
+  @Tag("long")
+  void microEndsIfItsPortIsTaken() throws IOException {
+    try (LocalServer other = LocalServer.http().start()) {
+      assertEnds(
+          new PayaraMicro(plan).launch(Map.of("HTTP_PORT", Integer.toString(other.port()))),
+          "already in use");
+    }
+  }
+
+  @Test
+  @Tag("long")
+  void serverCommandEndsIfASettingIsInvalid() throws IOException {
+    Files.writeString(
+        plan.file("node.env"),
+        "KMS_NODE_TICK_SECONDS=abc\nJMX_PORT=0\nHEALTH_PORT=" + FreePorts.next());
+    Files.createFile(plan.file("tls.properties"));
+    String command = plan.war().resolveSibling("bin/nova-kms").toString();
+
+    assertEnds(
+        start(Map.of(), command, "server", ".", "--java-option=" + QUICK),
+        "KMS_NODE_TICK_SECONDS is 'abc'");
+  }
+
+  @Test
+  @Tag("long")
+  void imageOfPayaraServerEnds() throws IOException {
+    plan = new ServerPlan(Jdks.oldest(), plan.directory(), plan.war(), plan.tls(), plan.settings());
+    new PayaraServer(plan).close();
+    Map<String, String> environment = new HashMap<>(unusableDirectory());
+    environment.put("DEPLOY", withTheWar("deploy.asadmin"));
+
+    assertEnds(startImage("payara-server.sh", plan.file("payara6"), environment), NO_DIRECTORY);
+  }
+
+  @Test
+  @Tag("long")
+  void imageOfWildFlyEnds() throws IOException {
+    Path home = new WildFly(plan).home();
+    Command.of(
+            plan,
+            "sh",
+            home.resolve("bin/jboss-cli.sh").toString(),
+            "--file=" + withTheWar("wildfly.cli"))
+        .with(Map.of("JAVA_OPTS", QUICK, "TLS_KEYSTORE_PASSWORD", "none"))
+        .run(START);
+
+    assertEnds(startImage("wildfly.sh", home, unusableDirectory()), NO_DIRECTORY);
+    assertEnds(
+        startImage("wildfly.sh", home, Map.of("KMS_NODE_TICK_SECONDS", "abc")),
+        "KMS_NODE_TICK_SECONDS is 'abc'");
+  }
+
+  private Map<String, String> unusableDirectory() {
+    return Map.of("KMS_DATA_DIR", plan.tls().keyStore().resolve("data").toString());
+  }
+
+  private String withTheWar(String name) throws IOException {
+    String commands = Files.readString(ENTRY_POINTS.resolve(name));
+    return Files.writeString(
+            plan.file(name), commands.replace("/opt/nova-kms/nova-kms.war", plan.war().toString()))
+        .toString();
+  }
+
+  private Process startImage(String script, Path home, Map<String, String> environment) {
+    return start(
+        environment,
+        "sh",
+        ENTRY_POINTS.resolve(script).toString(),
+        home.toString(),
+        plan.directory().toString());
+  }
+
+  private Process start(Map<String, String> environment, String... line) {
+    return Command.of(plan, line)
+        .with(plan.settings())
+        .with(environment)
+        .with(Map.of("TLS_KEYSTORE_PASSWORD", plan.tls().password(), "PREPEND_JAVA_OPTS", QUICK))
+        .start(plan.file("server.log"));
+  }
+
+  private void assertEnds(Process server, String cause) throws IOException {
+    try {
+      await().atMost(START).until(() -> !server.isAlive());
+    } finally {
+      server.descendants().forEach(ProcessHandle::destroyForcibly);
+      server.destroyForcibly();
+    }
+    List<String> log = Files.readAllLines(plan.file("server.log"), StandardCharsets.ISO_8859_1);
+    assertThat(log.subList(Math.max(0, log.size() - 8), log.size()))
+        .anyMatch(line -> line.contains(cause));
+    assertThat(server.exitValue()).isEqualTo(1);
+  }
+}
