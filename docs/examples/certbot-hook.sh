@@ -11,6 +11,9 @@ set -eu
 user=nova-kms
 store=/etc/nova-kms/tls.p12
 password_file=/etc/nova-kms/tls.properties
+# Only for a WildFly with role-based access: its directory, such as /opt/wildfly, and MANAGEMENT_PORT.
+wildfly=
+management_port=9990
 
 PASSWORD=$(sed -n 's/^javax.net.ssl.keyStorePassword=//p; s/^TLS_KEYSTORE_PASSWORD=//p' "$password_file")
 export PASSWORD
@@ -20,3 +23,8 @@ openssl pkcs12 -export -name nova-kms \
   -passout env:PASSWORD -out "$store.new"
 chown "$user" "$store.new"
 mv "$store.new" "$store"
+
+# With role-based access, the node may not tell WildFly to load the file. The server's user needs no password.
+[ -z "$wildfly" ] || runuser -u "$user" -- "$wildfly/bin/jboss-cli.sh" --connect \
+  --controller="127.0.0.1:$management_port" \
+  --commands=/subsystem=elytron/key-store=nova-kms:load,/subsystem=elytron/key-manager=nova-kms:init

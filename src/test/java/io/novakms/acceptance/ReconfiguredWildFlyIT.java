@@ -31,7 +31,14 @@ import org.junit.jupiter.api.Test;
  */
 @Tag("long")
 class ReconfiguredWildFlyIT {
-  private static final String NODE_ROLE = "role-mapping=Administrator";
+  private static final String ACCESS = "/core-service=management/access";
+
+  /** The commands that the manual of release 1.5.0 added to its recipe. */
+  private static final List<String> WITHDRAWN =
+      List.of(
+          ACCESS + "=authorization/role-mapping=Administrator:add",
+          ACCESS
+              + "=authorization/role-mapping=Administrator/include=node:add(type=USER,name=anonymous)");
 
   private final List<String> spans = new CopyOnWriteArrayList<>();
   @AutoClose private final LocalServer collector = LocalServer.http();
@@ -69,20 +76,24 @@ class ReconfiguredWildFlyIT {
     server.redeploy();
     enableTelemetry();
 
-    reloadWith(accessRecipe(false));
-    awaitUnmonitored(1);
-    assertThat(server.complaints()).anyMatch(line -> line.contains("role-based access"));
+    server.manage(WITHDRAWN);
+    reloadWith(commandsIn("docs/reference/servers.md", ACCESS));
+    await()
+        .atMost(SingleNode.SOON)
+        .until(() -> server.complaints().toString().contains("\"anonymous\""));
     node.get("/kms/data/carol%40example.com");
 
-    reloadWith(accessRecipe(true));
+    reloadWith(commandsIn("SECURITY.md", ACCESS));
     assertRenewalIsLoaded();
     awaitUnmonitored(0);
+    assertThat(server.complaints()).filteredOn(line -> line.contains("\"anonymous\"")).hasSize(1);
     assertThat(node.get(server.healthUrl("live").resolve("/management")).orElseThrow().statusCode())
         .isEqualTo(401);
 
     assertThat(WrongTlsIT.faults(server)).isEmpty();
     reloadWith(
         List.of(
+            ACCESS + "=authorization:write-attribute(name=provider,value=simple)",
             "/subsystem=elytron/key-store=nova-kms:write-attribute(name=alias-filter,value=other)"));
     WrongTlsIT.assertOneFault(server);
     assertThat(spans).noneMatch(span -> span.contains("carol"));
@@ -101,11 +112,9 @@ class ReconfiguredWildFlyIT {
             "/subsystem=microprofile-telemetry:add"));
   }
 
-  /** Returns the manual's commands that give the node a role, or its other commands for roles. */
-  private static List<String> accessRecipe(boolean forTheNode) throws IOException {
-    return Files.readAllLines(Path.of("docs", "reference", "servers.md")).stream()
-        .filter(line -> line.startsWith("/core-service=management/access"))
-        .filter(line -> line.contains(NODE_ROLE) == forTheNode)
+  private static List<String> commandsIn(String page, String prefix) throws IOException {
+    return Files.readAllLines(Path.of(page)).stream()
+        .filter(line -> line.startsWith(prefix))
         .toList();
   }
 
@@ -127,7 +136,18 @@ class ReconfiguredWildFlyIT {
     Path next = node.keyStore().resolveSibling("next.p12");
     node.authority().issue(next, expiry);
     Files.move(next, node.keyStore(), StandardCopyOption.ATOMIC_MOVE);
+    server.cli(commandsIn("docs/examples/certbot-hook.sh", "  --commands=").get(0).strip());
     await().atMost(SingleNode.SOON).ignoreExceptions().until(() -> servedExpiry().equals(expiry));
+    await().atMost(SingleNode.SOON).until(() -> reportedExpiry() == expiry.getEpochSecond());
+  }
+
+  private double reportedExpiry() {
+    return node.get("/prometheus")
+        .body()
+        .lines()
+        .filter(line -> line.matches("nova_kms_tls_\\w*expiry.*"))
+        .mapToDouble(line -> Double.parseDouble(line.split(" ")[1]))
+        .sum();
   }
 
   private Instant servedExpiry() throws IOException {

@@ -279,7 +279,8 @@ final class WildFly implements ServerUnderTest {
     cli("--file=" + Files.write(plan.file("commands.cli"), commands));
   }
 
-  private String cli(String input) {
+  /** Runs jboss-cli on the running server with one more option, and returns what it printed. */
+  String cli(String input) {
     return tool(
             "jboss-cli.sh",
             "--connect",

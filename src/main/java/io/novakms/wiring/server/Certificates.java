@@ -27,6 +27,7 @@ public class Certificates {
   @Inject private TrustedAuthorities authorities;
 
   private final Map<String, ListenerCertificate> byListener = new HashMap<>();
+  private final ServedCertificate served = new ServedCertificate(() -> authorities.certificates());
   private volatile Listeners listeners = () -> FoundListeners.NONE;
   private Optional<String> loggedObstacle = Optional.empty();
   private boolean isFailing;
@@ -58,6 +59,9 @@ public class Certificates {
                 listener.name(),
                 name -> new ListenerCertificate(authorities::certificates, this::registeredHost));
         status = status.and(certificate.check(listener, Instant.now()));
+      }
+      if (found.probed().isPresent()) {
+        status = status.and(served.check(found.probed().get(), Instant.now()));
       }
       node.get().setCertificates(status);
       isFailing = false;

@@ -4,7 +4,6 @@ import io.novakms.diagnostics.LogContext;
 import io.novakms.node.CertificateStatus;
 import java.lang.System.Logger.Level;
 import java.security.cert.X509Certificate;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
@@ -18,7 +17,6 @@ import java.util.function.Supplier;
  */
 final class ListenerCertificate {
   private static final System.Logger LOG = LogContext.logger("io.novakms.config");
-  private static final Duration EXPIRES_SOON = Duration.ofDays(7);
 
   private final Supplier<List<X509Certificate>> authorities;
   private final Supplier<Optional<String>> registeredHost;
@@ -129,7 +127,8 @@ final class ListenerCertificate {
   private void logValidity(TlsListener listener, Instant now) {
     boolean isInvalid = served.problemAt(now).isPresent();
     Optional<String> line =
-        validity(now)
+        served
+            .warningAt(now)
             .map(
                 state ->
                     "the TLS certificate %s of listener %s %s; write a valid key store to %s"
@@ -156,17 +155,5 @@ final class ListenerCertificate {
           host,
           listener.keyStore().path());
     }
-  }
-
-  private Optional<String> validity(Instant now) {
-    if (now.isAfter(served.expiry())) {
-      return Optional.of("has expired, so this node is not ready");
-    }
-    if (served.problemAt(now).isPresent()) {
-      return Optional.of("is not valid yet, so this node is not ready");
-    }
-    return now.plus(EXPIRES_SOON).isAfter(served.expiry())
-        ? Optional.of("expires within seven days")
-        : Optional.empty();
   }
 }

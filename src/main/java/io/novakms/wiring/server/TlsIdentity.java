@@ -3,6 +3,7 @@ package io.novakms.wiring.server;
 import io.novakms.transport.HostNames;
 import java.security.GeneralSecurityException;
 import java.security.cert.X509Certificate;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.Comparator;
@@ -14,6 +15,8 @@ import javax.net.ssl.TrustManager;
 
 /** Server certificates and their private keys, as read from one version of a key store file. */
 final class TlsIdentity {
+  private static final Duration EXPIRES_SOON = Duration.ofDays(7);
+
   private final List<X509Certificate> servers;
   private final X509Certificate endsFirst;
   private final X509Certificate beginsLast;
@@ -49,6 +52,19 @@ final class TlsIdentity {
     }
     return now.isBefore(beginsLast.getNotBefore().toInstant())
         ? Optional.of("certificate_not_yet_valid")
+        : Optional.empty();
+  }
+
+  /** Returns the words for the log if the certificate is not valid at {@code now}, or ends soon. */
+  Optional<String> warningAt(Instant now) {
+    if (now.isAfter(expiry())) {
+      return Optional.of("has expired, so this node is not ready");
+    }
+    if (problemAt(now).isPresent()) {
+      return Optional.of("is not valid yet, so this node is not ready");
+    }
+    return now.plus(EXPIRES_SOON).isAfter(expiry())
+        ? Optional.of("expires within seven days")
         : Optional.empty();
   }
 

@@ -23,6 +23,8 @@ record WildFlyBeans(MBeanServer server) {
   private static final String LISTENERS = "jboss.as:subsystem=undertow,server=*,*";
   private static final String HOSTS = "jboss.as:subsystem=undertow,server=*,host=*";
   private static final String ELYTRON = "jboss.as:subsystem=elytron,";
+  private static final String ROLE_MEMBERS =
+      "jboss.as:core-service=management,access=authorization,role-mapping=*,include=*";
   private static final Set<String> FILES = Set.of("PKCS12", "JKS");
 
   /** A filter of one name, which is no list and no formula such as {@code ALL:-other}. */
@@ -98,6 +100,16 @@ record WildFlyBeans(MBeanServer server) {
   /** Returns false if role-based access hides the web server's configuration from the node. */
   boolean isVisible() throws JMException {
     return !server.queryNames(new ObjectName(LISTENERS), null).isEmpty();
+  }
+
+  /** Returns whether a role includes {@code anonymous}, as the manual of release 1.5.0 advised. */
+  boolean givesRoleToAnonymous() throws JMException {
+    for (ObjectName included : server.queryNames(new ObjectName(ROLE_MEMBERS), null)) {
+      if (text(included, "name").equals(Optional.of("anonymous"))) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /** Returns the HTTPS listeners. */

@@ -4,6 +4,7 @@ import io.novakms.config.SecretSettings;
 import io.novakms.diagnostics.LogContext;
 import java.lang.System.Logger.Level;
 import java.lang.management.ManagementFactory;
+import java.net.InetSocketAddress;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
@@ -25,7 +26,11 @@ final class WildFlyCheck implements NotificationListener {
       "the node cannot read the configuration of this WildFly";
   private static final FoundListeners HIDDEN =
       FoundListeners.hidden(
-          "WildFly hides its configuration, as it does if role-based access gives the node no role");
+          "WildFly hides its configuration, as it does with role-based access, and the listener's"
+              + " address is unknown until you run server-config/wildfly/configure.sh again");
+  private static final String ANONYMOUS_ROLE =
+      "this WildFly gives a role to the user \"anonymous\", so management users can get that role"
+          + " too. The node does not need it. Remove the mapping, as the advisory in SECURITY.md shows";
   private static final String NO_HEALTH =
       "it lacks the subsystem microprofile-health-smallrye, so /health/ready on its management port"
           + " answers 200 even while the node is closed or drained. Only GET /health on the"
@@ -59,7 +64,7 @@ final class WildFlyCheck implements NotificationListener {
       ObjectName state = new ObjectName(STATE);
       if (!beans.isRegistered(state)) {
         if (System.getProperty("jboss.server.base.dir") != null) {
-          found.accept(() -> HIDDEN);
+          found.accept(WildFlyCheck::hiddenListeners);
         }
         return Optional.empty();
       }
@@ -68,9 +73,20 @@ final class WildFlyCheck implements NotificationListener {
       return Optional.of(check);
     } catch (JMException | RuntimeException e) {
       LOG.log(Level.WARNING, CANNOT_CHECK, e);
-      found.accept(() -> HIDDEN);
+      found.accept(WildFlyCheck::hiddenListeners);
       return Optional.empty();
     }
+  }
+
+  /** Returns the listener whose address {@code configure.sh} wrote into {@code standalone.conf}. */
+  private static FoundListeners hiddenListeners() {
+    String host = System.getProperty("kms.https.address");
+    Integer port = Integer.getInteger("kms.https.port");
+    if (host == null || port == null) {
+      return HIDDEN;
+    }
+    int offset = Integer.getInteger("jboss.socket.binding.port-offset", 0);
+    return FoundListeners.at(new InetSocketAddress(host, port + offset));
   }
 
   /** Whether the server is WildFly, and has not started yet. */
@@ -105,14 +121,14 @@ final class WildFlyCheck implements NotificationListener {
       }
     } catch (JMException | RuntimeException e) {
       LOG.log(Level.WARNING, CANNOT_CHECK, e);
-      found.accept(() -> HIDDEN);
+      found.accept(WildFlyCheck::hiddenListeners);
     }
   }
 
   private void look() throws JMException {
     WildFlyBeans server = new WildFlyBeans(beans);
     if (!server.isVisible()) {
-      found.accept(() -> HIDDEN);
+      found.accept(WildFlyCheck::hiddenListeners);
       return;
     }
     ServerCheck.ofWildFly(server.speaksHttp2(), server.answers404(), server.redirectsConsole())
@@ -121,6 +137,9 @@ final class WildFlyCheck implements NotificationListener {
       if (server.storesLiteral(name)) {
         LOG.log(Level.WARNING, name + EXPOSED);
       }
+    }
+    if (server.givesRoleToAnonymous()) {
+      LOG.log(Level.WARNING, ANONYMOUS_ROLE);
     }
     if (!server.runsHealthChecks()) {
       LOG.log(Level.ERROR, ServerCheck.withoutHealthChecks("wildfly", NO_HEALTH));

@@ -125,6 +125,17 @@ class WildFlyCheckTest {
         .doesNotContain("hunter2");
   }
 
+  @ParameterizedTest
+  @CsvSource({"anonymous, 1", "operator, 0"})
+  void onlyARoleForAnonymousIsWarnedOf(String user, int warnings) throws JMException {
+    bean("jboss.as:core-service=management,access=authorization,role-mapping=Administrator,include=node")
+        .with("name", user);
+
+    WildFlyCheck.onceStarted(listeners -> {});
+
+    assertThat(log.lines()).hasSize(warnings).allMatch(line -> line.contains("SECURITY.md"));
+  }
+
   @Test
   void applicationThatIsGoneLogsNothing() {
     state.with("ProcessState", "starting");
