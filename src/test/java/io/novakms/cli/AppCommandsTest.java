@@ -90,6 +90,14 @@ class AppCommandsTest {
     assertThat(shell.run("kv", "get", "absent").err()).doesNotContain("{");
   }
 
+  @Test
+  void clusterCheckReportsTheRestIfTheProviderCannotTellAboutOwners() {
+    Result result = shell.run("cluster", "check");
+
+    assertThat(result.status()).isOne();
+    assertThat(result.out()).contains("owner_not_checked", "few_members");
+  }
+
   private static void assertError(Result result, int status, String code) {
     String last = result.err().lines().reduce((earlier, later) -> later).orElseThrow();
     assertThat(StrictJson.value(last).path("code").asText()).as(last).isEqualTo(code);

@@ -1,5 +1,6 @@
 package io.novakms.cli.node;
 
+import io.novakms.model.KmsException;
 import io.novakms.model.Wallet;
 import io.novakms.node.Finding;
 import io.novakms.registry.OwnedContracts;
@@ -22,12 +23,20 @@ final class OwnerRules {
     this.found = found;
   }
 
-  /**
-   * Checks the owners of both registries, and the wallets to which they are offered.
-   *
-   * @throws io.novakms.registry.rpc.ChainException if the provider does not answer
-   */
+  /** Checks the owners of both registries, and the wallets to which they are offered. */
   void check(ClusterSettings cluster) {
+    try {
+      checkRegistries(cluster);
+    } catch (KmsException e) {
+      found.warn(
+          "owner_not_checked",
+          "The contracts' owners could not be checked: " + e.getMessage() + ".",
+          "A single key may control the cluster.",
+          "Try again, or use a provider that offers eth_call and eth_getCode.");
+    }
+  }
+
+  private void checkRegistries(ClusterSettings cluster) {
     checkContract("KMSRegistry", cluster.kmsRegistry(), "reset the master secret's hash");
     if (contracts.isPlatform()) {
       found.skip("Who controls the platform's app registry.");
