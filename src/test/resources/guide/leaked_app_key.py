@@ -13,7 +13,15 @@ from collections.abc import Callable
 from typing import Any
 from unittest.mock import Mock
 
-from nova_kms import Derive, InvalidCiphertext, KeyErased, KeyMissing, NovaKms, Refused, eip191
+from nova_kms import (
+    Derive,
+    InvalidCiphertext,
+    KeyErased,
+    KeyMissing,
+    NovaKms,
+    Refused,
+    eip191,
+)
 from nova_kms.encryption import Header, seal, unseal
 
 SEEDS = "nova-kms/erasable/"

@@ -67,6 +67,20 @@ class CapsuleKmsTest {
   }
 
   @Test
+  void configuredFormat2WorksButErasableKeysDoNot() {
+    Map<String, String> settings = Map.of("nova-kms.client.ciphertext-format", "2");
+    kms = new ClientSettings(settings::get).capsule(runtime.url(), false, NovaKms.DEADLINE);
+    answer = "{\"key\":\"" + "A".repeat(43) + "=\"}";
+
+    byte[] sealed = kms.within(NovaKms.DEADLINE).inGeneration(0).encrypt(new byte[] {7});
+
+    assertThat(asked.get("/v1/kms/derive").path("path").asText())
+        .matches("nova-kms/encrypt/v2/[0-9a-f]{64}");
+    assertThat(kms.decrypt(sealed)).containsExactly(7);
+    assertThatThrownBy(() -> kms.withErasableKey("k")).hasMessageContaining("erasable keys");
+  }
+
+  @Test
   void whatTheRuntimeDidNotFindMayBeThere() {
     status = 404;
     answer = "{\"found\":false,\"value\":null}";
