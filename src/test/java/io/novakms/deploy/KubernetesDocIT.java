@@ -70,7 +70,7 @@ class KubernetesDocIT {
             "opens completely",
             "DATABASE_URL has 26 characters",
             "leaked token: 200 200 200",
-            "leaked token: 401 401 401",
+            "leaked token: 403 403 403",
             "new token: 200 200 200",
             "payara-micro lists 0",
             "payara-server lists 0",
