@@ -80,7 +80,7 @@ public final class MemoryRecovery {
   }
 
   /** Returns the members whose data was merged, and that are not known to have restarted since. */
-  Set<Wallet> mergedMembers(IncarnationView self) {
+  public Set<Wallet> mergedMembers(IncarnationView self) {
     return counted(self, merged, merged.keySet());
   }
 

@@ -104,7 +104,7 @@ final class RecoveryRun {
         playRound();
       }
     } catch (AssertionError stuck) {
-      broken("progress: " + stuck.getMessage());
+      broken("progress: " + stuck.getMessage() + machines.stream().map(this::describe).toList());
     }
     return violations;
   }
@@ -151,6 +151,7 @@ final class RecoveryRun {
     if (hasJournals && retired.isEmpty() && chance.once(0.25)) {
       steps.add("a rotation");
       new Rotator(cluster).rotate(machines.get(0));
+      nightlyJob(machines.get(0));
     }
     write(machines.get(0));
     cluster.pass(TWO_TICKS);
@@ -389,6 +390,16 @@ final class RecoveryRun {
 
   private static String place(String key) {
     return "2/" + key;
+  }
+
+  private String describe(Machine node) {
+    return node.name()
+        + ": "
+        + node.node().observer().dataProblem().orElse("no loss")
+        + ", "
+        + node.node().catchUp().status()
+        + ", "
+        + cluster.snapshot(node).replication().membership();
   }
 
   private void broken(String what) {

@@ -135,7 +135,8 @@ final class ClaimRecovery {
   synchronized Set<Wallet> missing() {
     settle();
     Set<Wallet> missing = new TreeSet<>(isCaughtUp ? Set.of() : others);
-    missing.removeAll(merged);
+    // A member that has restarted since it was merged no longer counts, and is asked again.
+    missing.removeAll(needsAll ? merged : recovery.mergedMembers(incarnations.own()));
     return missing;
   }
 

@@ -68,6 +68,16 @@ class ClaimRecoveryTest {
   }
 
   @Test
+  void memberThatRestartsAfterItWasMergedIsAskedAgain() {
+    know(B, C);
+    merge(B, false);
+    incarnations.learn(new IncarnationView(B, 6, Incarnations.NONE));
+    merge(C, false);
+    assertThat(isCaughtUp()).isFalse();
+    assertThat(recovery.missing()).containsExactly(B);
+  }
+
+  @Test
   void whatWasGivenToAFormerIncarnationDoesNotCount() {
     know(B, C);
     merge(B, true);
