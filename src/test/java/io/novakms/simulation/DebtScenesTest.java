@@ -138,6 +138,22 @@ class DebtScenesTest {
   }
 
   @Test
+  void oldMachinesTakeBackThePositionsThatTheyAnnouncedBeforeTheyKnew() {
+    start(3);
+    List<Machine> two = all.subList(0, 2);
+    List<Machine> old = List.of(first.copy(4), all.get(1).copy(5));
+    write(first, "later");
+    cluster.pass(QUIET);
+    List<Machine> real = List.of(first.copy(6), all.get(1).copy(7));
+    restart(two, node -> node.restoreFrom(old.get(two.indexOf(node))));
+    assertThat(two).allMatch(operator::reportsLoss);
+
+    restart(two, node -> node.restoreFrom(real.get(two.indexOf(node))));
+
+    assertRecovered();
+  }
+
+  @Test
   void volumesThatLackAWriteOfTheMeantimeEndNoLoss() {
     start(3);
     List<Machine> two = all.subList(0, 2);

@@ -79,7 +79,7 @@ public final class MemberPositions {
     } else if (!isSame) {
       objections.remove(member);
     }
-    if (!isSame || last.position().isBefore(now)) {
+    if (!isSame || statement.isOwed() || last.position().isBefore(now)) {
       heard.put(member, new Heard(statement.id(), now));
     }
     if (isBehind || startedBehind && statement.base().isPresent()) {

@@ -217,6 +217,10 @@ public final class OwnProcess {
     Optional<JournalPosition> base = parts.journal().flatMap(NodeJournal::base);
     Trust trust = parts.trust().current();
     return new ProcessStatement(
-        id, isCleared, base.map(trust::announced), position.map(trust::announced));
+        id,
+        isCleared,
+        base.map(trust::announced),
+        position.map(trust::announced),
+        trust.owesJournal() && trust.awaitsJournal());
   }
 }

@@ -13,12 +13,15 @@ import java.util.Optional;
  * @param isCleared whether it may count even if the receiver can't reach its URL
  * @param base how far the journal reached that it found at its start
  * @param position how far its journal reaches now; empty while none is in use
+ * @param isOwed whether the position is one that the sender owes. It then replaces any later one
+ *     that the sender stated before it knew of its debt
  */
 record ProcessStatement(
     String id,
     boolean isCleared,
     Optional<JournalPosition> base,
-    Optional<JournalPosition> position) {
+    Optional<JournalPosition> position,
+    boolean isOwed) {
   static final String FIELD = "process";
 
   /** Reads the field; empty if {@code message} has none, as in releases before 1.4.0. */
@@ -32,7 +35,8 @@ record ProcessStatement(
                     id,
                     field.path("cleared").booleanValue(),
                     JournalPosition.parse(field.path("base").asText()),
-                    JournalPosition.parse(field.path("position").asText())));
+                    JournalPosition.parse(field.path("position").asText()),
+                    field.path("owed").booleanValue()));
   }
 
   /** Adds the field to {@code message}, and returns the field. */
@@ -40,6 +44,6 @@ record ProcessStatement(
     ObjectNode field = message.putObject(FIELD).put("id", id).put("cleared", isCleared);
     base.ifPresent(found -> field.put("base", found.toString()));
     position.ifPresent(now -> field.put("position", now.toString()));
-    return field;
+    return isOwed ? field.put("owed", true) : field;
   }
 }
