@@ -101,7 +101,8 @@ class UpgradeIT {
             Release.V1_1_0,
             Release.V1_2_0,
             Release.V1_3_0,
-            Release.V1_4_0)
+            Release.V1_4_0,
+            Release.V1_5_0)
         : List.of(only);
   }
 
