@@ -3090,6 +3090,7 @@ components:
           type: boolean
         base: {description: The position of the journal that it found at its start, type: string}
         position: {description: The position of its journal now, type: string}
+        owed: {description: True if `position` is that of a journal which it has lost, type: boolean}
         verdict:
           description: "In a response: what the responder finds at the requester's URL"
           type: string
@@ -3421,6 +3422,7 @@ components:
         lives:
           description: The latest incarnation of each member that the sender knows of
           $ref: "#/components/schemas/CountersByWallet"
+        in_debt: {description: True if the sender is known to lack data, type: boolean}
         vouches: {description: Whether the sender has caught up, type: boolean}
         keys:
           description: Which keys
@@ -3590,6 +3592,7 @@ components:
         lives:
           description: The latest incarnation of each member that it knows of
           $ref: "#/components/schemas/CountersByWallet"
+        in_debt: {description: True if the sender is known to lack data, type: boolean}
         vouches: {description: Whether it lacks neither records nor claims, type: boolean}
         prepared_for:
           description: The membership for which it holds the state of all former ones
@@ -3614,6 +3617,7 @@ components:
         lives:
           description: The latest incarnation of each member that it knows of
           $ref: "#/components/schemas/CountersByWallet"
+        in_debt: {description: True if the sender is known to lack data, type: boolean}
         vouches: {description: Whether it lacks neither records nor claims, type: boolean}
         prepared_for:
           description: The membership for which it holds the state of all former ones
@@ -4103,6 +4107,7 @@ components:
         lives:
           description: The latest incarnation of each member that this node knows of
           $ref: "#/components/schemas/CountersByWallet"
+        in_debt: {description: True if the sender is known to lack data, type: boolean}
         vouches: {description: Whether this node has caught up, type: boolean}
         buckets:
           description: The sums of the 256 buckets of each range that was asked for
@@ -4637,6 +4642,7 @@ components:
         lives:
           description: The latest incarnation of each member that this node knows of
           $ref: "#/components/schemas/CountersByWallet"
+        in_debt: {description: True if the sender is known to lack data, type: boolean}
         vouches: {description: Whether this node has caught up, type: boolean}
         data:
           description: The records of each app, under its number in decimal
