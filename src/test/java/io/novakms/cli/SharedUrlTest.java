@@ -3,8 +3,11 @@ package io.novakms.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.novakms.caller.NodeAddress;
 import io.novakms.cli.TestShell.Result;
 import io.novakms.crypto.StrictJson;
+import io.novakms.dev.DevCluster;
+import io.novakms.dev.DevOptions;
 import io.novakms.devnet.FreePorts;
 import io.novakms.testing.LocalServer;
 import java.io.IOException;
@@ -58,6 +61,17 @@ class SharedUrlTest extends OnAnvil {
     change("revoke", "--version=2", "--force").ok();
 
     assertThat(register("successor", url, "--version=1").status()).isZero();
+  }
+
+  @Test
+  void memberCannotBeUpdatedToTheUrl() {
+    try (DevCluster other = DevCluster.start(DevOptions.defaults())) {
+      NodeAddress node = other.node();
+      change("register", "--wallet", node.wallet(), "--tee-pubkey", node.publicKey().hex()).ok();
+
+      assertThat(change("update", "--node", node.url(), "--url", url).err())
+          .contains(removal, "Nothing was sent");
+    }
   }
 
   @Test

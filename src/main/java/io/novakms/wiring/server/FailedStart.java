@@ -2,6 +2,7 @@ package io.novakms.wiring.server;
 
 import java.util.List;
 import java.util.Objects;
+import java.util.logging.ConsoleHandler;
 import java.util.logging.Handler;
 import java.util.logging.Level;
 import java.util.logging.LogManager;
@@ -80,9 +81,17 @@ final class FailedStart extends Handler {
     // The node's loggers write on another thread, which could lose the line to the halt.
     LogRecord line = new LogRecord(Level.SEVERE, cause);
     line.setLoggerName("io.novakms.config");
-    root().log(line);
-    Stream.of(root().getHandlers()).forEach(Handler::flush);
-    Runtime.getRuntime().halt(status);
+    List<Handler> handlers = List.of(root().getHandlers());
+    // Timers of the failed deployment keep logging. The filter drops their new lines, and the
+    // console's monitor holds back those that have already passed it.
+    handlers.forEach(handler -> handler.setFilter(line::equals));
+    Handler console =
+        handlers.stream().filter(ConsoleHandler.class::isInstance).findFirst().orElse(null);
+    synchronized (console == null ? line : console) {
+      root().log(line);
+      handlers.forEach(Handler::flush);
+      Runtime.getRuntime().halt(status);
+    }
   }
 
   private static Logger root() {
