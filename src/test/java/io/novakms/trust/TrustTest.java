@@ -255,6 +255,52 @@ class TrustTest {
         .isTrue();
   }
 
+  @Test
+  void completeJournalOfAnEarlierGenerationCoversNoNote() {
+    assertThat(
+            start(noteOf(journal(SELF, 10, 2, 1)), true)
+                .after(read(journal(SELF, 20, 1, 1)))
+                .isLost())
+        .isTrue();
+  }
+
+  @Test
+  void completeJournalCountsBesideAnOlderMarkedOne() {
+    assertThat(
+            restart(empty)
+                .after(read(Reading.COMPLETE, 1, Set.of(OLD), OLD, journal(B, 50, 1, 1)))
+                .mayVouch())
+        .isTrue();
+  }
+
+  @Test
+  void interimJournalOfAnotherWalletHasNoWriteOfThisNode() {
+    assertThat(unread.after(read(OLD, new Found(B, INTERIM.position(), false))).awaitsJournal())
+        .isTrue();
+  }
+
+  @Test
+  void restoreDoesNotOpenTheGateDuringALaterDebt() {
+    Trust restored = starting.after(new TrustEvent.Restored(Optional.empty(), 1));
+
+    assertThat(restored.isEmptyStart()).isFalse();
+    assertThat(restored.after(read(OLD)).isRestored()).isFalse();
+  }
+
+  @Test
+  void consentBesideAnUnreadJournalRemovesTheMarksButReplacesNoJournal() {
+    Trust accepted =
+        restart(lost).after(read(Reading.WITHOUT_OLDER, 1, Set.of())).after(LOSS_ACCEPTED);
+
+    assertThat(accepted.mayUnmark()).isTrue();
+    assertThat(accepted.mayVouch()).isFalse();
+  }
+
+  @Test
+  void mergeChangesNothingForATrustedStore() {
+    assertThat(trusted.after(merged(Set.of(B, C)))).isEqualTo(trusted);
+  }
+
   private static Found journal(Wallet wallet, long incarnation, int generation, long segment) {
     return new Found(
         wallet, new JournalPosition(incarnation, generation, segment, 0), generation > 0);
