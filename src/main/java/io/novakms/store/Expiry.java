@@ -90,7 +90,7 @@ final class Expiry {
   }
 
   /**
-   * Returns the oldest entry that is past its retention, whoever has acknowledged it, or null.
+   * Returns the oldest entry that is past its retention, acknowledged or not, or null.
    *
    * @param orExpired whether a value only needs to have expired
    */
