@@ -16,7 +16,8 @@ public interface RecordLog {
 
   /**
    * Takes a record that is about to be stored, under the lock that orders the changes of its key.
-   * Waits for nothing: that the record is on the disk is asked of the log itself.
+   * It does not wait until the record is on the disk. Only the first new write of a node whose
+   * journal is missing waits, for the note that this journal alone can no longer end the loss.
    *
    * @throws io.novakms.model.KmsException where it does not take the record, which is not stored
    *     then
