@@ -45,16 +45,12 @@
     <kms.server.order>alphabetical</kms.server.order>
     <skipTests>false</skipTests>
 
-    <!-- What mvn -Pmutation mutates: a room with its sub-rooms; or fewer classes of it. -->
-    <mutation.room>auth</mutation.room>
-    <mutation.classes>io.novakms.${mutation.room}.*</mutation.classes>
-    <mutation.tests>io.novakms.${mutation.room}.*Test</mutation.tests>
-    <!-- Tests of other rooms that show what this one does. -->
-    <mutation.also>io.novakms.${mutation.room}.*Test</mutation.also>
-    <!-- No such class: rooms name their own. -->
-    <mutation.slow>none</mutation.slow>
-    <mutation.threads>1</mutation.threads>
-    <mutation.threshold>85</mutation.threshold>
+    <!-- The options of mvn -Pmutation (docs/design/mutation.md). -->
+    <mutation.room />
+    <mutation.classes />
+    <mutation.tests />
+    <mutation.threads />
+    <mutation.resume />
     <sim.seeds />
     <sim.seed />
     <sim.first />
@@ -246,125 +242,104 @@
       </build>
     </profile>
     <profile>
-      <!-- Breaks a room's code, one place at a time, and counts the breaks that its unit tests find:
-           mvn -Pmutation -Dmutation.room=store. -->
+      <!-- Removes safeguards one at a time, and fails if the unit tests notice too few: mvn -Pmutation. -->
       <id>mutation</id>
       <properties>
         <skipTests>true</skipTests>
       </properties>
+      <dependencies>
+        <dependency>
+          <groupId>org.pitest</groupId>
+          <artifactId>pitest-command-line</artifactId>
+          <version>${pitest.version}</version>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>org.pitest</groupId>
+          <artifactId>pitest-junit5-plugin</artifactId>
+          <version>${pitest.junit5.version}</version>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>org.junit.platform</groupId>
+          <artifactId>junit-platform-launcher</artifactId>
+          <scope>test</scope>
+        </dependency>
+      </dependencies>
       <build>
         <defaultGoal>process-test-classes</defaultGoal>
         <plugins>
           <plugin>
-            <groupId>org.pitest</groupId>
-            <artifactId>pitest-maven</artifactId>
-            <version>${pitest.version}</version>
-            <dependencies>
-              <dependency>
-                <groupId>org.pitest</groupId>
-                <artifactId>pitest-junit5-plugin</artifactId>
-                <version>${pitest.junit5.version}</version>
-              </dependency>
-            </dependencies>
+            <groupId>org.codehaus.mojo</groupId>
+            <artifactId>build-helper-maven-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>mutation-sources</id>
+                <goals>
+                  <goal>add-test-source</goal>
+                  <goal>add-test-resource</goal>
+                </goals>
+                <phase>generate-test-sources</phase>
+                <configuration>
+                  <sources>
+                    <source>src/mutation/java</source>
+                  </sources>
+                  <resources>
+                    <resource>
+                      <directory>src/mutation/resources</directory>
+                    </resource>
+                  </resources>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>org.codehaus.mojo</groupId>
+            <artifactId>exec-maven-plugin</artifactId>
             <executions>
               <execution>
                 <id>mutation</id>
                 <goals>
-                  <goal>mutationCoverage</goal>
+                  <goal>exec</goal>
                 </goals>
                 <phase>process-test-classes</phase>
                 <configuration>
-                  <skip>false</skip>
-                  <skipTests>false</skipTests>
-                  <parseSurefireConfig>false</parseSurefireConfig>
-                  <targetClasses>
-                    <param>${mutation.classes}</param>
-                  </targetClasses>
-                  <targetTests>
-                    <param>${mutation.tests}</param>
-                    <param>${mutation.also}</param>
-                  </targetTests>
-                  <!-- They take seconds each time, and that for each mutant that they reach. -->
-                  <excludedTestClasses>
-                    <param>*FuzzTest</param>
-                    <param>*QuorumModelTest</param>
-                    <param>*ConvergencePropertiesTest</param>
-                    <param>*.ConcurrentReplicationTest</param>
-                    <param>${mutation.slow}</param>
-                  </excludedTestClasses>
-                  <excludedGroups>
-                    <param>long</param>
-                    <param>soak</param>
-                  </excludedGroups>
-                  <!-- A log line may change. -->
-                  <avoidCallsTo>
-                    <avoidCallsTo>java.lang.System$Logger</avoidCallsTo>
-                    <avoidCallsTo>io.novakms.diagnostics</avoidCallsTo>
-                  </avoidCallsTo>
-                  <threads>${mutation.threads}</threads>
-                  <timeoutConstant>10000</timeoutConstant>
-                  <mutationThreshold>${mutation.threshold}</mutationThreshold>
-                  <timestampedReports>false</timestampedReports>
-                  <outputFormats>
-                    <param>HTML</param>
-                    <param>XML</param>
-                  </outputFormats>
-                  <reportsDirectory>${project.build.directory}/mutation/${mutation.room}</reportsDirectory>
-                  <jvmArgs>
-                    <value>-Xmx1g</value>
-                    <value>-XX:+UseSerialGC</value>
-                    <value>-XX:TieredStopAtLevel=1</value>
-                    <value>-Djqwik.tries.default=100</value>
-                    <value>-Djqwik.database=${project.build.directory}/mutation/jqwik-database</value>
-                    <value>-Dsun.net.httpserver.nodelay=true</value>
-                    <value>-Dkms.npm=${npm.directory}</value>
-                    <value>-Dkms.solidity=${solidity.directory}</value>
-                  </jvmArgs>
+                  <executable>${java.home}/bin/java</executable>
+                  <classpathScope>test</classpathScope>
+                  <inheritIo>true</inheritIo>
+                  <arguments>
+                    <argument>-XX:+UseSerialGC</argument>
+                    <argument>-XX:TieredStopAtLevel=1</argument>
+                    <argument>-Dmutation.room=${mutation.room}</argument>
+                    <argument>-Dmutation.classes=${mutation.classes}</argument>
+                    <argument>-Dmutation.tests=${mutation.tests}</argument>
+                    <argument>-Dmutation.threads=${mutation.threads}</argument>
+                    <argument>-Dmutation.resume=${mutation.resume}</argument>
+                    <argument>-classpath</argument>
+                    <classpath />
+                    <argument>io.novakms.mutation.MutationMain</argument>
+                    <!-- For the JVMs of the tests. PIT starts one for each class, so they must start quickly. -->
+                    <argument>-Xmx1g</argument>
+                    <argument>-XX:+UseSerialGC</argument>
+                    <argument>-XX:TieredStopAtLevel=1</argument>
+                    <argument>-XX:ReservedCodeCacheSize=200m</argument>
+                    <argument>-XX:+UnlockDiagnosticVMOptions</argument>
+                    <argument>-XX:-BytecodeVerificationRemote</argument>
+                    <argument>--enable-native-access=ALL-UNNAMED</argument>
+                    <argument>-Dkms.seed=${kms.seed}</argument>
+                    <argument>-Djazzer.hooks=false</argument>
+                    <argument>-Djqwik.tries.default=100</argument>
+                    <argument>-Djqwik.database=</argument>
+                    <argument>-Dsun.net.httpserver.nodelay=true</argument>
+                    <argument>-Dkms.npm=${npm.directory}</argument>
+                    <argument>-Dkms.solidity=${solidity.directory}</argument>
+                  </arguments>
                 </configuration>
               </execution>
             </executions>
           </plugin>
         </plugins>
       </build>
-    </profile>
-    <profile>
-      <!-- Ticks show how a node comes to its secret. -->
-      <id>mutation-secret</id>
-      <activation>
-        <property>
-          <name>mutation.room</name>
-          <value>secret</value>
-        </property>
-      </activation>
-      <properties>
-        <mutation.also>io.novakms.node.*Test</mutation.also>
-      </properties>
-    </profile>
-    <profile>
-      <!-- What fails there is waited for, each time. -->
-      <id>mutation-sync</id>
-      <activation>
-        <property>
-          <name>mutation.room</name>
-          <value>sync</value>
-        </property>
-      </activation>
-      <properties>
-        <mutation.slow>*.MaintenanceTest</mutation.slow>
-      </properties>
-    </profile>
-    <profile>
-      <!-- What maintenance does shows where there are peers. -->
-      <id>mutation-node</id>
-      <activation>
-        <property>
-          <name>mutation.room</name>
-          <value>node</value>
-        </property>
-      </activation>
-      <properties>
-        <mutation.also>io.novakms.sync.MaintenanceTest</mutation.also>
-      </properties>
     </profile>
     <profile>
       <!-- Benchmarks: mvn -Pbench. -->

@@ -1,0 +1,131 @@
+package io.novakms.mutation;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.pitest.mutationtest.commandline.MutationCoverageReport;
+
+/** Runs PIT for {@code mvn -Pmutation}, and exits with 1 if a package is below its floor. */
+public final class MutationMain {
+  private static final Path SURVIVORS = Outcome.DIRECTORY.resolve("survivors.txt");
+
+  /** These tests are slow, or they check files and other processes, which no mutant reaches. */
+  private static final String EXCLUDED_TESTS =
+      "*FuzzTest,*DocTest,*.QuorumModelTest,*.ConvergencePropertiesTest,*.ConcurrentReplicationTest,"
+          + Stream.of(
+                  "architecture",
+                  "caller",
+                  "cli",
+                  "config",
+                  "conformance",
+                  "contracts",
+                  "deploy",
+                  "dev",
+                  "devnet",
+                  "monitoring",
+                  "released",
+                  "tool",
+                  "transport",
+                  "wiring")
+              .map(name -> "io.novakms." + name + ".*")
+              .collect(Collectors.joining(","));
+
+  private MutationMain() {}
+
+  /**
+   * Takes the options for the tests' JVMs. Its own options are the properties {@code mutation.*}.
+   */
+  public static void main(String[] jvmOptions) throws IOException {
+    List<Scope> scopes = Scope.select(option("room", ""));
+    List<String> patterns = new ArrayList<>();
+    for (Scope scope : scopes) {
+      patterns.addAll(scope.patterns());
+    }
+    prepareFiles(Boolean.getBoolean("mutation.resume"));
+    MutationCoverageReport.main(
+        new String[] {
+          "--targetClasses=" + option("classes", String.join(",", patterns)),
+          "--targetTests=" + option("tests", "io.novakms.*.*Test"),
+          "--excludedTestClasses=" + EXCLUDED_TESTS,
+          "--excludedGroups=ci,long,soak",
+          "--mutators=REMOVE_CONDITIONALS,VOID_METHOD_CALLS,NON_VOID_METHOD_CALLS,"
+              + "EXPERIMENTAL_NAKED_RECEIVER",
+          "--excludedMethods=hashCode",
+          "--avoidCallsTo=java.lang.System$Logger,io.novakms.diagnostics",
+          "--mutableCodePaths=" + Path.of("target", "classes").toAbsolutePath(),
+          "--sourceDirs=" + Scope.SOURCES,
+          "--reportDir=" + Outcome.DIRECTORY,
+          "--outputFormats=" + OutcomeWriter.FORMAT,
+          "--verbosity=QUIET",
+          "--threads=" + option("threads", "3"),
+          // A time-out counts as a kill, so a cold JVM on a busy machine must not reach it.
+          "--timeoutConst=20000",
+          "--jvmArgs=" + String.join(",", jvmOptions)
+        });
+    List<Outcome> outcomes = Outcome.read(Outcome.LATEST);
+    listSurvivors(outcomes);
+    boolean hasFloors = option("classes", "").isEmpty();
+    System.exit(hasFloors && !meetFloors(scopes, outcomes) ? 1 : 0);
+  }
+
+  private static String option(String name, String fallback) {
+    String value = System.getProperty("mutation." + name, "");
+    return value.isBlank() ? fallback : value;
+  }
+
+  private static void prepareFiles(boolean resumes) throws IOException {
+    Files.createDirectories(Outcome.DIRECTORY);
+    Stream<Path> kept = resumes ? Stream.of(Outcome.EARLIER, Outcome.LATEST) : Stream.empty();
+    Files.write(
+        Outcome.EARLIER,
+        kept.flatMap(file -> Outcome.read(file).stream()).map(Outcome::text).distinct().toList());
+    Files.write(Outcome.LATEST, List.of());
+  }
+
+  private static void listSurvivors(List<Outcome> outcomes) throws IOException {
+    List<Outcome> survivors = new ArrayList<>(outcomes);
+    survivors.removeIf(Outcome::isKilled);
+    survivors.sort(Comparator.comparing(Outcome::source).thenComparing(Outcome::line));
+    List<String> lines = new ArrayList<>();
+    for (Outcome one : survivors) {
+      String code = Files.readAllLines(Scope.SOURCES.resolve(one.source())).get(one.line() - 1);
+      lines.add(one.source() + ":" + one.line() + " " + one.status() + ", " + one.change());
+      lines.add("    " + code.strip());
+    }
+    Files.write(SURVIVORS, lines);
+    System.out.printf(
+        Locale.ROOT,
+        "%n%d of %d mutants survived; see %s%n",
+        survivors.size(),
+        outcomes.size(),
+        SURVIVORS);
+  }
+
+  private static boolean meetFloors(List<Scope> scopes, List<Outcome> outcomes) {
+    boolean allMet = true;
+    for (Scope scope : scopes) {
+      List<Outcome> own =
+          outcomes.stream().filter(outcome -> outcome.packageName().equals(scope.name())).toList();
+      long killed = own.stream().filter(Outcome::isKilled).count();
+      long percent = own.isEmpty() ? 0 : 100 * killed / own.size();
+      boolean isMet = percent >= scope.floor();
+      System.out.printf(
+          Locale.ROOT,
+          "%-16s %4d of %4d killed, %3d%%, floor %3d%%%s%n",
+          scope.name(),
+          killed,
+          own.size(),
+          percent,
+          scope.floor(),
+          isMet ? "" : "  TOO LOW: add tests for the survivors");
+      allMet &= isMet;
+    }
+    return allMet;
+  }
+}
