@@ -4027,6 +4027,7 @@ components:
         lives:
           description: The latest incarnation of each member that the sender knows of
           $ref: "#/components/schemas/CountersByWallet"
+        in_debt: {description: True if the sender is known to lack data, type: boolean}
         digest:
           description: The sum of the hashes of all records of the sender, modulo 2^64
           type: [string, "null"]

@@ -26,7 +26,8 @@ final class IncarnationViewJson {
   /** The field that says whether the sender has caught up. */
   static final String CAUGHT_UP = "vouches";
 
-  private static final String IN_DEBT = "in_debt";
+  /** The field that says that the sender is known to lack data. */
+  static final String IN_DEBT = "in_debt";
 
   /** The largest number that every JSON parser reads exactly. */
   private static final long MAX_INCARNATION = (1L << 53) - 1;

@@ -157,6 +157,11 @@ public record RepairRequest(
     return json.valueStream().map(number -> number(number, end)).toList();
   }
 
+  /** Adds to {@code request} that its sender is known to lack data. */
+  public static void markFromDebtor(ObjectNode request) {
+    request.put(IncarnationViewJson.IN_DEBT, true);
+  }
+
   /** Returns whether the sender of {@code request} states that it has a debt. */
   public static boolean isFromDebtor(JsonNode request) {
     return IncarnationViewJson.isInDebt(request);

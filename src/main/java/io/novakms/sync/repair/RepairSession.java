@@ -63,6 +63,7 @@ final class RepairSession {
   private int requests;
   private int differing;
   private long ledgerSum;
+  private boolean isSelfInDebt;
   private MemoryState memory;
   private boolean isCaughtUp;
   private boolean mayLack;
@@ -136,6 +137,7 @@ final class RepairSession {
   private Step first() {
     // Before the sum is read: where the peer holds the same, it has all that this states.
     MemoryState own = context.catchUp().state(secret.hash());
+    isSelfInDebt = own.isInDebt();
     Optional<IncarnationView> view = Optional.of(own.view()).filter(reported -> !own.isCaughtUp());
     RepairRequest request = RepairRequest.ofDigest(Ranges.total(digest), view);
     ledgerSum = all.sumOfLedgers(0, StoreDigest.BUCKETS);
@@ -170,6 +172,9 @@ final class RepairSession {
     ObjectNode request = LedgerJson.mark(step.request().toJson());
     if (step.request().digest().isPresent()) {
       LedgerJson.writeDigest(request, ledgerSum);
+      if (isSelfInDebt) {
+        RepairRequest.markFromDebtor(request);
+      }
     }
     CompletableFuture<JsonNode> answer = context.ask(peer, request, secret);
     call = answer;

@@ -1,0 +1,70 @@
+package io.novakms.sync.repair;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.novakms.journal.FoundJournals;
+import io.novakms.journal.FoundJournals.Reading;
+import io.novakms.journal.JournalPosition;
+import io.novakms.peer.Peer;
+import io.novakms.sync.Replica;
+import io.novakms.sync.TestCluster;
+import io.novakms.trust.Directory;
+import io.novakms.trust.TrustEvent;
+import io.novakms.wiring.server.ExecutorScheduler;
+import java.util.List;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Two of three members compare their empty stores with the third, which has not caught up. */
+class RepairInDebtTest {
+  private final TestCluster cluster = TestCluster.immediate(3);
+  private final Replica receiver = cluster.get(0);
+  private final List<Replica> senders = List.of(cluster.get(1), cluster.get(2));
+
+  @ParameterizedTest
+  @CsvSource({"COMPLETE, true", "WITHOUT_OLDER, false"})
+  void requestCountsOnlyIfItsSenderHasNoUnreadJournal(Reading reading, boolean catchesUp) {
+    compareAfter(reading);
+
+    assertThat(receiver.catchUp.status().isCaughtUp()).isEqualTo(catchesUp);
+  }
+
+  @Test
+  void allCatchUpOnceOneOfTheOlderJournalsIsRead() {
+    compareAfter(Reading.WITHOUT_OLDER);
+    cluster.pass(Replica.INTERVAL);
+    assertThat(cluster.replicas).noneMatch(node -> node.catchUp.status().isCaughtUp());
+
+    read(senders.get(0), Reading.COMPLETE);
+    cluster.pass(Replica.INTERVAL.multipliedBy(2));
+
+    assertThat(cluster.replicas).allMatch(node -> node.catchUp.status().isCaughtUp());
+  }
+
+  private void compareAfter(Reading reading) {
+    receiver.know(cluster.peersOf(receiver));
+    for (Replica sender : senders) {
+      read(sender, reading);
+      Peer peer = cluster.peersOf(sender).peer(receiver.wallet).orElseThrow();
+      sender.catchUp.learn(receiver.catchUp.own());
+      RepairSession session =
+          new RepairSession(
+              sender.context(new ExecutorScheduler(Runnable::run)),
+              sender.graph.replication().repaired,
+              peer,
+              Replica.SECRET);
+      assertThat(session.run()).isCompletedWithValueMatching(RepairSession.Result::isEqual);
+    }
+  }
+
+  private static void read(Replica node, Reading reading) {
+    List<FoundJournals.Found> journals =
+        reading == Reading.COMPLETE
+            ? List.of(new FoundJournals.Found(node.wallet, new JournalPosition(1, 0, 1, 0), false))
+            : List.of();
+    Directory directory = new Directory(new FoundJournals(reading, 1, journals), Set.of(), 2);
+    node.graph.trust().apply(new TrustEvent.Read(directory));
+  }
+}
