@@ -3091,6 +3091,10 @@ components:
         base: {description: The position of the journal that it found at its start, type: string}
         position: {description: The position of its journal now, type: string}
         owed: {description: True if `position` is that of a journal which it has lost, type: boolean}
+        phase:
+          description: Grows whenever it stops waiting for a journal; 0 if it is left out
+          type: integer
+          format: int64
         verdict:
           description: "In a response: what the responder finds at the requester's URL"
           type: string

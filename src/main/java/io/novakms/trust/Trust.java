@@ -142,6 +142,14 @@ public record Trust(
   }
 
   /**
+   * Returns a number that grows whenever this process stops {@linkplain #awaitsJournal awaiting} a
+   * journal. Members use it to recognize an owed position that was delayed until after that.
+   */
+  public long debtPhase() {
+    return 2 * (number - 1) + (debt.isPresent() && !awaitsJournal() ? 1 : 0);
+  }
+
+  /**
    * Returns the position to tell members of a journal that has reached {@code actual}. A debtor
    * goes no further than the position that it owes, for as long as its journal can return. Members
    * would otherwise take that journal for an old copy.

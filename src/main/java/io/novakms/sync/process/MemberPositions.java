@@ -47,8 +47,8 @@ public final class MemberPositions {
   // Used only by the tick.
   private volatile String saved = "";
 
-  /** The last position that a process has stated. */
-  record Heard(String process, JournalPosition position) {}
+  /** The last position that a process has stated, and the phase of that statement. */
+  record Heard(String process, JournalPosition position, long phase) {}
 
   /** The finding that {@code process} started behind an {@code earlier} one. */
   record Objection(String process, Heard earlier) {}
@@ -79,8 +79,9 @@ public final class MemberPositions {
     } else if (!isSame) {
       objections.remove(member);
     }
-    if (!isSame || statement.isOwed() || last.position().isBefore(now)) {
-      heard.put(member, new Heard(statement.id(), now));
+    boolean mayLower = isSame && statement.isOwed() && statement.phase() >= last.phase();
+    if (!isSame || mayLower || last.position().isBefore(now)) {
+      heard.put(member, new Heard(statement.id(), now, statement.phase()));
     }
     if (isBehind || startedBehind && statement.base().isPresent()) {
       LOG.log(
@@ -148,7 +149,7 @@ public final class MemberPositions {
                       .ifPresent(
                           at ->
                               heard.put(
-                                  Wallet.parse(line.group(1)), new Heard(line.group(2), at))));
+                                  Wallet.parse(line.group(1)), new Heard(line.group(2), at, 0))));
     } catch (IOException | IllegalArgumentException e) {
       LOG.log(Level.WARNING, "can't read " + FILE + " in KMS_DATA_DIR", e);
     }

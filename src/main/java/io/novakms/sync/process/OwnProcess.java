@@ -221,6 +221,7 @@ public final class OwnProcess {
         isCleared,
         base.map(trust::announced),
         position.map(trust::announced),
-        trust.owesJournal() && trust.awaitsJournal());
+        trust.owesJournal() && trust.awaitsJournal(),
+        trust.debtPhase());
   }
 }

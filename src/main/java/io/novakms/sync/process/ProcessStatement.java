@@ -15,13 +15,15 @@ import java.util.Optional;
  * @param position how far its journal reaches now; empty while none is in use
  * @param isOwed whether the position is one that the sender owes. It then replaces any later one
  *     that the sender stated before it knew of its debt
+ * @param phase the sender's {@link io.novakms.trust.Trust#debtPhase}
  */
 record ProcessStatement(
     String id,
     boolean isCleared,
     Optional<JournalPosition> base,
     Optional<JournalPosition> position,
-    boolean isOwed) {
+    boolean isOwed,
+    long phase) {
   static final String FIELD = "process";
 
   /** Reads the field; empty if {@code message} has none, as in releases before 1.4.0. */
@@ -36,7 +38,8 @@ record ProcessStatement(
                     field.path("cleared").booleanValue(),
                     JournalPosition.parse(field.path("base").asText()),
                     JournalPosition.parse(field.path("position").asText()),
-                    field.path("owed").booleanValue()));
+                    field.path("owed").booleanValue(),
+                    field.path("phase").asLong()));
   }
 
   /** Adds the field to {@code message}, and returns the field. */
@@ -44,6 +47,9 @@ record ProcessStatement(
     ObjectNode field = message.putObject(FIELD).put("id", id).put("cleared", isCleared);
     base.ifPresent(found -> field.put("base", found.toString()));
     position.ifPresent(now -> field.put("position", now.toString()));
+    if (phase != 0) {
+      field.put("phase", phase);
+    }
     return isOwed ? field.put("owed", true) : field;
   }
 }
