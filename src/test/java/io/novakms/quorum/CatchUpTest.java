@@ -289,4 +289,17 @@ class CatchUpTest {
 
     assertThat(catchUp.caughtUpView(SECRET)).isEqualTo(Optional.empty());
   }
+
+  @Test
+  void soleMemberStatesNothingBeforeItsJournalIsRead() {
+    Restarted restarted = new Restarted(true);
+    restarted.catchUp.know(of());
+
+    assertThat(restarted.catchUp.caughtUpView(SECRET)).isEmpty();
+    assertThatThrownBy(() -> restarted.catchUp.durableState(SECRET))
+        .isInstanceOf(KmsException.class);
+
+    restarted.readJournal();
+    assertThat(restarted.catchUp.durableState(SECRET).isCaughtUp()).isTrue();
+  }
 }

@@ -233,6 +233,63 @@ class KnownIncarnationsTest {
     assertThat(journal.reported().atMs()).isEqualTo(time.millis());
   }
 
+  @Test
+  void endedIncarnationIsNotContinuedByThisProcessOrTheNext() {
+    KnownIncarnations next = kept(DAY);
+    next.end();
+    next.begin(SECRET, Optional.of(seventh), true, journal::append);
+    assertThat(next.hasCaughtUp()).isFalse();
+    long ended = next.incarnation();
+
+    next.end();
+
+    assertThat(journal.reported().incarnation()).isGreaterThan(ended);
+  }
+
+  @Test
+  void raisedIncarnationIsSavedEvenIfNothingElseIsNew() {
+    KnownIncarnations next = afterwards(DAY, seventh, true);
+    next.learn(new IncarnationView(PEER, 5, known(7, 5)));
+    next.learn(new IncarnationView(PEER, 5, known(7, 5)));
+    assertThat(journal.reported).hasSize(2);
+    assertThat(next.wasSuperseded()).isFalse();
+
+    next.learn(new IncarnationView(PEER, 5, known(8, 5)));
+
+    assertThat(journal.reported().incarnation()).isEqualTo(9);
+  }
+
+  @Test
+  void undecidedIncarnationIsNeitherCompleteNorSaved() {
+    KnownIncarnations next = kept(DAY);
+
+    next.complete(next.incarnation());
+    next.goesOn();
+
+    assertThat(next.hasCaughtUp()).isFalse();
+    assertThat(journal.reported).isEmpty();
+  }
+
+  @Test
+  void onlyTheNewJournalOfARotationCountsAsComplete() {
+    KnownIncarnations next = afterwards(DAY, seventh, true);
+    Journal rotated = new Journal();
+
+    next.leave(journal::append);
+    next.keepIn(rotated::append);
+
+    assertThat(journal.reported().isComplete()).isFalse();
+    assertThat(rotated.reported).containsExactly(seventh);
+  }
+
+  @Test
+  void journalFromTheFarFutureContinuesNoIncarnation() {
+    IncarnationMark ahead =
+        new IncarnationMark(7, true, Map.of(), born + Duration.ofDays(2).toMillis());
+
+    assertThat(afterwards(DAY, ahead, true).hasCaughtUp()).isFalse();
+  }
+
   private static Incarnations known(long self, long peer) {
     return Incarnations.NONE.with(SELF, self).with(PEER, peer);
   }

@@ -158,6 +158,68 @@ class MembershipsTest {
     assertThat(recovery.waitingInChange(self, memberships)).isEqualTo(wallets("ab"));
   }
 
+  @Test
+  void membersMeetEveryQuorumOnlyIfTheyDoSoInEachMembership() {
+    memberships.merge(log(roster("abc", 1)));
+    Quorum begun = memberships.quorum();
+    memberships.merge(log(roster("abcde", 2)).retiredBefore(at(2)));
+
+    assertThat(begun.isMetBy(wallets("ab"))).isFalse();
+    assertThat(begun.isMetBy(wallets("cde"))).isFalse();
+    assertThat(begun.isMetBy(wallets("bcd"))).isTrue();
+  }
+
+  @Test
+  void quorumIsJointOnlyInAChangeWithoutOlderReleases() {
+    memberships.merge(log(roster("abc", 1)));
+    assertThat(memberships.quorum().isJoint()).isFalse();
+    memberships.merge(log(roster("abcde", 2)));
+    assertThat(memberships.quorum().isJoint()).isTrue();
+
+    memberships.coordinateWhile(() -> false);
+
+    assertThat(memberships.quorum().isJoint()).isFalse();
+    assertThat(memberships.quorum().isHeldBy(wallets("cde"))).isTrue();
+    assertThat(memberships.quorum().isMetBy(wallets("cde"))).isTrue();
+  }
+
+  @Test
+  void readContinuesAcrossTheEndOfAChangeThatItKnew() {
+    memberships.merge(log(roster("abc", 1)).with(roster("abcd", 2)));
+    Quorum begun = memberships.quorum();
+
+    memberships.merge(log(roster("abcde", 3)).retiredBefore(at(2)));
+
+    assertThat(begun.isReached(wallets("abc"))).isTrue();
+  }
+
+  @Test
+  void onlyTheNewestMembershipSupersedesAndRemovesMembers() {
+    MembershipLog log = log(roster("abc", 1)).with(roster("bcd", 2));
+
+    assertThat(log.isSupersededBy(roster("bcd", 2))).isTrue();
+    assertThat(log.isSupersededBy(roster("cde", 2))).isFalse();
+    assertThat(log.removed()).isEqualTo(wallets("a"));
+  }
+
+  @Test
+  void transferWithoutAMajorityTriesEveryRemainingMember() {
+    transfer.copied(memory("a", true));
+    transfer.copied(memory("b", true));
+    transfer.failed(wallet("d"));
+
+    assertThat(awaited("abcdef", "f")).isEqualTo(wallets("e"));
+  }
+
+  @Test
+  void copyFromADepartedMemberIsNoPartOfTheRemainingMajority() {
+    transfer.copied(memory("a", true));
+    wallets("bd").forEach(transfer::failed);
+
+    assertThat(awaited("abcd", "a")).isEqualTo(wallets("bd"));
+    assertThat(awaited("abd", "abd")).isEmpty();
+  }
+
   private Set<Wallet> awaited(String former, String gone) {
     return transfer.awaited(List.of(roster(former, 1)), memory("c", true), wallets(gone));
   }

@@ -1,0 +1,169 @@
+package io.novakms.node;
+
+import static io.novakms.node.Gates.assertClosed;
+import static io.novakms.node.Gates.assertOpen;
+import static io.novakms.testing.Refusals.assertRefusedAs;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.novakms.model.KmsException.Kind;
+import io.novakms.model.Reason;
+import io.novakms.node.GateState.Serving;
+import io.novakms.secret.TestSecrets;
+import io.novakms.secret.VerifiedSecret;
+import io.novakms.sync.SkewedClock;
+import io.novakms.testing.ManualTime;
+import java.time.Duration;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The limits of the grace period, and of the permits for other nodes. Times are seconds. */
+class GateSafeguardsTest {
+  private static final long LEASE_END = 45;
+  private static final VerifiedSecret SECRET = TestSecrets.verified(1);
+
+  private final ManualTime time = new ManualTime();
+  private final SkewedClock clock = new SkewedClock(time);
+  private final Gate gate = new Gate(clock, time, Duration.ZERO);
+  private final Gate.Control tick = gate.takeControl();
+  private Serving basis;
+
+  @BeforeEach
+  void open() {
+    tick.verified(SECRET, nanos(LEASE_END));
+    tick.open(SECRET, nanos(LEASE_END));
+    basis = gate.basis().orElseThrow();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"30, 60, 100", "30, 100, 60", "50, 60, 100", "50, 100, 60"})
+  void graceEndsWithTheConfirmationOrThePeriod(long now, long confirmedUntil, long end) {
+    advanceTo(now);
+
+    gate.extend(basis, nanos(confirmedUntil), nanos(end));
+
+    assertThat(gate.isInGrace()).isEqualTo(now > LEASE_END);
+    advanceTo(59);
+    assertThat(gate.enter().isInGrace()).isTrue();
+    assertThat(gate.openings()).isOne();
+    advanceTo(60);
+    assertClosed(gate, Reason.CHAIN_UNREACHABLE);
+    assertThat(gate.isInGrace()).isFalse();
+  }
+
+  @Test
+  void confirmationThatRanOutUnobservedAdmitsNoRequest() {
+    confirmUntil(60);
+
+    advanceTo(60);
+
+    assertRefusedAs(Kind.UNAVAILABLE, gate::enter);
+  }
+
+  @Test
+  void expiredConfirmationDoesNotReplaceAValidOne() {
+    confirmUntil(60);
+    advanceTo(50);
+
+    confirmUntil(49);
+
+    assertOpen(gate);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"reading", "fault", "stop", "clock"})
+  void confirmationOpensNothingAfter(String event) {
+    advanceTo(50);
+    switch (event) {
+      case "reading" -> gate.forgetBasis();
+      case "fault" -> tick.close(Reason.NOT_REGISTERED, "");
+      case "stop" -> gate.stop();
+      default -> clock.offset(Duration.ofHours(1));
+    }
+
+    confirmUntil(60);
+
+    clock.offset(Duration.ZERO);
+    assertRefusedAs(Kind.UNAVAILABLE, gate::enter);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"55, 55", "70, 60"})
+  void objectionOnlyShortensTheGrace(long until, long closes) {
+    confirmUntil(60);
+
+    gate.shortenGrace(nanos(until));
+
+    advanceTo(closes - 1);
+    assertOpen(gate);
+    advanceTo(closes);
+    assertClosed(gate, Reason.CHAIN_UNREACHABLE);
+  }
+
+  @Test
+  void objectionBeginsNoGrace() {
+    gate.shortenGrace(nanos(60));
+    advanceTo(LEASE_END);
+    assertClosed(gate, Reason.LEASE_EXPIRED);
+
+    gate.shortenGrace(nanos(60));
+
+    assertClosed(gate, Reason.LEASE_EXPIRED);
+  }
+
+  @Test
+  void peersGetOnlyARestrictedPermitInGrace() {
+    confirmUntil(60);
+    assertThat(gate.enterAsLastKnownPeer().isInGrace()).isFalse();
+
+    advanceTo(LEASE_END);
+
+    assertRefusedAs(Kind.UNAVAILABLE, gate::enterAsPeer);
+    assertThat(gate.enterAsLastKnownPeer().isInGrace()).isTrue();
+  }
+
+  @Test
+  void endOfTheGraceCountsAsAnOpeningSoThatDataIsCompared() {
+    confirmUntil(60);
+    advanceTo(50);
+
+    tick.open(SECRET, nanos(95));
+
+    assertThat(gate.openings()).isEqualTo(2);
+  }
+
+  @Test
+  void abandonedTickNeitherShutsOutNorAdmitsPeers() {
+    Gate.Control next = gate.takeControl();
+    tick.close(Reason.NOT_REGISTERED, "");
+    assertThat(gate.lastVerifiedSecret()).contains(SECRET);
+
+    next.close(Reason.NOT_REGISTERED, "");
+    tick.verified(SECRET, nanos(LEASE_END));
+
+    assertRefusedAs(Kind.UNAVAILABLE, gate::enterAsLastKnownPeer);
+  }
+
+  @Test
+  void tickThatOutlastsTheShutdownAdmitsNoPeer() {
+    gate.stop();
+
+    tick.verified(SECRET, nanos(LEASE_END));
+
+    assertRefusedAs(Kind.UNAVAILABLE, gate::enterAsLastKnownPeer);
+  }
+
+  private void confirmUntil(long second) {
+    gate.extend(basis, nanos(second), nanos(100));
+  }
+
+  private void advanceTo(long second) {
+    time.advance(Duration.ofSeconds(second).minusNanos(time.nanos()));
+  }
+
+  private static long nanos(long second) {
+    return Duration.ofSeconds(second).toNanos();
+  }
+}

@@ -1,0 +1,138 @@
+package io.novakms.node;
+
+import static io.novakms.node.TrustMachine.LATER;
+import static io.novakms.node.TrustMachine.NOTED;
+import static io.novakms.node.TrustMachine.ORIGIN;
+import static io.novakms.node.TrustMachine.OTHER;
+import static io.novakms.node.TrustMachine.OTHER_ORIGIN;
+import static io.novakms.node.TrustMachine.WRITE_WINDOW;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.novakms.journal.FoundJournals;
+import io.novakms.journal.FoundJournals.Reading;
+import io.novakms.trust.TrustEvent;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** How the events of a running node begin and end its debt. */
+class StoreTrustSafeguardsTest {
+  private TrustMachine node;
+
+  @BeforeEach
+  void createMachine(@TempDir Path directory) throws IOException {
+    node = new TrustMachine(directory);
+  }
+
+  @Test
+  void incarnationEndsWhenTheJournalIsLostAndWhenItIsBack() throws IOException {
+    node.serve();
+    node.startUnder(ORIGIN);
+    long started = node.incarnations.incarnation();
+
+    node.find(Reading.COMPLETE);
+    long inDebt = node.incarnations.incarnation();
+    assertThat(inDebt).isGreaterThan(started);
+    node.trust.apply(TrustEvent.Simple.READY);
+    assertThat(node.incarnations.incarnation()).isEqualTo(inDebt);
+
+    assertThat(node.find(Reading.COMPLETE, NOTED).mayVouch()).isTrue();
+    assertThat(node.incarnations.incarnation()).isGreaterThan(inDebt);
+  }
+
+  @Test
+  void incarnationEndsWhenAMemberReportsALaterJournal() throws IOException {
+    node.serve();
+    assertThat(node.incarnations.incarnation()).isEqualTo(node.time.millis());
+
+    node.trust.apply(new TrustEvent.Reported(OTHER, LATER.position()));
+
+    assertThat(node.incarnations.incarnation()).isGreaterThan(node.time.millis());
+  }
+
+  @Test
+  void incarnationEndsWhenTheJournalVanishes() throws IOException {
+    node.serve();
+    long before = node.incarnations.incarnation();
+
+    node.trust.vanished();
+
+    assertThat(node.incarnations.incarnation()).isGreaterThan(before);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"0, false", "1, true"})
+  void journalThatLacksANewWriteEndsNoDebt(long millisBeyondWindow, boolean ends)
+      throws IOException {
+    node.serve();
+    node.start();
+
+    node.append(WRITE_WINDOW.plusMillis(millisBeyondWindow));
+
+    assertThat(node.start(NOTED).mayVouch()).isEqualTo(ends);
+  }
+
+  @Test
+  void journalOfAnotherSecretEndsNoDebt() throws IOException {
+    node.startUnder(ORIGIN);
+    FoundJournals found = new FoundJournals(Reading.COMPLETE, 0, List.of(NOTED));
+
+    node.trust.found(OTHER_ORIGIN, found);
+    assertThat(node.trust.current().mayVouch()).isFalse();
+
+    node.trust.found(ORIGIN, found);
+    assertThat(node.trust.current().mayVouch()).isTrue();
+  }
+
+  @Test
+  void debtReturnsWithItsSecret() throws IOException {
+    node.start();
+
+    node.trust.use(OTHER_ORIGIN, true);
+    assertThat(node.trust.current().mayVouch()).isTrue();
+
+    node.trust.use(ORIGIN, true);
+    assertThat(node.trust.current().mayVouch()).isFalse();
+  }
+
+  @Test
+  void restoreUnderAFormerSecretEndsNoDebt() throws IOException {
+    long former = node.start().currentLoss();
+    node.trust.use(OTHER_ORIGIN, false);
+
+    node.trust.apply(new TrustEvent.Restored(Optional.empty(), former));
+
+    assertThat(node.trust.current().mayVouch()).isFalse();
+  }
+
+  @Test
+  void onlyAnOpeningUnderItsOwnSecretAcceptsAnEmptyStart() throws IOException {
+    node.asks = false;
+    node.startUnder(OTHER_ORIGIN);
+    node.openGate();
+    node.trust.use(ORIGIN, false);
+    assertThat(node.trust.followGate().isEmptyStart()).isTrue();
+
+    node.openGate();
+    node.trust.use(ORIGIN, false);
+
+    assertThat(node.trust.followGate().isEmptyStart()).isFalse();
+  }
+
+  @Test
+  void backupReplacesASnapshotOnlyUntilTheNodeIsReady() throws IOException {
+    long loss = node.start().currentLoss();
+    node.trust.apply(new TrustEvent.Restored(Optional.empty(), loss));
+    assertThat(node.trust.followGate().isRestored()).isTrue();
+
+    node.openGate();
+
+    assertThat(node.trust.followGate().isRestored()).isFalse();
+  }
+}

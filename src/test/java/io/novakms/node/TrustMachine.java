@@ -1,0 +1,124 @@
+package io.novakms.node;
+
+import io.novakms.journal.Disk;
+import io.novakms.journal.FileDisk;
+import io.novakms.journal.FoundJournals;
+import io.novakms.journal.FoundJournals.Found;
+import io.novakms.journal.FoundJournals.Reading;
+import io.novakms.journal.JournalPosition;
+import io.novakms.model.SecretHash;
+import io.novakms.model.Wallet;
+import io.novakms.quorum.KnownIncarnations;
+import io.novakms.quorum.MembershipLog;
+import io.novakms.secret.TestSecrets;
+import io.novakms.store.DataRecord;
+import io.novakms.store.VectorClock;
+import io.novakms.tee.SealedSecretFile;
+import io.novakms.testing.FakeTee;
+import io.novakms.testing.ManualTime;
+import io.novakms.testing.Members;
+import io.novakms.trust.Trust;
+import io.novakms.trust.TrustEvent;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+
+/** A {@link StoreTrust} with real files, which a test can restart and tell what journals exist. */
+final class TrustMachine {
+  static final SecretHash ORIGIN = new SecretHash("22".repeat(32));
+  static final SecretHash OTHER_ORIGIN = new SecretHash("33".repeat(32));
+  static final Wallet SELF = Wallet.parse("0x" + "11".repeat(20));
+  static final Wallet OTHER = Wallet.parse("0x" + "44".repeat(20));
+  static final Duration WRITE_WINDOW = Duration.ofSeconds(33);
+  static final Found NOTED = journal(SELF, 10);
+
+  /** A journal that went on after the last note. */
+  static final Found LATER = journal(SELF, 20);
+
+  final ManualTime time = new ManualTime();
+  final Path data;
+  final Path journalNote;
+  final Path trustNote;
+  private final Path keystore;
+
+  // The settings of the next process.
+  Wallet wallet = SELF;
+  boolean keepsJournal = true;
+  boolean inEnclave;
+  boolean asks = true;
+
+  // The parts of the present process.
+  StoreTrust trust;
+  KnownIncarnations incarnations;
+  Gate gate;
+
+  TrustMachine(Path directory) throws IOException {
+    data = Files.createDirectory(directory.resolve("data"));
+    keystore = directory.resolve("keys.p12");
+    journalNote = directory.resolve("keys.p12.journal");
+    trustNote = directory.resolve("keys.p12.trust");
+  }
+
+  static Found journal(Wallet owner, long incarnation) {
+    return new Found(owner, new JournalPosition(incarnation, 0, 1, 0), false);
+  }
+
+  /** Starts a new process that has no secret yet. */
+  void boot() throws IOException {
+    time.advance(Duration.ofMinutes(1));
+    FakeTee tee = new FakeTee(wallet, Members.KEY);
+    if (!inEnclave) {
+      tee.sealedSecrets = Optional.of(new SealedSecretFile(keystore, "password"));
+    }
+    Optional<Disk> disk = keepsJournal ? Optional.of(new FileDisk(data)) : Optional.empty();
+    incarnations = new KnownIncarnations(tee::wallet, () -> new UUID(0, 0), any -> false, time);
+    gate = new Gate(time, time, Duration.ZERO);
+    trust =
+        new StoreTrust(
+            new StoreTrust.Parts(tee, disk, incarnations, gate, time, asks, WRITE_WINDOW));
+    trust.load();
+  }
+
+  /** Starts a new process under {@code origin}, and returns the memberships that it recalls. */
+  MembershipLog startUnder(SecretHash origin) throws IOException {
+    boot();
+    return trust.use(origin, false).orElseThrow();
+  }
+
+  /** Starts a new process that finds {@code journals}. */
+  Trust start(Found... journals) throws IOException {
+    startUnder(ORIGIN);
+    return find(Reading.COMPLETE, journals);
+  }
+
+  /** Starts a process that notes the position of {@link #NOTED}. */
+  void serve() throws IOException {
+    start(NOTED);
+    trust.apply(new TrustEvent.Reached(NOTED.position()));
+  }
+
+  Trust find(Reading reading, Found... journals) throws IOException {
+    SecretHash origin = trust.current().subject().origin().orElseThrow();
+    trust.found(origin, new FoundJournals(reading, 1, List.of(journals)));
+    return trust.current();
+  }
+
+  /** Returns the journal that the present process writes. */
+  Found written() {
+    return journal(wallet, incarnations.incarnation());
+  }
+
+  void append(Duration age) {
+    VectorClock version = VectorClock.of(Map.of(OTHER, 1L));
+    trust.appending(DataRecord.tombstone("key", version, time.millis() - age.toMillis()));
+  }
+
+  void openGate() {
+    ScriptedHeart.reopen(gate, TestSecrets.verified(1), time.nanos() + 1);
+  }
+}

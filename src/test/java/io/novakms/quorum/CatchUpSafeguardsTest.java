@@ -1,0 +1,289 @@
+package io.novakms.quorum;
+
+import static io.novakms.registry.Structs.wallet;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.novakms.journal.FoundJournals;
+import io.novakms.journal.JournalPosition;
+import io.novakms.model.SecretHash;
+import io.novakms.model.Wallet;
+import io.novakms.testing.ManualTime;
+import io.novakms.testing.MemoryTrust;
+import io.novakms.trust.Directory;
+import io.novakms.trust.TrustEvent;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Set;
+import java.util.UUID;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Catching up beside debts, membership changes, new incarnations and other secrets. */
+class CatchUpSafeguardsTest {
+  private static final Wallet SELF = wallet(1);
+  private static final Wallet B = wallet(2);
+  private static final Wallet C = wallet(3);
+  private static final Wallet D = wallet(4);
+  private static final SecretHash SECRET = secret(1);
+  private static final SecretHash OTHER = secret(2);
+  private static final SecretHash ROTATED = secret(3);
+
+  private final KnownIncarnations incarnations =
+      new KnownIncarnations(() -> SELF, () -> new UUID(0, 0), any -> true, new ManualTime());
+  private final MemoryTrust trust = new MemoryTrust();
+  private final CatchUp catchUp = new CatchUp(incarnations, trust);
+
+  @Test
+  void debtorVouchesForNothingEvenIfItIsAlone() {
+    startBeside();
+    assertThat(catchUp.state(SECRET)).isEqualTo(new MemoryState(catchUp.own(), true, false));
+
+    loseJournal();
+
+    assertThat(catchUp.state(SECRET)).isEqualTo(new MemoryState(catchUp.own(), false, true));
+  }
+
+  @Test
+  void debtorsIncarnationIsNotRecordedAsComplete() {
+    loseJournal();
+
+    catchUp.begin(SECRET, true, true);
+
+    assertThat(incarnations.hasCaughtUp()).isFalse();
+  }
+
+  @Test
+  void onlyMembersThatHaveCaughtUpEndADebt() {
+    loseJournal();
+    startBeside(B, C);
+    merge(B, true);
+    merge(B, false);
+    merge(C, true);
+    assertThat(catchUp.status().waitingFor()).contains(B);
+    assertThat(trust.current().isLost()).isTrue();
+
+    merge(B, true);
+
+    assertThat(trust.current().isLost()).isFalse();
+  }
+
+  @Test
+  void dataThatArrivesAfterTheMemoryWasSetAsideCountsForNothing() {
+    startBeside(B);
+    catchUp.end();
+    merge(B, true);
+    assertThat(incarnations.hasCaughtUp()).isFalse();
+
+    loseJournal();
+    merge(B, true);
+
+    assertThat(trust.current().isLost()).isTrue();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void debtLastsWhileAFormerMajorityHasNoSource(boolean isCoordinated) {
+    loseJournal();
+    startBeside(B);
+    change(Set.of(SELF, B, C), Set.of(SELF, B));
+    catchUp.memberships().coordinateWhile(() -> isCoordinated);
+
+    merge(B, true);
+
+    assertThat(trust.current().isLost()).isEqualTo(isCoordinated);
+    assertThat(isCaughtUp()).isEqualTo(!isCoordinated);
+  }
+
+  @Test
+  void formerMajorityThatDepartedOrWasDeclaredLostIsNotAwaitedByADebtor() {
+    loseJournal();
+    startBeside(B, C, D);
+    change(Set.of(D, wallet(5)), Set.of(SELF, B, C, D));
+    catchUp.memberships().departed(Set.of(wallet(5)));
+    merge(B, true);
+    merge(C, true);
+    assertThat(trust.current().isLost()).isTrue();
+
+    catchUp.lost(List.of(D));
+
+    assertThat(trust.current().isLost()).isFalse();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void nodeAwaitsTheRemovedMembersOfAMembershipInWhichItVoted(boolean voted) {
+    startBeside(B);
+    change(Set.of(voted ? SELF : D, B, C), Set.of(SELF, B));
+    merge(B, true);
+    assertThat(isCaughtUp()).isEqualTo(!voted);
+
+    catchUp.memberships().departed(Set.of(C));
+
+    assertThat(isCaughtUp()).isTrue();
+  }
+
+  @Test
+  void majorityOfDebtorsCountsOnlyAfterOneHasRecovered() {
+    startBeside(B, C);
+    List.of(B, C)
+        .forEach(
+            member ->
+                catchUp.merged(catchUp.incarnation(), new MemoryState(view(member), false, true)));
+    assertThat(isCaughtUp()).isFalse();
+
+    merge(B, false);
+
+    assertThat(isCaughtUp()).isTrue();
+  }
+
+  @Test
+  void legacyMemberIsPulledAgainAfterItReturnsAndInANewIncarnation() {
+    Members withLegacy = new Members(Set.of(B), Set.of(C));
+    startBeside(B);
+    catchUp.merged(catchUp.incarnation(), MemoryState.unknown(C));
+    catchUp.know(new Members(Set.of(B), Set.of()));
+    catchUp.know(withLegacy);
+    assertThat(catchUp.status().waitingFor()).contains(C);
+
+    catchUp.merged(catchUp.incarnation(), MemoryState.unknown(C));
+    incarnations.end();
+    assertThat(catchUp.status().waitingFor()).contains(C);
+
+    catchUp.lost(List.of(C));
+    assertThat(catchUp.status().waitingFor()).containsExactly(B);
+  }
+
+  @Test
+  void declarationAndDataBelongToTheIncarnationInWhichTheyArrive() {
+    startBeside(B);
+    incarnations.end();
+    catchUp.lost(List.of(B));
+    assertThat(catchUp.isLost(List.of(B))).isTrue();
+
+    incarnations.end();
+    assertThat(catchUp.isLost(List.of(B))).isFalse();
+
+    incarnations.end();
+    merge(B, true);
+    assertThat(isCaughtUp()).isTrue();
+  }
+
+  @Test
+  void declarationEndsWithTheMemory() {
+    startBeside(B);
+    catchUp.lost(List.of(B));
+    catchUp.end();
+    assertThat(catchUp.isLost(List.of(B))).isFalse();
+
+    merge(B, true);
+    catchUp.begin(OTHER, true, false);
+
+    assertThat(isCaughtUp()).isFalse();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void creatorOfTheSecretMustCatchUpOnlyIfAnotherProcessCameAfterIt(boolean wasKnown) {
+    catchUp.know(new Members(Set.of(B), Set.of()));
+    catchUp.begin(SECRET, true, true);
+    if (wasKnown) {
+      catchUp.learn(view(B));
+    }
+
+    catchUp.learn(
+        new IncarnationView(B, 5, Incarnations.NONE.with(SELF, catchUp.incarnation() + 1)));
+
+    assertThat(catchUp.isFirst()).isEqualTo(!wasKnown);
+    assertThat(isCaughtUp()).isEqualTo(!wasKnown);
+  }
+
+  @Test
+  void memoryWhoseIncarnationHadEndedDoesNotReturnCaughtUp() {
+    startBeside(B);
+    merge(B, true);
+    incarnations.end();
+
+    catchUp.end();
+    catchUp.begin(SECRET, true, false);
+
+    assertThat(isCaughtUp()).isFalse();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"false, false", "false, true", "true, false", "true, true"})
+  void rotationInheritsOnlyTheMemoryOfAnEarlierGeneration(boolean isEarlier, boolean isAside) {
+    startBeside(B);
+    merge(B, true);
+    if (isAside) {
+      catchUp.end();
+    }
+
+    catchUp.rotate(List.of(isEarlier ? SECRET : OTHER), ROTATED);
+    if (isAside) {
+      catchUp.begin(ROTATED, true, false);
+    }
+
+    assertThat(catchUp.caughtUpView(ROTATED).isPresent()).isEqualTo(isEarlier);
+  }
+
+  @Test
+  void remembersAtMost64Secrets() {
+    catchUp.know(new Members(Set.of(B), Set.of()));
+    for (int i = 1; i <= 65; i++) {
+      catchUp.begin(secret(i), true, true);
+      assertThat(catchUp.isFirst()).isEqualTo(i <= 64);
+      merge(B, true);
+      catchUp.end();
+    }
+
+    catchUp.begin(secret(65), true, false);
+
+    assertThat(isCaughtUp()).isFalse();
+  }
+
+  @Test
+  void soleMemberWithoutASecretHasNotCaughtUp() {
+    catchUp.know(new Members(Set.of(), Set.of()));
+
+    assertThat(isCaughtUp()).isFalse();
+  }
+
+  private boolean isCaughtUp() {
+    return catchUp.status().isCaughtUp();
+  }
+
+  private void startBeside(Wallet... others) {
+    catchUp.begin(SECRET, true, false);
+    catchUp.know(new Members(Set.of(others), Set.of()));
+  }
+
+  private void change(Set<Wallet> from, Set<Wallet> to) {
+    catchUp.memberships().coordinateWhile(() -> true);
+    catchUp
+        .memberships()
+        .merge(
+            MembershipLog.EMPTY
+                .with(new Roster(from, new ChainPosition(1, 1)))
+                .with(new Roster(to, new ChainPosition(2, 2))));
+  }
+
+  private void loseJournal() {
+    FoundJournals none = new FoundJournals(FoundJournals.Reading.COMPLETE, 0, List.of());
+    trust.apply(new TrustEvent.Read(new Directory(none, Set.of(), catchUp.incarnation())));
+    trust.apply(new TrustEvent.Reported(B, new JournalPosition(7, 0, 1, 0)));
+  }
+
+  private void merge(Wallet member, boolean hadCaughtUp) {
+    catchUp.merged(catchUp.incarnation(), new MemoryState(view(member), hadCaughtUp));
+  }
+
+  private IncarnationView view(Wallet member) {
+    return new IncarnationView(member, 5, Incarnations.NONE.with(SELF, catchUp.incarnation()));
+  }
+
+  private static SecretHash secret(int number) {
+    return new SecretHash(HexFormat.of().toHexDigits(number).repeat(8));
+  }
+}

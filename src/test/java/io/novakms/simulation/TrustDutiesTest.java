@@ -1,0 +1,82 @@
+package io.novakms.simulation;
+
+import static io.novakms.registry.Structs.wallet;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.novakms.message.MembershipJson;
+import io.novakms.model.Reason;
+import io.novakms.quorum.ChainPosition;
+import io.novakms.quorum.MembershipLog;
+import io.novakms.quorum.Roster;
+import io.novakms.trust.JournalNote;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Set;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** What the ticks of a single node note beside its keystore, and recall after a restart. */
+class TrustDutiesTest {
+  private static final Duration TICK = Duration.ofSeconds(5);
+
+  private final ChangingCluster cluster =
+      new ChangingCluster(77, 1, Map.of("KMS_DATA_DIR", "/data"));
+  private final Machine node = cluster.machines().get(0);
+  private final Keystore files = Keystore.of(node);
+
+  @AfterEach
+  void end() {
+    cluster.close();
+  }
+
+  @Test
+  void journalIsNotedBeforeTheGateFirstOpens() {
+    node.kill();
+    node.disk().removeAll();
+
+    start();
+
+    assertThat(node.isClosedFor(Reason.JOURNAL_LOST)).isTrue();
+  }
+
+  @Test
+  void journalOfAnAcceptedEmptyStartIsNotedInTheTickThatOpensTheGate() {
+    node.kill();
+    node.disk().removeAll();
+    files.keepJournalNote(JournalNote.NONE);
+
+    node.start();
+    cluster.awaitServing(node);
+
+    assertThat(files.journalNote().flatMap(text -> JournalNote.parse(text).reach())).isPresent();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"-1, true", "590, true", "660, false"})
+  void notedMembershipIsRestoredUnlessItsBlockIsFarInTheFuture(long seconds, boolean isRestored)
+      throws IOException {
+    node.kill();
+    ChainPosition block = new ChainPosition(node.clock().instant().getEpochSecond() + seconds, 1);
+    Roster noted = new Roster(Set.of(node.wallet(), wallet(2), wallet(3)), block);
+    ObjectNode note = (ObjectNode) new ObjectMapper().readTree(files.trustNote().orElseThrow());
+    MembershipJson.write(note, MembershipLog.EMPTY.with(noted));
+    files.keepTrustNote(note.toString());
+
+    start();
+
+    assertThat(node.node().catchUp().memberships().log().active().contains(noted))
+        .isEqualTo(isRestored);
+    assertThat(files.trustNote().orElseThrow().contains(wallet(2).address())).isEqualTo(isRestored);
+    assertThat(cluster.isSettled()).isEqualTo(!isRestored);
+  }
+
+  private void start() {
+    node.start();
+    cluster.pass(TICK);
+  }
+}
