@@ -104,21 +104,23 @@ final class Compactor {
     if (frame == null) {
       throw new DamagedException(segment.name(), offset, "a record is damaged");
     }
+    // Only opening a frame authenticates its kind. A forged kind would drop records unnoticed.
+    byte[] plaintext = segment.codec().open(frame);
     if (frame.kind().endsSegment()) {
       release();
     } else if (frame.kind() == FrameKind.ENTRY) {
-      keepIfCurrent(frame, current);
+      keepIfCurrent(frame, plaintext, current);
     } else if (frame.kind() == FrameKind.INCARNATION) {
       writer.keepIncarnation(segment.number());
     } else if (frame.kind() == FrameKind.REWRITTEN) {
-      writer.append(FrameKind.REWRITTEN, segment.codec().open(frame), true);
+      writer.append(FrameKind.REWRITTEN, plaintext, true);
     }
     offset = frame.end();
     return frame.end() - frame.offset();
   }
 
-  private void keepIfCurrent(Frame frame, CurrentRecords current) throws IOException {
-    byte[] plaintext = segment.codec().open(frame);
+  private void keepIfCurrent(Frame frame, byte[] plaintext, CurrentRecords current)
+      throws IOException {
     Runnable copy = () -> writer.append(FrameKind.ENTRY, plaintext, true);
     // An entry that forgets a record is not copied: that record is in this segment, or gone.
     segment

@@ -17,6 +17,7 @@ final class SegmentHistory {
   private final TreeSet<Long> numbers;
   private final TreeMap<Long, Long> segments = new TreeMap<>();
   private final Map<Long, Long> times = new HashMap<>();
+  private final Map<Long, Long> checkedEnds = new HashMap<>();
   private long released;
   private long last;
   private SegmentEnd end;
@@ -129,16 +130,20 @@ final class SegmentHistory {
     for (long number : segments.keySet()) {
       try (Segment segment = files.open(number)) {
         FrameCodec codec = segment.codec();
-        new SegmentScan(segment)
-            .run(
-                frame -> {
-                  if (frame.kind() == FrameKind.ENTRY) {
-                    EntryCodec.Content entry =
-                        codec.decode(frame, codec.open(frame), EntryCodec::decodeAny);
-                    entry.deliverTo(records);
-                    entry.deliverTo(stored -> count[0]++);
-                  }
-                });
+        // The host may have changed the file since it was checked.
+        SegmentScan.Visitor replay =
+            frame -> {
+              byte[] plaintext = codec.open(frame);
+              if (frame.kind() == FrameKind.ENTRY) {
+                EntryCodec.Content entry = codec.decode(frame, plaintext, EntryCodec::decodeAny);
+                entry.deliverTo(records);
+                entry.deliverTo(stored -> count[0]++);
+              }
+            };
+        long reached = new SegmentScan(segment).run(replay).offset();
+        if (reached < checkedEnds.get(number)) {
+          throw new DamagedException(segment.name(), reached, "it lost records while it was read");
+        }
       }
     }
     return count[0];
@@ -187,6 +192,7 @@ final class SegmentHistory {
             segment.name(), found.offset(), "it has no end, although the next segment was written");
       }
       segments.put(number, segment.file().size());
+      checkedEnds.put(number, found.offset());
       if (found.isCut()) {
         cutSegment = Math.max(cutSegment, number);
       }

@@ -1,6 +1,7 @@
 package io.novakms.journal;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.novakms.store.DataRecord;
 import java.util.ArrayList;
@@ -8,6 +9,8 @@ import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 class CompactorTest {
   private static final int RECORDS = 60;
@@ -68,6 +71,19 @@ class CompactorTest {
     assertThat(disk.segments()).contains(oldest);
     assertThat(journal.status().problem().orElseThrow()).contains(oldest);
     assertThat(journal.append(Fixtures.APP, Fixtures.value("key", 99, "text"))).isNotNull();
+  }
+
+  @ParameterizedTest
+  @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "ENTRY")
+  void recordThatIsDisguisedAsAnotherKindOfFrameIsNotDropped(FrameKind kind) {
+    String oldest = disk.segments().get(0);
+    disk.content(
+        oldest, Forgery.withKind(disk.content(oldest), SegmentHeader.BYTES, kind.ordinal()));
+
+    clean(1000);
+
+    assertThatThrownBy(this::reopen).hasMessageContainingAll("damaged", oldest);
+    assertThat(journal.status().problem().orElseThrow()).contains(oldest);
   }
 
   @Test
