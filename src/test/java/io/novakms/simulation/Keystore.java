@@ -13,16 +13,17 @@ import java.util.Map;
 import java.util.Optional;
 
 /** The master secrets in the keystore of a machine: they outlive processes, and power. */
-final class Keystore implements SealedSecrets {
+public final class Keystore implements SealedSecrets {
   private final Map<SecretHash, byte[]> secrets = new LinkedHashMap<>();
   private final CryptoProviders crypto;
   private List<Map.Entry<byte[], byte[]>> candidates = List.of();
   private boolean isUnreadable;
+  private boolean isFull;
   private Optional<String> note = Optional.empty();
   private Optional<String> trustNote = Optional.empty();
 
   /** An empty keystore; {@code crypto} derives keys from what it gives. */
-  Keystore(CryptoProviders crypto) {
+  public Keystore(CryptoProviders crypto) {
     this.crypto = crypto;
   }
 
@@ -45,8 +46,19 @@ final class Keystore implements SealedSecrets {
   }
 
   /** Makes every use of the {@code .secrets} file fail, or work again. */
-  void setUnreadable(boolean unreadable) {
+  public void setUnreadable(boolean unreadable) {
     isUnreadable = unreadable;
+  }
+
+  /** Makes every write of a secret or a candidate fail. */
+  public void setFull(boolean full) {
+    isFull = full;
+  }
+
+  private void requireSpace() {
+    if (isFull) {
+      throw new TeeException("the keystore can't be written: the disk is full", null);
+    }
   }
 
   private void requireReadable() {
@@ -85,6 +97,7 @@ final class Keystore implements SealedSecrets {
 
   @Override
   public void keepCandidates(List<Candidate> all) {
+    requireSpace();
     candidates =
         all.stream()
             .map(one -> Map.entry(InsecureSecretAccess.bytes(one.secret()), one.state()))
@@ -93,6 +106,7 @@ final class Keystore implements SealedSecrets {
 
   @Override
   public void keep(MasterSecret secret) {
+    requireSpace();
     requireReadable();
     secrets.keySet().removeIf(secret::continues);
     secrets.put(secret.hash(), InsecureSecretAccess.bytes(secret));
