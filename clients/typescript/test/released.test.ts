@@ -6,7 +6,7 @@ import { surface } from './surface.js';
 
 const current = new Set(surface());
 
-for (const release of ['1.1.0', '1.2.0', '1.4.0']) {
+for (const release of ['1.1.0', '1.2.0', '1.4.0', '1.6.0']) {
   test(`nothing of release ${release} is removed`, () => {
     const file = new URL(`../test/released/api-${release}.txt`, import.meta.url);
     const released = readFileSync(file, 'utf8').trim().split(/\r?\n/);

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 /** Code that was written against a release still compiles and links. */
 class ReleasedApiTest {
   private static final List<String> RELEASED =
-      Stream.of("1.0.0", "1.1.0", "1.2.0", "1.4.0")
+      Stream.of("1.0.0", "1.1.0", "1.2.0", "1.4.0", "1.6.0")
           .flatMap(release -> Vectors.text("/released/api-" + release + ".txt").lines())
           .toList();
 
