@@ -86,6 +86,7 @@ public final class MutationMain {
         Outcome.EARLIER,
         kept.flatMap(file -> Outcome.read(file).stream()).map(Outcome::text).distinct().toList());
     Files.write(Outcome.LATEST, List.of());
+    Files.write(ChosenTests.FILE, List.of());
   }
 
   private static void listSurvivors(List<Outcome> outcomes) throws IOException {

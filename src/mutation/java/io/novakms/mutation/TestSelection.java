@@ -41,8 +41,13 @@ public final class TestSelection implements TestPrioritiserFactory {
   public TestPrioritiser makeTestPrioritiser(
       Properties properties, CodeSource code, CoverageDatabase coverage) {
     Set<String> killed = Outcome.earlierKills().keySet();
-    return mutant ->
-        killed.contains(Outcome.idOf(mutant)) ? List.of() : choose(mutant, code, coverage);
+    Set<String> announced = new HashSet<>();
+    return mutant -> {
+      List<TestInfo> tests =
+          killed.contains(Outcome.idOf(mutant)) ? List.of() : choose(mutant, code, coverage);
+      ChosenTests.add(tests.stream().map(TestInfo::getName).filter(announced::add).toList());
+      return tests;
+    };
   }
 
   private static List<TestInfo> choose(

@@ -59,6 +59,9 @@ import org.junit.platform.commons.support.ReflectionSupport;
  * it is about. Every answer is held against {@code /openapi.json}.
  */
 final class InProcessServer implements BeforeAllCallback, AfterAllCallback {
+  /** Mutation testing runs each test by itself, and would spend most of its time on restarts. */
+  private static final boolean IS_KEPT = Boolean.getBoolean("kms.server.kept");
+
   private final Optional<Class<? extends HttpServlet>> inPlaceOfRoutes;
   private EmbeddedServer server;
   private volatile TestNode node;
@@ -122,6 +125,9 @@ final class InProcessServer implements BeforeAllCallback, AfterAllCallback {
 
   @Override
   public void beforeAll(ExtensionContext test) throws IOException {
+    if (IS_KEPT && server != null) {
+      return;
+    }
     Servlet routes =
         inPlaceOfRoutes.isPresent()
             ? ReflectionSupport.newInstance(inPlaceOfRoutes.get())
@@ -134,7 +140,9 @@ final class InProcessServer implements BeforeAllCallback, AfterAllCallback {
 
   @Override
   public void afterAll(ExtensionContext test) {
-    server.close();
+    if (!IS_KEPT) {
+      server.close();
+    }
   }
 
   private Object filter(Class<?> type) {
