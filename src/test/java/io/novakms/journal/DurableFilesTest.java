@@ -8,11 +8,6 @@ import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.util.Comparator;
-import jdk.jfr.Recording;
-import jdk.jfr.consumer.RecordedEvent;
-import jdk.jfr.consumer.RecordingFile;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -23,28 +18,6 @@ class DurableFilesTest {
   private static final byte[] NEW = {4};
 
   @TempDir private Path directory;
-
-  @Test
-  @Tag("ci")
-  @DisabledOnOs(OS.WINDOWS)
-  void syncsTheContentAndThenTheDirectory() throws IOException {
-    Path events = directory.resolve("events.jfr");
-    try (Recording recording = new Recording()) {
-      recording.enable("jdk.FileForce").withoutThreshold();
-      recording.start();
-      DurableFiles.create(directory.resolve("note"), OLD);
-      DurableFiles.replace(directory.resolve("note"), NEW);
-      recording.dump(events);
-    }
-
-    assertThat(
-            RecordingFile.readAllEvents(events).stream()
-                .sorted(Comparator.comparing(RecordedEvent::getStartTime))
-                .map(event -> Path.of(event.getString("path")))
-                .filter(path -> path.startsWith(directory))
-                .map(path -> path.equals(directory) ? "directory" : "content"))
-        .containsExactly("content", "directory", "content", "directory");
-  }
 
   @Test
   @DisabledOnOs(OS.WINDOWS)

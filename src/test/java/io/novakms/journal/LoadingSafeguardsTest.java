@@ -2,11 +2,20 @@ package io.novakms.journal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.novakms.journal.JournalException.Problem;
+import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Opening a journal whose host has altered it, or whose writer has crashed. */
 class LoadingSafeguardsTest {
@@ -15,6 +24,8 @@ class LoadingSafeguardsTest {
   private final SimulatedDisk disk = new SimulatedDisk();
   private final WatchedDisk watched = new WatchedDisk(disk);
   private String first;
+  private String last;
+  private String unused;
 
   /** Leaves two full segments, one without an end, and an unused one. */
   @BeforeEach
@@ -26,6 +37,8 @@ class LoadingSafeguardsTest {
     disk.processEnds();
     assertThat(disk.segments()).hasSize(4);
     first = disk.segments().get(0);
+    last = disk.segments().get(2);
+    unused = disk.segments().get(3);
   }
 
   @Test
@@ -49,6 +62,223 @@ class LoadingSafeguardsTest {
     assertRefused(Problem.DAMAGED);
   }
 
+  /** The unused segment has no frame whose decryption would fail as well. */
+  @ParameterizedTest(name = "{0}")
+  @CsvSource({
+    "magic, 0, 1, 0, DAMAGED",
+    "magic and format, 7, 3, 3, DAMAGED",
+    "format 0, 9, 1, 0, DAMAGED",
+    "format 3, 9, 1, 3, LATER",
+    "backup, 11, 1, 1, DAMAGED",
+    "unknown purpose, 11, 1, 2, DAMAGED",
+    "negative purpose, 10, 1, -1, DAMAGED",
+    "reserved, 12, 1, 1, DAMAGED",
+    "number, 23, 1, 9, DAMAGED",
+    "wallet, 51, 1, 9, DAMAGED",
+    "secret, 80, 4, 9, DAMAGED",
+    "no secret, 52, 32, 0, DAMAGED"
+  })
+  void alteredHeaderWithACorrectChecksumIsRefused(
+      String field, int offset, int count, int value, Problem problem) {
+    disk.content(unused, Forgery.withHeaderBytes(disk.content(unused), offset, count, value));
+
+    assertRefused(problem);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {8, 90})
+  void headerWithAWrongChecksumIsDamaged(int offset) {
+    disk.flip(unused, offset);
+
+    assertRefused(Problem.DAMAGED);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1, DAMAGED", "2, DAMAGED", "3, DAMAGED", "7, DAMAGED", "8, LATER", "-1, LATER"})
+  void recordThatIsDisguisedAsAnotherKindIsRefused(int kind, Problem problem) {
+    disk.content(last, Forgery.withKind(disk.content(last), SegmentHeader.BYTES, kind));
+
+    assertRefused(problem);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 2})
+  void segmentWithoutAnEndBeforeTheLastOneIsRefused(int frames) {
+    eraseFromFrame(first, frames);
+
+    assertRefused(Problem.DAMAGED);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"0, 1", "1, 2", "2, 4", "0, 3"})
+  void missingSegmentsAreNoticed(int from, int to) throws IOException {
+    for (String name : disk.segments().subList(from, to)) {
+      disk.delete(name);
+    }
+
+    assertRefused(Problem.DAMAGED);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"0, false", "2, false", "2, true"})
+  void shortenedSegmentIsRefused(int index, boolean isSealed) {
+    if (isSealed) {
+      open().close();
+    }
+    String name = disk.segments().get(index);
+    disk.content(name, Arrays.copyOf(disk.content(name), disk.content(name).length - 8));
+
+    assertRefused(Problem.DAMAGED);
+  }
+
+  @Test
+  void damageBeforeALaterBatchIsNotTakenForATornTail() {
+    disk.flip(last, SegmentHeader.BYTES + 20);
+
+    assertRefused(Problem.DAMAGED);
+  }
+
+  @Test
+  void holeInTheLastBatchIsATornTail() {
+    Journal journal = open();
+    journal.gather(
+        () -> {
+          journal.append(Fixtures.APP, Fixtures.tombstone("torn", 1));
+          journal.append(Fixtures.APP, Fixtures.tombstone("intact", 1));
+        });
+    disk.processEnds();
+    disk.flip(unused, SegmentHeader.BYTES + 20);
+
+    Journal reopened = open();
+
+    assertThat(reopened.status().loadedRecords()).isEqualTo(RECORDS);
+    assertThat(reopened.isWhole()).isFalse();
+  }
+
+  @Test
+  void damageInTheLastBatchBeforeAnOrderlyCloseIsRefused() {
+    Journal journal = open();
+    journal.append(Fixtures.APP, Fixtures.tombstone("key", 99));
+    journal.close();
+    disk.flip(unused, SegmentHeader.BYTES + 20);
+
+    assertRefused(Problem.DAMAGED);
+  }
+
+  @Test
+  void segmentAfterARestartIsMissed() throws IOException {
+    open().close();
+    for (String name : disk.segments().subList(3, 5)) {
+      disk.delete(name);
+    }
+
+    assertRefused(Problem.DAMAGED);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "ENTRY, 0, 2",
+    "ENTRY, 1, 2",
+    "ENTRY, 20, -1",
+    "INCARNATION, 0, 2",
+    "INCARNATION, 1, 2",
+    "INCARNATION, 9, 0",
+    "INCARNATION, 45, 0"
+  })
+  void authenticContentThatCannotBeReadIsOfALaterRelease(FrameKind kind, int offset, byte value)
+      throws IOException {
+    byte[] plaintext =
+        kind == FrameKind.ENTRY
+            ? EntryCodec.encode(Fixtures.APP, Fixtures.value("key", 1, "value"))
+            : new IncarnationMark(1, true, Map.of(JournaledNode.PEER, 1L), 1).encoded();
+    plaintext[offset] = value;
+    replaceLastFrame(kind, plaintext, 0);
+
+    assertRefused(Problem.LATER);
+  }
+
+  @Test
+  void frameOfABatchThatNeverBeganIsRefused() throws IOException {
+    byte[] plaintext = EntryCodec.encode(Fixtures.APP, Fixtures.tombstone("key", 99));
+    replaceLastFrame(FrameKind.ENTRY, plaintext, Frame.ALIGNMENT);
+    assertRefused(Problem.DAMAGED);
+
+    replaceLastFrame(FrameKind.ENTRY, plaintext, 0);
+    assertThat(open().status().loadedRecords()).isEqualTo(RECORDS);
+  }
+
+  @Test
+  void segmentThatIsOverwrittenDuringTheCheckIsNotRepaired() {
+    watched.before("open " + first, () -> eraseFromFrame(last, 1));
+
+    assertRefused(Problem.UNREADABLE);
+    assertThat(watched.take("(write|truncate) .*")).isEmpty();
+  }
+
+  @Test
+  void segmentThatIsOverwrittenAfterItsRepairIsNotWrittenTo() {
+    byte[] copy = disk.content(last).clone();
+    watched.before("create .*", () -> disk.content(last, copy));
+
+    assertThatThrownBy(this::open).rootCause().hasMessageContaining("another program wrote");
+    assertThat(disk.content(last)).isEqualTo(copy);
+  }
+
+  @Test
+  void fileThatShrinksWhileItIsReadIsNotTakenForATornOne() {
+    WatchedDisk.Event shrink = () -> disk.content(last, Arrays.copyOf(disk.content(last), 200));
+    watched.before("read " + last, () -> watched.before("read " + last, shrink));
+
+    assertRefused(Problem.UNREADABLE);
+  }
+
+  @Test
+  void eachStepOfARepairIsSyncedBeforeTheNext() {
+    disk.flip(last, Fixtures.endOf(disk.content(last)) - 1);
+
+    open();
+
+    // The kept records, the end mark, the zeros over the tail, the length, and the reopening mark.
+    assertThat(watched.take("(write|sync|truncate) " + last))
+        .map(each -> each.split(" ")[0])
+        .containsExactly(
+            "write", "sync", "write", "sync", "write", "sync", "truncate", "sync", "write", "sync");
+  }
+
+  @Test
+  void onlyTheJournalsOwnLeftoversAreDeleted() throws IOException {
+    List<String> kept = List.of("note.segment.new", first.replace("01.segment", "09.segment.bak"));
+    for (String name : kept) {
+      disk.create(name, 1);
+    }
+    disk.create(first + ".new", 1);
+
+    assertThat(open().status().others()).isEmpty();
+    assertThat(disk.list()).containsAll(kept).doesNotContain(first + ".new");
+  }
+
+  @Test
+  void releasedSegmentThatACrashLeftIsDeletedUnread() throws IOException {
+    int released = Forgery.frames(disk.content(first)).size() - 1;
+    replaceLastFrame(FrameKind.RELEASED, ByteBuffer.allocate(Long.BYTES).putLong(1).array(), 0);
+
+    assertThat(open().status().loadedRecords()).isEqualTo(RECORDS - released - 1);
+    assertThat(watched.take("delete .*|sync .|create .*"))
+        .startsWith("sync .", "delete " + first, "sync .");
+  }
+
+  /** Writes with the journal's key, {@code distance} bytes after the start of the frame's batch. */
+  private void replaceLastFrame(FrameKind kind, byte[] plaintext, int distance) throws IOException {
+    byte[] bytes = disk.content(last).clone();
+    int at = Collections.max(Forgery.frames(bytes));
+    Arrays.fill(bytes, at, bytes.length, (byte) 0);
+    JournalSetup setup = Fixtures.setup(disk, Runnable::run, 1);
+    try (Segment segment = new SegmentFiles(setup, Fixtures.WALLET, Fixtures.SECRET).open(3)) {
+      segment.codec().write(kind, at, at - distance, plaintext, bytes, at);
+    }
+    disk.content(last, bytes);
+  }
+
   private void eraseFromFrame(String name, int index) {
     byte[] bytes = disk.content(name).clone();
     Arrays.fill(bytes, Forgery.frames(bytes).get(index), bytes.length, (byte) 0);
@@ -60,6 +290,7 @@ class LoadingSafeguardsTest {
         .isThrownBy(this::open)
         .extracting(JournalException::problem)
         .isEqualTo(problem);
+    assertThat(watched.openFiles()).isEmpty();
   }
 
   private Journal open() {

@@ -1,0 +1,278 @@
+package io.novakms.journal;
+
+import static io.novakms.testing.Refusals.assertRefusedAs;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.novakms.crypto.MasterSecret;
+import io.novakms.model.KmsException.Kind;
+import io.novakms.model.Reason;
+import io.novakms.model.SecretHash;
+import io.novakms.model.Wallet;
+import io.novakms.secret.TestGenerations;
+import io.novakms.secret.TestSecrets;
+import io.novakms.store.DataRecord;
+import io.novakms.store.VectorClock;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** When a node reads, skips, keeps and deletes the journals of other wallets. */
+class InheritanceSafeguardsTest {
+  private static final MasterSecret OLD = TestGenerations.secret(0);
+  private static final MasterSecret NEW = TestGenerations.secret(1);
+  private static final Wallet FORMER = Fixtures.wallet(5);
+  private static final long HOUR_MS = Duration.ofHours(1).toMillis();
+
+  private final SimulatedDisk disk = new SimulatedDisk();
+  private final WatchedDisk watched = new WatchedDisk(disk);
+  private final RotatingNode node = new RotatingNode(watched, Fixtures.WALLET, 1);
+
+  @ParameterizedTest
+  @CsvSource({
+    "22, 1, true, 1, false",
+    "22, 1, true, 6, false",
+    "20, 1, true, 6, true",
+    "22, 1, false, 6, true",
+    "22, 23, true, 6, true"
+  })
+  void journalIsSkippedOnlyIfItIsOldAndALaterIncarnationCaughtUp(
+      int age, int laterAge, boolean hasCaughtUp, int laterWallet, boolean isRead) {
+    write(FORMER, OLD, record("key", age)).close();
+    writeIncarnation(Fixtures.wallet(laterWallet), laterAge, hasCaughtUp);
+
+    node.open(OLD);
+    node.pass(InheritedJournals.GONE);
+
+    assertThat(node.values().containsKey("key")).isEqualTo(isRead);
+    assertThat(files(FORMER)).isEmpty();
+    assertThat(isAnySetAside()).isNotEqualTo(isRead);
+  }
+
+  @Test
+  void journalDoesNotSupersedeItself() {
+    Journal journal = write(FORMER, OLD, record("key", 30));
+    journal.append(new IncarnationMark(hoursAgo(1), true, Map.of(), hoursAgo(30)));
+    journal.close();
+
+    node.open(OLD);
+
+    assertThat(node.values()).containsOnlyKeys("key");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"29, false", "31, true"})
+  void skippedJournalIsDeletedOnlyIfItsRecordsWereReplaced(int heldAge, boolean isKept) {
+    write(FORMER, OLD, record("key", 30)).close();
+    write(Fixtures.WALLET, OLD, record("key", heldAge)).close();
+    writeIncarnation(Fixtures.WALLET, 1, true);
+
+    node.open(OLD);
+    node.pass(InheritedJournals.GONE);
+
+    assertThat(isAnySetAside()).isEqualTo(isKept);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 1})
+  void journalStaysUntilItsWalletHasBeenNoMemberForTwoMinutesInARow(int generation) {
+    write(FORMER, OLD, record("key", 0)).close();
+    node.open(OLD);
+    node.open(TestGenerations.secret(generation));
+    node.pass(2);
+    node.members.add(FORMER);
+    node.pass(1);
+    node.members.clear();
+
+    node.pass(InheritedJournals.GONE - 1);
+    assertThat(files(FORMER)).isNotEmpty();
+    node.pass(1);
+    assertThat(files(FORMER)).isEmpty();
+    assertThat(restartedValues(TestGenerations.secret(generation))).containsOnlyKeys("key");
+  }
+
+  @Test
+  void journalStaysIfTheNodesOwnHasFailed() {
+    write(FORMER, OLD, record("key", 0)).close();
+    node.open(OLD);
+    watched.fail("write .*", new IOException());
+    assertRefusedAs(Kind.UNAVAILABLE, () -> node.put("lost", "value"));
+
+    node.pass(InheritedJournals.GONE);
+
+    assertThat(files(FORMER)).isNotEmpty();
+  }
+
+  @Test
+  void inheritedRecordsThatCannotBeCopiedKeepTheNodeClosed() {
+    write(FORMER, OLD, record("key", 0)).close();
+    watched.fail("sync .*segment", new IOException());
+
+    assertThat(node.tick(OLD)).contains(Reason.JOURNAL_UNUSABLE);
+    node.open(OLD);
+  }
+
+  @Test
+  void journalThatGrewSinceItWasReadStays() {
+    Journal living = write(FORMER, OLD, record("key", 0));
+    disk.letLocksGo();
+    node.open(OLD);
+    living.append(Fixtures.APP, record("later", 0));
+
+    node.pass(InheritedJournals.GONE);
+
+    assertThat(restartedValues(OLD)).containsOnlyKeys("key", "later");
+  }
+
+  @Test
+  void membersJournalIsNeitherSetAsideNorReadAtAFreshStart() {
+    write(FORMER, OLD, record("key", 0)).close();
+    node.members.add(FORMER);
+    node.journal.setAside(OLD.hash());
+
+    node.open(OLD);
+
+    assertThat(node.values()).isEmpty();
+    assertThat(isAnySetAside()).isFalse();
+  }
+
+  @Test
+  void ownJournalIsNeverTakenForAnInheritedOne() {
+    write(Fixtures.WALLET, OLD, record("key", 0)).close();
+    disk.capacity(0);
+    node.open(OLD);
+
+    node.pass(InheritedJournals.GONE);
+
+    assertThat(restartedValues(OLD)).containsOnlyKeys("key");
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {32, 80})
+  void headerOfAnotherWalletOrSecretDoesNotHideAJournal(int offset) {
+    write(FORMER, OLD, record("key", 0)).close();
+    node.members.add(FORMER);
+    String name = files(FORMER).get(0);
+    disk.content(name, Forgery.withHeaderBytes(disk.content(name), offset, 4, 9));
+
+    assertThat(node.tick(OLD)).contains(Reason.JOURNAL_UNUSABLE);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"0, true", "1, false"})
+  void inheritedJournalMayLackOnlyItsOldestSegments(int missing, boolean opens) throws IOException {
+    for (int i = 0; i < 3; i++) {
+      write(FORMER, OLD, record("key " + i, 0)).close();
+    }
+    disk.delete(files(FORMER).get(missing));
+
+    assertThat(node.tick(OLD).isEmpty()).isEqualTo(opens);
+  }
+
+  @Test
+  void failureDuringTheReplayKeepsTheNodeClosed() {
+    write(FORMER, OLD, record("key", 0)).close();
+    String first = "open " + files(FORMER).get(0);
+    // The file is opened to learn its owner, to check it, and to replay it.
+    watched.before(
+        first, () -> watched.before(first, () -> watched.fail(first, new IOException())));
+
+    assertThat(node.tick(OLD)).contains(Reason.JOURNAL_UNUSABLE);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"6, true, 0, true", "1, true, 0, false", "6, false, 0, false", "6, true, 30, false"})
+  void completionMarkThatWasReadReplacesOnlyOtherWalletsOlderJournals(
+      int olderWallet, boolean hasMark, int age, boolean opens) {
+    write(Fixtures.wallet(olderWallet), OLD, record("old", 0)).close();
+    Journal inherited = write(FORMER, NEW, record("key", age));
+    if (hasMark) {
+      inherited.markRewritten();
+    }
+    inherited.close();
+    Journal later = write(Fixtures.wallet(7), NEW);
+    later.append(new IncarnationMark(hoursAgo(1), true, Map.of(), hoursAgo(1)));
+    later.close();
+
+    assertThat(node.tick(NEW).isEmpty()).isEqualTo(opens);
+    assertThat(node.values()).doesNotContainKey("old");
+  }
+
+  @Test
+  void unrelatedAndSetAsideJournalsNeedNoConsent() throws IOException {
+    write(FORMER, TestSecrets.secret(9)).close();
+    write(FORMER, OLD).close();
+    for (String name : files(FORMER)) {
+      disk.rename(name, "former-1-" + name);
+    }
+
+    assertThat(node.tick(NEW)).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void onlyJournalsThatWereReadAreReported(boolean isRotated) {
+    List<FoundJournals.Found> reported = new ArrayList<>();
+    node.journal.reportTo(
+        new JournalListener() {
+          @Override
+          public void found(SecretHash origin, FoundJournals found) {
+            reported.addAll(found.journals());
+          }
+        });
+    writeIncarnation(Fixtures.wallet(6), 30, true);
+    writeIncarnation(FORMER, 1, true);
+    if (isRotated) {
+      node.tick(NEW);
+      node.journal.readOlderJournal();
+    }
+
+    node.open(isRotated ? NEW : OLD);
+
+    assertThat(reported).extracting(FoundJournals.Found::wallet).containsExactly(FORMER);
+  }
+
+  private Map<String, String> restartedValues(MasterSecret secret) {
+    disk.processEnds();
+    RotatingNode next = new RotatingNode(disk, Fixtures.WALLET, 2);
+    next.open(secret);
+    return next.values();
+  }
+
+  private void writeIncarnation(Wallet wallet, int age, boolean hasCaughtUp) {
+    Journal journal = write(wallet, OLD);
+    journal.append(new IncarnationMark(hoursAgo(age), hasCaughtUp, Map.of(), hoursAgo(age)));
+    journal.close();
+  }
+
+  private Journal write(Wallet wallet, MasterSecret secret, DataRecord... records) {
+    Journal journal =
+        Journal.open(
+            Fixtures.setup(disk, Runnable::run, disk.operations()), wallet, secret, any -> {});
+    List.of(records).forEach(record -> journal.append(Fixtures.APP, record));
+    return journal;
+  }
+
+  private static DataRecord record(String key, int age) {
+    long atMs = hoursAgo(age);
+    return new DataRecord(key, new byte[1], VectorClock.of(Map.of(FORMER, atMs)), atMs, 0);
+  }
+
+  private static long hoursAgo(int hours) {
+    return Fixtures.NOW_MS - hours * HOUR_MS;
+  }
+
+  private boolean isAnySetAside() {
+    return disk.list().stream().anyMatch(name -> name.startsWith("former-"));
+  }
+
+  private List<String> files(Wallet wallet) {
+    String prefix = new JournalIdentity(wallet, OLD.hash()).filePrefix();
+    return disk.list().stream().filter(name -> name.startsWith(prefix)).toList();
+  }
+}

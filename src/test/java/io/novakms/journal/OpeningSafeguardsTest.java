@@ -1,0 +1,414 @@
+package io.novakms.journal;
+
+import static io.novakms.testing.Refusals.assertRefusedAs;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.novakms.crypto.MasterSecret;
+import io.novakms.journal.FoundJournals.Reading;
+import io.novakms.model.KmsException.Kind;
+import io.novakms.model.NotReady;
+import io.novakms.model.Reason;
+import io.novakms.model.SecretHash;
+import io.novakms.secret.TestGenerations;
+import io.novakms.secret.TestSecrets;
+import io.novakms.store.Change;
+import io.novakms.store.DataRecord;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Which journal a tick opens, what it reports, and when the store may write to it. */
+class OpeningSafeguardsTest {
+  private static final MasterSecret OLD = TestGenerations.secret(0);
+  private static final MasterSecret NEW = TestGenerations.secret(1);
+  private static final MasterSecret UNRELATED = TestSecrets.secret(9);
+
+  private final SimulatedDisk disk = new SimulatedDisk();
+  private final WatchedDisk watched = new WatchedDisk(disk);
+  private final Listener listener = new Listener();
+  private RotatingNode node;
+  private int starts;
+
+  @BeforeEach
+  void startWithARecord() {
+    restart();
+    node.open(OLD);
+    node.catchUp();
+    node.put("key", "value");
+  }
+
+  @Test
+  void listenerLearnsOfRecordsAndOfThePositionAtTheStart() {
+    JournalPosition position = node.journal.position().orElseThrow();
+    node.close();
+    assertThat(node.journal.position()).contains(position);
+    restart();
+
+    node.open(OLD);
+
+    assertThat(listener.events).containsExactly("key");
+    assertThat(listener.found)
+        .isEqualTo(
+            new FoundJournals(
+                Reading.COMPLETE,
+                0,
+                List.of(new FoundJournals.Found(Fixtures.WALLET, position, false))));
+    assertThat(node.journal.base()).contains(position);
+    assertThat(node.journal.rewriteState()).isEqualTo(RewriteState.COMPLETE);
+  }
+
+  @Test
+  void olderJournalIsReportedAndRecordsAreTakenOnlyAfterTheConsent() {
+    JournalPosition position = node.journal.position().orElseThrow();
+    restart();
+    node.tick(NEW);
+    assertThat(listener.found).isEqualTo(new FoundJournals(Reading.WITHOUT_OLDER, 1, List.of()));
+    assertRefusesWrites();
+
+    node.journal.readOlderJournal();
+    node.open(NEW);
+
+    assertThat(listener.found.journals())
+        .extracting(FoundJournals.Found::position)
+        .containsExactly(position);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void journalIsUnlockedAndUnusedIfTheListenerFailsOrTheStoreChanges(boolean fails) {
+    restart();
+    listener.next =
+        fails
+            ? () -> {
+              throw new DiskFullException("full", null);
+            }
+            : () -> node.store.switchTo(UNRELATED.hash());
+
+    assertThat(node.tick(OLD)).contains(Reason.JOURNAL_UNUSABLE);
+    assertRefusesWrites();
+    node.open(OLD);
+    assertThat(node.values()).containsOnlyKeys("key");
+  }
+
+  @Test
+  void unexpectedFailureIsReportedWithoutItsTextAndRetried() {
+    restart();
+    watched.before(
+        "list .",
+        () -> {
+          throw new IllegalStateException("foreign text");
+        });
+
+    NotReady refusal = node.journal.missing(OLD, Optional::empty).orElseThrow();
+
+    assertThat(refusal.reason()).isEqualTo(Reason.JOURNAL_UNUSABLE);
+    assertThat(refusal.detail()).doesNotContain("foreign text");
+    node.open(OLD);
+  }
+
+  @Test
+  void damagedJournalIsReadOnlyOnce() {
+    disk.flip(disk.segments().get(0), 0);
+    restart();
+    node.tick(OLD);
+    watched.take("");
+
+    assertThat(node.tick(OLD)).contains(Reason.JOURNAL_UNUSABLE);
+    assertThat(watched.take(".*")).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"closed", "set aside", "replaced"})
+  void journalThatIsGivenUpWhileItIsReadIsNotUsed(String fate) {
+    restart();
+    node.threads.isSlow = true;
+    node.tick(OLD);
+    if (fate.equals("closed")) {
+      node.journal.close();
+    } else {
+      node.journal.setAside(OLD.hash());
+    }
+    if (fate.equals("replaced")) {
+      node.tick(OLD);
+    }
+
+    node.threads.disk.runOne();
+
+    assertThat(node.values()).containsOnlyKeys("key");
+    assertThat(node.incarnations.reported()).isEmpty();
+    assertRefusesWrites();
+  }
+
+  @Test
+  void closeRefusesWritesAtOnceAndEndsTheMaintenance() {
+    node.journal.close();
+
+    assertRefusesWrites();
+    node.pass(1);
+    assertThat(node.threads.delayed).isEmpty();
+    restart();
+    assertThat(node.journal.close()).isCompleted();
+  }
+
+  @Test
+  void journalThatIsBeingSetAsideTakesNoWrite() {
+    node.journal.setAside(OLD.hash());
+    node.threads.isSlow = true;
+    node.tick(OLD);
+
+    assertRefusesWrites();
+  }
+
+  @Test
+  void journalIsSetAsideOnceAndOnlyUnderItsOwnSecret() {
+    node.journal.setAside(OLD.hash());
+    node.open(UNRELATED);
+    assertThat(listener.found.reading()).isEqualTo(Reading.COMPLETE);
+    watched.take("");
+    node.open(OLD);
+    assertThat(listener.found.reading()).isEqualTo(Reading.SET_ASIDE);
+    assertThat(watched.take("sync .|create .*|rename .*"))
+        .map(each -> each.split(" ")[0])
+        .startsWith("rename", "rename", "sync");
+
+    node.open(UNRELATED);
+    node.open(OLD);
+
+    assertThat(listener.found.reading()).isEqualTo(Reading.COMPLETE);
+  }
+
+  @Test
+  void vanishedJournalRefusesWritesUntilItIsWrittenAgainFromMemory() throws IOException {
+    disk.delete(disk.segments().get(0));
+
+    node.pass(1);
+
+    assertRefusesWrites();
+    assertThat(listener.events).containsExactly("key", "vanished");
+    assertThat(node.journal.position()).isEmpty();
+    node.open(OLD);
+    restart();
+    node.open(OLD);
+    assertThat(node.values()).containsOnlyKeys("key");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void storeThatLacksDataSetsNoJournalAsideWhenFilesVanish(boolean isLost) throws IOException {
+    MasterSecret secret = isLost ? OLD : NEW;
+    restart();
+    listener.isLost = isLost;
+    node.areOthersCaughtUp = true;
+    node.open(secret);
+    disk.delete(Collections.max(files(secret)));
+
+    node.pass(1);
+    node.open(secret);
+
+    assertThat(listener.events).contains("vanished");
+    assertThat(disk.list()).noneMatch(name -> name.startsWith("former-"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void filesThatVanishFromAJournalThatWasJustLeftAreIgnored(boolean isClosed) throws IOException {
+    disk.delete(disk.segments().get(1));
+    watched.before("list .", isClosed ? node::close : () -> node.open(UNRELATED));
+
+    node.pass(1);
+
+    assertThat(listener.events).doesNotContain("vanished");
+  }
+
+  @Test
+  void unreadJournalNeedsOtherMembersUntilTheNodeHasCaughtUp() {
+    restart();
+    node.areOthersCaughtUp = true;
+    node.open(NEW);
+    node.areOthersCaughtUp = false;
+    assertThat(node.tick(NEW)).contains(Reason.JOURNAL_NEEDS_CONSENT);
+
+    node.catchUp();
+
+    assertThat(node.tick(NEW)).isEmpty();
+  }
+
+  @Test
+  void incarnationThatCaughtUpEarlierDoesNotReplaceAnUnreadJournal() {
+    // The failed reopening leaves no journal that could be handed over at the rotation.
+    node.journal.setAside(UNRELATED.hash());
+    watched.fail("list .", new IOException());
+    node.tick(OLD);
+    assertThat(node.tick(NEW)).contains(Reason.JOURNAL_NEEDS_CONSENT);
+    node.areOthersCaughtUp = true;
+
+    node.open(NEW);
+
+    assertThat(node.incarnations.hasCaughtUp()).isFalse();
+    assertThat(files(OLD)).isNotEmpty();
+  }
+
+  @Test
+  void emptiedStoreDoesNotReplaceTheOlderJournalOrEndItsIncarnation() {
+    node.store.setAside();
+    node.store.discard(OLD.hash());
+
+    assertThat(node.tick(NEW)).contains(Reason.JOURNAL_NEEDS_CONSENT);
+    restart();
+    node.open(OLD);
+    assertThat(node.incarnations.hasCaughtUp()).isTrue();
+  }
+
+  @Test
+  void reopeningUnderTheSameSecretIsNotARotation() {
+    node.journal.setAside(OLD.hash());
+
+    assertThat(recordsOnDiskBeforeUse(OLD)).hasSize(1);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void recordsAreCopiedBeforeTheGateOpensUnlessTheHandoverIsClean(boolean sealFails) {
+    if (sealFails) {
+      watched.fail("write .*", new IOException());
+    } else {
+      disk.letLocksGo();
+      Journal.open(Fixtures.setup(disk, Runnable::run, 9), Fixtures.WALLET, NEW, any -> {}).close();
+    }
+
+    assertThat(recordsOnDiskBeforeUse(NEW)).hasSize(1);
+  }
+
+  @Test
+  void consentIsUsedOnlyOnce() throws IOException {
+    restart();
+    node.tick(NEW);
+    node.journal.readOlderJournal();
+    node.open(NEW);
+    node.open(UNRELATED);
+    for (String name : files(NEW)) {
+      disk.delete(name);
+    }
+    plantOlderJournal();
+
+    assertThat(node.tick(NEW)).contains(Reason.JOURNAL_NEEDS_CONSENT);
+    assertThat(node.values()).doesNotContainKey("planted");
+  }
+
+  @Test
+  void consentLapsesIfTheRewriteCompletesFirst() {
+    restart();
+    node.areOthersCaughtUp = true;
+    node.open(NEW);
+    node.journal.readOlderJournal();
+    node.catchUp();
+    node.pass(1);
+    plantOlderJournal();
+
+    node.open(NEW);
+
+    assertThat(node.values()).isEmpty();
+  }
+
+  @Test
+  void storeThatIsSetAsideDuringTheRewriteDoesNotCompleteIt() {
+    node.openWithoutRewrite(NEW);
+    node.store.setAside();
+
+    node.pass(1);
+
+    assertThat(node.journal.rewriteState()).isEqualTo(RewriteState.REWRITING);
+    assertThat(files(OLD)).isNotEmpty();
+  }
+
+  @Test
+  void olderJournalIsDeletedDurablyFromItsOldestSegmentOn() throws IOException {
+    List<String> old = files(OLD);
+    String draft = old.get(0) + ".new";
+    disk.create(draft, 1);
+
+    node.open(NEW);
+
+    assertThat(watched.take("delete .*|sync ."))
+        .containsSequence(
+            "delete " + old.get(0),
+            "sync .",
+            "delete " + old.get(1),
+            "sync .",
+            "delete " + draft,
+            "sync .");
+  }
+
+  private List<Change> recordsOnDiskBeforeUse(MasterSecret secret) {
+    List<Change> records = new ArrayList<>();
+    listener.next =
+        () ->
+            Journal.open(
+                Fixtures.setup(disk.copy(), Runnable::run, 9),
+                Fixtures.WALLET,
+                secret,
+                records::add);
+    node.open(secret);
+    return records;
+  }
+
+  private void plantOlderJournal() {
+    disk.letLocksGo();
+    Journal forged =
+        Journal.open(Fixtures.setup(disk, Runnable::run, 9), Fixtures.WALLET, OLD, any -> {});
+    forged.append(Fixtures.APP, Fixtures.value("planted", 1, "value"));
+    forged.close();
+  }
+
+  private void assertRefusesWrites() {
+    assertRefusedAs(
+        Kind.UNAVAILABLE, () -> node.store.put(Fixtures.APP, "refused", new byte[1], 0));
+  }
+
+  private void restart() {
+    disk.processEnds();
+    node = new RotatingNode(watched, Fixtures.WALLET, ++starts);
+    node.journal.reportTo(listener);
+  }
+
+  private List<String> files(MasterSecret secret) {
+    String prefix = new JournalIdentity(Fixtures.WALLET, secret.hash()).filePrefix();
+    return disk.list().stream().filter(name -> name.startsWith(prefix)).toList();
+  }
+
+  private static final class Listener implements JournalListener {
+    final List<String> events = new ArrayList<>();
+    FoundJournals found;
+    WatchedDisk.Event next = () -> {};
+    boolean isLost;
+
+    @Override
+    public void found(SecretHash origin, FoundJournals journals) throws IOException {
+      found = journals;
+      WatchedDisk.Event due = next;
+      next = () -> {};
+      due.happen();
+    }
+
+    @Override
+    public void appending(DataRecord record) {
+      events.add(record.key());
+    }
+
+    @Override
+    public void vanished() {
+      events.add("vanished");
+    }
+
+    @Override
+    public boolean isLost() {
+      return isLost;
+    }
+  }
+}
