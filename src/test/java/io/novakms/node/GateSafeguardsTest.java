@@ -12,7 +12,12 @@ import io.novakms.secret.TestSecrets;
 import io.novakms.secret.VerifiedSecret;
 import io.novakms.sync.SkewedClock;
 import io.novakms.testing.ManualTime;
+import io.novakms.testing.UtcClock;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayDeque;
+import java.util.Optional;
+import java.util.Queue;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -26,7 +31,8 @@ class GateSafeguardsTest {
 
   private final ManualTime time = new ManualTime();
   private final SkewedClock clock = new SkewedClock(time);
-  private final Gate gate = new Gate(clock, time, Duration.ZERO);
+  private final Queue<Runnable> interruptions = new ArrayDeque<>();
+  private final Gate gate = new Gate(new InterruptedClock(), time, Duration.ZERO);
   private final Gate.Control tick = gate.takeControl();
   private Serving basis;
 
@@ -155,6 +161,23 @@ class GateSafeguardsTest {
     assertRefusedAs(Kind.UNAVAILABLE, gate::enterAsLastKnownPeer);
   }
 
+  @Test
+  void drainIsNotLostToAConcurrentTick() {
+    interruptions.add(() -> tick.open(SECRET, nanos(60)));
+
+    gate.drain();
+
+    assertClosed(gate, Reason.DRAINED);
+  }
+
+  @Test
+  void pauseBeforeTheWallClockIsReadIsNoStepOfThatClock() {
+    interruptions.add(() -> advanceTo(20));
+    interruptions.add(() -> advanceTo(40));
+
+    assertOpen(gate);
+  }
+
   private void confirmUntil(long second) {
     gate.extend(basis, nanos(second), nanos(100));
   }
@@ -165,5 +188,14 @@ class GateSafeguardsTest {
 
   private static long nanos(long second) {
     return Duration.ofSeconds(second).toNanos();
+  }
+
+  /** Runs the next interruption before it is read, as another thread could. */
+  private final class InterruptedClock extends UtcClock {
+    @Override
+    public Instant instant() {
+      Optional.ofNullable(interruptions.poll()).ifPresent(Runnable::run);
+      return clock.instant();
+    }
   }
 }

@@ -8,15 +8,21 @@ import static io.novakms.node.TrustMachine.OTHER_ORIGIN;
 import static io.novakms.node.TrustMachine.SELF;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.novakms.crypto.MasterSecret;
 import io.novakms.journal.FoundJournals.Reading;
+import io.novakms.model.SecretHash;
 import io.novakms.quorum.ChainPosition;
 import io.novakms.quorum.MembershipLog;
 import io.novakms.quorum.Roster;
+import io.novakms.secret.TestSecrets;
+import io.novakms.tee.SealedSecrets;
 import io.novakms.testing.LogLines;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -180,6 +186,30 @@ class JournalNotesSafeguardsTest {
     assertThat(node.find(Reading.COMPLETE).mayVouch()).isTrue();
   }
 
+  @Test
+  void secretThatStandsInForAMissingNoteIsWiped() throws IOException {
+    MasterSecret secret = TestSecrets.secret(1);
+    node.secrets = new WithLatest(node.secrets, secret);
+
+    node.startUnder(secret.hash());
+
+    assertThat(secret.isDestroyed()).isTrue();
+    assertThat(node.find(Reading.COMPLETE).owesJournal()).isTrue();
+  }
+
+  @Test
+  void upgradedNodeWithoutADataDirectoryOwesNoJournalWhenItGetsOne() throws IOException {
+    MasterSecret secret = TestSecrets.secret(1);
+    node.secrets = new WithLatest(node.secrets, secret);
+    node.keepsJournal = false;
+    node.boot();
+
+    node.keepsJournal = true;
+    node.startUnder(secret.hash());
+
+    assertThat(node.find(Reading.COMPLETE).owesJournal()).isFalse();
+  }
+
   private void loseJournal() throws IOException {
     node.serve();
     node.trust.keep(SETTLED);
@@ -188,5 +218,48 @@ class JournalNotesSafeguardsTest {
 
   private static void edit(Path file, String pattern, String replacement) throws IOException {
     Files.writeString(file, Files.readString(file).replaceAll(pattern, replacement));
+  }
+
+  /** The files of a node that has served {@code secret}. */
+  private record WithLatest(SealedSecrets files, MasterSecret secret) implements SealedSecrets {
+    @Override
+    public Optional<MasterSecret> latest() {
+      return Optional.of(secret);
+    }
+
+    @Override
+    public Optional<MasterSecret> find(SecretHash hash) {
+      return files.find(hash);
+    }
+
+    @Override
+    public void keep(MasterSecret next) {
+      files.keep(next);
+    }
+
+    @Override
+    public Optional<MasterSecret> successorOf(SecretHash hash) {
+      return files.successorOf(hash);
+    }
+
+    @Override
+    public List<Candidate> candidates() {
+      return files.candidates();
+    }
+
+    @Override
+    public void keepCandidates(List<Candidate> candidates) {
+      files.keepCandidates(candidates);
+    }
+
+    @Override
+    public Optional<String> journalNote() throws IOException {
+      return files.journalNote();
+    }
+
+    @Override
+    public void keepJournalNote(String line) throws IOException {
+      files.keepJournalNote(line);
+    }
   }
 }

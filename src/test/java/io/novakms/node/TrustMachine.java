@@ -14,6 +14,7 @@ import io.novakms.secret.TestSecrets;
 import io.novakms.store.DataRecord;
 import io.novakms.store.VectorClock;
 import io.novakms.tee.SealedSecretFile;
+import io.novakms.tee.SealedSecrets;
 import io.novakms.testing.FakeTee;
 import io.novakms.testing.ManualTime;
 import io.novakms.testing.Members;
@@ -44,9 +45,9 @@ final class TrustMachine {
   final Path data;
   final Path journalNote;
   final Path trustNote;
-  private final Path keystore;
 
   // The settings of the next process.
+  SealedSecrets secrets;
   Wallet wallet = SELF;
   boolean keepsJournal = true;
   boolean inEnclave;
@@ -59,7 +60,7 @@ final class TrustMachine {
 
   TrustMachine(Path directory) throws IOException {
     data = Files.createDirectory(directory.resolve("data"));
-    keystore = directory.resolve("keys.p12");
+    secrets = new SealedSecretFile(directory.resolve("keys.p12"), "password");
     journalNote = directory.resolve("keys.p12.journal");
     trustNote = directory.resolve("keys.p12.trust");
   }
@@ -73,7 +74,7 @@ final class TrustMachine {
     time.advance(Duration.ofMinutes(1));
     FakeTee tee = new FakeTee(wallet, Members.KEY);
     if (!inEnclave) {
-      tee.sealedSecrets = Optional.of(new SealedSecretFile(keystore, "password"));
+      tee.sealedSecrets = Optional.of(secrets);
     }
     Optional<Disk> disk = keepsJournal ? Optional.of(new FileDisk(data)) : Optional.empty();
     incarnations = new KnownIncarnations(tee::wallet, () -> new UUID(0, 0), any -> false, time);

@@ -250,6 +250,23 @@ class CatchUpSafeguardsTest {
     assertThat(isCaughtUp()).isFalse();
   }
 
+  @Test
+  void catchingUpIsRecordedWithoutAFurtherCall() {
+    catchUp.begin(OTHER, true, true);
+    assertThat(incarnations.hasCaughtUp()).isTrue();
+
+    incarnations.end();
+    startBeside(B);
+    catchUp.lost(List.of(B));
+    assertThat(incarnations.hasCaughtUp()).isTrue();
+
+    incarnations.end();
+    startBeside(B, C);
+    merge(B, true);
+    catchUp.know(new Members(Set.of(B), Set.of()));
+    assertThat(incarnations.hasCaughtUp()).isTrue();
+  }
+
   private boolean isCaughtUp() {
     return catchUp.status().isCaughtUp();
   }

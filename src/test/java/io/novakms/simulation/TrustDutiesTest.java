@@ -5,15 +5,22 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.novakms.journal.FoundJournals;
+import io.novakms.journal.JournalPosition;
 import io.novakms.message.MembershipJson;
 import io.novakms.model.Reason;
 import io.novakms.quorum.ChainPosition;
 import io.novakms.quorum.MembershipLog;
 import io.novakms.quorum.Roster;
+import io.novakms.secret.TestSecrets;
+import io.novakms.trust.Directory;
 import io.novakms.trust.JournalNote;
+import io.novakms.trust.TrustEvent;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -24,10 +31,9 @@ import org.junit.jupiter.params.provider.CsvSource;
 class TrustDutiesTest {
   private static final Duration TICK = Duration.ofSeconds(5);
 
-  private final ChangingCluster cluster =
-      new ChangingCluster(77, 1, Map.of("KMS_DATA_DIR", "/data"));
-  private final Machine node = cluster.machines().get(0);
-  private final Keystore files = Keystore.of(node);
+  private ChangingCluster cluster;
+  private Machine node;
+  private Keystore files;
 
   @AfterEach
   void end() {
@@ -35,7 +41,8 @@ class TrustDutiesTest {
   }
 
   @Test
-  void journalIsNotedBeforeTheGateFirstOpens() {
+  void journalIsNotedByTheFirstTickThatServes() {
+    create("accept");
     node.kill();
     node.disk().removeAll();
 
@@ -46,6 +53,7 @@ class TrustDutiesTest {
 
   @Test
   void journalOfAnAcceptedEmptyStartIsNotedInTheTickThatOpensTheGate() {
+    create("accept");
     node.kill();
     node.disk().removeAll();
     files.keepJournalNote(JournalNote.NONE);
@@ -60,6 +68,7 @@ class TrustDutiesTest {
   @CsvSource({"-1, true", "590, true", "660, false"})
   void notedMembershipIsRestoredUnlessItsBlockIsFarInTheFuture(long seconds, boolean isRestored)
       throws IOException {
+    create("accept");
     node.kill();
     ChainPosition block = new ChainPosition(node.clock().instant().getEpochSecond() + seconds, 1);
     Roster noted = new Roster(Set.of(node.wallet(), wallet(2), wallet(3)), block);
@@ -73,6 +82,40 @@ class TrustDutiesTest {
         .isEqualTo(isRestored);
     assertThat(files.trustNote().orElseThrow().contains(wallet(2).address())).isEqualTo(isRestored);
     assertThat(cluster.isSettled()).isEqualTo(!isRestored);
+  }
+
+  @Test
+  void positionOfTheFormerSecretsJournalIsNotNotedForAnotherSecret() {
+    create("accept");
+    Optional<String> before = files.journalNote();
+    FoundJournals.Found own =
+        new FoundJournals.Found(node.wallet(), new JournalPosition(7, 0, 1, 0), false);
+    FoundJournals found = new FoundJournals(FoundJournals.Reading.COMPLETE, 0, List.of(own));
+    node.node().trustDuties().begin(TestSecrets.verified(9));
+    node.node().trust().apply(new TrustEvent.Read(new Directory(found, Set.of(), 8)));
+
+    node.node().trustDuties().note();
+
+    assertThat(files.journalNote()).isEqualTo(before);
+  }
+
+  @Test
+  void emptyStartThatNeedsConsentIsReportedAsALoss() {
+    create("ask");
+    node.kill();
+    node.disk().removeAll();
+    files.keepJournalNote(JournalNote.NONE);
+
+    start();
+
+    assertThat(node.isClosedFor(Reason.JOURNAL_LOST)).isTrue();
+  }
+
+  private void create(String emptyStart) {
+    cluster =
+        new ChangingCluster(77, 1, Map.of("KMS_DATA_DIR", "/data", "KMS_EMPTY_START", emptyStart));
+    node = cluster.machines().get(0);
+    files = Keystore.of(node);
   }
 
   private void start() {

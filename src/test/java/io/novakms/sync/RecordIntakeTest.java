@@ -75,6 +75,30 @@ class RecordIntakeTest {
         .hasMessageStartingWith("the record is refused: ");
   }
 
+  @Test
+  void singleRecordFromTheFutureIsRefused() {
+    RecordIntake intake = intake(Replica.ALL_APPS, () -> {});
+    JsonNode record = StoredRecord.toJson(sender.put("d", "4"));
+    receiver.clock.offset(Replica.SKEW.minusSeconds(1).negated());
+    assertThat(intake.read(Replica.SECRET, APP, record).key()).isEqualTo("d");
+
+    receiver.clock.offset(Replica.SKEW.plusSeconds(1).negated());
+
+    assertThatThrownBy(() -> intake.read(Replica.SECRET, APP, record))
+        .hasMessageContaining("future_timestamp");
+  }
+
+  @Test
+  void onlyAppsWithARejectedRecordAreReportedAsIncomplete() {
+    RecordIntake intake =
+        intake(
+            (apps, member) -> Map.of(APP, Standing.UNKNOWN, AppId.of(8), Standing.REGISTERED),
+            () -> {});
+    RecordData data = RecordData.of(Replica.changes(sender.store));
+
+    assertThat(intake.takeByApp(Replica.SECRET, data, sender.wallet)).containsExactly(APP);
+  }
+
   private RecordIntake intake(RecordIntake.Apps apps, Runnable durable) {
     return new RecordIntake(
         receiver.store, Replica.VALUES, Replica.LIMITS, receiver.clock, apps, durable);

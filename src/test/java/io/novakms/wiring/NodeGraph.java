@@ -24,6 +24,7 @@ import io.novakms.node.Heartbeat;
 import io.novakms.node.Maintenance;
 import io.novakms.node.NodeObserver;
 import io.novakms.node.StoreTrust;
+import io.novakms.node.TrustDuties;
 import io.novakms.node.WarmUp;
 import io.novakms.peer.PeerCache;
 import io.novakms.peer.PeerHealthMonitor;
@@ -89,6 +90,10 @@ public final class NodeGraph implements AutoCloseable {
 
   public StoreTrust trust() {
     return bean(StoreTrust.class);
+  }
+
+  public TrustDuties trustDuties() {
+    return bean(OpeningGraph.class).trustDuties;
   }
 
   public Clock clock() {
