@@ -123,7 +123,6 @@ public final class SealedSecretFile implements SealedSecrets {
   @Override
   public void keepJournalNote(String line) throws IOException {
     note.write(line);
-    file.syncDirectory();
   }
 
   @Override
@@ -134,7 +133,6 @@ public final class SealedSecretFile implements SealedSecrets {
   @Override
   public void keepTrustNote(String line) throws IOException {
     trustNote.write(line);
-    file.syncDirectory();
   }
 
   private Optional<MasterSecret> read(
