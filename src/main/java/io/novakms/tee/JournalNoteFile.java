@@ -23,6 +23,10 @@ final class JournalNoteFile {
     try (InputStream in = Files.newInputStream(path)) {
       return Optional.of(new String(in.readNBytes(MAX_BYTES), StandardCharsets.US_ASCII).strip());
     } catch (NoSuchFileException e) {
+      // A link to a missing volume is not an absent file.
+      if (Files.isSymbolicLink(path)) {
+        throw e;
+      }
       return Optional.empty();
     }
   }

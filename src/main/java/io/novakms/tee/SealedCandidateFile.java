@@ -5,6 +5,7 @@ import io.novakms.crypto.MasterSecret;
 import io.novakms.tee.SealedSecrets.Candidate;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -34,7 +35,8 @@ final class SealedCandidateFile {
 
   /** See {@link SealedSecrets#candidates}. */
   List<Candidate> read() {
-    if (Files.notExists(file.path())) {
+    // A link to a missing volume is not an absent file.
+    if (Files.notExists(file.path(), LinkOption.NOFOLLOW_LINKS)) {
       return List.of();
     }
     Map<String, byte[]> entries = load();

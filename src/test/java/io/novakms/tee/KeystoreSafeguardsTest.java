@@ -1,0 +1,161 @@
+package io.novakms.tee;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIOException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.novakms.crypto.CryptoProviders;
+import io.novakms.crypto.MasterSecret;
+import io.novakms.secret.TestSecrets;
+import io.novakms.tee.SealedSecrets.Candidate;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import jdk.jfr.Recording;
+import jdk.jfr.consumer.RecordingFile;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The keystore and the files beside it are durable, and are never read in part. */
+class KeystoreSafeguardsTest {
+  private static final String PASSWORD = "correct horse";
+
+  private final MasterSecret secret = TestSecrets.secret(1);
+
+  @TempDir private Path directory;
+
+  @Test
+  @DisabledOnOs(OS.WINDOWS)
+  void linkToAMissingVolumeIsNotAnAbsentSecretOrCandidate() throws IOException {
+    assertThat(files().latest()).isEmpty();
+    assertThat(files().candidates()).isEmpty();
+
+    linkToMissingVolume(".secrets", ".candidates.secrets");
+
+    assertThatThrownBy(files()::latest).isInstanceOf(TeeException.class);
+    assertThatThrownBy(files()::candidates).isInstanceOf(TeeException.class);
+    assertThatThrownBy(() -> files().keepCandidates(List.of())).isInstanceOf(TeeException.class);
+    assertThat(path(".candidates.secrets")).isSymbolicLink();
+  }
+
+  @Test
+  @DisabledOnOs(OS.WINDOWS)
+  void linkToAMissingVolumeIsNotAnAbsentNote() throws IOException {
+    assertThat(files().journalNote()).isEmpty();
+    assertThat(files().trustNote()).isEmpty();
+
+    linkToMissingVolume(".journal", ".trust");
+
+    assertThatIOException().isThrownBy(files()::journalNote);
+    assertThatIOException().isThrownBy(files()::trustNote);
+  }
+
+  @Test
+  void notesSurviveARestart() throws IOException {
+    files().keepJournalNote("journal");
+    files().keepTrustNote("trust");
+
+    assertThat(files().journalNote()).contains("journal");
+    assertThat(files().trustNote()).contains("trust");
+  }
+
+  @Test
+  @DisabledOnOs(OS.WINDOWS)
+  void notesAndTheDeletionOfCandidatesEachSyncTheDirectory() throws IOException {
+    files().keepCandidates(List.of(new Candidate(secret, new byte[0])));
+    Path events = directory.resolve("events.jfr");
+
+    try (Recording recording = new Recording()) {
+      recording.enable("jdk.FileForce").withoutThreshold();
+      recording.start();
+      files().keepJournalNote("journal");
+      files().keepTrustNote("trust");
+      files().keepCandidates(List.of());
+      recording.dump(events);
+    }
+
+    assertThat(RecordingFile.readAllEvents(events))
+        .filteredOn(event -> directory.toString().equals(event.getString("path")))
+        .hasSize(3);
+  }
+
+  @Test
+  void secretThatIsServedAgainPushesNoOtherOut() {
+    files().keep(secret);
+    for (int served : List.of(2, 3, 2, 3)) {
+      files().keep(TestSecrets.secret(served));
+    }
+
+    assertThat(files().find(secret.hash())).contains(secret);
+  }
+
+  @Test
+  void secretIsStoredAlthoughItsDirectoryIsGone() {
+    SealedSecretFile file = new SealedSecretFile(directory.resolve("gone/keys.p12"), PASSWORD);
+
+    file.keep(secret);
+
+    assertThat(file.latest()).contains(secret);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"secret-0", "state-0"})
+  void candidateWithoutAnEntryIsDamaged(String entry) throws IOException {
+    files().keepCandidates(List.of(new Candidate(secret, new byte[0])));
+    assertThat(files().candidates()).hasSize(1);
+
+    removeEntry(path(".candidates.secrets"), entry);
+
+    assertThatThrownBy(files()::candidates).hasMessageContaining("the file is damaged");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"wallet", "envelope"})
+  void keystoreWithoutOneKeyIsDamaged(String entry) throws IOException {
+    KeystoreFile keystore = new KeystoreFile(path(""), PASSWORD, CryptoProviders.available());
+    keystore.loadOrCreate();
+
+    removeEntry(path(""), entry);
+
+    assertThatThrownBy(keystore::loadOrCreate).hasMessageContaining("the file is damaged");
+  }
+
+  /** The callers' arrays are private, so only the file's own class can show this. */
+  @Test
+  void writtenKeysAreWiped() throws IOException {
+    byte[] key = {1, 2, 3};
+    Pkcs12 file = new Pkcs12(path(""), PASSWORD, "");
+
+    file.create(Map.of("key", key));
+
+    assertThat(key).containsOnly(0);
+    assertThat(file.load().get("key")).containsExactly(1, 2, 3);
+  }
+
+  private void linkToMissingVolume(String... suffixes) throws IOException {
+    for (String suffix : suffixes) {
+      Files.createSymbolicLink(path(suffix), directory.resolve("unmounted/keys.p12" + suffix));
+    }
+  }
+
+  private static void removeEntry(Path path, String entry) throws IOException {
+    Pkcs12 file = new Pkcs12(path, PASSWORD, "");
+    Map<String, byte[]> entries = file.load();
+    entries.remove(entry);
+    file.write(entries);
+  }
+
+  private SealedSecretFile files() {
+    return new SealedSecretFile(path(""), PASSWORD);
+  }
+
+  private Path path(String suffix) {
+    return directory.resolve("keys.p12" + suffix);
+  }
+}
