@@ -1,0 +1,106 @@
+package io.novakms.crypto;
+
+import static io.novakms.crypto.Providers.filled;
+import static io.novakms.testing.Refusals.assertRefusedAs;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.novakms.model.AppId;
+import io.novakms.model.KmsException.Kind;
+import io.novakms.model.PolicyHash;
+import java.security.PrivateKey;
+import org.junit.jupiter.api.Test;
+
+/** Secrets are bound to their purpose, and their copies do not outlive their use. */
+class SecretSafeguardsTest {
+  private static final byte[] CONTEXT = {1, 2, 3};
+
+  private final MasterSecret secret = MasterSecret.of(filled(5));
+  private final SecretShare share = SecretShare.of(1, filled(7));
+  private final WatchedProvider watched = new WatchedProvider();
+
+  @Test
+  void handoverWipesPlaintextsSharedSecretsAndTheSingleUseKey() {
+    SecretSealing sealing = new SecretSealing(watched.libraries());
+    P384KeyPair receiver = sealing.requestKeys();
+
+    MasterSecret opened = sealing.open(receiver, sealing.seal(receiver.publicKey(), secret));
+
+    assertThat(InsecureSecretAccess.bytes(opened)).isEqualTo(filled(5));
+    assertOnlyTheReceiversKeyRemains();
+  }
+
+  @Test
+  void transferOfAShareWipesPlaintextsSharedSecretsAndTheSingleUseKey() {
+    SecretSealing sealing = new SecretSealing(watched.libraries());
+    P384KeyPair receiver = sealing.requestKeys();
+
+    SecretShare opened =
+        sealing.open(receiver, CONTEXT, 1, sealing.seal(receiver.publicKey(), CONTEXT, share));
+
+    assertThat(InsecureSecretAccess.bytes(opened)).isEqualTo(filled(7));
+    assertOnlyTheReceiversKeyRemains();
+  }
+
+  @Test
+  void sealedSecretOpensOnlyInItsContext() {
+    SecretSealing sealing = new SecretSealing(CryptoProviders.available());
+    P384KeyPair receiver = sealing.requestKeys();
+    SealedSecret sealed = sealing.seal(receiver.publicKey(), secret, new byte[12], CONTEXT);
+
+    assertThat(sealing.open(receiver, CONTEXT, sealed)).isEqualTo(secret);
+    assertThatThrownBy(() -> sealing.open(receiver, new byte[] {1, 2, 4}, sealed))
+        .isInstanceOf(DecryptionException.class);
+  }
+
+  @Test
+  void sealedSecretDoesNotOpenAsAShare() {
+    SecretSealing sealing = new SecretSealing(CryptoProviders.available());
+    P384KeyPair receiver = sealing.requestKeys();
+    SealedSecret sealed = sealing.seal(receiver.publicKey(), secret);
+
+    assertThat(sealing.open(receiver, sealed)).isEqualTo(secret);
+    assertThatThrownBy(() -> sealing.open(receiver, SecretSealing.SECRET_INFO, 1, sealed))
+        .isInstanceOf(DecryptionException.class);
+  }
+
+  @Test
+  void rotationWipesTheCallersRandomBytes() {
+    byte[] fresh = filled(6);
+
+    MasterSecret rotated = secret.rotated(fresh);
+
+    assertThat(InsecureSecretAccess.bytes(rotated)).endsWith(filled(6));
+    assertThat(fresh).containsOnly(0);
+  }
+
+  @Test
+  void onlyARotatedSecretHasAPredecessor() {
+    MasterSecret rotated = secret.rotated(filled(6));
+
+    assertThat(rotated.beforeRotation()).contains(secret);
+    assertThat(rotated.firstHash()).isEqualTo(secret.firstHash()).isEqualTo(secret.hash());
+    assertThat(secret.beforeRotation()).isEmpty();
+    assertThat(secret.continues(secret.hash())).isTrue();
+  }
+
+  /** Anyone could compute a key that was derived from the zeros. */
+  @Test
+  void destroyedSecretDerivesNoKeyForAPolicy() {
+    PolicyHash policy = new PolicyHash("ab".repeat(32));
+    KeyDerivation keys = secret.keys();
+    assertThat(keys.derive(AppId.of(1), policy, "disk", "", 32)).hasSize(32);
+
+    secret.destroy();
+
+    assertRefusedAs(Kind.UNAVAILABLE, () -> keys.derive(AppId.of(1), policy, "disk", "", 32));
+  }
+
+  private void assertOnlyTheReceiversKeyRemains() {
+    assertThat(watched.plaintexts).containsExactly(new byte[32], new byte[32]);
+    assertThat(watched.sharedSecrets).containsExactly(new byte[48], new byte[48]);
+    assertThat(watched.privateKeys)
+        .extracting(PrivateKey::isDestroyed)
+        .containsExactly(false, true);
+  }
+}

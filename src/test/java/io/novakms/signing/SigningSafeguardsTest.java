@@ -1,0 +1,103 @@
+package io.novakms.signing;
+
+import static io.novakms.testing.Refusals.assertRefusedAs;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.novakms.crypto.StrictJson;
+import io.novakms.model.KmsException.Kind;
+import java.util.Collections;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/**
+ * Ambiguous or oversized input that only one check refuses. In the JSON texts, {@code '} stands for
+ * a quotation mark and {@code @} for an address.
+ */
+class SigningSafeguardsTest {
+  private static final String AUTHORIZATION = "{'chainId':1,'address':@,'nonce':0,'r':1,'s':2,%s}";
+
+  /** The entries are also malformed, which would be the error if they were read. */
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "access_list | [%s]",
+        "access_list | [{'address':@,'storage_keys':[%s]}]",
+        "authorization_list | [%s]"
+      })
+  void listThatCannotFitIsRefusedUnread(String name, String list) {
+    String members = "'to':@,'" + name + "':" + list;
+
+    assertRefusedAs(Kind.BAD_REQUEST, () -> transaction(members.formatted(copies(6_500, "0"))));
+    assertRefusedAs(Kind.TOO_LARGE, () -> transaction(members.formatted(copies(6_600, "0"))));
+  }
+
+  @Test
+  void longListThatFitsIsAccepted() {
+    String entries = copies(1_000, AUTHORIZATION.formatted("'v':27"));
+
+    assertThat(transaction("'to':@,'authorization_list':[" + entries + "]").type())
+        .isEqualTo(TransactionType.EIP7702);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"0", "false", "[]", "'0x0'"})
+  void malformedRecipientDoesNotCreateAContract(String to) {
+    assertThat(transaction("'data':'0x60','to':'0x'").to()).isEmpty();
+
+    assertRefusedAs(Kind.BAD_REQUEST, () -> transaction("'data':'0x60','to':" + to));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"'v':26", "'v':29", "'v':27,'yParity':1", "'yParity':2"})
+  void authorizationWithAnInvalidParityIsRefused(String parity) {
+    String members = "'to':@,'authorization_list':[" + AUTHORIZATION + "]";
+    assertThat(transaction(members.formatted("'v':27,'yParity':0")).input())
+        .isEqualTo(transaction(members.formatted("'v':0")).input());
+
+    assertRefusedAs(Kind.BAD_REQUEST, () -> transaction(members.formatted(parity)));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"'chainId':2", "'gasLimit':2"})
+  void equalDataAndInputExcuseNoOtherRepeatedField(String repeated) {
+    String members = "'to':@,'data':'0x60','input':'0x60'";
+    assertThat(transaction(members).data()).containsExactly(0x60);
+
+    assertRefusedAs(Kind.BAD_REQUEST, () -> transaction(members + "," + repeated));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"{'A':'bool x'}", "{'A':{}}", "{'B':[]}"})
+  void primaryTypeWithoutAListOfMembersIsRefused(String types) {
+    assertThat(typedData("{'A':[]}").encodedType()).isEqualTo("A()");
+
+    assertRefusedAs(Kind.BAD_REQUEST, () -> typedData(types));
+  }
+
+  @Test
+  void recursiveTypeIsEncodedOnce() {
+    assertThat(typedData("{'A':[{'name':'x','type':'A[]'}]}").encodedType()).isEqualTo("A(A[] x)");
+  }
+
+  private static TypedData typedData(String types) {
+    return TypedData.parse(
+        json("{'types':" + types + ",'primaryType':'A','domain':{},'message':{'x':[]}}"));
+  }
+
+  private static EthereumTransaction transaction(String members) {
+    String required = "'chain_id':1,'nonce':0,'gas':1,'maxFeePerGas':1,'maxPriorityFeePerGas':1";
+    return EthereumTransaction.parse(json("{" + required + "," + members + "}"));
+  }
+
+  private static String copies(int count, String element) {
+    return String.join(",", Collections.nCopies(count, element));
+  }
+
+  private static JsonNode json(String text) {
+    return StrictJson.value(text.replace("@", "'0x" + "ab".repeat(20) + "'").replace('\'', '"'));
+  }
+}
