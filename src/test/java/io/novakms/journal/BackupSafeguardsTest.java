@@ -10,6 +10,7 @@ import io.novakms.crypto.MasterSecret;
 import io.novakms.model.AppId;
 import io.novakms.model.KmsException.Kind;
 import io.novakms.secret.TestGenerations;
+import io.novakms.store.Change;
 import io.novakms.store.DataRecord;
 import io.novakms.store.DataStore;
 import io.novakms.store.StoreLimits;
@@ -303,6 +304,26 @@ class BackupSafeguardsTest {
     merge(APP, Fixtures.value("a/2", 1, "x".repeat(QUOTA / 2)));
 
     assertRefusedAs(Kind.CONFLICT, () -> upload(download(), selecting()));
+  }
+
+  @Test
+  void recordThatIsLargerThanTheWriteBufferIsBackedUp() {
+    merge(APP, Fixtures.value("large", 1, "x".repeat(1 << 20)));
+    String transfer = transfers.beginDownload(source());
+
+    assertThat(transfers.download(OLD, transfer, 0).records()).isEqualTo(2);
+  }
+
+  @Test
+  void selectionHasOnlyTheLastRecordOfAKeyThatChangedDuringTheBackup() throws IOException {
+    FileWindow bytes = new FileWindow();
+    BackupFile file = backups.create("backup", bytes, source());
+    file.add(new Change(APP, Fixtures.value("a/1", 1, "x".repeat(QUOTA / 2))));
+    file.add(new Change(APP, Fixtures.value("a/1", 2, "x".repeat(QUOTA / 2))));
+    file.add(new Change(APP, Fixtures.tombstone("a/1", 3)));
+    file.seal();
+
+    assertThat(upload(bytes.first(Integer.MAX_VALUE), selecting()).selected()).isEmpty();
   }
 
   private static BackupUse selecting() {

@@ -1,13 +1,17 @@
 package io.novakms.journal;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.novakms.testing.Jvm;
 import java.io.IOException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Instant;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -55,5 +59,31 @@ class DurableFilesTest {
         .hasMessage("disk full");
 
     assertThat(directory).isEmptyDirectory();
+  }
+
+  @Test
+  void anotherProcessLeavesADraftThatIsBeingWritten() throws IOException {
+    Path file = directory.resolve("note");
+    Files.write(directory.resolve("nova-kms1.part"), OLD);
+
+    DurableFiles.createOnAnyVolume(
+        file,
+        draft -> {
+          draft.write(NEW);
+          assertThatCode(() -> Jvm.output(List.of(), CleanerMain.class, directory))
+              .doesNotThrowAnyException();
+          return null;
+        });
+
+    assertThat(directory.toFile().list()).containsExactly("note");
+  }
+
+  /** A process that deletes the abandoned drafts of a directory. */
+  static final class CleanerMain {
+    private CleanerMain() {}
+
+    public static void main(String[] args) {
+      DurableFiles.deleteAbandonedDrafts(Path.of(args[0]), Instant.MAX);
+    }
   }
 }

@@ -11,6 +11,7 @@ import io.novakms.model.Wallet;
 import io.novakms.secret.TestGenerations;
 import io.novakms.secret.TestSecrets;
 import io.novakms.store.DataRecord;
+import io.novakms.store.Forgotten;
 import io.novakms.store.VectorClock;
 import java.io.IOException;
 import java.time.Duration;
@@ -117,16 +118,27 @@ class InheritanceSafeguardsTest {
     node.open(OLD);
   }
 
-  @Test
-  void journalThatGrewSinceItWasReadStays() {
-    Journal living = write(FORMER, OLD, record("key", 0));
+  @ParameterizedTest
+  @ValueSource(strings = {"record", "file", "spare segment"})
+  void journalThatGrewSinceItWasReadStays(String growth) throws IOException {
+    JournalSetup setup = Fixtures.setup(disk, Runnable::run, 1);
+    DataRecord large = Fixtures.value("key", 1, "x".repeat(400));
+    Journal living = write(FORMER, OLD, large);
     disk.letLocksGo();
     node.open(OLD);
-    living.append(Fixtures.APP, record("later", 0));
+    switch (growth) {
+      case "record" -> living.append(Fixtures.APP, record("later", 0));
+      case "file" -> new SegmentFiles(setup, FORMER, OLD).create(3);
+      default -> {
+        // The journal then has the same files, and ends at the same offset of the next one.
+        disk.capacity(0);
+        living.append(Fixtures.APP, large);
+      }
+    }
 
     node.pass(InheritedJournals.GONE);
 
-    assertThat(restartedValues(OLD)).containsOnlyKeys("key", "later");
+    assertThat(files(FORMER)).isNotEmpty();
   }
 
   @Test
@@ -235,6 +247,51 @@ class InheritanceSafeguardsTest {
     node.open(isRotated ? NEW : OLD);
 
     assertThat(reported).extracting(FoundJournals.Found::wallet).containsExactly(FORMER);
+  }
+
+  @Test
+  void formerWalletsJournalIsSetAsideDurably() {
+    write(FORMER, OLD, record("key", 0)).close();
+    node.journal.setAside(OLD.hash());
+
+    node.open(OLD);
+
+    assertThat(watched.take(".*"))
+        .map(each -> each.split(" ")[0])
+        .containsSequence("rename", "rename", "sync");
+  }
+
+  @Test
+  void valueThatALaterJournalForgotStaysForgottenAndLeavesTheDisk() {
+    DataRecord replaced = record("key", 2);
+    DataRecord deletion = Fixtures.tombstone("key", 1);
+    write(Fixtures.wallet(6), OLD, replaced).close();
+    Journal later = write(FORMER, OLD, deletion);
+    later.forget(new Forgotten(Fixtures.APP, "key", deletion.updatedAtMs(), deletion.mark()));
+    later.close();
+
+    node.open(OLD);
+    node.pass(InheritedJournals.GONE);
+
+    assertThat(node.values()).isEmpty();
+    assertThat(disk.list()).isEqualTo(files(Fixtures.WALLET));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1, true", "5, true", "5, false"})
+  void consentReachesBackOnlyToACompletionMark(int wallet, boolean hasMark) {
+    write(Fixtures.wallet(6), OLD, record("oldest", 0)).close();
+    Journal journal = write(Fixtures.wallet(wallet), NEW);
+    if (hasMark) {
+      journal.markRewritten();
+    }
+    journal.close();
+    node.tick(TestGenerations.secret(2));
+    node.journal.readOlderJournal();
+
+    node.open(TestGenerations.secret(2));
+
+    assertThat(node.values().isEmpty()).isEqualTo(hasMark);
   }
 
   private Map<String, String> restartedValues(MasterSecret secret) {

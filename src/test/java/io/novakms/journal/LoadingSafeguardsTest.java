@@ -5,8 +5,12 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.novakms.journal.JournalException.Problem;
+import io.novakms.store.DataRecord;
+import io.novakms.store.LedgerKeys;
+import io.novakms.store.VectorClock;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
@@ -180,6 +184,8 @@ class LoadingSafeguardsTest {
     "ENTRY, 0, 2",
     "ENTRY, 1, 2",
     "ENTRY, 20, -1",
+    "ENTRY, 52, -1",
+    "ENTRY, 52, 127",
     "INCARNATION, 0, 2",
     "INCARNATION, 1, 2",
     "INCARNATION, 9, 0",
@@ -267,13 +273,78 @@ class LoadingSafeguardsTest {
         .startsWith("sync .", "delete " + first, "sync .");
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void laterStartsKnowWhetherATailWasCut(boolean isTorn) {
+    if (isTorn) {
+      disk.flip(last, Fixtures.endOf(disk.content(last)) - 1);
+    }
+    open().close();
+
+    assertThat(open().isWhole()).isNotEqualTo(isTorn);
+  }
+
+  @Test
+  void journalThatEndsWithAFullSegmentOpensRepeatedly() {
+    eraseFromFrame(last, 0);
+    open().close();
+
+    assertThat(open().isWhole()).isTrue();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void interruptedRepairIsFinishedWithoutASpareSegment(boolean isTruncated) throws IOException {
+    disk.flip(last, Fixtures.endOf(disk.content(last)) - 1);
+    disk.delete(unused);
+    WatchedDisk.Event failSync =
+        () -> watched.fail(isTruncated ? "sync ." : "sync " + last, new IOException());
+    watched.before("sync " + last, failSync);
+    assertRefused(Problem.UNREADABLE);
+
+    assertThat(open().status().loadedRecords()).isEqualTo(RECORDS - 1);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"forgotten", "budget ledger"})
+  void tombstoneThatResemblesACoverIsAnOrdinaryRecord(String key) {
+    Journal journal = open();
+    journal.append(Fixtures.APP, DataRecord.tombstone(key, VectorClock.EMPTY, 0));
+    journal.close();
+
+    assertThat(open().status().loadedRecords()).isEqualTo(RECORDS + 1);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void onlyLedgersAreHiddenFromOlderReleases(boolean isLedger) throws IOException {
+    Journal journal = open();
+    journal.append(
+        isLedger ? LedgerKeys.NAMESPACE : Fixtures.APP,
+        Fixtures.value(LedgerKeys.of(Fixtures.APP, Fixtures.WALLET), 1, "value"));
+    journal.close();
+    List<byte[]> entries = new ArrayList<>();
+    try (Segment segment = segment(4)) {
+      new SegmentScan(segment).run(frame -> entries.add(segment.codec().open(frame)));
+    }
+
+    // The format, the tombstone flag, and the length and value of the app id.
+    assertThat(entries.get(0)).startsWith(1, isLedger ? 1 : 0, 1, 7);
+    assertThat(open().status().loadedRecords()).isEqualTo(RECORDS + 1);
+  }
+
+  private Segment segment(long number) throws IOException {
+    return new SegmentFiles(
+            Fixtures.setup(disk, Runnable::run, 1), Fixtures.WALLET, Fixtures.SECRET)
+        .open(number);
+  }
+
   /** Writes with the journal's key, {@code distance} bytes after the start of the frame's batch. */
   private void replaceLastFrame(FrameKind kind, byte[] plaintext, int distance) throws IOException {
     byte[] bytes = disk.content(last).clone();
     int at = Collections.max(Forgery.frames(bytes));
     Arrays.fill(bytes, at, bytes.length, (byte) 0);
-    JournalSetup setup = Fixtures.setup(disk, Runnable::run, 1);
-    try (Segment segment = new SegmentFiles(setup, Fixtures.WALLET, Fixtures.SECRET).open(3)) {
+    try (Segment segment = segment(3)) {
       segment.codec().write(kind, at, at - distance, plaintext, bytes, at);
     }
     disk.content(last, bytes);

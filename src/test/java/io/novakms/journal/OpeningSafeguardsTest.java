@@ -170,12 +170,8 @@ class OpeningSafeguardsTest {
     node.journal.setAside(OLD.hash());
     node.open(UNRELATED);
     assertThat(listener.found.reading()).isEqualTo(Reading.COMPLETE);
-    watched.take("");
     node.open(OLD);
     assertThat(listener.found.reading()).isEqualTo(Reading.SET_ASIDE);
-    assertThat(watched.take("sync .|create .*|rename .*"))
-        .map(each -> each.split(" ")[0])
-        .startsWith("rename", "rename", "sync");
 
     node.open(UNRELATED);
     node.open(OLD);
@@ -241,6 +237,7 @@ class OpeningSafeguardsTest {
 
   @Test
   void incarnationThatCaughtUpEarlierDoesNotReplaceAnUnreadJournal() {
+    long incarnation = node.incarnations.incarnation();
     // The failed reopening leaves no journal that could be handed over at the rotation.
     node.journal.setAside(UNRELATED.hash());
     watched.fail("list .", new IOException());
@@ -250,6 +247,7 @@ class OpeningSafeguardsTest {
 
     node.open(NEW);
 
+    assertThat(node.incarnations.incarnation()).isGreaterThan(incarnation);
     assertThat(node.incarnations.hasCaughtUp()).isFalse();
     assertThat(files(OLD)).isNotEmpty();
   }
@@ -265,11 +263,14 @@ class OpeningSafeguardsTest {
     assertThat(node.incarnations.hasCaughtUp()).isTrue();
   }
 
-  @Test
-  void reopeningUnderTheSameSecretIsNotARotation() {
-    node.journal.setAside(OLD.hash());
+  @ParameterizedTest
+  @ValueSource(ints = {0, 1})
+  void reopeningUnderTheSameSecretIsNotARotation(int generation) {
+    MasterSecret secret = TestGenerations.secret(generation);
+    node.open(secret);
+    node.journal.setAside(secret.hash());
 
-    assertThat(recordsOnDiskBeforeUse(OLD)).hasSize(1);
+    assertThat(recordsOnDiskBeforeUse(secret)).hasSize(1);
   }
 
   @ParameterizedTest
@@ -343,6 +344,21 @@ class OpeningSafeguardsTest {
             "sync .",
             "delete " + draft,
             "sync .");
+  }
+
+  @Test
+  void requestToSetAsideSurvivesTheEndOfAnEarlierOne() {
+    node.threads.isSlow = true;
+    node.journal.setAside(OLD.hash());
+    node.tick(OLD);
+    node.tick(UNRELATED);
+    node.journal.setAside(UNRELATED.hash());
+    node.threads.isSlow = false;
+    node.threads.disk.runAll();
+
+    node.open(UNRELATED);
+
+    assertThat(listener.found.reading()).isEqualTo(Reading.SET_ASIDE);
   }
 
   private List<Change> recordsOnDiskBeforeUse(MasterSecret secret) {

@@ -346,6 +346,21 @@ class WritingSafeguardsTest {
         .succeedsWithin(Duration.ofSeconds(30));
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void compactionNeitherLosesNorInventsACompletionMark(boolean hasMark) {
+    if (hasMark) {
+      journal.markRewritten();
+    }
+    fill(1);
+    compact(NONE, NO_AGE);
+    close();
+
+    open();
+
+    assertThat(journal.isRewritten()).isEqualTo(hasMark);
+  }
+
   private void assertReopensWith(int records) {
     assertThat(close()).isCompleted();
     open();
