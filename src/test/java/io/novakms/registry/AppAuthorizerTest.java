@@ -401,6 +401,41 @@ class AppAuthorizerTest {
   }
 
   @Test
+  void rejectedLookupsKeepNoPermitAndDoNotLockTheirWalletOut() {
+    AtomicInteger rejections = new AtomicInteger(AppAuthorizer.LOOKUPS_AT_ONCE);
+    authorizer =
+        authorizer(
+            TTL,
+            Duration.ofMillis(1),
+            task -> {
+              if (rejections.getAndDecrement() > 0) {
+                throw new RejectedExecutionException();
+              }
+              task.run();
+            });
+
+    for (int i = 0; i < AppAuthorizer.LOOKUPS_AT_ONCE; i++) {
+      assertRefused(Kind.UNAVAILABLE);
+    }
+
+    assertThat(authorizer.authorize(wallet(1))).isEqualTo(caller(1));
+  }
+
+  @Test
+  void walletThatFoundNoFreePermitIsLookedUpAtItsNextCall() {
+    authorizer = impatient();
+    strangersAreRefused(2 + AppAuthorizer.LOOKUPS_AT_ONCE);
+    assertRefusedAs(Kind.UNAVAILABLE, () -> authorizer.authorize(wallet(1)))
+        .hasStackTraceContaining("too many other wallets");
+    queue.remove(0).run();
+
+    assertRefused(Kind.UNAVAILABLE);
+    queue.forEach(Runnable::run);
+
+    assertThat(authorizer.authorize(wallet(1))).isEqualTo(caller(1));
+  }
+
+  @Test
   void faultLeavesNoCallerWaiting() {
     registry = failing(new IllegalArgumentException("a fault of this node"));
     authorizer = authorizer(threads);
