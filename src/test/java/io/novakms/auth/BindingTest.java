@@ -105,6 +105,7 @@ class BindingTest {
         "{'at_ms':9223372036854775808};BAD_REQUEST;'bound' must have at_ms in whole milliseconds",
         "{'method':'GET'};UNAUTHORIZED;the envelope was sealed for another request: 'bound.method'",
         "{'route':'/'};UNAUTHORIZED;the envelope was sealed for another request: 'bound.route'",
+        "{'query':'x=2'};UNAUTHORIZED;the envelope was sealed for another request: 'bound.query'",
         "{'request':''};UNAUTHORIZED;the envelope was sealed for another request: 'bound.request'",
         "{'at_ms':1699999939999};UNAUTHORIZED;'bound.at_ms' is over 60 s from this node's clock, which shows 1700000000000",
         "{'at_ms':1700000060001};UNAUTHORIZED;'bound.at_ms' is over 60 s from this node's clock, which shows 1700000000000",

@@ -128,6 +128,14 @@ class ClientAddressResolverTest {
   }
 
   @Test
+  void loopbackOutsideAnEnclaveIsAnOrdinaryClient() {
+    ClientAddressResolver withoutProxies = new ClientAddressResolver(List.of(), false);
+
+    assertThat(withoutProxies.resolve("127.0.0.1", List.of("192.0.2.7")))
+        .isEqualTo(Clients.client("127.0.0.1"));
+  }
+
+  @Test
   void hugeHeaderIsOnlyReadAsFarAsItMatters() {
     String header = "x,".repeat(1_000_000) + "192.0.2.1";
 

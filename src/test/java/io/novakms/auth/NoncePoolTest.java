@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
@@ -112,6 +113,45 @@ class NoncePoolTest {
     List<Nonce> nonces = List.of(add("owner"), add("owner"), add("owner"));
 
     assertThat(nonces).map(this::take).containsExactly(false, true, true);
+  }
+
+  @Test
+  void readingThePoolDoesNotBlockOtherThreads() {
+    NoncePool<String> shared = new NoncePool<>(1, 1, Duration.ofMinutes(1), () -> 0);
+    Nonce nonce = new Nonce(1, 1);
+    shared.add(nonce, "owner");
+    assertThat(shared.contains(nonce, owner -> true)).isTrue();
+    assertThat(shared.size()).isOne();
+
+    assertThat(CompletableFuture.supplyAsync(() -> shared.take(nonce, owner -> true)))
+        .succeedsWithin(Duration.ofSeconds(30))
+        .isEqualTo(true);
+  }
+
+  @Test
+  void ownerWithoutNoncesIsNotRetained() {
+    List<Object> retained = new ArrayList<>();
+    // All owners have one hash code, so a new one is compared with each that the pool retains.
+    class Owner {
+      @Override
+      public boolean equals(Object other) {
+        retained.add(other);
+        return this == other;
+      }
+
+      @Override
+      public int hashCode() {
+        return 0;
+      }
+    }
+    NoncePool<Owner> owned = new NoncePool<>(9, 9, Duration.ofMinutes(1), () -> 0);
+    owned.add(new Nonce(1, 1), new Owner());
+    owned.take(new Nonce(1, 1), owner -> true);
+
+    owned.add(new Nonce(2, 2), new Owner());
+    assertThat(retained).isEmpty();
+    owned.add(new Nonce(3, 3), new Owner());
+    assertThat(retained).isNotEmpty();
   }
 
   @Test

@@ -213,6 +213,16 @@ class AuditEventsTest extends ServedApp {
   }
 
   @Test
+  void nameWithLineBreaksAndEscapesStaysInsideItsOwnEvent() {
+    String key = "a\n{\"event\":\"admin.drain\"}\u001b[2J\u2028";
+
+    write(key, VALUE);
+
+    assertThat(log.lines()).singleElement().asString().matches("[ -~]*");
+    assertThat(log.last().path("key").textValue()).isEqualTo(key);
+  }
+
+  @Test
   void publicRoutesAreNoEvents() {
     List.of("/", "/health", "/status", "/nonce", "/nodes").forEach(path -> http.send("GET", path));
 

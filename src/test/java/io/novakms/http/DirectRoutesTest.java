@@ -28,6 +28,10 @@ class DirectRoutesTest extends ServedApp implements DirectRoutesContract {
           true  | GET  | /nonce                   | Accept: */*
           true  | POST | /kms/derive              | Content-Type: application/json
           true  | POST | /kms/batch               | Accept: application/json
+          true  | POST | /kms/public-key          | X-Other: 1
+          true  | POST | /kms/sign                | X-Other: 1
+          true  | PUT  | /kms/data                | X-Other: 1
+          false | GET  | /kms/data?key=a;b        | X-Other: 1
           false | POST | /sync                    | Accept: application/json
           true  | GET  | /kms/data?key=a%20b      | X-Other: 1
           true  | GET  | /kms/data/wallet/a.b%2Fc | X-Other: 1
@@ -45,6 +49,13 @@ class DirectRoutesTest extends ServedApp implements DirectRoutesContract {
     http.send(method, target, header);
 
     assertThat(server.wasDirect()).isEqualTo(isDirect);
+  }
+
+  @Test
+  void requestWithTwoContentTypesIsNotDirect() {
+    http.send("POST", "/kms/derive", "Content-Type: application/json", "Content-Type: text/plain");
+
+    assertThat(server.wasDirect()).isFalse();
   }
 
   @Test

@@ -164,7 +164,9 @@ class PrometheusRouteTest extends ServedNode {
     assertOk(http.send("GET", ROUTE, "Authorization: Bearer " + TOKEN));
     assertOk(http.send("GET", ROUTE, "Authorization: bearer " + TOKEN, "Via: 1.1 p"));
     assertRefused(http.send("GET", ROUTE), 403, "unauthorized");
-    for (String wrong : List.of("Bearer", "Bearer ", "Bearer x" + TOKEN, "Basic " + TOKEN, TOKEN)) {
+    for (String wrong :
+        List.of(
+            "Bearer", "Bearer ", "Bearer x" + TOKEN, "Basic " + TOKEN, "Digest " + TOKEN, TOKEN)) {
       assertRefused(http.send("GET", ROUTE, "Authorization: " + wrong), 403, "unauthorized");
     }
     String[] twice = {"Authorization: Bearer " + TOKEN, "Authorization: Bearer x"};

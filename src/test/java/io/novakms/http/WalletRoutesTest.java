@@ -8,6 +8,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.admin.AdminOperation;
 import io.novakms.auth.CallerKind;
+import io.novakms.auth.ClientAddress;
 import io.novakms.auth.ProofOfPossession;
 import io.novakms.crypto.CryptoProviders;
 import io.novakms.crypto.Eip191;
@@ -31,6 +32,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.logging.Level;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
@@ -363,6 +365,43 @@ class WalletRoutesTest extends ServedApp {
 
     assertEvent("admin.drain", "refused", owner);
     assertThat(node.heart.gate().isDrained()).isFalse();
+  }
+
+  @Test
+  void refusalOfAWalletThatIsNotAnAdminIsSignedForThatRequestAndWallet() {
+    String body = seal(other, LIST, object());
+    List<String> headers = sign(other, LIST, body);
+    String text =
+        String.join(
+            ":",
+            "NovaKMS:NotAdmin",
+            headers.get(0).split(" ", 2)[1],
+            other.wallet().address(),
+            node.tee.wallet().address());
+
+    String signature = post(LIST, headers, body).header("X-KMS-Not-Admin-Signature");
+
+    assertThat(new Eip191(CryptoProviders.available()).recover(text, signature))
+        .isEqualTo(node.tee.wallet());
+  }
+
+  @Test
+  void operationWhoseResponseCannotBeSealedIsNotAuditedAsRefused() {
+    node.tee.failsToEncrypt = true;
+
+    send(OPERATOR, "/admin/tick", object());
+
+    assertEvent("admin.tick", "failed", OPERATOR);
+  }
+
+  @Test
+  void operatorAtAFloodingAddressIsNotDelayed() {
+    ClientAddress address = node.clients.resolve("127.0.0.1", List.of());
+    IntStream.range(0, 600).forEach(i -> node.limits.pace().admits(address));
+
+    open(OPERATOR, send(OPERATOR, "/admin/tick", object()));
+
+    assertThat(metrics().value("nova_kms_rate_limited_total", "limit", "delayed")).isZero();
   }
 
   @Test

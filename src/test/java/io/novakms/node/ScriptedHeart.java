@@ -117,6 +117,14 @@ public final class ScriptedHeart {
     awaits = false;
   }
 
+  /** Keeps the gate open for {@code time}, as if the members had confirmed an outage. */
+  public void confirmOutage(Duration time) {
+    long until = ticker.nanos() + time.toNanos();
+    GateState.Serving basis = gate.basis().orElseThrow();
+    gate.takeControl().verified(secret, basis.leaseEnd());
+    gate.extend(basis, until, until);
+  }
+
   /** Closes {@code gate} and opens it again, without a tick. */
   public static void reopen(Gate gate, VerifiedSecret secret, long leaseEnd) {
     Gate.Control control = gate.takeControl();

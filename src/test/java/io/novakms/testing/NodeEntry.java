@@ -52,19 +52,7 @@ public final class NodeEntry {
     this.clock = clock;
     this.clients = node.clients();
     this.memory = new MemoryBudget(node.config());
-    CallerPolicies policies =
-        new CallerPolicies(node.apps(), node.peers(), node.limits(), node.config());
-    RequestGuard guard =
-        new RequestGuard(
-            node.gate(),
-            policies,
-            node.callers(),
-            node.envelopes(),
-            new Bindings(node.envelopes(), clock, node.config()),
-            node.signer(),
-            node.nonces(),
-            node.audit(),
-            node.metrics());
+    RequestGuard guard = guard(node, clock);
     this.status = new StatusResource(node.observer(), node.config(), node.audit());
     this.clusterKey = new ClusterKeyResource(node.gate(), node.chainFacts(), node.signer());
     this.identity = new IdentityResource(guard, node.observer());
@@ -85,6 +73,22 @@ public final class NodeEntry {
     PersonBeans people = new PersonBeans(node);
     this.apps = new AppsResource(people.guard(), people.admins(), people.secrets(data), keys);
     this.routes = new DirectRoutes(guard, data, node.nonces(), node.limits(), keys, node.metrics());
+  }
+
+  /** Returns the guard of the routes of apps and peers. */
+  static RequestGuard guard(NodeGraph node, Clock clock) {
+    CallerPolicies policies =
+        new CallerPolicies(node.apps(), node.peers(), node.limits(), node.config());
+    return new RequestGuard(
+        node.gate(),
+        policies,
+        node.callers(),
+        node.envelopes(),
+        new Bindings(node.envelopes(), clock, node.config()),
+        node.signer(),
+        node.nonces(),
+        node.audit(),
+        node.metrics());
   }
 
   /** Answers a request from the address {@code client}. */
