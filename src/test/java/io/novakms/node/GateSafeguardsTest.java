@@ -172,8 +172,9 @@ class GateSafeguardsTest {
 
   @Test
   void pauseBeforeTheWallClockIsReadIsNoStepOfThatClock() {
-    interruptions.add(() -> advanceTo(20));
-    interruptions.add(() -> advanceTo(40));
+    for (int reading = 0; reading < 4; reading++) {
+      interruptions.add(() -> time.advance(Duration.ofSeconds(10)));
+    }
 
     assertOpen(gate);
   }

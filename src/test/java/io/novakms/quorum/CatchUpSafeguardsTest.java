@@ -267,6 +267,24 @@ class CatchUpSafeguardsTest {
     assertThat(incarnations.hasCaughtUp()).isTrue();
   }
 
+  @Test
+  void dataOfAMemberThatThisNodeKnowsToHaveRestartedDoesNotCount() {
+    startBeside(B, C);
+    merge(B, true);
+
+    catchUp.learn(new IncarnationView(B, 6, Incarnations.NONE));
+    merge(C, true);
+
+    assertThat(catchUp.status().waitingFor()).containsExactly(B);
+  }
+
+  @Test
+  void nodeThatIsOnlyCatchingUpStatesNoDebt() {
+    startBeside(B);
+
+    assertThat(catchUp.state(SECRET)).isEqualTo(new MemoryState(catchUp.own(), false, false));
+  }
+
   private boolean isCaughtUp() {
     return catchUp.status().isCaughtUp();
   }

@@ -220,6 +220,17 @@ class MembershipsTest {
     assertThat(awaited("abd", "abd")).isEmpty();
   }
 
+  @Test
+  void readThatBeganWithoutAMembershipCountsInTheFirstOne() {
+    assertThat(memberships.log().newest()).isEmpty();
+    Quorum begun = memberships.quorum();
+
+    memberships.merge(log(roster("abc", 1)));
+
+    assertThat(begun.isReached(wallets("c"))).isFalse();
+    assertThat(begun.isReached(wallets("bc"))).isTrue();
+  }
+
   private Set<Wallet> awaited(String former, String gone) {
     return transfer.awaited(List.of(roster(former, 1)), memory("c", true), wallets(gone));
   }
