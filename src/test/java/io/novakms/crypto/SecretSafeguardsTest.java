@@ -4,11 +4,15 @@ import static io.novakms.crypto.Providers.filled;
 import static io.novakms.testing.Refusals.assertRefusedAs;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import io.novakms.model.AppId;
 import io.novakms.model.KmsException.Kind;
 import io.novakms.model.PolicyHash;
+import java.lang.ref.Reference;
+import java.lang.ref.WeakReference;
 import java.security.PrivateKey;
+import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
 /** Secrets are bound to their purpose, and their copies do not outlive their use. */
@@ -94,6 +98,21 @@ class SecretSafeguardsTest {
     secret.destroy();
 
     assertRefusedAs(Kind.UNAVAILABLE, () -> keys.derive(AppId.of(1), policy, "disk", "", 32));
+  }
+
+  @Test
+  void destroyedSecretReleasesItsCachedKeys() {
+    WeakReference<DataKey> cached = new WeakReference<>(secret.keys().dataKey(AppId.of(1)));
+
+    secret.destroy();
+
+    await().atMost(Duration.ofSeconds(30)).until(() -> isCollected(cached));
+    Reference.reachabilityFence(secret);
+  }
+
+  private static boolean isCollected(Reference<?> reference) {
+    System.gc();
+    return reference.refersTo(null);
   }
 
   private void assertOnlyTheReceiversKeyRemains() {

@@ -108,6 +108,27 @@ class PolicySafeguardsTest {
         .isInstanceOf(PolicyDeniedException.class);
   }
 
+  @Test
+  void chargedArgumentMustBeCanonical() {
+    String rule = RULE.formatted("'function':'f(uint8)','arguments':[{'charge':['a']}]");
+    Policy policy =
+        Policy.parse(
+            json("{'policy':1,'budgets':{'a':{'max':999,'seconds':60}},'allow':[" + rule + "]}"));
+    assertThat(check(policy, call("uint8", "5"))).hasSize(1);
+
+    assertThatThrownBy(() -> check(policy, call("uint8", "105")))
+        .isInstanceOf(PolicyDeniedException.class);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"()", "f)"})
+  void incompleteSignatureIsRefused(String function) {
+    String policy = "{'policy':1,'allow':[" + RULE.formatted("'function':'%s'") + "]}";
+    assertThat(Policy.parse(json(policy.formatted("f()"))).rules()).hasSize(1);
+
+    assertRefusedAs(Kind.BAD_REQUEST, () -> Policy.parse(json(policy.formatted(function))));
+  }
+
   /** An enclave in debug mode reports zeros. */
   @Test
   void listedMeasurementOfZerosAdmitsNoImage() {

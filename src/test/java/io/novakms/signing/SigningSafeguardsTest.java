@@ -83,6 +83,16 @@ class SigningSafeguardsTest {
     assertThat(typedData("{'A':[{'name':'x','type':'A[]'}]}").encodedType()).isEqualTo("A(A[] x)");
   }
 
+  @Test
+  void fixedArrayMustHaveItsLength() {
+    String data =
+        "{'types':{'A':[{'name':'x','type':'uint8[2]'}]},'primaryType':'A','domain':{},"
+            + "'message':{'x':%s}}";
+    assertThat(TypedData.parse(json(data.formatted("[1,2]"))).input()).hasSize(32);
+
+    assertRefusedAs(Kind.BAD_REQUEST, () -> TypedData.parse(json(data.formatted("[1,2,3]"))));
+  }
+
   private static TypedData typedData(String types) {
     return TypedData.parse(
         json("{'types':" + types + ",'primaryType':'A','domain':{},'message':{'x':[]}}"));

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.crypto.CryptoProviders;
 import io.novakms.crypto.StrictJson;
 import io.novakms.model.Hex;
@@ -35,6 +36,7 @@ class TeeSafeguardsTest {
   private static final Tee OTHER = new KeystoreTee(TeeKeys.generate(PROVIDERS), PROVIDERS);
   private static final String ADDRESS = "/v1/eth/address";
   private static final String SIGN = "/v1/eth/sign";
+  private static final String ENCRYPT = "/v1/encryption/encrypt";
   private static final String DECRYPT = "/v1/encryption/decrypt";
 
   private final Map<String, String> bodies = new HashMap<>();
@@ -148,6 +150,17 @@ class TeeSafeguardsTest {
     bodies.put("/v1/eth/sign-tx", response.formatted(other.rawTransaction()));
 
     assertThatThrownBy(() -> tee.signTransaction(transaction(7))).isInstanceOf(TeeException.class);
+  }
+
+  @Test
+  void encryptionUnderAnotherKeyIsRefused() {
+    ObjectNode response = new Envelope(HONEST.publicKey(), payload(), Envelope.FIELD).toJson();
+    bodies.put(ENCRYPT, response.put("enclave_public_key", HONEST.publicKey().hex()).toString());
+    assertThat(tee.encrypt(OTHER.publicKey(), "{}").ciphertext()).hasSize(18);
+
+    bodies.put(ENCRYPT, response.put("enclave_public_key", OTHER.publicKey().hex()).toString());
+
+    assertRefusedAs(Kind.UNAVAILABLE, () -> tee.encrypt(OTHER.publicKey(), "{}"));
   }
 
   /** With a capacity of one, the nonce is already in the guard's older set. */
