@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.novakms.crypto.Sha256;
 import io.novakms.dev.capsule.Cbor;
+import io.novakms.model.Hex;
 import java.math.BigInteger;
 import java.security.KeyPair;
 import java.security.KeyPairGenerator;
@@ -73,6 +74,18 @@ class DocumentSafeguardsTest {
   void valuesOfAnotherTypeAreRefused() {
     assertRefused(Cbor.encode("text"), "COSE_Sign1");
     assertRefused(AUTHORITY.sign(Cbor.encode(List.of())), "its payload");
+  }
+
+  @Test
+  void reservedFormOfALengthIsRefused() throws AttestationException {
+    assertThat(verifier.verify(withUnprotectedHeader("bb" + "00".repeat(8))).at()).isEqualTo(AT);
+    assertRefused(withUnprotectedHeader("bc" + "00".repeat(16)), "a length or a number");
+  }
+
+  /** Replaces the empty map in the seventh byte, which the signature does not cover. */
+  private static byte[] withUnprotectedHeader(String hex) {
+    String document = Hex.encode(AUTHORITY.document(Documents.fields()));
+    return Hex.decode(document.substring(0, 12) + hex + document.substring(14));
   }
 
   private void assertRefused(byte[] document, String why) {

@@ -2,11 +2,16 @@ package io.novakms.handover;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.novakms.config.KmsConfig;
 import io.novakms.crypto.CryptoProviders;
+import io.novakms.crypto.P384KeyPair;
+import io.novakms.crypto.SealedSecret;
+import io.novakms.crypto.SecretSealing;
 import io.novakms.dev.capsule.AttestationAuthority;
 import io.novakms.dev.capsule.EnclaveImage;
 import io.novakms.handover.Handovers.Terms;
 import io.novakms.model.TeePublicKey;
+import io.novakms.secret.TestSecrets;
 import io.novakms.tee.Tee;
 import io.novakms.tee.TeeKeys;
 import io.novakms.testing.AuditLines;
@@ -16,12 +21,18 @@ import io.novakms.testing.Members;
 import io.novakms.testing.ScriptedPeers;
 import io.novakms.testing.TestEnclave;
 import io.novakms.testing.TestHandovers;
+import io.novakms.testing.TestSettings;
+import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** How a node learns its own image, and how that and its settings decide about a peer's. */
 class ImageSafeguardsTest {
@@ -33,7 +44,8 @@ class ImageSafeguardsTest {
   private static final Terms ANSWER =
       new Terms(
           HandoverRole.ANSWER, KEYS.walletKey().wallet(), ScriptedPeers.SIGNATURE, Members.KEY);
-  private static final Optional<HandoverProof> PROOF = proofOfOther(ANSWER.signature());
+  private static final Optional<HandoverProof> PROOF =
+      proofOfOther(ANSWER.side(), ANSWER.signature());
 
   private final TestEnclave tee = new TestEnclave(KEYS, NITRO, OWN);
 
@@ -46,14 +58,8 @@ class ImageSafeguardsTest {
   }
 
   @Test
-  void unsignedPredecessorSuppliesTheSecret() {
-    assertThat(listing("KMS_PEER_PREDECESSORS").judge(ANSWER, PROOF).verdict())
-        .isEqualTo(Verdict.ALLOWED);
-  }
-
-  @Test
   void unsignedKeyIsNotAcceptedWhileTheImageCouldBeTheNodesOwn() {
-    Handovers node = listing("KMS_PEER_MEASUREMENTS");
+    Handovers node = listingOther();
     Optional<HandoverProof> unsigned = withKeySignature(Optional.empty());
     assertThat(node.judge(ANSWER, unsigned).verdict()).isEqualTo(Verdict.UNKNOWN);
 
@@ -63,8 +69,9 @@ class ImageSafeguardsTest {
 
   @Test
   void keySignatureOfAnEarlierHandoverIsInvalid() {
-    Handovers node = listing("KMS_PEER_MEASUREMENTS");
-    Optional<String> earlier = proofOfOther("0x01").flatMap(HandoverProof::keySignature);
+    Handovers node = listingOther();
+    Optional<String> earlier =
+        proofOfOther(ANSWER.side(), "0x01").flatMap(HandoverProof::keySignature);
 
     assertThat(node.judge(ANSWER, withKeySignature(earlier)).verdict()).isEqualTo(Verdict.INVALID);
     assertThat(node.judge(ANSWER, PROOF).verdict()).isEqualTo(Verdict.ALLOWED);
@@ -72,7 +79,7 @@ class ImageSafeguardsTest {
 
   @Test
   void eachJudgementIsAuditedWithItsOutcome() {
-    Handovers node = listing("KMS_PEER_MEASUREMENTS");
+    Handovers node = listingOther();
     AuditLines audit = new AuditLines();
     try {
       node.judge(ANSWER, PROOF);
@@ -143,16 +150,80 @@ class ImageSafeguardsTest {
     assertThat(attempts).hasSize(1);
   }
 
-  private Handovers listing(String setting) {
-    return TestHandovers.of("require", NITRO, tee, setting, LISTED);
+  @ParameterizedTest
+  @ValueSource(strings = {"IN_ENCLAVE", "KMS_PEER_MEASUREMENTS", "KMS_PEER_SIGNER"})
+  void eachOfTheseSettingsAloneHasPeersJudged(String setting) {
+    Map<String, String> values =
+        Map.of(
+            "IN_ENCLAVE",
+            "true",
+            "KMS_PEER_MEASUREMENTS",
+            LISTED,
+            "KMS_PEER_SIGNER",
+            "5e".repeat(48));
+    KmsConfig config = TestSettings.with(Map.of(setting, values.get(setting)));
+
+    assertThat(TestHandovers.of(config, tee, Clock.systemUTC()).isOn()).isTrue();
+    assertThat(TestHandovers.off().isOn()).isFalse();
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "require, signed, false",
+    "require, own, true",
+    "require, other, true",
+    "observe, signed, true"
+  })
+  void secretIsTiedToTheClusterOnlyIfTheSignerAloneAdmitsTheImage(
+      String mode, String image, boolean opensElsewhere) {
+    SecretSealing sealing = new SecretSealing(CryptoProviders.available());
+    P384KeyPair keys = KEYS.envelopeKeys();
+    Handovers giver = TestHandovers.of(mode, NITRO, tee, "KMS_PEER_MEASUREMENTS", LISTED);
+    Handovers elsewhere = TestHandovers.of(mode, NITRO, tee, "KMS_APP_ID", "77");
+    giver.learnOwnImage();
+
+    SealedSecret sealed =
+        giver.seal(
+            sealing,
+            keys.publicKey(),
+            TestSecrets.secret(1),
+            Optional.of(EnclaveImage.named(image).measurement()));
+
+    assertThat(elsewhere.open(sealing, keys, sealed).isPresent()).isEqualTo(opensElsewhere);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "KMS_PEER_MEASUREMENTS, REQUEST, true, false, ALLOWED",
+    "KMS_PEER_MEASUREMENTS, REQUEST, false, false, MISSING",
+    "KMS_PEER_MEASUREMENTS, REQUEST, false, true, ALLOWED",
+    "KMS_PEER_PREDECESSORS, REQUEST, true, true, NOT_ALLOWED",
+    "KMS_PEER_PREDECESSORS, ANSWER, true, false, ALLOWED"
+  })
+  void receivingTheSecretDemandsMoreThanSupplyingIt(
+      String list, HandoverRole side, boolean isKeySigned, String legacy, Verdict expected) {
+    Handovers node =
+        TestHandovers.of("require", NITRO, tee, list, LISTED, "KMS_PEER_LEGACY_HANDOVER", legacy);
+    node.learnOwnImage();
+    Terms terms = new Terms(side, ANSWER.wallet(), ANSWER.signature(), Members.KEY);
+    Optional<HandoverProof> proof =
+        isKeySigned
+            ? proofOfOther(side, terms.signature())
+            : Forgery.CHOSEN_KEY.offer(terms, NITRO, OTHER);
+
+    assertThat(node.judge(terms, proof).verdict()).isEqualTo(expected);
+  }
+
+  private Handovers listingOther() {
+    return TestHandovers.of("require", NITRO, tee, "KMS_PEER_MEASUREMENTS", LISTED);
   }
 
   private static Optional<HandoverProof> withKeySignature(Optional<String> signature) {
     return PROOF.map(proof -> new HandoverProof(proof.document(), signature));
   }
 
-  private static Optional<HandoverProof> proofOfOther(String requestSignature) {
+  private static Optional<HandoverProof> proofOfOther(HandoverRole side, String requestSignature) {
     return TestHandovers.of("require", NITRO, new TestEnclave(KEYS, NITRO, OTHER))
-        .prove(HandoverRole.ANSWER, requestSignature, Members.KEY);
+        .prove(side, requestSignature, Members.KEY);
   }
 }

@@ -120,6 +120,20 @@ class InterruptedCommitTest {
   }
 
   @Test
+  void waitForTheMembersBeginsAnewForAnotherCandidate() {
+    cluster.joinServing(RotatedSecrets.of(1));
+    node.prepareRotation();
+    restart();
+    node.offerAfterReset();
+    cluster.time.advance(Duration.ofMinutes(2));
+    node.tickAt(OLD);
+    node.rotations.abort();
+    node.prepareRotation();
+
+    assertThat(node.offerAfterReset()).isEmpty();
+  }
+
+  @Test
   void nodeWithAnOpenJournalDoesNotWait() {
     cluster.joinServing(RotatedSecrets.of(1));
     restart();

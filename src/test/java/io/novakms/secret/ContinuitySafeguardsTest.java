@@ -8,12 +8,15 @@ import io.novakms.journal.FileDisk;
 import io.novakms.model.Reason;
 import io.novakms.model.SecretHash;
 import io.novakms.model.SecretHolding;
+import io.novakms.model.Wallet;
 import io.novakms.registry.tx.Submission;
 import io.novakms.testing.RotatedSecrets;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashSet;
 import java.util.Optional;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -214,6 +217,83 @@ class ContinuitySafeguardsTest {
 
     cluster.hideRecord(other.wallet);
     assertThat(node.tick()).contains(Reason.SECRET_UNAVAILABLE);
+  }
+
+  @Test
+  void hashThatKeepsChangingDoesNotCrowdOutAServedSecret() {
+    node.keystore.setFull(true);
+    node.receive(RotatedSecrets.of(1));
+    node.receive(RotatedSecrets.of(9));
+    for (int i = 0; i < MasterSecretHolder.MAX_SPARE; i++) {
+      node.tickAt(i % 2 == 0 ? FIRST : UNRELATED);
+    }
+    node.receive(RotatedSecrets.of(5));
+    node.tickAt(FIRST);
+
+    assertThat(node.tickAt(RotatedSecrets.of(5).hash())).isEmpty();
+  }
+
+  @Test
+  void earlierGenerationsDoNotCrowdOutTheNewest() {
+    node.keystore.setFull(true);
+    for (int generation = 0; generation <= MasterSecretHolder.MAX_SPARE; generation++) {
+      node.receive(TestGenerations.secret(generation));
+    }
+    SecretHash newest = node.served().hash();
+    node.receive(RotatedSecrets.of(9));
+
+    assertThat(node.tickAt(newest)).isEmpty();
+  }
+
+  @Test
+  void lateTickOfAStoppingNodeDoesNotReviveAFormerSecret() {
+    node.receive(RotatedSecrets.of(1));
+    node.receive(RotatedSecrets.of(9));
+
+    node.holder.destroy();
+
+    assertThat(node.tickAt(FIRST)).contains(Reason.SECRET_LOST);
+  }
+
+  @Test
+  void secondCopyOfASecretIsDestroyed() {
+    node.receive(RotatedSecrets.of(1));
+    MasterSecret copy = RotatedSecrets.of(1);
+
+    node.holder.loaded(copy);
+
+    assertThat(copy.isDestroyed()).isTrue();
+  }
+
+  @Test
+  void refusedSecretIsNotOfferedAsANewOne(@TempDir Path data) throws IOException {
+    Files.createFile(data.resolve("custody-2518c46a00112233.json"));
+    node.disk = Optional.of(new FileDisk(data));
+    restart(ASK);
+    assertThat(node.receive(RotatedSecrets.of(1))).contains(Reason.SECRET_NEEDS_CONSENT);
+    assertThat(node.receive(RotatedSecrets.of(9))).contains(Reason.SECRET_NEEDS_CONSENT);
+
+    node.choice.allowNew();
+
+    assertThat(node.offerAfterReset()).get().isNotIn(FIRST, UNRELATED);
+  }
+
+  @Test
+  void tickAsksAtMostEightMembersAtOnceAndTheNextTickAsksTheOthers() {
+    Set<Wallet> asked = new HashSet<>();
+    for (int i = 0; i < 9; i++) {
+      SecretNode silent = cluster.join();
+      silent.drops =
+          request -> {
+            asked.add(silent.wallet);
+            return true;
+          };
+    }
+
+    node.tickAt(FIRST);
+    assertThat(asked).hasSize(8);
+    node.tick();
+    assertThat(asked).hasSize(9);
   }
 
   private void restart(Continuity rules) {

@@ -3,13 +3,19 @@ package io.novakms.secret.custody;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.novakms.crypto.CryptoProviders;
+import io.novakms.dev.capsule.AttestationAuthority;
+import io.novakms.dev.capsule.EnclaveImage;
+import io.novakms.handover.OriginRecords;
 import io.novakms.journal.FileDisk;
 import io.novakms.model.SecretHash;
 import io.novakms.secret.MasterSecretHolder;
 import io.novakms.secret.TestSecrets;
 import io.novakms.secret.VerifiedSecret;
+import io.novakms.tee.Tee;
+import io.novakms.tee.TeeKeys;
 import io.novakms.testing.ManualTime;
 import io.novakms.testing.TestCustodians;
+import io.novakms.testing.TestEnclave;
 import io.novakms.testing.TestHandovers;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -78,6 +84,21 @@ class CustodyCopyTest {
     Files.delete(blocking.resolve("not-empty"));
     copy.verified(ONE);
     assertThat(path(ONE.hash())).exists();
+  }
+
+  @Test
+  void fileIsWrittenAgainWithAnOriginRecordThatArrivesLater() throws IOException {
+    AttestationAuthority nitro = AttestationAuthority.create();
+    Tee enclave =
+        new TestEnclave(TeeKeys.generate(CustodyFiles.CRYPTO), nitro, EnclaveImage.named("image"));
+    OriginRecords origins = TestHandovers.of("observe", nitro, enclave).origins();
+    copy = new CustodyCopy(custody, origins, new FileDisk(directory));
+    copy.verified(ONE);
+
+    origins.generatedHere(ONE.secret());
+    copy.verified(ONE);
+
+    assertThat(CustodyOrigins.in(Files.readAllBytes(path(ONE.hash())))).hasSize(1);
   }
 
   private void restart() throws IOException {

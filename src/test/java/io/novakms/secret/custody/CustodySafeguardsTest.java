@@ -124,6 +124,16 @@ class CustodySafeguardsTest {
   }
 
   @Test
+  void rehearsalKeepsItsSharesAcrossTicksAndApartFromARecovery() {
+    custody.verified(SECRET);
+    custody.give(key(1), CUSTODIANS.offer(1, Purpose.REHEARSE, FILE, time.instant()));
+    custody.verified(SECRET);
+
+    assertThat(custody.shares(Purpose.REHEARSE)).isOne();
+    assertThat(custody.shares(Purpose.RECOVER)).isZero();
+  }
+
+  @Test
   void outdatedFileIsNotHandedOutIfTheNewOneCannotBeSigned() {
     custody.verified(TestGenerations.verified(0));
     assertThat(custody.file()).isPresent();

@@ -140,6 +140,16 @@ class CommitSafeguardsTest {
   }
 
   @Test
+  void commitIsAuditedByANodeThatNeverHeldTheCandidate() {
+    SecretNode late = cluster.joinServing(RotatedSecrets.of(1));
+    node.tickAt(candidate);
+    audit.lines().clear();
+
+    assertThat(late.tick()).isEmpty();
+    assertThat(audit.lines()).singleElement().asString().contains("rotation.committed");
+  }
+
+  @Test
   void cancellationIsAudited() {
     cluster.remove(other.wallet);
     node.tick();

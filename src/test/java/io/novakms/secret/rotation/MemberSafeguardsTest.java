@@ -87,6 +87,16 @@ class MemberSafeguardsTest {
   }
 
   @Test
+  void candidateThatCannotBeStoredIsDestroyed() {
+    MasterSecret received = RotatedSecrets.of(1, 2);
+    node.keystore.setFull(true);
+
+    assertThat(node.candidates.hold(received, both, giver.wallet))
+        .contains(RotationRefusal.NOT_STORED);
+    assertThat(received.isDestroyed()).isTrue();
+  }
+
+  @Test
   void candidateThatIsDroppedBeyondTheLimitIsDestroyed() {
     MasterSecret oldest = giver.ticks.find(candidate).orElseThrow();
     cluster.remove(node.wallet);

@@ -28,6 +28,8 @@ import io.novakms.testing.TestEnclave;
 import io.novakms.testing.TestHandovers;
 import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -95,6 +97,8 @@ class PreparationSafeguardsTest {
     Proposal proposal = first.rotations.prepare();
     assertThat(proposal.custodyFile().orElseThrow().cluster().secretHash())
         .isEqualTo(proposal.candidate().hash());
+    first.tickAt(proposal.candidate().hash());
+    assertThat(first.custody.file()).isEqualTo(proposal.custodyFile());
   }
 
   @ParameterizedTest
@@ -139,6 +143,17 @@ class PreparationSafeguardsTest {
 
     first.receive(TestGenerations.secret(MasterSecret.MAX_GENERATION));
     assertNoCandidateIsCreated("generation 63");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1000, false", "1001, true"})
+  void numberOfMembersHasALimit(int members, boolean isTooLarge) {
+    cluster.chain.unknown =
+        IntStream.rangeClosed(3, members).mapToObj(Members::wallet).collect(Collectors.toSet());
+
+    assertThat(
+            first.rotations.check().problems().contains("a rotation supports at most 1000 members"))
+        .isEqualTo(isTooLarge);
   }
 
   @Test
