@@ -285,6 +285,16 @@ class CatchUpSafeguardsTest {
     assertThat(catchUp.state(SECRET)).isEqualTo(new MemoryState(catchUp.own(), false, false));
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void hearingFromAMemberDoesNotChangeWhetherTheIncarnationIsComplete(boolean isComplete) {
+    catchUp.begin(SECRET, true, isComplete);
+
+    catchUp.learn(view(B));
+
+    assertThat(incarnations.hasCaughtUp()).isEqualTo(isComplete);
+  }
+
   private boolean isCaughtUp() {
     return catchUp.status().isCaughtUp();
   }
