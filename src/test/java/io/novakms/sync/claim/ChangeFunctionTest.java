@@ -166,6 +166,14 @@ class ChangeFunctionTest {
     assertThat(past.sinceMs()).isEqualTo(1_000);
   }
 
+  @Test
+  void writeThatHasSentAProposalIsNotRefusedWithoutAnotherOne() {
+    List<Answer> same = List.of(answer(later, 15), answer(later, 15));
+
+    assertThat(decide(create("id"), Found.among(same, 0))).isInstanceOf(End.class);
+    assertProposesAgain(Found.among(same, 15));
+  }
+
   /** For an operation that has proposed nothing yet. */
   private static Step decide(ChangeFunction change, Found found) {
     return change.decide(found, NOW, VectorClock.EMPTY, Long.MAX_VALUE);

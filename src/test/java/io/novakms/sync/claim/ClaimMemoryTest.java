@@ -12,6 +12,7 @@ import io.novakms.sync.claim.ClaimMemory.Taken;
 import io.novakms.testing.ManualTime;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
@@ -131,6 +132,53 @@ class ClaimMemoryTest {
     assertThat(memory.after(Optional.of(first.get(1)), 2, true))
         .extracting(entry -> entry.getKey().key())
         .containsExactly("c");
+  }
+
+  @Test
+  void appBeyondItsShareCanStillUseItsKeysAndItsLedgers() {
+    List<RecordKey> keys = exceedShare();
+
+    assertThat(promise(ClaimCluster.KEY, 6, 1)).isEqualTo(Taken.FULL);
+    assertThat(promise(keys.get(0), 6, 1)).isEqualTo(Taken.YES);
+    assertThat(promise(ClaimCluster.LEDGER, 6, 1)).isEqualTo(Taken.YES);
+  }
+
+  @Test
+  void clearedMemoryGivesAnAppItsWholeShareAgain() {
+    exceedShare();
+    memory.clear();
+    exceedShare();
+    memory.clear();
+
+    assertThat(promise(ClaimCluster.KEY, 6, 1)).isEqualTo(Taken.YES);
+  }
+
+  @Test
+  void keyCountsOnceHoweverOftenItIsClaimed() {
+    for (int timeMs = 1; timeMs <= ClaimMemory.MOST_KEYS; timeMs++) {
+      promise(KEY, timeMs, 1);
+    }
+
+    assertThat(promise(new RecordKey(KEY.app(), "other"), 5, 1)).isEqualTo(Taken.YES);
+  }
+
+  @Test
+  void pageWithoutLedgersHasAllOtherClaims() {
+    promise(KEY, 5, 1);
+    promise(ClaimCluster.LEDGER, 5, 1);
+
+    assertThat(memory.after(Optional.empty(), 2, false))
+        .map(Map.Entry::getKey)
+        .containsExactly(KEY);
+  }
+
+  /** Takes over 40 MiB of one app's proposals from another member, and returns their keys. */
+  private List<RecordKey> exceedShare() {
+    DataRecord large = new DataRecord("key", new byte[1 << 20], VectorClock.EMPTY, 5, 0);
+    Proposal proposal = new Proposal(new Ballot(5, 1), Optional.of(large), RecentWrites.NONE);
+    List<RecordKey> keys = ClaimCluster.keys(40);
+    keys.forEach(key -> memory.merge(key, 5, proposal));
+    return keys;
   }
 
   private Taken promise(RecordKey recordKey, long timeMs, long number) {

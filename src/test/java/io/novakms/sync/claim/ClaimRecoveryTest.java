@@ -22,6 +22,8 @@ import java.util.UUID;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** When a member that forgot its claims takes part again. */
 class ClaimRecoveryTest {
@@ -118,6 +120,33 @@ class ClaimRecoveryTest {
     assertThat(isCaughtUp()).isTrue();
     assertThat(recovery.isChanging()).isTrue();
     time.advance(LEASE.plusSeconds(1));
+    assertThat(recovery.isChanging()).isFalse();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void departuresAtDifferentTicksAddUpOnlyWithinALease(boolean isWithinLease) {
+    know(B, C, D);
+    merge(B, true);
+    merge(C, true);
+    know(B, C);
+
+    time.advance(isWithinLease ? LEASE : LEASE.plusSeconds(1));
+    know(B);
+
+    assertThat(recovery.isChanging()).isEqualTo(isWithinLease);
+    assertThat(isCaughtUp()).isEqualTo(!isWithinLease);
+    merge(B, false);
+    know(B);
+    assertThat(isCaughtUp()).isTrue();
+  }
+
+  @Test
+  void nothingIsDecidedBeforeTheMembersAreKnown() {
+    assertThat(recovery.isChanging()).isTrue();
+
+    know(B, C);
+
     assertThat(recovery.isChanging()).isFalse();
   }
 

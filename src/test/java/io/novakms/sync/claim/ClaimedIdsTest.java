@@ -7,6 +7,8 @@ import io.novakms.message.RecentWrites;
 import io.novakms.message.RecordKey;
 import io.novakms.message.WriteTrace;
 import io.novakms.model.AppId;
+import java.util.Map;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 class ClaimedIdsTest {
@@ -38,5 +40,27 @@ class ClaimedIdsTest {
     assertThat(restarted.firstClaimMs(KEY, 1)).isEqualTo(WriteTrace.NEVER);
     assertThat(restarted.firstClaimMs(KEY, 2)).isEqualTo(1_002);
     assertThat(restarted.sinceMs(KEY)).isEqualTo(1_001);
+  }
+
+  @Test
+  void fullTableKeepsOnlyTheNewestIdOfAFurtherKey() {
+    for (RecordKey other : ClaimCluster.keys(25)) {
+      LongStream.range(0, 8_000).forEach(id -> ids.add(other, id, 1_000));
+    }
+
+    ids.add(KEY, 1, 2_000);
+    ids.add(KEY, 2, 3_000);
+
+    assertThat(ids.of(KEY)).isEqualTo(new KeyIds(2_000, Map.of(2L, 3_000L)));
+  }
+
+  @Test
+  void forgetsAKeyTenMinutesAfterItsGap() {
+    ids.merge(KEY, new KeyIds(1_000, Map.of()));
+
+    ids.sweep(1_000 + RecentWrites.KEPT.toMillis());
+    assertThat(ids.sinceMs(KEY)).isEqualTo(1_000);
+    ids.sweep(1_001 + RecentWrites.KEPT.toMillis());
+    assertThat(ids.sinceMs(KEY)).isZero();
   }
 }

@@ -106,6 +106,41 @@ class OperationTest {
         .doesNotContain(members.get(2).toString());
   }
 
+  @Test
+  void lateEventsOfAFinishedRoundStartNoSecondProposalForItsBallot() {
+    DataRecord expired = new DataRecord("key", new byte[28], VectorClock.EMPTY, 1, 1);
+    Found.Answer has = new Found.Answer(Optional.of(expired), Proposal.NONE, 0, WriteTrace.NONE);
+    operation.claim();
+    Round prepare = asked;
+    majorityAnswers(has);
+    Round accept = asked;
+
+    IncarnationView late = new IncarnationView(members.get(3), 1, Incarnations.NONE);
+    operation.take(
+        prepare, late.member(), new Operation.Reply(late, Verdict.DONE, 0, Optional.of(has)));
+    operation.failed(prepare, late.member());
+    operation.expired(prepare);
+
+    assertThat(asked).isSameAs(accept);
+  }
+
+  @Test
+  void operationThatWasGivenUpAsksNothingMore() {
+    DataRecord expired = new DataRecord("key", new byte[28], VectorClock.EMPTY, 1, 1);
+    operation.claim();
+    Round prepare = asked;
+
+    operation.giveUp();
+    majorityAnswers(new Found.Answer(Optional.of(expired), Proposal.NONE, 0, WriteTrace.NONE));
+    assertThat(proposed).isEmpty();
+    asked = null;
+    operation.expired(prepare);
+    operation.claim();
+
+    assertThat(asked).isNull();
+    assertThat(operation.isOver(prepare)).isTrue();
+  }
+
   private final class SilentNetwork implements Operation.Network {
     @Override
     public Set<Wallet> members() {
