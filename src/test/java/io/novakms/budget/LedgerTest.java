@@ -242,6 +242,16 @@ class LedgerTest {
     }
   }
 
+  @Test
+  void identityOutlivesItsChargeOfAShorterBudget() {
+    charge(1, of(DAILY, 30), of(HOURLY, 30));
+    now = time(START + 2 * HOUR, START + 2 * HOUR);
+    charge(2, of(DAILY, 1));
+
+    assertThat(LedgerCodec.decode(stored).endMs()).isGreaterThan(START + DAY);
+    assertThat(charge(1, of(DAILY, 30), of(HOURLY, 30))).isEmpty();
+  }
+
   private Ledger open() {
     Ledger ledger = LedgerCodec.decode(stored);
     ledger.expire(now);
