@@ -326,6 +326,19 @@ class BackupSafeguardsTest {
     assertThat(upload(bytes.first(Integer.MAX_VALUE), selecting()).selected()).isEmpty();
   }
 
+  @Test
+  void reportTellsChangedRecordsFromSupersededOnes() {
+    List.of("same", "newer", "older").forEach(key -> merge(APP, Fixtures.value(key, 2, "saved")));
+    byte[] file = download();
+    emptyStore();
+    merge(APP, Fixtures.value("same", 2, "saved"));
+    merge(APP, Fixtures.value("newer", 3, "held"));
+    merge(APP, Fixtures.value("older", 1, "held"));
+
+    assertThat(upload(file, CHECK).apps())
+        .containsExactly(new BackupReport.AppTotals(APP, 4, 2, 1));
+  }
+
   private static BackupUse selecting() {
     return new BackupUse(
         false, false, Optional.of(new BackupUse.Selection(APP, "a/", "a/secret/")));

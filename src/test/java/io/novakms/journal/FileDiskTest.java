@@ -188,4 +188,22 @@ class FileDiskTest {
         .isInstanceOf(DiskFullException.class);
     assertThat(DiskFault.ofWrite(other, parent, 1)).isSameAs(other);
   }
+
+  @Test
+  void fileThatCannotBeFilledIsRemoved() throws IOException {
+    // An interrupt makes the first write fail.
+    Thread.currentThread().interrupt();
+    try {
+      assertThatExceptionOfType(IOException.class).isThrownBy(() -> disk.create("file", 1));
+    } finally {
+      Thread.interrupted();
+    }
+
+    assertThat(disk.list()).isEmpty();
+  }
+
+  @Test
+  void subdirectoryIsNotListed() throws IOException {
+    assertThat(new FileDisk(parent).list()).isEmpty();
+  }
 }

@@ -7,6 +7,8 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A frame counts in its file, at its place, in its batch, and as its kind. */
 class FrameCodecTest {
@@ -74,6 +76,14 @@ class FrameCodecTest {
     assertRefused(new Frame(FrameKind.ENTRY, OFFSET, BATCH, frame.sealed()));
     assertRefused(new Frame(frame.kind(), OFFSET + 8, BATCH + 8, frame.sealed()));
     assertRefused(new Frame(frame.kind(), OFFSET, BATCH + 8, frame.sealed()));
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {-1, 15, Frame.MAX_SEALED_BYTES + 1})
+  void impossibleLengthIsNoFrameEvenInAHugeFile(int length) {
+    byte[] bytes = ByteBuffer.wrap(written()).putInt(16, length).array();
+
+    assertThat(FrameCodec.sizeAt(bytes, 8, OFFSET, Long.MAX_VALUE)).isEqualTo(-1);
   }
 
   private void assertRefused(Frame frame) {

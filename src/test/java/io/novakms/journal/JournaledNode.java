@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.novakms.config.HeapShares;
 import io.novakms.crypto.MasterSecret;
+import io.novakms.journal.JournalException.Problem;
 import io.novakms.model.AppId;
 import io.novakms.model.NotReady;
 import io.novakms.model.Scheduler;
@@ -146,6 +147,7 @@ final class JournaledNode {
     final Set<Wallet> members = new HashSet<>();
     Optional<IncarnationMark> former = Optional.empty();
     boolean hasCaughtUp;
+    boolean failsToKeep;
 
     RecordingKeeper(long incarnation) {
       this.incarnation = incarnation;
@@ -167,6 +169,9 @@ final class JournaledNode {
     @Override
     public CompletableFuture<Void> keepIn(
         Function<IncarnationMark, CompletableFuture<Void>> journal) {
+      if (failsToKeep) {
+        return CompletableFuture.failedFuture(new JournalException(Problem.BUSY, null));
+      }
       return journal.apply(new IncarnationMark(incarnation, true, Map.of(), Fixtures.NOW_MS));
     }
 

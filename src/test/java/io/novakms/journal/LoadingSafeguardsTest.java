@@ -333,6 +333,31 @@ class LoadingSafeguardsTest {
     assertThat(open().status().loadedRecords()).isEqualTo(RECORDS + 1);
   }
 
+  @Test
+  void recordThatIsLargerThanTheReadBufferIsReadAndItsErasureIsNoticed() {
+    Journal journal = Fixtures.open(Fixtures.setup(disk, Runnable::run, 3, 1 << 19), any -> {});
+    journal.append(Fixtures.APP, Fixtures.value("large", 1, "x".repeat(300_000)));
+    journal.append(Fixtures.APP, Fixtures.tombstone("later", 1));
+    disk.processEnds();
+    assertThat(Fixtures.open(disk.copy(), Runnable::run, 4).status().loadedRecords())
+        .isEqualTo(RECORDS + 2);
+
+    byte[] bytes = disk.content(unused).clone();
+    Arrays.fill(bytes, SegmentHeader.BYTES, 300_000, (byte) 0);
+    disk.content(unused, bytes);
+
+    assertRefused(Problem.DAMAGED);
+  }
+
+  @Test
+  void segmentThatIsFilledWithOneByteIsNotTakenForAnUnusedOne() {
+    byte[] bytes = disk.content(last).clone();
+    Arrays.fill(bytes, SegmentHeader.BYTES, bytes.length, (byte) -1);
+    disk.content(last, bytes);
+
+    assertThat(open().isWhole()).isFalse();
+  }
+
   private Segment segment(long number) throws IOException {
     return new SegmentFiles(
             Fixtures.setup(disk, Runnable::run, 1), Fixtures.WALLET, Fixtures.SECRET)

@@ -6,7 +6,12 @@ import io.novakms.crypto.MasterSecret;
 import io.novakms.journal.JournalStatus.State;
 import io.novakms.secret.TestGenerations;
 import io.novakms.store.DataRecord;
+import java.util.ArrayList;
+import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The background work on the journal in use. */
 class MaintenanceSafeguardsTest {
@@ -101,5 +106,60 @@ class MaintenanceSafeguardsTest {
     assertThat(next.journal.status()).isEmpty();
     next.threads.isSlow = false;
     next.open(OLD);
+  }
+
+  @Test
+  void completionMarkWaitsForTheIncarnation() {
+    JournaledNode busy = new JournaledNode(disk, 1);
+    busy.incarnations.failsToKeep = true;
+    busy.open(NEW);
+    assertThat(busy.journal.rewriteState()).isEqualTo(RewriteState.REWRITING);
+
+    busy.incarnations.failsToKeep = false;
+    busy.maintain();
+
+    assertThat(busy.journal.rewriteState()).isEqualTo(RewriteState.COMPLETE);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"3, false", "20, true"})
+  void journalWithoutWasteIsCompactedOnlyIfRestartsLeftManyFiles(
+      int restarts, boolean isCompacted) {
+    for (int i = 0; i < restarts; i++) {
+      Fixtures.open(disk, Runnable::run, i).close();
+    }
+    Journal journal = Fixtures.open(disk, Runnable::run, restarts);
+
+    journal.maintain(new HeldRecords(any -> true, 1 << 20), 1 << 16);
+
+    assertThat(journal.status().releasedSegments() > 0).isEqualTo(isCompacted);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 1})
+  void fullJournalWithoutAFinishedSegmentHasNothingToCompact(int segments) {
+    disk.capacity((long) segments * Fixtures.SEGMENT_BYTES);
+    Journal journal = Fixtures.open(disk, Runnable::run, 1);
+
+    journal.maintain(new HeldRecords(any -> false, 0), 1 << 16);
+
+    assertThat(journal.status().state()).isEqualTo(State.FULL);
+  }
+
+  @Test
+  void segmentWithUnwrittenRecordsIsNotCompacted() {
+    List<Runnable> tasks = new ArrayList<>();
+    disk.capacity(2 * Fixtures.SEGMENT_BYTES);
+    Journal journal = Fixtures.open(disk, tasks::add, 1);
+    tasks.remove(0).run();
+    journal.append(Fixtures.APP, Fixtures.value("key", 1, "x".repeat(400)));
+    journal.append(Fixtures.APP, Fixtures.value("key", 2, "x".repeat(400)));
+    tasks.remove(1).run();
+
+    journal.maintain(new HeldRecords(any -> false, 0), 1 << 16);
+    disk.capacity(Long.MAX_VALUE);
+    tasks.remove(1).run();
+
+    assertThat(journal.status().problem()).isEmpty();
   }
 }
