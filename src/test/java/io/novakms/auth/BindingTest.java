@@ -50,6 +50,14 @@ class BindingTest {
   }
 
   @Test
+  void proxyMayChangeThePathOfARequestWithoutAQuery() {
+    ObjectNode bound = Binding.of("POST", "/sync", "abc").ofAnswer(200, NOW);
+
+    assertThat(Binding.of("POST", "/proxy/sync", "abc").hasQueryOf(bound)).isTrue();
+    assertThat(Binding.of("POST", "/sync?r=1", "abc").hasQueryOf(bound)).isFalse();
+  }
+
+  @Test
   void answerToThisRequestWithThisStatusIsAccepted() {
     assertThat(binding.isOfAnswerToPeer(binding.ofAnswer(200, NOW), 200)).isTrue();
   }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.novakms.model.KmsException;
 import io.novakms.testing.ManualTicker;
+import io.novakms.testing.Members;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
@@ -66,6 +67,19 @@ class RateLimiterTest {
     assertThat(refusal.retryAfter()).isBetween(Duration.ofSeconds(2), Duration.ofSeconds(3));
     ticker.advance(refusal.retryAfter());
     assertThat(passed("192.0.2.1", 1)).isEqualTo(1);
+  }
+
+  @Test
+  void walletIsLimitedAndAnAddressGetsItsRefund() {
+    RateLimiter single = new RateLimiter(1, () -> 0);
+    ClientAddress address = client("192.0.2.1");
+    single.check(address);
+
+    single.refund(address, 1);
+
+    assertThat(Clients.passed(3, () -> single.check(address))).isOne();
+    assertThat(Clients.passed(3, () -> single.checkWallet(Members.wallet(1), 1, 1))).isOne();
+    assertThat(Clients.passed(3, () -> single.checkWallet(Members.wallet(1), 0, 1))).isEqualTo(3);
   }
 
   @Test

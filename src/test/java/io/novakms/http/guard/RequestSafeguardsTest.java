@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.audit.SignatureFacts;
 import io.novakms.auth.CallerKind;
+import io.novakms.crypto.StrictJson;
 import io.novakms.http.exchange.MemoryBudget;
 import io.novakms.model.KmsException;
 import io.novakms.model.KmsException.Kind;
@@ -96,6 +97,21 @@ class RequestSafeguardsTest {
     body.putObject("bound").put("query", query);
 
     assertThat(guarded.asApp(app, body, request -> object()).status()).isEqualTo(status);
+  }
+
+  @Test
+  void responsesAndRefusalsAreBoundForAnAppButNotForALegacyPeer() {
+    TestCaller peer = guarded.newPeer();
+    Answer refusal =
+        send(
+            request -> {
+              throw new KmsException(Kind.NOT_FOUND, "no such value");
+            });
+    String sealed = StrictJson.object(refusal.body()).path("sealed").toString();
+
+    assertThat(app.open(sealed).at("/bound/status").asInt()).isEqualTo(404);
+    assertThat(app.open(guarded.asApp(app).body()).at("/bound/status").asInt()).isEqualTo(200);
+    assertThat(peer.open(guarded.asPeer(peer, request -> object()).body())).isEmpty();
   }
 
   @ParameterizedTest
