@@ -77,6 +77,25 @@ class DocumentSafeguardsTest {
   }
 
   @Test
+  void signatureWithPaddedNumbersIsRefused() throws AttestationException {
+    List<Object> parts =
+        new ArrayList<>((List<?>) CborReader.read(AUTHORITY.document(Documents.fields()), 0));
+    String signature = Hex.encode((byte[]) parts.get(3));
+    parts.set(3, Hex.decode("00" + signature.substring(0, 96) + "00" + signature.substring(96)));
+
+    assertRefused(Cbor.encode(parts), "COSE_Sign1");
+  }
+
+  @Test
+  void documentWithoutPcr8HasNoSigner() throws AttestationException {
+    Map<Long, byte[]> registers = IMAGE.registers();
+    registers.remove(8L);
+
+    assertThat(verifier.verify(AUTHORITY.document(Documents.with("pcrs", registers))).signer())
+        .isEmpty();
+  }
+
+  @Test
   void reservedFormOfALengthIsRefused() throws AttestationException {
     assertThat(verifier.verify(withUnprotectedHeader("bb" + "00".repeat(8))).at()).isEqualTo(AT);
     assertRefused(withUnprotectedHeader("bc" + "00".repeat(16)), "a length or a number");
