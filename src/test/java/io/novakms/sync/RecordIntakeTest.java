@@ -5,12 +5,21 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.message.RecordData;
+import io.novakms.message.RepairRequest;
 import io.novakms.message.StoredRecord;
 import io.novakms.model.AppId;
 import io.novakms.model.KmsException;
 import io.novakms.registry.RegisteredApps.Standing;
+import io.novakms.secret.TestSecrets;
+import io.novakms.secret.VerifiedSecret;
+import io.novakms.testing.RotatedSecrets;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -97,6 +106,46 @@ class RecordIntakeTest {
     RecordData data = RecordData.of(Replica.changes(sender.store));
 
     assertThat(intake.takeByApp(Replica.SECRET, data, sender.wallet)).containsExactly(APP);
+  }
+
+  @Test
+  void comparisonIsAnsweredOnlyOnceTheRecordsAreOnTheDisk() {
+    ObjectNode request = RepairRequest.ofDigest(0, Optional.empty()).toJson();
+    assertThat(receiver.answer(sender.wallet, request, Replica.SECRET.syncMac())).isNotEmpty();
+
+    receiver.disk =
+        () -> {
+          throw new KmsException(KmsException.Kind.UNAVAILABLE, "the disk failed");
+        };
+
+    assertThatThrownBy(() -> receiver.answer(sender.wallet, request, Replica.SECRET.syncMac()))
+        .hasMessage("the disk failed");
+  }
+
+  @Test
+  void recordsStayAvailableAfterARotation() {
+    VerifiedSecret rotated = TestSecrets.verified(RotatedSecrets.of(1, 2));
+
+    sender.pull.prepare(rotated);
+
+    assertThat(sender.store.under(rotated.hash()).record(APP, "a")).isPresent();
+  }
+
+  @Test
+  void registryIsNotAskedAboutTheLedgersNamespace() {
+    List<AppId> asked = new ArrayList<>();
+    RecordIntake.Apps registry =
+        (apps, member) -> {
+          asked.addAll(apps);
+          return Replica.ALL_APPS.of(apps, member);
+        };
+    ObjectNode data = JsonNodeFactory.instance.objectNode();
+    data.putArray("0");
+    data.putArray("7");
+
+    intake(registry, () -> {}).take(Replica.SECRET, new RecordData(data), sender.wallet);
+
+    assertThat(asked).containsExactly(APP);
   }
 
   private RecordIntake intake(RecordIntake.Apps apps, Runnable durable) {
