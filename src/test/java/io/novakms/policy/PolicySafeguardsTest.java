@@ -129,6 +129,15 @@ class PolicySafeguardsTest {
     assertRefusedAs(Kind.BAD_REQUEST, () -> Policy.parse(json(policy.formatted(function))));
   }
 
+  /** In UTF-8, the surrogate would become a question mark, and so allow another text. */
+  @Test
+  void textWithALoneSurrogateIsRefused() {
+    assertThat(constraining("string", "{'one_of':['\\ud83d\\udd11']}").rules()).hasSize(1);
+
+    assertRefusedAs(Kind.BAD_REQUEST, () -> constraining("string", "{'one_of':['\\ud83d']}"))
+        .hasMessageContaining("lone surrogates");
+  }
+
   /** An enclave in debug mode reports zeros. */
   @Test
   void listedMeasurementOfZerosAdmitsNoImage() {

@@ -93,6 +93,14 @@ class SigningSafeguardsTest {
     assertRefusedAs(Kind.BAD_REQUEST, () -> TypedData.parse(json(data.formatted("[1,2,3]"))));
   }
 
+  @Test
+  void bytesThatAreNotTextAreRefused() {
+    String types = "{'A':[{'name':'x','type':'%s'}]}";
+    assertThat(typedData(types.formatted("bytes[]")).input()).hasSize(32);
+
+    assertRefusedAs(Kind.BAD_REQUEST, () -> typedData(types.formatted("bytes")));
+  }
+
   private static TypedData typedData(String types) {
     return TypedData.parse(
         json("{'types':" + types + ",'primaryType':'A','domain':{},'message':{'x':[]}}"));
