@@ -260,11 +260,6 @@
           <version>${pitest.junit5.version}</version>
           <scope>test</scope>
         </dependency>
-        <dependency>
-          <groupId>org.junit.platform</groupId>
-          <artifactId>junit-platform-launcher</artifactId>
-          <scope>test</scope>
-        </dependency>
       </dependencies>
       <build>
         <defaultGoal>process-test-classes</defaultGoal>
