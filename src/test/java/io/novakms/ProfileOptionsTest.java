@@ -16,7 +16,11 @@ class ProfileOptionsTest {
   private static final String MAIN_CLASS = "sim.main";
 
   @ParameterizedTest
-  @CsvSource({"docs/design/simulation.md, sim", "docs/reference/benchmarks.md, bench", "docs/design/mutation.md, mutation"})
+  @CsvSource({
+    "docs/design/simulation.md, sim",
+    "docs/reference/benchmarks.md, bench",
+    "docs/design/mutation.md, mutation"
+  })
   void mavenPassesOnEveryDocumentedOption(Path page, String prefix) throws IOException {
     String pom = Files.readString(Path.of("src/build/pom.xml"));
     List<String> documented =
