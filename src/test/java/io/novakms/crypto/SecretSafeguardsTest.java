@@ -88,6 +88,16 @@ class SecretSafeguardsTest {
     assertThat(secret.continues(secret.hash())).isTrue();
   }
 
+  /** No method shows the bytes afterwards, so this reads the field, as a heap dump would. */
+  @Test
+  void destroyedSecretIsOverwritten() {
+    assertThat(secret).hasFieldOrPropertyWithValue("bytes", filled(5));
+
+    secret.destroy();
+
+    assertThat(secret).hasFieldOrPropertyWithValue("bytes", new byte[32]);
+  }
+
   /** Anyone could compute a key that was derived from the zeros. */
   @Test
   void destroyedSecretDerivesNoKeyForAPolicy() {
