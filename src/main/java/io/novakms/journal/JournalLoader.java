@@ -99,6 +99,5 @@ final class JournalLoader {
       }
     }
     files.sync();
-    history.segments().headMap(history.released(), true).clear();
   }
 }

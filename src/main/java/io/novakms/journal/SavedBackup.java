@@ -15,9 +15,7 @@ import java.util.Optional;
 public record SavedBackup(SecretHash secret, BackupLabel label) {
   /** Reads a file's header. Returns empty unless it is a backup of release 1.4.0 or later. */
   public static Optional<SavedBackup> read(InputStream file) throws IOException {
-    return Optional.of(file.readNBytes(SegmentHeader.BYTES))
-        .filter(bytes -> bytes.length == SegmentHeader.BYTES)
-        .flatMap(SegmentHeader::decode)
+    return SegmentHeader.decode(file.readNBytes(SegmentHeader.BYTES))
         .filter(header -> header.purpose() == SegmentHeader.Purpose.BACKUP)
         .flatMap(
             header ->

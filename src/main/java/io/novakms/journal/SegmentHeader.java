@@ -78,11 +78,10 @@ record SegmentHeader(
         new SegmentHeader(Purpose.values()[purpose], number, bytes, identity, salt, format));
   }
 
-  /** Whether the bytes are a header as a later release writes it. */
+  /** Returns whether these {@link #BYTES} bytes are a header as a later release writes it. */
   static boolean isOfLaterFormat(byte[] encoded) {
     ByteBuffer buffer = ByteBuffer.wrap(encoded);
-    return encoded.length == BYTES
-        && buffer.getInt(CRC_AT) == crc(encoded)
+    return buffer.getInt(CRC_AT) == crc(encoded)
         && buffer.getLong() == MAGIC
         && buffer.getShort() > ROTATED_FORMAT;
   }
