@@ -38,6 +38,14 @@ public final class DurableFiles {
 
   private DurableFiles() {}
 
+  /**
+   * Returns whether the file is known not to exist. That is not so for a link to a missing volume,
+   * or in a directory that cannot be entered.
+   */
+  public static boolean isAbsent(Path file) {
+    return Files.notExists(file, LinkOption.NOFOLLOW_LINKS);
+  }
+
   /** Writes a file's content without closing the stream, and returns a result. */
   public interface Content<T> {
     T writeTo(OutputStream file) throws IOException;

@@ -5,7 +5,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Optional;
 
@@ -20,14 +19,11 @@ final class JournalNoteFile {
   }
 
   Optional<String> read() throws IOException {
+    if (DurableFiles.isAbsent(path)) {
+      return Optional.empty();
+    }
     try (InputStream in = Files.newInputStream(path)) {
       return Optional.of(new String(in.readNBytes(MAX_BYTES), StandardCharsets.US_ASCII).strip());
-    } catch (NoSuchFileException e) {
-      // A link to a missing volume is not an absent file.
-      if (Files.isSymbolicLink(path)) {
-        throw e;
-      }
-      return Optional.empty();
     }
   }
 

@@ -49,7 +49,7 @@ public final class KeystoreFile {
    */
   public TeeKeys loadOrCreate() {
     try {
-      if (!file.exists()) {
+      if (file.isAbsent()) {
         create(TeeKeys.generate(providers));
       }
       return load();

@@ -62,8 +62,8 @@ final class Pkcs12 {
     return path;
   }
 
-  boolean exists() {
-    return Files.exists(path);
+  boolean isAbsent() {
+    return DurableFiles.isAbsent(path);
   }
 
   /**

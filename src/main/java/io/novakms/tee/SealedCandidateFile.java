@@ -5,7 +5,6 @@ import io.novakms.crypto.MasterSecret;
 import io.novakms.tee.SealedSecrets.Candidate;
 import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -35,8 +34,7 @@ final class SealedCandidateFile {
 
   /** See {@link SealedSecrets#candidates}. */
   List<Candidate> read() {
-    // A link to a missing volume is not an absent file.
-    if (Files.notExists(file.path(), LinkOption.NOFOLLOW_LINKS)) {
+    if (file.isAbsent()) {
       return List.of();
     }
     Map<String, byte[]> entries = load();

@@ -6,8 +6,6 @@ import io.novakms.diagnostics.LogContext;
 import io.novakms.model.Hex;
 import io.novakms.model.SecretHash;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -201,9 +199,7 @@ public final class SealedSecretFile implements SealedSecrets {
 
   private TreeMap<String, byte[]> load() {
     try {
-      // A link to a missing volume, or a directory that can't be entered, is not an absent file.
-      boolean isAbsent = Files.notExists(file.path(), LinkOption.NOFOLLOW_LINKS);
-      TreeMap<String, byte[]> keys = new TreeMap<>(isAbsent ? Map.of() : file.load());
+      TreeMap<String, byte[]> keys = new TreeMap<>(file.isAbsent() ? Map.of() : file.load());
       if (!keys.isEmpty() && keys.firstKey().startsWith(FORMAT_NAME)) {
         String format = keys.pollFirstEntry().getKey().substring(FORMAT_NAME.length());
         if (!format.equals(Integer.toString(FORMAT))
