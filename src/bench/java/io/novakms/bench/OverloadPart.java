@@ -4,9 +4,12 @@ import io.novakms.bench.OfferedWrites.Result;
 import io.novakms.devnet.AppClient;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 
 /**
  * Batches of puts on three real nodes: late ones against punctual ones, and twice the rate that the
@@ -58,7 +61,7 @@ final class OverloadPart implements Part {
         usualLoad(writes, time);
       }
       lateness(release + ": ", writes, report);
-      overload(release + ": ", writes, time, report);
+      overload(release + ": ", writes, settings, report);
     }
   }
 
@@ -91,29 +94,56 @@ final class OverloadPart implements Part {
     report.add(Target.below(title + "puts that failed in these batches", 1, failed, ""));
   }
 
-  private void overload(String release, OfferedWrites writes, Duration time, Report report) {
-    // One full garbage collection would distort a shorter measurement.
-    Duration usual = time.multipliedBy(3);
-    double before = add(report, release + "before", usualLoad(writes, usual));
-    for (int callers : MANY_CALLERS) {
-      String title = release + callers + " callers, ";
-      Result overload = writes.offer(2 * before, callers, time, time.multipliedBy(4));
-      double during = add(report, title + "overload", overload);
-      double after = add(report, title + "after", usualLoad(writes, usual));
-      double best = Math.max(before, after);
-      report.add(
-          Target.above(
-              title + "overload against the best rate",
-              MIN_OVERLOAD_SHARE,
-              during / best,
-              "times"));
-      report.add(
-          Target.above(
-              title + "after against before", MIN_RECOVERED_SHARE, after / before, "times"));
-      before = best;
+  private void overload(String release, OfferedWrites writes, Settings settings, Report report) {
+    Duration time = Duration.ofSeconds(settings.load());
+    Duration window = time.multipliedBy(2);
+    List<Double> usual = new ArrayList<>();
+    List<Double> recovered = new ArrayList<>();
+    Map<Integer, List<Double>> during = new TreeMap<>();
+    for (int round = 1; round <= settings.measurements(); round++) {
+      for (int callers : MANY_CALLERS) {
+        String title = release + "round " + round + ", " + callers + " callers, ";
+        double before = add(report, title + "before", usualLoad(writes, window));
+        double overloaded =
+            add(report, title + "overload", writes.offer(2 * before, callers, time, window));
+        double after = add(report, title + "after", usualLoad(writes, window));
+        usual.add(before);
+        recovered.add(after / before);
+        during
+            .computeIfAbsent(callers, any -> new ArrayList<>())
+            .add(overloaded / Math.max(before, after));
+      }
     }
+    report.add(Figure.of(name(), release + "before an overload, mean", mean(usual), "/s"));
+    during.forEach(
+        (callers, shares) ->
+            addMean(
+                report,
+                release + callers + " callers, overload against the best rate",
+                MIN_OVERLOAD_SHARE,
+                shares));
+    addMean(report, release + "after against before", MIN_RECOVERED_SHARE, recovered);
     report.add(
         Target.below(release + "late puts that failed at the end", 1, writes.sendOnce(LATE), ""));
+  }
+
+  /** A single ratio can be off by a fifth, so only the mean has a target. */
+  private void addMean(Report report, String title, double target, List<Double> ratios) {
+    double mean = mean(ratios);
+    report.add(Target.above(title + ", mean of " + ratios.size(), target, mean, "times"));
+    if (ratios.size() > 1) {
+      double variance = mean(ratios.stream().map(ratio -> Math.pow(ratio - mean, 2)).toList());
+      report.add(
+          Figure.of(
+              name(),
+              title + ", standard error",
+              Math.sqrt(variance / (ratios.size() - 1)),
+              "times"));
+    }
+  }
+
+  private static double mean(List<Double> values) {
+    return values.stream().mapToDouble(Double::doubleValue).average().orElseThrow();
   }
 
   private static Result usualLoad(OfferedWrites writes, Duration time) {
