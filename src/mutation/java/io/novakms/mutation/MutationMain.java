@@ -15,26 +15,26 @@ import org.pitest.mutationtest.commandline.MutationCoverageReport;
 public final class MutationMain {
   private static final Path SURVIVORS = Outcome.DIRECTORY.resolve("survivors.txt");
 
-  /** These tests are slow, or they check files and other processes, which no mutant reaches. */
-  private static final String EXCLUDED_TESTS =
-      "*FuzzTest,*DocTest,*.QuorumModelTest,*.ConvergencePropertiesTest,*.ConcurrentReplicationTest,"
-          + Stream.of(
-                  "architecture",
-                  "caller",
-                  "cli",
-                  "config",
-                  "conformance",
-                  "contracts",
-                  "deploy",
-                  "dev",
-                  "devnet",
-                  "monitoring",
-                  "released",
-                  "tool",
-                  "transport",
-                  "wiring")
-              .map(name -> "io.novakms." + name + ".*")
-              .collect(Collectors.joining(","));
+  private static final String SLOW_TESTS =
+      "*FuzzTest,*DocTest,*.QuorumModelTest,*.ConvergencePropertiesTest,*.ConcurrentReplicationTest";
+
+  /** Their tests are slow, or they check files and other processes, which no mutant reaches. */
+  private static final List<String> DISTANT_PACKAGES =
+      List.of(
+          "architecture",
+          "caller",
+          "cli",
+          "config",
+          "conformance",
+          "contracts",
+          "deploy",
+          "dev",
+          "devnet",
+          "monitoring",
+          "released",
+          "tool",
+          "transport",
+          "wiring");
 
   private MutationMain() {}
 
@@ -52,7 +52,7 @@ public final class MutationMain {
         new String[] {
           "--targetClasses=" + option("classes", String.join(",", patterns)),
           "--targetTests=" + option("tests", "io.novakms.*.*Test"),
-          "--excludedTestClasses=" + EXCLUDED_TESTS,
+          "--excludedTestClasses=" + excludedTests(scopes),
           "--excludedGroups=ci,long,soak",
           "--mutators=REMOVE_CONDITIONALS,VOID_METHOD_CALLS,NON_VOID_METHOD_CALLS,"
               + "EXPERIMENTAL_NAKED_RECEIVER",
@@ -72,6 +72,18 @@ public final class MutationMain {
     listSurvivors(outcomes);
     boolean hasFloors = option("classes", "").isEmpty();
     System.exit(hasFloors && !meetFloors(scopes, outcomes) ? 1 : 0);
+  }
+
+  /** Tests that the user names are never left out, nor is a package that is itself mutated. */
+  private static String excludedTests(List<Scope> scopes) {
+    if (!option("tests", "").isEmpty()) {
+      return "";
+    }
+    List<String> mutated = scopes.stream().map(scope -> scope.name().split("\\.")[0]).toList();
+    return DISTANT_PACKAGES.stream()
+        .filter(name -> !mutated.contains(name))
+        .map(name -> ",io.novakms." + name + ".*")
+        .collect(Collectors.joining("", SLOW_TESTS, ""));
   }
 
   private static String option(String name, String fallback) {
