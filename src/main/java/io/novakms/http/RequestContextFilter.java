@@ -5,6 +5,7 @@ import io.novakms.diagnostics.LogContext;
 import io.novakms.diagnostics.RepeatedLines;
 import io.novakms.http.api.DirectRoutes;
 import io.novakms.http.api.DirectRoutes.Route;
+import io.novakms.http.exchange.ExchangeFilter;
 import io.novakms.http.exchange.Lazy;
 import io.novakms.http.guard.RouteTemplate;
 import io.novakms.http.message.RequestId;
@@ -76,7 +77,9 @@ public class RequestContextFilter implements Filter {
         .forEach(
             (kind, many) ->
                 LOG.log(Level.WARNING, "{0} more lines within a minute like: {1}", many, kind));
-    Runnable leave = LogContext.request(RequestId.of(asked, clients.get()), repeated).enter();
+    LogContext context = LogContext.request(RequestId.of(asked, clients.get()), repeated);
+    request.setAttribute(ExchangeFilter.LOG_CONTEXT, context);
+    Runnable leave = context.enter();
     try {
       ResponseHeaders.set(asked, answer);
       if (request.getDispatcherType() == DispatcherType.REQUEST) {

@@ -14,6 +14,8 @@ import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
 import java.util.Objects;
+import java.util.logging.Level;
+import java.util.logging.Logger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -52,7 +54,8 @@ class FailingRoutesTest {
 
       assertRefused(answer, 500, "internal_error");
       assertThat(answer.body()).doesNotContain("half an answer").doesNotContain("no client");
-      assertThat(log.lines()).anyMatch(line -> line.contains("a request failed"));
+      assertThat(log.lines())
+          .contains("[request " + answer.header("X-Request-Id") + "] a request failed");
     }
   }
 
@@ -73,5 +76,20 @@ class FailingRoutesTest {
     http.send("GET", "/status");
 
     await().until(() -> server.budget().taken() == 0);
+  }
+
+  @Test
+  void repeatedFaultIsNotLoggedForEveryRequest() {
+    int requests = 21;
+    try (LogLines log = new LogLines("io.novakms.http")) {
+      Logger.getLogger("io.novakms.http").setLevel(Level.WARNING);
+
+      for (int i = 0; i < requests; i++) {
+        assertRefused(http.send("GET", "/status"), 500, "internal_error");
+      }
+
+      // The limit is ten lines a minute, and a new minute may begin during the test.
+      assertThat(log.failures()).hasSizeLessThan(requests);
+    }
   }
 }

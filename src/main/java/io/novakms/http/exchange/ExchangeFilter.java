@@ -36,6 +36,9 @@ import java.util.concurrent.atomic.AtomicInteger;
  * bounded number of threads waits for what has not, see {@link AwaitedBodies}.
  */
 public class ExchangeFilter extends HttpFilter {
+  /** The request attribute in which a later filter leaves the request's {@link LogContext}. */
+  public static final String LOG_CONTEXT = "io.novakms.http.log-context";
+
   private static final long serialVersionUID = 1L;
   private static final System.Logger LOG = LogContext.logger("io.novakms.http");
   private static final String PEERS = "/sync";
@@ -270,7 +273,7 @@ public class ExchangeFilter extends HttpFilter {
         locks.get().note(fault);
       }
     } catch (Exception | Error e) {
-      LOG.log(Level.ERROR, "a request failed", e);
+      logFault(request, e);
       locks.get().note(e);
       captured.sendError(HttpServletResponse.SC_INTERNAL_SERVER_ERROR);
     }
@@ -285,6 +288,16 @@ public class ExchangeFilter extends HttpFilter {
       exchange.memory().handled(answer.length());
     }
     answer(exchange, request, response, answer);
+  }
+
+  /** Logs in the request's context, which adds its id and limits repeated lines. */
+  private static void logFault(HttpServletRequest request, Throwable fault) {
+    Runnable log = () -> LOG.log(Level.ERROR, "a request failed", fault);
+    if (request.getAttribute(LOG_CONTEXT) instanceof LogContext context) {
+      context.run(log);
+    } else {
+      log.run();
+    }
   }
 
   private void answer(
