@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.novakms.testing.RawHttp;
 import io.novakms.testing.TestApp;
+import org.apache.catalina.connector.Connector;
+import org.apache.catalina.connector.Request;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -56,6 +58,28 @@ class DirectRoutesTest extends ServedApp implements DirectRoutesContract {
     http.send("POST", "/kms/derive", "Content-Type: application/json", "Content-Type: text/plain");
 
     assertThat(server.wasDirect()).isFalse();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"'', true", "/kms, false"})
+  void contextRootIsNotMistakenForAPartOfTheRoute(String root, boolean isDirect) {
+    org.apache.coyote.Request head = new org.apache.coyote.Request();
+    head.requestURI().setString("/kms/derive");
+    Request request =
+        new Request(new Connector()) {
+          @Override
+          public String getMethod() {
+            return "POST";
+          }
+
+          @Override
+          public String getContextPath() {
+            return root;
+          }
+        };
+    request.setCoyoteRequest(head);
+
+    assertThat(server.routes().of(request).isPresent()).isEqualTo(isDirect);
   }
 
   @Test

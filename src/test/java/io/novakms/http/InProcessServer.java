@@ -197,7 +197,7 @@ final class InProcessServer implements BeforeAllCallback, AfterAllCallback {
             });
   }
 
-  private DirectRoutes routes() {
+  DirectRoutes routes() {
     return new DirectRoutes(guard(), data(), node.nonces, node.limits, keys(), node.metrics) {
       @Override
       public Optional<Route> of(HttpServletRequest request) {

@@ -115,6 +115,14 @@ public final class GuardedNode {
     return send(app.proof(nonce()), app.seal(body), sent -> guard.answerApp(sent, "test", handler));
   }
 
+  /** Sends a request of an app to a route that reads no body. */
+  public Answer asAppWithoutBody(TestCaller app) {
+    return send(
+        app.proof(nonce()),
+        object(),
+        sent -> guard.answerAppWithoutBody(sent, "test", request -> object()));
+  }
+
   /** Sends an empty request of a peer. */
   public Answer asPeer(TestCaller peer, Handler<Peer> handler) {
     return send(

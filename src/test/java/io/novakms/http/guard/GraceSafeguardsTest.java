@@ -84,6 +84,46 @@ class GraceSafeguardsTest {
   }
 
   @Test
+  void withoutGraceASlowLookupDoesNotExtendAPermission() {
+    GuardedNode other = new GuardedNode(Map.of("REGISTRY_CACHE_TTL_SECONDS", "20"));
+    TestCaller instance = other.newCaller(CallerKind.APP);
+    other.node.registry.put(
+        instance.wallet(),
+        () -> {
+          other.time.advance(TTL.dividedBy(2));
+          return instance.instanceOf(GuardedNode.APP);
+        });
+    assertOk(other.asApp(instance));
+
+    other.time.advance(TTL.dividedBy(2));
+    other.node.registry.put(
+        instance.wallet(),
+        () -> {
+          throw new KmsException(Kind.UNAVAILABLE, "the provider is down");
+        });
+
+    assertStatus(other.asApp(instance), 503, "not known right now");
+  }
+
+  @Test
+  void refusalOverrulesAnExpiredPermissionThatArrivesAfterIt() {
+    node.registry.put(
+        app.wallet(),
+        () -> {
+          // The instance is revoked and refused while this look-up is in progress.
+          guarded.time.advance(TTL);
+          node.registry.remove(app.wallet());
+          assertStatus(guarded.asApp(app), 403, "forbidden");
+          return app.instanceOf(GuardedNode.APP);
+        });
+    node.apps.recent().learn(Map.of(app.wallet(), Duration.ZERO));
+    node.apps.recent().readNamed();
+    assertThat(node.apps.recent().idleTimes()).containsKey(app.wallet());
+
+    assertStatus(guarded.asApp(app), 403, "forbidden");
+  }
+
+  @Test
   void operationThatNeedsTheChainIsRefused() {
     Handler<AppCaller> write =
         request -> {

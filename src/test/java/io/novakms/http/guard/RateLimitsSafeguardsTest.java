@@ -104,6 +104,20 @@ class RateLimitsSafeguardsTest {
     assertStatus(guarded.asApp(guarded.newInstance()), 429, "does not know yet");
   }
 
+  @ParameterizedTest
+  @CsvSource({"23, 200", "24, 429"})
+  void walletIsExemptFromTheLimitOfUnknownWalletsForADay(int idleHours, int status) {
+    start(true, "");
+    TestCaller app = guarded.newInstance();
+    assertOk(guarded.asApp(app));
+
+    guarded.time.advance(Duration.ofHours(idleHours));
+    guarded.node.heart.open();
+    takeAll(guarded.node.limits.requests());
+
+    assertThat(guarded.asApp(app).status()).isEqualTo(status);
+  }
+
   @Test
   void walletThatIgnoresItsLimitGetsRefusalsThatAreNotSealed() {
     start(false, "");

@@ -19,6 +19,7 @@ import io.novakms.testing.AuditLines;
 import io.novakms.testing.GuardedNode;
 import io.novakms.testing.RawHttp.Answer;
 import io.novakms.testing.TestCaller;
+import jakarta.ws.rs.NotSupportedException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -120,6 +121,14 @@ class RequestSafeguardsTest {
     guarded.headers.put("x-extra", "x".repeat(length));
 
     assertThat(send(request -> request.header("x-extra")).status()).isEqualTo(status);
+  }
+
+  @Test
+  void contentTypeMattersOnlyForARouteWithABody() {
+    guarded.headers.put("content-type", "text/plain");
+
+    assertThatThrownBy(() -> guarded.asApp(app)).isInstanceOf(NotSupportedException.class);
+    assertOk(guarded.asAppWithoutBody(app));
   }
 
   @Test
