@@ -7,8 +7,10 @@ import static org.awaitility.Awaitility.await;
 
 import io.novakms.http.exchange.MemoryBudget;
 import io.novakms.model.AddressBlock;
+import io.novakms.model.AppId;
 import io.novakms.testing.RawHttp.Answer;
 import io.novakms.testing.TestApp;
+import io.novakms.testing.TestCaller;
 import java.io.IOException;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
@@ -92,6 +94,27 @@ class ExchangeTest extends ServedApp {
     assertThat(failures("share")).isEqualTo(1);
     other.close();
     assertEverythingIsGivenBack();
+  }
+
+  @Test
+  void appHasOneShareOfTheMemoryForAllItsAddresses() {
+    http = server.serve(node, new MemoryBudget(2_000_000));
+    holding("192.0.2.1/32", 700_000).ofApp(APP);
+
+    assertRefused(app.get(TestApp.DATA), 429, "rate_limited", "too much memory");
+    assertOk(new TestApp(node, http, AppId.of(50)).get(TestApp.DATA));
+  }
+
+  @Test
+  void memberIsServedWhileOtherClientsHoldAllTheMemoryThatTheyMay() {
+    TestCaller peer = joinPeer();
+    Map<String, String> proof = peer.proof(nonce());
+    http = server.serve(node, new MemoryBudget(1_000_000));
+    holding("192.0.2.1/32", 340_000);
+    holding("192.0.2.2/32", 340_000);
+
+    assertRefused(http.send("GET", "/status"), 503, "service_unavailable", "no memory");
+    assertOk(sync(proof, peer.seal(echo("hello"))));
   }
 
   /** Else healthy nodes would be restarted, all at once. */

@@ -260,6 +260,23 @@ class SignRouteTest extends ServedApp {
         .contains(words);
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "transaction, /transaction, amount, 1, transaction.amount",
+    "transaction, /transaction, to, 0, transaction.to",
+    "typed_data, /typed_data, chainId, 1, typed_data.chainId",
+    "typed_data, /typed_data/domain, chainid, 1, typed_data.domain.chainid"
+  })
+  void requestWithOneUnknownOrMistypedFieldIsNotSigned(
+      String kind, String parent, String field, int value, String named) {
+    ObjectNode body = StrictJson.object(request(kind, "{" + kind + "}"));
+    assertThat(app.call("POST", SIGN, body).has("signature")).isTrue();
+
+    body.withObject(parent).put(field, value);
+
+    assertRefused(app.send("POST", SIGN, body), 400, "bad_request", "'" + named + "'");
+  }
+
   @Test
   void transactionOverTheLimitOfEthereumIsTooLarge() {
     ObjectNode large = StrictJson.object(TRANSACTION).put("data", "0x" + "11".repeat(128 * 1024));

@@ -1,23 +1,32 @@
 package io.novakms.node;
 
+import static io.novakms.testing.Refusals.assertRefusedAs;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.novakms.config.KmsConfig;
 import io.novakms.crypto.CryptoProviders;
 import io.novakms.crypto.StrictJson;
 import io.novakms.crypto.SyncMac;
 import io.novakms.message.OutageReport;
+import io.novakms.model.KmsException.Kind;
 import io.novakms.peer.Peer;
 import io.novakms.peer.PeerException;
 import io.novakms.peer.PeerStatus;
 import io.novakms.peer.PeerTransport;
+import io.novakms.registry.RecentCallers;
 import io.novakms.secret.VerifiedSecret;
+import io.novakms.sync.claim.EventLoop;
 import io.novakms.tee.TeeKeys;
 import io.novakms.testing.Members;
+import io.novakms.testing.TestNode;
+import io.novakms.testing.TestSettings;
 import java.security.SecureRandom;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -58,6 +67,41 @@ class OutagePollTest implements PeerTransport {
     member = request -> FAILING.answering(OutageReport.request("earlier"));
 
     assertThat(vote()).isEqualTo(new OutageVote.Silent());
+  }
+
+  @Test
+  void gateClosesOnceTheMembersReportsAreReplayed() {
+    EventLoop loop = new EventLoop();
+    KmsConfig config = TestSettings.with(Map.of("KMS_CHAIN_GRACE_SECONDS", "3600"));
+    Duration lease = config.tick().lease();
+    TestNode node = new TestNode(config, loop.time, loop.time, Runnable::run);
+    Gate gate = node.heart.gate();
+    RecentCallers callers = node.apps.recent();
+    ChainReads reads =
+        new ChainReads(new ChainReads.Parts(() -> "a", callers, () -> {}), lease, loop.time);
+    OutagePoll poll = new OutagePoll(this, lease, new SecureRandom());
+    ChainGrace grace =
+        new ChainGrace(
+            new ChainGrace.Parts(gate, reads, poll, callers, () -> {}), config, loop, loop.time);
+    OutageReport outage = new OutageReport(true, Duration.ofDays(1), Optional.empty());
+    List<JsonNode> questions = new ArrayList<>();
+    member =
+        request -> {
+          questions.add(request);
+          return outage.answering(request);
+        };
+    grace.chainRead(Members.peers(Members.peer(Members.wallet(2), Members.KEY, "https://peer")));
+    node.heart.open();
+    grace.tickBegins();
+    loop.pass(lease.multipliedBy(3));
+    try (GatePermit permit = gate.enter()) {
+      assertThat(permit.isInGrace()).isTrue();
+    }
+
+    member = request -> outage.answering(questions.get(0));
+    loop.pass(lease.multipliedBy(2));
+
+    assertRefusedAs(Kind.UNAVAILABLE, gate::enter);
   }
 
   @Test

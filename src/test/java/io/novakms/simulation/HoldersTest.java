@@ -94,6 +94,23 @@ class HoldersTest {
     assertThat(a.isOpen()).isFalse();
   }
 
+  @Test
+  void onlySealedResponsesConfirmAClockThatTheChainContradicts() {
+    start(2, Map.of("KMS_DATA_DIR", "/data"));
+    cluster.pass(MINUTE.multipliedBy(2));
+    cluster.lag(a, 8);
+    // The Date header of /status still arrives, and agrees with the node's clock.
+    front(b, (request, body) -> {}, "/sync");
+    a.kill();
+    a.start();
+
+    cluster.pass(MINUTE);
+    assertThat(cluster.status(a).at("/node/reason").asText()).isEqualTo(Reason.CLOCK_SKEW.code());
+
+    front(b, (request, body) -> {});
+    cluster.awaitServing(a);
+  }
+
   /** Release 1.2.0 has certificates. Earlier ones must hand the secret over. */
   @ParameterizedTest
   @ValueSource(booleans = {true, false})

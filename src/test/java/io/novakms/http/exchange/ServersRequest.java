@@ -1,12 +1,14 @@
 package io.novakms.http.exchange;
 
 import java.io.Closeable;
+import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.IntSupplier;
 import org.apache.catalina.connector.Connector;
 import org.apache.catalina.connector.Request;
 
@@ -38,6 +40,12 @@ abstract class ServersRequest extends Request {
 
     /** Opens when the connection has ended, for who reads from it. */
     final CountDownLatch cut = new CountDownLatch(1);
+
+    /** Waits for the next byte of the body. */
+    IntSupplier nextByte = () -> -1;
+
+    /** Runs after the connection has ended. */
+    Runnable onCut = () -> {};
 
     OfPayara(long length) {
       super(length);
@@ -85,6 +93,19 @@ abstract class ServersRequest extends Request {
       public void terminateSilently() {
         connectionEnded.set(true);
         cut.countDown();
+        onCut.run();
+      }
+
+      public Object getInputBuffer() {
+        return this;
+      }
+
+      public int readByte() {
+        return nextByte.getAsInt();
+      }
+
+      public ByteBuffer readBuffer() {
+        return ByteBuffer.allocate(0);
       }
 
       public void setMaxAsyncWriteQueueSize(int bytes) {

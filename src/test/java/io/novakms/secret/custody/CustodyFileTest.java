@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.novakms.config.KmsConfig;
 import io.novakms.crypto.CanonicalJson;
 import io.novakms.crypto.InsecureSecretAccess;
 import io.novakms.crypto.MasterSecret;
@@ -27,6 +28,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -105,6 +107,19 @@ class CustodyFileTest {
           .isInstanceOf(IllegalArgumentException.class);
       assertThat(file.entries().get(one - 1).isOf(share)).isTrue();
     }
+  }
+
+  @Test
+  void twoSharesOfAFileThatNeedsThreeDoNotMakeTheSecret() {
+    SecretSharing sharing = new SecretSharing(CustodyFiles.CRYPTO);
+    CustodyFile ofThree =
+        CustodyFiles.maker(new KmsConfig.Custody(custodians.all(), 3), tee, new ManualTime())
+            .make(secret.secret());
+    List<SecretShare> shares =
+        Stream.of(1, 2, 3).map(i -> custodians.key(i).open(ofThree)).toList();
+
+    assertThat(sharing.combine(shares).hash()).isEqualTo(secret.hash());
+    assertThat(sharing.combine(shares.subList(0, 2)).hash()).isNotEqualTo(secret.hash());
   }
 
   @Test

@@ -1,0 +1,106 @@
+package io.novakms.http.exchange;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.novakms.testing.GuardedNode;
+import io.novakms.testing.TestCaller;
+import io.novakms.testing.TestNode;
+import io.novakms.wiring.server.LockWatchdog;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** The limits that the filter applies only on Payara, where a late body holds a thread. */
+class ExchangeFilterTest {
+  private static final int PER_CLIENT = 24;
+  private static final int TOTAL = 40;
+  private static final String SHARED = GuardedNode.ADDRESS;
+  private static final String CLIENT = "192.0.2.2";
+
+  private final GuardedNode guarded =
+      new GuardedNode(Map.of("KMS_TRUSTED_PROXIES", SHARED, "KMS_BODY_TIMEOUT_SECONDS", "3600"));
+  private final TestNode node = guarded.node;
+  private final ExchangeFilter filter =
+      new ExchangeFilter(
+          () -> node.config,
+          () -> guarded.memory,
+          () -> node.clients,
+          () -> node.authentication,
+          () -> node.limits,
+          () -> node.metrics,
+          () -> node.graph.bean(LockWatchdog.class));
+  private final List<PayaraUpload> uploads = new ArrayList<>();
+
+  @AfterEach
+  void finishUploads() {
+    uploads.forEach(PayaraUpload::finish);
+  }
+
+  @Test
+  void clientHasAtMost24UnfinishedBodies() {
+    List<PayaraUpload> waiting = begin(CLIENT, PER_CLIENT);
+
+    assertThat(begin(CLIENT, Map.of()).finish()).isEqualTo(429);
+    assertThat(waiting).map(PayaraUpload::finish).containsOnly(204);
+    assertThat(begin(CLIENT, Map.of()).finish()).isEqualTo(204);
+  }
+
+  @Test
+  void allClientsTogetherHaveAtMost40UnfinishedBodies() {
+    begin(CLIENT, PER_CLIENT);
+    List<PayaraUpload> waiting = begin("192.0.2.3", TOTAL - PER_CLIENT);
+
+    assertThat(begin("192.0.2.4", Map.of()).finish()).isEqualTo(503);
+    assertThat(waiting).map(PayaraUpload::finish).containsOnly(204);
+  }
+
+  @Test
+  void oldestBodyOfAnUnknownCallerAtASharedAddressMakesRoomForTheNext() {
+    TestCaller app = guarded.newInstance();
+    node.limits.known().add(app.wallet());
+    PayaraUpload known = begin(SHARED, proofOf(app));
+    PayaraUpload unknown = begin(SHARED, proofOf(guarded.newInstance()));
+    begin(SHARED, PER_CLIENT - 1);
+
+    assertThat(begin(SHARED, Map.of()).finish()).isEqualTo(204);
+
+    assertThat(uploads)
+        .filteredOn(upload -> upload.server.connectionEnded.get())
+        .containsExactly(unknown);
+    assertThat(known.finish()).isEqualTo(204);
+  }
+
+  @Test
+  void eighthResponseInARowIsCompletedOnlyAfterItsDispatchHasReturned() {
+    List<PayaraUpload> row = begin(CLIENT, 8);
+    row.forEach(PayaraUpload::finish);
+    PayaraUpload last = row.get(7);
+    assertThat(row).filteredOn(PayaraUpload::isAsyncStarted).containsExactly(last);
+
+    last.server.queue.remove().run();
+    assertThat(last.isAsyncStarted()).isTrue();
+
+    last.server.hasReturned = true;
+    last.server.queue.remove().run();
+    assertThat(last.isAsyncStarted()).isFalse();
+    assertThat(guarded.memory.taken()).isZero();
+  }
+
+  private Map<String, String> proofOf(TestCaller caller) {
+    return caller.proof(node.nonces.issue(guarded.client()));
+  }
+
+  private List<PayaraUpload> begin(String address, int count) {
+    return Stream.generate(() -> begin(address, Map.of())).limit(count).toList();
+  }
+
+  private PayaraUpload begin(String address, Map<String, String> headers) {
+    PayaraUpload upload = new PayaraUpload(address, headers);
+    uploads.add(upload);
+    upload.begin(filter);
+    return upload;
+  }
+}
