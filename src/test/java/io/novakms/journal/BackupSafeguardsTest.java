@@ -119,6 +119,22 @@ class BackupSafeguardsTest {
     assertRefusedAs(Kind.BAD_REQUEST, () -> upload(altered, CHECK));
   }
 
+  @ParameterizedTest
+  @ValueSource(ints = {0, SegmentHeader.BYTES - 1})
+  void fileThatEndsWithinItsHeaderIsNotALabelledBackup(int length) throws IOException {
+    assertThat(saved(Arrays.copyOf(download(), length))).isEmpty();
+  }
+
+  @Test
+  void backupWithAForgedTimeIsRefused() throws IOException {
+    byte[] file = download();
+    byte[] forged = Forgery.withHeaderBytes(file, 26, 1, 2);
+
+    assertThat(saved(forged).orElseThrow().label().begunAt()).isAfter(clock.instant());
+    assertRefusedAs(Kind.BAD_REQUEST, () -> upload(forged, CHECK));
+    assertThat(upload(file, CHECK).records()).isOne();
+  }
+
   @Test
   void sealedSegmentIsNotABackup() {
     Journal.open(Fixtures.setup(disk, Runnable::run, 1), Fixtures.WALLET, OLD, any -> {}).close();

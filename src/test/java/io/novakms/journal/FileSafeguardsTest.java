@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.Closeable;
 import java.io.IOException;
+import java.nio.channels.ClosedChannelException;
 import java.nio.channels.FileChannel;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
@@ -58,6 +59,44 @@ class FileSafeguardsTest {
             .toList();
     assertThat(String.join(" ", synced))
         .isEqualTo("content directory ".repeat(6) + "directory directory");
+  }
+
+  @Test
+  void failedDirectorySyncIsNotTakenForAnUnsupportedOne() throws IOException {
+    DurableFiles.createDirectories(directory.resolve("synced"));
+
+    // An interrupt makes the fsync fail on any volume.
+    Thread.currentThread().interrupt();
+    try {
+      assertThatThrownBy(() -> DurableFiles.createDirectories(directory.resolve("unsynced")))
+          .hasMessageContaining("fsync of a directory failed");
+    } finally {
+      Thread.interrupted();
+    }
+  }
+
+  @Test
+  void closedFileReleasesItsDescriptor() throws IOException {
+    DiskFile file = new FileDisk(directory).create("note", 1);
+
+    file.close();
+
+    assertThatThrownBy(file::size).isInstanceOf(ClosedChannelException.class);
+  }
+
+  @Test
+  void deletedSegmentIsNoticedBehindOneThatIsAlreadyClosed() throws IOException {
+    FileDisk disk = new FileDisk(directory);
+    Journal journal = Fixtures.open(disk, Runnable::run, 1);
+    journal.append(Fixtures.APP, Fixtures.value("key", 1, "x".repeat(400)));
+    journal.append(Fixtures.APP, Fixtures.value("key", 2, "x".repeat(400)));
+    assertThat(journal.hasVanished()).isFalse();
+
+    disk.delete(
+        disk.list().stream().filter(name -> name.endsWith("02.segment")).findAny().orElseThrow());
+
+    assertThat(journal.hasVanished()).isTrue();
+    journal.close();
   }
 
   @Test

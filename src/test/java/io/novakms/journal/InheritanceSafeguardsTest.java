@@ -55,6 +55,21 @@ class InheritanceSafeguardsTest {
     assertThat(isAnySetAside()).isNotEqualTo(isRead);
   }
 
+  @ParameterizedTest
+  @ValueSource(ints = {1, 15})
+  void oldRecordsBehindARecentOneDoNotMakeAJournalOld(int oldRecords) {
+    Journal journal = write(FORMER, OLD, record("recent", 2));
+    for (int i = 0; i < oldRecords; i++) {
+      journal.append(Fixtures.APP, record("old", 30));
+    }
+    journal.close();
+    writeIncarnation(Fixtures.WALLET, 1, true);
+
+    node.open(OLD);
+
+    assertThat(node.values()).containsKey("recent");
+  }
+
   @Test
   void journalDoesNotSupersedeItself() {
     Journal journal = write(FORMER, OLD, record("key", 30));

@@ -62,6 +62,17 @@ final class JournaledNode {
 
   /** As above, in a process with {@code heap}. */
   JournaledNode(SimulatedDisk disk, Wallet wallet, long incarnation, long nowMs, HeapShares heap) {
+    this(disk, wallet, incarnation, nowMs, heap, Fixtures.SEGMENT_BYTES);
+  }
+
+  /** As above, with segments of {@code segmentBytes}. */
+  JournaledNode(
+      SimulatedDisk disk,
+      Wallet wallet,
+      long incarnation,
+      long nowMs,
+      HeapShares heap,
+      int segmentBytes) {
     Clock clock = Clock.fixed(Instant.ofEpochMilli(nowMs), ZoneOffset.UTC);
     this.store = new DataStore(() -> wallet, LIMITS, clock, clock, new Random(3), log);
     this.incarnations = new RecordingKeeper(incarnation);
@@ -69,7 +80,7 @@ final class JournaledNode {
     Random salts = new Random(disk.operations());
     this.journal =
         new NodeJournal(
-            new JournalSetup(disk, threads.disk, salts, clock, Fixtures.SEGMENT_BYTES, heap),
+            new JournalSetup(disk, threads.disk, salts, clock, segmentBytes, heap),
             () -> wallet,
             store,
             log,

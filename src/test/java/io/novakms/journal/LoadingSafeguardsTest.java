@@ -204,6 +204,29 @@ class LoadingSafeguardsTest {
   }
 
   @Test
+  void versionWithANegativeNumberOfCountersIsRefused() throws IOException {
+    byte[] plaintext =
+        EntryCodec.encode(Fixtures.APP, DataRecord.tombstone("key", VectorClock.EMPTY, 1));
+    // Twice this number overflows to 0, which is a valid capacity for a map.
+    byte[] negative = ByteBuffer.wrap(plaintext.clone()).putInt(20, Integer.MIN_VALUE).array();
+    replaceLastFrame(FrameKind.ENTRY, negative, 0);
+    assertRefused(Problem.LATER);
+
+    replaceLastFrame(FrameKind.ENTRY, plaintext, 0);
+    assertThat(open().status().loadedRecords()).isEqualTo(RECORDS);
+  }
+
+  @Test
+  void recordThatIsCopiedOverItsSuccessorIsRefused() {
+    byte[] bytes = disk.content(first).clone();
+    int second = Forgery.frames(bytes).get(1);
+    System.arraycopy(bytes, SegmentHeader.BYTES, bytes, second, second - SegmentHeader.BYTES);
+    disk.content(first, Forgery.withKind(bytes, second, FrameKind.ENTRY.ordinal()));
+
+    assertRefused(Problem.DAMAGED);
+  }
+
+  @Test
   void frameOfABatchThatNeverBeganIsRefused() throws IOException {
     byte[] plaintext = EntryCodec.encode(Fixtures.APP, Fixtures.tombstone("key", 99));
     replaceLastFrame(FrameKind.ENTRY, plaintext, Frame.ALIGNMENT);

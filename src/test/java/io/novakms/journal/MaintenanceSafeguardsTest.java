@@ -6,8 +6,11 @@ import io.novakms.crypto.MasterSecret;
 import io.novakms.journal.JournalStatus.State;
 import io.novakms.secret.TestGenerations;
 import io.novakms.store.DataRecord;
+import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -161,5 +164,53 @@ class MaintenanceSafeguardsTest {
     tasks.remove(1).run();
 
     assertThat(journal.status().problem()).isEmpty();
+  }
+
+  @Test
+  void restartDoesNotKeepAReplacedValueOnTheDisk() throws IOException {
+    AgeingNode quiet = new AgeingNode();
+    quiet.restart();
+    DataRecord replaced = quiet.put("key", 0);
+    DataRecord current = quiet.put("key", 0);
+    quiet.restart();
+    quiet.maintain();
+    assertThat(quiet.onDisk()).containsExactly(replaced, current);
+
+    quiet.clock.advance(AgeingNode.RETENTION_MS);
+    quiet.maintain();
+
+    assertThat(quiet.onDisk()).containsExactly(current);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void fullDiskIsCompactedOnlyIfThatFreesSpace(boolean hasWaste) {
+    disk.capacity(2 * Fixtures.SEGMENT_BYTES);
+    Journal journal = Fixtures.open(disk, Runnable::run, 1);
+    journal.append(Fixtures.APP, Fixtures.value("key", 1, "x".repeat(400)));
+    journal.append(Fixtures.APP, Fixtures.value("key", 2, "x".repeat(400)));
+
+    journal.maintain(new HeldRecords(any -> false, hasWaste ? 0 : Fixtures.SEGMENT_BYTES), 1 << 16);
+
+    assertThat(journal.status().releasedSegments()).isEqualTo(hasWaste ? 1 : 0);
+  }
+
+  @Test
+  void compactionThatMeetsAnotherOneDoesNothing() {
+    Fixtures.open(disk, Runnable::run, 1).close();
+    WatchedDisk watched = new WatchedDisk(disk);
+    Journal journal = Fixtures.open(watched, Runnable::run, 2);
+    Runnable compaction = () -> journal.maintain(new HeldRecords(any -> false, 0), 1 << 16, 1);
+    watched.before(
+        "open .*",
+        () ->
+            assertThat(CompletableFuture.runAsync(compaction))
+                .succeedsWithin(Duration.ofSeconds(30)));
+    watched.take("");
+
+    compaction.run();
+
+    assertThat(watched.take("open .*01.segment")).hasSize(1);
+    assertThat(journal.status().releasedSegments()).isOne();
   }
 }

@@ -161,6 +161,18 @@ class KnownIncarnationsTest {
   }
 
   @Test
+  void memberThatKnowsLessDoesNotReviveAnIncarnation() {
+    KnownIncarnations next = kept(DAY);
+    next.learn(new IncarnationView(PEER, 5, Incarnations.NONE.with(SELF, 8)));
+    next.learn(new IncarnationView(OTHER, 5, Incarnations.NONE.with(SELF, 7)));
+
+    next.begin(SECRET, Optional.of(seventh), true, journal::append);
+
+    assertThat(next.incarnation()).isEqualTo(born);
+    assertThat(next.hasCaughtUp()).isFalse();
+  }
+
+  @Test
   void incarnationGoesOnOnceInAProcess() {
     KnownIncarnations next = afterwards(DAY, seventh, true);
     memory = new UUID(0, 2);
