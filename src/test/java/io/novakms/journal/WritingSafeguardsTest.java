@@ -214,6 +214,21 @@ class WritingSafeguardsTest {
   }
 
   @Test
+  void earlierReleaseInAnOlderSegmentDoesNotUndoALaterOne() {
+    fill(3);
+    for (int released = 1; released <= 2; released++) {
+      // Each step reads one frame: a record, or the end of its segment.
+      for (int step = 0; step < 3 && journal.status().releasedSegments() < released; step++) {
+        journal.maintain(NONE, 1, NO_AGE);
+        runTasks();
+      }
+      fill(1);
+    }
+
+    assertReopensWith(3);
+  }
+
+  @Test
   void segmentWhoseReleaseFailedStays() {
     fill(2);
     String oldest = segment(0);

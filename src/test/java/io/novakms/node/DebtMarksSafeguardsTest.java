@@ -132,6 +132,30 @@ class DebtMarksSafeguardsTest {
   }
 
   @Test
+  void lostJournalCanReturnAlthoughTheClockWasSetBack() throws IOException {
+    node.inEnclave = false;
+    Found real = journal(SELF, node.time.millis() + Duration.ofDays(1).toMillis());
+    node.start(real);
+    node.trust.apply(new TrustEvent.Reached(real.position()));
+
+    assertThat(node.start().mayVouch()).isFalse();
+    assertThat(node.start(real).mayVouch()).isTrue();
+  }
+
+  @Test
+  void unmarkedJournalFromAnEarlierStartInDebtDoesNotEndTheDebt() throws IOException {
+    node.inEnclave = false;
+    node.serve();
+    node.start();
+    Found inDebt = node.written();
+    node.start();
+    Files.delete(node.data.resolve(OWN_MARK));
+
+    assertThat(node.start(inDebt).mayVouch()).isFalse();
+    assertThat(node.start(NOTED).mayVouch()).isTrue();
+  }
+
+  @Test
   void lostJournalIsNotMarkedAsAnEmptyStart() throws IOException {
     node.inEnclave = false;
     node.serve();

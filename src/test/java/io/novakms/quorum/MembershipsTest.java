@@ -137,6 +137,17 @@ class MembershipsTest {
   }
 
   @Test
+  void majorityOfTheRemainingMembersIsNotEnoughIfItCouldMissAWrite() {
+    transfer.copied(memory("a", false));
+    transfer.copied(memory("d", true));
+    transfer.failed(wallet("e"));
+    assertThat(awaited("abcde", "ab")).isEqualTo(wallets("e"));
+
+    transfer.copied(memory("e", true));
+    assertThat(awaited("abcde", "ab")).isEmpty();
+  }
+
+  @Test
   void removingOneOfThreeDeadRecordsOfSixLetsTheChangeContinue() {
     transfer.copied(memory("a", true));
     transfer.copied(memory("b", true));
