@@ -73,13 +73,22 @@ final class SecretRequest {
   }
 
   /**
-   * The secret in {@code inner}, the peer's answer.
+   * Returns the secret in {@code inner}, the peer's answer. Destroys the request's key, so it may
+   * be called only once.
    *
    * @throws IllegalArgumentException where there is none
    * @throws DecryptionException where it is sealed for another key
    * @throws PeerException UNTRUSTED where this node takes no secret from what the peer runs
    */
   MasterSecret open(JsonNode inner) {
+    try {
+      return judgeAndOpen(inner);
+    } finally {
+      key.destroy();
+    }
+  }
+
+  private MasterSecret judgeAndOpen(JsonNode inner) {
     MasterSecretResponse given = MasterSecretResponse.of(inner);
     if (handovers.isOn()) {
       Terms terms =

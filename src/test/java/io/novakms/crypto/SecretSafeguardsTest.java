@@ -9,10 +9,19 @@ import static org.awaitility.Awaitility.await;
 import io.novakms.model.AppId;
 import io.novakms.model.KmsException.Kind;
 import io.novakms.model.PolicyHash;
+import io.novakms.secret.SecretFetch;
+import io.novakms.secret.TestSecrets;
+import io.novakms.secret.custody.CustodianKey;
+import io.novakms.testing.ManualTime;
+import io.novakms.testing.Members;
+import io.novakms.testing.ScriptedPeers;
+import io.novakms.testing.TestHandovers;
+import io.novakms.wiring.server.ExecutorScheduler;
 import java.lang.ref.Reference;
 import java.lang.ref.WeakReference;
 import java.security.PrivateKey;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 /** Secrets are bound to their purpose, and their copies do not outlive their use. */
@@ -118,6 +127,39 @@ class SecretSafeguardsTest {
 
     await().atMost(Duration.ofSeconds(30)).until(() -> isCollected(cached));
     Reference.reachabilityFence(secret);
+  }
+
+  @Test
+  void receiverDestroysTheKeyOfItsRequest() throws InterruptedException {
+    ScriptedPeers giver =
+        ScriptedPeers.answering(
+            (peer, request, mac, deadline) ->
+                CompletableFuture.completedFuture(TestSecrets.sealedAnswer(request, secret)));
+    SecretFetch fetch =
+        new SecretFetch(
+            giver,
+            new SecretSealing(watched.libraries()),
+            TestHandovers.off(),
+            new ExecutorScheduler(Runnable::run),
+            new ManualTime(),
+            Duration.ofSeconds(30));
+
+    MasterSecret received =
+        fetch.fetchCandidate(
+            Members.peer(Members.wallet(2), Members.KEY, "https://giver.example"), secret.hash());
+
+    assertThat(received).isEqualTo(secret);
+    assertThat(watched.privateKeys).extracting(PrivateKey::isDestroyed).containsExactly(true);
+  }
+
+  @Test
+  void custodianWipesThePlaintextOfAnEnvelope() {
+    CryptoProviders libraries = watched.libraries();
+
+    new CustodianKey(new P384(libraries).generate(), libraries)
+        .seal(Members.KEY, StrictJson.object("{}"));
+
+    assertThat(watched.plaintexts).containsExactly(new byte[2]);
   }
 
   private static boolean isCollected(Reference<?> reference) {
