@@ -10,15 +10,22 @@ import io.novakms.crypto.P384KeyPair;
 import io.novakms.tool.ToolException;
 import java.io.IOException;
 import java.io.StringWriter;
+import java.math.BigInteger;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.security.KeyPairGenerator;
 import java.security.NoSuchAlgorithmException;
+import java.util.Base64;
 import java.util.List;
 import java.util.Random;
 import org.bouncycastle.asn1.ASN1ObjectIdentifier;
+import org.bouncycastle.asn1.ASN1OctetString;
+import org.bouncycastle.asn1.pkcs.EncryptedPrivateKeyInfo;
+import org.bouncycastle.asn1.pkcs.PBES2Parameters;
+import org.bouncycastle.asn1.pkcs.PBKDF2Params;
 import org.bouncycastle.asn1.pkcs.PrivateKeyInfo;
 import org.bouncycastle.jce.provider.BouncyCastleProvider;
 import org.bouncycastle.openssl.PKCS8Generator;
@@ -27,6 +34,8 @@ import org.bouncycastle.openssl.jcajce.JceOpenSSLPKCS8EncryptorBuilder;
 import org.bouncycastle.operator.OperatorCreationException;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -98,6 +107,35 @@ class KeyFileTest {
     assertRefused(
         pem.replace("ENCRYPTED PRIVATE", "EC PRIVATE"), PASSWORD, "holds EC PRIVATE KEY, and no");
     assertRefused(other(), PASSWORD, "holds a key that is not a P-384 key");
+  }
+
+  @Test
+  @DisabledOnOs(OS.WINDOWS)
+  void newKeyHasASaltAnIvManyIterationsAndAPrivateFile() throws IOException {
+    keyFile().create("twelve chars".toCharArray());
+
+    byte[] der = Base64.getMimeDecoder().decode(Files.readString(file).replaceAll("-.*-", ""));
+    PBES2Parameters encryption =
+        PBES2Parameters.getInstance(
+            EncryptedPrivateKeyInfo.getInstance(der).getEncryptionAlgorithm().getParameters());
+    PBKDF2Params derivation =
+        PBKDF2Params.getInstance(encryption.getKeyDerivationFunc().getParameters());
+    byte[] iv =
+        ASN1OctetString.getInstance(encryption.getEncryptionScheme().getParameters()).getOctets();
+    assertThat(derivation.getIterationCount()).isGreaterThanOrEqualTo(BigInteger.valueOf(600_000));
+    assertThat(derivation.getSalt()).hasSize(16).isNotEqualTo(new byte[16]);
+    assertThat(iv).hasSize(16).isNotEqualTo(new byte[16]);
+    assertThat(Files.getPosixFilePermissions(file))
+        .isEqualTo(PosixFilePermissions.fromString("rw-------"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"eleven char", "twelve\tchars", "twelve ch\u00e4rs"})
+  void shortOrUnportablePasswordCreatesNoFile(String password) {
+    assertThatThrownBy(() -> keyFile().create(password.toCharArray()))
+        .isInstanceOf(ToolException.class)
+        .hasMessageContaining("the password must");
+    assertThat(file).doesNotExist();
   }
 
   private void assertOpens(String saved, Charset charset) throws IOException {

@@ -12,6 +12,7 @@ import io.novakms.dev.capsule.EnclaveImage;
 import io.novakms.handover.Handovers.Terms;
 import io.novakms.model.TeePublicKey;
 import io.novakms.secret.TestSecrets;
+import io.novakms.tee.KeystoreTee;
 import io.novakms.tee.Tee;
 import io.novakms.tee.TeeKeys;
 import io.novakms.testing.AuditLines;
@@ -212,6 +213,14 @@ class ImageSafeguardsTest {
             : Forgery.CHOSEN_KEY.offer(terms, NITRO, OTHER);
 
     assertThat(node.judge(terms, proof).verdict()).isEqualTo(expected);
+  }
+
+  @Test
+  void teeWithoutDocumentsYieldsNoProof() {
+    Handovers node =
+        TestHandovers.of("require", NITRO, new KeystoreTee(KEYS, CryptoProviders.available()));
+
+    assertThat(node.prove(HandoverRole.REQUEST, ANSWER.signature(), Members.KEY)).isEmpty();
   }
 
   private Handovers listingOther() {

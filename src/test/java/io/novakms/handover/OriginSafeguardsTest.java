@@ -138,6 +138,38 @@ class OriginSafeguardsTest {
     assertThat(OriginRecord.listIn(message(Collections.nCopies(65, FIRST)))).hasSize(64);
   }
 
+  @Test
+  void genuineDocumentDoesNotVouchForAStatementThatAnotherWalletSigned() {
+    String signature = tee.sign(FIRST.statement().text());
+
+    records.learn(
+        SECRET, List.of(new OriginRecord(FIRST.statement(), signature, FIRST.document())));
+    assertThat(records.of(SECRET)).isEmpty();
+
+    records.learn(SECRET, List.of(FIRST));
+    assertThat(records.of(SECRET)).containsExactly(FIRST);
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {"kms_registry", "master_secret_hash", "previous_hash", "chain_id", "generation"})
+  void signatureCoversEachFieldOfTheStatement(String field) {
+    ObjectNode others =
+        JsonNodeFactory.instance
+            .objectNode()
+            .put("kms_registry", Members.wallet(6).address())
+            .put("master_secret_hash", UNRELATED.hash().toString())
+            .put("previous_hash", UNRELATED.hash().toString())
+            .put("chain_id", 2)
+            .put("generation", 2);
+    OriginRecord altered =
+        OriginRecord.parse(SECOND.toJson().set(field, others.get(field))).orElseThrow();
+
+    records.learn(altered.hash(), List.of(altered));
+
+    assertThat(records.find(altered.hash())).isEmpty();
+  }
+
   /** Returns the records of a node whose TEE spends no time on documents and signatures. */
   private OriginRecords withCheapOwnRecords(boolean isEnclave) {
     Tee signer =

@@ -152,6 +152,20 @@ class PolicySafeguardsTest {
         .isInstanceOf(PolicyDeniedException.class);
   }
 
+  /** Otherwise each word of the call data could cost thousands of steps, which only time shows. */
+  @ParameterizedTest
+  @CsvSource({
+    "f(uint8[1][1]), true",
+    "f(((uint8))), true",
+    "f(uint8[2]), false",
+    "f((bytes)), false"
+  })
+  void decodingSkipsOnlyStaticWrappersOfOnePart(String function, boolean isSkipped) {
+    ValueType parameters = SignatureParser.parse("function", function).parameters();
+
+    assertThat(parameters.unwrapped() instanceof ValueType.Atom).isEqualTo(isSkipped);
+  }
+
   private static String call(String type, String words) {
     int selector = SignatureParser.parse("function", "f(" + type + ")").selector();
     StringBuilder data = new StringBuilder("%08x".formatted(selector));

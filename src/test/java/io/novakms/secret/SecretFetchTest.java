@@ -2,12 +2,14 @@ package io.novakms.secret;
 
 import static io.novakms.testing.Members.KEY;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.model.SecretHash;
 import io.novakms.model.Wallet;
+import io.novakms.peer.Peer;
 import io.novakms.peer.PeerException;
 import io.novakms.peer.PeerException.Fault;
 import io.novakms.peer.PeerSet;
@@ -186,6 +188,15 @@ class SecretFetchTest {
     assertThat(Thread.interrupted()).isTrue();
     assertThat(outcome.fetched()).isEmpty();
     assertThat(silent.values()).hasSize(3).allMatch(CompletableFuture::isCancelled);
+  }
+
+  @Test
+  void requestForACandidateIsCancelledAtItsTimeout() {
+    SecretFetch fetch = fetch((number, request) -> silence(number), Duration.ZERO);
+    Peer giver = Members.peer(Members.wallet(2), KEY, "https://p2.example");
+
+    assertThatThrownBy(() -> fetch.fetchCandidate(giver, WANTED)).isInstanceOf(PeerException.class);
+    assertThat(silent.get(giver.wallet())).isCancelled();
   }
 
   private SecretFetch fetch(Behaviour behaviour, Duration budget) {

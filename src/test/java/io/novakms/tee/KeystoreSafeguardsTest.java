@@ -8,6 +8,8 @@ import io.novakms.crypto.CryptoProviders;
 import io.novakms.crypto.MasterSecret;
 import io.novakms.secret.TestSecrets;
 import io.novakms.tee.SealedSecrets.Candidate;
+import io.novakms.testing.LogLines;
+import io.novakms.testing.RotatedSecrets;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -136,6 +138,46 @@ class KeystoreSafeguardsTest {
 
     assertThat(key).containsOnly(0);
     assertThat(file.load().get("key")).containsExactly(1, 2, 3);
+  }
+
+  @Test
+  @DisabledOnOs(OS.WINDOWS)
+  void keystoreThatLinksToAMissingVolumeIsRefusedWithoutBlamingAnotherProcess() throws IOException {
+    KeystoreFile keystore = new KeystoreFile(path(""), PASSWORD, CryptoProviders.available());
+    linkToMissingVolume("");
+
+    try (LogLines log = new LogLines("io.novakms.tee")) {
+      assertThatThrownBy(keystore::loadOrCreate)
+          .isInstanceOf(TeeException.class)
+          .hasMessageContaining("can't be read or written");
+      assertThat(log.lines()).noneMatch(line -> line.contains("Another process"));
+    }
+    assertThat(path("")).isSymbolicLink();
+    assertThat(directory.resolve("unmounted")).doesNotExist();
+  }
+
+  /** Release 1.0.0 refuses format 2, and so cannot undo the rotation. */
+  @Test
+  void rotationRemovesTheEarlierSecretAndRaisesTheFormat() throws IOException {
+    MasterSecret rotated = RotatedSecrets.of(1, 2);
+    files().keep(secret);
+
+    files().keep(rotated);
+
+    assertThat(new Pkcs12(path(".secrets"), PASSWORD, "").load())
+        .containsOnlyKeys("!format-2", "000000001-" + rotated.hash().hex());
+    assertThat(files().latest()).contains(rotated);
+  }
+
+  @Test
+  void filesOfALaterReleaseAreNeitherEmptyNorDeleted() throws IOException {
+    new Pkcs12(path(".secrets"), PASSWORD, "").write(Map.of("!format-3", new byte[] {3}));
+    Files.copy(path(".secrets"), path(".candidates.secrets"));
+
+    assertThatThrownBy(files()::latest).hasMessageContaining("a later release");
+    assertThatThrownBy(() -> files().keepCandidates(List.of()))
+        .hasMessageContaining("a later release");
+    assertThat(path(".candidates.secrets")).exists();
   }
 
   private void linkToMissingVolume(String... suffixes) throws IOException {

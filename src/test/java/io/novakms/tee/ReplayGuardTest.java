@@ -8,7 +8,9 @@ import io.novakms.crypto.P384;
 import io.novakms.crypto.Parallel;
 import io.novakms.model.TeePublicKey;
 import java.nio.ByteBuffer;
+import java.security.SecureRandom;
 import java.util.concurrent.Callable;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -66,6 +68,24 @@ class ReplayGuardTest {
   @Test
   void capacityOfNothingIsRefused() {
     assertThatIllegalArgumentException().isThrownBy(() -> new ReplayGuard(PROVIDERS, 0));
+  }
+
+  /** With a known key, a sender could choose nonces that collide in the guard's table. */
+  @Test
+  @SuppressWarnings("serial")
+  void eachGuardDrawsARandomKey() {
+    AtomicInteger drawn = new AtomicInteger();
+    SecureRandom counting =
+        new SecureRandom() {
+          @Override
+          public void nextBytes(byte[] bytes) {
+            drawn.addAndGet(bytes.length);
+          }
+        };
+
+    new ReplayGuard(PROVIDERS.withRandom(counting), CAPACITY);
+
+    assertThat(drawn).hasValue(32);
   }
 
   private static byte[] nonce(int number) {

@@ -175,6 +175,13 @@ class TeeSafeguardsTest {
     assertThat(requests).containsExactly(DECRYPT);
   }
 
+  @Test
+  void nestedFieldDoesNotReplaceTheResult() {
+    bodies.put(DECRYPT, "{'plaintext':'{}','debug':{'plaintext':'[]'}}".replace('\'', '"'));
+
+    assertThat(decrypt(tee)).isEqualTo("{}");
+  }
+
   private static UnsignedTransaction transaction(long nonce) {
     return TeeContractTest.transaction(1, nonce, 2, 3, 4, Wallet.NOBODY, 0, new byte[0]);
   }

@@ -43,6 +43,7 @@ import java.util.zip.DeflaterOutputStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -237,6 +238,31 @@ class CustodySafeguardsTest {
   void originRecordThatIsCutToAnImpossibleLengthIsLeftOut() throws IOException {
     assertThat(originsIn("nova-kms-origin:AAAAA," + compressed(ORIGIN.toJson().toString())))
         .containsExactly(ORIGIN);
+  }
+
+  /** Release 1.4.0 reads only the records that are not compressed. */
+  @Test
+  void firstPageOfOriginRecordsIsNotCompressed() {
+    String copy = new String(CustodyOrigins.copyOf(FILE, List.of(ORIGIN)), StandardCharsets.UTF_8);
+
+    assertThat(copy).containsOnlyOnce("nova-kms-origin:").doesNotContain("nova-kms-older-origins:");
+  }
+
+  @Test
+  void offerWithAFractionalTimeIsRefused() {
+    ObjectNode json = offer(1, FILE).toJson();
+
+    assertThat(ShareOffer.parse(json.put("at_ms", 1), reader).at())
+        .isEqualTo(Instant.ofEpochMilli(1));
+    assertRefusedAs(Kind.BAD_REQUEST, () -> ShareOffer.parse(json.put("at_ms", 1.5), reader));
+  }
+
+  @ParameterizedTest
+  @EnumSource(Result.class)
+  void custodianReadsTheVerdictThatTheNodeSent(Result result) {
+    ShareVerdict sent = new ShareVerdict(result, "anna", 1, 2);
+
+    assertThat(ShareVerdict.parse(sent.toJson())).isEqualTo(sent);
   }
 
   private static List<OriginRecord> originsIn(String copy) {
