@@ -101,6 +101,17 @@ class SigningSafeguardsTest {
     assertRefusedAs(Kind.BAD_REQUEST, () -> typedData(types.formatted("bytes")));
   }
 
+  @Test
+  void emptyTextIsTheOnlyBytesValueWithoutAPrefix() {
+    String data =
+        "{'types':{'A':[{'name':'x','type':'bytes'}]},'primaryType':'A','domain':{},"
+            + "'message':{'x':'%s'}}";
+    assertThat(TypedData.parse(json(data.formatted(""))).input())
+        .isEqualTo(TypedData.parse(json(data.formatted("0x"))).input());
+
+    assertRefusedAs(Kind.BAD_REQUEST, () -> TypedData.parse(json(data.formatted("ab"))));
+  }
+
   private static TypedData typedData(String types) {
     return TypedData.parse(
         json("{'types':" + types + ",'primaryType':'A','domain':{},'message':{'x':[]}}"));
