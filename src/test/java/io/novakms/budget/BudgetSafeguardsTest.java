@@ -4,13 +4,17 @@ import static io.novakms.sync.Replica.APP;
 import static io.novakms.sync.Replica.SECRET;
 import static io.novakms.sync.claim.ClaimCluster.TIMEOUT;
 import static io.novakms.sync.claim.ClaimCluster.assertUndecided;
+import static io.novakms.testing.Refusals.assertRefusedAs;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.crypto.SigningAlgorithm;
 import io.novakms.message.ClaimRequest;
+import io.novakms.message.DeltaRequest;
+import io.novakms.model.AppId;
 import io.novakms.model.Attempt;
+import io.novakms.model.KmsException.Kind;
 import io.novakms.model.Wallet;
 import io.novakms.policy.Budget;
 import io.novakms.policy.Charge;
@@ -249,6 +253,45 @@ class BudgetSafeguardsTest {
       loop.pass(Duration.ofMillis(400));
       assertThat(used()).isZero();
     }
+  }
+
+  @Test
+  void appWithTheMaximumOfLedgersGetsNoFurtherOne() {
+    byte[] empty = LedgerCodec.encode(new Ledger());
+    for (int number = 3; number <= Ledgers.MAX_PER_APP + 1; number++) {
+      store(Members.wallet(number), empty);
+    }
+    Spending further = new Spending(Members.wallet(2), BigInteger.ONE, charges(1));
+    cluster.drop(DeltaRequest.TYPE);
+    assertThat(charge(spending(1, 60))).isEqualTo(60);
+
+    assertRefusedAs(Kind.STORAGE_FULL, () -> charge(further));
+    assertThat(charge(spending(2, 40))).isEqualTo(40);
+    assertThat(ledgers.charge(SECRET, AppId.of(9), List.of(further)).get(0).get()).hasSize(1);
+  }
+
+  @Test
+  void paymentIsRememberedUntilTheLongestOfItsChargesHasEnded() {
+    Charge daily =
+        new Charge(new Budget("day", BigInteger.TEN, Duration.ofDays(1)), BigInteger.ONE);
+    Spending both = new Spending(ADDRESS, BigInteger.ONE, List.of(daily, charges(60).get(0)));
+    assertThat(charge(both)).isEqualTo(60);
+
+    sweepAfter(UNTIL_SWEPT);
+    charge(new Spending(ADDRESS, BigInteger.TWO, List.of(daily)));
+
+    assertThat(charge(both)).isZero();
+  }
+
+  @Test
+  void chargeThatOnlyTheBlockKeepsAliveSendsTheClientElsewhereOnceTheBlockIsStale() {
+    charge(spending(1, 100));
+    loop.pass(Duration.ofSeconds(65));
+
+    offset(0, 0, -35_000);
+    assertThatThrownBy(() -> charge(spending(2, 1))).isInstanceOf(BudgetExceededException.class);
+    offset(0, 0, -35_001);
+    assertRefusedAs(Kind.UNAVAILABLE, () -> charge(spending(2, 1)));
   }
 
   private LedgerClock clock(Duration maxSkew) {

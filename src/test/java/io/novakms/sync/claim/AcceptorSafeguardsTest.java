@@ -5,6 +5,7 @@ import static io.novakms.sync.Replica.SECRET;
 import static io.novakms.sync.claim.ClaimCluster.KEY;
 import static io.novakms.testing.Refusals.assertRefusedAs;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.message.ClaimBatch;
@@ -294,6 +295,60 @@ class AcceptorSafeguardsTest {
     assertThat(answerBatch(Long.MAX_VALUE, refuse))
         .map(Optional::isPresent)
         .containsExactly(true, false, true);
+  }
+
+  @Test
+  void proposalIsKeptIfItArrivesWhileItsStoredPredecessorIsDropped() throws InterruptedException {
+    a.merge(a.accept(KEY, "stored"));
+    cluster.deliver();
+    Thread reader = new Thread(() -> a.writes.isOpen(SECRET, APP, KEY.key()));
+
+    // The reader has seen the first proposal once it waits for this lock.
+    synchronized (a.claims.memory) {
+      reader.start();
+      await().atMost(Duration.ofMinutes(1)).until(() -> reader.getState() == Thread.State.BLOCKED);
+      a.accept(KEY, "next");
+    }
+    reader.join();
+
+    assertOpen(true);
+  }
+
+  @Test
+  void keyRecordAndHistoryAllCountTowardsTheMemoryForClaims() {
+    RecordKey key = new RecordKey(APP, "k".repeat(1_000));
+    a.prepare(key, now);
+    long ofKey = a.writes.counts().bytes();
+
+    DataRecord proposed = a.accept(key, "value");
+
+    assertThat(ofKey).isGreaterThan(2_000);
+    assertThat(a.writes.counts().bytes()).isGreaterThan(ofKey + proposed.chargedBytes());
+  }
+
+  @Test
+  void ownProposalTakesNoMemoryOnceItIsDecided() {
+    a.write(TestWrite.put("v".repeat(2_000)));
+
+    assertThat(a.writes.counts().bytes()).isLessThan(2_000);
+  }
+
+  @Test
+  void proposalsCountTowardsThePageSize() {
+    ClaimCluster.keys(2).forEach(key -> a.accept(key, "v".repeat(1 << 19)));
+
+    assertThat(firstPage().claims()).hasSize(1);
+  }
+
+  @Test
+  void memberWithoutBudgetsGetsNoClaimsOfLedgers() {
+    a.accept(ClaimCluster.LEDGER, "charged");
+    ObjectNode request =
+        new ClaimPageRequest(b.claims.memoryState().view(), Optional.empty()).toJson();
+    request.remove("with_ledgers");
+
+    assertThat(ClaimPageResponse.of(a.answer(b.wallet, request), a.wallet).claims()).isEmpty();
+    assertThat(firstPage().claims()).hasSize(1);
   }
 
   private List<Optional<ClaimResponse>> answerBatch(long maxBytes, Consumer<String> beforeKey) {

@@ -97,6 +97,12 @@ public final class ClaimCluster {
     }
   }
 
+  /** Gives {@code record} to every store, as a plain write does, and lets a millisecond pass. */
+  void storeEverywhere(DataRecord record) {
+    members.forEach(node -> node.merge(record));
+    deliver();
+  }
+
   /** Returns a record of the present time, which no node has stored. */
   DataRecord record(RecordKey key, String value) {
     return new DataRecord(key.key(), seal(key.app(), value), VectorClock.EMPTY, nowMs(), 0);
@@ -123,7 +129,9 @@ public final class ClaimCluster {
   }
 
   Optional<Probe> probe(Wallet wallet) {
-    return reachable(wallet).map(node -> node.status().probe(loop.time.instant()));
+    return reachable(wallet)
+        .filter(node -> node.hasStatus)
+        .map(node -> node.status().probe(loop.time.instant()));
   }
 
   PeerTransport transport(Wallet from) {
@@ -133,6 +141,7 @@ public final class ClaimCluster {
   }
 
   private <T> CompletableFuture<T> call(Peer peer, Function<ClaimNode, T> request) {
+    reachable(peer.wallet()).ifPresent(node -> node.onSendTo.run());
     return reachable(peer.wallet())
         .map(
             node ->

@@ -97,6 +97,8 @@ public final class ClaimNode {
   KmsConfig config = ClaimCluster.CONFIG;
   VerifiedSecret secret = SECRET;
   Set<String> dropped = Set.of();
+  boolean hasStatus = true;
+  Runnable onSendTo = () -> {};
   Duration latency = Duration.ZERO;
   Optional<Kind> diskFailure = Optional.empty();
   Runnable onTickerRead = () -> {};
@@ -144,7 +146,7 @@ public final class ClaimNode {
   void tick() {
     List<ClaimNode> others = cluster.members.stream().filter(node -> node != this).toList();
     peers = Members.peers(others.stream().map(node -> node.peer).toArray(Peer[]::new));
-    for (ClaimNode other : others) {
+    for (ClaimNode other : others.stream().filter(node -> node.isReachable).toList()) {
       ObjectNode response = JsonNodeFactory.instance.objectNode();
       HolderStatement.add(response, new HolderStatement.State(other.keepsJournal, true));
       claims.journals.told(other.peer, response);

@@ -8,12 +8,15 @@ import static io.novakms.sync.claim.ClaimCluster.assertUndecided;
 import static io.novakms.sync.claim.TestWrite.create;
 import static io.novakms.sync.claim.TestWrite.delete;
 import static io.novakms.sync.claim.TestWrite.put;
+import static io.novakms.testing.Refusals.assertRefusedAs;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.novakms.message.ClaimBatch;
 import io.novakms.message.ClaimRequest;
 import io.novakms.message.RecordKey;
 import io.novakms.model.Attempt;
+import io.novakms.model.KmsException.Kind;
 import io.novakms.secret.TestSecrets;
 import io.novakms.secret.VerifiedSecret;
 import io.novakms.store.DataRecord;
@@ -206,6 +209,40 @@ class ContentionSafeguardsTest {
     assertThat(cluster.nowMs()).isEqualTo(startMs);
     assertUndecided(batch.get().get(3)::get);
     assertThat(cluster.nowMs() - startMs).isEqualTo(TIMEOUT.toMillis());
+  }
+
+  @Test
+  void batchUsesAKeyThatWasReleasedWhileItDecidedAnother() {
+    cluster.delay(Duration.ofMillis(10));
+    cluster.loop.concurrently(() -> a.write(put("first")));
+    cluster.deliver();
+    TestWrite other = put(new RecordKey(APP, "other"), "value");
+
+    assertAllWritten(a.writes.writeAll(SECRET, List.of(other.build(), delete().build())));
+  }
+
+  @Test
+  void keyIsReleasedIfItsWriteFailsUnexpectedly() {
+    b.onSendTo =
+        () -> {
+          throw new StackOverflowError();
+        };
+    assertThatThrownBy(() -> a.write(put("first"))).isInstanceOf(StackOverflowError.class);
+
+    b.onSendTo = () -> {};
+
+    assertThat(a.write(put("second"))).isInstanceOf(Outcome.Written.class);
+  }
+
+  @Test
+  void waitingWriteFailsAtOnceIfTheSecretHasChangedByItsTurn() {
+    cluster.loop.concurrently(() -> a.write(put("first")));
+    b.beforeNext(ClaimRequest.ACCEPT, () -> a.store.switchTo(TestSecrets.verified(2).hash()));
+    long startMs = cluster.nowMs();
+
+    assertRefusedAs(Kind.UNAVAILABLE, () -> a.write(put("second")));
+
+    assertThat(cluster.nowMs()).isEqualTo(startMs);
   }
 
   /** Starts a batch of 40 writes, of which eight are decided every 800 ms. */

@@ -343,6 +343,31 @@ class DecisionSafeguardsTest {
     assertThat(a.writes.unable()).isEmpty();
   }
 
+  @Test
+  void sealedResponseOutweighsAStatusThatDeniesClaims() {
+    c.protocol.remove(ClaimRequest.EXTENSION);
+    registerAnew(c);
+    assertUndecided(a::read);
+
+    a.claims.able.told(c.peer, Set.of());
+
+    assertThat(a.read()).isEmpty();
+  }
+
+  @Test
+  void memberThatIsRegisteredAgainMayKeepAJournal() {
+    cluster.drop(DeltaRequest.TYPE);
+    cluster.members.remove(c);
+    a.tick();
+    assertThat(a.write(put("first"))).isInstanceOf(Outcome.Written.class);
+
+    c.isReachable = false;
+    cluster.members.add(c);
+    a.tick();
+
+    assertNotReplicated(() -> a.write(put("second")));
+  }
+
   private void registerAnew(ClaimNode node) {
     TeePublicKey key = new P384(CryptoProviders.available()).generate().publicKey();
     node.peer = Members.peer(node.wallet, key, "https://new.example");

@@ -11,15 +11,18 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.message.ClaimRequest;
 import io.novakms.message.DeltaRequest;
 import io.novakms.message.LedgerJson;
+import io.novakms.message.RecentWrites;
 import io.novakms.model.KmsException.Kind;
 import io.novakms.store.DataRecord;
 import io.novakms.sync.SyncHandler;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** An update of a ledger is applied once, and is answered only when a majority holds it. */
@@ -143,6 +146,61 @@ class LedgerRegistersSafeguardsTest {
 
     assertThatThrownBy(() -> append(a, "2")).hasMessageContaining("Nothing was charged");
     assertThat(a.read()).as("other claims").isEmpty();
+  }
+
+  @Test
+  void memberWithoutAStatusGetsALedgerOnlyAfterItHasAnsweredAClaimOfOne() {
+    b.hasStatus = false;
+    c.hasStatus = false;
+    c.dropped = Set.of(ClaimRequest.LEDGER_CLAIM);
+    a.read();
+
+    assertThat(append(a, "1")).isEqualTo("1");
+    cluster.deliver();
+
+    assertThat(c.count(ClaimRequest.LEDGER_ACCEPT)).isZero();
+  }
+
+  @Test
+  void claimOfAnotherNodeDelaysATurnUntilItsProposalOrForFourRoundTrips() {
+    a.prepare(LEDGER, cluster.nowMs());
+    assertThat(turnWaitMs()).isEqualTo(20);
+
+    a.prepare(LEDGER, cluster.nowMs());
+    cluster.loop.after(Duration.ofMillis(3), () -> a.accept(LEDGER, "1"));
+    assertThat(turnWaitMs()).isEqualTo(3);
+  }
+
+  @Test
+  void nodeThatKeepsClaimingDelaysATurnForHalfATimeoutAtMost() {
+    for (int ms = 0; ms < TIMEOUT.toMillis(); ms += 10) {
+      cluster.loop.after(Duration.ofMillis(ms), () -> a.prepare(LEDGER, cluster.nowMs()));
+    }
+    cluster.deliver();
+
+    assertThat(turnWaitMs()).isEqualTo(TIMEOUT.toMillis() / 2);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"500, 210", "501, 20"})
+  void tickForgetsTheTurnsOfAnIdleLedger(long idleMs, long waitMs) {
+    // A slow round trip lengthens later waits for as long as the node remembers the ledger.
+    DataRecord slow = cluster.record(LEDGER, "1");
+    a.prepare(LEDGER, slow.updatedAtMs());
+    cluster.loop.pass(Duration.ofMillis(100));
+    a.propose(LEDGER, slow, RecentWrites.NONE);
+    cluster.loop.pass(Duration.ofMillis(idleMs));
+
+    a.tick();
+
+    a.prepare(LEDGER, cluster.nowMs());
+    assertThat(turnWaitMs()).isEqualTo(waitMs);
+  }
+
+  private long turnWaitMs() {
+    long startMs = cluster.nowMs();
+    a.registers.awaitTurn(LEDGER.key());
+    return cluster.nowMs() - startMs;
   }
 
   private static String append(ClaimNode node, String suffix) {

@@ -7,10 +7,13 @@ import static io.novakms.sync.claim.TestWrite.put;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.message.ClaimRequest;
 import io.novakms.message.DeltaRequest;
 import io.novakms.message.RecentWrites;
 import io.novakms.message.RecentWrites.Effect;
+import io.novakms.sync.SyncHandler;
+import java.time.Duration;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -71,5 +74,25 @@ class OvertakenSafeguardsTest {
 
     assertThat(a.write(write.retried())).isInstanceOf(Outcome.Written.class);
     assertThat(a.read()).contains("second");
+  }
+
+  @Test
+  void writeIsAcknowledgedIfItsSuccessorWasStoredFirst() {
+    a.keepJournal();
+    // For a while after their first contact, a node also returns a member's own records to it.
+    a.put("other");
+    cluster.loop.pass(Duration.ofMinutes(30));
+    a.tick();
+    SyncHandler accept = b.handlers.get(ClaimRequest.ACCEPT);
+    b.handlers.put(
+        ClaimRequest.ACCEPT,
+        request -> {
+          ObjectNode response = accept.answer(request);
+          b.write(put("second"));
+          return response;
+        });
+
+    assertThat(a.write(put("first"))).isInstanceOf(Outcome.Written.class);
+    assertThat(a.stored(KEY)).contains("second");
   }
 }

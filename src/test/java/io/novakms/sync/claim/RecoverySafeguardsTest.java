@@ -307,6 +307,50 @@ class RecoverySafeguardsTest {
     assertThat(starting.read()).isEmpty();
   }
 
+  @Test
+  void memberThatOneRecoveryDidNotNeedIsAskedInTheNext() {
+    ClaimCluster large = new ClaimCluster(5);
+    ClaimNode node = large.get(0);
+    large.get(1).isReachable = false;
+    node.restart();
+    node.tick();
+    large.loop.pass(TIMEOUT);
+    large.get(1).isReachable = true;
+
+    large.members.subList(3, 5).clear();
+    node.tick();
+
+    assertPromises(node, KEY);
+  }
+
+  @Test
+  void recoveryContinuesAfterARequestCouldNotBeSent() {
+    a.restart();
+    b.onSendTo =
+        () -> {
+          throw new IllegalStateException("the request cannot be signed");
+        };
+    a.tick();
+    assertAbstains(a, KEY);
+
+    b.onSendTo = () -> {};
+    cluster.loop.pass(TIMEOUT);
+
+    assertPromises(a, KEY);
+  }
+
+  @Test
+  void backupKeepsTheProposalsOfTwoAppsForOneKeyApart() {
+    RecordKey ofOtherApp = new RecordKey(ClaimNode.SMALL_APP, KEY.key());
+    a.accept(KEY, "first");
+    a.accept(ofOtherApp, "second");
+
+    delivered(new OpenProposals(a.claims, SECRET).decide());
+
+    assertThat(a.stored(KEY)).contains("first");
+    assertThat(a.stored(ofOtherApp)).contains("second");
+  }
+
   /** Fills the second node's first page, and returns a key of its next page. */
   private RecordKey fillFirstPage() {
     ClaimCluster.keys(256).forEach(key -> b.prepare(key, cluster.nowMs()));

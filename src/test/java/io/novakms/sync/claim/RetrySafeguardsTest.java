@@ -241,7 +241,7 @@ class RetrySafeguardsTest {
   @CsvSource({"true, true", "true, false", "false, true", "false, false"})
   void retryRecognizesItsPlainAttemptAfterItWasReplaced(boolean isDeletion, boolean byClaim) {
     TestWrite write = named(Name.ONCE, isDeletion ? delete() : put("first"));
-    storeEverywhere(write.plainRecord());
+    cluster.storeEverywhere(write.plainRecord());
     if (byClaim) {
       a.write(put("second"));
     } else {
@@ -256,8 +256,8 @@ class RetrySafeguardsTest {
   @Test
   void retryDoesNotUndoAPlainDeletion() {
     TestWrite write = named(Name.ONCE, put("first"));
-    storeEverywhere(write.plainRecord());
-    storeEverywhere(DataRecord.tombstone(KEY.key(), VectorClock.EMPTY, cluster.nowMs()));
+    cluster.storeEverywhere(write.plainRecord());
+    cluster.storeEverywhere(DataRecord.tombstone(KEY.key(), VectorClock.EMPTY, cluster.nowMs()));
 
     assertThat(b.write(write.retried())).isInstanceOf(Outcome.Written.class);
     assertThat(b.read()).isEmpty();
@@ -286,7 +286,7 @@ class RetrySafeguardsTest {
       cluster.displaceHistory();
     }
     cluster.deliver();
-    storeEverywhere(cluster.record(KEY, "second"));
+    cluster.storeEverywhere(cluster.record(KEY, "second"));
 
     assertUndecided(() -> a.write(write.retried()));
     assertThat(a.read()).contains("second");
@@ -297,7 +297,7 @@ class RetrySafeguardsTest {
     DataRecord first = cluster.record(KEY, "first");
     TestWrite write =
         named(Name.ONCE, put("first")).sealedEarlierAs(cluster.record(KEY, "first"), first);
-    storeEverywhere(first);
+    cluster.storeEverywhere(first);
     a.put("second");
 
     assertThat(b.write(write.retried()))
@@ -320,7 +320,7 @@ class RetrySafeguardsTest {
   @ValueSource(booleans = {true, false})
   void plainWriteThatTookEffectIsNotAppliedAgainWhenItIsSettled(boolean isReplacedByClaim) {
     DataRecord plain = cluster.record(KEY, "first");
-    storeEverywhere(plain);
+    cluster.storeEverywhere(plain);
     if (isReplacedByClaim) {
       a.write(put("second"));
     } else {
@@ -382,11 +382,6 @@ class RetrySafeguardsTest {
 
   private TestWrite named(Name name, TestWrite write) {
     return name == Name.ID ? write.withId("id") : write.sentAt(cluster.nowMs());
-  }
-
-  private void storeEverywhere(DataRecord record) {
-    cluster.members.forEach(node -> node.merge(record));
-    cluster.deliver();
   }
 
   private void restartAll() {
