@@ -74,13 +74,24 @@ class PolicySafeguardsTest {
 
   @Test
   void ruleChargesOnlyItsOwnBudgets() {
-    String budgets = "{'a':{'max':5,'seconds':60},'b':{'max':5,'seconds':60}}";
-    String rules =
-        RULE.formatted("'charge':['a']") + "," + RULE.formatted("'charge':['b'],'function':'f()'");
-    Policy policy =
-        Policy.parse(json("{'policy':1,'budgets':" + budgets + ",'allow':[" + rules + "]}"));
+    assertThat(check(charging("a", "b"), ""))
+        .extracting(charge -> charge.budget().name())
+        .containsExactly("a");
+  }
 
-    assertThat(check(policy, "")).extracting(charge -> charge.budget().name()).containsExactly("a");
+  /** Otherwise an app could use the same key under a policy that charges the larger budget. */
+  @Test
+  void hashDependsOnWhichBudgetARuleCharges() {
+    assertThat(charging("a", "b").hash())
+        .isEqualTo(charging("a", "b").hash())
+        .isNotEqualTo(charging("b", "a").hash());
+  }
+
+  @Test
+  void normalFormOmitsAnEmptyCharge() {
+    Policy policy = constraining("uint8", "{'one_of':[1]}");
+
+    assertThat(policy.json().findValues("charge")).isEmpty();
   }
 
   /** The words of the call data are in hex, without their leading zeros. */
@@ -180,6 +191,15 @@ class PolicySafeguardsTest {
         json("{'chain_id':1,'nonce':0,'gas':1,'gas_price':1,'to':@,'data':'0x" + data + "'}");
     return policy.checkSignable(
         EthereumTransaction.parse(transaction), () -> Wallet.NOBODY, Instant.EPOCH);
+  }
+
+  private static Policy charging(String transfers, String calls) {
+    String budgets = "{'a':{'max':5,'seconds':60},'b':{'max':9,'seconds':60}}";
+    String rules =
+        RULE.formatted("'charge':['" + transfers + "']")
+            + ","
+            + RULE.formatted("'charge':['" + calls + "'],'function':'f()'");
+    return Policy.parse(json("{'policy':1,'budgets':" + budgets + ",'allow':[" + rules + "]}"));
   }
 
   private static Policy constraining(String type, String constraint) {
