@@ -298,7 +298,7 @@ class AcceptorSafeguardsTest {
   }
 
   @Test
-  void proposalIsKeptIfItArrivesWhileItsStoredPredecessorIsDropped() throws InterruptedException {
+  void proposalIsKeptIfItArrivesWhileItsStoredPredecessorIsDropped() {
     a.merge(a.accept(KEY, "stored"));
     cluster.deliver();
     Thread reader = new Thread(() -> a.writes.isOpen(SECRET, APP, KEY.key()));
@@ -309,7 +309,7 @@ class AcceptorSafeguardsTest {
       await().atMost(Duration.ofMinutes(1)).until(() -> reader.getState() == Thread.State.BLOCKED);
       a.accept(KEY, "next");
     }
-    reader.join();
+    await().atMost(Duration.ofMinutes(1)).until(() -> !reader.isAlive());
 
     assertOpen(true);
   }
