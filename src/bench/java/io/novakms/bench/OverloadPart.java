@@ -99,7 +99,10 @@ final class OverloadPart implements Part {
     Duration window = time.multipliedBy(2);
     List<Double> usual = new ArrayList<>();
     List<Double> recovered = new ArrayList<>();
+    List<Double> retained = new ArrayList<>();
     Map<Integer, List<Double>> during = new TreeMap<>();
+    // Neighbouring windows alone would hide a gradual decline.
+    double best = 0;
     for (int round = 1; round <= settings.measurements(); round++) {
       for (int callers : MANY_CALLERS) {
         String title = release + "round " + round + ", " + callers + " callers, ";
@@ -109,9 +112,10 @@ final class OverloadPart implements Part {
         double after = add(report, title + "after", usualLoad(writes, window));
         usual.add(before);
         recovered.add(after / before);
-        during
-            .computeIfAbsent(callers, any -> new ArrayList<>())
-            .add(overloaded / Math.max(before, after));
+        best = Math.max(best, before);
+        retained.add(after / best);
+        best = Math.max(best, after);
+        during.computeIfAbsent(callers, any -> new ArrayList<>()).add(overloaded / best);
       }
     }
     report.add(Figure.of(name(), release + "before an overload, mean", mean(usual), "/s"));
@@ -123,6 +127,7 @@ final class OverloadPart implements Part {
                 MIN_OVERLOAD_SHARE,
                 shares));
     addMean(report, release + "after against before", MIN_RECOVERED_SHARE, recovered);
+    addMean(report, release + "after against the best earlier rate", MIN_RECOVERED_SHARE, retained);
     report.add(
         Target.below(release + "late puts that failed at the end", 1, writes.sendOnce(LATE), ""));
   }
