@@ -74,7 +74,7 @@ public final class MutationMain {
     System.exit(hasFloors && !meetFloors(scopes, outcomes) ? 1 : 0);
   }
 
-  /** Tests that the user names are never left out, nor is a package that is itself mutated. */
+  /** Excludes no mutated package, and nothing if the user names the tests. Tags still apply. */
   private static String excludedTests(List<Scope> scopes) {
     if (!option("tests", "").isEmpty()) {
       return "";
