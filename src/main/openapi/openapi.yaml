@@ -3090,6 +3090,8 @@ components:
           type: boolean
         base: {description: The position of the journal that it found at its start, type: string}
         position: {description: The position of its journal now, type: string}
+        loss: {description: "A number for its present loss or empty start, if any", type: integer, format: int64}
+        accepted: {description: True if `loss` is an empty start that its settings accept, type: boolean}
         owed: {description: True if `position` is that of a journal which it has lost, type: boolean}
         phase:
           description: Grows whenever it stops waiting for a journal; 0 if it is left out

@@ -54,10 +54,15 @@ final class IncarnationViewJson {
     }
   }
 
-  /** Returns whether the sender has a debt. Release 1.5.0 states it only as a loss. */
+  /**
+   * Returns whether the sender has a debt. Release 1.5.0 states it only as a loss. An empty start
+   * that the sender's settings accept is also stated as a loss, but does not count here.
+   */
   static boolean isInDebt(JsonNode body) {
-    return !body.path(CAUGHT_UP).asBoolean(false)
-        && (body.path(IN_DEBT).booleanValue() || body.path("process").path("loss").asLong() != 0);
+    JsonNode process = body.path("process");
+    boolean hasLoss =
+        process.path("loss").asLong() != 0 && !process.path("accepted").booleanValue();
+    return !body.path(CAUGHT_UP).asBoolean(false) && (body.path(IN_DEBT).booleanValue() || hasLoss);
   }
 
   /** What {@code body} says of the memory of {@code member}, unknown where that is nothing. */

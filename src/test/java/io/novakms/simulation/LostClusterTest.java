@@ -83,6 +83,46 @@ class LostClusterTest {
     assertThat(operator.backUp(first).missing()).isEmpty();
   }
 
+  @ParameterizedTest
+  @CsvSource({"accept, true", "ask, false"})
+  void drainedClusterCatchesUpOnlyIfItMayOpenEmpty(String emptyStart, boolean catchesUp) {
+    start(3, Map.of("KMS_EMPTY_START", emptyStart));
+    loseEverything();
+    all.forEach(operator::drain);
+    giveShares();
+
+    assertThat(all)
+        .extracting(node -> node.node().catchUp().status().isCaughtUp())
+        .containsOnly(catchesUp);
+  }
+
+  @Test
+  void nodeThatOpensEmptyConfirmsAnAbsenceWhileTheOthersStayDrained() {
+    start(5, Map.of());
+    loseEverything();
+    all.forEach(operator::drain);
+    giveShares();
+
+    assertThat(operator.resume(first)).isTrue();
+    cluster.pass(TICKS);
+
+    assertThat(read(first, "wallet")).isEqualTo(404);
+  }
+
+  @Test
+  void drainedNodesThatMayOpenEmptyDoNotMakeUpForALostJournal() {
+    start(3, JOURNAL);
+    all.subList(1, 3).forEach(Machine::forgetSecrets);
+    all.forEach(Machine::kill);
+    all.forEach(node -> node.disk().removeAll());
+    all.forEach(Machine::start);
+    all.forEach(operator::drain);
+    cluster.pass(TICKS.multipliedBy(4));
+
+    assertThat(first.node().trust().isLost()).isTrue();
+    assertThat(all).noneMatch(node -> node.node().catchUp().status().isCaughtUp());
+  }
+
   @Test
   void oneSurvivorSparesTheOthersAnyConsent() {
     start(3, ASK);

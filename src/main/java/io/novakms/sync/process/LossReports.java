@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.journal.JournalPosition;
 import io.novakms.model.Wallet;
 import io.novakms.peer.PeerSet;
+import io.novakms.trust.Trust;
 import io.novakms.trust.TrustEvent;
 import io.novakms.trust.TrustKeeper;
 import java.util.Map;
@@ -19,6 +20,7 @@ import java.util.concurrent.ConcurrentHashMap;
 public final class LossReports {
   private static final String ID = "id";
   private static final String LOSS = "loss";
+  private static final String ACCEPTED = "accepted";
   private static final String BEHIND = "behind";
   private static final String POSITION = "position";
   private static final String RESTORED = "restored";
@@ -50,9 +52,12 @@ public final class LossReports {
 
   /** Adds the reports for {@code receiver} to {@code field}, and returns it. */
   ObjectNode write(Wallet receiver, ObjectNode field) {
-    long own = trust.current().currentLoss();
-    if (own != 0) {
-      field.put(LOSS, own);
+    Trust own = trust.current();
+    if (own.currentLoss() != 0) {
+      field.put(LOSS, own.currentLoss());
+      if (own.mayVouch()) {
+        field.put(ACCEPTED, true);
+      }
     }
     positions.objection(receiver).ifPresent(objection -> add(objection, field));
     Loss ended = restored.get(receiver);
