@@ -91,7 +91,12 @@ class WildFlyConfigurationIT {
                 .replaceFirst(
                     "(?s)(<interface name=\"public\">\\s*<inet-address value=\")127.0.0.1",
                     "$1127.0.0.2")));
-    expected.put(CONF, bytes(text(once, CONF).replace("-Xmx512m -XX", "-Xmx640m -XX")));
+    expected.put(
+        CONF,
+        bytes(
+            text(once, CONF)
+                .replace("-Xmx512m -XX", "-Xmx640m -XX")
+                .replace("-Dkms.https.address=127.0.0.1", "-Dkms.https.address=127.0.0.2")));
 
     assertThat(otherwise.get(XML)).isNotEqualTo(once.get(XML));
     assertSame(otherwise, expected);
