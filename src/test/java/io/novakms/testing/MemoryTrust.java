@@ -5,9 +5,19 @@ import io.novakms.trust.TrustEvent;
 import io.novakms.trust.TrustKeeper;
 import java.util.concurrent.atomic.AtomicReference;
 
-/** Keeps a node's trust in memory. It begins without a debt. */
+/** Keeps a node's trust in memory. */
 public final class MemoryTrust implements TrustKeeper {
-  private final AtomicReference<Trust> state = new AtomicReference<>(Trust.NO_STORE);
+  private final AtomicReference<Trust> state;
+
+  /** Begins without a debt. */
+  public MemoryTrust() {
+    this(Trust.NO_STORE);
+  }
+
+  /** Begins in the given state. */
+  public MemoryTrust(Trust initial) {
+    state = new AtomicReference<>(initial);
+  }
 
   @Override
   public Trust current() {
