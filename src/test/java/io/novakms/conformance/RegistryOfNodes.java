@@ -11,18 +11,31 @@ import io.novakms.registry.Structs;
 import java.math.BigInteger;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
-import java.time.Instant;
+import java.time.Clock;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.NavigableMap;
+import java.util.TreeMap;
 
 /** Both contracts, with the nodes and apps that it is told. */
 final class RegistryOfNodes {
   private final MemoryRegistry contracts = new MemoryRegistry();
   private final List<Wallet> nodes = new ArrayList<>();
+
+  /** Each block's time in Unix seconds, by height. A node takes a changed time for a fork. */
+  private final NavigableMap<Long, Long> timestamps = new TreeMap<>();
+
+  private final Clock clock;
   private int instances;
 
   RegistryOfNodes(SecretHash hash) {
+    this(hash, Clock.systemUTC());
+  }
+
+  RegistryOfNodes(SecretHash hash, Clock clock) {
+    this.clock = clock;
     contracts.answer(contracts.kms.masterSecretHash(), hash.toString());
+    mine();
   }
 
   /** Where {@code NovaAppRegistry} is. */
@@ -39,7 +52,7 @@ final class RegistryOfNodes {
   synchronized void clear() {
     nodes.clear();
     contracts.list();
-    contracts.head++;
+    mine();
   }
 
   /** Lists a node. */
@@ -47,14 +60,14 @@ final class RegistryOfNodes {
     register(MemoryRegistry.KMS, wallet, key, url);
     nodes.add(wallet);
     contracts.list(nodes.toArray(Wallet[]::new));
-    contracts.head++;
+    mine();
   }
 
   /** Lists a node no more. */
   synchronized void leave(Wallet wallet) {
     nodes.remove(wallet);
     contracts.list(nodes.toArray(Wallet[]::new));
-    contracts.head++;
+    mine();
   }
 
   /** Registers an instance of {@code app}, which may call. */
@@ -64,7 +77,7 @@ final class RegistryOfNodes {
         Structs.newerApp(app.value().longValueExact(), 1, 0, Structs.wallet(900)));
     contracts.answer(contracts.apps.getVersion(app, BigInteger.ONE), Structs.version(1, 0));
     register(app, wallet, key, URI.create("https://app.example"));
-    contracts.head++;
+    mine();
   }
 
   private void register(AppId app, Wallet wallet, TeePublicKey key, URI url) {
@@ -75,16 +88,21 @@ final class RegistryOfNodes {
     contracts.instance(instance);
   }
 
-  /** Answers a call of JSON-RPC. */
+  /** Answers a call of JSON-RPC. The newest block is always from the current second. */
   synchronized ObjectNode answer(JsonNode call) {
-    return block(contracts.apply(call));
-  }
-
-  /** It is of now: a chain that stands still is none. */
-  private static ObjectNode block(ObjectNode answer) {
+    if (clock.instant().getEpochSecond() > timestamps.get(contracts.head)) {
+      mine();
+    }
+    ObjectNode answer = contracts.apply(call);
     if (answer.path("result") instanceof ObjectNode block) {
-      block.put("timestamp", "0x" + Long.toHexString(Instant.now().getEpochSecond()));
+      long height = Long.decode(block.path("number").asText());
+      block.put("timestamp", "0x" + Long.toHexString(timestamps.ceilingEntry(height).getValue()));
     }
     return answer;
+  }
+
+  private synchronized void mine() {
+    contracts.head++;
+    timestamps.put(contracts.head, clock.instant().getEpochSecond());
   }
 }
