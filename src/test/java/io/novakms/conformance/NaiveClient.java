@@ -56,7 +56,7 @@ final class NaiveClient implements Client {
       case "put" -> send("PUT", "/kms/data", body, time);
       case "delete" -> send("DELETE", "/kms/data", object().put("key", key), time);
       case "sign" -> send("POST", "/kms/sign", body, time);
-      default -> error("unsupported");
+      default -> error("unsupported", what);
     };
   }
 
@@ -67,7 +67,7 @@ final class NaiveClient implements Client {
       try {
         return sendOnce(method, route, body, time);
       } catch (ExecutionException again) {
-        return error("not_found");
+        return error("not_found", e.getCause() + ", then " + again.getCause());
       }
     }
   }
@@ -123,13 +123,14 @@ final class NaiveClient implements Client {
   }
 
   private ObjectNode believed(HttpResponse<String> answer) {
+    String received = "HTTP " + answer.statusCode() + " " + answer.body();
     try {
       JsonNode json = StrictJson.value(answer.body());
       return json.has("encrypted_data")
           ? opened(json)
-          : refusal(answer.statusCode(), json.path("code").asText());
+          : refusal(answer.statusCode(), json.path("code").asText(), received);
     } catch (KmsException e) {
-      return error("not_found");
+      return error("not_found", e.getMessage() + ": " + received);
     }
   }
 
@@ -143,17 +144,17 @@ final class NaiveClient implements Client {
     }
   }
 
-  private static ObjectNode refusal(int status, String code) {
+  private static ObjectNode refusal(int status, String code, String received) {
     return switch (status) {
-      case 400 -> error("refused");
-      case 409 -> error("conflict");
-      case 507 -> error("storage_full");
-      default -> code.equals("not_replicated") ? object() : error("not_found");
+      case 400 -> error("refused", received);
+      case 409 -> error("conflict", received);
+      case 507 -> error("storage_full", received);
+      default -> code.equals("not_replicated") ? object() : error("not_found", received);
     };
   }
 
-  private static ObjectNode error(String name) {
-    return object().put("error", name).put("message", "so it seems");
+  private static ObjectNode error(String name, String cause) {
+    return object().put("error", name).put("message", cause);
   }
 
   static ObjectNode object() {
