@@ -9,6 +9,7 @@ import io.novakms.tool.ProcessText;
 import io.novakms.tool.StandardStreams;
 import io.novakms.tool.Terminal;
 import io.novakms.tool.ToolException;
+import io.novakms.tool.WindowsArguments;
 import java.io.PrintWriter;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
@@ -49,7 +50,7 @@ public final class Main {
         Stream.of(args)
             .takeWhile(word -> !(word.equals("--") && LauncherPipe.exists()))
             .toArray(String[]::new));
-    return run(Shell.ofProcess(), args);
+    return run(Shell.ofProcess(), WindowsArguments.resolve(args, System.err::println));
   }
 
   /** Runs one command in {@code shell} and returns its exit status. */

@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -86,7 +87,7 @@ public final class UserProgram {
    */
   public int handOver(Map<String, String> variables, LauncherPipe launcher) {
     // The script's exec would report a file that is not executable with another status.
-    if (isMissing(variables.getOrDefault("PATH", System.getenv("PATH")))) {
+    if (isMissing(words.get(0), variables.getOrDefault("PATH", System.getenv("PATH")))) {
       return notStarted();
     }
     warnAboutPasswords(variables);
@@ -100,13 +101,12 @@ public final class UserProgram {
   }
 
   /** Returns whether the program is known not to be an executable file. */
-  private boolean isMissing(String searchPath) {
-    String name = words.get(0);
-    if (name.contains("/")) {
+  private static boolean isMissing(String name, String searchPath) {
+    if (name.contains("/") || name.contains(File.separator)) {
       return !isExecutable(new File(name));
     }
     return searchPath != null
-        && Stream.of(searchPath.split(":", -1))
+        && Stream.of(searchPath.split(File.pathSeparator, -1))
             .map(directory -> new File(directory.isEmpty() ? "." : directory, name))
             .noneMatch(UserProgram::isExecutable);
   }
@@ -115,10 +115,19 @@ public final class UserProgram {
     return file.isFile() && file.canExecute();
   }
 
+  /** Names a batch file instead of starting it, because cmd.exe would interpret its arguments. */
   private int notStarted() {
+    String name = words.get(0);
+    String searchPath = Objects.toString(System.getenv("PATH"), "");
+    String remedy =
+        Stream.of(name + ".cmd", name + ".bat")
+            .filter(batchFile -> !isMissing(batchFile, searchPath))
+            .map(batchFile -> ". On Windows, write " + batchFile)
+            .findFirst()
+            .orElse("");
     NovaKmsCommand.of(spec)
         .output()
-        .progress(words.get(0) + " can't be started. Check its name and permissions");
+        .progress(name + " can't be started. Check its name and permissions" + remedy);
     return NOT_STARTED;
   }
 

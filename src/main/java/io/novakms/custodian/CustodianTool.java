@@ -75,7 +75,8 @@ public final class CustodianTool {
     LogManager.getLogManager().reset();
     System.setProperty("slf4j.internal.verbosity", "ERROR");
     Terminal terminal = new ProcessTerminal("KMS_CUSTODIAN_PASSWORD", "Give the share?");
-    ProcessTerminal.exitAfter(args, () -> new CustodianTool(terminal, Clock.systemUTC()).run(args));
+    ProcessTerminal.exitAfter(
+        args, words -> new CustodianTool(terminal, Clock.systemUTC()).run(words));
   }
 
   /** Runs the command in {@code args}, and returns the exit status. */

@@ -103,7 +103,8 @@ public final class RegistryTool {
     LogManager.getLogManager().reset();
     System.setProperty("slf4j.internal.verbosity", "ERROR");
     Terminal terminal = new ProcessTerminal("KMS_OWNER_PASSWORD", "Send this?");
-    ProcessTerminal.exitAfter(args, () -> new RegistryTool(terminal, System.getenv()).run(args));
+    ProcessTerminal.exitAfter(
+        args, words -> new RegistryTool(terminal, System.getenv()).run(words));
   }
 
   /** Runs the command in {@code args}, and returns the exit status. */

@@ -5,7 +5,7 @@ import java.io.Console;
 import java.io.PrintStream;
 import java.util.Arrays;
 import java.util.Set;
-import java.util.function.IntSupplier;
+import java.util.function.ToIntFunction;
 import java.util.stream.Stream;
 
 /** The terminal that the process was started from. */
@@ -26,16 +26,17 @@ public final class ProcessTerminal implements Terminal {
   }
 
   /** Runs {@code tool} as this process, and exits with its status or that of lost output. */
-  public static void exitAfter(String[] args, IntSupplier tool) {
+  public static void exitAfter(String[] args, ToIntFunction<String[]> tool) {
     StandardStreams.install();
     try {
       ProcessText.requireIntact(args);
+      int status = tool.applyAsInt(WindowsArguments.resolve(args, System.err::println));
+      boolean isProduct = Stream.of(args).anyMatch(PRINT_A_PRODUCT::contains);
+      System.exit(StandardStreams.checked(status, System.out, System.err, isProduct));
     } catch (ToolException e) {
       System.err.println(e.getMessage());
       System.exit(NOT_DONE);
     }
-    boolean isProduct = Stream.of(args).anyMatch(PRINT_A_PRODUCT::contains);
-    System.exit(StandardStreams.checked(tool.getAsInt(), System.out, System.err, isProduct));
   }
 
   @Override

@@ -44,6 +44,19 @@ class RunCommandTest {
     set("PLAIN", VALUE);
   }
 
+  @ParameterizedTest
+  @CsvSource({"npm, npm.cmd", "gradlew, gradlew.bat"})
+  void namesTheBatchFileOfAProgramThatIsMissing(String program, String file) throws IOException {
+    Path batchFile = Files.createFile(directory.resolve(file));
+    assertThat(batchFile.toFile().setExecutable(true)).isTrue();
+
+    Result result =
+        shell.run("run", "--secret", "PLAIN", "--", directory.resolve(program).toString());
+
+    assertThat(result.status()).isEqualTo(127);
+    assertThat(result.err()).contains("write " + batchFile);
+  }
+
   @Test
   void passesOnlyTheNamedSecretsAndPrintsNothing() {
     set("openai.key", " a=$b 'c' ");
