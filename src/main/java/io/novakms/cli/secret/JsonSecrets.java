@@ -16,7 +16,7 @@ import java.util.Optional;
 
 /**
  * Reads secrets from a flat JSON object. A number or a boolean is taken as it is written. Messages
- * name the line, never its value.
+ * name the line or the entry, never its value.
  */
 final class JsonSecrets {
   private static final JsonFactory JSON = new JsonFactory();
@@ -31,7 +31,7 @@ final class JsonSecrets {
    * Returns the values in the order of the file, or nothing if it does not begin with a brace or a
    * bracket. No valid .env file does.
    *
-   * @throws ToolException with the line number, if any part of the JSON is invalid
+   * @throws ToolException with the position, if any part of the JSON is invalid
    */
   static Optional<Map<SecretName, String>> parse(byte[] file) {
     return SavedText.decode(file).filter(JsonSecrets::isJson).map(JsonSecrets::read);
@@ -63,8 +63,9 @@ final class JsonSecrets {
       throw error(parser, "expected " + FORM + ", or lines of the form NAME=value" + CONVERT);
     }
     Map<SecretName, String> values = new LinkedHashMap<>();
+    SecretName name = null;
     while (parser.nextToken() == JsonToken.FIELD_NAME) {
-      SecretName name = name(parser);
+      name = name(parser, name);
       String value = value(parser, name);
       String earlier = values.put(name, value);
       if (earlier != null && !earlier.equals(value)) {
@@ -80,11 +81,14 @@ final class JsonSecrets {
     return values;
   }
 
-  private static SecretName name(JsonParser parser) throws IOException {
+  /** An export often has only one line, and an invalid name may be a misplaced secret. */
+  private static SecretName name(JsonParser parser, SecretName previous) throws IOException {
     try {
       return new SecretName(parser.currentName());
     } catch (IllegalArgumentException e) {
-      throw error(parser, e.getMessage());
+      int number = parser.getParsingContext().getCurrentIndex() + 1;
+      String entry = "Entry " + number + (previous == null ? "" : ", after " + previous);
+      throw new ToolException(entry + ": " + e.getMessage() + ". Nothing was stored");
     }
   }
 

@@ -12,6 +12,20 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** JSON exports of secrets, as tools and shells save them. */
 class JsonSecretsTest {
   @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+      {"hunter2!": "a"} | Entry 1: a secret
+      {"A": 1, "B": 2, "A": 1, "hunter2!": 3} | Entry 4, after A: a secret
+      """)
+  void invalidNameIsLocatedButNotRepeated(String text, String start) {
+    assertThatThrownBy(() -> JsonSecrets.parse(text.getBytes(StandardCharsets.UTF_8)))
+        .hasMessageStartingWith(start)
+        .hasMessageNotContaining("hunter2");
+  }
+
+  @ParameterizedTest
   @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
   void valuesAreKeptAsWrittenInEveryEncoding(String encoding) {
     String text =
@@ -36,7 +50,6 @@ class JsonSecretsTest {
       {"data": {"A": "hunter2"}} | data holds an object
       [{"value": "hunter2"}] | expected one object
       {"A": null} | A is null
-      {"hunter2!": "a"} | name must have
       {"A": "hunter2\\ud800"} | surrogate
       {} | is empty
       """)

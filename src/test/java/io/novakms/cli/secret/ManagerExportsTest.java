@@ -24,7 +24,7 @@ class ManagerExportsTest {
     "secret/shop, vault-2",
     "kv/shop, vault-1",
     "aws secretsmanager, aws",
-    "infisical export, infisical"
+    "infisical export --env=prod --secret-overriding=false, infisical"
   })
   void conversionOfTheGuideYieldsTheExactValues(String command, String sample) throws IOException {
     Path export = Path.of("src/test/resources/exports", sample + ".json");
