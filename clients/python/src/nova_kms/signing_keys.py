@@ -2,6 +2,9 @@
 
 from __future__ import annotations
 
+import base64
+import hashlib
+import json
 from collections.abc import Callable
 from typing import Any, NoReturn
 
@@ -27,6 +30,16 @@ def _unexpected(public_key: bytes) -> UnexpectedKey:
     )
 
 
+def _base64url(data: bytes) -> str:
+    return base64.urlsafe_b64encode(data).decode().rstrip("=")
+
+
+def _jwk(algorithm: str, **members: str) -> dict[str, str]:
+    canonical = json.dumps(members, sort_keys=True, separators=(",", ":"))
+    thumbprint = _base64url(hashlib.sha256(canonical.encode()).digest())
+    return {**members, "alg": algorithm, "kid": thumbprint, "use": "sig"}
+
+
 @stays_in_process
 class P256Key(ec.EllipticCurvePrivateKey):
     """A P-256 key that signs with ECDSA and SHA-256 (ES256)."""
@@ -43,6 +56,12 @@ class P256Key(ec.EllipticCurvePrivateKey):
     @property
     def key_size(self) -> int:
         return self._public_key.key_size
+
+    @property
+    def jwk(self) -> dict[str, str]:
+        """The public key as a JSON Web Key. Its ``kid`` is its thumbprint (RFC 7638)."""
+        x, y = _base64url(self._encoded[1:33]), _base64url(self._encoded[33:])
+        return _jwk("ES256", kty="EC", crv="P-256", x=x, y=y)
 
     def public_key(self) -> ec.EllipticCurvePublicKey:
         return self._public_key
@@ -82,6 +101,11 @@ class Ed25519Key(ed25519.Ed25519PrivateKey):
         self._public_key = ed25519.Ed25519PublicKey.from_public_bytes(public_key)
         self._encoded = public_key
         self._sign = sign
+
+    @property
+    def jwk(self) -> dict[str, str]:
+        """The public key as a JSON Web Key. Its ``kid`` is its thumbprint (RFC 7638)."""
+        return _jwk("EdDSA", kty="OKP", crv="Ed25519", x=_base64url(self._encoded))
 
     def public_key(self) -> ed25519.Ed25519PublicKey:
         return self._public_key
