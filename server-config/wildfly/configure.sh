@@ -14,8 +14,11 @@ set -eu
 
 here=$(cd "$(dirname "$0")" && pwd)
 . "$here/server.sh"
-[ -r "$here/values.sh" ] || fail "values.sh links to ../payara/values.sh; copy this directory with cp -RL"
-. "$here/values.sh"
+# In a checkout without symbolic links, values.sh contains only the path of its target.
+values=$here/values.sh
+grep -qs '^check_env_file()' "$values" || values=$here/../payara/values.sh
+[ -r "$values" ] || fail "copy server-config/payara/values.sh into $here, in place of the link values.sh"
+. "$values"
 open_server "${1:-}" "${3:-}"
 env_file=${2:?"usage: configure.sh WILDFLY ENV_FILE [CONFIG]"}
 

@@ -14,7 +14,8 @@ open_server() {
   configuration=$wildfly/standalone/configuration
   original=$configuration/nova-kms.original
   archive=$wildfly/nova-kms.jsa
-  [ -f "$configuration/$config" ] || fail "there is no configuration '$config' in $wildfly"
+  [ -f "$configuration/$config" ] ||
+    fail "there is no configuration '$config' in $configuration; domain mode is not supported"
   [ -f "$wildfly/bin/standalone.conf" ] || fail "there is no bin/standalone.conf in $wildfly"
   [ ! -d "$original" ] || [ -f "$original/$config" ] ||
     fail "$wildfly is already set up with a configuration other than '$config'"

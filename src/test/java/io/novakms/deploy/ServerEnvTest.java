@@ -37,6 +37,7 @@ class ServerEnvTest {
   @TempDir private Path directory;
 
   private String server;
+  private Path scripts = ServerConfig.ROOT;
   private String javaHome = System.getProperty("java.home");
 
   @BeforeAll
@@ -67,6 +68,22 @@ class ServerEnvTest {
       Files.createDirectories(directory.resolve(file).getParent());
       Files.writeString(directory.resolve(file), "as it comes\n");
     }
+  }
+
+  @Test
+  void wildFlyIsConfiguredFromACheckoutWithoutSymbolicLinks(@TempDir Path clone) throws Exception {
+    server = "wildfly";
+    hideKeytool();
+    scripts = clone.resolve("server-config");
+    Tool.output("cp", "-RL", ServerConfig.ROOT.toString(), scripts.toString());
+    Path link = Files.writeString(scripts.resolve("wildfly/values.sh"), "../payara/values.sh");
+    assertTaken(environment());
+
+    Path moved = Files.move(scripts.resolve("payara/values.sh"), clone.resolve("values.sh"));
+    assertRefused(environment(), "copy server-config/payara/values.sh into");
+
+    Files.write(link, Files.readAllBytes(moved));
+    assertTaken(environment());
   }
 
   @Test
@@ -204,7 +221,7 @@ class ServerEnvTest {
         "env",
         "JAVA_HOME=" + javaHome,
         "sh",
-        ServerConfig.ROOT.resolve(server + "/configure.sh").toString(),
+        scripts.resolve(server + "/configure.sh").toString(),
         directory.resolve(server).toString(),
         file.toString());
   }

@@ -93,6 +93,10 @@ final class ServerCheck {
   }
 
   private static String remedy(String directory) {
+    if (System.getProperty("jboss.domain.base.dir") != null) {
+      return "WildFly's domain mode is not supported. Give the node a standalone server;"
+          + " see docs/guide/wildfly-console.md";
+    }
     String instance = System.getProperty("com.sun.aas.instanceName", "server");
     if (directory.equals("payara") && !instance.equals("server") && !PayaraProperties.isMicro()) {
       return "Stop this instance and run server-config/payara/configure.sh --target "

@@ -18,6 +18,18 @@ class ServerCheckTest {
       new PayaraListener("http-listener", true, false, "health-pool");
 
   @Test
+  void serverOfAWildFlyDomainIsToldThatItIsNotSupported() {
+    System.setProperty("jboss.domain.base.dir", "/opt/wildfly/domain");
+    try {
+      assertThat(ServerCheck.ofWildFly(true, true, true).orElseThrow())
+          .contains("domain mode is not supported")
+          .doesNotContain("configure.sh");
+    } finally {
+      System.clearProperty("jboss.domain.base.dir");
+    }
+  }
+
+  @Test
   void payaraAsItComesLacksAllOfIt() {
     assertThat(ServerCheck.ofPayara(List.of(PLAIN), List.of(PLAIN)))
         .hasValueSatisfying(
