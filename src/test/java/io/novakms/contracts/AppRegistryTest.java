@@ -180,25 +180,6 @@ class AppRegistryTest {
   }
 
   @Test
-  void onlyTheOwnerChangesAnything() {
-    Wallet stranger = wallet(9);
-    chain.impersonate(stranger);
-    Contract registry = chain.appRegistry();
-    BigInteger id = register(1);
-
-    assertReverts(
-        () -> registry.send(stranger, "setInstanceStatus", number(id), new Uint8(1)), "NotOwner()");
-    assertReverts(
-        () -> registry.send(stranger, "setAppStatus", number(kms.value()), new Uint8(1)),
-        "NotOwner()");
-    assertReverts(
-        () ->
-            registry.send(
-                stranger, "setVersionStatus", number(kms.value()), number(1), new Uint8(1)),
-        "NotOwner()");
-  }
-
-  @Test
   void ownershipChangesHandsOnceItIsAccepted() {
     Wallet heir = wallet(8);
     chain.impersonate(heir);

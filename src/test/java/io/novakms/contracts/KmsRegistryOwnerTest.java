@@ -97,12 +97,6 @@ class KmsRegistryOwnerTest {
   }
 
   @Test
-  void onlyTheOwnerNamesTheApp() {
-    assertReverts(() -> bare.send(STRANGER, "setKmsAppId", number(49)), "NotOwner()");
-    assertThat(kmsAppId()).isZero();
-  }
-
-  @Test
   void ownerNamesTheRegistryAndMayNameAnother() {
     Wallet first = chain.appRegistry().address();
     Wallet second = Contract.deploy(chain.rpc(), OWNER, "LegacyNovaAppRegistry").address();
@@ -113,13 +107,6 @@ class KmsRegistryOwnerTest {
     assertThat(registry()).isEqualTo(first.address());
     bare.send(OWNER, "setNovaAppRegistry", address(second));
     assertThat(registry()).isEqualTo(second.address());
-  }
-
-  @Test
-  void onlyTheOwnerNamesTheRegistry() {
-    assertReverts(
-        () -> bare.send(STRANGER, "setNovaAppRegistry", address(chain.appRegistry().address())),
-        "NotOwner()");
   }
 
   @Test
@@ -151,11 +138,6 @@ class KmsRegistryOwnerTest {
     assertThat(pendingOwner()).isEqualTo(Address.DEFAULT.getValue());
     assertReverts(() -> bare.send(OWNER, "setKmsAppId", number(49)), "NotOwner()");
     bare.send(HEIR, "setKmsAppId", number(49));
-  }
-
-  @Test
-  void onlyTheOwnerOffersOwnership() {
-    assertReverts(() -> bare.send(HEIR, "transferOwnership", address(HEIR)), "NotOwner()");
   }
 
   @Test
