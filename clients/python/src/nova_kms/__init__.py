@@ -41,6 +41,7 @@ from .policy import Policy, PolicyLike
 from .proofs import VerifiedKey, verify_key_proof, verify_key_proof_async
 from .registry import Registry
 from .request import Deadline, Node
+from .rows import Row, RowResult
 from .signing_keys import Ed25519Key, P256Key
 from .values import BudgetUsage, KeyList, PublicKey, Secret, Signature, Value, Written
 
@@ -83,6 +84,8 @@ __all__ = [
     "Put",
     "Refused",
     "Registry",
+    "Row",
+    "RowResult",
     "Secret",
     "SecretNotSet",
     "Sign",

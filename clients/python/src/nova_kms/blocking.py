@@ -18,6 +18,7 @@ from .operations import Algorithm, Operation, WriteConcern
 from .policy import PolicyLike
 from .privacy import methods_hide_frames, stays_in_process
 from .request import Node
+from .rows import Row, RowResult
 from .runtime import PerProcess, Session
 from .signing_keys import Ed25519Key, P256Key
 from .values import BudgetUsage, KeyList, PublicKey, Signature, Value, Written
@@ -241,6 +242,107 @@ class NovaKms:
                 policy=policy,
                 min_generation=min_generation,
                 erasable_key=erasable_key,
+                timeout=timeout,
+            )
+        )
+
+    @overload
+    def encrypt_many(
+        self,
+        rows: Iterable[Row | bytes],
+        *,
+        policy: PolicyLike | None = None,
+        generation: int | None = None,
+        return_errors: Literal[False] = False,
+        timeout: float | None = None,
+    ) -> list[bytes]: ...
+
+    @overload
+    def encrypt_many(
+        self,
+        rows: Iterable[Row | bytes],
+        *,
+        policy: PolicyLike | None = None,
+        generation: int | None = None,
+        return_errors: bool,
+        timeout: float | None = None,
+    ) -> list[RowResult]: ...
+
+    def encrypt_many(
+        self,
+        rows: Iterable[Row | bytes],
+        *,
+        policy: PolicyLike | None = None,
+        generation: int | None = None,
+        return_errors: bool = False,
+        timeout: float | None = None,
+    ) -> Sequence[RowResult]:
+        """Encrypts rows in format 2 with few requests, and returns the ciphertexts in order.
+
+        ``policy`` and ``generation`` are those of :meth:`encrypt`, and apply to all rows. The other
+        arguments and the errors are those of :meth:`decrypt_many`.
+        """
+        return self._run(
+            self._client.encrypt_many(
+                rows,
+                policy=policy,
+                generation=generation,
+                return_errors=return_errors,
+                timeout=timeout,
+            )
+        )
+
+    @overload
+    def decrypt_many(
+        self,
+        rows: Iterable[Row | bytes],
+        *,
+        policy: PolicyLike | None = None,
+        min_generation: int = 0,
+        return_errors: Literal[False] = False,
+        timeout: float | None = None,
+    ) -> list[bytes]: ...
+
+    @overload
+    def decrypt_many(
+        self,
+        rows: Iterable[Row | bytes],
+        *,
+        policy: PolicyLike | None = None,
+        min_generation: int = 0,
+        return_errors: bool,
+        timeout: float | None = None,
+    ) -> list[RowResult]: ...
+
+    def decrypt_many(
+        self,
+        rows: Iterable[Row | bytes],
+        *,
+        policy: PolicyLike | None = None,
+        min_generation: int = 0,
+        return_errors: bool = False,
+        timeout: float | None = None,
+    ) -> Sequence[RowResult]:
+        """Decrypts rows of any format and generation with few requests, and keeps their order.
+
+        Each row gets the checks of :meth:`decrypt`, and each erasable key is read once. The first
+        bad row raises its error, whose ``index`` is the row's position.
+
+        Args:
+            rows: Each is its bytes, or a :class:`Row` with associated data or an erasable key.
+            policy: The policy of all rows.
+            min_generation: The oldest generation to accept.
+            return_errors: Whether a bad row's error takes its place in the list. Such an error is
+                ``InvalidCiphertext``, ``KeyErased``, ``KeyMissing``, or ``Refused`` if the cluster
+                lacks the row's generation. Any other failure, such as an outage, is always raised.
+            timeout: Seconds for each 1,000 rows.
+        """
+        return self._run(
+            self._client.decrypt_many(
+                rows,
+                policy=policy,
+                min_generation=min_generation,
+                return_errors=return_errors,
                 timeout=timeout,
             )
         )

@@ -16,7 +16,6 @@ from .batches import Batches, BatchResult, successes
 from .budgets import usage_of, usage_request
 from .capsule import Capsule
 from .cluster import Cluster, Directory, Listed
-from .encryption import Header, associated_bytes, plaintext_view, seal, unseal, view_of
 from .erasable import ErasableKeys
 from .errors import (
     InvalidCiphertext,
@@ -27,10 +26,11 @@ from .errors import (
 )
 from .ethereum import ChecksumAddress, checksummed, prefixed, read_address
 from .foreign import ForeignDirectory, ForeignKeys
-from .generations import check_generation
+from .generations import check_generation, generations_of
 from .keys import CAPSULE_URL, AppKeys, CapsuleKeys, Keys
 from .latest import LatestKeys
 from .listing import MAX_PAGE_SIZE, AsyncKeyIterator
+from .messages import MessageCipher, to_decrypt, to_encrypt
 from .operations import (
     Algorithm,
     Delete,
@@ -49,6 +49,7 @@ from .policy import Policy, PolicyLike, as_policy
 from .privacy import methods_hide_frames, stays_in_process
 from .registry import Registry
 from .request import PROBE_PATH, Deadline, Node, Request, Way
+from .rows import Row, RowResult, map_rows, only
 from .runtime import PerProcess, Session, sleep
 from .settings import Settings
 from .signing_keys import Ed25519Key, P256Key, base58
@@ -81,7 +82,7 @@ class AsyncNovaKms:
         self._timeout = seconds("timeout", timeout)
         self._batches = Batches(way)
         self._latest = LatestKeys()
-        self._erasable = ErasableKeys(way, self._batches)
+        self._erasable = ErasableKeys(way)
         self._format = Settings(os.environ).ciphertext_format() or 1
         self._sessions = PerProcess(Session)
 
@@ -165,9 +166,13 @@ class AsyncNovaKms:
     async def latest_generation(self, *, timeout: float | None = None) -> int:
         """As :meth:`nova_kms.NovaKms.latest_generation`."""
         with self._call(timeout) as deadline:
-            fetch = functools.partial(self._fetch_key, None, deadline)
-            generation, _ = await self._latest.derive(PROBE_PATH, None, fetch)
-        return generation
+
+            async def fetch(generation: int) -> list[Response]:
+                probe = Derive(PROBE_PATH, generation=generation)
+                return [await self._way.ask(probe.request(), deadline)]
+
+            (response,) = await self._latest.derive(fetch)
+        return generations_of(response).generation
 
     async def encrypt(
         self,
@@ -181,16 +186,11 @@ class AsyncNovaKms:
         timeout: float | None = None,
     ) -> bytes:
         """As :meth:`nova_kms.NovaKms.encrypt`."""
-        data, associated = plaintext_view(plaintext), associated_bytes(associated_data)
         default = self._format if erasable_key is None else 2
-        header = Header.new(default if format is None else format, 0, erasable_key)
-        with self._call(timeout) as deadline:
-            fetch = functools.partial(self._fetch_key, erasable_key, deadline)
-            if generation is None:
-                generation, key = await self._latest.derive(header.path, policy, fetch)
-            else:
-                _, key = await fetch(Derive(header.path, policy=policy, generation=generation))
-        return seal(key, header._replace(generation=generation), data, associated)
+        row = Row(plaintext, associated_data, erasable_key)
+        message = to_encrypt(default if format is None else format, row)
+        with self._cipher(policy, timeout) as cipher:
+            return only(await cipher.encrypt(self._latest, generation, [message]))
 
     async def decrypt(
         self,
@@ -203,26 +203,82 @@ class AsyncNovaKms:
         timeout: float | None = None,
     ) -> bytes:
         """As :meth:`nova_kms.NovaKms.decrypt`."""
-        data, associated = view_of("ciphertext", ciphertext), associated_bytes(associated_data)
-        header = Header.read(data, erasable_key)
-        generation = header.generation
-        if generation < check_generation("min_generation", min_generation):
-            raise InvalidCiphertext(
-                f"the ciphertext has generation {generation}, but at least {min_generation} is "
-                "required"
-            )
-        derive = Derive(header.path, policy=policy, generation=generation)
-        with self._call(timeout) as deadline:
-            _, key = await self._fetch_key(erasable_key, deadline, derive)
-        return unseal(key, header, data, associated)
+        row = Row(ciphertext, associated_data, erasable_key)
+        message = to_decrypt(check_generation("min_generation", min_generation), row)
+        with self._cipher(policy, timeout) as cipher:
+            return only(await cipher.decrypt([message]))
 
-    async def _fetch_key(
-        self, erasable_key: str | None, deadline: Deadline, derive: Derive
-    ) -> tuple[Response, bytes]:
-        if erasable_key is not None:
-            return await self._erasable.derive(erasable_key, derive, deadline)
-        response = await self._way.ask(derive.request(), deadline)
-        return response, derive.result(response)
+    @overload
+    async def encrypt_many(
+        self,
+        rows: Iterable[Row | bytes],
+        *,
+        policy: PolicyLike | None = None,
+        generation: int | None = None,
+        return_errors: Literal[False] = False,
+        timeout: float | None = None,
+    ) -> list[bytes]: ...
+
+    @overload
+    async def encrypt_many(
+        self,
+        rows: Iterable[Row | bytes],
+        *,
+        policy: PolicyLike | None = None,
+        generation: int | None = None,
+        return_errors: bool,
+        timeout: float | None = None,
+    ) -> list[RowResult]: ...
+
+    async def encrypt_many(
+        self,
+        rows: Iterable[Row | bytes],
+        *,
+        policy: PolicyLike | None = None,
+        generation: int | None = None,
+        return_errors: bool = False,
+        timeout: float | None = None,
+    ) -> Sequence[RowResult]:
+        """As :meth:`nova_kms.NovaKms.encrypt_many`."""
+        with self._cipher(policy, timeout) as cipher:
+            encrypt = functools.partial(cipher.encrypt, self._latest, generation)
+            return await map_rows(rows, functools.partial(to_encrypt, 2), encrypt, return_errors)
+
+    @overload
+    async def decrypt_many(
+        self,
+        rows: Iterable[Row | bytes],
+        *,
+        policy: PolicyLike | None = None,
+        min_generation: int = 0,
+        return_errors: Literal[False] = False,
+        timeout: float | None = None,
+    ) -> list[bytes]: ...
+
+    @overload
+    async def decrypt_many(
+        self,
+        rows: Iterable[Row | bytes],
+        *,
+        policy: PolicyLike | None = None,
+        min_generation: int = 0,
+        return_errors: bool,
+        timeout: float | None = None,
+    ) -> list[RowResult]: ...
+
+    async def decrypt_many(
+        self,
+        rows: Iterable[Row | bytes],
+        *,
+        policy: PolicyLike | None = None,
+        min_generation: int = 0,
+        return_errors: bool = False,
+        timeout: float | None = None,
+    ) -> Sequence[RowResult]:
+        """As :meth:`nova_kms.NovaKms.decrypt_many`."""
+        check = functools.partial(to_decrypt, check_generation("min_generation", min_generation))
+        with self._cipher(policy, timeout) as cipher:
+            return await map_rows(rows, check, cipher.decrypt, return_errors)
 
     async def create_erasable_key(self, name: str, *, timeout: float | None = None) -> None:
         """As :meth:`nova_kms.NovaKms.create_erasable_key`."""
@@ -546,7 +602,17 @@ class AsyncNovaKms:
     def _call(self, timeout: float | None) -> Iterator[Deadline]:
         """Starts a call, which ends at its deadline or when the client is closed."""
         with self._sessions.get().joined():
-            yield Deadline(self._timeout if timeout is None else seconds("timeout", timeout))
+            yield self._deadline(timeout)
+
+    @contextlib.contextmanager
+    def _cipher(self, policy: PolicyLike | None, timeout: float | None) -> Iterator[MessageCipher]:
+        """Starts a call that has a deadline for each page of rows."""
+        with self._sessions.get().joined():
+            new_deadline = functools.partial(self._deadline, timeout)
+            yield MessageCipher(self._batches, self._erasable, as_policy(policy), new_deadline)
+
+    def _deadline(self, timeout: float | None) -> Deadline:
+        return Deadline(self._timeout if timeout is None else seconds("timeout", timeout))
 
     async def _ask(self, request: Request, timeout: float | None) -> Mapping[str, Any] | None:
         with self._call(timeout) as deadline:

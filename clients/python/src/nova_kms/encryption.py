@@ -9,6 +9,7 @@ from __future__ import annotations
 import ctypes
 import io
 import os
+import re
 import sys
 from collections.abc import Iterator
 from typing import NamedTuple
@@ -33,6 +34,13 @@ _NONCE_BYTES = 12
 _TAG_BYTES = 16
 _CHUNK_BYTES = 1 << 20
 _MAX_PLAINTEXT_BYTES = 2**31 - 1
+_TEXT_START = 64
+# How the magic bytes look after a driver or a serializer has turned a ciphertext into text.
+_TEXT_FORMS = (
+    ("78, ?75, ?69,", "a list of numbers", "bytes(map(int, re.findall('[0-9]+', text)))"),
+    (r"(?i)^([0\\]x)?4e4b45", "hex", "bytes.fromhex(text), without any prefix"),
+    ("^TktF", "Base64", "base64.urlsafe_b64decode(text + '==')"),
+)
 
 
 class Header(NamedTuple):
@@ -82,7 +90,7 @@ def ciphertext_generation(ciphertext: bytes) -> int:
     Raises:
         InvalidCiphertext: If the bytes are not a result of ``encrypt``.
     """
-    _, generation, _ = _fields(view_of("ciphertext", ciphertext))
+    _, generation, _ = _fields(ciphertext_view(ciphertext))
     return generation
 
 
@@ -92,8 +100,8 @@ def _fields(data: memoryview) -> tuple[int, int, bool]:
     shortest = _HEADER_BYTES.get(version, _HEADER_BYTES[1]) + _TAG_BYTES
     if len(data) < shortest or data[: len(_MAGIC)] != _MAGIC:
         raise InvalidCiphertext(
-            "the bytes are not a complete result of encrypt(); if they were stored as Base64 or "
-            "hex, decode them first"
+            _repair_advice(bytes(data[:_TEXT_START]).decode("latin-1"))
+            or "the bytes are not a complete result of encrypt(); store ciphertexts as binary data"
         )
     if version not in _HEADER_BYTES:
         raise InvalidCiphertext(f"the ciphertext has format version {version}; upgrade the client")
@@ -102,6 +110,13 @@ def _fields(data: memoryview) -> tuple[int, int, bool]:
     if version != 1 and flag > 1:
         raise InvalidCiphertext(f"the ciphertext is damaged: it has the unknown flag {flag}")
     return version, generation, version != 1 and flag == 1
+
+
+def _repair_advice(start: str) -> str | None:
+    for pattern, form, repair in _TEXT_FORMS:
+        if re.search(pattern, start):
+            return f"the ciphertext was stored as {form}; convert that text with {repair}"
+    return None
 
 
 def seal(key: bytes, fields: Header, plaintext: memoryview, associated_data: bytes) -> bytes:
@@ -140,6 +155,13 @@ def view_of(name: str, value: object) -> memoryview:
         raise TypeError(f"{name} must be bytes, not {type(value).__name__}")
     view = memoryview(value)
     return view.cast("B") if view.c_contiguous and view.nbytes else memoryview(bytes(view))
+
+
+def ciphertext_view(ciphertext: object) -> memoryview:
+    """Returns the argument of ``decrypt``, or raises if it is not bytes."""
+    if isinstance(ciphertext, str) and (advice := _repair_advice(ciphertext[:_TEXT_START])):
+        raise TypeError(f"ciphertext must be bytes, not str: {advice}")
+    return view_of("ciphertext", ciphertext)
 
 
 def plaintext_view(plaintext: object) -> memoryview:

@@ -4,12 +4,10 @@ from __future__ import annotations
 
 import contextlib
 import os
-from typing import Any
 
-from .batches import Batches, successes
 from .capsule import USE_NODES, Capsule
 from .errors import Conflict, KeyErased, KeyMissing, Refused
-from .operations import Derive, Get, Put, Response
+from .operations import Get, Put
 from .request import Deadline, Way
 from .values import Value
 
@@ -20,25 +18,17 @@ _ERASED = b"\x00"
 _SEED_BYTES = 32
 
 
-class _WholeResponse(Derive):
-    """A derivation whose result is the response, which also names the latest generation."""
-
-    def result(self, response: Response) -> Any:
-        return response
-
-
 class ErasableKeys:
     """Creates, reads and erases seeds. It caches nothing, so an erasure applies at once."""
 
-    def __init__(self, way: Way, batches: Batches) -> None:
+    def __init__(self, way: Way) -> None:
         self._way = way
-        self._batches = batches
 
     async def create(self, name: str, deadline: Deadline) -> None:
         """Stores a new seed, unless the key exists."""
         put = Put(self._key(name), _LIVE + os.urandom(_SEED_BYTES), if_absent=True)
         if not await self._write(put, deadline):
-            _seed(name, await self._read(name, deadline))
+            seed_of(name, await self._read(name, deadline))
 
     async def erase(self, name: str, deadline: Deadline) -> None:
         """Replaces the seed. A conditional write reaches a majority under any write concern."""
@@ -47,14 +37,12 @@ class ErasableKeys:
             if await self._write(put, deadline):
                 return
 
-    async def derive(self, name: str, derive: Derive, deadline: Deadline) -> tuple[Response, bytes]:
-        """Returns a derivation's response, and its key followed by the seed. It sends one batch."""
-        both = Get(self._key(name), consistent=True), _WholeResponse(**vars(derive))
-        stored, response = successes(await self._batches.run(both, deadline))
-        return response, derive.result(response) + _seed(name, _existing(name, stored))
+    def read_operation(self, name: str) -> Get:
+        """Returns the read of a key. It is consistent, because a node can miss an erasure."""
+        return Get(self._key(name), consistent=True)
 
     async def _read(self, name: str, deadline: Deadline) -> Value:
-        get = Get(self._key(name), consistent=True)
+        get = self.read_operation(name)
         return _existing(name, get.result(await self._way.ask(get.request(), deadline)))
 
     async def _write(self, put: Put, deadline: Deadline) -> bool:
@@ -65,13 +53,19 @@ class ErasableKeys:
         return False
 
     def _key(self, name: str) -> str:
-        if not isinstance(name, str):
-            raise TypeError(f"an erasable key's name must be text, not {type(name).__name__}")
-        if not name.encode():
-            raise ValueError("an erasable key's name must not be empty")
+        check_name(name)
         if isinstance(self._way, Capsule):
             raise Refused(f"the Capsule runtime has no erasable keys. {USE_NODES}", "unsupported")
         return _PREFIX + name
+
+
+def check_name(name: str) -> str:
+    """Returns an argument that must be the name of an erasable key."""
+    if not isinstance(name, str):
+        raise TypeError(f"an erasable key's name must be text, not {type(name).__name__}")
+    if not name.encode():
+        raise ValueError("an erasable key's name must not be empty")
+    return name
 
 
 def _existing(name: str, stored: Value | None) -> Value:
@@ -83,7 +77,9 @@ def _existing(name: str, stored: Value | None) -> Value:
     return stored
 
 
-def _seed(name: str, stored: bytes) -> bytes:
+def seed_of(name: str, value: Value | None) -> bytes:
+    """Returns the seed in a key's stored value, or raises ``KeyErased`` or ``KeyMissing``."""
+    stored = _existing(name, value)
     if stored == _ERASED:
         raise KeyErased(f"the erasable key '{name}' was erased; new data needs another name")
     if len(stored) != len(_LIVE) + _SEED_BYTES or not stored.startswith(_LIVE):

@@ -4,7 +4,14 @@ from __future__ import annotations
 
 
 class NovaKmsError(Exception):
-    """Nova KMS did not do what was asked; the base of all errors of this package."""
+    """Nova KMS did not do what was asked; the base of all errors of this package.
+
+    Attributes:
+        index: The position of the row that ``encrypt_many`` or ``decrypt_many`` refused. It is None
+            if the error does not belong to a row.
+    """
+
+    index: int | None = None
 
 
 class Undecided(NovaKmsError):

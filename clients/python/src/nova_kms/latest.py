@@ -7,11 +7,7 @@ from collections.abc import Awaitable, Callable
 from .capsule import USE_NODES
 from .errors import Refused
 from .generations import generations_of
-from .operations import Derive, Response
-from .policy import PolicyLike
-
-Fetch = Callable[[Derive], Awaitable[tuple[Response, bytes]]]
-"""Performs a derivation, and returns the response and the key."""
+from .operations import Response
 
 
 class LatestKeys:
@@ -21,19 +17,23 @@ class LatestKeys:
         # A set, because threads can add to it without a lock and without losing the highest.
         self._reported = {0}
 
-    async def derive(self, path: str, policy: PolicyLike | None, fetch: Fetch) -> tuple[int, bytes]:
-        """Returns the latest generation and its key. Only a rotation costs a second request."""
+    async def derive(self, fetch: Callable[[int], Awaitable[list[Response]]]) -> list[Response]:
+        """Returns the responses for the latest generation. Only a rotation costs a second fetch."""
         while True:
-            derive = Derive(path, policy=policy, generation=max(self._reported.copy()))
-            response, key = await fetch(derive)
-            latest = generations_of(response).latest
-            if latest is None:
-                raise Refused(
-                    "the Capsule runtime does not report the latest generation. Pass "
-                    "generation=0 to encrypt() if you accept that rotations do not protect the "
-                    f"data. {USE_NODES}",
-                    "unsupported",
-                )
-            if latest == derive.generation:
-                return latest, key
+            generation = max(self._reported.copy())
+            responses = await fetch(generation)
+            latest = max(map(_latest_of, responses))
+            if latest == generation:
+                return responses
             self._reported.add(latest)
+
+
+def _latest_of(response: Response) -> int:
+    latest = generations_of(response).latest
+    if latest is None:
+        raise Refused(
+            "the Capsule runtime does not report the latest generation. Pass generation=0 to "
+            f"encrypt() if you accept that rotations do not protect the data. {USE_NODES}",
+            "unsupported",
+        )
+    return latest

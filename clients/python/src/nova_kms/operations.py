@@ -50,7 +50,7 @@ class Derive:
         return _key_request("/kms/derive", fields, "path", self)
 
     def result(self, response: Response) -> bytes:
-        return Secret(_base64(response, "key"))
+        return Secret(derived_key(response))
 
 
 @dataclass(frozen=True)
@@ -214,6 +214,11 @@ def seconds(name: str, span: timedelta | float) -> float:
     if isinstance(span, bool) or not isinstance(span, (int, float)) or not math.isfinite(span):
         raise TypeError(f"{name} must be a timedelta or a finite number of seconds")
     return span
+
+
+def derived_key(response: Response) -> bytes:
+    """Returns the key in a derivation's response."""
+    return _base64(response, "key")
 
 
 def malformed(name: str) -> Unavailable:

@@ -1,0 +1,139 @@
+"""Encrypts or decrypts the messages of one call, whose keys it fetches in batches."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Sequence
+from typing import Any, NamedTuple
+
+from .answer import UNKNOWN_GENERATION
+from .batches import Batches, successes
+from .encryption import Header, associated_bytes, ciphertext_view, plaintext_view, seal, unseal
+from .erasable import ErasableKeys, check_name, seed_of
+from .errors import InvalidCiphertext, KeyErased, KeyMissing, Refused
+from .latest import LatestKeys
+from .operations import Derive, Response, derived_key
+from .policy import Policy
+from .request import Deadline
+from .rows import Row, RowResult
+from .values import Value
+
+
+class Message(NamedTuple):
+    """A row whose arguments were checked."""
+
+    header: Header
+    data: memoryview
+    associated_data: bytes
+
+
+def to_encrypt(version: int, row: Row) -> Message:
+    """Checks a plaintext's arguments, and gives it a new salt."""
+    data, associated = plaintext_view(row.data), associated_bytes(row.associated_data)
+    name = None if row.erasable_key is None else check_name(row.erasable_key)
+    return Message(Header.new(version, 0, name), data, associated)
+
+
+def to_decrypt(min_generation: int, row: Row) -> Message | InvalidCiphertext:
+    """Checks a ciphertext's arguments. An unacceptable header is a result, and is not raised."""
+    data, associated = ciphertext_view(row.data), associated_bytes(row.associated_data)
+    try:
+        header = Header.read(data, row.erasable_key)
+    except InvalidCiphertext as e:
+        return e.with_traceback(None)
+    if header.generation < min_generation:
+        return InvalidCiphertext(
+            f"the ciphertext has generation {header.generation}, but at least {min_generation} is "
+            "required"
+        )
+    if row.erasable_key is not None:
+        check_name(row.erasable_key)
+    return Message(header, data, associated)
+
+
+class _WholeResponse(Derive):
+    """A derivation whose result is the response, which also names the latest generation."""
+
+    def result(self, response: Response) -> Any:
+        return response
+
+
+class MessageCipher:
+    """Serves one call, during which it reads each erasable key once.
+
+    Its methods return the errors that belong to one message, and raise all others.
+    """
+
+    def __init__(
+        self,
+        batches: Batches,
+        erasable: ErasableKeys,
+        policy: Policy | None,
+        new_deadline: Callable[[], Deadline],
+    ) -> None:
+        self._batches = batches
+        self._erasable = erasable
+        self._policy = policy
+        self._new_deadline = new_deadline
+        self._stored: dict[str, Value | None] = {}
+
+    async def encrypt(
+        self, latest: LatestKeys, generation: int | None, messages: Sequence[Message]
+    ) -> list[RowResult]:
+        """Encrypts in ``generation``, or else in the latest one."""
+        deadline = self._new_deadline()
+        headers = [message.header for message in messages]
+
+        async def fetch(number: int) -> list[Response]:
+            headers[:] = [Header(h.format, number, h.salt, h.erasable_key) for h in headers]
+            return successes(await self._fetch(headers, deadline))
+
+        responses = await (latest.derive(fetch) if generation is None else fetch(generation))
+        return [
+            self._apply(seal, response, header, message)
+            for response, header, message in zip(responses, headers, messages, strict=True)
+        ]
+
+    async def decrypt(self, messages: Sequence[Message | InvalidCiphertext]) -> list[RowResult]:
+        """Decrypts each message with the format and the generation that it names."""
+        headers = [message.header for message in messages if isinstance(message, Message)]
+        responses = iter(await self._fetch(headers, self._new_deadline()))
+        return [self._open(m, next(responses)) if isinstance(m, Message) else m for m in messages]
+
+    def _open(self, message: Message, response: Any) -> RowResult:
+        if isinstance(response, Refused) and response.code == UNKNOWN_GENERATION:
+            return Refused(
+                f"the ciphertext names generation {message.header.generation}, which the cluster "
+                f"does not have; it is damaged, or belongs to another cluster ({response})",
+                UNKNOWN_GENERATION,
+            )
+        if isinstance(response, Exception):
+            raise response
+        return self._apply(unseal, response, message.header, message)
+
+    def _apply(
+        self,
+        cipher: Callable[[bytes, Header, memoryview, bytes], bytes],
+        response: Response,
+        header: Header,
+        message: Message,
+    ) -> RowResult:
+        key, name = derived_key(response), header.erasable_key
+        try:
+            seed = b"" if name is None else seed_of(name, self._stored[name])
+            return cipher(key + seed, header, message.data, message.associated_data)
+        except (InvalidCiphertext, KeyErased, KeyMissing) as e:
+            return type(e)(str(e))
+
+    async def _fetch(self, headers: Sequence[Header], deadline: Deadline) -> list[Any]:
+        """Reads the new erasable keys, and returns each derivation's response or error."""
+        named = dict.fromkeys(header.erasable_key for header in headers)
+        names = [name for name in named if name is not None and name not in self._stored]
+        keys = [(header.path, header.generation) for header in headers]
+        derivations = {
+            key: _WholeResponse(key[0], policy=self._policy, generation=key[1]) for key in keys
+        }
+        reads = map(self._erasable.read_operation, names)
+        results = await self._batches.run([*reads, *derivations.values()], deadline)
+        self._stored.update(zip(names, successes(results[: len(names)]), strict=True))
+        responses = dict(zip(derivations, results[len(names) :], strict=True))
+        return [responses[key] for key in keys]
