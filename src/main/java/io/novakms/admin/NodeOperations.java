@@ -2,6 +2,7 @@ package io.novakms.admin;
 
 import io.novakms.config.TypedAddress;
 import io.novakms.config.TypedText;
+import io.novakms.debt.StoreTrust;
 import io.novakms.journal.NodeJournal;
 import io.novakms.model.KmsException;
 import io.novakms.model.KmsException.Kind;
@@ -11,7 +12,6 @@ import io.novakms.node.ClusterRestore;
 import io.novakms.node.DrainResult;
 import io.novakms.node.Maintenance;
 import io.novakms.node.NodeObserver;
-import io.novakms.node.StoreTrust;
 import io.novakms.quorum.CatchUp;
 import io.novakms.secret.SecretChoice;
 import io.novakms.sync.snapshot.PullReport;

@@ -1,5 +1,6 @@
 package io.novakms.node;
 
+import io.novakms.debt.StoreTrust;
 import io.novakms.journal.BackupSource;
 import io.novakms.message.HeldRecords;
 import io.novakms.message.LookupRequest;

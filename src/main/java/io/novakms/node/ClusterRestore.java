@@ -1,5 +1,6 @@
 package io.novakms.node;
 
+import io.novakms.debt.StoreTrust;
 import io.novakms.journal.BackupReport;
 import io.novakms.model.Wallet;
 import io.novakms.peer.Peer;

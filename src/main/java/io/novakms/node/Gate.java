@@ -235,7 +235,7 @@ public final class Gate {
   }
 
   /** Returns whether the gate is open, or would be without a drain. */
-  boolean isReady() {
+  public boolean isReady() {
     return currentStatus().verified() instanceof Serving;
   }
 

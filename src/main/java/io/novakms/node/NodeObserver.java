@@ -1,6 +1,7 @@
 package io.novakms.node;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.novakms.debt.StoreTrust;
 import io.novakms.handover.Handovers;
 import io.novakms.journal.NodeJournal;
 import io.novakms.peer.PeerCache;

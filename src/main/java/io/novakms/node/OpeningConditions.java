@@ -1,5 +1,6 @@
 package io.novakms.node;
 
+import io.novakms.debt.TrustDuties;
 import io.novakms.journal.NodeJournal;
 import io.novakms.model.NotReady;
 import io.novakms.peer.PeerSet;

@@ -1,9 +1,9 @@
 package io.novakms.wiring;
 
+import io.novakms.debt.StoreTrust;
+import io.novakms.debt.TrustDuties;
 import io.novakms.node.OpeningConditions;
 import io.novakms.node.StaleData;
-import io.novakms.node.StoreTrust;
-import io.novakms.node.TrustDuties;
 import io.novakms.node.WarmUp;
 import io.novakms.quorum.CatchUp;
 import io.novakms.sync.CaughtUpPoll;

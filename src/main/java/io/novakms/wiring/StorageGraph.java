@@ -2,6 +2,7 @@ package io.novakms.wiring;
 
 import io.novakms.config.KmsConfig;
 import io.novakms.crypto.StoredValues;
+import io.novakms.debt.StoreTrust;
 import io.novakms.diagnostics.LogContext;
 import io.novakms.journal.Disk;
 import io.novakms.journal.DurableLog;
@@ -9,7 +10,6 @@ import io.novakms.journal.JournalSetup;
 import io.novakms.journal.NodeJournal;
 import io.novakms.model.Scheduler;
 import io.novakms.model.Wallet;
-import io.novakms.node.StoreTrust;
 import io.novakms.peer.ClusterClock;
 import io.novakms.quorum.KnownIncarnations;
 import io.novakms.store.DataStore;
@@ -71,7 +71,15 @@ final class StorageGraph {
     boolean asks = node.config.secret().continuity().asksIfEmpty();
     Duration window = node.config.writes().timeout().plus(node.config.store().maxClockSkew());
     return new StoreTrust(
-        new StoreTrust.Parts(node.tee, node.disk, incarnations, node.gate, agreed, asks, window));
+        new StoreTrust.Parts(
+            node.tee,
+            node.disk,
+            incarnations,
+            node.gate::isReady,
+            node.gate::openings,
+            agreed,
+            asks,
+            window));
   }
 
   private NodeJournal newJournal(LocalGraph node, Disk disk) {

@@ -58,6 +58,7 @@ class RoomOrderTest {
           "sync.membership",
           "sync.process",
           "budget",
+          "debt",
           "node",
           "safety",
           "metrics",

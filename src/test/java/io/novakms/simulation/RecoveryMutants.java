@@ -11,7 +11,7 @@ public final class RecoveryMutants implements Callable<String> {
     return List.of(
         mutant(
             "recovery: an empty store counts as the cluster's data",
-            "node/TrustDuties.java",
+            "debt/TrustDuties.java",
             "local.isNew().test(secret)",
             "true"),
         mutant(

@@ -1,4 +1,4 @@
-package io.novakms.node;
+package io.novakms.debt;
 
 import io.novakms.journal.Disk;
 import io.novakms.journal.FileDisk;
@@ -8,6 +8,8 @@ import io.novakms.journal.FoundJournals.Reading;
 import io.novakms.journal.JournalPosition;
 import io.novakms.model.SecretHash;
 import io.novakms.model.Wallet;
+import io.novakms.node.Gate;
+import io.novakms.node.ScriptedHeart;
 import io.novakms.quorum.KnownIncarnations;
 import io.novakms.quorum.MembershipLog;
 import io.novakms.secret.TestSecrets;
@@ -81,7 +83,8 @@ final class TrustMachine {
     gate = new Gate(time, time, Duration.ZERO);
     trust =
         new StoreTrust(
-            new StoreTrust.Parts(tee, disk, incarnations, gate, time, asks, WRITE_WINDOW));
+            new StoreTrust.Parts(
+                tee, disk, incarnations, gate::isReady, gate::openings, time, asks, WRITE_WINDOW));
     trust.load();
   }
 

@@ -1,4 +1,4 @@
-package io.novakms.node;
+package io.novakms.debt;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;

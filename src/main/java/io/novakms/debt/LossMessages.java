@@ -1,4 +1,4 @@
-package io.novakms.node;
+package io.novakms.debt;
 
 import io.novakms.trust.Debt;
 import io.novakms.trust.Trust;

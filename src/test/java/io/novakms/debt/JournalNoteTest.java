@@ -1,4 +1,4 @@
-package io.novakms.node;
+package io.novakms.debt;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,4 +1,4 @@
-package io.novakms.node;
+package io.novakms.debt;
 
 import io.novakms.crypto.MasterSecret;
 import io.novakms.diagnostics.LogContext;

@@ -1,4 +1,4 @@
-package io.novakms.node;
+package io.novakms.debt;
 
 import io.novakms.diagnostics.LogContext;
 import io.novakms.journal.Disk;
@@ -21,6 +21,8 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 
 /**
  * Holds the {@link Trust} of a node's store, and keeps it on the disk. It makes no decision itself.
@@ -42,6 +44,8 @@ public final class StoreTrust implements TrustKeeper, JournalListener {
    * The parts and settings of the node.
    *
    * @param disk empty if it keeps no journal
+   * @param isReady whether the last tick found the node ready, even if it is drained
+   * @param openings how often the gate has opened to apps
    * @param asks {@code KMS_EMPTY_START=ask}
    * @param writeWindow how old a write's timestamp can be while its caller still waits
    */
@@ -49,7 +53,8 @@ public final class StoreTrust implements TrustKeeper, JournalListener {
       Tee tee,
       Optional<Disk> disk,
       KnownIncarnations incarnations,
-      Gate gate,
+      BooleanSupplier isReady,
+      LongSupplier openings,
       Clock clock,
       boolean asks,
       Duration writeWindow) {}
@@ -83,7 +88,7 @@ public final class StoreTrust implements TrustKeeper, JournalListener {
         formerSecrets.getOrDefault(
             origin, Trust.start(subject, notes.about(origin), notes.limit(origin), isNew, number));
     marks = parts.disk().map(disk -> new DebtMarks(disk, origin));
-    openingsBefore = parts.gate().openings();
+    openingsBefore = parts.openings().getAsLong();
     return Optional.of(notes.memberships(origin, subject.self()));
   }
 
@@ -138,12 +143,12 @@ public final class StoreTrust implements TrustKeeper, JournalListener {
   }
 
   /** Applies what the gate has done, and returns the resulting state. */
-  Trust followGate() {
-    if (parts.gate().isReady()) {
+  public Trust followGate() {
+    if (parts.isReady().getAsBoolean()) {
       apply(TrustEvent.Simple.READY);
     }
     synchronized (this) {
-      if (parts.gate().openings() > openingsBefore) {
+      if (parts.openings().getAsLong() > openingsBefore) {
         step(TrustEvent.Simple.SERVED_APPS);
       }
       return state;

@@ -1,4 +1,4 @@
-package io.novakms.node;
+package io.novakms.debt;
 
 import static io.novakms.testing.Members.wallet;
 import static org.assertj.core.api.Assertions.assertThat;

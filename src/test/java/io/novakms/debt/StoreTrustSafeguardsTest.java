@@ -1,11 +1,11 @@
-package io.novakms.node;
+package io.novakms.debt;
 
-import static io.novakms.node.TrustMachine.LATER;
-import static io.novakms.node.TrustMachine.NOTED;
-import static io.novakms.node.TrustMachine.ORIGIN;
-import static io.novakms.node.TrustMachine.OTHER;
-import static io.novakms.node.TrustMachine.OTHER_ORIGIN;
-import static io.novakms.node.TrustMachine.WRITE_WINDOW;
+import static io.novakms.debt.TrustMachine.LATER;
+import static io.novakms.debt.TrustMachine.NOTED;
+import static io.novakms.debt.TrustMachine.ORIGIN;
+import static io.novakms.debt.TrustMachine.OTHER;
+import static io.novakms.debt.TrustMachine.OTHER_ORIGIN;
+import static io.novakms.debt.TrustMachine.WRITE_WINDOW;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.novakms.journal.FoundJournals;

@@ -1,4 +1,4 @@
-package io.novakms.node;
+package io.novakms.debt;
 
 import io.novakms.diagnostics.LogContext;
 import io.novakms.journal.DurableLog;
@@ -66,7 +66,7 @@ public final class TrustDuties {
   /**
    * Takes a snapshot as {@link SnapshotPull#missing} does, and names a loss as the reason to wait.
    */
-  Optional<NotReady> missingSnapshot(VerifiedSecret secret, PeerSet peers) {
+  public Optional<NotReady> missingSnapshot(VerifiedSecret secret, PeerSet peers) {
     journalOf = Optional.of(secret.secret().firstHash());
     SnapshotPull pull = cluster.pull();
     Optional<NotReady> missing = pull.missing(secret, peers);
