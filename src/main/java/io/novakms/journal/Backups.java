@@ -94,11 +94,11 @@ public final class Backups {
   }
 
   /**
-   * Writes a backup.
+   * Writes a backup, and reads it back before it gets its name.
    *
    * @param time how long it may take
-   * @throws KmsException UNAVAILABLE where it could not be written, in words for an operator; no
-   *     file is left then
+   * @throws KmsException STORAGE_FULL if the disk is full, and UNAVAILABLE for any other failure;
+   *     no file is left then
    */
   public Written write(BackupSource source, Duration time) throws InterruptedException {
     Disk directory = directory();
@@ -190,10 +190,19 @@ public final class Backups {
         long records = copy(source, file, requireAwaited);
         written = new Written(name, records, file.seal());
       }
+      try (DiskFile draft = directory.openForReading(name + UNFINISHED)) {
+        BackupFile.open(name, draft, source.secret(), false).read(change -> requireAwaited.run());
+      }
       directory.rename(name + UNFINISHED, name);
       directory.sync();
       saved(source);
       return written;
+    } catch (DiskFullException e) {
+      throw new KmsException(
+          Kind.STORAGE_FULL,
+          "the disk of KMS_DATA_DIR is full, so no backup was made or deleted: free some space, or"
+              + " use --download",
+          e);
     } finally {
       deleteUnfinished(directory);
     }

@@ -34,7 +34,8 @@ final class ChannelFile implements DiskFile {
 
   @Override
   public void write(long position, byte[] source, int offset, int length) throws IOException {
-    lengthChanged |= position + length > channel.size();
+    boolean grows = position + length > channel.size();
+    lengthChanged |= grows;
     ByteBuffer buffer = ByteBuffer.wrap(source, offset, length);
     try {
       while (buffer.hasRemaining()) {
@@ -42,6 +43,9 @@ final class ChannelFile implements DiskFile {
       }
     } catch (IOException e) {
       throw DiskFault.ofWrite(e, directory, length);
+    }
+    if (grows) {
+      DiskFault.requireLength(channel, position + length);
     }
   }
 

@@ -100,6 +100,18 @@ public final class DiskFault {
     return isFull ? new DiskFullException("no space for " + bytes + " bytes", failure) : failure;
   }
 
+  /**
+   * Checks that a write has grown {@code file} to {@code bytes}. An enclave's full mount reports
+   * every write and sync as done, and only the file's length shows that data is missing.
+   */
+  static void requireLength(FileChannel file, long bytes) throws IOException {
+    long length = file.size();
+    if (length < bytes) {
+      throw new DiskFullException(
+          "the volume kept only " + length + " of " + bytes + " bytes, and is probably full", null);
+    }
+  }
+
   private static String words(Path directory, Path denied) {
     Path found = Files.exists(denied, LinkOption.NOFOLLOW_LINKS) ? denied : directory;
     String what = found.equals(directory) ? "KMS_DATA_DIR" : found.getFileName() + " in it";

@@ -20,6 +20,10 @@ import java.time.Instant;
 import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import java.util.zip.CRC32C;
+import java.util.zip.CheckedInputStream;
+import java.util.zip.CheckedOutputStream;
+import java.util.zip.Checksum;
 
 /**
  * Writes whole files so that a crash or a loss of power leaves either the old state or the new one.
@@ -71,6 +75,7 @@ public final class DurableFiles {
     try (FileChannel file =
         FileChannel.open(target, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
       Channels.newOutputStream(file).write(content);
+      DiskFault.requireLength(file, content.length);
       sync(file.truncate(content.length));
     }
     syncNameIfPossible(target);
@@ -228,7 +233,7 @@ public final class DurableFiles {
   }
 
   private static FileChannel openLocked(Path draft) throws IOException {
-    FileChannel file = FileChannel.open(draft, StandardOpenOption.WRITE);
+    FileChannel file = FileChannel.open(draft, StandardOpenOption.READ, StandardOpenOption.WRITE);
     try {
       file.tryLock();
     } catch (IOException e) {
@@ -237,9 +242,18 @@ public final class DurableFiles {
     return file;
   }
 
+  /** Writes a draft and reads it back, because it may replace the only good copy of its data. */
   private static <T> T write(FileChannel file, Content<T> content) throws IOException {
-    T result = content.writeTo(Channels.newOutputStream(file));
+    Checksum written = new CRC32C();
+    T result = content.writeTo(new CheckedOutputStream(Channels.newOutputStream(file), written));
     sync(file);
+    DiskFault.requireLength(file, file.position());
+    Checksum read = new CRC32C();
+    new CheckedInputStream(Channels.newInputStream(file.position(0)), read)
+        .transferTo(OutputStream.nullOutputStream());
+    if (read.getValue() != written.getValue()) {
+      throw new IOException("the file on the volume differs from what was written");
+    }
     return result;
   }
 

@@ -5,9 +5,9 @@ import io.novakms.tool.SettingsFile;
 import io.novakms.tool.ToolException;
 import io.novakms.tool.ToolFiles;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.Map;
 import java.util.Optional;
 
@@ -51,15 +51,11 @@ final class DeploymentLog {
   }
 
   void record(String step, String hash) {
-    String header = file.toFile().length() > 0 ? "" : PLAN + "=" + plan + "\n";
     try {
-      Files.writeString(
-          file,
-          header + step + "=" + hash + "\n",
-          StandardOpenOption.CREATE,
-          StandardOpenOption.APPEND,
-          StandardOpenOption.SYNC);
-      DurableFiles.syncNameIfPossible(file);
+      String earlier =
+          file.toFile().length() > 0 ? Files.readString(file) : PLAN + "=" + plan + "\n";
+      DurableFiles.overwriteOnAnyVolume(
+          file, (earlier + step + "=" + hash + "\n").getBytes(StandardCharsets.UTF_8));
     } catch (IOException e) {
       throw new ToolException(
           ToolFiles.unwritable(file, e) + ". The next transaction was not sent");

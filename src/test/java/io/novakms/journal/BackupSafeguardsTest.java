@@ -87,6 +87,27 @@ class BackupSafeguardsTest {
     assertThat(backups.lastCompleted()).contains(clock.instant());
   }
 
+  @ParameterizedTest
+  @ValueSource(ints = {0, SegmentHeader.BYTES + 20})
+  void backupThatTheDiskDidNotKeepIsNeitherNamedNorCounted(int damagedByte) {
+    watched.before("open .*", () -> disk.flip(disk.list().get(0), damagedByte));
+
+    assertRefusedAs(Kind.UNAVAILABLE, this::write);
+
+    assertThat(disk.list()).isEmpty();
+    assertThat(backups.lastCompleted()).isEmpty();
+  }
+
+  @Test
+  void fullDiskRefusesABackupAndKeepsTheEarlierOne() throws Exception {
+    String earlier = write();
+    watched.fail("write .*", new DiskFullException("full", null));
+
+    assertRefusedAs(Kind.STORAGE_FULL, this::write);
+
+    assertThat(disk.list()).containsExactly(earlier);
+  }
+
   @Test
   void backupDoesNotReplaceOneOfTheSameName() throws Exception {
     write();
@@ -205,7 +226,7 @@ class BackupSafeguardsTest {
     threads.disk.runAll();
 
     assertThat(store.keys(APP)).isEmpty();
-    assertThat(watched.take("read .*")).as("the header and the first records").hasSize(2);
+    assertThat(watched.take("read " + name)).as("the header and the first records").hasSize(2);
   }
 
   @Test

@@ -2,6 +2,7 @@ package io.novakms.journal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
+import static org.assertj.core.api.Assertions.assertThatIOException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.novakms.testing.Jvm;
@@ -16,6 +17,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class DurableFilesTest {
   private static final byte[] OLD = {1, 2, 3};
@@ -85,5 +88,20 @@ class DurableFilesTest {
     public static void main(String[] args) {
       DurableFiles.deleteAbandonedDrafts(Path.of(args[0]), Instant.MAX);
     }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"ab, probably full", "aXc, differs from what was written"})
+  void fileThatTheVolumeDidNotKeepIsNotCreated(String kept, String cause, @TempDir Path volume) {
+    DurableFiles.Content<Path> lossy =
+        file -> {
+          file.write(new byte[] {'a', 'b', 'c'});
+          return Files.writeString(volume.toFile().listFiles()[0].toPath(), kept);
+        };
+
+    assertThatIOException()
+        .isThrownBy(() -> DurableFiles.createOnAnyVolume(volume.resolve("backup"), lossy))
+        .withMessageContaining(cause);
+    assertThat(volume).isEmptyDirectory();
   }
 }

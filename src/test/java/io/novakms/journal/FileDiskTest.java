@@ -202,6 +202,17 @@ class FileDiskTest {
     assertThat(disk.list()).isEmpty();
   }
 
+  /** Like an enclave's full mount, the null device reports every write as done, and never grows. */
+  @Test
+  void writeThatDoesNotGrowTheFileMeansAFullDisk() throws IOException {
+    Files.createSymbolicLink(parent.resolve("data/journal/file"), Path.of("/dev/null"));
+
+    try (DiskFile file = disk.open("file")) {
+      assertThatExceptionOfType(DiskFullException.class)
+          .isThrownBy(() -> file.write(0, new byte[1], 0, 1));
+    }
+  }
+
   @Test
   void subdirectoryIsNotListed() throws IOException {
     assertThat(new FileDisk(parent).list()).isEmpty();
