@@ -6,15 +6,22 @@ import static io.novakms.admin.Shown.WORD;
 import static io.novakms.admin.Shown.all;
 
 import io.novakms.config.KmsConfig;
+import io.novakms.journal.JournalIdentity;
+import io.novakms.journal.RewriteState;
+import io.novakms.model.SecretHash;
 import io.novakms.node.Finding;
 import io.novakms.node.NodeFindings;
 import io.novakms.node.NodeObserver;
 import io.novakms.node.NodeSnapshot;
+import io.novakms.peer.Peer;
 import io.novakms.safety.Inspection;
+import io.novakms.safety.JvmRules;
 import io.novakms.safety.KeyFileRules;
+import io.novakms.safety.LeftoverFiles;
 import io.novakms.safety.ProcessRules;
 import io.novakms.safety.SettingRules;
 import io.novakms.safety.SharedSettings;
+import io.novakms.tee.TeeIdentity;
 import io.novakms.wiring.server.ServerRules;
 import jakarta.enterprise.context.Dependent;
 import jakarta.inject.Inject;
@@ -23,10 +30,13 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** One node's part of {@code nova-kms cluster check}. Only operators may see the result. */
 @Dependent
 final class SafetyCheck {
+  private static final Path CONFIGURATION = Path.of("/etc/nova-kms");
+
   private static final Shown<Finding> FINDING =
       new Fields<Finding>()
           .with("code", STRING.of(Finding::code))
@@ -44,6 +54,7 @@ final class SafetyCheck {
 
   static final Shown<Report> REPORT =
       new Fields<Report>()
+          .with("revision", LONG.of(report -> Inspection.REVISION))
           .with("findings", all(FINDING).of(Report::findings))
           .with("notChecked", all(STRING).of(Report::unchecked))
           .with("settings", all(SETTING).of(report -> report.settings().entrySet()))
@@ -77,12 +88,15 @@ final class SafetyCheck {
     Inspection found = new Inspection();
     NodeFindings.of(node, now, config).forEach(found::add);
     SettingRules.check(config, node.vitals().isDevelopment()).forEach(found::add);
+    SettingRules.checkQuotas(config).ifPresent(found::add);
     ServerRules.check(found);
+    JvmRules.check(found);
+    dataDir()
+        .ifPresent(data -> LeftoverFiles.check(data, journalsInUse(now), now.takenAt(), found));
     if (config.inEnclave()) {
       found.skip("That only the front reaches the enclave, and no other cluster has its signer.");
     } else {
-      boolean isPod = System.getenv("KUBERNETES_SERVICE_HOST") != null;
-      KeyFileRules.check(config.tee().keystore(), Path.of("/etc/nova-kms"), isPod, found);
+      checkPermissions(found);
       new ProcessRules(Path.of("/"), found).check();
     }
     return new Report(
@@ -90,5 +104,36 @@ final class SafetyCheck {
         found.unchecked(),
         SharedSettings.of(config),
         node.vitals().lastBackup().get().map(saved -> Duration.between(saved, now.takenAt())));
+  }
+
+  private void checkPermissions(Inspection found) {
+    boolean isPod = System.getenv("KUBERNETES_SERVICE_HOST") != null;
+    Path keystore = config.tee().keystore().toAbsolutePath().normalize();
+    KeyFileRules.check(keystore, CONFIGURATION, isPod, found);
+    if (isPod) {
+      // Kubernetes mounts Secrets and many kinds of volumes with mode 777, for this pod alone.
+      found.skip("Who can reach the pod's volumes from its host or from other pods.");
+    } else {
+      Stream.concat(Stream.of(keystore.getParent(), CONFIGURATION), dataDir().stream())
+          .forEach(directory -> KeyFileRules.checkDirectory(directory, found));
+    }
+  }
+
+  private Optional<Path> dataDir() {
+    return config.dataDir().map(path -> path.toAbsolutePath().normalize());
+  }
+
+  /** Includes the journals of other members, because they may share the directory. */
+  private List<JournalIdentity> journalsInUse(NodeSnapshot now) {
+    boolean hasAllData =
+        now.gate().isOpen()
+            && now.replication().catchUp().isCaughtUp()
+            && now.journal().rewrite().equals(Optional.of(RewriteState.COMPLETE));
+    Optional<SecretHash> secret = now.standing().served().filter(any -> hasAllData);
+    return Stream.concat(
+            now.identity().map(TeeIdentity::wallet).stream(),
+            now.members().peers().stream().map(Peer::wallet))
+        .flatMap(wallet -> secret.map(hash -> new JournalIdentity(wallet, hash)).stream())
+        .toList();
   }
 }

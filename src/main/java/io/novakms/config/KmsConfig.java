@@ -12,6 +12,7 @@ import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -35,6 +36,8 @@ import java.util.Optional;
  * @param apps limits of whole apps
  * @param http limits of requests
  * @param metrics who may read the metrics
+ * @param shared every setting that is neither secret nor local, by name, as a text that does not
+ *     depend on its unit, order or spelling
  */
 public record KmsConfig(
     boolean inEnclave,
@@ -52,7 +55,8 @@ public record KmsConfig(
     Auth auth,
     AppLimits apps,
     Http http,
-    Metrics metrics) {
+    Metrics metrics,
+    Map<String, String> shared) {
 
   /** Checks that everything is there, and that nothing meant for development is in an enclave. */
   public KmsConfig {
@@ -72,6 +76,7 @@ public record KmsConfig(
         apps,
         http,
         metrics);
+    shared = Map.copyOf(shared);
     Checks.that(
         !inEnclave || tee.privateKey().isEmpty() && !auth.devIdentity(),
         "an enclave takes no private key and no development identity from outside");

@@ -164,7 +164,8 @@ public final class KmsConfigLoader {
                 values.get(Settings.ANSWER_TIMEOUT),
                 values.get(Settings.REQUEST_MEMORY))),
         new KmsConfig.Metrics(
-            values.get(Settings.METRICS), scrapers(values), values.find(Settings.METRICS_TOKEN)));
+            values.get(Settings.METRICS), scrapers(values), values.find(Settings.METRICS_TOKEN)),
+        values.shared());
   }
 
   /** Who may read the metrics by address: in an enclave loopback is every client, and so none. */

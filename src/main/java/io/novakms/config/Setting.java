@@ -12,17 +12,19 @@ import java.util.function.Function;
  * @param type how its text is read
  * @param fallback what holds where it is not set
  * @param sensitivity how much of its value may be shown
+ * @param isLocal whether each member may have its own value
  */
 record Setting<T>(
     String name,
     Optional<String> alias,
     ValueType<T> type,
     DefaultValue fallback,
-    Sensitivity sensitivity) {
+    Sensitivity sensitivity,
+    boolean isLocal) {
   /** A setting that has to be set. */
   static <T> Setting<T> of(String name, ValueType<T> type) {
     return new Setting<>(
-        name, Optional.empty(), type, new DefaultValue.Required(), Sensitivity.PUBLIC);
+        name, Optional.empty(), type, new DefaultValue.Required(), Sensitivity.PUBLIC, false);
   }
 
   /** The same with {@code text} as its default. */
@@ -47,12 +49,17 @@ record Setting<T>(
 
   /** The same with a second name. */
   Setting<T> alsoNamed(String other) {
-    return new Setting<>(name, Optional.of(other), type, fallback, sensitivity);
+    return new Setting<>(name, Optional.of(other), type, fallback, sensitivity, isLocal);
   }
 
   /** The same, shown as {@code shown} says. */
   Setting<T> shownAs(Sensitivity shown) {
-    return new Setting<>(name, alias, type, fallback, shown);
+    return new Setting<>(name, alias, type, fallback, shown, isLocal);
+  }
+
+  /** Returns a copy that {@code nova-kms cluster check} does not compare between members. */
+  Setting<T> local() {
+    return new Setting<>(name, alias, type, fallback, sensitivity, true);
   }
 
   /**
@@ -71,6 +78,6 @@ record Setting<T>(
   }
 
   private Setting<T> withFallback(DefaultValue other) {
-    return new Setting<>(name, alias, type, other, sensitivity);
+    return new Setting<>(name, alias, type, other, sensitivity, isLocal);
   }
 }

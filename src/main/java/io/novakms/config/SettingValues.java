@@ -1,8 +1,13 @@
 package io.novakms.config;
 
+import java.time.Duration;
+import java.util.Collection;
 import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
 
 /** The values that could be read, in the order in which they were. Faulty settings have none. */
 final class SettingValues {
@@ -60,5 +65,29 @@ final class SettingValues {
   /** Value, text and origin of {@code setting}. */
   Optional<Value> raw(Setting<?> setting) {
     return Optional.ofNullable(values.get(setting));
+  }
+
+  /** Returns {@link KmsConfig#shared}. */
+  Map<String, String> shared() {
+    return Settings.ALL.stream()
+        .filter(setting -> !setting.isLocal() && setting.sensitivity() == Sensitivity.PUBLIC)
+        .collect(Collectors.toMap(Setting::name, this::canonical));
+  }
+
+  /** These forms must not change, because members of different releases are compared by them. */
+  private String canonical(Setting<?> setting) {
+    Object value = raw(setting).map(Value::value).orElse(List.of());
+    if (value instanceof Duration time) {
+      return Long.toString(setting.name().endsWith("_MS") ? time.toMillis() : time.toSeconds());
+    }
+    if (value instanceof Enum || value instanceof Boolean && setting.type() != ValueType.BOOLEAN) {
+      return values.get(setting).text().toLowerCase(Locale.ROOT);
+    }
+    Object entries = value instanceof Map<?, ?> map ? map.entrySet() : value;
+    if (entries instanceof Collection<?> all) {
+      List<String> texts = all.stream().map(Object::toString).distinct().sorted().toList();
+      return texts.isEmpty() ? "none" : String.join(",", texts);
+    }
+    return value.toString();
   }
 }

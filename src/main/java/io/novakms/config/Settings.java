@@ -42,12 +42,14 @@ final class Settings {
       Setting.of("IN_ENCLAVE", ValueType.BOOLEAN).orPackagedDefault();
 
   static final Setting<URI> INSTANCE_URL =
-      Setting.of("NODE_INSTANCE_URL", ValueType.BASE_URL).orNothing();
+      Setting.of("NODE_INSTANCE_URL", ValueType.BASE_URL).orNothing().local();
 
-  static final Setting<Path> DATA_DIR = Setting.of("KMS_DATA_DIR", ValueType.DIRECTORY).orNothing();
+  static final Setting<Path> DATA_DIR =
+      Setting.of("KMS_DATA_DIR", ValueType.DIRECTORY).orNothing().local();
 
   /** Only checked here: {@code DrainSwitch} reads it at each tick. */
-  static final Setting<Boolean> DRAIN = Setting.of("KMS_DRAIN", ValueType.BOOLEAN).orNothing();
+  static final Setting<Boolean> DRAIN =
+      Setting.of("KMS_DRAIN", ValueType.BOOLEAN).orNothing().local();
 
   // The chain.
 
@@ -75,10 +77,10 @@ final class Settings {
       Setting.of("KMS_CHAIN_GRACE_SECONDS", seconds(0, DAY)).orPackagedDefault();
 
   static final Setting<Duration> CHAIN_TIMEOUT =
-      Setting.of("CHAIN_TIMEOUT_SECONDS", seconds(1, MINUTE)).orPackagedDefault();
+      Setting.of("CHAIN_TIMEOUT_SECONDS", seconds(1, MINUTE)).orPackagedDefault().local();
 
   static final Setting<Integer> CHAIN_MAX_BATCH =
-      Setting.of("CHAIN_MAX_BATCH_CALLS", number(1, 100_000)).orPackagedDefault();
+      Setting.of("CHAIN_MAX_BATCH_CALLS", number(1, 100_000)).orPackagedDefault().local();
 
   static final Setting<Duration> RESUBMIT_AFTER =
       Setting.of("CHAIN_RESUBMIT_SECONDS", seconds(1, HOUR)).orPackagedDefault();
@@ -89,7 +91,7 @@ final class Settings {
   // The TEE.
 
   static final Setting<URI> CAPSULE_API_URL =
-      Setting.of("CAPSULE_API_URL", ValueType.HTTP_URL).orPackagedDefault();
+      Setting.of("CAPSULE_API_URL", ValueType.HTTP_URL).orPackagedDefault().local();
 
   static final Setting<Duration> TEE_TIMEOUT =
       Setting.of("TEE_TIMEOUT_SECONDS", seconds(1, MINUTE)).orPackagedDefault();
@@ -100,7 +102,7 @@ final class Settings {
           .orNothing();
 
   static final Setting<Path> KEYSTORE =
-      Setting.of("KMS_KEYSTORE_FILE", ValueType.FILE).orElse("nova-kms.p12");
+      Setting.of("KMS_KEYSTORE_FILE", ValueType.FILE).orElse("nova-kms.p12").local();
 
   static final Setting<SensitiveText> KEYSTORE_PASSWORD =
       Setting.of("KMS_KEYSTORE_PASSWORD", ValueType.PASSWORD)
@@ -116,7 +118,7 @@ final class Settings {
       Setting.of("KMS_ALLOW_SEED", ValueType.BOOLEAN).orPackagedDefault();
 
   static final Setting<Boolean> GENERATE =
-      Setting.of("KMS_BOOTSTRAP", ValueType.WAIT_OR_GENERATE).orPackagedDefault();
+      Setting.of("KMS_BOOTSTRAP", ValueType.WAIT_OR_GENERATE).orPackagedDefault().local();
 
   static final Setting<Boolean> ASK_FOR_NEW_SECRET =
       Setting.of("KMS_NEW_SECRET", ValueType.ACCEPT_OR_ASK).orPackagedDefault();
@@ -187,10 +189,10 @@ final class Settings {
           .orNothing();
 
   static final Setting<ProxyExceptions> NO_PROXY =
-      Setting.of("NO_PROXY", ValueType.PROXY_EXCEPTIONS).alsoNamed("no_proxy").orNothing();
+      Setting.of("NO_PROXY", ValueType.PROXY_EXCEPTIONS).alsoNamed("no_proxy").orNothing().local();
 
   static final Setting<Path> CA_FILE =
-      Setting.of("KMS_CA_FILE", ValueType.FILE).alsoNamed("KMS_PEER_CA_FILE").orNothing();
+      Setting.of("KMS_CA_FILE", ValueType.FILE).alsoNamed("KMS_PEER_CA_FILE").orNothing().local();
 
   // The other nodes.
 
@@ -284,7 +286,7 @@ final class Settings {
       Setting.of("PUBLIC_RATE_LIMIT_PER_MINUTE", number(1, 10_000_000)).orPackagedDefault();
 
   static final Setting<List<AddressBlock>> TRUSTED_PROXIES =
-      Setting.of("KMS_TRUSTED_PROXIES", ValueType.ADDRESS_BLOCKS).orNothing();
+      Setting.of("KMS_TRUSTED_PROXIES", ValueType.ADDRESS_BLOCKS).orNothing().local();
 
   static final Setting<List<Wallet>> OPERATORS =
       Setting.of("KMS_OPERATORS", ValueType.WALLETS).orNothing();
@@ -319,7 +321,7 @@ final class Settings {
       Setting.of("KMS_CONSOLE", ValueType.BOOLEAN).orPackagedDefault();
 
   static final Setting<Duration> WARM_UP =
-      Setting.of("KMS_WARM_UP_SECONDS", seconds(0, MINUTE)).orPackagedDefault();
+      Setting.of("KMS_WARM_UP_SECONDS", seconds(0, MINUTE)).orPackagedDefault().local();
 
   static final Setting<Duration> BODY_TIMEOUT =
       Setting.of("KMS_BODY_TIMEOUT_SECONDS", seconds(1, HOUR)).orPackagedDefault();
@@ -329,7 +331,8 @@ final class Settings {
 
   static final Setting<Long> REQUEST_MEMORY =
       Setting.of("KMS_REQUEST_MEMORY_BYTES", bytes(16L * MIB, 1L << 40))
-          .derived(values -> Optional.of(Long.toString(HeapShares.ofThisProcess().ofRequests())));
+          .derived(values -> Optional.of(Long.toString(HeapShares.ofThisProcess().ofRequests())))
+          .local();
 
   // Metrics.
 
@@ -337,7 +340,7 @@ final class Settings {
       Setting.of("KMS_METRICS", ValueType.BOOLEAN).orPackagedDefault();
 
   static final Setting<List<AddressBlock>> METRICS_ALLOW =
-      Setting.of("KMS_METRICS_ALLOW", ValueType.ADDRESS_BLOCKS).orPackagedDefault();
+      Setting.of("KMS_METRICS_ALLOW", ValueType.ADDRESS_BLOCKS).orPackagedDefault().local();
 
   static final Setting<SensitiveText> METRICS_TOKEN =
       Setting.of("KMS_METRICS_TOKEN", ValueType.TOKEN).shownAs(Sensitivity.SECRET).orNothing();

@@ -38,6 +38,8 @@ final class UnknownSettings {
 
   UnknownSettings(List<Setting<?>> settings) {
     known.add(Profiles.VARIABLE);
+    // On Kubernetes, the backup job reads this from the nodes' settings.
+    known.add("KMS_BACKUP_MAX_AGE_DAYS");
     for (Setting<?> setting : settings) {
       known.add(setting.name());
       setting.alias().ifPresent(known::add);

@@ -104,7 +104,8 @@ public final class BackupNames {
     return names.stream().filter(name -> timeOf(name).filter(limit::isAfter).isPresent()).toList();
   }
 
-  private static Optional<Instant> timeOf(String name) {
+  /** Returns the time in a name that a node chose; empty for any other name. */
+  public static Optional<Instant> timeOf(String name) {
     try {
       return Optional.of(GENERATED.matcher(name))
           .filter(Matcher::matches)

@@ -21,7 +21,7 @@ public record JournalIdentity(Wallet wallet, SecretHash secret) {
   }
 
   /** What the names of its files begin with: the first digits of both. */
-  String filePrefix() {
+  public String filePrefix() {
     String digits = wallet.address().substring(2, 2 + SHOWN);
     return "journal-" + digits + "-" + secretDigits() + "-";
   }

@@ -1,9 +1,15 @@
 package io.novakms.safety;
 
+import static java.nio.file.attribute.PosixFilePermission.GROUP_WRITE;
+import static java.nio.file.attribute.PosixFilePermission.OTHERS_WRITE;
+
 import io.novakms.node.Finding;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFileAttributes;
+import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -59,6 +65,26 @@ public final class KeyFileRules {
     }
     if (files.stream().noneMatch(file -> file.endsWith(SETTINGS))) {
       found.skip("Who can read the node's settings and TLS key, because it found no node.env.");
+    }
+  }
+
+  /** Checks who can replace files in {@code directory}. Our images give it to the group root. */
+  public static void checkDirectory(Path directory, Inspection found) {
+    try {
+      PosixFileAttributes owners = Files.readAttributes(directory, PosixFileAttributes.class);
+      Set<PosixFilePermission> mode = owners.permissions();
+      if (mode.contains(OTHERS_WRITE)
+          || mode.contains(GROUP_WRITE) && !owners.group().getName().equals("root")) {
+        found.warn(
+            "directory_writable",
+            "Other users can write to " + directory + ".",
+            "They can replace the node's settings, keys or journal.",
+            "Run chmod go-w on it, and check its files.");
+      }
+    } catch (NoSuchFileException e) {
+      // The node does not use it.
+    } catch (IOException | UnsupportedOperationException e) {
+      found.skip("The permissions of " + directory + ", which the node can't read.");
     }
   }
 }

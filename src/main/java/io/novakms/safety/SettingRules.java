@@ -1,5 +1,6 @@
 package io.novakms.safety;
 
+import io.novakms.config.HeapShares;
 import io.novakms.config.KmsConfig;
 import io.novakms.model.Wallet;
 import io.novakms.model.WriteConcern;
@@ -8,11 +9,13 @@ import io.novakms.node.NodeFindings;
 import java.net.URI;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /** Finds the unsafe settings of one node. No finding quotes a secret or a provider's URL. */
 public final class SettingRules {
   private static final int MIN_PROVIDERS = 3;
+  private static final long MIB = 1 << 20;
   private static final String CHAIN_PAGE = "docs/design/chain.md#settings-for-a-public-chain.";
 
   private final KmsConfig config;
@@ -38,6 +41,36 @@ public final class SettingRules {
     rules.checkAccess();
     rules.checkChain();
     return rules.found.findings();
+  }
+
+  /**
+   * Returns a finding if one quota, or the exceptions together, can fill the store. Only the node's
+   * own process can tell, because the store's default size depends on the heap.
+   */
+  public static Optional<Finding> checkQuotas(KmsConfig config) {
+    long usual = config.store().maxAppBytes();
+    long exceptions = config.apps().storageExceptions().values().stream().reduce(0L, Long::sum);
+    long granted = Math.max(usual, exceptions);
+    if (granted < config.store().maxStoreBytes()) {
+      return Optional.empty();
+    }
+    String name = granted == usual ? "MAX_APP_STORAGE_BYTES" : "KMS_APP_STORAGE_EXCEPTIONS";
+    String store = mebibytes(config.store().maxStoreBytes());
+    String heap = mebibytes(HeapShares.forStore(granted + usual).heap());
+    return Optional.of(
+        Finding.warning(
+            "quota_exceeds_store",
+            name + " grants " + mebibytes(granted) + ", but the store holds " + store + ".",
+            "Apps within their quotas can fill the store, which then refuses every app's new values.",
+            "Lower the quota. Or make room for it and one more app, with a heap of "
+                + heap
+                + " and, if it is set, a KMS_MAX_STORE_BYTES of "
+                + mebibytes(granted + usual)
+                + "."));
+  }
+
+  private static String mebibytes(long bytes) {
+    return (bytes + MIB - 1) / MIB + " MiB";
   }
 
   private void checkProduction() {

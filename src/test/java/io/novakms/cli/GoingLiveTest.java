@@ -91,6 +91,25 @@ class GoingLiveTest {
         .contains("owner_key_public", "few_members");
   }
 
+  @Test
+  void leftoverJournalsAndAnOversizedQuotaAreReported() throws IOException {
+    Node node = cluster.add();
+    node.start(Map.of("MASTER_SECRET_HEX", SEED, "KMS_APP_STORAGE_EXCEPTIONS", "7=900GB"));
+    node.awaitGate("open").store("key", "value");
+    shell.run("cluster", "status", "--wait").ok();
+    assertThat(shell.run("cluster", "check").out())
+        .contains("quota_exceeds_store")
+        .doesNotContain(".segment", "older release");
+
+    Path data = directory.resolve(node.wallet().address()).resolve("data");
+    String other = "journal-" + "a".repeat(16) + "-" + "b".repeat(16) + "-";
+    Files.createFile(data.resolve(other + "000000000001.segment"));
+    Files.createFile(data.resolve("former-1-" + other + "000000000001.segment"));
+
+    assertThat(shell.run("cluster", "check").out())
+        .contains("no longer uses " + other, "no longer uses former-1-" + other, " days old");
+  }
+
   /** The contracts return 1, return 2, revert, and return nothing. 0xef0100 is a delegation. */
   @Test
   void ownerIsASingleKeyUnlessItIsAContractThatMayNeedSeveral() {

@@ -363,7 +363,8 @@ class KmsConfigLoaderTest {
                 new KmsConfig.Metrics(
                     false,
                     List.of(AddressBlock.parse("10.1.0.0/16")),
-                    Optional.of(new SensitiveText("a-token-of-twenty-ch")))));
+                    Optional.of(new SensitiveText("a-token-of-twenty-ch"))),
+                config.shared()));
   }
 
   @ParameterizedTest

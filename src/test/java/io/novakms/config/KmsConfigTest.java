@@ -106,7 +106,8 @@ class KmsConfigTest {
                     outside.auth(),
                     outside.apps(),
                     outside.http(),
-                    outside.metrics()));
+                    outside.metrics(),
+                    outside.shared()));
   }
 
   @Test

@@ -73,6 +73,16 @@ class MachineRulesTest {
     assertThat(found.unchecked()).isEmpty();
   }
 
+  @ParameterizedTest
+  @CsvSource({"rwx------, 0", "rwxr-xr-x, 0", "rwxrwxrwx, 1", "rwx----wx, 1"})
+  void othersMustNotWriteToADirectory(String mode, int findings) throws IOException {
+    Files.setPosixFilePermissions(root, PosixFilePermissions.fromString(mode));
+
+    KeyFileRules.checkDirectory(root, found);
+
+    assertThat(found.findings()).hasSize(findings);
+  }
+
   @Test
   void systemWithoutProcIsListedAsNotChecked() {
     new ProcessRules(root, found).check();

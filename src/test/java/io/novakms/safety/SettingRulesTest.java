@@ -105,6 +105,67 @@ class SettingRulesTest {
     assertThat(SharedSettings.of(config())).isNotEqualTo(before);
   }
 
+  @Test
+  void localAndSecretSettingsAreNotADifference() {
+    Map<String, String> before = SharedSettings.of(config());
+
+    set(
+        "NODE_INSTANCE_URL=https://nova-kms-1.example KMS_DATA_DIR=/other KMS_KEYSTORE_FILE=/k.p12");
+    set("KMS_KEYSTORE_PASSWORD=other NODE_URL=https://b.example/key KMS_BOOTSTRAP=generate");
+    set("KMS_METRICS_TOKEN=0123456789abcdef HTTPS_PROXY=http://a:b@proxy.example:3128");
+
+    assertThat(SharedSettings.of(config())).isEqualTo(before);
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {"KMS_APP_RATE_EXCEPTIONS=7=60", "MAX_NONCES=9", "RATE_LIMIT_PER_MINUTE=120"})
+  void anyOtherSettingIsADifferenceEvenIfOneMemberLacksIt(String change) {
+    Map<String, String> before = SharedSettings.of(config());
+
+    set(change);
+
+    assertThat(SharedSettings.of(config())).containsOnlyKeys(before.keySet()).isNotEqualTo(before);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          KMS_AUDIT_REQUIRED=Yes | true
+          KMS_NEW_SECRET=ASK | ask
+          KMS_TRUST= | default
+          KMS_WRITE_CONCERN=All | all
+          KMS_CHAIN_GRACE_SECONDS=1h | 3600
+          MAX_CLOCK_SKEW_MS=5s | 5000
+          KMS_APP_STORAGE_EXCEPTIONS=9=2MB,7=1MB | 7=1048576,9=2097152
+          KMS_CREATE_ONLY_KEYS=b,a | a,b
+          KMS_SECRET_ORIGIN= | none
+          KMS_CUSTODY_THRESHOLD= KMS_CUSTODIANS= | 0
+          """)
+  void valueHasTheFormThatEarlierReleasesReport(String change, String form) {
+    set(change);
+
+    assertThat(SharedSettings.of(config())).containsEntry(change.split("=")[0], form);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "KMS_APP_STORAGE_EXCEPTIONS=7=200MB, 516",
+    "'KMS_APP_STORAGE_EXCEPTIONS=7=100MB,8=100MB', 516",
+    "MAX_APP_STORAGE_BYTES=138MB, 648"
+  })
+  void quotaThatCanFillTheStoreIsReportedWithTheHeapThatItNeeds(String quota, int heap) {
+    set("KMS_MAX_STORE_BYTES=138MB " + quota);
+    Finding found = SettingRules.checkQuotas(config()).orElseThrow();
+    assertThat(found.summary()).contains(quota.split("=")[0], "holds 138 MiB");
+    assertThat(found.nextStep()).contains("a heap of " + heap + " MiB");
+
+    set("KMS_MAX_STORE_BYTES=210MB");
+    assertThat(SettingRules.checkQuotas(config())).isEmpty();
+  }
+
   private void set(String changes) {
     for (String change : changes.split(" ")) {
       String[] parts = change.split("=", 2);

@@ -64,6 +64,7 @@ public final class TestSettings {
         config.auth(),
         config.apps(),
         config.http(),
-        config.metrics());
+        config.metrics(),
+        config.shared());
   }
 }

@@ -53,6 +53,8 @@ final class ClusterCheckCommand extends Subcommand {
           "That the machines and the chain's providers are independent, and NTP keeps the clocks.",
           "The firewall, the reverse proxies, and who can reach /console/ and the metrics.",
           "The passwords of JMX and the server's console, and that all operators are current.",
+          "Other JVM options, the server's own files, and the settings that are secret or local.",
+          "Copies of journals and backups that are not directly in KMS_DATA_DIR.",
           "That the audit log, the backups and the custody file are kept on other machines.",
           "That the custodians have rehearsed, and the secret was rotated after each departure.");
 

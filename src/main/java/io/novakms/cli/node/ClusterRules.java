@@ -10,13 +10,22 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.LongSummaryStatistics;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /** Finds what is unsafe about the members together. */
 final class ClusterRules {
   private static final int MIN_MEMBERS = 3;
+
+  /** With the same -Xmx, their defaults differ a little between garbage collectors. */
+  private static final Set<String> HEAP_SHARES =
+      Set.of("KMS_MAX_STORE_BYTES", "KMS_MAX_HISTORY_BYTES");
+
+  private static final double MIN_SHARE_RATIO = 0.9;
 
   private final List<MemberSafety> members;
   private final Inspection found;
@@ -88,6 +97,11 @@ final class ClusterRules {
             member.url() + " could not be checked: " + member.problem() + ".",
             "Its settings, machine and backups are unknown.",
             "It must run release 1.6.0 or later, and have your wallet in KMS_OPERATORS.");
+      } else if (member.report().path("revision").asLong() < Inspection.REVISION) {
+        found.skip(
+            "The JVM options, directories, leftover files and quotas of "
+                + member.url()
+                + ", which runs an older release.");
       }
     }
     compareSettings();
@@ -105,10 +119,23 @@ final class ClusterRules {
       }
     }
     urlsByNameAndValue.forEach(this::compare);
+    for (MemberSafety member : members) {
+      Set<String> unknown = new TreeSet<>(urlsByNameAndValue.keySet());
+      member.report().path("settings").findValuesAsText("name").forEach(unknown::remove);
+      if (member.isChecked() && !unknown.isEmpty()) {
+        found.skip(
+            "Settings that "
+                + member.url()
+                + " does not report: "
+                + String.join(", ", unknown)
+                + ".");
+      }
+    }
   }
 
   private void compare(String name, Map<String, List<String>> urlsByValue) {
-    if (urlsByValue.size() > 1) {
+    boolean followsHeap = HEAP_SHARES.contains(name);
+    if (urlsByValue.size() > 1 && !(followsHeap && areClose(urlsByValue.keySet()))) {
       String values =
           urlsByValue.entrySet().stream()
               .map(value -> value.getKey() + " at " + String.join(", ", value.getValue()))
@@ -117,8 +144,18 @@ final class ClusterRules {
           "settings_differ",
           name + " differs: " + values + ".",
           "The cluster's guarantees depend on which node gets a request.",
-          "Give all nodes the same value, and restart one at a time.");
+          "Give all nodes the same value"
+              + (followsHeap ? " or heap" : "")
+              + ", and restart one at a time.");
     }
+  }
+
+  private static boolean areClose(Set<String> sizes) {
+    if (!sizes.stream().allMatch(size -> size.matches("[0-9]{1,18}"))) {
+      return false;
+    }
+    LongSummaryStatistics range = sizes.stream().mapToLong(Long::parseLong).summaryStatistics();
+    return range.getMin() >= MIN_SHARE_RATIO * range.getMax();
   }
 
   private void checkBackups(Duration maxAge) {

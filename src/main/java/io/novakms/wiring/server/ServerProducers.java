@@ -4,6 +4,7 @@ import io.novakms.config.KmsConfig;
 import io.novakms.config.LoadedConfig;
 import io.novakms.diagnostics.LogContext;
 import io.novakms.node.DrainSwitch;
+import io.novakms.safety.SettingRules;
 import io.novakms.transport.TrustedAuthorities;
 import io.novakms.wiring.World;
 import jakarta.annotation.PostConstruct;
@@ -46,6 +47,8 @@ public class ServerProducers {
     loaded.warnings().forEach(warning -> LOG.log(Level.WARNING, warning));
     loaded.effective().forEach(line -> LOG.log(Level.INFO, line));
     config = loaded.config();
+    SettingRules.checkQuotas(config)
+        .ifPresent(found -> LOG.log(Level.WARNING, found.summary() + " " + found.nextStep()));
     workers = Executors.newFixedThreadPool(WORKERS, threads);
     // Ticks must not wait for a worker.
     world =

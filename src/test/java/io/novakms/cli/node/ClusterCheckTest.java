@@ -199,6 +199,52 @@ class ClusterCheckTest {
     assertThat(found.findings()).hasSize(findings);
   }
 
+  @Test
+  void whatAnOlderMemberDoesNotReportIsUncheckedAndNotADifference() {
+    MemberSafety older = reporting(1, "IN_ENCLAVE", "false");
+    ((ObjectNode) older.report()).remove("revision");
+
+    Inspection found = compare(reporting(0, "IN_ENCLAVE", "false", "MAX_NONCES", "9"), older);
+
+    assertThat(found.findings()).isEmpty();
+    assertThat(found.unchecked())
+        .satisfiesExactly(
+            item -> assertThat(item).contains("JVM options", "node-1"),
+            item -> assertThat(item).endsWith("node-1 does not report: MAX_NONCES."));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "KMS_MAX_STORE_BYTES, 138, 0",
+    "KMS_MAX_STORE_BYTES, 208, 1",
+    "KMS_MAX_STORE_BYTES, none, 1",
+    "MAX_NONCES, 138, 1"
+  })
+  void onlySharesOfTheHeapMayDifferALittle(String name, String value, int findings) {
+    assertThat(compare(reporting(0, name, "144"), reporting(1, name, value)).findings())
+        .hasSize(findings);
+  }
+
+  private static Inspection compare(MemberSafety... reports) {
+    Inspection found = new Inspection();
+    new ClusterRules(List.of(reports), found).checkReports(Duration.ofHours(1));
+    return found;
+  }
+
+  private static MemberSafety reporting(int index, String... settings) {
+    ObjectNode report =
+        Output.object().put("backup_age_seconds", 0).put("revision", Inspection.REVISION);
+    report.putArray("findings");
+    for (int i = 0; i < settings.length; i += 2) {
+      report
+          .withArrayProperty("settings")
+          .addObject()
+          .put("name", settings[i])
+          .put("value", settings[i + 1]);
+    }
+    return new MemberSafety("https://node-" + index, report, "");
+  }
+
   private ObjectNode access(int index, String line, String group) {
     return node(index)
         .putObject("attestation")
