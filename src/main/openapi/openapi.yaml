@@ -2150,10 +2150,11 @@ components:
       required: [lag, under_way, last_success, failure, failure_detail, back_off_until, rejected]
       properties:
         lag:
-          description: Changes that the peer has not acknowledged, at most
+          description: Changes that are due to the peer and that it has not acknowledged, at most
           type: integer
           format: int64
           minimum: 0
+        overdue: {description: Whether pushes of those fail or take too long, type: boolean}
         under_way: {description: Whether a batch is on its way, type: boolean}
         last_success:
           description: When it last acknowledged one
@@ -2397,11 +2398,12 @@ components:
             refused: {description: Status 4xx except 404, type: integer, format: int64, minimum: 0}
             failed: {description: Status 5xx, type: integer, format: int64, minimum: 0}
         backup:
-          description: The last backup since the node started
+          description: The newest backup that this node has made or that a member reports
           type: [object, "null"]
           required: [completed_at]
           properties:
             completed_at: {description: When it ended, type: [string, "null"], format: date-time}
+            member: {description: The wallet of the peer that made it, type: [string, "null"]}
         certificate:
           description: The TLS certificate of the node's server
           type: object
@@ -4963,6 +4965,13 @@ components:
           description: What needs attention at this node, critical findings first
           type: array
           items: {$ref: "#/components/schemas/Finding"}
+        backup_age_ms:
+          description: >-
+            The time since its last complete backup; null if it has made none since its start, in an
+            enclave, and with KMS_CONSOLE=false
+          type: [integer, "null"]
+          format: int64
+          minimum: 0
         data_problem:
           description: What to do, while the data of a lost journal is missing
           type: [string, "null"]

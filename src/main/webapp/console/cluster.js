@@ -34,6 +34,17 @@ const rows = new Map();
 export const holdsSecret = (member) =>
   member.secret === null || member.secret === 'unknown' ? null : member.secret !== 'uninitialized';
 
+/**
+ * Says whether pushes to a member are overdue. A write that is on its way does not count.
+ *
+ * @param {{state: string, push: ?{lag: number, overdue: boolean}}} member
+ * @returns {?string} null if that is not known
+ */
+export function progressOf({ state, push }) {
+  if (push?.overdue) return `${count(push.lag)} behind`;
+  return push && state === 'open' ? 'in step' : null;
+}
+
 /** Shows the members of `state`. */
 export function renderCluster(state) {
   const { members, total, total_rejected: rejected } = state.cluster;
@@ -102,7 +113,7 @@ function layOut() {
     cell('Gate', 'state', row.mark, row.gate, ' ', row.why),
     cell('Secret', 'state short', row.key, row.secret),
     cell('Sees', 'num', row.sees),
-    cell('Behind', 'num', row.lag, ' ', row.trouble),
+    cell('Push', 'num', row.lag, ' ', row.trouble),
     cell('Block', 'num', row.block),
     cell('Asked', 'num', row.took, ' ', row.asked));
   return row;
@@ -133,8 +144,8 @@ function fill(row, member, i, members) {
   text(row.sees, member.sees ? `${member.sees.length} of ${members.length - 1}` : '–');
   attr(row.sees.parentElement, 'data-less', member.sees && member.sees.length < members.length - 1 ? '' : null);
   const push = member.push;
-  text(row.lag, member.self || !push ? '–' : push.lag === 0 ? 'in step' : count(push.lag));
-  attr(row.lag.parentElement, 'data-less', push?.lag > 0 ? '' : null);
+  text(row.lag, progressOf(member) ?? '–');
+  attr(row.lag.parentElement, 'data-less', push?.overdue ? '' : null);
   text(row.trouble, push?.failure ? push.failure.replaceAll('_', ' ') : '');
   attr(row.trouble, 'title', bounded(push?.failure_detail));
   text(row.block, count(member.block));

@@ -58,10 +58,10 @@ export function renderFacts(state) {
   text($('secret-generation'), generationLine(secret, journal));
 
   text($('cluster-open'), openLine(state));
-  const behind = cluster.members.filter((member) => member.push?.lag > 0).length;
+  const behind = cluster.members.filter((member) => member.push?.overdue).length;
   text($('cluster-step'), cluster.total === 1 ? (chain.block === null ? 'the registry was not read yet' : 'no other member')
     : !cluster.members.some((member) => member.push) ? 'nothing pushed to peers yet'
-    : behind === 0 ? 'all have this node’s changes' : `${some(behind, 'peer')} behind this node`);
+    : behind === 0 ? 'no push is overdue' : `${some(behind, 'peer')} behind this node`);
   text($('cluster-more'), `writes pushed at once, copies compared every ${span(cluster.push_interval_ms)}`);
   renderReplication(state);
   renderAbout(state);
@@ -97,9 +97,9 @@ function renderReplication({ replication: now, cluster }) {
     : now.total_awaited === 0 ? 'this node has not caught up'
     : `this node waits for ${now.total_awaited > 3 ? some(now.total_awaited, 'node') : now.awaited.map((wallet) => nameOf(wallet, cluster)).join(', ')}`);
   text($('copies'), cluster.total === 1 ? 'No other node'
-    : now.differing_peers > 0 ? `${some(now.differing_peers, 'node')} ${now.differing_peers === 1 ? 'differs' : 'differ'}`
-    : now.uncompared_peers > 0 ? `${count(now.uncompared_peers)} not compared` : 'No differences');
-  text($('copies-repaired'), `${some(now.repaired_records, 'record')} repaired here`);
+    : now.uncompared_peers > 0 ? `${count(now.uncompared_peers)} not compared`
+    : now.differing_peers > 0 ? `Syncing with ${some(now.differing_peers, 'node')}` : 'No differences');
+  text($('copies-repaired'), `${some(now.repaired_records, 'record')} repaired here${now.differing_peers > 0 ? '; syncing is normal while apps write' : ''}`);
 }
 
 function nameOf(wallet, cluster) {

@@ -1,7 +1,7 @@
 // The cluster as a picture: who sees whom, who holds the secret, who lags behind.
 
 import { $, attr, draw, make, text } from './dom.js';
-import { MAX_NAMED, STATES, holdsSecret } from './cluster.js';
+import { MAX_NAMED, STATES, holdsSecret, progressOf } from './cluster.js';
 import { count, hostOf, place, some } from './format.js';
 
 const WIDTH = 460;
@@ -14,7 +14,7 @@ let drawn = '';
 /** Draws the members of `state`, where anything that the picture shows has changed. */
 export function renderPicture(state) {
   const { members, total } = state.cluster;
-  const facts = members.map((m) => [m.wallet, m.url, m.state, m.secret, m.sees, m.push?.lag]);
+  const facts = members.map((m) => [m.wallet, m.url, m.state, m.secret, m.sees, progressOf(m)]);
   const now = JSON.stringify([total, state.chain.block === null, facts]);
   if (now === drawn) return;
   drawn = now;
@@ -143,14 +143,14 @@ function labels(member, word, size, above) {
   const below = draw('text', { class: 'label sub', y: y + 17 });
   text(below, member.self || member.state !== 'open'
     ? (member.reason ?? word).replaceAll('_', ' ').toLowerCase()
-    : member.push ? (member.push.lag === 0 ? 'in step' : `${count(member.push.lag)} behind`) : 'open');
+    : progressOf(member) ?? 'open');
   return [name, below];
 }
 
 const clip = (name) => (name.length > 20 ? `${name.slice(0, 19)}…` : name);
 const round = (n) => Math.round(n * 10) / 10;
 const secretWords = (holds) => (holds === null ? 'secret unknown' : holds ? 'holds the secret' : 'holds no secret');
-const lagWords = (member) => (member.push ? (member.push.lag === 0 ? ', in step' : `, ${count(member.push.lag)} behind`) : '');
+const lagWords = (member) => (progressOf(member) ? `, ${progressOf(member)}` : '');
 
 /** The picture in words: for those who can't see it, and a summary for all others. */
 function describe(members, sight, { cluster, chain }) {

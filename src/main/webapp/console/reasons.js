@@ -104,7 +104,7 @@ export const REASONS = {
   },
   tee_unreachable: {
     means: 'the TEE did not respond for a whole lease',
-    todo: 'check CAPSULE_API_URL and the enclave',
+    todo: 'check CAPSULE_API_URL; if the runtime keeps refusing connections, replace the enclave once another member holds the master secret',
   },
   clock_skew: {
     means: 'this node\'s clock differs from the chain\'s blocks or from its peers\' clocks by more than MAX_CLOCK_SKEW_MS',

@@ -1,7 +1,7 @@
 // What an operator asks first: requests, the last backup, the certificate and the wallet.
 
 import { $, attr, show, text } from './dom.js';
-import { ago, count, some, span } from './format.js';
+import { ago, count, hostOf, some, span } from './format.js';
 
 const DAY = 24 * 60 * 60 * 1000;
 const WEI_PER_ETHER = 1e18;
@@ -10,12 +10,12 @@ const HIDDEN = 'an enclave shows this only to addresses that may read its metric
 /**
  * Shows the first row of cards, and marks a development node.
  *
- * @param {{now: string, vitals: object, findings?: {code: string}[]}} state the node's latest answer
+ * @param {{now: string, node: object, cluster: object, vitals: object, findings?: {code: string}[]}} state the node's latest answer
  */
-export function renderVitals({ now, vitals, findings = [] }) {
+export function renderVitals({ now, node, cluster, vitals, findings = [] }) {
   show($('development'), vitals.development);
   card('requests', requests(vitals.requests));
-  card('backup', backup(vitals.backup, Date.parse(now)));
+  card('backup', backup(vitals.backup, Date.parse(now), node, cluster));
   card('certificate', {
     ...certificate(vitals.certificate, Date.parse(now)),
     isUrgent: findings.some(({ code }) => code.startsWith('certificate_')),
@@ -46,11 +46,17 @@ function requests(recent) {
 }
 
 /** @returns {Card} */
-function backup(last, now) {
+function backup(last, now, node, { members }) {
   if (last === null) return { value: 'Not shown', note: HIDDEN };
-  return last.completed_at === null
-    ? { value: 'None', note: 'since this node started' }
-    : { value: ago(now - Date.parse(last.completed_at)), note: 'made at this node' };
+  const others = node.in_enclave ? '; enclaves do not report theirs to each other' : '';
+  if (last.completed_at === null) {
+    return { value: 'Not known', note: `none here since the start${others || ', and no member has reported one yet'}` };
+  }
+  const maker = members.find(({ wallet: address }) => address === last.member) ?? { wallet: last.member };
+  return {
+    value: ago(now - Date.parse(last.completed_at)),
+    note: `made at ${last.member ? hostOf(maker, members) : 'this node'}${others}`,
+  };
 }
 
 /** @returns {Card} */

@@ -34,7 +34,7 @@ final class PeerSamples {
     samples
         .gauges(
             "peer_push_lag_records",
-            "Changes that a peer has not acknowledged, at most",
+            "Changes that are due to a peer and that it has not acknowledged, at most",
             pushes,
             PeerSamples::labels,
             PeerProgress::lag)

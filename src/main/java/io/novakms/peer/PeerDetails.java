@@ -26,6 +26,7 @@ import java.util.stream.StreamSupport;
  *     is not given
  * @param image {@code node.attestation.measurement}: the image that it runs, which proves nothing
  * @param restrictsSecret whether it says that it gives the master secret only to proven keys
+ * @param backupAgeMs {@code node.backup_age_ms}: the time since its last complete backup
  */
 public record PeerDetails(
     Optional<String> reason,
@@ -36,7 +37,8 @@ public record PeerDetails(
     OptionalLong keys,
     boolean takesWrites,
     Optional<Measurement> image,
-    boolean restrictsSecret) {
+    boolean restrictsSecret,
+    OptionalLong backupAgeMs) {
   /** The longest list of members that is written and read; a longer one is left out. */
   public static final int MAX_SEEN = 256;
 
@@ -51,7 +53,8 @@ public record PeerDetails(
           OptionalLong.empty(),
           false,
           Optional.empty(),
-          false);
+          false,
+          OptionalLong.empty());
 
   /** Takes a copy that can't change. */
   public PeerDetails {
@@ -71,7 +74,8 @@ public record PeerDetails(
         number(status.path("data_store").path("total_keys")),
         node.path("takes_writes").asBoolean(false),
         image(node.path("attestation").path("measurement")),
-        SecretAccess.isRestrictedAt(node));
+        SecretAccess.isRestrictedAt(node),
+        number(node.path("backup_age_ms")));
   }
 
   private static Optional<Measurement> image(JsonNode text) {

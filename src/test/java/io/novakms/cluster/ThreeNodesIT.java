@@ -40,6 +40,7 @@ import io.novakms.testing.JvmProcess;
 import io.novakms.testing.OwnThread;
 import io.novakms.testing.RawHttp;
 import io.novakms.testing.TestApp;
+import io.novakms.testing.TestCustodians;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -68,7 +69,11 @@ import org.junit.jupiter.api.Test;
  */
 @Tag("ci")
 class ThreeNodesIT
-    implements MonitoringContract, PythonClientContract, JavaClientContract, BudgetsContract {
+    implements MonitoringContract,
+        PythonClientContract,
+        JavaClientContract,
+        BudgetsContract,
+        HealthyPageContract {
   /** What an answer on its way, and the clock's own grain, make of a lease that a node tells. */
   private static final Duration PRECISION = Duration.ofMillis(500);
 
@@ -84,14 +89,10 @@ class ThreeNodesIT
 
   @BeforeAll
   static void startTogether() {
-    devnet =
-        Clusters.start(
-            ThreeNodesIT.class,
-            Map.of(
-                "MAX_APP_STORAGE_BYTES",
-                Integer.toString(LIMIT),
-                "MAX_KV_VALUE_SIZE_BYTES",
-                Integer.toString(LIMIT)));
+    Map<String, String> settings = new HashMap<>(new TestCustodians().asSettings());
+    settings.put("MAX_APP_STORAGE_BYTES", Integer.toString(LIMIT));
+    settings.put("MAX_KV_VALUE_SIZE_BYTES", Integer.toString(LIMIT));
+    devnet = Clusters.start(ThreeNodesIT.class, settings);
     nodes =
         devnet.addNodes(
             List.of(NodePlan.named("node-1"), NodePlan.named("node-2"), NodePlan.named("node-3")));

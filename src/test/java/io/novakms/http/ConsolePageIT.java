@@ -137,7 +137,7 @@ class ConsolePageIT {
     assertThat(browser.text(".facts"))
         .containsSubsequence("18,204 requests", "0 failed, 7 refused in the last 5 min")
         .containsSubsequence("Last backup", "3 h ago", "61 days left", "0.04987 ETH", "Chain");
-    assertThat(browser.count("[data-urgent]")).isZero();
+    assertThat(browser.count("[data-urgent], [data-less]")).isZero();
     assertThat(browser.text("#development")).isEmpty();
     browser.screenshot("open");
   }

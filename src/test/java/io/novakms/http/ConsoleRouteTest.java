@@ -303,7 +303,8 @@ class ConsoleRouteTest extends ServedNode {
             OptionalLong.empty(),
             false,
             Optional.empty(),
-            false);
+            false,
+            OptionalLong.of(60_000));
     Optional<Wallet> wallet = Optional.of(peer.wallet());
     PeerStatus closed =
         new PeerStatus(
@@ -325,6 +326,9 @@ class ConsoleRouteTest extends ServedNode {
     node.push.push(node.secret, node.peers.current());
     JsonNode members = state().at("/cluster/members");
 
+    assertThat(state().at("/vitals/backup/completed_at").textValue())
+        .isEqualTo(time.instant().minusSeconds(60).toString());
+    assertThat(state().at("/vitals/backup/member").textValue()).isEqualTo(peer.wallet().address());
     assertThat(members).hasSize(3);
     int place = members.get(1).path("wallet").textValue().equals(peer.wallet().address()) ? 1 : 2;
     JsonNode reported = members.get(place);

@@ -197,7 +197,8 @@ final class ScriptedConsole implements AutoCloseable {
             .with("answered", 18_204)
             .with("refused", 7)
             .with("failed", lastNodeIsUnreachable ? 12 : 0);
-    Facts backup = new Facts().with("completed_at", now.minus(Duration.ofHours(3)));
+    Facts backup =
+        new Facts().with("completed_at", now.minus(Duration.ofHours(3))).with("member", null);
     return new Facts()
         .with("development", isDevelopment)
         .with("requests", showsTraffic ? requests : null)
@@ -313,7 +314,8 @@ final class ScriptedConsole implements AutoCloseable {
             .with("fault", lost ? "timed_out" : null);
     Facts push =
         new Facts()
-            .with("lag", lost ? 17 : 0)
+            .with("lag", lost ? 17 : 1)
+            .with("overdue", lost)
             .with("under_way", false)
             .with("last_success", now)
             .with("failure", lost ? "timed_out" : null)

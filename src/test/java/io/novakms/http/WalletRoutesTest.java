@@ -16,6 +16,7 @@ import io.novakms.crypto.Sha256;
 import io.novakms.crypto.StrictJson;
 import io.novakms.model.AppId;
 import io.novakms.model.Wallet;
+import io.novakms.peer.PeerStatus;
 import io.novakms.policy.Policy;
 import io.novakms.policy.PolicyVectors;
 import io.novakms.quorum.Members;
@@ -38,6 +39,7 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Requests that people sign with their wallets, built by hand from the specification. */
@@ -435,6 +437,17 @@ class WalletRoutesTest extends ServedApp {
 
     assertThat(metrics().value("nova_kms_backup_timestamp_seconds"))
         .isEqualTo(time.millis() / 1000.0);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"KMS_CONSOLE, true, true", "KMS_CONSOLE, false, false", "IN_ENCLAVE, true, false"})
+  void peersLearnOfABackupOnlyIfThePageShowsItToAll(String name, String value, boolean isPublic) {
+    restart(Map.of("KMS_OPERATORS", OPERATOR.wallet().address(), name, value));
+
+    assertThat(send(OPERATOR, "/admin/download", object()).status()).isEqualTo(200);
+
+    PeerStatus status = PeerStatus.of(StrictJson.value(http.send("GET", "/status").body()));
+    assertThat(status.details().backupAgeMs().isPresent()).isEqualTo(isPublic);
   }
 
   @Test

@@ -327,7 +327,8 @@ public final class Replica implements FakeNetwork.Host {
         OptionalLong.empty(),
         false,
         Optional.empty(),
-        false);
+        false,
+        OptionalLong.empty());
   }
 
   private List<String> protocol() {

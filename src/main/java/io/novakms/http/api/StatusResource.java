@@ -19,6 +19,8 @@ import jakarta.ws.rs.Path;
 import jakarta.ws.rs.Produces;
 import jakarta.ws.rs.QueryParam;
 import jakarta.ws.rs.core.MediaType;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.Optional;
 
 /** {@code GET /status}: what this node knows and does, for peers and for people. */
@@ -65,9 +67,17 @@ public class StatusResource {
         .withObjectProperty("node")
         .put("url_problem", observer.urlProblem().orElse(null))
         .put("data_problem", observer.dataProblem().orElse(null))
+        .put("backup_age_ms", backupAgeMs(now).orElse(null))
         .putArray("findings")
         .addAll(NodeFindings.of(observer, now, config).stream().map(Finding::json).toList());
     return status;
+  }
+
+  /** For the other members' pages. It is public only if this node's own page shows it to all. */
+  private Optional<Long> backupAgeMs(NodeSnapshot now) {
+    boolean isPublic = config.http().console() && !config.inEnclave();
+    Optional<Instant> saved = observer.vitals().lastBackup().get().filter(any -> isPublic);
+    return saved.map(time -> Math.max(0, time.until(now.takenAt(), ChronoUnit.MILLIS)));
   }
 
   private static Facts log(LogOutput.Status status) {

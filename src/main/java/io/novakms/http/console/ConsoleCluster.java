@@ -145,6 +145,7 @@ public final class ConsoleCluster {
   private static Facts push(PeerProgress progress) {
     return new Facts()
         .with("lag", progress.lag())
+        .with("overdue", progress.overdue())
         .with("under_way", progress.underWay())
         .with("last_success", progress.lastSuccess())
         .with("failure", progress.failure().map(DisplayText::text))

@@ -121,7 +121,7 @@ public class ConsoleResource {
             Stream.concat(observer.urlProblem().stream(), observer.dataProblem().stream()).toList())
         .with(
             "vitals",
-            ConsoleVitals.of(observer.vitals(), config, observer.certificates(), requests))
+            ConsoleVitals.of(observer.vitals(), now, config, observer.certificates(), requests))
         .json();
   }
 

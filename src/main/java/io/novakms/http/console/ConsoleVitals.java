@@ -3,9 +3,14 @@ package io.novakms.http.console;
 import io.novakms.config.KmsConfig;
 import io.novakms.http.api.Facts;
 import io.novakms.metrics.RecentRequests;
+import io.novakms.model.Wallet;
 import io.novakms.node.CertificateStatus;
+import io.novakms.node.NodeSnapshot;
 import io.novakms.node.NodeVitals;
+import io.novakms.node.PeerSnapshot;
+import io.novakms.peer.Probe;
 import java.math.BigInteger;
+import java.time.Instant;
 import java.util.Optional;
 
 /** The first row of the console: what an operator asks first. It has nothing about single apps. */
@@ -20,15 +25,14 @@ final class ConsoleVitals {
    */
   static Facts of(
       NodeVitals node,
+      NodeSnapshot now,
       KmsConfig config,
       CertificateStatus certificate,
       Optional<RecentRequests.Totals> requests) {
     return new Facts()
         .with("development", node.isDevelopment() || config.auth().devIdentity())
         .with("requests", requests.map(ConsoleVitals::requests))
-        .with(
-            "backup",
-            requests.map(shown -> new Facts().with("completed_at", node.lastBackup().get())))
+        .with("backup", requests.map(shown -> backup(node, now)))
         .with(
             "certificate",
             new Facts()
@@ -36,6 +40,27 @@ final class ConsoleVitals {
                 .with("problem", certificate.problem())
                 .with("reload_failed", certificate.reloadFailed()))
         .with("balance_wei", node.balance().get().map(BigInteger::toString));
+  }
+
+  /** Returns the newest backup that this node has made or that a member reports. */
+  private static Facts backup(NodeVitals node, NodeSnapshot now) {
+    Optional<Instant> newest = node.lastBackup().get();
+    Optional<Wallet> member = Optional.empty();
+    for (PeerSnapshot peer : now.cluster().peers()) {
+      Optional<Instant> reported = peer.probe().flatMap(ConsoleVitals::lastBackup);
+      if (reported.filter(newest.orElse(Instant.EPOCH)::isBefore).isPresent()) {
+        newest = reported;
+        member = Optional.of(peer.peer().wallet());
+      }
+    }
+    return new Facts().with("completed_at", newest).with("member", member);
+  }
+
+  private static Optional<Instant> lastBackup(Probe probe) {
+    return probe.status().stream()
+        .flatMapToLong(status -> status.details().backupAgeMs().stream())
+        .mapToObj(probe.checkedAt()::minusMillis)
+        .findFirst();
   }
 
   private static Facts requests(RecentRequests.Totals totals) {

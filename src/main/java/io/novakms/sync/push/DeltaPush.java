@@ -373,7 +373,7 @@ public final class DeltaPush {
 
   private String summary() {
     Collection<PeerReplicator> all = replicators.all();
-    long behind = all.stream().filter(PeerReplicator::mayLack).count();
+    long behind = all.stream().filter(PeerReplicator::isOverdue).count();
     long failing = all.stream().filter(one -> one.failures() > 0).count();
     return (all.size() + " peers, " + behind + " behind, ")
         + (queue.running() + " being pushed to, " + failing + " failing");

@@ -9,7 +9,9 @@ import java.util.Optional;
  *
  * @param peer its wallet
  * @param position what it acknowledged, as a number of this node's change feed
- * @param lag how many numbers the feed is ahead of that: an upper bound of the records it lacks
+ * @param lag an upper bound of the records that it lacks; 0 if it has acknowledged all that was due
+ *     to it, even if other members' writes have moved the feed on
+ * @param overdue whether it lacks records because pushes fail or take too long
  * @param underWay whether a batch is on its way
  * @param lastSuccess when it last acknowledged a batch
  * @param lastFailure when it last did not
@@ -25,6 +27,7 @@ public record PeerProgress(
     Wallet peer,
     long position,
     long lag,
+    boolean overdue,
     boolean underWay,
     Optional<Instant> lastSuccess,
     Optional<Instant> lastFailure,

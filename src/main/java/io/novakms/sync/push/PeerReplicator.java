@@ -51,6 +51,10 @@ final class PeerReplicator {
   private Optional<List<String>> protocol = Optional.empty();
   private long position;
   private long owedTo;
+  // The values of owedTo at the last two samples, which are at least a request's time-out apart.
+  private long sampledTo;
+  private long overdueTo;
+  private long sampledAt;
   private long everythingTo;
   private boolean echoesOver;
   private long startedOver;
@@ -67,6 +71,7 @@ final class PeerReplicator {
     this.backoff = new Backoff(tools.random());
     this.stats = new PushStats(peer.wallet(), tools.clock());
     this.size = new BatchSize(tools.context().settings());
+    this.sampledAt = now;
     startOver(head, now);
   }
 
@@ -116,6 +121,11 @@ final class PeerReplicator {
   /** Returns whether the peer is not known to hold everything that was to be sent. */
   boolean mayLack() {
     return isBehind() || skipped.isUnconfirmed();
+  }
+
+  /** Returns whether the peer lacks more than the writes that are on their way to it. */
+  boolean isOverdue() {
+    return confirmedPosition() < overdueTo || mayLack() && failures() > 0;
   }
 
   private long confirmedPosition() {
@@ -168,6 +178,11 @@ final class PeerReplicator {
   /** Cancels the batch under way as failed, where it did not end by itself. */
   void checkTime(long now) {
     skipped.tick(now);
+    if (now - sampledAt >= batchNanos()) {
+      overdueTo = sampledTo;
+      sampledTo = owedTo;
+      sampledAt = now;
+    }
     if (isRunning() && now - batch.begun() >= 2 * batchNanos()) {
       batch.cancel();
       failed(new PushFailure(Kind.TIMED_OUT, "it gave no answer before the deadline"), now);
@@ -325,7 +340,8 @@ final class PeerReplicator {
   PeerProgress progress(long head, long now) {
     return stats.progress(
         confirmedPosition(),
-        head - confirmedPosition(),
+        mayLack() ? head - confirmedPosition() : 0,
+        isOverdue(),
         isRunning(),
         backoff.left(now),
         retry.isPending());

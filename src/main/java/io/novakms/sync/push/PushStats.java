@@ -81,11 +81,17 @@ final class PushStats {
 
   /** The progress for status, with the given position and state. */
   PeerProgress progress(
-      long position, long lag, boolean underWay, Duration wait, boolean retriesRejected) {
+      long position,
+      long lag,
+      boolean overdue,
+      boolean underWay,
+      Duration wait,
+      boolean retriesRejected) {
     return new PeerProgress(
         peer,
         position,
         lag,
+        overdue,
         underWay,
         Optional.ofNullable(lastSuccess),
         Optional.ofNullable(lastFailure),

@@ -508,6 +508,38 @@ class DeltaPushTest {
   }
 
   @Test
+  void writeOfAnotherMemberPutsNoPeerBehind() {
+    cluster.settle();
+    b.put("k", "1");
+    b.push.pushSoon();
+    cluster.tickAfter(Duration.ZERO, b);
+
+    assertThat(a.get("k")).isEqualTo("1");
+    assertThat(a.push.status()).map(PeerProgress::lag).containsExactly(0L, 0L);
+  }
+
+  @Test
+  void peerThatAnswersSlowlyIsOverdueOnlyAfterAWhile() {
+    TestCluster slow = new TestCluster(2, Replica.settings(1, 1 << 20)).withoutRepair();
+    Replica sender = slow.get(0);
+    Replica peer = slow.get(1);
+    slow.settle();
+    sender.fill(20);
+    slow.network.set(sender, peer, Weather.DELAY);
+    slow.tickAfter(INTERVAL, sender);
+    assertThat(sender.progress(peer).lag()).isPositive();
+    assertThat(sender.progress(peer).overdue()).isFalse();
+
+    for (int i = 0; i < 4; i++) {
+      slow.deliver();
+      slow.tickAfter(REQUEST_TIME.dividedBy(2), sender);
+    }
+
+    assertThat(sender.progress(peer).failure()).isEmpty();
+    assertThat(sender.progress(peer).overdue()).isTrue();
+  }
+
+  @Test
   void summaryCountsPeers() {
     pushUnder(Weather.FORBID);
     cluster.time.advance(Duration.ofMillis(1));
