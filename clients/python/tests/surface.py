@@ -1,4 +1,4 @@
-"""Describes the package's public API. `python tests/surface.py` prints it for a new release."""
+"""Describes the package's public API. `python tests/surface.py` prints one fact on each line."""
 
 from __future__ import annotations
 
@@ -61,4 +61,7 @@ def surface() -> dict[str, Any]:
 
 
 if __name__ == "__main__":
-    print(json.dumps(surface(), indent=1))
+    for owner, description in surface().items():
+        for part, names in description.items():
+            for name in names:
+                print(json.dumps([owner, part, name, names[name] if part == "methods" else None]))

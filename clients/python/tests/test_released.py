@@ -13,11 +13,8 @@ import pytest
 from programs import REPOSITORY
 from surface import surface
 
-RELEASED = [
-    pytest.param(name, description, id=f"{file.stem}-{name}")
-    for file in sorted((Path(__file__).parent / "released").glob("*.json"))
-    for name, description in json.loads(file.read_text()).items()
-]
+RECORD = Path(__file__).parent / "released" / "api.jsonl"
+RELEASED = [json.loads(line) for line in RECORD.read_text().splitlines()]
 SUPERTYPES = {"ChecksumAddress": "str"}
 
 
@@ -40,14 +37,14 @@ def assert_accepts_released_calls(released: Any, current: Any) -> None:
     assert [name for name, added in parameters.items() if added["default"] is None] == []
 
 
-@pytest.mark.parametrize(("name", "released"), RELEASED)
-def test_released_class_is_still_compatible(name: str, released: Any) -> None:
-    current = surface()[name]
+@pytest.mark.parametrize("owner", sorted({fact[0] for fact in RELEASED}))
+def test_released_class_is_still_compatible(owner: str) -> None:
+    current = surface()[owner]
 
-    assert set(released["bases"]) <= set(current["bases"])
-    assert set(released["attributes"]) <= set(current["attributes"])
-    for method, signature in released["methods"].items():
-        assert_accepts_released_calls(signature, current["methods"][method])
+    for _, part, name, signature in (fact for fact in RELEASED if fact[0] == owner):
+        assert name in current[part]
+        if signature:
+            assert_accepts_released_calls(signature, current[part][name])
 
 
 def test_program_of_release_1_1_0_runs_and_decrypts_its_ciphertexts(dev: Any) -> None:

@@ -6,16 +6,12 @@ import java.net.URI;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
 /** Code that was written against a release still compiles and links. */
 class ReleasedApiTest {
-  private static final List<String> RELEASED =
-      Stream.of("1.0.0", "1.1.0", "1.2.0", "1.4.0", "1.6.0")
-          .flatMap(release -> Vectors.text("/released/api-" + release + ".txt").lines())
-          .toList();
+  private static final List<String> RELEASED = Vectors.text("/released/api.txt").lines().toList();
 
   private static Set<String> current;
 
