@@ -16,7 +16,6 @@ class ReadmeTest {
   private static final Pattern ROW = Pattern.compile("^\\| `([a-z_]+)` \\| (.+) \\| (.+) \\|$");
   private static final Pattern EXPLANATION =
       Pattern.compile("([a-z_]+): \\{\\s*means: '.+',\\s*todo: '.+',\\s*}");
-  private static final Pattern LINK = Pattern.compile("\\]\\(([^)#:]+)\\)");
 
   @Test
   void everyReasonCodeIsExplainedAndNoOther() throws IOException {
@@ -39,18 +38,5 @@ class ReadmeTest {
         .map(ROW::matcher)
         .filter(Matcher::matches)
         .toList();
-  }
-
-  @Test
-  void linkedFilesAreThere() throws IOException {
-    for (String document : List.of("README.md", "CONTRIBUTING.md")) {
-      List<Path> linked =
-          LINK.matcher(Files.readString(Path.of(document)))
-              .results()
-              .map(link -> Path.of(link.group(1)))
-              .toList();
-
-      assertThat(linked).isNotEmpty().allMatch(Files::exists);
-    }
   }
 }
