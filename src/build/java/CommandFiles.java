@@ -55,10 +55,12 @@ final class CommandFiles {
     writeJar(lib.resolve("nova-kms-command.jar"), manifest(libraries), content, time);
 
     // A checkout on Windows may have changed the line ends.
-    Path script = Files.createDirectories(target.resolve("bin")).resolve("nova-kms");
-    Files.writeString(
-        script, Files.readString(base.resolve("src/main/sh/nova-kms")).replace("\r\n", "\n"));
-    script.toFile().setExecutable(true, false);
+    for (String name : List.of("nova-kms", "age-plugin-nova-kms")) {
+      Path script = Files.createDirectories(target.resolve("bin")).resolve(name);
+      Files.writeString(
+          script, Files.readString(base.resolve("src/main/sh/" + name)).replace("\r\n", "\n"));
+      script.toFile().setExecutable(true, false);
+    }
   }
 
   private static Map<String, Path> libraries(String classPath) throws IOException {

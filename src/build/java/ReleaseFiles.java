@@ -52,6 +52,7 @@ final class ReleaseFiles {
           "clients/java/README.md",
           "clients/python/README.md",
           "clients/python/conformance.py",
+          "clients/python/examples/customers.py",
           "clients/typescript/README.md",
           "docs",
           "server-config",
@@ -103,7 +104,7 @@ final class ReleaseFiles {
     Map<String, Path> files = new TreeMap<>();
     files.put(WAR, target.resolve(WAR));
     files.put(SBOM, target.resolve(SBOM));
-    files.put("bin/nova-kms", target.resolve("bin/nova-kms"));
+    collect(target, "bin", files);
     commandLibraries().forEach(jar -> files.put("lib/" + jar.getFileName(), jar));
     files.put("server/payara-micro.jar", micro);
     files.put("app.py", example());

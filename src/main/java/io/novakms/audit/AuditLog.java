@@ -41,6 +41,9 @@ public final class AuditLog {
   /** The name of the logger. */
   public static final String LOGGER = "io.novakms.audit";
 
+  /** The text with which every event begins. */
+  public static final String EVENT_START = "{\"time\":\"";
+
   /** How many events of unregistered callers are written in a second. */
   static final int UNREGISTERED_PER_SECOND = 20;
 
@@ -195,13 +198,16 @@ public final class AuditLog {
     if (target.ofApp() && !plainNames) {
       line.put(target.field() + "_sha256", Sha256.hexOf(name.getBytes(StandardCharsets.UTF_8)));
     } else {
-      line.put(
-          target.field(),
-          name.length() <= MOST_CHARS ? name : name.substring(0, MOST_CHARS) + "...");
+      line.put(target.field(), shortened(name));
     }
     if (target.generation() != 0) {
       line.put("generation", target.generation());
     }
+  }
+
+  /** Returns a name as events show it if names are not hashed. */
+  public static String shortened(String name) {
+    return name.length() <= MOST_CHARS ? name : name.substring(0, MOST_CHARS) + "...";
   }
 
   /**

@@ -45,7 +45,8 @@ public final class QuickFormatter extends Formatter {
   @Override
   public String format(LogRecord line) {
     if (!AuditLog.LOGGER.equals(line.getLoggerName())) {
-      return usual.format(line);
+      // A message or an exception may quote a caller's text, which must not pass for an event.
+      return usual.format(line).replace(AuditLog.EVENT_START, "{ \"time\":\"");
     }
     return time.format(line.getInstant())
         + (" INFO    [" + AuditLog.LOGGER + "] ")

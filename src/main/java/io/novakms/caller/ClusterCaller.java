@@ -95,6 +95,11 @@ public final class ClusterCaller {
     }
   }
 
+  /** Returns whether this is the single node of {@code nova-kms dev}, by its own unsigned word. */
+  public boolean isDevelopment() {
+    return nodes.size() == 1 && nodes.get(0).isDevelopment();
+  }
+
   /** Sends {@code body}, and again with an attestation if the node asks for one. */
   private JsonNode attested(
       Optional<ObjectNode> body, Function<Optional<ObjectNode>, JsonNode> send) {

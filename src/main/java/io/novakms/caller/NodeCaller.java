@@ -85,6 +85,17 @@ public final class NodeCaller {
     return node;
   }
 
+  /** Returns whether the node's page says that it is for development; false if it has no page. */
+  boolean isDevelopment() {
+    try {
+      PeerHttp.Request state = PeerHttp.Request.get(URI.create(node.url() + "/console/state"));
+      byte[] body = transport.send(state, PROBE_TIMEOUT).body();
+      return ResponseCheck.json(body).at("/vitals/development").asBoolean();
+    } catch (CallException e) {
+      return false;
+    }
+  }
+
   /**
    * Sends a request and returns the plaintext of the response. It may send the request twice, so a
    * caller that must know whether a change happened uses {@link #change}.

@@ -1,19 +1,32 @@
 package io.novakms.cli;
 
+import java.util.Locale;
+
 /** Ends a command with a message for its user and a specific exit code. */
 public final class CommandException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
   private final ExitCode code;
+  private final String jsonCode;
 
   /** Creates one. The message says what was wrong and what to do, and contains no secret. */
   public CommandException(ExitCode code, String message) {
+    this(code, code.name().toLowerCase(Locale.ROOT), message);
+  }
+
+  /** Creates one that scripts can tell from others with the same exit code by {@code jsonCode}. */
+  public CommandException(ExitCode code, String jsonCode, String message) {
     super(message);
+    this.jsonCode = jsonCode;
     this.code = code;
   }
 
   /** Returns the exit code. */
   public ExitCode code() {
     return code;
+  }
+
+  String jsonCode() {
+    return jsonCode;
   }
 }

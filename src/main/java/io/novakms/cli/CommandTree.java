@@ -1,9 +1,13 @@
 package io.novakms.cli;
 
+import io.novakms.cli.app.AgeCommand;
+import io.novakms.cli.app.DecryptCommand;
 import io.novakms.cli.app.DeriveCommand;
+import io.novakms.cli.app.EncryptCommand;
 import io.novakms.cli.app.KvCommand;
 import io.novakms.cli.app.RunCommand;
 import io.novakms.cli.app.SignCommand;
+import io.novakms.cli.audit.AuditCommand;
 import io.novakms.cli.enclave.CompareEnclavesCommand;
 import io.novakms.cli.keys.KeyCommand;
 import io.novakms.cli.keys.PolicyCommand;
@@ -33,6 +37,9 @@ final class CommandTree {
           InitAppCommand.class,
           KvCommand.class,
           DeriveCommand.class,
+          EncryptCommand.class,
+          DecryptCommand.class,
+          AgeCommand.class,
           SignCommand.class,
           PolicyCommand.class,
           KeyCommand.class,
@@ -41,6 +48,7 @@ final class CommandTree {
           NodeCommand.class,
           ClusterCommand.class,
           RotateCommand.class,
+          AuditCommand.class,
           CompareEnclavesCommand.class,
           CompletionCommand.class);
 

@@ -29,6 +29,8 @@ final class JsonError {
           ? CallException.NOT_BELIEVED
           : call.code();
     }
-    return exit.name().toLowerCase(Locale.ROOT);
+    return failure instanceof CommandException own
+        ? own.jsonCode()
+        : exit.name().toLowerCase(Locale.ROOT);
   }
 }

@@ -11,10 +11,14 @@ final class Products {
   /** These commands, with all of their subcommands, print a product. So does --json. */
   private static final Set<String> COMMANDS =
       Set.of(
+          "nova-kms age",
+          "nova-kms audit",
           "nova-kms completion",
           "nova-kms custodian attest",
           "nova-kms custodian new-key",
+          "nova-kms decrypt",
           "nova-kms derive",
+          "nova-kms encrypt",
           "nova-kms key show",
           "nova-kms kv get",
           "nova-kms policy new",

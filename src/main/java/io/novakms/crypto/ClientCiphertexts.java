@@ -1,31 +1,27 @@
 package io.novakms.crypto;
 
-import static java.nio.charset.StandardCharsets.US_ASCII;
+import static java.nio.charset.StandardCharsets.UTF_8;
 
-import java.nio.ByteBuffer;
 import java.security.GeneralSecurityException;
 import java.util.Arrays;
 import java.util.Optional;
-import java.util.OptionalInt;
 import javax.crypto.AEADBadTagException;
 import javax.crypto.Cipher;
 import javax.crypto.spec.GCMParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
- * Encrypts in the format that the clients' {@code decrypt} reads (docs/reference/clients.md, "The
- * ciphertext format"). Only the command decrypts it, never a node. Safe for use by many threads.
+ * Encrypts in the formats that the clients' {@code decrypt} reads (docs/reference/clients.md, "The
+ * ciphertext format"). Only the command decrypts them, never a node. Safe for use by many threads.
  */
 public final class ClientCiphertexts {
-  /** The derivation path of the root key, and the HKDF info of each message's key. */
+  /** The derivation path of format 1's root key. */
   public static final String PATH = "nova-kms/encrypt/v1";
 
-  private static final byte[] MAGIC_AND_VERSION = {'N', 'K', 'E', 1};
   private static final String SALT_INFO = "nova-kms/encrypt/v1/salt";
-  private static final int HEADER_BYTES = MAGIC_AND_VERSION.length + 1 + HmacSha256.BYTES;
 
-  /** The number of bytes by which a ciphertext is longer than its plaintext. */
-  public static final int OVERHEAD_BYTES = HEADER_BYTES + Aes256Gcm.TAG_BYTES;
+  /** The number of bytes by which a ciphertext of format 1 is longer than its plaintext. */
+  public static final int OVERHEAD_BYTES = CiphertextHeader.length(1) + Aes256Gcm.TAG_BYTES;
 
   private final CryptoProviders providers;
   private final Hkdf hkdf;
@@ -50,38 +46,48 @@ public final class ClientCiphertexts {
     }
   }
 
-  /** Encrypts under the key that {@code salt} selects. No other message may have that salt. */
+  /** Encrypts in format 1. No other message may have this {@code salt}. */
   byte[] encrypt(
       byte[] rootKey, int generation, byte[] salt, byte[] plaintext, byte[] associatedData) {
-    byte[] output = new byte[plaintext.length + OVERHEAD_BYTES];
-    ByteBuffer.wrap(output).put(MAGIC_AND_VERSION).put((byte) generation).put(salt);
+    return encrypt(
+        rootKey, "", new CiphertextHeader(1, generation, false, salt), plaintext, associatedData);
+  }
+
+  /**
+   * Returns the ciphertext, which begins with {@code header}.
+   *
+   * @param key the derived key that the header selects, followed by any erasable key's seed
+   * @param erasableKey that erasable key's name, or the empty string
+   */
+  public byte[] encrypt(
+      byte[] key,
+      String erasableKey,
+      CiphertextHeader header,
+      byte[] plaintext,
+      byte[] associatedData) {
+    byte[] start = header.encode();
+    byte[] output = Arrays.copyOf(start, start.length + plaintext.length + Aes256Gcm.TAG_BYTES);
     try {
-      cipher(Cipher.ENCRYPT_MODE, rootKey, output, associatedData)
-          .doFinal(plaintext, 0, plaintext.length, output, HEADER_BYTES);
+      cipher(Cipher.ENCRYPT_MODE, key, erasableKey, header, associatedData)
+          .doFinal(plaintext, 0, plaintext.length, output, start.length);
       return output;
     } catch (GeneralSecurityException e) {
       throw new IllegalStateException("AES-256-GCM could not encrypt", e);
     }
   }
 
-  /** Returns the generation of a ciphertext's root key; empty if the bytes have another format. */
-  public static OptionalInt generationOf(byte[] bytes) {
-    int length = MAGIC_AND_VERSION.length;
-    return bytes.length >= OVERHEAD_BYTES
-            && Arrays.equals(bytes, 0, length, MAGIC_AND_VERSION, 0, length)
-        ? OptionalInt.of(Byte.toUnsignedInt(bytes[length]))
-        : OptionalInt.empty();
-  }
-
-  /** Returns the plaintext; empty unless the ciphertext was made with this key and this data. */
-  public Optional<byte[]> decrypt(byte[] rootKey, byte[] ciphertext, byte[] associatedData) {
-    if (generationOf(ciphertext).isEmpty()) {
+  /** Returns the plaintext; empty unless the ciphertext was made with these keys and this data. */
+  public Optional<byte[]> decrypt(
+      byte[] key, String erasableKey, byte[] ciphertext, byte[] associatedData) {
+    Optional<CiphertextHeader> header = CiphertextHeader.of(ciphertext);
+    if (header.isEmpty()) {
       return Optional.empty();
     }
+    int start = CiphertextHeader.length(header.get().format());
     try {
       return Optional.of(
-          cipher(Cipher.DECRYPT_MODE, rootKey, ciphertext, associatedData)
-              .doFinal(ciphertext, HEADER_BYTES, ciphertext.length - HEADER_BYTES));
+          cipher(Cipher.DECRYPT_MODE, key, erasableKey, header.get(), associatedData)
+              .doFinal(ciphertext, start, ciphertext.length - start));
     } catch (AEADBadTagException e) {
       return Optional.empty();
     } catch (GeneralSecurityException e) {
@@ -89,11 +95,11 @@ public final class ClientCiphertexts {
     }
   }
 
-  /** Returns the cipher for the header with which {@code message} begins. */
-  private Cipher cipher(int mode, byte[] rootKey, byte[] message, byte[] associatedData)
+  private Cipher cipher(
+      int mode, byte[] key, String erasableKey, CiphertextHeader header, byte[] associatedData)
       throws GeneralSecurityException {
-    byte[] salt = Arrays.copyOfRange(message, HEADER_BYTES - HmacSha256.BYTES, HEADER_BYTES);
-    byte[] material = expand(rootKey, salt, PATH, Aes256Gcm.KEY_BYTES + Aes256Gcm.NONCE_BYTES);
+    String info = header.info() + erasableKey;
+    byte[] material = expand(key, header.salt(), info, Aes256Gcm.KEY_BYTES + Aes256Gcm.NONCE_BYTES);
     try {
       Cipher cipher = providers.aesGcm();
       cipher.init(
@@ -104,7 +110,7 @@ public final class ClientCiphertexts {
               material,
               Aes256Gcm.KEY_BYTES,
               Aes256Gcm.NONCE_BYTES));
-      cipher.updateAAD(message, 0, HEADER_BYTES);
+      cipher.updateAAD(header.encode());
       cipher.updateAAD(associatedData);
       return cipher;
     } finally {
@@ -113,6 +119,6 @@ public final class ClientCiphertexts {
   }
 
   private byte[] expand(byte[] rootKey, byte[] salt, String info, int length) {
-    return hkdf.expand(hkdf.extract(salt, rootKey), info.getBytes(US_ASCII), length);
+    return hkdf.expand(hkdf.extract(salt, rootKey), info.getBytes(UTF_8), length);
   }
 }

@@ -44,6 +44,17 @@ class QuickFormatterTest {
   }
 
   @Test
+  void noOtherMessageOrExceptionContainsTheStartOfAnEvent() throws IOException {
+    String quoted = "\n" + AuditLog.EVENT_START + "2027";
+    LogRecord line = new LogRecord(Level.WARNING, quoted);
+    line.setThrown(new IllegalArgumentException(quoted));
+
+    assertThat(new QuickFormatter(simple(ofPayaraMicro())).format(line))
+        .contains("\"time\":\"2027")
+        .doesNotContain(AuditLog.EVENT_START);
+  }
+
+  @Test
   void formatOfAnOperatorIsKept() {
     Formatter own = simple("%4$s %5$s%n");
     Handler handler = new StreamHandler(OutputStream.nullOutputStream(), own);

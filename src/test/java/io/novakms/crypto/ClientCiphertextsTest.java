@@ -40,20 +40,43 @@ class ClientCiphertextsTest {
 
     assertThat(StrictJson.object(Files.readString(file)).path("valid"))
         .isNotEmpty()
-        .allSatisfy(this::assertDecryptsOnlyUnchanged);
+        .allSatisfy(vector -> assertDecryptsOnlyUnchanged(vector, bytes(vector, "root_key"), ""));
   }
 
-  private void assertDecryptsOnlyUnchanged(JsonNode vector) {
-    byte[] key = bytes(vector, "root_key");
+  @Test
+  void format2MatchesTheClientsVectors() throws IOException {
+    Path file = Path.of("src", "test", "resources", "vectors", "ciphertexts.json");
+
+    assertThat(StrictJson.object(Files.readString(file)).path("cases"))
+        .isNotEmpty()
+        .allSatisfy(this::assertFormat2);
+  }
+
+  private void assertFormat2(JsonNode vector) {
+    String seed = vector.path("stored_value").asText("01").substring(2);
+    byte[] key = Hex.decode(vector.path("derived_key").asText() + seed);
+    String name = vector.path("erasable_key").asText();
+    CiphertextHeader header = CiphertextHeader.of(bytes(vector, "ciphertext")).orElseThrow();
+    byte[] data = bytes(vector, "associated_data");
+    assertThat(header.path()).isEqualTo(vector.path("path").asText());
+    assertThat(ciphertexts.encrypt(key, name, header, bytes(vector, "plaintext"), data))
+        .isEqualTo(bytes(vector, "ciphertext"));
+    assertDecryptsOnlyUnchanged(vector, key, name);
+  }
+
+  private void assertDecryptsOnlyUnchanged(JsonNode vector, byte[] key, String name) {
     byte[] data = bytes(vector, "associated_data");
     byte[] whole = bytes(vector, "ciphertext");
-    assertThat(ClientCiphertexts.generationOf(whole)).hasValue(vector.path("generation").asInt());
-    assertThat(ciphertexts.decrypt(key, whole, data)).contains(bytes(vector, "plaintext"));
+    assertThat(CiphertextHeader.of(whole).map(CiphertextHeader::generation))
+        .hasValue(vector.path("generation").asInt());
+    assertThat(ciphertexts.decrypt(key, name, whole, data)).contains(bytes(vector, "plaintext"));
     for (int i = 0; i < whole.length; i++) {
-      byte[] changed = whole.clone();
-      changed[i] ^= 1;
-      assertThat(ciphertexts.decrypt(key, changed, data)).isEmpty();
-      assertThat(ciphertexts.decrypt(key, Arrays.copyOf(whole, i), data)).isEmpty();
+      for (int bit = 0; bit < Byte.SIZE; bit++) {
+        byte[] changed = whole.clone();
+        changed[i] ^= (byte) (1 << bit);
+        assertThat(ciphertexts.decrypt(key, name, changed, data)).isEmpty();
+      }
+      assertThat(ciphertexts.decrypt(key, name, Arrays.copyOf(whole, i), data)).isEmpty();
     }
   }
 

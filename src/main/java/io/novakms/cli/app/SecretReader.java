@@ -3,24 +3,18 @@ package io.novakms.cli.app;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.caller.CallException;
 import io.novakms.caller.ClusterCaller;
-import io.novakms.cli.CommandException;
 import io.novakms.cli.ExitCode;
 import io.novakms.cli.Output;
-import io.novakms.crypto.Aes256Gcm;
-import io.novakms.crypto.ClientCiphertexts;
-import io.novakms.crypto.CryptoProviders;
+import io.novakms.crypto.CiphertextHeader;
 import io.novakms.model.Reason;
 import io.novakms.model.SecretName;
 import io.novakms.policy.Policy;
 import io.novakms.tool.ToolException;
 import java.net.URLEncoder;
-import java.util.Arrays;
 import java.util.Base64;
 import java.util.Optional;
-import java.util.OptionalInt;
 
 /** Reads an app's secrets as one of its instances. Not thread-safe. */
 final class SecretReader {
@@ -75,35 +69,22 @@ final class SecretReader {
   }
 
   private byte[] plaintext(SecretName name, byte[] stored) {
-    OptionalInt generation = ClientCiphertexts.generationOf(stored);
+    // Nodes encrypt secrets in format 1. A value in format 2 is the app's own ciphertext.
+    boolean isEncrypted =
+        CiphertextHeader.of(stored).filter(header -> header.format() == 1).isPresent();
     if (policy.isEmpty()) {
-      if (generation.isPresent()) {
+      if (isEncrypted) {
         throw new ToolException(
             "The secret " + name + " was set with a policy. Name that policy with --policy FILE");
       }
       return stored;
     }
-    byte[] rootKey = rootKey(generation.orElseThrow(() -> otherPolicy(name)));
-    try {
-      return new ClientCiphertexts(CryptoProviders.available())
-          .decrypt(rootKey, stored, name.key().getBytes(UTF_8))
-          .orElseThrow(() -> otherPolicy(name));
-    } finally {
-      Arrays.fill(rootKey, (byte) 0);
+    if (!isEncrypted) {
+      throw otherPolicy(name);
     }
-  }
-
-  private byte[] rootKey(int generation) {
-    Policy readers = policy.orElseThrow();
-    ObjectNode body = Output.object().put("path", ClientCiphertexts.PATH);
-    body.put("length", Aes256Gcm.KEY_BYTES).put("generation", generation);
-    body.set("policy", readers.json());
-    JsonNode derived = nodes.call("POST", "/kms/derive", Optional.of(body));
-    if (!derived.path("policy_hash").asText().equals(readers.hash().toString())) {
-      throw new CommandException(
-          ExitCode.REFUSED, "A node ignored the policy and used another key. Upgrade the nodes");
-    }
-    return Base64.getDecoder().decode(derived.required("key").asText());
+    return new AppCipher(nodes, policy)
+        .decrypt(stored, name.key(), Optional.empty())
+        .orElseThrow(() -> otherPolicy(name));
   }
 
   private static ToolException otherPolicy(SecretName name) {

@@ -1,0 +1,37 @@
+"""The manual still decrypts the files that the recipe of release 1.6.0 wrote with Tink."""
+
+from __future__ import annotations
+
+import os
+from pathlib import Path
+
+import pytest
+from programs import REPOSITORY
+
+from nova_kms.testing import FakeKms
+
+
+def test_file_decrypts_and_a_shortened_one_replaces_nothing(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    tink = pytest.importorskip("tink")
+    streaming = pytest.importorskip("tink.streaming_aead")
+    token = pytest.importorskip("tink.secret_key_access").TOKEN
+    page = (REPOSITORY / "docs" / "guide" / "files.md").read_text(encoding="utf-8")
+    recipe = page.split("```python\n")[1].split("```")[0]
+    monkeypatch.chdir(tmp_path)
+    kms, content = FakeKms(), os.urandom(3 << 20)
+    streaming.register()
+    handle = tink.new_keyset_handle(streaming.streaming_aead_key_templates.AES256_GCM_HKDF_1MB)
+    keyset = tink.proto_keyset_format.serialize(handle, token)
+    Path("model.key").write_bytes(kms.encrypt(keyset, b"models/7", format=2))
+    cipher = handle.primitive(streaming.StreamingAead)
+    with cipher.new_encrypting_stream(Path("model.enc").open("wb"), b"models/7") as target:
+        target.write(content)
+
+    exec(recipe, {"kms": kms})
+    os.truncate("model.enc", 2 << 20)
+    with pytest.raises(tink.TinkError):
+        exec(recipe, {"kms": kms})
+
+    assert Path("model.copy").read_bytes() == content

@@ -1,0 +1,53 @@
+package io.novakms.cli.app;
+
+import io.novakms.cli.ExitCode;
+import io.novakms.cli.Output;
+import io.novakms.cli.Subcommand;
+import java.util.Optional;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/** {@code nova-kms age}. */
+@Command(
+    name = "age",
+    description = {
+      "Print the names with which age and SOPS encrypt files under an app's keys.",
+      "Neither is a secret or a public key. Both mean the app in NOVA_KMS_APP_KEYS."
+    },
+    synopsisSubcommandLabel = "COMMAND",
+    subcommands = {AgeCommand.Recipient.class, AgeCommand.Identity.class, AgePluginCommand.class},
+    footer = {
+      "  age -r \"$(nova-kms age recipient)\" -o model.age model",
+      "  age -d -j nova-kms model.age"
+    })
+public final class AgeCommand {
+  static final String IDENTITY = "AGE-PLUGIN-NOVA-KMS-1HJ7MET";
+
+  @Command(
+      name = "recipient",
+      description = "Print the recipient, for encrypting.",
+      footer = "  nova-kms age recipient --erasable-key models/7")
+  static final class Recipient extends Subcommand {
+    @Option(names = "--erasable-key", paramLabel = "NAME", description = "Also require this key.")
+    private Optional<String> erasableKey = Optional.empty();
+
+    @Override
+    protected ExitCode run() {
+      String recipient = AgeRecipient.encode(erasableKey.map(ErasableKey::new));
+      output().result(Output.object().put("recipient", recipient), () -> output().line(recipient));
+      return ExitCode.OK;
+    }
+  }
+
+  @Command(
+      name = "identity",
+      description = "Print the identity, for decrypting.",
+      footer = "  export SOPS_AGE_KEY=$(nova-kms age identity)")
+  static final class Identity extends Subcommand {
+    @Override
+    protected ExitCode run() {
+      output().result(Output.object().put("identity", IDENTITY), () -> output().line(IDENTITY));
+      return ExitCode.OK;
+    }
+  }
+}

@@ -1,0 +1,132 @@
+package io.novakms.cli.app;
+
+import static io.novakms.cli.app.AgeConnection.require;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.novakms.caller.ClusterCaller;
+import io.novakms.cli.CommandException;
+import io.novakms.cli.ExitCode;
+import io.novakms.cli.app.AgeConnection.Stanza;
+import io.novakms.crypto.CiphertextHeader;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Parameters;
+
+/**
+ * Wraps and unwraps age's file keys (c2sp.org/age-plugin). It fails like any other command, and the
+ * script {@code age-plugin-nova-kms} passes the message on to age.
+ */
+@Command(name = "plugin", hidden = true, footer = "  nova-kms age plugin identity-v1")
+final class AgePluginCommand extends AppCommand {
+  private static final String TYPE = "nova-kms";
+  private static final String ASSOCIATED_DATA = "nova-kms/age/v1";
+  private static final int WRAPPED_KEY_BYTES = 70;
+
+  @Parameters(paramLabel = "STATE_MACHINE")
+  private String stateMachine;
+
+  private final Set<Optional<ErasableKey>> recipients = new LinkedHashSet<>();
+  private final List<byte[]> fileKeys = new ArrayList<>();
+  private final Map<String, List<WrappedKey>> files = new LinkedHashMap<>();
+  private AgeConnection age;
+
+  private record WrappedKey(Optional<ErasableKey> erasable, byte[] ciphertext) {}
+
+  @Override
+  protected ExitCode run() {
+    age = new AgeConnection(shell());
+    for (Stanza command : age.receiveAll()) {
+      String argument = String.join(" ", command.arguments());
+      switch (stateMachine + " " + command.type()) {
+        case "recipient-v1 add-recipient" -> recipients.add(AgeRecipient.decode(argument));
+        case "recipient-v1 add-identity", "identity-v1 add-identity" -> {
+          require(
+              argument.equals(AgeCommand.IDENTITY), "the identity must be " + AgeCommand.IDENTITY);
+          recipients.add(Optional.empty());
+        }
+        case "recipient-v1 wrap-file-key" -> fileKeys.add(command.body());
+        case "identity-v1 recipient-stanza" -> addIfOurs(command.arguments(), command.body());
+        default -> {} // The protocol requires that unknown commands are ignored.
+      }
+    }
+    // A file for other recipients must open without a cluster.
+    if (!fileKeys.isEmpty() || !files.isEmpty()) {
+      callCluster();
+    }
+    age.finish();
+    return ExitCode.OK;
+  }
+
+  @Override
+  void run(ClusterCaller nodes) {
+    AppCipher cipher = new AppCipher(nodes, Optional.empty());
+    if (fileKeys.isEmpty()) {
+      files.forEach((file, keys) -> unwrap(cipher, file, keys));
+    } else {
+      wrap(cipher);
+    }
+  }
+
+  /** The arguments are the file's index, the stanza's type, and any erasable key's name. */
+  private void addIfOurs(List<String> arguments, byte[] body) {
+    if (arguments.indexOf(TYPE) != 1) {
+      return;
+    }
+    boolean isValid =
+        CiphertextHeader.of(body)
+            .filter(header -> header.format() == 2 && body.length == WRAPPED_KEY_BYTES)
+            .filter(header -> arguments.size() == (header.isErasable() ? 3 : 2))
+            .isPresent();
+    require(isValid, "the file's nova-kms stanza is damaged or from a newer release");
+    Optional<byte[]> name = arguments.stream().skip(2).findFirst().map(AgeConnection::decode);
+    List<WrappedKey> keys = files.computeIfAbsent(arguments.get(0), file -> new ArrayList<>());
+    keys.add(new WrappedKey(name.map(ErasableKey::decode), body));
+  }
+
+  /** Sends no stanza unless all of them could be made. */
+  private void wrap(AppCipher cipher) {
+    Map<String, byte[]> stanzas = new LinkedHashMap<>();
+    for (int file = 0; file < fileKeys.size(); file++) {
+      for (Optional<ErasableKey> key : recipients) {
+        String name =
+            key.map(one -> " " + AgeConnection.encode(one.name().getBytes(UTF_8))).orElse("");
+        byte[] wrapped = cipher.encrypt(fileKeys.get(file), ASSOCIATED_DATA, key);
+        stanzas.put("recipient-stanza " + file + " " + TYPE + name, wrapped);
+      }
+    }
+    if (cipher.nodes().isDevelopment()) {
+      age.send("msg", AppCipher.DEVELOPMENT_WARNING.getBytes(UTF_8));
+    }
+    stanzas.forEach(age::send);
+  }
+
+  /** Reports an unusable key only if no other stanza opens the file. */
+  private void unwrap(AppCipher cipher, String file, List<WrappedKey> keys) {
+    List<CommandException> unusable = new ArrayList<>();
+    for (WrappedKey key : keys) {
+      try {
+        Optional<byte[]> fileKey =
+            cipher.decrypt(key.ciphertext(), ASSOCIATED_DATA, key.erasable());
+        if (fileKey.isPresent()) {
+          age.send("file-key " + file, fileKey.get());
+          return;
+        }
+      } catch (CommandException e) {
+        unusable.add(e);
+      }
+    }
+    for (CommandException failure : unusable) {
+      if (failure.code() != ExitCode.NOT_FOUND) {
+        throw failure;
+      }
+      // The erasable key may be another app's, so age must still try its other identities.
+      age.send("msg", failure.getMessage().getBytes(UTF_8));
+    }
+  }
+}

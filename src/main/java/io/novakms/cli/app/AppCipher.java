@@ -1,0 +1,99 @@
+package io.novakms.cli.app;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.novakms.caller.CallException;
+import io.novakms.caller.ClusterCaller;
+import io.novakms.cli.CommandException;
+import io.novakms.cli.ExitCode;
+import io.novakms.cli.Output;
+import io.novakms.crypto.Aes256Gcm;
+import io.novakms.crypto.CiphertextHeader;
+import io.novakms.crypto.ClientCiphertexts;
+import io.novakms.crypto.CryptoProviders;
+import io.novakms.policy.Policy;
+import java.nio.ByteBuffer;
+import java.security.SecureRandom;
+import java.util.Arrays;
+import java.util.Base64;
+import java.util.Optional;
+
+/** Encrypts and decrypts as the clients do, with keys that it fetches for each message. */
+record AppCipher(ClusterCaller nodes, Optional<Policy> policy) {
+  static final String DEVELOPMENT_WARNING =
+      "Warning: this is a development node. Its keys are not secret, and may be lost when it stops.";
+
+  /** Encrypts in format 2, with the latest generation. */
+  byte[] encrypt(byte[] plaintext, String associatedData, Optional<ErasableKey> erasable) {
+    byte[] salt = new byte[CiphertextHeader.SALT_BYTES];
+    new SecureRandom().nextBytes(salt);
+    CiphertextHeader header = new CiphertextHeader(2, 0, erasable.isPresent(), salt);
+    JsonNode derived = derive(header);
+    int latest = derived.path("latest_generation").asInt();
+    if (latest > 0) {
+      header = new CiphertextHeader(2, latest, erasable.isPresent(), salt);
+      derived = derive(header);
+    }
+    byte[] key = key(derived, erasable);
+    try {
+      return new ClientCiphertexts(CryptoProviders.available())
+          .encrypt(key, name(erasable), header, plaintext, associatedData.getBytes(UTF_8));
+    } finally {
+      Arrays.fill(key, (byte) 0);
+    }
+  }
+
+  /** Decrypts bytes that have a valid header. Returns nothing if they are not authentic. */
+  Optional<byte[]> decrypt(
+      byte[] ciphertext, String associatedData, Optional<ErasableKey> erasable) {
+    byte[] key = key(derive(CiphertextHeader.of(ciphertext).orElseThrow()), erasable);
+    try {
+      return new ClientCiphertexts(CryptoProviders.available())
+          .decrypt(key, name(erasable), ciphertext, associatedData.getBytes(UTF_8));
+    } finally {
+      Arrays.fill(key, (byte) 0);
+    }
+  }
+
+  private JsonNode derive(CiphertextHeader header) {
+    ObjectNode body = Output.object().put("path", header.path());
+    body.put("length", Aes256Gcm.KEY_BYTES).put("generation", header.generation());
+    policy.ifPresent(callers -> body.set("policy", callers.json()));
+    JsonNode derived;
+    try {
+      derived = nodes.call("POST", "/kms/derive", Optional.of(body));
+    } catch (CallException e) {
+      if (!e.code().equals("unknown_generation")) {
+        throw e;
+      }
+      throw new CommandException(
+          ExitCode.of(e),
+          e.code(),
+          "The ciphertext needs generation "
+              + header.generation()
+              + ", so it may be damaged or from another cluster. "
+              + e.getMessage());
+    }
+    String hash = policy.map(callers -> callers.hash().toString()).orElse("");
+    if (!derived.path("policy_hash").asText("").equals(hash)
+        || derived.path("generation").asInt() != header.generation()) {
+      throw new CommandException(
+          ExitCode.REFUSED, "A node ignored the policy or the generation. Upgrade the nodes");
+    }
+    return derived;
+  }
+
+  private byte[] key(JsonNode derived, Optional<ErasableKey> erasable) {
+    byte[] key = Base64.getDecoder().decode(derived.required("key").asText());
+    return erasable
+        .map(stored -> stored.seed(nodes))
+        .map(seed -> ByteBuffer.allocate(key.length + seed.length).put(key).put(seed).array())
+        .orElse(key);
+  }
+
+  private static String name(Optional<ErasableKey> erasable) {
+    return erasable.map(ErasableKey::name).orElse("");
+  }
+}

@@ -1,0 +1,185 @@
+package io.novakms.acceptance;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.novakms.acceptance.Launcher.Result;
+import io.novakms.cli.TestShell;
+import io.novakms.dev.DevCluster;
+import io.novakms.dev.DevOptions;
+import io.novakms.devnet.FreePorts;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Follows the guide to files with the real age and SOPS, and the packaged plugin. */
+@Tag("ci")
+class FilesGuideIT {
+  private static final String SEED = "nova-kms/erasable/models/müller";
+
+  @TempDir private static Path directory;
+  private static DevCluster cluster;
+
+  @BeforeAll
+  static void encryptADump() {
+    assumeTrue(
+        "required".equals(System.getProperty("kms.age"))
+            || new Launcher(directory).run("command -v age; command -v sops").status() == 0,
+        "age and sops must be on the PATH");
+    cluster = DevCluster.start(DevOptions.defaults().withApps(2));
+    asApp(0)
+        .run(
+            "head -c 3000000 /dev/urandom > model; age-keygen -o offline.key; age-keygen -y offline.key > offline.pub")
+        .ok();
+    Result dumped = dump(asApp(0), "cat model");
+    dumped.ok();
+    assertThat(dumped.err()).contains("this is a development node");
+  }
+
+  @AfterAll
+  static void stop() {
+    if (cluster != null) {
+      cluster.close();
+    }
+  }
+
+  @Test
+  void fileRoundTripsWithRelativePathsAndALinkToThePlugin() {
+    String setup =
+        """
+        mkdir 'my bin'
+        ln -s "$(command -v age-plugin-nova-kms)" 'my bin'
+        cp -r "$NOVA_KMS_APP_KEYS" shop
+        export PATH="$PWD/my bin:$PATH" NOVA_KMS_APP_KEYS=shop
+        """;
+
+    asApp(0).run(setup + block("Encrypt files") + "mv model away").ok();
+    asApp(0)
+        .run(block("Encrypt files").lines().findFirst().orElseThrow() + " && exit 1; mv away model")
+        .ok();
+
+    assertThat(directory.resolve("model.copy")).hasSameBinaryContentAs(directory.resolve("model"));
+    assertThat(directory.resolve("model.age").toFile()).size().isGreaterThan(3_000_000);
+  }
+
+  @Test
+  void failedSourceLeavesTheLastDump() {
+    assertThat(dump(asApp(0), "head -c 1000 model; return 7").status()).isEqualTo(7);
+
+    assertDumpIsIntact();
+  }
+
+  @Test
+  void shortenedFileFails() {
+    Result result = asApp(0).run("head -c 1000000 dump.age | age -d -j nova-kms > start");
+
+    assertThat(result.status()).isEqualTo(1);
+    assertThat(result.err()).contains("payload chunk");
+  }
+
+  @Test
+  void anotherAppDoesNotMatch() {
+    Result result = asApp(1).run("age -d -j nova-kms dump.age");
+
+    assertThat(result.out()).isEmpty();
+    assertThat(result.err()).contains("matched any of the recipients");
+  }
+
+  @Test
+  void erasedKeyIsNamed() {
+    TestShell app =
+        new TestShell()
+            .with("NOVA_KMS_SETTINGS", cluster.settingsFile())
+            .with("NOVA_KMS_APP_KEYS", keys(0));
+    app.piping("\1" + "s".repeat(32)).run("kv", "put", SEED).ok();
+    String recipient = app.run("age", "recipient", "--erasable-key", "models/müller").ok().out();
+    asApp(0).run("echo weights | age -o erasable.age -r " + recipient).ok();
+
+    app.piping("\0").run("kv", "put", SEED).ok();
+
+    assertThat(asApp(0).run("age -d -j nova-kms erasable.age").err())
+        .contains("The erasable key 'models/müller' was erased");
+  }
+
+  @Test
+  void causeOfAnOutageReachesTheUserAndLeavesTheLastDump() {
+    String closed = "127.0.0.1:" + FreePorts.next();
+    asApp(0)
+        .run(
+            "sed 's|^NODE_URL=.*|NODE_URL=http://"
+                + closed
+                + "|' \"$NOVA_KMS_SETTINGS\" > down.env")
+        .ok();
+    Launcher down =
+        asApp(0)
+            .with("NOVA_KMS_SETTINGS", "down.env")
+            .with("XDG_CACHE_HOME", directory.resolve("empty"));
+
+    assertThat(dump(down, "echo new").err()).contains("can't be reached");
+    assertThat(down.run("age -d -j nova-kms dump.age").err()).contains("can't be reached");
+    assertDumpIsIntact();
+  }
+
+  /** One of these messages fills its last line of Base64, which the protocol treats specially. */
+  @Test
+  void missingJavaIsNamedWhateverTheLengthOfTheMessage() {
+    String script =
+        "for n in $(seq 48); do JAVA_HOME=${JAVA_HOME}x; age -d -j nova-kms dump.age || :; done";
+
+    assertThat(asApp(0).run(script).err().lines())
+        .filteredOn(line -> line.endsWith("Install Java, or set JAVA_HOME."))
+        .hasSize(48);
+  }
+
+  @Test
+  void sopsRoundTrips() {
+    assertThat(asApp(0).run("echo 'password: hunter2' > config.yaml\n" + block("SOPS")).ok())
+        .isEqualTo("password: hunter2");
+    assertThat(directory.resolve("config.yaml")).content().doesNotContain("hunter2");
+  }
+
+  @Test
+  void singleValueRoundTrips() {
+    assertThat(asApp(0).run(block("Single values")).ok()).isEqualTo("hello");
+  }
+
+  private static void assertDumpIsIntact() {
+    assertThat(
+            new Launcher(directory)
+                .run("age -d -i offline.key dump.age | cmp - model; ls dump.*")
+                .ok())
+        .isEqualTo("dump.age");
+  }
+
+  private static Result dump(Launcher shell, String source) {
+    return shell
+        .with("SCRIPT", "pg_dump() { " + source + "; }\n" + block("A nightly dump"))
+        .run("bash -c \"$SCRIPT\"");
+  }
+
+  private static Launcher asApp(int index) {
+    return new Launcher(directory)
+        .with("HOME", directory)
+        .with("NOVA_KMS_SETTINGS", cluster.settingsFile())
+        .with("NOVA_KMS_APP_KEYS", keys(index));
+  }
+
+  private static Path keys(int index) {
+    return cluster.apps().get(index).files().directory();
+  }
+
+  private static String block(String heading) {
+    try {
+      String page = Files.readString(Path.of("docs/guide/files.md"));
+      return page.split("# " + heading + "\n")[1].split("```(sh\n)?")[1];
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+}

@@ -1,0 +1,230 @@
+package io.novakms.cli.app;
+
+import static java.nio.charset.StandardCharsets.UTF_16;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.novakms.caller.NodeAddress;
+import io.novakms.cli.DevApps;
+import io.novakms.cli.TestShell;
+import io.novakms.cli.TestShell.Result;
+import io.novakms.dev.DevCluster;
+import io.novakms.dev.DevOptions;
+import io.novakms.devnet.FreePorts;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Base64;
+import java.util.List;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Runs encrypt, decrypt and the age plugin against a node that has had one rotation. */
+class EncryptionCommandsTest {
+  private static final String FILE_KEY = AgeConnection.encode("0123456789abcdef".getBytes(UTF_8));
+  private static final String IDENTITY = "-> add-identity AGE-PLUGIN-NOVA-KMS-1HJ7MET\n\n";
+  private static final String DONE = "-> done\n\n";
+  private static final String LIVE = "\1" + "s".repeat(32);
+
+  private static DevCluster cluster;
+  @TempDir private Path directory;
+
+  @BeforeAll
+  static void start() {
+    cluster = DevCluster.start(DevOptions.defaults().withApps(2).withGenerations(2));
+  }
+
+  @AfterAll
+  static void stop() {
+    cluster.close();
+  }
+
+  @Test
+  void encryptsInFormat2WithTheLatestGenerationAndWarns() {
+    Result result = app(0).run("encrypt", "--json");
+
+    assertThat(Base64.getDecoder().decode(result.json().path("ciphertext").asText()))
+        .startsWith('N', 'K', 'E', 2, 1, 0)
+        .hasSize(54);
+    assertThat(result.err()).contains("development node");
+    assertThat(app(0).run("encrypt", "--json").out()).isNotEqualTo(result.out());
+  }
+
+  @Test
+  void decryptsACiphertextHoweverItWasSaved() throws IOException {
+    String text = app(0).piping("grün\n").run("encrypt").ok().out().strip();
+    String wrapped = text.replaceAll(".{20}", "$0\r\n");
+
+    for (byte[] saved :
+        List.of(
+            Base64.getDecoder().decode(text),
+            ("\ufeff" + wrapped).getBytes(UTF_8),
+            wrapped.getBytes(UTF_16))) {
+      Path file = Files.write(directory.resolve("saved"), saved);
+      assertThat(app(0).run("decrypt", "--file", file, "--min-generation=1").ok().out())
+          .isEqualTo("grün\n");
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "0, --associated-data=other, other associated data",
+    "0, --min-generation=2, below --min-generation",
+    "0, --erasable-key=k, has no erasable key",
+    "1, --min-generation=0, another app"
+  })
+  void refusesACiphertextThatDoesNotMatchTheCall(int app, String option, String message) {
+    String text = app(0).piping("value").run("encrypt").ok().out();
+
+    assertFails(
+        app(app).piping(text).run("decrypt", option, "--json"), 1, message, "invalid_ciphertext");
+  }
+
+  @Test
+  void namesWhatIsWrongWithADamagedCiphertext() {
+    assertFails(app(0).run("decrypt"), 1, "must be a complete result");
+    assertFails(
+        app(0).piping("NKE\2\7\0" + "x".repeat(48)).run("decrypt"),
+        1,
+        "ciphertext needs generation 7");
+  }
+
+  @Test
+  void policyIsNeededToDecrypt() throws IOException {
+    Path policy =
+        Files.writeString(
+            directory.resolve("policy.json"), "{\"policy\": 1, \"callers\": {\"min_version\": 1}}");
+    String text = app(0).piping("value").run("encrypt", "--policy", policy).ok().out();
+
+    assertThat(app(0).piping(text).run("decrypt", "--policy", policy).ok().out())
+        .isEqualTo("value");
+    assertFails(app(0).piping(text).run("decrypt"), 1, "another policy");
+  }
+
+  @Test
+  void tellsMissingDamagedAndErasedKeysApart() {
+    String option = "--erasable-key=a b&c";
+    assertFails(app(0).run("encrypt", option, "--json"), 4, "key_missing");
+    store("a b&c", LIVE);
+    TestShell reader = app(0).piping(app(0).piping("value").run("encrypt", option).ok().out());
+    assertThat(reader.run("decrypt", option, "--json").json().path("value").asText())
+        .isEqualTo("dmFsdWU=");
+
+    store("a b&c", LIVE.replace('s', 't'));
+    assertFails(reader.run("decrypt", option), 1, "erasable key");
+    store("a b&c", "\1");
+    assertFails(reader.run("decrypt", option), 1, "overwritten");
+    store("a b&c", "\0");
+    assertFails(reader.run("decrypt", option, "--json"), 1, "key_erased");
+  }
+
+  @Test
+  void printsTheRecipientAndTheIdentityWithoutACluster() {
+    assertThat(new TestShell().run("age", "recipient").out()).isEqualTo("age1nova-kms1egds7n\n");
+    assertThat(IDENTITY).contains(" " + new TestShell().run("age", "identity").ok().out());
+    assertFails(new TestShell().run("age", "recipient", "--erasable-key="), 2, "1 to 2030 bytes");
+  }
+
+  @Test
+  void stanzaHoldsTheFileKeyAsAnOrdinaryCiphertext() {
+    String body = wrap(IDENTITY).replace("-> recipient-stanza 0 nova-kms\n", "");
+
+    assertThat(app(0).piping(body).run("decrypt", "--associated-data=nova-kms/age/v1").ok().out())
+        .isEqualTo("0123456789abcdef");
+  }
+
+  @Test
+  void erasedStanzaDoesNotHideAUsableOneAndDoesNotMatchAnotherApp() {
+    store("first", LIVE);
+    store("second", LIVE);
+    String stanzas = wrap(recipient("first") + recipient("second"));
+    store("first", "\0");
+
+    assertThat(stanzas).startsWith("-> recipient-stanza 0 nova-kms Zmlyc3Q\n");
+    assertThat(unwrap(app(0), stanzas).ok().out())
+        .isEqualTo("-> file-key 0\n" + FILE_KEY + "\n" + DONE);
+    assertThat(unwrap(app(1), stanzas).ok().out()).startsWith("-> msg").doesNotContain("file-key");
+  }
+
+  @Test
+  void nodeThatIsDownIsAnErrorAndNotAMismatch() {
+    URI closed = URI.create("http://127.0.0.1:" + FreePorts.next());
+    NodeAddress down = new NodeAddress(closed, cluster.node().wallet(), cluster.node().publicKey());
+
+    assertFails(
+        unwrap(DevApps.appShellFor(cluster, List.of(down), directory), wrap(IDENTITY)),
+        3,
+        closed.toString());
+  }
+
+  @Test
+  void ignoresUnknownCommandsAndStanzasWithoutACluster() {
+    assertThat(
+            unwrap(new TestShell(), "-> grease x\nAA\n-> recipient-stanza 0 X25519 nova-kms\n\n")
+                .ok()
+                .out())
+        .isEqualTo(DONE);
+  }
+
+  @Test
+  void sendsNoStanzaIfAnyRecipientIsUnusable() {
+    assertFails(wrapping(IDENTITY + recipient("missing")), 4, "'missing' does not exist");
+    for (String invalid :
+        List.of("age1nova-kms1egds7m", "", AgeRecipient.bech32(new byte[] {2, 'a'}))) {
+      assertFails(wrapping(IDENTITY + "-> add-recipient " + invalid + "\n\n"), 2, "mistyped");
+    }
+  }
+
+  @Test
+  void refusesMalformedInput() {
+    assertFails(
+        unwrap(app(0), wrap(IDENTITY).replace("nova-kms\n", "nova-kms YQ\n")), 2, "damaged");
+    assertFails(unwrap(app(0), "-> add-identity OTHER\n\n"), 2, "the identity must be");
+    assertFails(unwrap(app(0), "-> grease\nAB\n"), 2, "canonical");
+    assertFails(unwrap(app(0), "x".repeat(5 << 20)), 2, "exceeds");
+    assertFails(app(0).run("age", "plugin", "identity-v1"), 2, "ends early");
+  }
+
+  private static String recipient(String name) {
+    return "-> add-recipient "
+        + app(0).run("age", "recipient", "--erasable-key", name).out()
+        + "\n";
+  }
+
+  private static String wrap(String recipients) {
+    String out = wrapping(recipients).ok().out();
+    return out.substring(out.indexOf("-> recipient-stanza"), out.indexOf(DONE));
+  }
+
+  private static Result wrapping(String recipients) {
+    return plugin(app(0), "recipient-v1", recipients + "-> wrap-file-key\n" + FILE_KEY + "\n");
+  }
+
+  private static Result unwrap(TestShell shell, String stanzas) {
+    return plugin(shell, "identity-v1", IDENTITY + stanzas);
+  }
+
+  private static Result plugin(TestShell shell, String stateMachine, String commands) {
+    return shell.piping(commands + DONE + "-> ok\n\n".repeat(3)).run("age", "plugin", stateMachine);
+  }
+
+  private static void store(String erasableKey, String value) {
+    app(0).piping(value).run("kv", "put", "nova-kms/erasable/" + erasableKey).ok();
+  }
+
+  private static void assertFails(Result result, int status, String... messages) {
+    assertThat(result.err()).contains(messages);
+    assertThat(result.status()).isEqualTo(status);
+    assertThat(result.out()).isEmpty();
+  }
+
+  private static TestShell app(int index) {
+    return DevApps.ownerShell(cluster)
+        .with("NOVA_KMS_APP_KEYS", cluster.apps().get(index).files().directory());
+  }
+}

@@ -1,0 +1,205 @@
+package io.novakms.cli.audit;
+
+import static java.nio.charset.StandardCharsets.UTF_16;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.novakms.audit.AuditLog;
+import io.novakms.cli.DevApps;
+import io.novakms.cli.TestShell;
+import io.novakms.cli.TestShell.Result;
+import io.novakms.dev.DevApp;
+import io.novakms.dev.DevCluster;
+import io.novakms.dev.DevOptions;
+import io.novakms.model.Wallet;
+import io.novakms.testing.LogLines;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.stream.Stream;
+import java.util.zip.GZIPOutputStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Reads prepared logs. {@code AuditContract} reads those of the real servers. */
+class AuditCommandTest {
+  private static final String MICRO = "2027-01-01T03:00:00.123+0000 INFO    [io.novakms.audit] ";
+  private static final String PAYARA =
+      "[2027-01-01T03:00:00.123+0000] [Payara 6] [INFO] [] [io.novakms.audit]"
+          + " [tid: _ThreadID=7 _ThreadName=audit] [timeMillis: 1] [levelValue: 800] ";
+  private static final Instant START = Instant.parse("2027-01-01T03:00:00Z");
+
+  @TempDir private Path directory;
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "%s",
+        "INFO %s",
+        MICRO + "%s",
+        PAYARA + "%s",
+        PAYARA + "[[\r\n  %s]]\n",
+        "\033[0m03:00:00,123 INFO  [io.novakms.audit] (nova-kms-audit) %s",
+        "2027-01-01 03:00:00,123 INFO  [io.novakms.audit] (nova-kms-audit) %s",
+        "Jan 01 03:00:00 kms-1 nova-kms[71]: " + MICRO + "%s",
+        "2027-01-01T03:00:00.123456789Z " + MICRO + "%s",
+        " INFO  enclave         > " + MICRO + "%s"
+      })
+  void printsEventsWithoutTheirPrefix(String format) {
+    String log =
+        format.replace("%s", event(1, 0).strip())
+            + "\n"
+            + format.replace("%s", event(2, 0).strip());
+
+    assertThat(audit(log).ok().out()).isEqualTo(events("1 2"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "",
+        "\n",
+        MICRO,
+        "\r" + MICRO,
+        "\u2028" + MICRO,
+        "\njava.io.IOException: " + MICRO,
+        PAYARA + "[[\n  "
+      })
+  void eventThatAnotherMessageQuotesIsNotPrinted(String before) {
+    String quoting = MICRO.replace("audit", "http") + "bad name " + before + event(2, 0);
+
+    Result result = audit(MICRO + event(1, 0) + quoting);
+
+    assertThat(result.out()).isEqualTo(event(1, 0));
+    assertThat(result.status()).isEqualTo(1);
+  }
+
+  /** A bar marks a restart, which takes a minute. */
+  @ParameterizedTest
+  @ValueSource(
+      strings = {"1 3 2", "4 1 3 2", "1 2|1 2", "1 2|2 1 3", "50 51", "51 50", "50 51|1 2"})
+  void reorderingRestartsAndARotatedStartAreNotGaps(String numbers) {
+    assertThat(audit(events(numbers)).ok().out()).isEqualTo(events(numbers));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "1 4, 2 to 3",
+    "1 3|1 2 3, 2 to 2",
+    "1 2 3|2 3, 1 to 1",
+    "50 52, 51 to 51",
+    "52 50, 51 to 51",
+    "50|3, 1 to 2"
+  })
+  void gapFailsButAllEventsArePrinted(String numbers, String missing) {
+    Result result = audit(events(numbers));
+
+    assertThat(result.status()).isEqualTo(1);
+    assertThat(result.err()).contains("seq " + missing + " is missing");
+    assertThat(result.out()).isEqualTo(events(numbers));
+    assertThat(audit(events(numbers), "--app=9").status()).isEqualTo(1);
+  }
+
+  @Test
+  void failsIfTheRequestedTimeWasRotatedAway() {
+    assertThat(audit(events("50"), "--since=2027-01-01").status()).isEqualTo(1);
+    audit(events("50"), "--since=" + START).ok();
+    audit(events("1"), "--since=2027-01-01").ok();
+  }
+
+  @Test
+  void readsRotatedFilesAsOneLogHoweverTheyWereSaved() throws IOException {
+    Path oldest = directory.resolve("audit.log.10.gz");
+    try (OutputStream out = new GZIPOutputStream(Files.newOutputStream(oldest))) {
+      out.write(("\ufeff" + events("1 3")).getBytes(UTF_8));
+    }
+    Path middle =
+        Files.writeString(
+            directory.resolve("audit.log.2"), events("2 4").replace("\n", "\r\n"), UTF_16);
+    Path newest =
+        Files.writeString(directory.resolve("audit.log.0"), "\0".repeat(100_000) + events("5"));
+    Path lock = Files.createFile(directory.resolve("audit.log.0.lck"));
+
+    assertThat(audit(events("1"), newest, lock, oldest, middle).ok().out())
+        .isEqualTo(events("1 1 3 2 4 5"));
+    assertThat(audit(events("1"), newest, oldest).err()).contains("seq 4 to 4 is missing");
+  }
+
+  @Test
+  void fileWithoutEventsOrWithATornOneFails() throws IOException {
+    Result result = audit(events("1"), Files.writeString(directory.resolve("server.log"), "ready"));
+
+    assertThat(result.status()).isEqualTo(1);
+    assertThat(result.err()).contains("server.log: it has no audit events");
+    assertThat(audit(events("1") + events("2").substring(0, 40)).err()).contains("skipped line 2");
+    assertThat(audit(events("1"), directory.resolve("absent")).status()).isEqualTo(2);
+  }
+
+  @Test
+  void selectsByTime() {
+    String log = events("1|2|3");
+
+    assertThat(audit(log, "--since=2027-01-01 04:01+0100", "--until=2027-01-01T03:02Z").ok().out())
+        .isEqualTo(event(2, 1));
+    assertThat(audit(log, "--since=2027-01-01T03:01").err()).contains("with its zone");
+    assertThat(audit(log, "--since=2027-01-01", "--until=2027-01-01").status()).isEqualTo(2);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"plain", "sha256"})
+  void selectsANodesEventsByAppWalletAndShortenedOrHashedName(String names) {
+    // The log cuts this name within a surrogate pair.
+    String name = "x" + "🔑".repeat(200);
+    DevOptions options = DevOptions.defaults().withApps(2).withSetting("KMS_AUDIT_NAMES", names);
+    try (LogLines lines = new LogLines(AuditLog.LOGGER);
+        DevCluster cluster = DevCluster.start(options)) {
+      for (DevApp app : cluster.apps()) {
+        TestShell shell =
+            DevApps.ownerShell(cluster).with("NOVA_KMS_APP_KEYS", app.files().directory());
+        shell.run("derive", name).ok();
+        shell.run("kv", "get", name);
+        shell.run("derive", "x").ok();
+      }
+      String log = String.join("\n", lines.lines());
+      Wallet wallet = cluster.apps().get(0).keys().walletKey().wallet();
+
+      assertThat(audit(log, "--name", name).ok().out()).hasLineCount(4);
+      assertThat(audit(log, "--name=x", "--app=3").ok().out())
+          .hasLineCount(1)
+          .doesNotContain(wallet.address());
+      assertThat(audit(log, "--name=x", "--wallet", wallet).ok().out())
+          .hasLineCount(1)
+          .contains(wallet.address());
+    }
+  }
+
+  private static Result audit(String log, Object... options) {
+    return new TestShell()
+        .piping(log)
+        .run(Stream.concat(Stream.of("audit", "-"), Stream.of(options)).toArray());
+  }
+
+  private static String events(String numbers) {
+    StringBuilder log = new StringBuilder();
+    String[] minutes = numbers.split("\\|");
+    for (int minute = 0; minute < minutes.length; minute++) {
+      for (String seq : minutes[minute].split(" ")) {
+        log.append(event(Integer.parseInt(seq), minute));
+      }
+    }
+    return log.toString();
+  }
+
+  private static String event(int seq, int minute) {
+    return "{\"time\":\""
+        + START.plusSeconds(60L * minute)
+        + "\",\"seq\":"
+        + seq
+        + ",\"event\":\"derive\"}\n";
+  }
+}
