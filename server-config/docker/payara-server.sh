@@ -10,6 +10,10 @@
 # the container's only process then, and gets its signals: asadmin only says how it would start it.
 set -eu
 
+# A core dump would contain the master secret.
+# shellcheck disable=SC3045 # Every shell on Linux has -c.
+ulimit -c 0
+
 payara=$1
 domains=$2/domains
 deploy=${DEPLOY:-$(dirname "$0")/deploy.asadmin}

@@ -11,6 +11,10 @@
 # a signal to this script stopped the server.
 set -eu
 
+# A core dump would contain the master secret.
+# shellcheck disable=SC3045 # Every shell on Linux has -c.
+ulimit -c 0
+
 wildfly=$1
 base=$2/standalone
 rm -rf "$base"

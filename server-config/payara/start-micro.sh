@@ -8,6 +8,10 @@
 # anew at each start. The process is kept small, unless an option or the environment says otherwise.
 set -eu
 
+# A core dump would contain the master secret.
+# shellcheck disable=SC3045 # Every shell on Linux has -c.
+ulimit -c 0
+
 # Tools that rotate logs send SIGHUP, on which Java would stop. An ignored signal stays ignored after exec.
 trap '' HUP
 
