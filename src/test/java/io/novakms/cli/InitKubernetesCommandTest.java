@@ -82,12 +82,31 @@ class InitKubernetesCommandTest {
 
   @ParameterizedTest
   @CsvSource({
+    "KMS_CONSOLE=true, NO_PROXY, nova-kms.svc.cluster.local",
+    "no_proxy=corp.example, no_proxy, 'corp.example,nova-kms.svc.cluster.local'",
+    "NODE_DOMAIN=kms.example.com, NO_PROXY,"
+  })
+  void podsMayReachTheProxyAndReachServicesWithoutIt(String setting, String name, String direct) {
+    init(
+            "example.com",
+            "HTTPS_PROXY=http://proxy.invalid:3128",
+            "KMS_OPERATORS=0x" + "33".repeat(20),
+            setting)
+        .ok();
+
+    assertThat(kms.resolve("kustomization.yaml")).content().contains("port: 3128");
+    assertThat(SettingsFile.read(kms.resolve("settings.env")).get(name)).isEqualTo(direct);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
     "https://example.com, KMS_CONSOLE=true, --images must",
     "example.com/kms:1, KMS_CONSOLE=true, --images must",
     "example.com, KMS_CUSTODY_THRESHOLD=4, KMS_CUSTODY_THRESHOLD",
     "example.com, KMS_NODE_TICK_SECONDS=abc, KMS_NODE_TICK_SECONDS",
     "example.com, KMS_DATA_DIR=/tmp, set KMS_DATA_DIR",
     "example.com, NODE_URL=http://localhost:1, the pod itself",
+    "example.com, HTTPS_PROXY=http://localhost:1, the pod itself",
     "example.com, KMS_CONSOLE=true, A password is required"
   })
   void namesAMistakeAndWritesNothing(String images, String setting, String message) {
@@ -99,6 +118,15 @@ class InitKubernetesCommandTest {
   }
 
   @Test
+  void acceptsTheBackupJobsMaximumAgeWithoutAWarning() {
+    Result result =
+        init("example.com", "KMS_OPERATORS=0x" + "33".repeat(20), "KMS_BACKUP_MAX_AGE_DAYS=30");
+
+    assertThat(result.ok().err()).doesNotContain("has no effect");
+    assertThat(kms.resolve("settings.env")).content().contains("KMS_BACKUP_MAX_AGE_DAYS=30");
+  }
+
+  @Test
   void refusesACustodiansKeyFileWithoutQuotingIt() throws IOException {
     Files.writeString(list, "-----BEGIN ENCRYPTED PRIVATE KEY-----\n" + TOKEN);
 
@@ -107,15 +135,16 @@ class InitKubernetesCommandTest {
         .doesNotContain(TOKEN);
   }
 
-  private Result init(String images, String setting) {
-    return shell.run(
-        "init-kubernetes",
-        kms,
-        "--json",
-        "--images=" + images,
-        "--custodians=" + list,
-        "--threshold=2",
-        "--set=NODE_URL=" + PODS_PROVIDER,
-        "--set=" + setting);
+  private Result init(String images, String... settings) {
+    Stream<Object> fixed =
+        Stream.of(
+            "init-kubernetes",
+            kms,
+            "--json",
+            "--images=" + images,
+            "--custodians=" + list,
+            "--threshold=2",
+            "--set=NODE_URL=" + PODS_PROVIDER);
+    return shell.run(Stream.concat(fixed, Stream.of(settings).map("--set="::concat)).toArray());
   }
 }

@@ -96,7 +96,7 @@ public final class InitKubernetesCommand extends Subcommand {
     own.put("KMS_CUSTODIANS", custodianList());
     own.put("KMS_CUSTODY_THRESHOLD", Integer.toString(threshold));
     own.putAll(chosen);
-    PodSettings settings = new PodSettings(target.defaults(), own);
+    PodSettings settings = new PodSettings(target.defaults(), own).withDirectMembers();
 
     KmsConfig config = settings.config();
     // With --set NODE_URL, the pods may use a provider that this machine can't reach.

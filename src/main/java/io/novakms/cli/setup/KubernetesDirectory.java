@@ -3,7 +3,6 @@ package io.novakms.cli.setup;
 import io.novakms.config.TypedText;
 import io.novakms.crypto.CryptoProviders;
 import io.novakms.diagnostics.BuildVersion;
-import io.novakms.model.Wallet;
 import io.novakms.tool.OwnerKeyFile;
 import io.novakms.tool.SettingsFile;
 import io.novakms.tool.ToolException;
@@ -41,7 +40,7 @@ final class KubernetesDirectory {
           newName: %1$s/nova-kms-command
           newTag: "%2$s"
       patches:
-        # The ports of the chain's providers.
+        # The ports of the chain's providers and of the proxies.
         - target:
             kind: NetworkPolicy
             name: nova-kms
@@ -121,10 +120,11 @@ final class KubernetesDirectory {
     }
   }
 
-  private Wallet newWallet(String file, char[] password) {
+  private String newWallet(String file, char[] password) {
     return new OwnerKeyFile(path.resolve(file), CryptoProviders.available())
         .create(password)
-        .wallet();
+        .wallet()
+        .address();
   }
 
   /** The authority's key is not saved, so it can never sign a second certificate. */
@@ -151,7 +151,7 @@ final class KubernetesDirectory {
 
   private void writeKustomization(PodSettings settings) {
     String ports =
-        settings.providerPorts().stream()
+        settings.outboundPorts().stream()
             .map(port -> "{port: " + port + ", protocol: TCP}")
             .collect(Collectors.joining(", "));
     create("kustomization.yaml", KUSTOMIZATION.formatted(images, BuildVersion.VERSION, ports));

@@ -1,12 +1,12 @@
 package io.novakms.cli.setup;
 
+import io.novakms.config.HttpProxy;
 import io.novakms.config.KmsConfig;
 import io.novakms.config.LoadedConfig;
 import io.novakms.config.ProxyExceptions;
 import io.novakms.config.TypedText;
 import io.novakms.config.TypedUrl;
 import io.novakms.dev.NodeSettings;
-import io.novakms.model.Wallet;
 import io.novakms.tool.ToolException;
 import java.net.URI;
 import java.util.LinkedHashMap;
@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** The checked settings of the nodes on Kubernetes, divided between a ConfigMap and a Secret. */
 final class PodSettings {
@@ -73,6 +74,11 @@ final class PodSettings {
           "NODE_URL names a loopback address, which in a pod is the pod itself. Name a provider"
               + " that pods can reach with --set NODE_URL=URL");
     }
+    if (proxies().anyMatch(proxy -> ProxyExceptions.NONE.cover(proxy.host(), proxy.port()))) {
+      throw new ToolException(
+          "The proxy has a loopback address, which in a pod is the pod itself. Name a proxy that"
+              + " pods can reach");
+    }
   }
 
   private static String checked(String name, String value) {
@@ -93,10 +99,10 @@ final class PodSettings {
     return new PodSettings(defaults, all);
   }
 
-  /** Returns these settings, with {@code wallet} added to the list {@code name}. */
-  PodSettings adding(String name, Wallet wallet) {
+  /** Returns these settings, with {@code item} added to the list {@code name}. */
+  PodSettings adding(String name, String item) {
     Map<String, String> all = new LinkedHashMap<>(own);
-    all.put(name, (has(name) ? get(name) + "," : "") + wallet.address());
+    all.put(name, (has(name) ? get(name) + "," : "") + item);
     return new PodSettings(defaults, all);
   }
 
@@ -119,9 +125,27 @@ final class PodSettings {
         .toList();
   }
 
-  /** Returns the ports of the chain's providers. */
-  List<Integer> providerPorts() {
-    return config().chain().urls().stream().map(PodSettings::port).distinct().toList();
+  /**
+   * Returns these settings, with the Services' names exempt from a proxy, which can't reach them.
+   */
+  PodSettings withDirectMembers() {
+    if (config().egress().https().isEmpty() || !get(DOMAIN).matches(".*\\.svc(\\..*)?")) {
+      return this;
+    }
+    PodSettings direct = has("no_proxy") ? adding("no_proxy", get(DOMAIN)) : this;
+    return has("no_proxy") && !has("NO_PROXY") ? direct : direct.adding("NO_PROXY", get(DOMAIN));
+  }
+
+  /** Returns the ports of the chain's providers and of the proxies. */
+  List<Integer> outboundPorts() {
+    return Stream.concat(
+            config().chain().urls().stream().map(PodSettings::port), proxies().map(HttpProxy::port))
+        .distinct()
+        .toList();
+  }
+
+  private Stream<HttpProxy> proxies() {
+    return Stream.concat(config().egress().https().stream(), config().egress().http().stream());
   }
 
   /** Returns the lines for the ConfigMap. Kustomize would make quotes part of a value. */
