@@ -6,6 +6,10 @@ metadata:
 spec:
   restartPolicy: Never
   automountServiceAccountToken: false
+  nodeSelector: {kubernetes.io/arch: amd64}
+  # Finds the nodes without the upstream DNS.
+  dnsConfig:
+    options: [{name: ndots, value: "3"}]
   securityContext:
     runAsNonRoot: true
     runAsUser: 10001

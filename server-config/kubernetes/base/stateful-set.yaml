@@ -28,6 +28,12 @@ spec:
       serviceAccountName: nova-kms
       automountServiceAccountToken: false
       enableServiceLinks: false
+      # With the default of 5, a member's full name is first tried in the machine's search domains, and
+      # waits for the upstream DNS. With 2, a name such as POD.nova-kms.svc would go there first.
+      dnsConfig:
+        options:
+          - name: ndots
+            value: "3"
       # The native crypto libraries are there for linux-x86_64.
       nodeSelector:
         kubernetes.io/os: linux

@@ -19,6 +19,14 @@ spec:
           restartPolicy: Never
           automountServiceAccountToken: false
           enableServiceLinks: false
+          # base/stateful-set.yaml explains these two.
+          dnsConfig:
+            options:
+              - name: ndots
+                value: "3"
+          nodeSelector:
+            kubernetes.io/os: linux
+            kubernetes.io/arch: amd64
           # On OpenShift, remove the three ids.
           securityContext:
             runAsNonRoot: true
@@ -35,9 +43,10 @@ spec:
                 - /bin/sh
                 - -c
                 - |
+                  [ -z "$KMS_BACKUP_MAX_AGE_DAYS" ] || set -- --max-age-days "$KMS_BACKUP_MAX_AGE_DAYS"
                   for pod in nova-kms-0 nova-kms-1 nova-kms-2; do
                     nova-kms node backup --node "https://$pod.$NODE_DOMAIN" --download /backups --keep 30 \
-                      --custody-file /backups/custody.json \
+                      --custody-file /backups/custody.json "$@" \
                       --key /etc/nova-kms-backup/key --password-file /etc/nova-kms-backup/password && exit 0
                   done
                   exit 1

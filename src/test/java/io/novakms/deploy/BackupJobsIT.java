@@ -71,13 +71,14 @@ class BackupJobsIT {
             .replace("/backups", "\"$STATE_DIRECTORY\"")
             .replace("/etc/nova-kms-backup", "\"$CREDENTIALS_DIRECTORY\"");
 
-    assertBackedUp(run(script, job.at("/resources/limits/memory").asText().replace("i", "")));
+    assertBacksUpAndLimitsTheAge(
+        script, job.at("/resources/limits/memory").asText().replace("i", ""));
   }
 
   @Test
   void systemdUnitHasNoMemoryLimitAndMakesABackupOnASmallMachine() throws Exception {
     assertThat(ServerConfig.read("systemd/nova-kms-backup.service")).doesNotContain("\nMemory");
-    assertBackedUp(run(unitScript(), "512M"));
+    assertBacksUpAndLimitsTheAge(unitScript(), "512M");
   }
 
   @Test
@@ -89,6 +90,16 @@ class BackupJobsIT {
         .contains("needs 256 MiB", "process 512 MiB", "-Xmx320m")
         .doesNotContain("OutOfMemoryError");
     assertThat(backups).isEmptyDirectory();
+  }
+
+  private void assertBacksUpAndLimitsTheAge(String script, String memory) throws Exception {
+    assertBackedUp(run(script, memory));
+    String name = backups.toFile().list((parent, file) -> file.endsWith(".backup"))[0];
+    Path old =
+        Files.move(backups.resolve(name), backups.resolve(name.replaceFirst("\\d{4}", "2020")));
+
+    assertBackedUp(run("export KMS_BACKUP_MAX_AGE_DAYS=30\n" + script, memory));
+    assertThat(old).doesNotExist();
   }
 
   private void assertBackedUp(Tool.Outcome outcome) {
