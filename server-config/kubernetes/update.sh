@@ -129,6 +129,18 @@ note_secret_versions() {
     '{"spec":{"template":{"metadata":{"annotations":{"nova-kms/secret-versions":"'"$versions"'"}}}}}' >/dev/null
 }
 
+# Completes the deletion of pruned settings, which a finalizer has kept for the former pods.
+release_former_settings() {
+  pruned=$(kube get configmaps -o 'jsonpath={.items[?(@.metadata.deletionTimestamp)].metadata.name}') || return 1
+  used=$(kube get statefulset nova-kms -o 'jsonpath={..configMapRef.name}') || return 1
+  used="$used $(kube get pods -l app.kubernetes.io/name=nova-kms -o 'jsonpath={..configMapRef.name}')" || return 1
+  for name in $(echo "$pruned" | tr ' ' '\n' | grep '^nova-kms-settings'); do
+    case " $used " in *" $name "*) continue ;; esac
+    kube patch configmap "$name" --patch \
+      "{\"metadata\":{\"\$deleteFromPrimitiveList/finalizers\":[\"nova-kms/keep\"]}}" >/dev/null || return 1
+  done
+}
+
 secrets=checked
 [ "${CHECK_SECRETS:-yes}" = no ] || note_secret_versions || secrets=unknown
 
@@ -142,6 +154,7 @@ while :; do
     fi
   elif [ -z "$outdated" ]; then
     echo "All $replicas pods are ready and run revision $revision."
+    release_former_settings || echo 'Pruned settings, if any, remain. Removing them needs list and patch on configmaps.' >&2
     [ "$secrets" = checked ] || fail "the pods may still use former Secrets. The check needs get on \
 secrets and patch on statefulsets. If no Secret has changed, set CHECK_SECRETS=no"
     exit 0

@@ -4,6 +4,7 @@ kind: Kustomization
 namespace: nova-kms
 resources:
   - namespace.yaml
+  - deletion-policy.yaml
   - service-account.yaml
   - services.yaml
   - stateful-set.yaml
@@ -14,3 +15,18 @@ configMapGenerator:
   - name: nova-kms-settings
     envs:
       - settings.env
+    # Until then, their containers need the former map to restart, so pruning must leave it.
+    options:
+      annotations:
+        argocd.argoproj.io/compare-options: IgnoreExtraneous
+        argocd.argoproj.io/sync-options: Prune=false,Delete=false
+        kustomize.toolkit.fluxcd.io/prune: disabled
+patches:
+  # "kubectl apply --prune" ignores those annotations. ../update.sh removes this finalizer.
+  - target:
+      kind: ConfigMap
+      name: nova-kms-settings
+    patch: |
+      - op: add
+        path: /metadata/finalizers
+        value: [nova-kms/keep]

@@ -1,6 +1,5 @@
-# Create it with "kubectl apply -f". Deleting it deletes all keys, journals and backups, so the
-# annotation local-config keeps it out of "kubectl apply -k" and "kubectl delete -k".
-# Argo CD and Flux need components/gitops.
+# Deleting it deletes all keys, journals and backups. It must stay in the base, or a tool that prunes
+# would delete it. See deletion-policy.yaml.
 apiVersion: v1
 kind: Namespace
 metadata:
@@ -8,6 +7,6 @@ metadata:
   labels:
     pod-security.kubernetes.io/enforce: restricted
   annotations:
-    config.kubernetes.io/local-config: "true"
+    nova-kms/keep: "true"
     argocd.argoproj.io/sync-options: Prune=false,Delete=false
     kustomize.toolkit.fluxcd.io/prune: disabled

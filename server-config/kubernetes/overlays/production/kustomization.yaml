@@ -9,6 +9,7 @@ components:
   - ../../components/plain-server
   - ../../components/journal
   - ../../components/backup
+  - ../../components/unmanaged-data
 configMapGenerator:
   - name: nova-kms-settings
     behavior: replace

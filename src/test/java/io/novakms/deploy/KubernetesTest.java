@@ -16,6 +16,8 @@ import io.kubernetes.client.openapi.models.V1Secret;
 import io.kubernetes.client.openapi.models.V1Service;
 import io.kubernetes.client.openapi.models.V1ServiceAccount;
 import io.kubernetes.client.openapi.models.V1StatefulSet;
+import io.kubernetes.client.openapi.models.V1ValidatingAdmissionPolicy;
+import io.kubernetes.client.openapi.models.V1ValidatingAdmissionPolicyBinding;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -81,15 +83,35 @@ class KubernetesTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"base/namespace.yaml", "components/backup/volume-claim.yaml"})
-  void objectWithDataIsLeftOutByKustomizeAndKeptByToolsThatPrune(String file) throws IOException {
+  void objectWithDataIsListedAndMarkedAsKept(String file) throws IOException {
     JsonNode object = Overlay.objects(file).get(0);
     JsonNode notes = object.at("/metadata/annotations");
 
     check(object);
-    assertThat(notes.path("config.kubernetes.io/local-config").textValue()).isEqualTo("true");
+    assertThat(notes.has("config.kubernetes.io/local-config")).isFalse();
+    assertThat(notes.path("nova-kms/keep").textValue()).isEqualTo("true");
     assertThat(notes.path("argocd.argoproj.io/sync-options").asText())
         .contains("Prune=false", "Delete=false");
     assertThat(notes.path("kustomize.toolkit.fluxcd.io/prune").asText()).isEqualTo("disabled");
+  }
+
+  @Test
+  void everyPodRunsOnAmd64AndFindsMembersWithoutTheUpstreamDns() {
+    for (String file :
+        List.of(
+            "base/stateful-set.yaml",
+            "components/backup/cron-job.yaml",
+            "../../docs/examples/app-pod.yaml")) {
+      JsonNode object = Overlay.objects(file).get(0);
+
+      assertThat(object.findPath("nodeSelector").path("kubernetes.io/arch").asText())
+          .as(file)
+          .isEqualTo("amd64");
+      // A member's full name has four dots. Its short name has two, and needs the search domains.
+      assertThat(named(object.findPath("dnsConfig").path("options"), "ndots").get("value").asInt())
+          .as(file)
+          .isBetween(3, 4);
+    }
   }
 
   @Test
@@ -285,6 +307,9 @@ class KubernetesTest {
       case "Service" -> V1Service.validateJsonElement(json);
       case "ServiceAccount" -> V1ServiceAccount.validateJsonElement(json);
       case "StatefulSet" -> V1StatefulSet.validateJsonElement(json);
+      case "ValidatingAdmissionPolicy" -> V1ValidatingAdmissionPolicy.validateJsonElement(json);
+      case "ValidatingAdmissionPolicyBinding" ->
+          V1ValidatingAdmissionPolicyBinding.validateJsonElement(json);
       default -> throw new AssertionError("not looked at: " + object.get("kind"));
     }
   }

@@ -35,6 +35,9 @@ class KubernetesUpdateTest {
   private static final String KUBECTL =
       """
       case $* in
+        *"get configmaps"*) echo "$PRUNED" ;;
+        *configMapRef*) echo nova-kms-settings-used ;;
+        *"patch configmap"*) echo "$6" >>released ;;
         *secretRef*) echo 'tls settings tls' ;;
         *"get secret"*) [ "$SECRET_VERSION" != forbidden ] && echo "$SECRET_VERSION" ;;
         *"patch statefulset"*)
@@ -137,6 +140,14 @@ class KubernetesUpdateTest {
     set("OBSERVED", "1");
 
     assertStops("has not processed", "new,True,", "new,True,", "new,True,");
+  }
+
+  @Test
+  void releasesOnlyThosePrunedSettingsThatNoPodNames() throws Exception {
+    set("PRUNED", "other nova-kms-settings-used nova-kms-settings-former");
+
+    assertThat(run("old,True,", "old,True,", "old,True,").status()).isZero();
+    assertThat(directory.resolve("released")).hasContent("nova-kms-settings-former");
   }
 
   @Test
