@@ -19,9 +19,9 @@ def state() -> Path:
     return Path(os.environ["KUBECONFIG"]).parent
 
 
-def call(path: str, method: str = "GET", body: Json | None = None) -> Json:
-    """Sends a request to the core API. Raises OSError unless it succeeds."""
-    request = urllib.request.Request(f"{URL}/api/v1/{path}", method=method)
+def call(path: str, method: str = "GET", body: Json | None = None, group: str = "api/v1") -> Json:
+    """Sends a request to an API group. Raises OSError unless it succeeds."""
+    request = urllib.request.Request(f"{URL}/{group}/{path}", method=method)
     request.add_header("Authorization", "Bearer " + (state() / "token").read_text())
     if body is not None:
         request.data = json.dumps(body).encode()

@@ -1,8 +1,9 @@
-"""Runs a command beside a real Kubernetes control plane with three imitated machines.
+"""Runs a command beside a real Kubernetes control plane with imitated machines.
 
     unshare --net python3 cluster.py DIRECTORY COMMAND...
 
 etcd, kubectl and Kubernetes' servers must be on CLUSTER_PATH. DIRECTORY gets the state and the logs.
+CLUSTER_MACHINES lists the architecture of each machine, separated by blanks.
 The control plane listens on loopback, in a network namespace that has no way out.
 """
 
@@ -16,6 +17,7 @@ import time
 from pathlib import Path
 
 import api
+import dns
 import network
 from kubelet import PodRunner
 
@@ -69,8 +71,8 @@ def await_api_server() -> None:
     raise TimeoutError(f"the API server did not start; see {api.state()}")
 
 
-def add_machine(name: str) -> None:
-    labels = {"kubernetes.io/hostname": name, "kubernetes.io/os": "linux", "kubernetes.io/arch": "amd64"}
+def add_machine(name: str, architecture: str) -> None:
+    labels = {"kubernetes.io/hostname": name, "kubernetes.io/os": "linux", "kubernetes.io/arch": architecture}
     capacity = {"cpu": "2", "memory": "4Gi", "pods": "110", "ephemeral-storage": "20Gi"}
     api.call("nodes", "POST", {"metadata": {"name": name, "labels": labels}, "status": {"capacity": capacity}})
 
@@ -109,6 +111,7 @@ def main(directory: str, *command: str) -> int:
     os.environ.update(KUBECONFIG=str(state / "kubeconfig"), KUBECACHEDIR=str(state / "cache"))
     os.environ["PATH"] = f"{os.environ['CLUSTER_PATH']}:{os.environ['PATH']}"
     network.create()
+    dns.start()
     create_credentials()
     os.environ["REAL_KUBECTL"] = str(shutil.which("kubectl"))
     os.environ["PATH"] = f"{Path(__file__).resolve().parent / 'bin'}:{os.environ['PATH']}"
@@ -120,8 +123,8 @@ def main(directory: str, *command: str) -> int:
         await_api_server()
         start(cleanup, CONTROLLERS)
         start(cleanup, f"kube-scheduler {CLIENT}")
-        for number in range(3):
-            add_machine(f"machine-{number}")
+        for number, architecture in enumerate(os.environ["CLUSTER_MACHINES"].split()):
+            add_machine(f"{architecture}-{number}", architecture)
         cleanup.callback(stop_pods, runners)
         process = subprocess.Popen(command)
         cleanup.callback(process.terminate)

@@ -68,8 +68,8 @@ def _environment(pod: Json, container: Json) -> dict[str, str]:
         ((kind, reference),) = entry["valueFrom"].items()
         if kind == "fieldRef":
             variables[entry["name"]] = pod["metadata"][reference["fieldPath"].removeprefix("metadata.")]
-        else:
-            variables[entry["name"]] = _data(pod, kind, reference)[reference["key"]].decode()
+        elif reference["key"] in (data := _data(pod, kind, reference)) or not reference.get("optional"):
+            variables[entry["name"]] = data[reference["key"]].decode()
     return variables
 
 
@@ -81,10 +81,13 @@ def _volume(pod: Json, volume: Json) -> Path:
         name = api.call(path)["spec"]["volumeName"]
     directory = api.state() / "volumes" / name
     directory.mkdir(parents=True, exist_ok=True)
-    os.chown(directory, 0, pod["spec"]["securityContext"]["fsGroup"])
-    directory.chmod(0o2775)
+    security = pod["spec"]["securityContext"]
+    os.chown(directory, 0, security["fsGroup"])
+    directory.chmod(0o2775 if claim else 0o2777)
     if claim:
         (directory / "lost+found").mkdir(mode=0o770, exist_ok=True)
+        if security.get("fsGroupChangePolicy") != "OnRootMismatch":
+            api.run("chmod", "-R", "ug+rwX", str(directory))
     if secret := volume.get("secret"):
         data = _data(pod, "secret", {"name": secret["secretName"]})
         (directory / "..data").mkdir(exist_ok=True)

@@ -11,8 +11,9 @@ trap 'rm -rf "$work"' EXIT
 # The base takes minutes to make, and is kept for the next run.
 if ! podman image exists "$base-jre"; then
   debootstrap --variant=minbase --include=openjdk-25-jdk-headless,ca-certificates trixie "$work/system"
-  tar -C "$work/system" -c . | podman import - "$base-jdk"
-  podman tag "$base-jdk" "$base-jre"
+  tar -C "$work/system" --exclude='*.deb' -c . | podman import - "$base-jdk"
+  chroot "$work/system" dpkg --purge openjdk-25-jdk-headless
+  tar -C "$work/system" --exclude='*.deb' -c . | podman import - "$base-jre"
 fi
 
 mkdir -p "$work/archive/server"

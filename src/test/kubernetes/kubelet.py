@@ -9,6 +9,7 @@ import time
 
 import api
 import container
+import dns
 import network
 from api import Json
 
@@ -44,15 +45,19 @@ class PodRunner(threading.Thread):
     def _launch(self) -> subprocess.Popen[bytes] | None:
         name = self._pod["metadata"]["name"]
         line = [*api.PODMAN, "run", f"--name={self._uid}", f"--hostname={name}", "--pull=never", "--no-healthcheck"]
-        line += [
-            f"--network=ns:/run/netns/{self._network}",
-            "--ulimit=nofile=20000:20000",
-            "--ulimit=nproc=20000:20000",
-        ]
+        line += [f"--network=ns:/run/netns/{self._network}", "--no-hosts", "--dns=none", "--http-proxy=false"]
+        line += ["--ulimit=nofile=1024:20000", "--ulimit=nproc=20000:20000", "--ulimit=core=-1:-1"]
+        files = {"hosts": f"127.0.0.1 localhost\n{self._address} {name}\n", "resolv.conf": dns.resolv_conf(self._pod)}
+        for file, text in files.items():
+            path = api.state() / f"{self._uid}-{file}"
+            path.write_text(text)
+            line.append(f"--volume={path}:/etc/{file}:ro")
+        if not self._pod["spec"]["nodeName"].startswith("amd64"):
+            line = ["sh", "-c", "echo exec format error; exit 255"]
         while not self.deleted.wait(1):
             with contextlib.suppress(OSError), open(api.state() / f"{name}-{self._uid}.log", "wb") as log:
-                hosts = [f"--add-host={entry}" for entry in [f"{name}:{self._address}", *network.host_entries()]]
-                return subprocess.Popen(line + hosts + container.arguments(self._pod), stdout=log, stderr=log)
+                network.restrict_egress(self._pod, self._network)
+                return subprocess.Popen(line + container.arguments(self._pod), stdout=log, stderr=log)
         return None
 
     def _watch(self, process: subprocess.Popen[bytes]) -> None:
@@ -79,8 +84,9 @@ class PodRunner(threading.Thread):
         tls.check_hostname = False
         tls.verify_mode = ssl.CERT_NONE
         port = network.container_port(self._pod, request["port"])
+        pod = http.client.HTTPSConnection(self._address, port, timeout=self._spec[probe]["timeoutSeconds"], context=tls)
         try:
-            with contextlib.closing(http.client.HTTPSConnection(self._address, port, timeout=30, context=tls)) as pod:
+            with contextlib.closing(pod):
                 pod.request("GET", request["path"])
                 return 200 <= pod.getresponse().status < 400
         except (OSError, http.client.HTTPException):

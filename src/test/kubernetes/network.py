@@ -1,15 +1,17 @@
-"""Imitates the pods' network, kube-proxy and the cluster's DNS. No network policy is enforced."""
+"""Imitates the pods' network, kube-proxy, the outbound ports of network policies, and an HTTP proxy."""
 
 import contextlib
 import os
 import socket
 import threading
+from collections.abc import Callable
 
 import api
 from api import Json
 
 GATEWAY = "198.51.100.1"
 SERVICE_RANGE = "192.0.2.0/24"
+_POLICIES = "apis/networking.k8s.io/v1"
 
 
 def _ip(*commands: str) -> None:
@@ -28,7 +30,8 @@ def create() -> None:
         "link set pods up",
         f"route add local {SERVICE_RANGE} dev lo",
     )
-    threading.Thread(target=_proxy, args=[socket.create_server(("", 443))], daemon=True).start()
+    for address, handler in (("", 443), _route), ((GATEWAY, 3128), _proxy):
+        threading.Thread(target=_accept, args=[socket.create_server(address), handler], daemon=True).start()
 
 
 def attach(number: int) -> tuple[str, str]:
@@ -46,13 +49,27 @@ def attach(number: int) -> tuple[str, str]:
     return name, address
 
 
-def host_entries() -> list[str]:
-    """Returns NAME:ADDRESS for each Service. Only pods get these names."""
-    return [
-        "{name}.{namespace}.svc.cluster.local:".format(**service["metadata"]) + service["spec"]["clusterIP"]
+def restrict_egress(pod: Json, namespace: str) -> None:
+    """Limits a pod's network namespace to the ports that its network policies open to every host."""
+    policies = [
+        policy["spec"]
+        for policy in api.call(f"namespaces/{pod['metadata']['namespace']}/networkpolicies", group=_POLICIES)["items"]
+        if policy["spec"]["podSelector"]["matchLabels"].items() <= pod["metadata"].get("labels", {}).items()
+    ]
+    if policies:
+        ports = [port for policy in policies for rule in policy["egress"] if "to" not in rule for port in rule["ports"]]
+        rules = "".join(f"{port['protocol'].lower()} dport {port['port']} accept; " for port in ports)
+        chain = f"type filter hook output priority 0; policy drop; oif lo accept; ct state established accept; {rules}"
+        api.run("ip", "netns", "exec", namespace, "nft", f"table ip pod {{ chain out {{ {chain} }}; }}")
+
+
+def service_addresses() -> dict[str, str]:
+    """Returns the address of each Service by its name. Only pods can resolve these names."""
+    return {
+        "{name}.{namespace}.svc.cluster.local".format(**service["metadata"]): service["spec"]["clusterIP"]
         for service in api.call("services")["items"]
         if service["spec"]["clusterIP"] != "None"
-    ]
+    }
 
 
 def container_port(pod: Json, name: str) -> int:
@@ -86,9 +103,21 @@ def _copy(source: socket.socket, target: socket.socket) -> None:
         target.shutdown(socket.SHUT_WR)
 
 
-def _proxy(listener: socket.socket) -> None:
+def _accept(listener: socket.socket, handler: Callable[[socket.socket], None]) -> None:
     while True:
-        threading.Thread(target=_route, args=[listener.accept()[0]], daemon=True).start()
+        threading.Thread(target=handler, args=[listener.accept()[0]], daemon=True).start()
+
+
+def _proxy(client: socket.socket) -> None:
+    """Acts as an HTTP proxy outside the cluster, which knows only the host chain.example."""
+    request = client.recv(65536, socket.MSG_PEEK)
+    if request.startswith(b"CONNECT chain.example:"):
+        client.recv(len(request))
+        client.sendall(b"HTTP/1.1 200 OK\r\n\r\n")
+    elif not request.startswith(b"POST http://chain.example:"):
+        client.close()
+        return
+    relay(client, (GATEWAY, 8545))
 
 
 def _route(client: socket.socket) -> None:

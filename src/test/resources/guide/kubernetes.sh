@@ -3,6 +3,7 @@
 
 export KMS_OWNER_PASSWORD='only for this trial' KMS_CUSTODIAN_PASSWORD='only for this trial'
 export RPC_URL="http://$GATEWAY:8545" XDG_CACHE_HOME="$PWD/../cache"
+export FINDINGS_OF_ANVIL=owner_key_public,owner_single_key,few_providers,provider_without_tls,no_confirmations
 
 # Prints the members' wallets, or that of the pod $1.
 wallets() { nova-kms cluster status | awk -v "url=//${1:-nova-kms}" '/^0x/ && index($2, url) { print $1 }'; }
@@ -14,6 +15,10 @@ ids() { kubectl -n nova-kms get "$1" -o 'jsonpath={range .items[*]}{.metadata.ui
 set_token() {
   sed -i "/KMS_METRICS_TOKEN/d; /^  NODE_URL/a\\  KMS_METRICS_TOKEN: $1-0123456789abcdef0123456789abcdef" kms/permanent/secrets.yaml
 }
+
+remove_proxy() { sed -i "/_PROXY:/d; s|^  NODE_URL.*|  NODE_URL: $RPC_URL|" kms/permanent/secrets.yaml; }
+
+no_lookup_of_a_member_went_upstream() { ! grep -s nova-kms ../cluster/upstream-queries; }
 
 # Prints each node's HTTP status for the token that set_token made of $1.
 try_token() {
@@ -36,12 +41,12 @@ template_follows_the_secret() {
     grep "nova-kms-secrets=$version,nova-kms-tls=[0-9]"
 }
 
-# Applies, as a dry run, an overlay of an earlier release that patches the claim. $2 adds components.
+# Applies, as a dry run, an overlay of an earlier release that patches the claim.
 apply_overlay() {
   mkdir -p earlier
   cat > earlier/kustomization.yaml << END
 resources: [../kms/manifests/overlays/$1]
-components: [../kms/manifests/components/plain-server, ../kms/manifests/components/backup, ${2:-}]
+components: [../kms/manifests/components/plain-server, ../kms/manifests/components/backup]
 patches:
   - patch: '{"apiVersion": "v1", "kind": "PersistentVolumeClaim", "metadata": {"name": "nova-kms-backups", "namespace": "nova-kms", "labels": {"a": "b"}}}'
 END
@@ -52,7 +57,6 @@ END
 check_earlier_overlays() {
   local server
   for server in payara-micro payara-server wildfly; do apply_overlay "$server"; done
-  apply_overlay payara-micro ../kms/manifests/components/gitops
 }
 
 # Gives the job a wallet with geth's standard scrypt parameters, which need 256 MiB.

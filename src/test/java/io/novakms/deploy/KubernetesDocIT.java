@@ -10,9 +10,11 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.novakms.diagnostics.BuildVersion;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -24,58 +26,70 @@ import org.web3j.crypto.WalletUtils;
 @Tag("long")
 class KubernetesDocIT {
   private static final List<String> TOOLS =
-      List.of("podman", "buildah", "runc", "debootstrap", "micromamba");
+      List.of("podman", "buildah", "runc", "debootstrap", "nft", "micromamba");
   private static final Path CLUSTER = Path.of("src/test/kubernetes").toAbsolutePath();
+  private static final String V1_5_0 = "1bfa20cb";
   private static final String REMOVE = "nova-kms registry remove WALLET --yes\n";
   private static final String DERIVE = "nova-kms derive database --app-keys shop";
 
-  @Test
-  void pageLeadsToABackupAndRecoversFromItAfterTheLossOfAllVolumes(@TempDir Path directory)
-      throws Exception {
+  @BeforeAll
+  static void requireTools() {
     assumeTrue(
         System.getProperty("user.name").equals("root")
             && Runtime.version().feature() >= 21
             && TOOLS.stream().allMatch(Tool::isThere),
         "the cluster needs root, JDK 21 or newer, and " + TOOLS);
-    String path =
-        String.join(
-            ":",
-            conda("etcd", "3"),
-            conda("kubernetes-server", "1.34"),
-            conda("kubernetes-client", "1.34"));
+  }
+
+  @Test
+  void formerOverlaysKeepTheirDataUntilTheyAreUninstalled() throws Exception {
+    assumeTrue(Tool.run("git", "cat-file", "-e", V1_5_0).status() == 0, "needs the git history");
+
+    String printed =
+        onCluster(
+            "kubernetes-upgrade",
+            GuideCommands.script("guide/kubernetes-upgrade.sh")
+                + section("../reference/kubernetes", "## Uninstall")
+                + block("has_no_policy"),
+            "CLUSTER_MACHINES=",
+            "V1_5_0=" + V1_5_0,
+            "V1_6_0=fa96d65a");
+
+    assertThat(printed)
+        .containsSubsequence("nova-kms keeps its data", "namespace \"nova-kms\" deleted");
+  }
+
+  @Test
+  void pageLeadsToABackupAndRecoversFromItAfterTheLossOfAllVolumes(@TempDir Path directory)
+      throws Exception {
     Tool.output(CLUSTER.resolve("images.sh").toString(), BuildVersion.VERSION);
     ECKeyPair geth = Keys.createEcKeyPair();
     String wallet =
         WalletUtils.generateWalletFile("only for this trial", geth, directory.toFile(), true);
 
     String printed =
-        GuideCommands.run(
+        onCluster(
             "kubernetes",
             GuideCommands.script("guide/kubernetes.sh") + contracts() + page(),
-            "CLUSTER_PATH=" + path,
+            "CLUSTER_MACHINES=amd64 amd64 amd64 arm64",
             "GETH_WALLET=" + directory.resolve(wallet),
-            "GETH_ADDRESS=0x" + Keys.getAddress(geth),
-            "unshare",
-            "--net",
-            "python3",
-            "-B",
-            CLUSTER.resolve("cluster.py").toString(),
-            "../cluster");
+            "GETH_ADDRESS=0x" + Keys.getAddress(geth));
 
     assertThat(printed)
         .containsSubsequence(
             "3 of 3 members serve",
             "it is unknown whether they serve",
             "Copied backups/custody.json",
+            "Checked 3 of 3 members",
+            "The check passed",
             "opens completely",
             "DATABASE_URL has 26 characters",
             "leaked token: 200 200 200",
             "leaked token: 403 403 403",
             "new token: 200 200 200",
-            "payara-micro lists 0",
-            "payara-server lists 0",
-            "wildfly lists 0",
             "payara-micro lists 2",
+            "payara-server lists 2",
+            "wildfly lists 2",
             "3 of 3 members serve",
             "postgres://db.example/shop",
             "the node has the master secret again",
@@ -118,7 +132,10 @@ class KubernetesDocIT {
             page,
             "--threshold 2",
             "--threshold 2 --set KMS_BACKUP_OPERATORS=$GETH_ADDRESS --set KMS_WARM_UP_SECONDS=0"
-                + " --set JAVA_TOOL_OPTIONS=-XX:TieredStopAtLevel=1");
+                + " --set JAVA_TOOL_OPTIONS=-XX:TieredStopAtLevel=1"
+                + " --set NODE_URL=http://chain.example:8545 --set KMS_BACKUP_MAX_AGE_DAYS=30"
+                + " --set HTTP_PROXY=http://$GATEWAY:3128 --set HTTPS_PROXY=http://$GATEWAY:3128");
+    page = replaced(page, "--waive private_peers", "--waive private_peers,$FINDINGS_OF_ANVIL");
     String read = "nova-kms run --app-keys shop --secret DATABASE_URL -- printenv DATABASE_URL\n";
     return following(
             page,
@@ -128,7 +145,7 @@ class KubernetesDocIT {
                 "Create an app, which",
                 "kms/manifests/register.sh 0.01 --yes; NOVA_KMS_KUBECTL= nova-kms cluster status || :",
                 "## Change a setting",
-                DERIVE + " > ../key; try_token leaked; set_token new",
+                DERIVE + " > ../key; try_token leaked; set_token new; remove_proxy",
                 "Pods keep their former settings",
                 """
             try_token leaked; try_token new; template_follows_the_secret
@@ -143,7 +160,20 @@ class KubernetesDocIT {
                 "eventually all_show secret_lost",
                 "shows `journal_lost`",
                 "eventually all_show journal_lost; use_geth_wallet"))
-        + block(read + DERIVE + " | cmp - ../key");
+        + block(read + DERIVE + " | cmp - ../key; no_lookup_of_a_member_went_upstream");
+  }
+
+  private static String onCluster(String name, String text, String... variables) throws Exception {
+    String path =
+        String.join(
+            ":",
+            conda("etcd", "3"),
+            conda("kubernetes-server", "1.34"),
+            conda("kubernetes-client", "1.34"));
+    List<String> wrapper = new ArrayList<>(List.of(variables));
+    wrapper.addAll(List.of("CLUSTER_PATH=" + path, "unshare", "--net", "python3", "-B"));
+    wrapper.addAll(List.of(CLUSTER.resolve("cluster.py").toString(), "../cluster"));
+    return GuideCommands.run(name, text, wrapper.toArray(String[]::new));
   }
 
   private static String conda(String name, String version) throws Exception {
