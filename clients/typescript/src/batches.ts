@@ -39,8 +39,12 @@ export class Batches {
     this.#way = way;
   }
 
-  /** Returns one result or `NovaKmsError` for each operation. */
-  async run(operations: readonly Operation<unknown>[], deadline: Deadline): Promise<unknown[]> {
+  /** Returns one result or `NovaKmsError` for each operation, with `atOnce` batches in flight. */
+  async run(
+    operations: readonly Operation<unknown>[],
+    deadline: Deadline,
+    atOnce = 1,
+  ): Promise<unknown[]> {
     const entries = operations.map((operation): Entry & { operation: Operation<unknown> } => ({
       operation,
       request: operation.request(),
@@ -48,12 +52,11 @@ export class Batches {
     checkIndependent(entries);
     for (let todo: Entry[] = entries; todo.length > 0;) {
       // Reads that did not fit a response are asked for again, together.
-      const again: Entry[] = [];
-      for (const chunk of chunks(todo)) {
+      const send = async (chunk: Entry[]) => {
         const tooLarge = await this.#send(chunk, deadline);
-        if (tooLarge.length < chunk.length) again.push(...tooLarge);
-      }
-      todo = again;
+        return tooLarge.length < chunk.length ? tooLarge : [];
+      };
+      todo = (await mapLimited([...chunks(todo)], send, atOnce)).flat();
     }
     return mapLimited(entries, async ({ operation, request, outcome }) => {
       if (outcome instanceof NovaKmsError) return outcome;

@@ -3,27 +3,18 @@ import { Batches } from './batches.js';
 import { usage } from './budgets.js';
 import { Deadline, Session } from './deadline.js';
 import type { Directory, Node } from './directory.js';
-import {
-  ciphertextGeneration,
-  copyBytes,
-  inputsOf,
-  newInputs,
-  opener,
-  pathOf,
-  sealer,
-  type Bytes,
-  type CiphertextFormat,
-} from './encryption.js';
+import type { Bytes, CiphertextFormat } from './encryption.js';
 import { pinOf, type Environment } from './environment.js';
 import { ErasableKeys } from './erasable.js';
-import { InvalidCiphertext, NovaKmsError, UnexpectedKey } from './errors.js';
+import { NovaKmsError, UnexpectedKey } from './errors.js';
 import { checksummed, fromHex, prefixed, readAddress, type Hex } from './ethereum.js';
 import { readGeneration } from './generations.js';
 import { readText } from './json.js';
 import { jwtSigner, type JwtSigner } from './jwt.js';
 import { CAPSULE_URL } from './keys.js';
-import { LatestKeys, type Fetch } from './latest.js';
+import { LatestKeys } from './latest.js';
 import { keyIterator, MAX_PAGE_SIZE, type KeyIterator, type ListOptions } from './listing.js';
+import { MessageCipher, toDecrypt, toEncrypt } from './messages.js';
 import {
   op,
   type Content,
@@ -39,6 +30,7 @@ import {
 import { checkOptions, milliseconds } from './options.js';
 import { asPolicy, type PolicyLike } from './policy.js';
 import { PROBE_PATH, type Way } from './request.js';
+import { mapRows, only, type Row, type RowResults } from './rows.js';
 import { ADMINS, awaitSecret, openSecret, secretKey } from './secrets.js';
 import {
   capsuleWay,
@@ -98,6 +90,18 @@ export interface DecryptOptions extends Omit<EncryptOptions, 'generation' | 'for
   minGeneration?: number;
 }
 
+/** The options of `encryptMany` and `decryptMany`. The time limit applies to each 1,000 rows. */
+export interface RowsOptions<ReturnErrors extends boolean = false> extends CallOptions {
+  /** The policy of all rows. */
+  policy?: PolicyLike;
+  /**
+   * Whether a bad row's error takes its place in the list. Such an error is `InvalidCiphertext`,
+   * `KeyErased`, `KeyMissing`, or `Refused` if the cluster lacks the row's generation. Any other
+   * failure, such as an outage, always rejects the call.
+   */
+  returnErrors?: ReturnErrors;
+}
+
 export interface SecretOptions extends CallOptions {
   /** How long to keep asking until the secret is set. */
   waitMs?: number;
@@ -142,7 +146,7 @@ export class NovaKms {
     this.#way = way;
     this.#timeoutMs = milliseconds('timeoutMs', timeoutMs);
     this.#batches = new Batches(way);
-    this.#erasable = new ErasableKeys(way, this.#batches);
+    this.#erasable = new ErasableKeys(way);
   }
 
   /** Returns the client that the `NOVA_KMS_CLIENT_*` variables describe. */
@@ -178,26 +182,26 @@ export class NovaKms {
   /** Asks a node for the latest generation, which is the number of rotations so far. */
   async latestGeneration(options?: CallOptions): Promise<number> {
     checkOptions(options);
-    return (await this.#latest.derive(PROBE_PATH, undefined, this.#fetcher(options))).generation;
+    const deadline = this.#deadline(options);
+    const probe = async (generation: number) => {
+      const request = op.derive(PROBE_PATH, { generation }).request();
+      return [{ generation, response: (await this.#way.ask(request, deadline)) ?? {} }];
+    };
+    return only(await this.#latest.derive(probe)).generation;
   }
 
   /**
    * Encrypts data so that any instance of this app can decrypt it, also after rotations. Text is
    * encoded as UTF-8. The plaintext stays in this process, and the ciphertext is 54 bytes longer,
-   * or 53 in format 1. The plaintext must be shorter than 2 GiB.
+   * or 53 in format 1. The plaintext must be shorter than 2 GiB. Give `Buffer.from(ciphertext)` to
+   * a database driver, because some turn a plain `Uint8Array` into text.
    */
   async encrypt(plaintext: Uint8Array | string, options: EncryptOptions = {}): Promise<Bytes> {
     checkOptions(options, 'associatedData', 'policy', 'generation', 'format', 'erasableKey');
-    const { associatedData = '', policy, generation, erasableKey } = options;
+    const { associatedData, generation, erasableKey } = options;
     const { format = erasableKey === undefined ? this.#format : 2 } = options;
-    const inputs = newInputs(format, erasableKey);
-    const seal = sealer(inputs, plaintext, copyBytes('associatedData', associatedData));
-    const fetchKey = this.#fetcher(options);
-    const found =
-      generation === undefined
-        ? await this.#latest.derive(pathOf(inputs), policy, fetchKey)
-        : { generation, ...(await fetchKey(op.derive(pathOf(inputs), { policy, generation }))) };
-    return seal(found.key, found.generation);
+    const message = toEncrypt(format, { data: plaintext, associatedData, erasableKey });
+    return only(await this.#cipher(options).encrypt(this.#latest, generation, [message]));
   }
 
   /**
@@ -207,17 +211,42 @@ export class NovaKms {
    */
   async decrypt(ciphertext: Uint8Array, options: DecryptOptions = {}): Promise<Secret> {
     checkOptions(options, 'associatedData', 'policy', 'minGeneration', 'erasableKey');
-    const { associatedData = '', policy, minGeneration = 0, erasableKey } = options;
-    const generation = ciphertextGeneration(ciphertext);
-    if (generation < readGeneration('minGeneration', minGeneration)) {
-      throw new InvalidCiphertext(
-        `the ciphertext has generation ${generation}, but at least ${minGeneration} is required`,
-      );
-    }
-    const inputs = inputsOf(ciphertext, erasableKey);
-    const open = opener(inputs, ciphertext, copyBytes('associatedData', associatedData));
-    const { key } = await this.#fetcher(options)(op.derive(pathOf(inputs), { policy, generation }));
-    return open(key);
+    const { associatedData, minGeneration = 0, erasableKey } = options;
+    const oldest = readGeneration('minGeneration', minGeneration);
+    const message = toDecrypt(oldest, { data: ciphertext, associatedData, erasableKey });
+    return only(await this.#cipher(options).decrypt([message]));
+  }
+
+  /**
+   * Encrypts rows in format 2 with few requests, and returns the ciphertexts in order. It reads each
+   * erasable key once, and rejects with the error of the first bad row, which has its `index`.
+   */
+  async encryptMany<E extends boolean = false>(
+    rows: Iterable<Uint8Array | string | Row<Uint8Array | string>>,
+    options: RowsOptions<E> & Pick<EncryptOptions, 'generation'> = {},
+  ): Promise<RowResults<Bytes, E>> {
+    checkOptions(options, 'policy', 'generation', 'returnErrors');
+    const { generation, returnErrors } = options;
+    const cipher = this.#cipher(options);
+    const check = (row: Row<Uint8Array | string>) => toEncrypt(2, row);
+    const encrypt = cipher.encrypt.bind(cipher, this.#latest, generation);
+    return mapRows(rows, check, encrypt, returnErrors);
+  }
+
+  /**
+   * Decrypts rows of any format and generation with few requests, and keeps their order. Each row
+   * gets the checks of `decrypt`. Errors are reported as by `encryptMany`.
+   */
+  async decryptMany<E extends boolean = false>(
+    rows: Iterable<Uint8Array | Row>,
+    options: RowsOptions<E> & Pick<DecryptOptions, 'minGeneration'> = {},
+  ): Promise<RowResults<Secret, E>> {
+    checkOptions(options, 'policy', 'minGeneration', 'returnErrors');
+    const { minGeneration = 0, returnErrors } = options;
+    const oldest = readGeneration('minGeneration', minGeneration);
+    const cipher = this.#cipher(options);
+    const check = (row: Row) => toDecrypt(oldest, row);
+    return mapRows(rows, check, (page) => cipher.decrypt(page), returnErrors);
   }
 
   /**
@@ -416,23 +445,19 @@ export class NovaKms {
     );
   }
 
-  #deadline(options?: CallOptions): Deadline {
+  #deadline(options?: CallOptions, session = this.#session): Deadline {
     return new Deadline(
       milliseconds('timeoutMs', options?.timeoutMs ?? this.#timeoutMs),
-      this.#session,
+      session,
       options?.signal,
     );
   }
 
-  /** Starts a call that derives a key, and reads the seed of any erasable key with it. */
-  #fetcher(options?: CallOptions & { erasableKey?: string }): Fetch {
-    const deadline = this.#deadline(options);
-    const name = options?.erasableKey;
-    return async (derive) => {
-      if (name !== undefined) return this.#erasable.derive(name, derive, deadline);
-      const response = (await this.#way.ask(derive.request(), deadline)) ?? {};
-      return { response, key: derive.result(response) };
-    };
+  /** Starts a call that has a deadline for each page of rows. `close` also ends its later pages. */
+  #cipher(options: CallOptions & { policy?: PolicyLike }): MessageCipher {
+    const session = this.#session;
+    const newDeadline = () => this.#deadline(options, session);
+    return new MessageCipher(this.#batches, this.#erasable, asPolicy(options.policy), newDeadline);
   }
 
   async #perform<T>(operation: Operation<T>, deadline: Deadline): Promise<T> {

@@ -4,12 +4,11 @@
 import {
   createCipheriv,
   createDecipheriv,
+  createHmac,
   randomBytes,
   type Cipher,
   type Decipher,
 } from 'node:crypto';
-import { hkdf } from '@noble/hashes/hkdf';
-import { sha256 } from '@noble/hashes/sha2';
 import { InvalidCiphertext } from './errors.js';
 import { MAX_GENERATION } from './generations.js';
 import { readText } from './json.js';
@@ -21,11 +20,18 @@ const MAGIC = Buffer.from('NKE');
 const FORMAT_2_INFO = 'nova-kms/encrypt/v2';
 const SALT_BYTES = 32;
 const HEADER_BYTES = { 1: 37, 2: 38 };
-const KEY_BYTES = 32;
 const NONCE_BYTES = 12;
 const TAG_BYTES = 16;
 const MAX_PLAINTEXT_BYTES = 2 ** 31 - 1;
 const CHUNK_BYTES = 1 << 16;
+const TEXT_START = 64;
+const STORE_BINARY = 'store Buffer.from(ciphertext) as binary data, and read it as a Buffer';
+/** How the magic bytes look after a driver or a serializer has turned a ciphertext into text. */
+const TEXT_FORMS = [
+  [/78, ?75, ?69,/, 'a list of numbers', 'Buffer.from(text.match(/[0-9]+/g).map(Number))'],
+  [/^([0\\]x)?4e4b45/i, 'hex', "Buffer.from(text, 'hex'), without any prefix"],
+  [/^TktF/, 'Base64', "Buffer.from(text, 'base64')"],
+] as const;
 
 /** Bytes over an `ArrayBuffer`, as `Response` and `Blob` need them. It works with any TypeScript. */
 export type Bytes = ReturnType<Uint8Array['slice']>;
@@ -82,13 +88,16 @@ function readHeader(ciphertext: Uint8Array): {
   generation: number;
   isErasable: boolean;
 } {
-  if (!(ciphertext instanceof Uint8Array)) throw new TypeError("'ciphertext' must be a Uint8Array");
+  if (!(ciphertext instanceof Uint8Array)) {
+    const given: unknown = ciphertext;
+    const advice = typeof given === 'string' ? `: ${repairAdvice(given.slice(0, TEXT_START))}` : '';
+    throw new TypeError(`'ciphertext' must be a Uint8Array${advice}`);
+  }
   const [version, generation = 0, flag = 0] = ciphertext.subarray(MAGIC.length);
   const isComplete = ciphertext.length >= HEADER_BYTES[version === 2 ? 2 : 1] + TAG_BYTES;
   if (!isComplete || !MAGIC.equals(ciphertext.subarray(0, MAGIC.length))) {
-    throw new InvalidCiphertext(
-      'the bytes are not a complete result of encrypt(); if they were stored as Base64 or hex, decode them first',
-    );
+    const advice = repairAdvice(String.fromCharCode(...ciphertext.subarray(0, TEXT_START)));
+    throw new InvalidCiphertext(`the bytes are not a complete result of encrypt(): ${advice}`);
   }
   if (version !== 1 && version !== 2) {
     throw new InvalidCiphertext(`the ciphertext has format version ${version}; upgrade the client`);
@@ -100,6 +109,12 @@ function readHeader(ciphertext: Uint8Array): {
     throw new InvalidCiphertext(`the ciphertext is damaged: it has the unknown flag ${flag}`);
   }
   return { format: version, generation, isErasable: version === 2 && flag === 1 };
+}
+
+function repairAdvice(start: string): string {
+  const found = TEXT_FORMS.find(([pattern]) => pattern.test(start));
+  if (!found) return STORE_BINARY;
+  return `the ciphertext was stored as ${found[1]}; convert that text with ${found[2]}. To avoid this, ${STORE_BINARY}`;
 }
 
 /**
@@ -190,7 +205,10 @@ function bytesOrText(name: string, value: unknown): Uint8Array | string {
 function dataKey(key: Uint8Array, inputs: KeyInputs): [key: Uint8Array, nonce: Uint8Array] {
   const { format, salt, erasableKey = '' } = inputs;
   const info = Buffer.from(format === 1 ? ROOT_KEY_PATH : FORMAT_2_INFO + erasableKey);
-  // Node's own HKDF takes at most 1,024 bytes of info, and a name can be longer.
-  const derived = hkdf(sha256, key, salt, info, KEY_BYTES + NONCE_BYTES);
-  return [derived.subarray(0, KEY_BYTES), derived.subarray(KEY_BYTES)];
+  // The first two blocks of HKDF (RFC 5869). Node's own takes at most 1,024 bytes of info, and a
+  // name can be longer. One in JavaScript is slower.
+  const extracted = createHmac('sha256', salt).update(key).digest();
+  const first = createHmac('sha256', extracted).update(info).update('\x01').digest();
+  const second = createHmac('sha256', extracted).update(first).update(info).update('\x02').digest();
+  return [first, second.subarray(0, NONCE_BYTES)];
 }

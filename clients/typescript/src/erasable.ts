@@ -1,14 +1,12 @@
 // Erasable keys: stored random seeds, without which their ciphertexts can't be decrypted.
 import { randomBytes } from 'node:crypto';
-import type { Batches } from './batches.js';
 import { Capsule, USE_NODES } from './capsule.js';
 import type { Deadline } from './deadline.js';
-import { Conflict, KeyErased, KeyMissing, NovaKmsError, Refused } from './errors.js';
-import { readText, type Json } from './json.js';
-import type { Fetched } from './latest.js';
+import { Conflict, KeyErased, KeyMissing, Refused } from './errors.js';
+import { readText } from './json.js';
 import { op, type Operation } from './operations.js';
 import type { Way } from './request.js';
-import type { Secret, Value, Written } from './values.js';
+import type { Value, Written } from './values.js';
 
 const PREFIX = 'nova-kms/erasable/';
 const LIVE = 1;
@@ -19,11 +17,9 @@ const SEED_BYTES = 32;
 /** Creates, reads and erases seeds. It caches nothing, so an erasure applies at once. */
 export class ErasableKeys {
   readonly #way: Way;
-  readonly #batches: Batches;
 
-  constructor(way: Way, batches: Batches) {
+  constructor(way: Way) {
     this.#way = way;
-    this.#batches = batches;
   }
 
   /** Stores a new seed, unless the key exists. */
@@ -43,20 +39,13 @@ export class ErasableKeys {
     }
   }
 
-  /** Returns a derivation's response, and its key followed by the seed. It sends one batch. */
-  async derive(name: string, derive: Operation<Secret>, deadline: Deadline): Promise<Fetched> {
-    const get = op.get(this.#key(name), { consistent: true });
-    const wholeResponse = { ...derive, result: (response: Json = {}) => response };
-    const results = await this.#batches.run([get, wholeResponse], deadline);
-    const error = results.find((result) => result instanceof NovaKmsError);
-    if (error) throw error;
-    const [stored, response] = results as [Value | undefined, Json];
-    const seed = seedOf(name, existing(name, stored));
-    return { response, key: Uint8Array.of(...derive.result(response), ...seed) };
+  /** Returns the read of a key. It is consistent, because a node can miss an erasure. */
+  readOperation(name: string): Operation<Value | undefined> {
+    return op.get(this.#key(name), { consistent: true });
   }
 
   async #read(name: string, deadline: Deadline): Promise<Value> {
-    const get = op.get(this.#key(name), { consistent: true });
+    const get = this.readOperation(name);
     return existing(name, get.result(await this.#way.ask(get.request(), deadline)));
   }
 
@@ -72,14 +61,18 @@ export class ErasableKeys {
   }
 
   #key(name: string): string {
-    if (readText('erasableKey', name) === '') {
-      throw new TypeError("an erasable key's name must not be empty");
-    }
+    readName(name);
     if (this.#way instanceof Capsule) {
       throw new Refused(`the Capsule runtime has no erasable keys. ${USE_NODES}`, 'unsupported');
     }
     return PREFIX + name;
   }
+}
+
+/** Returns an argument that must be the name of an erasable key. */
+export function readName(name: string): string {
+  if (readText('erasableKey', name) !== '') return name;
+  throw new TypeError("an erasable key's name must not be empty");
 }
 
 function existing(name: string, stored: Value | undefined): Value {
@@ -89,7 +82,9 @@ function existing(name: string, stored: Value | undefined): Value {
   );
 }
 
-function seedOf(name: string, stored: Uint8Array): Uint8Array {
+/** Returns the seed in a key's stored value, or throws `KeyErased` or `KeyMissing`. */
+export function seedOf(name: string, value: Value | undefined): Uint8Array {
+  const stored = existing(name, value);
   if (ERASED.equals(stored)) {
     throw new KeyErased(`the erasable key '${name}' was erased; new data needs another name`);
   }

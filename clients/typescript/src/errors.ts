@@ -6,6 +6,9 @@ export class NovaKmsError extends Error {
     brand(this, 'NovaKmsError');
   }
 
+  /** The position of the row that `encryptMany` or `decryptMany` refused, if a row is at fault. */
+  declare readonly index?: number;
+
   constructor(message: string) {
     super(message);
     this.name = new.target.name;

@@ -9,6 +9,7 @@ export {
   type DecryptOptions,
   type EncryptOptions,
   type NodesOptions,
+  type RowsOptions,
   type SecretOptions,
 } from './client.js';
 export type { Deadline } from './deadline.js';
@@ -26,6 +27,7 @@ export { Policy, type PolicyLike } from './policy.js';
 export { verifyKeyProof, type VerifiedKey, type VerifyOptions } from './proofs.js';
 export { eip1193Provider, type Eip1193Provider } from './provider.js';
 export { Registry, type ClusterState, type RegistryOptions } from './registry.js';
+export type { Row, RowResults } from './rows.js';
 export { ProviderRpcError, type Rpc } from './rpc.js';
 export type { SweepOptions, Swept } from './sweep.js';
 export type { TypedData } from './typed-data.js';

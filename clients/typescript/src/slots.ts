@@ -71,16 +71,17 @@ export class Slots {
   }
 }
 
-/** Maps `items` with at most eight jobs at once, and returns the results in order. */
+/** Maps `items` with at most `atOnce` jobs at once, and returns the results in order. */
 export async function mapLimited<T, R>(
   items: readonly T[],
   job: (item: T) => Promise<R>,
+  atOnce = MAX_IN_FLIGHT,
 ): Promise<R[]> {
   const results: R[] = [];
   const todo = items.entries();
   const work = async () => {
     for (const [position, item] of todo) results[position] = await job(item);
   };
-  await Promise.all(Array.from({ length: MAX_IN_FLIGHT }, work));
+  await Promise.all(Array.from({ length: atOnce }, work));
   return results;
 }

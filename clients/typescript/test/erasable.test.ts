@@ -1,9 +1,10 @@
-// Ciphertext format 2 and erasable keys in the fake. The conformance kit plays them with real nodes.
+// Ciphertext format 2, erasable keys and rows in the fake. The conformance kit adds real nodes.
 import assert from 'node:assert/strict';
 import crypto from 'node:crypto';
 import { syncBuiltinESMExports } from 'node:module';
 import { test } from 'node:test';
-import { InvalidCiphertext, KeyErased, KeyMissing, NovaKms, Undecided } from 'nova-kms';
+import { runInNewContext } from 'node:vm';
+import { InvalidCiphertext, KeyErased, KeyMissing, NovaKms, Refused, Undecided } from 'nova-kms';
 import { FakeKms } from 'nova-kms/testing';
 import { vectors } from './programs.js';
 
@@ -72,5 +73,54 @@ test('a wrong format or name is a TypeError', async () => {
   const names = ['', null, 17, '\ud800'].map((erasableKey) => ({ erasableKey }));
   for (const options of [{ format: '2' }, { format: 1, erasableKey: 'k' }, ...names]) {
     await assert.rejects(new FakeKms().encrypt('', options as object), TypeError);
+  }
+});
+
+test('a failure of the cluster is never the result of a row', async () => {
+  const kms = new FakeKms();
+  await kms.createErasableKey('k');
+  for (const erasableKey of [undefined, 'k']) {
+    const rows = [{ data: await kms.encrypt('', { erasableKey }), erasableKey }];
+    for (const error of [new Undecided('?'), new Refused('?', 'forbidden')]) {
+      for (const method of ['encryptMany', 'decryptMany'] as const) {
+        kms.failNext({ error });
+        await assert.rejects(kms[method](rows, { returnErrors: true }), error);
+      }
+    }
+  }
+});
+
+test('generations and the policy apply to every row', async () => {
+  const [kms, policy] = [new FakeKms(), { policy: 1, callers: { min_version: 1 } }];
+  const rows = [await kms.encrypt('0', { policy })];
+  const minGeneration = kms.rotate();
+  rows.push(...(await kms.encryptMany(['1'], { policy })), await kms.encrypt('1', { policy }));
+  rows.push(...(await kms.encryptMany(['0'], { policy, generation: 0 })));
+  const opened = await kms.decryptMany(rows, { policy });
+  assert.equal(opened.map((row) => row.text()).join(), '0,1,1,0');
+  await assert.rejects(kms.decryptMany(rows.slice(1), { policy, minGeneration }), { index: 2 });
+  await assert.rejects(kms.decryptMany(rows), InvalidCiphertext);
+  await assert.rejects(kms.encryptMany([''], { generation: 2, returnErrors: true }), Refused);
+});
+
+test('a wrong row or a misplaced erasable key is a TypeError', async () => {
+  const kms = new FakeKms();
+  for (const row of [null, { data: '', erasable_key: 'k' }, { data: '', erasableKey: null }]) {
+    await assert.rejects(kms.encryptMany(['', row as never]), /TypeError: row 1: /);
+  }
+  await assert.rejects(kms.encryptMany([''], { erasableKey: 'k' } as never), TypeError);
+  await assert.rejects(kms.encryptMany('text'), TypeError);
+});
+
+test('the advice repairs a ciphertext that became text', async () => {
+  const kms = new FakeKms();
+  const sealed = Buffer.from(await kms.encrypt('data!'));
+  const encoded = (['hex', 'base64', 'base64url'] as const).map((name) => sealed.toString(name));
+  for (const text of [sealed.join(), JSON.stringify(sealed), ...encoded]) {
+    for (const stored of [Buffer.from(text), text as never]) {
+      const error = String(await kms.decrypt(stored).catch(String));
+      const [, repair = ''] = /that text with (.*?\))[.,] /.exec(error) ?? [];
+      assert.deepEqual(runInNewContext(repair, { Buffer, text }), sealed);
+    }
   }
 });

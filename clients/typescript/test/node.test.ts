@@ -12,6 +12,7 @@ import { generations } from './generations.js';
 import { libraries } from './libraries.js';
 import { installedPackage } from './package.js';
 import { providers } from './providers.js';
+import { rows } from './rows.js';
 import { sending } from './sending.js';
 import { startAnvil, startDev, type Dev } from './programs.js';
 
@@ -52,6 +53,7 @@ test('with a real node and anvil', async (t) => {
 
   for (const [name, kms] of Object.entries({ fake: new FakeKms(), node: real })) {
     await t.test(`the ${name} keeps the contract`, (t) => contract(t, kms));
+    await t.test(`the ${name} encrypts rows`, (t) => rows(t, kms));
     await t.test(`the ${name} works with viem and ethers`, (t) => libraries(t, kms, anvil, name));
   }
 
@@ -100,6 +102,19 @@ test('with a real node and anvil', async (t) => {
     assert.deepEqual(retry?.once, { ...first?.once, retry: true });
     assert.equal(plain?.id, undefined);
     assert.notEqual(plain?.once?.id, first?.once?.id);
+  });
+
+  await t.test('pages of rows use batches and read a seed once', async (t) => {
+    const { kms, seen } = await behindProxy(t, dev, () => false);
+    const toRow = <T>(data: T) => ({ data, erasableKey: 'pages' });
+    const texts = Array.from({ length: 1002 }, (_, i) => String(i));
+    await real.createErasableKey('pages');
+    const sealed = await kms.encryptMany(texts.map(toRow));
+    assert.equal(seen.bodies.length, 12);
+    assert.equal(JSON.stringify(seen.bodies).match(/"consistent":true/g)?.length, 1);
+    assert.equal(new Set(sealed.map((row) => row.subarray(6, 38).join())).size, 1002);
+    const opened = await real.decryptMany(sealed.map(toRow));
+    assert.equal(opened.map((row) => row.text()).join(), texts.join());
   });
 
   await t.test('a burst has at most eight requests in flight and loses no call', async (t) => {

@@ -1,0 +1,154 @@
+// Encrypts or decrypts the messages of one call, whose keys it fetches in batches.
+import { concatBytes } from '@noble/hashes/utils';
+import { UNKNOWN_GENERATION } from './answer.js';
+import type { Batches } from './batches.js';
+import type { Deadline } from './deadline.js';
+import {
+  ciphertextGeneration,
+  copyBytes,
+  inputsOf,
+  newInputs,
+  opener,
+  pathOf,
+  sealer,
+  type Bytes,
+} from './encryption.js';
+import { readName, seedOf, type ErasableKeys } from './erasable.js';
+import { InvalidCiphertext, NovaKmsError, Refused } from './errors.js';
+import type { Json } from './json.js';
+import type { LatestKeys } from './latest.js';
+import { op, type Operation } from './operations.js';
+import type { Policy } from './policy.js';
+import { only, type Row } from './rows.js';
+import type { Secret, Value } from './values.js';
+
+// The node works on one batch while the client works on another. Other calls keep half of the slots.
+const BATCHES_AT_ONCE = 4;
+
+/** A row that was checked and copied, and needs only its key. */
+export interface Message<T> {
+  path: string;
+  generation: number;
+  erasableKey?: string;
+  apply: (key: Uint8Array, generation: number) => T;
+}
+
+interface Derived {
+  response: Json;
+  key: Uint8Array;
+}
+
+/** Checks a plaintext's arguments, and gives it a new salt. */
+export function toEncrypt(format: unknown, row: Row<Uint8Array | string>): Message<Bytes> {
+  const { data, associatedData = '', erasableKey } = row;
+  const inputs = newInputs(format, erasableKey);
+  if (erasableKey !== undefined) readName(erasableKey);
+  const apply = sealer(inputs, data, copyBytes('associatedData', associatedData));
+  return { path: pathOf(inputs), generation: 0, erasableKey, apply };
+}
+
+/** Checks a ciphertext's arguments. An unacceptable header is a result, and is not thrown. */
+export function toDecrypt(minGeneration: number, row: Row): Message<Secret> | NovaKmsError {
+  const { data, associatedData = '', erasableKey } = row;
+  return orError(() => {
+    const generation = ciphertextGeneration(data);
+    if (generation < minGeneration) {
+      throw new InvalidCiphertext(
+        `the ciphertext has generation ${generation}, but at least ${minGeneration} is required`,
+      );
+    }
+    const inputs = inputsOf(data, erasableKey);
+    if (erasableKey !== undefined) readName(erasableKey);
+    const apply = opener(inputs, data, copyBytes('associatedData', associatedData));
+    return { path: pathOf(inputs), generation, erasableKey, apply };
+  });
+}
+
+/**
+ * Serves one call, during which it reads each erasable key once. Its methods return the errors that
+ * belong to one message, and reject with all others.
+ */
+export class MessageCipher {
+  readonly #stored = new Map<string, Value | undefined>();
+
+  constructor(
+    private readonly batches: Batches,
+    private readonly erasable: ErasableKeys,
+    private readonly policy: Policy | undefined,
+    private readonly newDeadline: () => Deadline,
+  ) {}
+
+  /** Encrypts in the `chosen` generation, or else in the latest one. */
+  async encrypt(
+    latest: LatestKeys,
+    chosen: number | undefined,
+    messages: Message<Bytes>[],
+  ): Promise<(Bytes | NovaKmsError)[]> {
+    const deadline = this.newDeadline();
+    const fetchKeys = async (generation: number) => {
+      const page = messages.map((message) => ({ ...message, generation }));
+      const keyOf = await this.#fetch(page, deadline);
+      return page.map((message) => ({ message, ...only([keyOf(message)]) }));
+    };
+    const found = await (chosen === undefined ? latest.derive(fetchKeys) : fetchKeys(chosen));
+    return found.map(({ message, key }) => this.#apply(message, key));
+  }
+
+  /** Decrypts each message with the format and the generation that it names. */
+  async decrypt(messages: (Message<Secret> | NovaKmsError)[]): Promise<(Secret | NovaKmsError)[]> {
+    const valid = messages.filter((message) => 'apply' in message);
+    const keyOf = await this.#fetch(valid, this.newDeadline());
+    return messages.map((message) => {
+      if (!('apply' in message)) return message;
+      const derived = keyOf(message);
+      if ('key' in derived) return this.#apply(message, derived.key);
+      if (!(derived instanceof Refused && derived.code === UNKNOWN_GENERATION)) throw derived;
+      return new Refused(
+        `the ciphertext names generation ${message.generation}, which the cluster does not have; it is damaged, or belongs to another cluster (${derived.message})`,
+        UNKNOWN_GENERATION,
+      );
+    });
+  }
+
+  #apply<T>({ apply, generation, erasableKey }: Message<T>, key: Uint8Array): T | NovaKmsError {
+    return orError(() => {
+      if (erasableKey === undefined) return apply(key, generation);
+      const seed = seedOf(erasableKey, this.#stored.get(erasableKey));
+      return apply(concatBytes(key, seed), generation);
+    });
+  }
+
+  /** Reads the new erasable keys, and returns a look-up of each message's derived key. */
+  async #fetch(
+    messages: Message<unknown>[],
+    deadline: Deadline,
+  ): Promise<(message: Message<unknown>) => Derived | NovaKmsError> {
+    const named = new Set(messages.flatMap(({ erasableKey }) => erasableKey ?? []));
+    const names = [...named].filter((name) => !this.#stored.has(name));
+    const reads = names.map((name) => this.erasable.readOperation(name));
+    const derivations = new Map(messages.map((m) => [idOf(m), this.#derivation(m)]));
+    const operations = [...reads, ...derivations.values()];
+    const results = await this.batches.run(operations, deadline, BATCHES_AT_ONCE);
+    names.forEach((name, i) => this.#stored.set(name, only([results[i] as Value | undefined])));
+    const keys = new Map([...derivations.keys()].map((id, i) => [id, results[names.length + i]]));
+    return (message) => keys.get(idOf(message)) as Derived | NovaKmsError;
+  }
+
+  #derivation({ path, generation }: Message<unknown>): Operation<Derived> {
+    const derive = op.derive(path, { policy: this.policy, generation });
+    return { ...derive, result: (response = {}) => ({ response, key: derive.result(response) }) };
+  }
+}
+
+function idOf({ path, generation }: Message<unknown>): string {
+  return `${generation} ${path}`;
+}
+
+function orError<T>(work: () => T): T | NovaKmsError {
+  try {
+    return work();
+  } catch (error) {
+    if (error instanceof NovaKmsError) return error;
+    throw error;
+  }
+}
