@@ -1,10 +1,11 @@
 package io.novakms.client;
 
 import io.novakms.client.NovaKmsException.InvalidCiphertext;
+import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.util.Arrays;
 import java.util.Optional;
-import java.util.function.Function;
+import java.util.regex.Pattern;
 import javax.crypto.AEADBadTagException;
 import javax.crypto.Cipher;
 import javax.crypto.spec.GCMParameterSpec;
@@ -26,6 +27,9 @@ final class Ciphertexts {
   private static final int FLAG_AT = 5;
   private static final int NONCE_BYTES = 12;
   private static final int TAG_BYTES = 16;
+  private static final int TEXT_START = 64;
+  private static final Pattern AS_LIST = Pattern.compile("78, ?75, ?69,");
+  private static final Pattern AS_HEX = Pattern.compile("(?i)^([0\\\\]x)?4e4b45");
 
   /** The ciphertext must fit into the longest array that every JVM allows. */
   private static final int MAX_CIPHERTEXT_BYTES = Integer.MAX_VALUE - 8;
@@ -67,32 +71,14 @@ final class Ciphertexts {
       byte[] associatedData,
       Optional<Policy> policy,
       int minGeneration) {
-    return decrypt(
-        derivation -> derivation.callOn(kms),
-        Optional.empty(),
-        ciphertext,
-        associatedData,
-        policy,
-        minGeneration);
+    KeyInputs inputs = inputs(ciphertext, Optional.empty(), minGeneration);
+    byte[] key = inputs.derivation(policy).inGeneration(generation(ciphertext)).callOn(kms);
+    return decrypt(key, inputs, ciphertext, associatedData);
   }
 
-  /** Decrypts with the key that {@code keys} returns for the derivation that the header names. */
-  static byte[] decrypt(
-      Function<Operation<byte[]>, byte[]> keys,
-      Optional<String> erasableKey,
-      byte[] ciphertext,
-      byte[] associatedData,
-      Optional<Policy> policy,
-      int minGeneration) {
-    Generations.checked(minGeneration);
-    int generation = generation(ciphertext);
-    if (generation < minGeneration) {
-      throw new InvalidCiphertext(
-          "the ciphertext is of generation " + generation + ", below the minimum " + minGeneration);
-    }
-    KeyInputs inputs = inputs(ciphertext, erasableKey);
+  /** Decrypts a ciphertext that {@link #inputs} has accepted, and wipes {@code key}. */
+  static byte[] decrypt(byte[] key, KeyInputs inputs, byte[] ciphertext, byte[] associatedData) {
     byte[] header = Arrays.copyOf(ciphertext, headerBytes(inputs.format()));
-    byte[] key = keys.apply(inputs.derivation(policy).inGeneration(generation));
     try {
       return cipher(Cipher.DECRYPT_MODE, key, inputs, header, associatedData)
           .doFinal(ciphertext, header.length, ciphertext.length - header.length);
@@ -111,8 +97,7 @@ final class Ciphertexts {
         || ciphertext.length < headerBytes(ciphertext[VERSION_AT]) + TAG_BYTES
         || !Arrays.equals(ciphertext, 0, MAGIC.length, MAGIC, 0, MAGIC.length)) {
       throw new InvalidCiphertext(
-          "the data is not a complete result of encrypt; if it was stored as Base64 or hex, decode"
-              + " it first");
+          "the data is not a complete result of encrypt: " + repairAdvice(ciphertext));
     }
     if (ciphertext[VERSION_AT] != 1 && ciphertext[VERSION_AT] != 2) {
       throw new InvalidCiphertext(
@@ -131,8 +116,29 @@ final class Ciphertexts {
     return generation;
   }
 
-  /** Reads a checked header, which must agree on whether there is an erasable key. */
-  private static KeyInputs inputs(byte[] ciphertext, Optional<String> erasableKey) {
+  /** Recognizes the magic bytes of a ciphertext that a driver or a serializer turned into text. */
+  private static String repairAdvice(byte[] data) {
+    String start = new String(Arrays.copyOf(data, TEXT_START), StandardCharsets.ISO_8859_1);
+    if (AS_LIST.matcher(start).find()) {
+      return "the ciphertext was stored as a list of numbers; convert each number to one byte";
+    }
+    if (AS_HEX.matcher(start).find()) {
+      return "the ciphertext was stored as hex; convert that text with"
+          + " HexFormat.of().parseHex(text), without any prefix";
+    }
+    return start.startsWith("TktF")
+        ? "the ciphertext was stored as Base64; convert that text with java.util.Base64"
+        : "store ciphertexts as binary data";
+  }
+
+  /** Checks and reads a header, which must agree on whether there is an erasable key. */
+  static KeyInputs inputs(byte[] ciphertext, Optional<String> erasableKey, int minGeneration) {
+    Generations.checked(minGeneration);
+    int generation = generation(ciphertext);
+    if (generation < minGeneration) {
+      throw new InvalidCiphertext(
+          "the ciphertext is of generation " + generation + ", below the minimum " + minGeneration);
+    }
     boolean isErasable = flag(ciphertext) == 1;
     if (isErasable != erasableKey.isPresent()) {
       throw new InvalidCiphertext(

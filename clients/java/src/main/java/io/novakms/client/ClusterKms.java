@@ -2,7 +2,6 @@ package io.novakms.client;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.novakms.client.LatestKeys.Fetched;
 import io.novakms.client.Requests.Outcome;
 import io.novakms.client.Requests.Request;
 import java.time.Duration;
@@ -10,7 +9,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
-import java.util.function.IntFunction;
 
 /** Turns calls into the protocol's requests. */
 sealed class ClusterKms implements NovaKms permits FakeKms {
@@ -31,7 +29,7 @@ sealed class ClusterKms implements NovaKms permits FakeKms {
     this.cluster = cluster;
     this.batches = new Batches(cluster);
     this.latest = new LatestKeys();
-    this.erasable = new ErasableKeys(cluster, batches);
+    this.erasable = new ErasableKeys(cluster);
     this.deadline = Deadline.positive(deadline);
     this.generation = OptionalInt.empty();
     this.format = format;
@@ -92,9 +90,9 @@ sealed class ClusterKms implements NovaKms permits FakeKms {
   public int latestGeneration() {
     Operation<byte[]> probe = Operation.derive("nova-kms/version");
     Deadline end = Deadline.in(deadline);
-    return latest
-        .derive(number -> fetch(probe.inGeneration(number), Optional.empty(), end))
-        .generation();
+    Outcome response =
+        latest.derive(number -> cluster.ask(probe.newRequest(number), end), List::of);
+    return Generations.latest(Responses.found(response));
   }
 
   @Override
@@ -108,50 +106,49 @@ sealed class ClusterKms implements NovaKms permits FakeKms {
   }
 
   private byte[] encrypt(byte[] plaintext, byte[] associatedData, Optional<Policy> policy) {
-    KeyInputs inputs = KeyInputs.random(format, erasableKey);
-    Deadline end = Deadline.in(deadline);
-    IntFunction<Fetched> keys =
-        number -> fetch(inputs.derivation(policy).inGeneration(number), erasableKey, end);
-    LatestKeys.Key key =
-        generation.isPresent()
-            ? new LatestKeys.Key(keys.apply(generation.getAsInt()).key(), generation.getAsInt())
-            : latest.derive(keys);
-    return Ciphertexts.encrypt(key.bytes(), key.generation(), inputs, plaintext, associatedData);
+    List<Row> row = List.of(Row.of(plaintext, associatedData));
+    return cipher(policy).encrypt(row, format, generation, latest).get(0).get();
   }
 
   @Override
   public byte[] decrypt(byte[] ciphertext, byte[] associatedData, int minGeneration) {
-    return Ciphertexts.decrypt(
-        this::decryptionKey,
-        erasableKey,
-        ciphertext,
-        associatedData,
-        Optional.empty(),
-        minGeneration);
+    List<Row> row = List.of(Row.of(ciphertext, associatedData));
+    return cipher(Optional.empty()).decrypt(row, minGeneration).get(0).get();
   }
 
   @Override
   public byte[] decrypt(
       byte[] ciphertext, byte[] associatedData, Policy policy, int minGeneration) {
-    return Ciphertexts.decrypt(
-        this::decryptionKey,
-        erasableKey,
-        ciphertext,
-        associatedData,
-        Optional.of(policy),
-        minGeneration);
+    List<Row> row = List.of(Row.of(ciphertext, associatedData));
+    return cipher(Optional.of(policy)).decrypt(row, minGeneration).get(0).get();
   }
 
-  private byte[] decryptionKey(Operation<byte[]> derivation) {
-    return fetch(derivation, erasableKey, Deadline.in(deadline)).key();
+  @Override
+  public RowResults encryptMany(List<Row> rows) {
+    MessageCipher cipher = cipher(Optional.empty());
+    return RowResults.byPage(rows, page -> cipher.encrypt(page, 2, generation, latest));
   }
 
-  private Fetched fetch(Operation<byte[]> derivation, Optional<String> seedName, Deadline end) {
-    if (seedName.isPresent()) {
-      return erasable.derive(seedName.get(), derivation, end);
-    }
-    Outcome response = cluster.ask(derivation.newRequest(0), end);
-    return new Fetched(response, derivation.read(response));
+  @Override
+  public RowResults encryptMany(List<Row> rows, Policy policy) {
+    MessageCipher cipher = cipher(Optional.of(policy));
+    return RowResults.byPage(rows, page -> cipher.encrypt(page, 2, generation, latest));
+  }
+
+  @Override
+  public RowResults decryptMany(List<Row> rows, int minGeneration) {
+    MessageCipher cipher = cipher(Optional.empty());
+    return RowResults.byPage(rows, page -> cipher.decrypt(page, minGeneration));
+  }
+
+  @Override
+  public RowResults decryptMany(List<Row> rows, Policy policy, int minGeneration) {
+    MessageCipher cipher = cipher(Optional.of(policy));
+    return RowResults.byPage(rows, page -> cipher.decrypt(page, minGeneration));
+  }
+
+  private MessageCipher cipher(Optional<Policy> policy) {
+    return new MessageCipher(batches, policy, erasableKey, deadline);
   }
 
   @Override

@@ -1,14 +1,11 @@
 package io.novakms.client;
 
-import io.novakms.client.LatestKeys.Fetched;
 import io.novakms.client.NovaKmsException.Conflict;
 import io.novakms.client.NovaKmsException.KeyErased;
 import io.novakms.client.NovaKmsException.KeyMissing;
-import io.novakms.client.Requests.Outcome;
 import java.nio.charset.StandardCharsets;
 import java.security.SecureRandom;
 import java.util.Arrays;
-import java.util.List;
 import java.util.Optional;
 
 /**
@@ -26,11 +23,9 @@ final class ErasableKeys {
   private static final SecureRandom RANDOM = new SecureRandom();
 
   private final Requests cluster;
-  private final Batches batches;
 
-  ErasableKeys(Requests cluster, Batches batches) {
+  ErasableKeys(Requests cluster) {
     this.cluster = cluster;
-    this.batches = batches;
   }
 
   /** Returns {@code name} after checking that it is not empty and has a UTF-8 form. */
@@ -48,7 +43,7 @@ final class ErasableKeys {
     RANDOM.nextBytes(value);
     value[0] = LIVE;
     if (!write(name, value, Write.ifAbsent(), deadline)) {
-      seed(name, read(name, deadline));
+      seed(name, run(readOperation(name), deadline));
     }
   }
 
@@ -60,19 +55,13 @@ final class ErasableKeys {
     }
   }
 
-  /** Returns a derivation's response, and its key followed by the seed. It sends one batch. */
-  Fetched derive(String name, Operation<byte[]> derivation, Deadline deadline) {
-    Operation<Optional<Value>> get = Operation.getConsistent(PREFIX + name);
-    Operation<Outcome> unread = derivation.unread();
-    Results results = batches.run(List.of(get, unread), 0, deadline);
-    Optional<Value> stored = results.get(get);
-    Outcome response = results.get(unread);
-    byte[] seed = seed(name, stored.orElseThrow(() -> missing(name)));
-    return new Fetched(response, TeeKeys.concat(derivation.read(response), seed));
+  /** Returns the read of a key. It is consistent, because a node can miss an erasure. */
+  static Operation<Optional<Value>> readOperation(String name) {
+    return Operation.getConsistent(PREFIX + name);
   }
 
   private Value read(String name, Deadline deadline) {
-    return run(Operation.getConsistent(PREFIX + name), deadline).orElseThrow(() -> missing(name));
+    return run(readOperation(name), deadline).orElseThrow(() -> missing(name));
   }
 
   /** Returns whether the write's condition held. */
@@ -89,7 +78,9 @@ final class ErasableKeys {
     return operation.read(cluster.ask(operation.newRequest(0), deadline));
   }
 
-  private static byte[] seed(String name, Value stored) {
+  /** Returns the seed in a key's stored value, or throws if the key is erased or missing. */
+  static byte[] seed(String name, Optional<Value> value) {
+    Value stored = value.orElseThrow(() -> missing(name));
     if (isErased(stored)) {
       throw new KeyErased(
           "the erasable key '" + name + "' was erased; new data needs another name");

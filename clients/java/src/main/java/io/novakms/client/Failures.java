@@ -176,7 +176,9 @@ final class Failures {
         latest.entrySet().stream()
             .map(entry -> entry.getKey() + ": " + entry.getValue().getMessage())
             .collect(Collectors.joining("; "));
-    NodeException cause = all.stream().reduce((first, last) -> last).orElse(null);
+    // An unknown generation is the cause only if every node has proven it.
+    NodeException cause =
+        all.stream().reduce((kept, next) -> Generations.isUnknown(next) ? kept : next).orElse(null);
     boolean isUndecided =
         !withoutValue.isEmpty()
             || (isConditional && doubtful)

@@ -3,6 +3,7 @@ package io.novakms.client;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.math.BigInteger;
+import java.time.Duration;
 import java.util.Base64;
 import java.util.Optional;
 import java.util.function.Function;
@@ -24,7 +25,7 @@ final class FakeKeyRoutes {
       throw new NovaKmsException.Refused(
           "the fake says 400 unknown_generation: 'generation' must be at most "
               + latest.generation(),
-          null);
+          NodeException.proven(400, Json.object().put("code", Generations.UNKNOWN), Duration.ZERO));
     }
     this.latest = latest;
     this.keys = latest.inGeneration(generation);

@@ -34,6 +34,11 @@ final class Generations {
         request.isHonoured().and(response -> read(response, "generation") == generation));
   }
 
+  /** Returns whether a node has sealed that it does not have the requested generation. */
+  static boolean isUnknown(NodeException refusal) {
+    return refusal.isProven() && refusal.code().equals(UNKNOWN);
+  }
+
   /** Returns the latest generation that a verified response names. */
   static int latest(JsonNode response) {
     int latest = read(response, "latest_generation");

@@ -1,7 +1,9 @@
 package io.novakms.client;
 
 import io.novakms.client.Requests.Outcome;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
 import java.util.function.IntFunction;
 
 /**
@@ -11,20 +13,17 @@ import java.util.function.IntFunction;
 final class LatestKeys {
   private final AtomicInteger highestSeen = new AtomicInteger();
 
-  /** A derived key and its generation. */
-  record Key(byte[] bytes, int generation) {}
-
-  /** A derivation's response and its key. */
-  record Fetched(Outcome response, byte[] key) {}
-
-  /** Takes one request, and one more if the response names a newer generation. */
-  Key derive(IntFunction<Fetched> ofGeneration) {
+  /** Fetches once, and once more if one of the responses names a newer generation. */
+  <T> T derive(IntFunction<T> ofGeneration, Function<T, List<Outcome>> responses) {
     while (true) {
       int generation = highestSeen.get();
-      Fetched fetched = ofGeneration.apply(generation);
-      int latest = Generations.latest(Responses.found(fetched.response()));
+      T fetched = ofGeneration.apply(generation);
+      int latest = generation;
+      for (Outcome response : responses.apply(fetched)) {
+        latest = Math.max(latest, Generations.latest(Responses.found(response)));
+      }
       if (latest == generation) {
-        return new Key(fetched.key(), generation);
+        return fetched;
       }
       highestSeen.accumulateAndGet(latest, Math::max);
     }

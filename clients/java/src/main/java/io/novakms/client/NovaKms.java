@@ -208,6 +208,46 @@ public interface NovaKms {
   }
 
   /**
+   * Encrypts rows in format 2 with few requests, and reads each erasable key once. The deadline
+   * applies to each 1,000 rows. In Capsule mode, each row is a call with its own deadline.
+   *
+   * @throws NovaKmsException for a failure that does not belong to one row, such as an outage
+   */
+  default RowResults encryptMany(List<Row> rows) {
+    return RowResults.oneByOne(
+        rows, row -> row.clientOf(inFormat(2)).encrypt(row.data(), row.associatedData()));
+  }
+
+  /** Encrypts rows for the versions of the app that {@code policy} allows. */
+  default RowResults encryptMany(List<Row> rows, Policy policy) {
+    throw unsupported("policies");
+  }
+
+  /**
+   * Decrypts rows of any format and generation. Each row gets the checks of {@code decrypt}. The
+   * requests, the deadline and the failures are those of {@link #encryptMany(List)}.
+   */
+  default RowResults decryptMany(List<Row> rows) {
+    return decryptMany(rows, 0);
+  }
+
+  /** Decrypts rows of {@code minGeneration} or later. */
+  default RowResults decryptMany(List<Row> rows, int minGeneration) {
+    return RowResults.oneByOne(
+        rows, row -> row.clientOf(this).decrypt(row.data(), row.associatedData(), minGeneration));
+  }
+
+  /** Decrypts rows that were encrypted with {@code policy}. */
+  default RowResults decryptMany(List<Row> rows, Policy policy) {
+    return decryptMany(rows, policy, 0);
+  }
+
+  /** Decrypts rows of {@code minGeneration} or later that were encrypted with {@code policy}. */
+  default RowResults decryptMany(List<Row> rows, Policy policy, int minGeneration) {
+    throw unsupported("policies");
+  }
+
+  /**
    * Returns the generation that a ciphertext records, without a request. Only a successful {@code
    * decrypt} authenticates it.
    *

@@ -32,14 +32,17 @@ class CiphertextsTest {
   @ParameterizedTest
   @MethodSource("valid")
   void encryptsToTheKnownBytes(JsonNode known) {
+    byte[] key = bytes(known, "root_key");
+
     assertThat(
             Ciphertexts.encrypt(
-                bytes(known, "root_key"),
+                key,
                 known.get("generation").intValue(),
                 new KeyInputs(1, bytes(known, "salt"), Optional.empty()),
                 bytes(known, "plaintext"),
                 bytes(known, "associated_data")))
         .isEqualTo(bytes(known, "ciphertext"));
+    assertThat(key).as("the wiped key").containsOnly(0);
   }
 
   @ParameterizedTest

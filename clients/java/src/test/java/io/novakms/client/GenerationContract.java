@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.novakms.client.NovaKmsException.InvalidCiphertext;
+import io.novakms.client.NovaKmsException.KeyErased;
+import io.novakms.client.NovaKmsException.KeyMissing;
 import io.novakms.client.NovaKmsException.PolicyDenied;
 import io.novakms.client.NovaKmsException.Refused;
 import io.novakms.client.web3j.NovaKmsSigner;
@@ -99,6 +101,63 @@ interface GenerationContract {
     assertThatThrownBy(() -> kms.decrypt(ciphertext, ROW, 2))
         .isInstanceOf(InvalidCiphertext.class)
         .hasMessageContaining("generation 1");
+  }
+
+  @Test
+  default void rowsOfAnyFormatAndGenerationAreDecryptedInOrder() {
+    NovaKms kms = rotatedTwice();
+    byte[] sealed = kms.encryptMany(List.of(Row.of(PLAINTEXT, ROW))).get(0);
+    Row old = Row.of(kms.inGeneration(1).encrypt(ROW));
+    List<Row> rows = List.of(Row.of(sealed, ROW), Row.of(kms.encrypt(ROW)), old, old);
+
+    assertThat(sealed).startsWith('N', 'K', 'E', 2, 2);
+    assertThat(kms.decryptMany(rows).toList()).containsExactly(PLAINTEXT, ROW, ROW, ROW);
+    assertThatThrownBy(kms.decryptMany(rows, 2)::toList).hasMessageStartingWith("row 2: ");
+    assertThat(kms.encryptMany(List.of()).toList()).isEmpty();
+  }
+
+  @Test
+  default void badRowGetsItsOwnFailure() {
+    NovaKms kms = rotatedTwice();
+    kms.createErasableKey("gone");
+    List<Row> plain = List.of(Row.of(PLAINTEXT), Row.of(ROW).withErasableKey("gone"));
+    RowResults sealed = kms.encryptMany(plain);
+    assertThat(kms.withErasableKey("gone").decrypt(sealed.get(1))).isEqualTo(ROW);
+    kms.eraseKey("gone");
+    byte[] damaged = sealed.get(0).clone();
+    damaged[4] = 9;
+
+    RowResults results =
+        kms.decryptMany(
+            List.of(
+                Row.of(sealed.get(0), ROW),
+                Row.of(sealed.get(0)).withErasableKey("gone"),
+                Row.of(sealed.get(1)).withErasableKey("gone"),
+                Row.of(sealed.get(1)).withErasableKey("none"),
+                Row.of(damaged),
+                Row.of(sealed.get(0))));
+
+    assertThat(results.failure(0)).containsInstanceOf(InvalidCiphertext.class);
+    assertThat(results.failure(1)).containsInstanceOf(InvalidCiphertext.class);
+    assertThat(results.failure(2)).containsInstanceOf(KeyErased.class);
+    assertThat(results.failure(3)).containsInstanceOf(KeyMissing.class);
+    assertThatThrownBy(() -> results.get(4))
+        .hasMessageStartingWith("row 4: the ciphertext names generation 9");
+    assertThat(results.get(5)).isEqualTo(PLAINTEXT);
+    assertThat(kms.encryptMany(plain).failure(1)).containsInstanceOf(KeyErased.class);
+  }
+
+  @Test
+  default void policyAppliesToAllRows() {
+    NovaKms kms = rotatedTwice();
+    Policy present = Policy.of(Map.of("policy", 1, "callers", Map.of("min_version", 1)));
+    Policy future = Policy.of(Map.of("policy", 1, "callers", Map.of("min_version", 2)));
+
+    List<Row> rows = List.of(Row.of(kms.encryptMany(List.of(Row.of(ROW)), present).get(0)));
+
+    assertThat(kms.decryptMany(rows, present).get(0)).isEqualTo(ROW);
+    assertThat(kms.decryptMany(rows, present, 3).failure(0)).isPresent();
+    assertThatThrownBy(() -> kms.decryptMany(rows, future)).isInstanceOf(PolicyDenied.class);
   }
 
   @Test

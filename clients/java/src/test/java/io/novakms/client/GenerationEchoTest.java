@@ -82,6 +82,22 @@ class GenerationEchoTest {
   }
 
   @Test
+  void rowIsBlamedOnlyIfEveryNodeProvesThatItLacksTheGeneration() {
+    node.answer = body -> rotated(body, 1);
+    List<Row> rows = List.of(Row.of(kms.encrypt(PLAINTEXT)));
+    NovaKms both = clientOf(node.node(), other.node());
+    AtomicInteger asked = new AtomicInteger();
+    for (FakeNode each : List.of(node, other)) {
+      each.errorCode = "unknown_generation";
+      each.errorStatus = 400;
+      each.beforeAnswer = () -> each.sealsErrors = asked.incrementAndGet() > 1;
+    }
+
+    assertThatThrownBy(() -> both.decryptMany(rows)).isInstanceOf(NovaKmsException.class);
+    assertThat(both.decryptMany(rows).failure(0)).isPresent();
+  }
+
+  @Test
   void encryptionNeverReturnsToAnOlderGeneration() {
     node.answer = body -> rotated(body, 2);
     kms.encrypt(PLAINTEXT);

@@ -90,6 +90,11 @@ class RealNodeIT implements StorageContract, SigningContract, GenerationContract
 
     assertThat(kms.decrypt(capsule.inGeneration(0).encrypt(ONE))).isEqualTo(ONE);
     assertThat(capsule.decrypt(kms.inGeneration(0).encrypt(ONE))).isEqualTo(ONE);
+    byte[] row = capsule.inGeneration(0).encryptMany(List.of(Row.of(ONE, ROW))).get(0);
+    assertThat(row).startsWith('N', 'K', 'E', 2);
+    assertThat(capsule.decryptMany(List.of(Row.of(row), Row.of(row, ROW))).get(1)).isEqualTo(ONE);
+    assertThatThrownBy(() -> capsule.decryptMany(List.of(Row.of(row).withErasableKey("k"))))
+        .hasMessageContaining("erasable keys");
     assertThat(capsule.batch(List.of(later)).failure(later)).containsInstanceOf(Refused.class);
     assertThatThrownBy(() -> capsule.encrypt(ONE)).hasMessageContaining("inGeneration(0)");
     assertThatThrownBy(() -> capsule.decrypt(kms.encrypt(ONE))).isExactlyInstanceOf(Refused.class);

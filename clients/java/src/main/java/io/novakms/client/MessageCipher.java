@@ -1,0 +1,146 @@
+package io.novakms.client;
+
+import io.novakms.client.NovaKmsException.InvalidCiphertext;
+import io.novakms.client.NovaKmsException.Refused;
+import io.novakms.client.Requests.Outcome;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.function.IntFunction;
+import java.util.function.Supplier;
+
+/**
+ * Encrypts or decrypts the rows of one call. It fetches their keys in batches, and reads each
+ * erasable key once. Each returned supplier gives a row's result or throws. Not thread-safe.
+ */
+final class MessageCipher {
+  private final Batches batches;
+  private final Optional<Policy> policy;
+  private final Optional<String> defaultErasableKey;
+  private final Duration deadline;
+  private final Map<String, Optional<Value>> stored = new HashMap<>();
+
+  MessageCipher(
+      Batches batches,
+      Optional<Policy> policy,
+      Optional<String> defaultErasableKey,
+      Duration deadline) {
+    this.batches = batches;
+    this.policy = policy;
+    this.defaultErasableKey = defaultErasableKey;
+    this.deadline = deadline;
+  }
+
+  /** Encrypts one page in the {@code chosen} generation, or else in the latest one. */
+  List<Supplier<byte[]>> encrypt(
+      List<Row> rows, int format, OptionalInt chosen, LatestKeys latest) {
+    Deadline end = Deadline.in(deadline);
+    List<KeyInputs> inputs =
+        rows.stream().map(row -> KeyInputs.random(format, erasableKey(row))).toList();
+    IntFunction<Page> fetch =
+        generation -> {
+          Page page = new Page();
+          for (int i = 0; i < rows.size(); i++) {
+            page.addPlaintext(rows.get(i), inputs.get(i), generation);
+          }
+          return page.fetch(end);
+        };
+    return chosen.isPresent()
+        ? fetch.apply(chosen.getAsInt()).outputs
+        : latest.derive(fetch, Page::responses).outputs;
+  }
+
+  /** Decrypts each row of one page with the format and the generation that it names. */
+  List<Supplier<byte[]>> decrypt(List<Row> rows, int minGeneration) {
+    Page page = new Page();
+    for (Row row : rows) {
+      try {
+        page.addCiphertext(row, Ciphertexts.inputs(row.data(), erasableKey(row), minGeneration));
+      } catch (InvalidCiphertext e) {
+        page.outputs.add(
+            () -> {
+              throw e;
+            });
+      }
+    }
+    return page.fetch(Deadline.in(deadline)).outputs;
+  }
+
+  private Optional<String> erasableKey(Row row) {
+    return row.erasableKey().or(() -> defaultErasableKey);
+  }
+
+  private static byte[] decryptionKey(Supplier<byte[]> key, int generation) {
+    try {
+      return key.get();
+    } catch (Refused e) {
+      if (e.getCause() instanceof NodeException cause && Generations.isUnknown(cause)) {
+        throw new InvalidCiphertext(
+            ("the ciphertext names generation " + generation + ", which the cluster does not have;")
+                + (" it is damaged, or belongs to another cluster (" + e.getMessage() + ")"));
+      }
+      throw e;
+    }
+  }
+
+  private record KeyName(String path, int generation) {}
+
+  /** The keys that some rows need. The outputs can be read after {@link #fetch}. */
+  private final class Page {
+    private final Map<String, Operation<Optional<Value>>> reads = new LinkedHashMap<>();
+    private final Map<KeyName, Operation<Outcome>> derivations = new LinkedHashMap<>();
+    private final List<Supplier<byte[]>> outputs = new ArrayList<>();
+    private Results results;
+
+    void addPlaintext(Row row, KeyInputs inputs, int generation) {
+      Supplier<byte[]> key = request(inputs, generation);
+      outputs.add(
+          () ->
+              Ciphertexts.encrypt(key.get(), generation, inputs, row.data(), row.associatedData()));
+    }
+
+    void addCiphertext(Row row, KeyInputs inputs) {
+      int generation = Ciphertexts.generation(row.data());
+      Supplier<byte[]> key = request(inputs, generation);
+      outputs.add(
+          () ->
+              Ciphertexts.decrypt(
+                  decryptionKey(key, generation), inputs, row.data(), row.associatedData()));
+    }
+
+    Page fetch(Deadline end) {
+      List<Operation<?>> operations = new ArrayList<>(reads.values());
+      operations.addAll(derivations.values());
+      results = batches.run(operations, 0, end);
+      reads.forEach((name, read) -> stored.put(name, results.get(read)));
+      return this;
+    }
+
+    List<Outcome> responses() {
+      return derivations.values().stream().map(results::get).toList();
+    }
+
+    /** Returns the source of a new array with the derived key, followed by any seed. */
+    private Supplier<byte[]> request(KeyInputs inputs, int generation) {
+      Optional<String> seedName = inputs.erasableKey();
+      if (seedName.isPresent() && !stored.containsKey(seedName.get())) {
+        reads.computeIfAbsent(seedName.get(), ErasableKeys::readOperation);
+      }
+      Operation<byte[]> derivation = inputs.derivation(policy).inGeneration(generation);
+      Operation<Outcome> response =
+          derivations.computeIfAbsent(
+              new KeyName(inputs.path(), generation), name -> derivation.unread());
+      return () -> {
+        byte[] key = derivation.read(results.get(response));
+        return seedName
+            .map(name -> TeeKeys.concat(key, ErasableKeys.seed(name, stored.get(name))))
+            .orElse(key);
+      };
+    }
+  }
+}

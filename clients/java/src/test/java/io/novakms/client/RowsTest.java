@@ -1,0 +1,88 @@
+package io.novakms.client;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.novakms.client.NovaKmsException.InvalidCiphertext;
+import io.novakms.client.NovaKmsException.Undecided;
+import io.novakms.client.Requests.Outcome;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Base64;
+import java.util.Collections;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+/** The requests and failures of many rows. {@link GenerationContract} checks their results. */
+class RowsTest {
+  private static final byte[] DATA = {1, 2, 3};
+
+  private final FakeKms kms = new FakeKms("seed");
+
+  @Test
+  void failureOfTheClusterIsNeverTheResultOfARow() {
+    kms.createErasableKey("k");
+    for (NovaKms client : List.of(kms, kms.inGeneration(0), kms.withErasableKey("k"))) {
+      List<Row> rows = List.of(Row.of(client.encrypt(DATA)));
+
+      kms.failNext(FakeKms.Failure.UNDECIDED);
+      assertThatThrownBy(() -> client.encryptMany(rows)).isInstanceOf(Undecided.class);
+      kms.failNext(FakeKms.Failure.UNDECIDED);
+      assertThatThrownBy(() -> client.decryptMany(rows)).isInstanceOf(Undecided.class);
+    }
+  }
+
+  @Test
+  void pagesUseBatchesAndReadASeedOnce() {
+    List<JsonNode> batches = new ArrayList<>();
+    Requests node =
+        (request, deadline) -> {
+          JsonNode operations = request.body().orElseThrow().get("operations");
+          batches.add(operations);
+          ObjectNode response = Json.object();
+          ArrayNode results = response.putArray("results");
+          operations.forEach(operation -> results.add(resultOf(operation)));
+          return new Outcome(Optional.of(response), false);
+        };
+    List<Row> rows = new ArrayList<>(Collections.nCopies(1003, Row.of(DATA).withErasableKey("k")));
+    rows.set(0, Row.of(DATA).withErasableKey("first"));
+
+    List<byte[]> sealed = new ClusterKms(node, NovaKms.DEADLINE).encryptMany(rows).toList();
+
+    assertThat(sealed).map(HexFormat.of()::formatHex).hasSize(1003).doesNotHaveDuplicates();
+    assertThat(batches)
+        .hasSize(12)
+        .flatMap(batch -> batch.findValuesAsText("consistent"))
+        .containsExactly("true", "true");
+  }
+
+  private static JsonNode resultOf(JsonNode operation) {
+    ObjectNode result = operation.<ObjectNode>deepCopy().put("status", 200);
+    return operation.has("path")
+        ? result.put("key", "A".repeat(43) + "=")
+        : result.put("value", "AQEB".repeat(11));
+  }
+
+  @Test
+  void errorNamesTheTextThatACiphertextBecame() {
+    byte[] sealed = kms.encrypt(DATA);
+    Map<String, String> forms =
+        Map.of(
+            "a list", Arrays.toString(sealed).replaceAll("[\\[\\] ]", ""),
+            "hex", "\\x" + HexFormat.of().formatHex(sealed),
+            "Base64", Base64.getEncoder().encodeToString(sealed));
+
+    forms.forEach(
+        (form, text) ->
+            assertThatThrownBy(() -> kms.decrypt(text.getBytes(UTF_8)))
+                .isInstanceOf(InvalidCiphertext.class)
+                .hasMessageContaining("stored as " + form));
+  }
+}
