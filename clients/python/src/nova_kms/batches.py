@@ -50,8 +50,10 @@ class Batches:
         self._next_try = 0.0
         self._at_once = MAX_IN_FLIGHT
 
-    async def run(self, operations: Sequence[Operation], deadline: Deadline) -> list[BatchResult]:
-        """Returns one result or error for each operation."""
+    async def run(
+        self, operations: Sequence[Operation], deadline: Deadline, at_once: int = 1
+    ) -> list[BatchResult]:
+        """Returns one result or error for each operation, with ``at_once`` batches in flight."""
         outer = sys.exc_info()[1]
         _check_independent(operations)
         todo = [_Entry(i, op, op.request()) for i, op in enumerate(operations)]
@@ -60,12 +62,11 @@ class Batches:
         while todo:
             # Reads that did not fit a response are asked for again, together.
             again: list[_Entry] = []
-            for chunk in _chunks(todo):
-                too_large = await self._send(chunk, deadline, results)
-                if len(too_large) < len(chunk):
-                    again += too_large
-                else:
-                    too_large = []
+            chunks = list(_chunks(todo))
+            sends = [functools.partial(self._send, chunk, deadline, results) for chunk in chunks]
+            for chunk, unfit in zip(chunks, await gather(sends, at_once), strict=True):
+                too_large = unfit if len(unfit) < len(chunk) else []
+                again += too_large
                 singles += [e for e in chunk if e.position not in results and e not in too_large]
             todo = again
         rest = await gather(

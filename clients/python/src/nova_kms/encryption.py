@@ -17,6 +17,7 @@ from typing import NamedTuple
 from cryptography.exceptions import InvalidTag
 from cryptography.hazmat.primitives import hashes
 from cryptography.hazmat.primitives.ciphers import Cipher, CipherContext, algorithms, modes
+from cryptography.hazmat.primitives.ciphers.aead import AESGCM
 from cryptography.hazmat.primitives.kdf.hkdf import HKDF
 
 from .errors import InvalidCiphertext
@@ -122,7 +123,11 @@ def _repair_advice(start: str) -> str | None:
 def seal(key: bytes, fields: Header, plaintext: memoryview, associated_data: bytes) -> bytes:
     """Encrypts. ``key`` is the derived key for the header, followed by any erasable key's seed."""
     header = fields.encode()
-    encryptor = _cipher(key, fields).encryptor()
+    aes_key, nonce = _data_key(key, fields)
+    if len(plaintext) <= _CHUNK_BYTES:
+        # One call is several times faster for a row, but it needs a copy of the result.
+        return header + AESGCM(aes_key).encrypt(nonce, plaintext, header + associated_data)
+    encryptor = Cipher(algorithms.AES(aes_key), modes.GCM(nonce)).encryptor()
     encryptor.authenticate_additional_data(header + associated_data)
     # BytesIO takes over this buffer and returns it, so the result is never copied.
     output = io.BytesIO(bytes(len(header) + len(plaintext) + _TAG_BYTES))
@@ -136,10 +141,14 @@ def unseal(key: bytes, fields: Header, ciphertext: memoryview, associated_data: 
     """Decrypts the ciphertext whose header is ``fields``. ``key`` is as for :func:`seal`."""
     header = fields.encode()
     body = ciphertext[len(header) : -_TAG_BYTES]
-    decryptor = _cipher(key, fields).decryptor()
-    decryptor.authenticate_additional_data(header + associated_data)
-    plaintext = _secret_of(_chunks(decryptor, body), len(body))
+    aes_key, nonce = _data_key(key, fields)
     try:
+        if len(body) <= _CHUNK_BYTES:
+            tagged = ciphertext[len(header) :]
+            return Secret(AESGCM(aes_key).decrypt(nonce, tagged, header + associated_data))
+        decryptor = Cipher(algorithms.AES(aes_key), modes.GCM(nonce)).decryptor()
+        decryptor.authenticate_additional_data(header + associated_data)
+        plaintext = _secret_of(_chunks(decryptor, body), len(body))
         decryptor.finalize_with_tag(bytes(ciphertext[-_TAG_BYTES:]))
     except InvalidTag:
         raise InvalidCiphertext(
@@ -180,11 +189,11 @@ def associated_bytes(value: bytes | str) -> bytes:
     return value.encode() if isinstance(value, str) else bytes(view_of("associated_data", value))
 
 
-def _cipher(key: bytes, header: Header) -> Cipher[modes.GCM]:
+def _data_key(key: bytes, header: Header) -> tuple[bytes, bytes]:
     info = ROOT_KEY_PATH if header.format == 1 else _FORMAT_2_INFO + (header.erasable_key or "")
     hkdf = HKDF(hashes.SHA256(), _KEY_BYTES + _NONCE_BYTES, header.salt, info.encode())
     derived = hkdf.derive(key)
-    return Cipher(algorithms.AES(derived[:_KEY_BYTES]), modes.GCM(derived[_KEY_BYTES:]))
+    return derived[:_KEY_BYTES], derived[_KEY_BYTES:]
 
 
 def _chunks(cipher: CipherContext, data: memoryview) -> Iterator[bytes]:
@@ -198,7 +207,7 @@ def _secret_of(chunks: Iterator[bytes], size: int) -> Secret:
     A subclass of bytes can only be made as a copy, which would double the memory. CPython allows a
     new bytes object to be filled before anything else has seen it, so a large one is filled.
     """
-    if size <= _CHUNK_BYTES or sys.implementation.name != "cpython":
+    if sys.implementation.name != "cpython":
         return Secret(b"".join(chunks))
     secret = Secret(size)
     start = ctypes.cast(ctypes.c_char_p(secret), ctypes.POINTER(ctypes.c_char * size))

@@ -17,6 +17,9 @@ from .request import Deadline
 from .rows import Row, RowResult
 from .values import Value
 
+# The node works on one batch while the client works on another. Other calls keep half of the slots.
+_BATCHES_AT_ONCE = 4
+
 
 class Message(NamedTuple):
     """A row whose arguments were checked."""
@@ -133,7 +136,9 @@ class MessageCipher:
             key: _WholeResponse(key[0], policy=self._policy, generation=key[1]) for key in keys
         }
         reads = map(self._erasable.read_operation, names)
-        results = await self._batches.run([*reads, *derivations.values()], deadline)
+        results = await self._batches.run(
+            [*reads, *derivations.values()], deadline, _BATCHES_AT_ONCE
+        )
         self._stored.update(zip(names, successes(results[: len(names)]), strict=True))
         responses = dict(zip(derivations, results[len(names) :], strict=True))
         return [responses[key] for key in keys]
