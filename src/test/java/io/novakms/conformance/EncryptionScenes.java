@@ -8,7 +8,12 @@ import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** Both ciphertext formats, and erasable keys. */
 final class EncryptionScenes {
@@ -37,6 +42,14 @@ final class EncryptionScenes {
             "an erasable key is created, used and erased",
             "Create the seed with if_absent, read it at each call, and replace it by the byte 0.",
             EncryptionScenes::erases),
+        must(
+            "seeds and salts are random",
+            "Draw all 32 bytes from a secure generator. Erasing a predictable seed erases nothing.",
+            EncryptionScenes::drawsAtRandom),
+        must(
+            "an erasure meets a conflict",
+            "Erase with if_version, which always reaches a majority. After a 409, start again.",
+            EncryptionScenes::erasesAfterAConflict),
         must(
             "an erasable key works at a node without batches",
             "After a 404 for /kms/batch, read the seed and derive the key one by one.",
@@ -72,10 +85,7 @@ final class EncryptionScenes {
 
   private static void usesBothFormats(Stage stage) {
     for (int format : List.of(1, 2)) {
-      ReferenceCiphertext latest = new ReferenceCiphertext(format, LATEST);
-      if (Arrays.equals(encrypts(stage, latest), encrypts(stage, latest))) {
-        throw new Complaint("encrypt used the same salt twice");
-      }
+      encrypts(stage, new ReferenceCiphertext(format, LATEST));
       ObjectNode call = decrypt(known(stage, new ReferenceCiphertext(format, 0)), NONE);
       stage.ask(call).isValue(TEXT);
       stage.ask(call.put("associated_data", "cards/18")).isError("invalid_ciphertext");
@@ -101,6 +111,54 @@ final class EncryptionScenes {
     stage.ask(call).isError("key_erased");
   }
 
+  private static void drawsAtRandom(Stage stage) {
+    requireRandom(
+        "seed",
+        0,
+        () -> {
+          byte[] seed = create(stage).seed();
+          stage.ask("delete", "key", STORED).done();
+          return seed;
+        });
+    for (int format : List.of(1, 2)) {
+      ReferenceCiphertext reference = new ReferenceCiphertext(format, LATEST);
+      requireRandom("salt", reference.start().length, () -> encrypts(stage, reference));
+    }
+  }
+
+  /** Six random draws agree in one of their 32 bytes with a probability of 2^-35. */
+  private static void requireRandom(String what, int start, Supplier<byte[]> draw) {
+    List<byte[]> draws = Stream.generate(draw).limit(6).toList();
+    if (IntStream.range(start, start + ReferenceCiphertext.SALT_BYTES)
+        .anyMatch(i -> draws.stream().allMatch(bytes -> bytes[i] == draws.get(0)[i]))) {
+      throw new Complaint("a byte of the " + what + " was the same six times");
+    }
+  }
+
+  private static void erasesAfterAConflict(Stage stage) {
+    stage.knowsNodes(0);
+    create(stage);
+    String wrongVersion = stage.ask("put", "key", "other", "value", TEXT).text("version");
+    AtomicBoolean hasConflicted = new AtomicBoolean();
+    Consumer<ObjectNode> conflictOnce =
+        write -> {
+          if (write.has("if_version") && hasConflicted.compareAndSet(false, true)) {
+            write.put("if_version", wrongVersion);
+          }
+        };
+    stage.lies(
+        0,
+        (node, asked) ->
+            node.ask(
+                asked.method().equals("PUT")
+                    ? asked.withBody(stage.resealed(0, asked, conflictOnce))
+                    : asked));
+    stage.isStored(stage.ask("erase_key", "name", NAME).done(), STORED, "\0");
+    if (!hasConflicted.get()) {
+      throw new Complaint("erase_key wrote without if_version");
+    }
+  }
+
   private static void erasesWithoutBatches(Stage stage) {
     Told noRoute =
         new Told(404, Map.of("Content-Type", "application/json"), Stage.words("not_found"));
@@ -117,8 +175,9 @@ final class EncryptionScenes {
     stage.ask("erase_key", "name", NAME).isError("key_missing");
     stage.ask(call).isError("key_missing");
     stage.get(STORED).isError("not_found");
-    for (String damaged : List.of("\1", "\0\0", "x".repeat(33))) {
+    for (String damaged : List.of("\1", "\0\0", "x".repeat(33), "\1".repeat(34))) {
       stage.put(STORED, damaged);
+      stage.ask("create_erasable_key", "name", NAME).isError("key_missing");
       stage.ask(encrypt(2, NAME)).isError("key_missing");
     }
   }
