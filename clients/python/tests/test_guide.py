@@ -2,11 +2,13 @@
 
 from __future__ import annotations
 
+import os
 import re
 import subprocess
 import sys
+from pathlib import Path
 
-from programs import REPOSITORY, nova_kms
+from programs import REPOSITORY, client_of, dev_cluster, nova_kms
 
 
 def test_examples_of_the_guide_run() -> None:
@@ -29,3 +31,26 @@ def test_examples_of_the_guide_run() -> None:
 
     assert done.returncode == 0, done.stderr
     assert done.stdout.split() == ["1"]
+
+
+def test_one_erasure_is_undone_above_half_the_quota(tmp_path: Path) -> None:
+    page = (REPOSITORY / "docs" / "guide" / "encryption.md").read_text(encoding="utf-8")
+    restore, put_back = re.findall(r"```(?:sh|py)\n(.*?)```", page, re.DOTALL)
+    script = f"nova-kms node backup --download before.backup --node $url\n{restore}"
+    backup, restore = script.replace("nova-kms node", " ".join([*nova_kms(), "node"])).splitlines()
+    names = ["customers/a", "customers/ab", "customers/b"]
+    with dev_cluster("--set", "MAX_APP_STORAGE_BYTES=1048576") as dev, client_of(dev) as kms:
+        env = {**os.environ, **dev["env"], "name": names[0], "url": dev["url"]}
+        kms.put("filler", bytes(600_000))
+        for name in names:
+            kms.create_erasable_key(name)
+        sealed = kms.encrypt(b"data", erasable_key=names[0])
+        subprocess.run(backup, shell=True, cwd=tmp_path, env=env, timeout=300, check=True)
+        for name in names:
+            kms.erase_key(name)
+
+        subprocess.run(restore, shell=True, cwd=tmp_path, env=env, timeout=300, check=True)
+        exec(put_back, {"kms": kms, "name": names[0]})
+
+        assert kms.decrypt(sealed, erasable_key=names[0]) == b"data"
+        assert list(kms.get_many(kms.keys("nova-kms/")).values())[1:] == [b"\0", b"\0"]
