@@ -17,8 +17,6 @@ def test_examples_of_the_guide_run() -> None:
         for name in ("keys-and-values.md", "encryption.md", "signing.md")
     ]
     examples = re.findall(r"```python\n(.*?)```", "".join(pages), re.DOTALL)
-    # test_manual.py runs the example that needs Tink.
-    examples = [example for example in examples if "tink" not in example]
     program = "\n".join([*examples, "print(kms.get('counter').decode())"])
 
     done = subprocess.run(

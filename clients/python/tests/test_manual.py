@@ -1,10 +1,8 @@
-"""The manual's recipes for a lock and for a large file run as written, and keep their promises."""
+"""The manual's recipe for a lock runs as written, and keeps its promises."""
 
 from __future__ import annotations
 
-import os
 import re
-from pathlib import Path
 from typing import Any
 
 import pytest
@@ -60,41 +58,3 @@ def test_lock_recipe_survives_lost_responses() -> None:
     run_lock_recipe(kms)
 
     assert kms.get("ledger") == b"entry 17\n"
-
-
-def test_file_recipe_round_trips_and_notices_truncation(
-    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
-) -> None:
-    tink = pytest.importorskip("tink")
-    monkeypatch.chdir(tmp_path)
-    content = os.urandom(3 << 20)
-    Path("model").write_bytes(content)
-
-    cipher = run_recipe(FakeKms(), "encryption.md", "tink")["cipher"]
-
-    assert Path("model.copy").read_bytes() == content
-    assert content[:32] not in Path("model.enc").read_bytes()
-    os.truncate("model.enc", 2 << 20)
-    with (
-        pytest.raises(tink.TinkError),
-        cipher.new_decrypting_stream(Path("model.enc").open("rb"), b"models/7") as source,
-    ):
-        source.read()
-
-
-def test_file_recipe_gives_each_file_its_own_key(
-    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
-) -> None:
-    tink = pytest.importorskip("tink")
-    monkeypatch.chdir(tmp_path)
-    Path("model").write_bytes(b"weights")
-    stolen = run_recipe(FakeKms(), "encryption.md", "tink")["cipher"]
-
-    run_recipe(FakeKms(), "encryption.md", "tink")
-
-    assert Path("model.key").read_bytes().startswith(b"NKE\x02")
-    with (
-        pytest.raises(tink.TinkError),
-        stolen.new_decrypting_stream(Path("model.enc").open("rb"), b"models/7") as source,
-    ):
-        source.read()

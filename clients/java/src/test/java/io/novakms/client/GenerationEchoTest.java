@@ -88,9 +88,12 @@ class GenerationEchoTest {
     NovaKms both = clientOf(node.node(), other.node());
     AtomicInteger asked = new AtomicInteger();
     for (FakeNode each : List.of(node, other)) {
-      each.errorCode = "unknown_generation";
-      each.errorStatus = 400;
-      each.beforeAnswer = () -> each.sealsErrors = asked.incrementAndGet() > 1;
+      each.beforeAnswer =
+          () -> {
+            boolean isFirst = asked.incrementAndGet() == 1;
+            each.errorStatus = isFirst ? 403 : 400;
+            each.errorCode = isFirst ? "forbidden" : "unknown_generation";
+          };
     }
 
     assertThatThrownBy(() -> both.decryptMany(rows)).isInstanceOf(NovaKmsException.class);

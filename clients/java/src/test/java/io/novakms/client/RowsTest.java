@@ -67,7 +67,7 @@ class RowsTest {
     ObjectNode result = operation.<ObjectNode>deepCopy().put("status", 200);
     return operation.has("path")
         ? result.put("key", "A".repeat(43) + "=")
-        : result.put("value", "AQEB".repeat(11));
+        : result.put("value", "AQEB".repeat(11)).put("updated_at_ms", 1);
   }
 
   @Test
