@@ -1,8 +1,5 @@
 // Performs the calls that run.py names, with the TypeScript client.
-import console from 'node:console';
 import { randomBytes } from 'node:crypto';
-import { performance } from 'node:perf_hooks';
-import process from 'node:process';
 import { createInterface } from 'node:readline';
 import { NovaKms, op } from '../../../clients/typescript/dist/index.js';
 
