@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * The journals that nodes with other wallets wrote to this directory under the same master secret:
@@ -102,17 +103,23 @@ final class InheritedJournals {
         });
   }
 
-  /** Returns whether one that was read has the completion mark of a rewrite. */
+  /** Returns whether one that counts as evidence has the completion mark of a rewrite. */
   boolean isAnyRewritten() {
-    return all.stream().anyMatch(left -> left.isRead && left.history.isRewritten());
+    return evidence().anyMatch(SegmentHistory::isRewritten);
   }
 
-  /** Returns those whose records were read. */
+  /** Returns those that count as evidence. */
   List<FoundJournals.Found> found() {
+    return evidence().flatMap(history -> history.found().stream()).toList();
+  }
+
+  /** A journal with a gap only adds records, and shows that all earlier ones are out of date. */
+  private Stream<SegmentHistory> evidence() {
     return all.stream()
         .filter(left -> left.isRead)
-        .flatMap(left -> left.history.found().stream())
-        .toList();
+        .map(left -> left.history)
+        .sorted(BY_AGE.reversed())
+        .takeWhile(history -> history.gap().isEmpty());
   }
 
   private void find(SegmentFiles own) throws IOException {
@@ -156,6 +163,12 @@ final class InheritedJournals {
     try {
       long count = left.history.deliver(records);
       left.isRead = true;
+      left.history
+          .gap()
+          .ifPresent(
+              gap ->
+                  LOG.log(
+                      Level.WARNING, "an inherited journal is incomplete: {0}", gap.getMessage()));
       LOG.log(
           Level.INFO,
           "read {0} records that a node with the wallet {1} left in KMS_DATA_DIR",
@@ -177,9 +190,10 @@ final class InheritedJournals {
    * then.
    */
   private static boolean hadAllBehind(SegmentHistory one, long atMs) {
-    return one.incarnation()
-        .filter(incarnation -> incarnation.isComplete() && incarnation.incarnation() > atMs)
-        .isPresent();
+    return one.gap().isEmpty()
+        && one.incarnation()
+            .filter(incarnation -> incarnation.isComplete() && incarnation.incarnation() > atMs)
+            .isPresent();
   }
 
   /**

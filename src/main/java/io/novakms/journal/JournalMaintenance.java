@@ -116,7 +116,8 @@ final class JournalMaintenance {
       vanished.accept(opening);
       return;
     }
-    if (journal.status().state() != State.FAILED) {
+    // An inherited journal must stay while its missing files may be put back.
+    if (journal.status().state() != State.FAILED && !isLost.getAsBoolean()) {
       opening.tidyInherited(store);
     }
     compact(journal, held);

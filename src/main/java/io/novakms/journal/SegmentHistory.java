@@ -13,7 +13,6 @@ final class SegmentHistory {
   private static final long FIRST = 1;
 
   private final SegmentFiles files;
-  private final boolean mayLackOldest;
   private final TreeSet<Long> numbers;
   private final TreeMap<Long, Long> segments = new TreeMap<>();
   private final Map<Long, Long> times = new HashMap<>();
@@ -25,10 +24,10 @@ final class SegmentHistory {
   private long incarnationSegment;
   private long cutSegment;
   private boolean isRewritten;
+  private Optional<DamagedException> gap = Optional.empty();
 
-  private SegmentHistory(SegmentFiles files, boolean mayLackOldest) throws IOException {
+  private SegmentHistory(SegmentFiles files) throws IOException {
     this.files = files;
-    this.mayLackOldest = mayLackOldest;
     this.numbers = files.numbers();
   }
 
@@ -39,16 +38,23 @@ final class SegmentHistory {
    * @throws DamagedException where something is not as it was written
    */
   static SegmentHistory of(SegmentFiles files) throws IOException {
-    SegmentHistory history = new SegmentHistory(files, false);
+    SegmentHistory history = ofRemains(files);
+    if (history.gap.isPresent()) {
+      throw history.gap.get();
+    }
+    return history;
+  }
+
+  /** As {@link #of}, but accepts a {@link #gap}, which an interrupted deletion leaves. */
+  static SegmentHistory ofRemains(SegmentFiles files) throws IOException {
+    SegmentHistory history = new SegmentHistory(files);
     history.check();
     return history;
   }
 
-  /** As {@link #of}; the oldest segments may be missing, as where deleting them was interrupted. */
-  static SegmentHistory ofRemains(SegmentFiles files) throws IOException {
-    SegmentHistory history = new SegmentHistory(files, true);
-    history.check();
-    return history;
+  /** Returns why the beginning of the journal is missing; empty if it has all its segments. */
+  Optional<DamagedException> gap() {
+    return gap;
   }
 
   /** The numbers of all files, unused ones included. */
@@ -156,12 +162,13 @@ final class SegmentHistory {
         check(number);
       }
     }
-    if (last == 0 && !numbers.isEmpty() && numbers.first() != FIRST && !mayLackOldest) {
-      throw missing(numbers.first() - 1);
+    if (last == 0 && !numbers.isEmpty() && numbers.first() != FIRST) {
+      gap = Optional.of(missing(numbers.first() - 1));
     }
     for (long number = last - 1; number > released; number--) {
       if (!numbers.contains(number)) {
-        if (mayLackOldest && numbers.lower(number) == null) {
+        if (numbers.lower(number) == null) {
+          gap = Optional.of(missing(number));
           return;
         }
         throw missing(number);
@@ -220,6 +227,12 @@ final class SegmentHistory {
     if (segment.number() >= incarnationSegment) {
       incarnationSegment = segment.number();
       incarnation = mark;
+    } else if (mark.incarnation() > incarnation.incarnation()) {
+      // Incarnations only grow, so the later segments were copied over another journal.
+      gap =
+          Optional.of(
+              new DamagedException(
+                  segment.name(), 0, "it belongs to a later journal than the files after it"));
     }
   }
 

@@ -201,6 +201,33 @@ class InheritanceSafeguardsTest {
     assertThat(node.tick(OLD).isEmpty()).isEqualTo(opens);
   }
 
+  @ParameterizedTest
+  @CsvSource({"1, 1", "3, 0", "30, 0"})
+  void journalWithoutItsOldestSegmentAddsRecordsAndOnlyLaterOnesCount(int wholeAge, int counted)
+      throws IOException {
+    List<FoundJournals.Found> reported = reportedJournals();
+    write(Fixtures.wallet(6), OLD, record("whole", wholeAge)).close();
+    writeIncarnation(Fixtures.wallet(6), wholeAge, true);
+    write(FORMER, OLD, record("missing", 2)).close();
+    write(FORMER, OLD, record("left", 2)).close();
+    writeIncarnation(FORMER, 2, true);
+    disk.delete(files(FORMER).get(0));
+
+    node.open(OLD);
+
+    assertThat(node.values()).containsOnlyKeys("whole", "left");
+    assertThat(reported).hasSize(counted).noneMatch(found -> found.wallet().equals(FORMER));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1, false", "2, true", "3, true"})
+  void firstSegmentOfALaterIncarnationBelongsToAnotherJournal(int firstAge, boolean opens) {
+    writeIncarnation(Fixtures.WALLET, firstAge, true);
+    writeIncarnation(Fixtures.WALLET, 2, true);
+
+    assertThat(node.tick(OLD).isEmpty()).isEqualTo(opens);
+  }
+
   @Test
   void failureDuringTheReplayKeepsTheNodeClosed() {
     write(FORMER, OLD, record("key", 0)).close();
@@ -244,14 +271,7 @@ class InheritanceSafeguardsTest {
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void onlyJournalsThatWereReadAreReported(boolean isRotated) {
-    List<FoundJournals.Found> reported = new ArrayList<>();
-    node.journal.reportTo(
-        new JournalListener() {
-          @Override
-          public void found(SecretHash origin, FoundJournals found) {
-            reported.addAll(found.journals());
-          }
-        });
+    List<FoundJournals.Found> reported = reportedJournals();
     writeIncarnation(Fixtures.wallet(6), 30, true);
     writeIncarnation(FORMER, 1, true);
     if (isRotated) {
@@ -307,6 +327,18 @@ class InheritanceSafeguardsTest {
     node.open(TestGenerations.secret(2));
 
     assertThat(node.values().isEmpty()).isEqualTo(hasMark);
+  }
+
+  private List<FoundJournals.Found> reportedJournals() {
+    List<FoundJournals.Found> reported = new ArrayList<>();
+    node.journal.reportTo(
+        new JournalListener() {
+          @Override
+          public void found(SecretHash origin, FoundJournals found) {
+            reported.addAll(found.journals());
+          }
+        });
+    return reported;
   }
 
   private Map<String, String> restartedValues(MasterSecret secret) {
