@@ -72,10 +72,11 @@ public final class MemberPositions {
     JournalPosition now = statement.position().get();
     Heard last = heard.get(member);
     boolean isSame = last != null && last.process().equals(statement.id());
-    boolean startedBehind = objectionTo(member, statement).isPresent();
+    Optional<Objection> objection = objectionTo(member, statement);
+    boolean startedBehind = objection.isPresent();
     boolean isBehind = startedBehind && last.position().incarnation() == now.incarnation();
     if (startedBehind) {
-      objections.put(member, new Objection(statement.id(), last));
+      objections.put(member, objection.get());
     } else if (!isSame) {
       objections.remove(member);
     }
@@ -101,6 +102,16 @@ public final class MemberPositions {
     load();
     return Optional.ofNullable(heard.get(member))
         .filter(last -> !last.process().equals(statement.id()))
+        // An objection that the last process has not read passes to its successor.
+        .map(
+            last ->
+                objection(member)
+                    .map(Objection::earlier)
+                    .filter(
+                        unread ->
+                            last.position().isBefore(unread.position())
+                                && !unread.process().equals(statement.id()))
+                    .orElse(last))
         .filter(last -> statement.base().map(base -> base.isBefore(last.position())).orElse(true))
         .map(last -> new Objection(statement.id(), last));
   }
