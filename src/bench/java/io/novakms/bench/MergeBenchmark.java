@@ -148,7 +148,8 @@ public class MergeBenchmark {
     KnownIncarnations incarnations =
         new KnownIncarnations(tee::wallet, store.feed()::epoch, wallet -> true, clock);
     service =
-        new SyncService(Map.of(DeltaRequest.TYPE, new DeltaHandler(intake, store, incarnations)));
+        new SyncService(
+            Map.of(DeltaRequest.TYPE, new DeltaHandler(intake, store, incarnations, () -> true)));
   }
 
   private ObjectNode record(String key, byte[] stored) {

@@ -135,7 +135,7 @@ final class JournalNotes {
     Optional<TrustNote.Limit> debt =
         trust
             .debt()
-            .map(Debt::limitAfterRestart)
+            .map(Debt::limit)
             .filter(limit -> limit != Debt.ANY_JOURNAL)
             .map(limit -> new TrustNote.Limit(text, limit));
     TrustNote next =
@@ -158,14 +158,12 @@ final class JournalNotes {
       }
       isReported = false;
     } catch (IOException e) {
-      if (!isReported) {
-        isReported = true;
-        LOG.log(
-            Level.WARNING,
-            "can't write the .journal file beside the keystore, so this node may not notice a lost"
-                + " journal: let it write to that directory",
-            e);
-      }
+      LOG.log(
+          isReported ? Level.DEBUG : Level.WARNING,
+          "can't write the .journal file beside the keystore, so this node may not notice a lost"
+              + " journal: let it write to that directory",
+          e);
+      isReported = true;
     }
   }
 }

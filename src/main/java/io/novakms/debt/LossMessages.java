@@ -19,12 +19,8 @@ final class LossMessages {
 
   /** Returns what was lost and what to do; empty if the node reports no loss. */
   static Optional<String> problem(Trust trust) {
-    return trust
-        .debt()
-        .filter(any -> trust.isLost())
-        .map(
-            debt ->
-                cause(debt) + ", so acknowledged values may be missing. " + step(trust) + REMEDY);
+    String rest = ", so acknowledged values may be missing. " + step(trust) + REMEDY;
+    return trust.debt().filter(any -> trust.isLost()).map(debt -> cause(debt) + rest);
   }
 
   private static String step(Trust trust) {

@@ -7,7 +7,6 @@ import io.novakms.journal.JournalListener;
 import io.novakms.model.SecretHash;
 import io.novakms.quorum.KnownIncarnations;
 import io.novakms.quorum.MembershipLog;
-import io.novakms.store.DataRecord;
 import io.novakms.tee.Tee;
 import io.novakms.trust.Directory;
 import io.novakms.trust.Trust;
@@ -15,8 +14,6 @@ import io.novakms.trust.TrustEvent;
 import io.novakms.trust.TrustKeeper;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
-import java.time.Clock;
-import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -47,7 +44,6 @@ public final class StoreTrust implements TrustKeeper, JournalListener {
    * @param isReady whether the last tick found the node ready, even if it is drained
    * @param openings how often the gate has opened to apps
    * @param asks {@code KMS_EMPTY_START=ask}
-   * @param writeWindow how old a write's timestamp can be while its caller still waits
    */
   public record Parts(
       Tee tee,
@@ -55,9 +51,7 @@ public final class StoreTrust implements TrustKeeper, JournalListener {
       KnownIncarnations incarnations,
       BooleanSupplier isReady,
       LongSupplier openings,
-      Clock clock,
-      boolean asks,
-      Duration writeWindow) {}
+      boolean asks) {}
 
   /** Creates an instance that has read nothing yet. It must listen to the journal. */
   public StoreTrust(Parts parts) {
@@ -177,20 +171,17 @@ public final class StoreTrust implements TrustKeeper, JournalListener {
   }
 
   @Override
-  public void appending(DataRecord record) {
-    if (state.awaitsJournal()
-        && parts.clock().millis() - record.updatedAtMs() <= parts.writeWindow().toMillis()) {
-      step(TrustEvent.Simple.NEW_WRITE);
-    }
-  }
-
-  @Override
   public void vanished() {
     // Until it was noticed, acknowledgements were not durable, and the positions now begin again.
     parts.incarnations().end();
   }
 
   @Override
+  public boolean lacksData() {
+    return state.isLost() || state.needsData();
+  }
+
+  /** Returns whether the node reports a loss to its operator. */
   public boolean isLost() {
     return state.isLost();
   }

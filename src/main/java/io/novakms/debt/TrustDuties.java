@@ -77,13 +77,11 @@ public final class TrustDuties {
       countLegacyMembers();
     }
     trust.apply(new TrustEvent.Searched(missing.isEmpty(), pull.findsNoSource()));
-    return missing.map(
-        waits ->
-            trust
-                .problem()
-                .filter(any -> waits.reason() == Reason.AWAITING_SNAPSHOT)
-                .map(problem -> new NotReady(Reason.JOURNAL_LOST, problem))
-                .orElse(waits));
+    return missing
+        .filter(waits -> waits.reason() == Reason.AWAITING_SNAPSHOT)
+        .flatMap(waits -> trust.problem())
+        .map(problem -> new NotReady(Reason.JOURNAL_LOST, problem))
+        .or(() -> missing);
   }
 
   /** Legacy members never say that they have caught up, so their snapshot has to be enough. */

@@ -23,7 +23,6 @@ public final class DurableLog implements RecordLog, IncarnationLog {
   private final boolean isKept;
   private final Scheduler scheduler;
   private volatile Journal open;
-  private volatile JournalListener listener = JournalListener.NONE;
 
   private DurableLog(boolean isKept, Scheduler scheduler) {
     this.isKept = isKept;
@@ -45,10 +44,6 @@ public final class DurableLog implements RecordLog, IncarnationLog {
     open = journal;
   }
 
-  void reportTo(JournalListener next) {
-    listener = next;
-  }
-
   /** Whether records go to {@code journal} now. */
   boolean isOf(Journal journal) {
     return open == journal;
@@ -62,9 +57,7 @@ public final class DurableLog implements RecordLog, IncarnationLog {
   @Override
   public void append(AppId app, DataRecord record) {
     if (isKept) {
-      Journal journal = journal();
-      listener.appending(record);
-      journal.append(app, record);
+      journal().append(app, record);
     }
   }
 

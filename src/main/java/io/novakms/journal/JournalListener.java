@@ -1,7 +1,6 @@
 package io.novakms.journal;
 
 import io.novakms.model.SecretHash;
-import io.novakms.store.DataRecord;
 import java.io.IOException;
 
 /** Learns what a {@link NodeJournal} finds in its directory. Called on the threads of the disk. */
@@ -17,16 +16,11 @@ public interface JournalListener {
    */
   default void found(SecretHash origin, FoundJournals found) throws IOException {}
 
-  /**
-   * Reports a record before it is appended. Called on the writer's thread, under its key's lock.
-   */
-  default void appending(DataRecord record) {}
-
   /** Reports that files of the open journal were removed or replaced. */
   default void vanished() {}
 
-  /** Returns whether the store still lacks the data of a lost journal. */
-  default boolean isLost() {
+  /** Returns whether the store lacks data that a missing journal could bring back. */
+  default boolean lacksData() {
     return false;
   }
 }

@@ -107,13 +107,12 @@ public final class NodeJournal {
             scheduler,
             setup.executor(),
             this::vanished,
-            () -> listener.isLost());
+            () -> listener.lacksData());
   }
 
   /** Reports to {@code next} from now on; to be called before the first tick. */
   public void reportTo(JournalListener next) {
     listener = next;
-    log.reportTo(next);
   }
 
   /** Returns how far the journal reached that this process found at its start, if it found one. */
@@ -237,7 +236,7 @@ public final class NodeJournal {
       log.shut();
       isOutdated = true;
       // A store that lacks data replaces nothing: the new files may be a volume that mounted late.
-      if (!listener.isLost() && opening.rewriteState() != RewriteState.UNREAD) {
+      if (!listener.lacksData() && opening.rewriteState() != RewriteState.UNREAD) {
         aside = opening.hash();
       }
     }

@@ -9,17 +9,14 @@ import io.novakms.secret.VerifiedSecret;
 import io.novakms.sync.SyncContext;
 import io.novakms.sync.process.LossReports;
 import io.novakms.sync.process.ProcessWatch;
+import io.novakms.sync.process.Waits;
 import io.novakms.sync.repair.Repair;
 import io.novakms.trust.TrustEvent;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentSkipListSet;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
@@ -76,15 +73,16 @@ public final class ClusterRestore {
     long patience = context.ticker().nanos() + (trust.isLost() ? MAJORITY_TIME.toNanos() : 0);
     trust.apply(new TrustEvent.Restored(Optional.empty(), trust.current().currentLoss()));
     awaitOpening();
+    // Members acknowledge no push until their loss has ended.
+    recoverMembers(end);
     DrainResult delivery = maintenance.pushNow(left(end));
     while (delivery.notReplicated() > 0 && mayWait(patience)) {
       await(new CompletableFuture<>(), MAJORITY_POLL);
+      recoverMembers(end);
       delivery = maintenance.pushNow(left(end));
     }
-    Set<Wallet> waiting = new ConcurrentSkipListSet<>();
-    gate.lastVerifiedSecret()
-        .ifPresent(secret -> await(recoverMembers(secret, waiting), left(end)));
-    return new Result(delivery, trust.problem().or(() -> describe(waiting)));
+    recoverMembers(end);
+    return new Result(delivery, trust.problem().or(this::waitingMembers));
   }
 
   /**
@@ -98,42 +96,46 @@ public final class ClusterRestore {
     }
   }
 
-  private CompletableFuture<?> recoverMembers(VerifiedSecret secret, Set<Wallet> waiting) {
+  private void recoverMembers(long end) {
     List<CompletableFuture<?>> calls = new ArrayList<>();
     for (Peer peer : cluster.peers().get().peers()) {
-      calls.add(
-          cluster.process().push(peer, secret).thenCompose(none -> recover(secret, peer, waiting)));
+      gate.lastVerifiedSecret()
+          .map(
+              secret ->
+                  cluster
+                      .process()
+                      .push(peer, secret)
+                      .thenCompose(none -> recover(secret, peer, end)))
+          .ifPresent(calls::add);
     }
-    return CompletableFuture.allOf(calls.toArray(CompletableFuture<?>[]::new));
+    await(CompletableFuture.allOf(calls.toArray(CompletableFuture<?>[]::new)), left(end));
   }
 
-  private CompletableFuture<Void> recover(VerifiedSecret secret, Peer peer, Set<Wallet> waiting) {
+  private CompletableFuture<?> recover(VerifiedSecret secret, Peer peer, long end) {
     Wallet member = peer.wallet();
     Optional<LossReports.Loss> reported = cluster.losses().of(member);
     if (reported.isEmpty()) {
       return CompletableFuture.completedFuture(null);
     }
-    waiting.add(member);
     return cluster
         .repair()
-        .copyTo(secret, peer)
+        .copyTo(secret, peer, () -> mayWait(end))
         .thenCompose(
             tookAll -> {
               if (tookAll) {
                 cluster.losses().restored(member, reported.get());
               }
               return cluster.process().push(peer, secret);
-            })
-        .thenRun(
-            () -> {
-              if (cluster.losses().of(member).isEmpty()) {
-                waiting.remove(member);
-              }
             });
   }
 
-  private static Optional<String> describe(Set<Wallet> waiting) {
-    String members = waiting.stream().map(Wallet::toString).collect(Collectors.joining(", "));
+  private Optional<String> waitingMembers() {
+    String members =
+        cluster.peers().get().wallets().stream()
+            .filter(member -> cluster.losses().of(member).isPresent())
+            .sorted()
+            .map(Wallet::toString)
+            .collect(Collectors.joining(", "));
     return members.isEmpty()
         ? Optional.empty()
         : Optional.of(
@@ -151,12 +153,6 @@ public final class ClusterRestore {
   }
 
   private void await(CompletableFuture<?> work, Duration time) {
-    try {
-      context.scheduler().await(work, time);
-    } catch (ExecutionException | TimeoutException e) {
-      // The caller reports what has been reached.
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    }
+    Waits.atMost(time, work, context.scheduler());
   }
 }

@@ -4,7 +4,6 @@ import io.novakms.model.Majority;
 import io.novakms.model.Wallet;
 import io.novakms.model.WriteConcern;
 import io.novakms.peer.Probe;
-import io.novakms.quorum.Quorum;
 import io.novakms.sync.PushFailure;
 import io.novakms.sync.push.PeerProgress;
 import java.time.Instant;
@@ -29,7 +28,7 @@ public record MajoritySnapshot(
       Set.of(PushFailure.Kind.UNREACHABLE.code(), PushFailure.Kind.TIMED_OUT.code());
 
   static MajoritySnapshot of(
-      ClusterSnapshot cluster, Optional<Wallet> self, boolean isMember, Quorum quorum) {
+      ClusterSnapshot cluster, Optional<Wallet> self, boolean isMember, ReplicationSnapshot own) {
     Set<Wallet> unreachable = new TreeSet<>(cluster.members().unknown().keySet());
     self.ifPresent(unreachable::remove);
     int members = 1 + cluster.peers().size() + unreachable.size();
@@ -39,14 +38,16 @@ public record MajoritySnapshot(
       Optional<PeerProgress> push = cluster.push(wallet);
       if (isSilent(peer, push)) {
         unreachable.add(wallet);
-      } else if (!isClosed(push)) {
+      } else if (!isClosed(push) && !hasLostData(peer, push)) {
         acknowledging.add(wallet);
       }
     }
-    int reachable = acknowledging.size() + 1;
-    self.ifPresent(acknowledging::add);
+    int reachable = acknowledging.size() + (own.hasLostData() ? 0 : 1);
+    self.filter(any -> !own.hasLostData()).ifPresent(acknowledging::add);
     boolean isAvailable =
-        isMember && reachable >= new Majority(members).size() && quorum.isHeldBy(acknowledging);
+        isMember
+            && reachable >= new Majority(members).size()
+            && own.membership().quorum().isHeldBy(acknowledging);
     return new MajoritySnapshot(members, reachable, isAvailable, unreachable);
   }
 
@@ -74,6 +75,15 @@ public record MajoritySnapshot(
     return peer.peer().fault().isPresent()
         || hasFailedSince
         || peer.probe().isPresent() && !peer.isSeen() && !hasSucceededSince;
+  }
+
+  private static boolean hasLostData(PeerSnapshot peer, Optional<PeerProgress> push) {
+    Instant acknowledgedAt = push.flatMap(PeerProgress::lastSuccess).orElse(Instant.MIN);
+    return peer.probe()
+        .filter(probe -> probe.checkedAt().isAfter(acknowledgedAt))
+        .flatMap(Probe::status)
+        .filter(status -> status.details().hasLostData())
+        .isPresent();
   }
 
   private static boolean isClosed(Optional<PeerProgress> push) {

@@ -84,10 +84,7 @@ public record NodeSnapshot(
   /** Returns whether this node reaches a majority of the members. Takes O(members). */
   public MajoritySnapshot majority() {
     return MajoritySnapshot.of(
-        cluster,
-        identity.map(TeeIdentity::wallet),
-        isOperator(),
-        replication.membership().quorum());
+        cluster, identity.map(TeeIdentity::wallet), isOperator(), replication);
   }
 
   /** The latest tick that came to an end. */

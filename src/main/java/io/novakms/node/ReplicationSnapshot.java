@@ -18,6 +18,7 @@ import java.util.TreeSet;
  * How far the requests of apps depend on other members now, and whether all hold the same.
  *
  * @param catchUp whether this node has caught up, and for which members it waits
+ * @param hasLostData whether this node reports a loss, and so holds no write
  * @param waitingWrites writes that wait until enough members hold them
  * @param notReplicated writes since the start that too few members held in time
  * @param waitingReads reads of what is not here that wait for members
@@ -33,6 +34,7 @@ import java.util.TreeSet;
  */
 public record ReplicationSnapshot(
     CatchUp.Status catchUp,
+    boolean hasLostData,
     int waitingWrites,
     long notReplicated,
     int waitingReads,
@@ -62,6 +64,7 @@ public record ReplicationSnapshot(
       WriteConcern concern) {
     return new ReplicationSnapshot(
         catchUp.status(),
+        catchUp.trust().isLost(),
         writes.waiting(),
         writes.notReplicated(),
         reads.waiting(),

@@ -27,6 +27,7 @@ import java.util.stream.StreamSupport;
  * @param image {@code node.attestation.measurement}: the image that it runs, which proves nothing
  * @param restrictsSecret whether it says that it gives the master secret only to proven keys
  * @param backupAgeMs {@code node.backup_age_ms}: the time since its last complete backup
+ * @param hasLostData whether it reports a {@code node.data_problem}
  */
 public record PeerDetails(
     Optional<String> reason,
@@ -38,7 +39,8 @@ public record PeerDetails(
     boolean takesWrites,
     Optional<Measurement> image,
     boolean restrictsSecret,
-    OptionalLong backupAgeMs) {
+    OptionalLong backupAgeMs,
+    boolean hasLostData) {
   /** The longest list of members that is written and read; a longer one is left out. */
   public static final int MAX_SEEN = 256;
 
@@ -54,7 +56,8 @@ public record PeerDetails(
           false,
           Optional.empty(),
           false,
-          OptionalLong.empty());
+          OptionalLong.empty(),
+          false);
 
   /** Takes a copy that can't change. */
   public PeerDetails {
@@ -75,7 +78,8 @@ public record PeerDetails(
         node.path("takes_writes").asBoolean(false),
         image(node.path("attestation").path("measurement")),
         SecretAccess.isRestrictedAt(node),
-        number(node.path("backup_age_ms")));
+        number(node.path("backup_age_ms")),
+        node.path("data_problem").isTextual());
   }
 
   private static Optional<Measurement> image(JsonNode text) {

@@ -74,9 +74,8 @@ public interface ClaimedKeys {
   Optional<DataRecord> read(VerifiedSecret secret, AppId app, String key);
 
   /**
-   * Returns the sentences to append to an undecided request's message if members wait for an
-   * operator's consent to read their journals; otherwise an empty text. That wait may not end by
-   * itself, and members that restarted with them can't catch up meanwhile.
+   * Returns the sentences to append to a 503's message if members have lost data, or need consent
+   * to read their journals; otherwise an empty text. Neither may end without an operator.
    */
   String awaitedConsent();
 }

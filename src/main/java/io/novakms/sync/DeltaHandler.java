@@ -2,10 +2,13 @@ package io.novakms.sync;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.message.DeltaRequest;
+import io.novakms.model.KmsException;
+import io.novakms.model.KmsException.Kind;
 import io.novakms.quorum.IncarnationView;
 import io.novakms.quorum.KnownIncarnations;
 import io.novakms.store.DataStore;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 
 /**
  * Merges the changes that a peer pushes (protocol, section 7, {@code delta}). Every record that the
@@ -23,6 +26,7 @@ public final class DeltaHandler implements SyncHandler {
   private final RecordIntake intake;
   private final DataStore store;
   private final KnownIncarnations incarnations;
+  private final BooleanSupplier isHolder;
 
   /**
    * A handler.
@@ -30,11 +34,17 @@ public final class DeltaHandler implements SyncHandler {
    * @param intake where the records go
    * @param store the store behind it, for its epoch
    * @param incarnations the incarnation of this node, and those of others
+   * @param isHolder whether this node counts as a holder of writes, which a debtor does not
    */
-  public DeltaHandler(RecordIntake intake, DataStore store, KnownIncarnations incarnations) {
+  public DeltaHandler(
+      RecordIntake intake,
+      DataStore store,
+      KnownIncarnations incarnations,
+      BooleanSupplier isHolder) {
     this.intake = intake;
     this.store = store;
     this.incarnations = incarnations;
+    this.isHolder = isHolder;
   }
 
   @Override
@@ -45,6 +55,11 @@ public final class DeltaHandler implements SyncHandler {
     delta.view().ifPresent(incarnations::learn);
     long incarnation = incarnations.durable().incarnation();
     MergeStats stats = intake.take(request.secret(), delta.data(), request.caller());
+    if (stats.total() > 0 && !isHolder.getAsBoolean()) {
+      // Senders of every release count no holder after a 503, and push the records again.
+      throw new KmsException(
+          Kind.UNAVAILABLE, "this node acknowledges no write while it lacks data");
+    }
     // What was received meanwhile counts as known before: that only makes an answer count less.
     IncarnationView now = incarnations.durable();
     return stats

@@ -9,10 +9,12 @@ import java.util.Optional;
  * @param witness the member that reported the loss, if one did
  * @param limit only a journal whose last incarnation is below this number can end the debt. A later
  *     one was written during the debt
- * @param hasNewWrites whether this process may have acknowledged a write during the debt
  */
-public record Debt(Cause cause, Optional<Wallet> witness, long limit, boolean hasNewWrites) {
-  /** The limit of a debt that no journal can end. */
+public record Debt(Cause cause, Optional<Wallet> witness, long limit) {
+  /**
+   * The limit of a debt that no journal can end, because an earlier release acknowledged writes
+   * during it.
+   */
   public static final long NO_JOURNAL = 0;
 
   /** The limit of an empty start, which knows nothing about the missing journal. */
@@ -33,18 +35,10 @@ public record Debt(Cause cause, Optional<Wallet> witness, long limit, boolean ha
   }
 
   static Debt of(Cause cause, long limit) {
-    return new Debt(cause, Optional.empty(), limit, false);
+    return new Debt(cause, Optional.empty(), limit);
   }
 
   Debt because(Cause next) {
-    return new Debt(next, witness, limit, hasNewWrites);
-  }
-
-  /**
-   * Returns the limit for the next process. A journal that returns to this process is merged with
-   * the new writes in memory, but one that returns during a restart takes their place.
-   */
-  public long limitAfterRestart() {
-    return hasNewWrites ? NO_JOURNAL : limit;
+    return new Debt(next, witness, limit);
   }
 }

@@ -59,26 +59,10 @@ public record Directory(FoundJournals found, Set<Found> marked, long incarnation
             || generation > noted.generation() && journal.isRewritten());
   }
 
-  /** Returns whether a journal, marked or not, continues the incarnation of {@code reach}. */
-  boolean continues(Reach reach) {
-    return found.journals().stream()
-        .filter(journal -> journal.wallet().equals(reach.wallet()))
-        .filter(journal -> journal.position().incarnation() == reach.position().incarnation())
-        .anyMatch(journal -> reaches(journal, reach.position()));
-  }
-
   /** Returns whether the noted journal may be one of those that were not read. */
   boolean mayHide(JournalNote note) {
     return is(Reading.WITHOUT_OLDER)
         && note.reach().stream().allMatch(at -> at.position().generation() < found.generation());
-  }
-
-  /**
-   * Returns whether {@code wallet} has written to a journal beside older ones that it had not read.
-   */
-  boolean hasInterimJournalOf(Wallet wallet) {
-    return found.journals().stream()
-        .anyMatch(journal -> journal.wallet().equals(wallet) && !standsAlone(journal));
   }
 
   boolean hasJournalOf(Wallet wallet) {

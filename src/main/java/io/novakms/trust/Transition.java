@@ -53,8 +53,6 @@ final class Transition {
       case SERVED_APPS -> settleIf(!before.needsData(), outcome);
       case LOSS_ACCEPTED -> settleIf(true, Outcome.SETTLED);
       case READY -> outcome = outcome == Outcome.RESTORED ? Outcome.SETTLED : outcome;
-      case NEW_WRITE ->
-          debt = debt.map(open -> new Debt(open.cause(), open.witness(), open.limit(), true));
     }
   }
 
@@ -104,9 +102,7 @@ final class Transition {
       note = isLater ? Optional.of(seen.lost()) : note;
     } else if (found.mayHide(seen)) {
       note = isLater ? Optional.of(seen) : note;
-    } else if (!found.is(Reading.SET_ASIDE)
-        && !found.covers(self, seen, Debt.ANY_JOURNAL)
-        && !found.continues(seen.reach().orElseThrow())) {
+    } else if (!found.is(Reading.SET_ASIDE) && !found.covers(self, seen, Debt.ANY_JOURNAL)) {
       owe(seen, Cause.OLD_COPY, Optional.of(member));
     }
   }
@@ -135,15 +131,11 @@ final class Transition {
   private void owe(JournalNote owed, Cause cause, Optional<Wallet> witness) {
     Directory found = directory.orElseThrow();
     long begins = Math.max(found.incarnation(), owed.nextIncarnation());
-    boolean hasNewWrites = debt.map(Debt::hasNewWrites).orElse(found.hasInterimJournalOf(self));
     note = Optional.of(owed.lost());
     debt =
         Optional.of(
             new Debt(
-                cause,
-                witness.or(() -> debt.flatMap(Debt::witness)),
-                Math.min(limit(), begins),
-                hasNewWrites));
+                cause, witness.or(() -> debt.flatMap(Debt::witness)), Math.min(limit(), begins)));
   }
 
   /** Ends the debt without its journal, whose position then no longer matters. */

@@ -58,7 +58,7 @@ public record Trust(
   /**
    * Returns the state of a process that has just verified its master secret.
    *
-   * @param limit the {@link Debt#limitAfterRestart} that the previous process stored with the note
+   * @param limit the {@link Debt#limit} that the previous process stored with the note
    * @param isNew whether this process knows that nothing was stored under the secret
    */
   public static Trust start(
@@ -80,7 +80,7 @@ public record Trust(
     return new Transition(this).after(event);
   }
 
-  /** Returns whether this node may catch up, and count towards the catching up of others. */
+  /** Returns whether this node counts as a holder of writes, and towards anyone's catching up. */
   public boolean mayVouch() {
     return !needsData() && !hasUnreadJournal();
   }
@@ -138,15 +138,12 @@ public record Trust(
 
   /** Returns whether there is a debt that a restart with the missing journal would end. */
   public boolean awaitsJournal() {
-    return debt.filter(open -> open.limitAfterRestart() != Debt.NO_JOURNAL).isPresent();
+    return debt.filter(open -> open.limit() != Debt.NO_JOURNAL).isPresent();
   }
 
-  /**
-   * Returns a number that grows whenever this process stops {@linkplain #awaitsJournal awaiting} a
-   * journal. Members use it to recognize an owed position that was delayed until after that.
-   */
+  /** Returns a number that grows whenever a debt ends, so that members can order its statements. */
   public long debtPhase() {
-    return 2 * (number - 1) + (debt.isPresent() && !awaitsJournal() ? 1 : 0);
+    return number - 1;
   }
 
   /**

@@ -38,8 +38,6 @@ public sealed interface TrustEvent {
   enum Simple implements TrustEvent {
     /** A member without debt has given its snapshot. */
     SNAPSHOT_TAKEN,
-    /** The node is about to store a write whose caller may still wait for acknowledgements. */
-    NEW_WRITE,
     /** A tick has found the node ready, although it may be drained. */
     READY,
     /** The gate has opened to apps. */

@@ -39,7 +39,8 @@ final class MembershipGraph {
             node.ticker);
     this.known = new KnownMemberships(catchUp.memberships(), self, lease);
     this.capable = new ClaimCapableMembers(peers.health::confirmed);
-    this.journals = new MemberJournals(node.members::current, peers.health::confirmed);
+    this.journals =
+        new MemberJournals(node.members::current, peers.health::confirmed, storage.trust::isLost);
     this.gossip = new MembershipGossip(processes.fence, known, capable, journals);
     this.context =
         new SyncContext(

@@ -48,7 +48,12 @@ final class RecordHandlers {
     Map<String, SyncHandler> all = new HashMap<>(claims.handlers());
     all.put(
         DeltaRequest.TYPE,
-        claims.deltas(new DeltaHandler(replication.intake, store, storage.incarnations)));
+        claims.deltas(
+            new DeltaHandler(
+                replication.intake,
+                store,
+                storage.incarnations,
+                () -> catchUp.trust().mayVouch())));
     all.put(LookupRequest.TYPE, claims.lookups(new LookupHandler(store, catchUp, batch)));
     all.put(
         SnapshotPageRequest.TYPE,

@@ -29,6 +29,7 @@ import io.novakms.tee.Tee;
 import io.novakms.tee.TeeKeys;
 import java.time.Clock;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
@@ -107,7 +108,9 @@ public record ScratchParts(
             world.clock(),
             node.config.peers().cacheTtl(),
             1);
-    DeltaPush push = new DeltaPush(context, store.feed(), health, world.clock(), world.random());
+    DeltaPush push =
+        new DeltaPush(
+            context, store.feed(), health, world.clock(), world.random(), Optional.empty());
     push.push(secret, PeerSet.NONE);
     return push;
   }

@@ -20,7 +20,6 @@ import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
 import java.lang.System.Logger.Level;
 import java.time.Clock;
-import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
@@ -69,17 +68,9 @@ final class StorageGraph {
 
   private StoreTrust newTrust(LocalGraph node) {
     boolean asks = node.config.secret().continuity().asksIfEmpty();
-    Duration window = node.config.writes().timeout().plus(node.config.store().maxClockSkew());
     return new StoreTrust(
         new StoreTrust.Parts(
-            node.tee,
-            node.disk,
-            incarnations,
-            node.gate::isReady,
-            node.gate::openings,
-            agreed,
-            asks,
-            window));
+            node.tee, node.disk, incarnations, node.gate::isReady, node.gate::openings, asks));
   }
 
   private NodeJournal newJournal(LocalGraph node, Disk disk) {

@@ -170,7 +170,7 @@ class DebtMarksSafeguardsTest {
   void markOfAnUnreadJournalStays(String name) throws IOException {
     node.inEnclave = false;
     node.start();
-    node.append(Duration.ZERO);
+    node.writeInDebtUnderEarlierRelease();
     Files.delete(node.data.resolve(OWN_MARK));
     mark(name, 10);
 

@@ -20,7 +20,6 @@ import io.novakms.testing.LogLines;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -111,7 +110,7 @@ class JournalNotesSafeguardsTest {
   @Test
   void limitOfADebtAppliesOnlyToItsSecret() throws IOException {
     node.start();
-    node.append(Duration.ZERO);
+    node.writeInDebtUnderEarlierRelease();
     assertThat(node.start(NOTED).mayVouch()).isFalse();
 
     node.startUnder(OTHER_ORIGIN);

@@ -5,7 +5,6 @@ import static io.novakms.debt.TrustMachine.NOTED;
 import static io.novakms.debt.TrustMachine.ORIGIN;
 import static io.novakms.debt.TrustMachine.OTHER;
 import static io.novakms.debt.TrustMachine.OTHER_ORIGIN;
-import static io.novakms.debt.TrustMachine.WRITE_WINDOW;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.novakms.journal.FoundJournals;
@@ -18,8 +17,6 @@ import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
 /** How the events of a running node begin and end its debt. */
 class StoreTrustSafeguardsTest {
@@ -66,16 +63,24 @@ class StoreTrustSafeguardsTest {
     assertThat(node.incarnations.incarnation()).isGreaterThan(before);
   }
 
-  @ParameterizedTest
-  @CsvSource({"0, false", "1, true"})
-  void journalThatLacksANewWriteEndsNoDebt(long millisBeyondWindow, boolean ends)
-      throws IOException {
+  @Test
+  void journalEndsNoDebtInWhichAnEarlierReleaseAcknowledgedWrites() throws IOException {
     node.serve();
     node.start();
+    node.writeInDebtUnderEarlierRelease();
+    node.start();
 
-    node.append(WRITE_WINDOW.plusMillis(millisBeyondWindow));
+    assertThat(node.start(NOTED).mayVouch()).isFalse();
+    assertThat(node.trust.problem().orElseThrow()).contains("may lack writes made since");
+  }
 
-    assertThat(node.start(NOTED).mayVouch()).isEqualTo(ends);
+  @Test
+  void journalsFilesAreKeptWhileAnEmptyStartStillSearches() throws IOException {
+    node.start();
+    assertThat(node.trust.lacksData()).isTrue();
+
+    node.trust.apply(TrustEvent.Simple.SNAPSHOT_TAKEN);
+    assertThat(node.trust.lacksData()).isFalse();
   }
 
   @Test

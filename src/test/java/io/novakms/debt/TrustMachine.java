@@ -1,5 +1,7 @@
 package io.novakms.debt;
 
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.journal.Disk;
 import io.novakms.journal.FileDisk;
 import io.novakms.journal.FoundJournals;
@@ -13,8 +15,6 @@ import io.novakms.node.ScriptedHeart;
 import io.novakms.quorum.KnownIncarnations;
 import io.novakms.quorum.MembershipLog;
 import io.novakms.secret.TestSecrets;
-import io.novakms.store.DataRecord;
-import io.novakms.store.VectorClock;
 import io.novakms.tee.SealedSecretFile;
 import io.novakms.tee.SealedSecrets;
 import io.novakms.testing.FakeTee;
@@ -27,7 +27,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 
@@ -37,7 +36,6 @@ final class TrustMachine {
   static final SecretHash OTHER_ORIGIN = new SecretHash("33".repeat(32));
   static final Wallet SELF = Wallet.parse("0x" + "11".repeat(20));
   static final Wallet OTHER = Wallet.parse("0x" + "44".repeat(20));
-  static final Duration WRITE_WINDOW = Duration.ofSeconds(33);
   static final Found NOTED = journal(SELF, 10);
 
   /** A journal that went on after the last note. */
@@ -83,8 +81,7 @@ final class TrustMachine {
     gate = new Gate(time, time, Duration.ZERO);
     trust =
         new StoreTrust(
-            new StoreTrust.Parts(
-                tee, disk, incarnations, gate::isReady, gate::openings, time, asks, WRITE_WINDOW));
+            new StoreTrust.Parts(tee, disk, incarnations, gate::isReady, gate::openings, asks));
     trust.load();
   }
 
@@ -117,9 +114,11 @@ final class TrustMachine {
     return journal(wallet, incarnations.incarnation());
   }
 
-  void append(Duration age) {
-    VectorClock version = VectorClock.of(Map.of(OTHER, 1L));
-    trust.appending(DataRecord.tombstone("key", version, time.millis() - age.toMillis()));
+  /** Leaves the note of release 1.6.0 after it has acknowledged a write in the present debt. */
+  void writeInDebtUnderEarlierRelease() throws IOException {
+    ObjectNode note = (ObjectNode) new ObjectMapper().readTree(trustNote.toFile());
+    note.putObject("debt").put("note", Files.readString(journalNote).strip()).put("limit", 0);
+    Files.writeString(trustNote, note + "\n");
   }
 
   void openGate() {

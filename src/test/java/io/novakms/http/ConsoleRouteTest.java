@@ -304,7 +304,8 @@ class ConsoleRouteTest extends ServedNode {
             false,
             Optional.empty(),
             false,
-            OptionalLong.of(60_000));
+            OptionalLong.of(60_000),
+            false);
     Optional<Wallet> wallet = Optional.of(peer.wallet());
     PeerStatus closed =
         new PeerStatus(

@@ -57,7 +57,8 @@ class SyncMessagesTest {
                       () -> {}),
                   node.store,
                   new KnownIncarnations(
-                      node.tee::wallet, node.store.feed()::epoch, wallet -> true, time)),
+                      node.tee::wallet, node.store.feed()::epoch, wallet -> true, time),
+                  () -> true),
               SnapshotRequest.TYPE,
               LegacyMembers.handlers(
                       node.store.feed(),

@@ -52,7 +52,7 @@ class MaintenanceSafeguardsTest {
     node.journal.reportTo(
         new JournalListener() {
           @Override
-          public boolean isLost() {
+          public boolean lacksData() {
             return true;
           }
         });

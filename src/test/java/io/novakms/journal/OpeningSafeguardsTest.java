@@ -12,7 +12,6 @@ import io.novakms.model.SecretHash;
 import io.novakms.secret.TestGenerations;
 import io.novakms.secret.TestSecrets;
 import io.novakms.store.Change;
-import io.novakms.store.DataRecord;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -44,7 +43,7 @@ class OpeningSafeguardsTest {
   }
 
   @Test
-  void listenerLearnsOfRecordsAndOfThePositionAtTheStart() {
+  void listenerLearnsOfThePositionAtTheStart() {
     JournalPosition position = node.journal.position().orElseThrow();
     node.close();
     assertThat(node.journal.position()).contains(position);
@@ -52,7 +51,6 @@ class OpeningSafeguardsTest {
 
     node.open(OLD);
 
-    assertThat(listener.events).containsExactly("key");
     assertThat(listener.found)
         .isEqualTo(
             new FoundJournals(
@@ -186,7 +184,7 @@ class OpeningSafeguardsTest {
     node.pass(1);
 
     assertRefusesWrites();
-    assertThat(listener.events).containsExactly("key", "vanished");
+    assertThat(listener.events).containsExactly("vanished");
     assertThat(node.journal.position()).isEmpty();
     node.open(OLD);
     restart();
@@ -413,17 +411,12 @@ class OpeningSafeguardsTest {
     }
 
     @Override
-    public void appending(DataRecord record) {
-      events.add(record.key());
-    }
-
-    @Override
     public void vanished() {
       events.add("vanished");
     }
 
     @Override
-    public boolean isLost() {
+    public boolean lacksData() {
       return isLost;
     }
   }

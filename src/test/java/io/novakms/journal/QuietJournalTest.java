@@ -66,7 +66,7 @@ class QuietJournalTest {
     node.journal.reportTo(
         new JournalListener() {
           @Override
-          public boolean isLost() {
+          public boolean lacksData() {
             return true;
           }
         });

@@ -24,9 +24,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 class DebtScenesTest {
   private static final Duration TICKS = Duration.ofSeconds(20);
 
-  /** After this time, no node takes a write for one that still waits for acknowledgements. */
-  private static final Duration QUIET = Duration.ofSeconds(35);
-
   /** Removed members can no longer serve after this time. */
   private static final Duration LEASE = Duration.ofSeconds(100);
 
@@ -124,12 +121,15 @@ class DebtScenesTest {
     assertRecovered();
   }
 
-  @Test
-  void volumesThatAreMountedOneByOneNeedNoConsent() {
+  @ParameterizedTest
+  @ValueSource(ints = {2, 3})
+  void volumesThatAreMountedOneByOneUnderTrafficNeedNoConsent(int count) {
     start(3);
-    Map<Machine, SparseDisk> volumes = unmount(all);
+    DataCalls.ok(cluster.put(first, "just before", "a", false));
+    Map<Machine, SparseDisk> volumes = unmount(all.subList(0, count));
 
-    for (Machine node : all) {
+    for (Machine node : all.subList(0, count)) {
+      all.forEach(any -> cluster.put(any, "meanwhile", "a", false));
       restart(List.of(node), any -> node.disk().overwriteWith(volumes.get(node)));
     }
 
@@ -143,7 +143,6 @@ class DebtScenesTest {
     List<Machine> two = all.subList(0, 2);
     List<Machine> old = List.of(first.copy(4), all.get(1).copy(5));
     write(first, "later");
-    cluster.pass(QUIET);
     List<Machine> real = List.of(first.copy(6), all.get(1).copy(7));
     restart(two, node -> node.restoreFrom(old.get(two.indexOf(node))));
     assertThat(two).allMatch(operator::reportsLoss);
@@ -154,18 +153,77 @@ class DebtScenesTest {
   }
 
   @Test
-  void volumesThatLackAWriteOfTheMeantimeEndNoLoss() {
+  void writesAreRefusedWithTheRemedyWhileNoMajorityIsFreeOfDebt() {
+    start(3);
+    unmount(all.subList(0, 2));
+    cluster.pass(TICKS);
+    assertThat(all).noneMatch(node -> cluster.snapshot(node).takesWrites());
+
+    for (Machine node : all) {
+      for (boolean isConditional : List.of(false, true)) {
+        AppClient.Reply refusal = cluster.put(node, "meanwhile", "a", isConditional);
+        assertThat(refusal.status()).isEqualTo(503);
+        assertThat(refusal.toString()).contains("mount its volume");
+      }
+      assertThat(read(node, "wallet")).isEqualTo(200);
+    }
+
+    operator.lost(first, "self");
+    DataCalls.ok(cluster.put(all.get(2), "meanwhile", "a", false));
+    assertThat(cluster.snapshot(all.get(2)).takesWrites()).isTrue();
+  }
+
+  @Test
+  void laggingMemberEndsNoDebtOfNodesThatKeptOnlyTheirKeys() {
     start(3);
     List<Machine> two = all.subList(0, 2);
-    Map<Machine, SparseDisk> volumes = unmount(two);
-    cluster.isolate(two);
-    DataCalls.ok(cluster.put(first, "meanwhile", "a", false));
+    writeOnlyAt(two, "later");
+    restart(
+        two,
+        node -> {
+          node.disk().removeAll();
+          node.forgetSecrets();
+        });
+    cluster.put(first, "meanwhile", "a", false);
+    cluster.pass(TICKS);
 
-    restart(two, node -> node.disk().overwriteWith(volumes.get(node)));
+    restart(List.of(first), Machine::forgetSecrets);
 
-    assertUndecided("meanwhile");
-    assertThat(cluster.status(first).at("/node/data_problem").asText())
-        .contains("may lack writes made since");
+    assertUndecided("later");
+  }
+
+  @Test
+  void inheritedJournalProvesNothingUntilItsOldestSegmentIsBack() throws IOException {
+    start(1);
+    restart(all, node -> {});
+    byte[] secret = InsecureSecretAccess.bytes(first.offeredSecret().orElseThrow().secret());
+    first.kill();
+    SparseDisk oldest = takeOldestSegment(first.disk());
+
+    restartWithNewWallet(secret, disk -> {});
+    // By now, a node without debt would have deleted the inherited journal.
+    cluster.pass(Duration.ofMinutes(3));
+    assertThat(first.isClosedFor(Reason.JOURNAL_LOST)).isTrue();
+    assertThat(operator.backUp(first).missing()).isPresent();
+
+    restartWithNewWallet(secret, disk -> disk.addJournalFilesOf(oldest));
+    assertRecovered();
+  }
+
+  @Test
+  void journalThatIsCopiedOverATemporaryOneNeedsItsFirstSegment() throws IOException {
+    start(1);
+    restart(all, node -> {});
+    SparseDisk volume = unmount(all).get(first);
+    SparseDisk oldest = takeOldestSegment(volume);
+    // This start seals the temporary first segment.
+    restart(all, node -> {});
+
+    restart(all, node -> node.disk().addJournalFilesOf(volume));
+    assertThat(first.isClosedFor(Reason.JOURNAL_UNUSABLE)).isTrue();
+
+    restart(all, node -> node.disk().addJournalFilesOf(oldest));
+    assertRecovered();
   }
 
   @Test
@@ -260,7 +318,6 @@ class DebtScenesTest {
   }
 
   private Map<Machine, SparseDisk> unmount(List<Machine> nodes) {
-    cluster.pass(QUIET);
     Map<Machine, SparseDisk> volumes = new HashMap<>();
     restart(
         nodes,
@@ -269,6 +326,15 @@ class DebtScenesTest {
           node.disk().removeAll();
         });
     return volumes;
+  }
+
+  /** Moves the first segment of {@code disk} to a disk of its own. */
+  private static SparseDisk takeOldestSegment(SparseDisk disk) throws IOException {
+    SparseDisk taken = disk.copy();
+    for (String name : disk.list()) {
+      (name.endsWith("-000000000001.segment") ? disk : taken).delete(name);
+    }
+    return taken;
   }
 
   private void restart(List<Machine> nodes, Consumer<Machine> meanwhile) {

@@ -165,6 +165,25 @@ class LostClusterTest {
   }
 
   @Test
+  void restoreDoesNotEndTheLossOfAMemberThatRefusesARecord() {
+    Map<String, String> settings = new HashMap<>(JOURNAL);
+    cluster = new ChangingCluster(77, 2, settings);
+    settings.put("MAX_KV_VALUE_SIZE_BYTES", "1024");
+    Machine refusing = cluster.add();
+    refusing.start();
+    cluster.awaitSettled();
+    operator = new Remedies(cluster);
+    all = cluster.machines();
+    DataCalls.ok(cluster.put(all.get(0), "large", "x".repeat(4096), false));
+    good = operator.backUp(all.get(0));
+    restart(all, node -> node.disk().removeAll());
+
+    assertThat(operator.restore(all.get(0), good)).isFalse();
+
+    assertThat(all).filteredOn(operator::reportsLoss).containsExactly(refusing);
+  }
+
+  @Test
   void journalThatWasBegunEmptyProvesNothingUntilTheRealOneIsBack() {
     start(1, Map.of("KMS_DATA_DIR", "/data", "KMS_EMPTY_START", "ask"));
     SparseDisk volume = first.disk().copy();

@@ -8,6 +8,8 @@ import io.novakms.journal.RewriteState;
 import io.novakms.model.KmsException;
 import io.novakms.simulation.BackupCalls.Backup;
 import io.novakms.store.DataRecord;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumSet;
@@ -25,17 +27,15 @@ import java.util.concurrent.CompletionException;
  * members. It may follow a rotation or the removal of a member. The operator then applies the
  * manual's remedies in random order, at any node and with any saved file, and changes the registry,
  * while the nightly job makes and prunes backups and an app reads and writes. In the end, one
- * restore must recover the cluster. In a patient round, the app only reads and the operator
- * consents to no loss, and putting the volumes back must be enough.
+ * restore must recover the cluster. In a patient round, the operator consents to no loss, and
+ * putting the volumes back must be enough.
  *
  * <p>A value is excused only by the operator's consent, or by one of the losses that
  * docs/design/replication.md lists as unnoticed.
  */
 final class RecoveryRun {
   private static final Duration TWO_TICKS = Duration.ofSeconds(12);
-
-  /** After this time, no node takes a write for one that still waits for acknowledgements. */
-  private static final Duration QUIET = Duration.ofSeconds(35);
+  private static final Duration WRITE_PAUSE = Duration.ofSeconds(3);
 
   private static final int ROUNDS = 2;
   private static final int STEPS = 8;
@@ -63,6 +63,7 @@ final class RecoveryRun {
   private enum Accident {
     MEMORY_LOST,
     DATA_DELETED,
+    ONE_FILE_MISSING,
     ALL_BUT_KEYS_DELETED,
     OLD_DATA,
     OLD_DATA_OF_ONE_NODE,
@@ -120,10 +121,7 @@ final class RecoveryRun {
     apply(Step.NIGHTLY_JOB, chance.oneOf(machines));
     for (int i = 0; i < STEPS && violations.isEmpty(); i++) {
       apply(chance.oneOf(choices), chance.oneOf(machines));
-      cluster.pass(Duration.ofSeconds(chance.below(12)));
-      if (!isPatient) {
-        write(chance.oneOf(machines));
-      }
+      keepWriting(Duration.ofSeconds(chance.below(12)));
       readAll();
     }
     if (violations.isEmpty()) {
@@ -154,10 +152,10 @@ final class RecoveryRun {
       nightlyJob(machines.get(0));
     }
     write(machines.get(0));
-    cluster.pass(TWO_TICKS);
+    keepWriting(TWO_TICKS);
     cluster.isolate(spared);
     write(hit.get(0));
-    cluster.pass(isPatient ? QUIET : TWO_TICKS);
+    keepWriting(TWO_TICKS);
 
     Accident accident =
         hasJournals
@@ -189,7 +187,7 @@ final class RecoveryRun {
       MasterSecret again = MasterSecret.of(secret, RepeatableCrypto.of(chance.secure()));
       chance.oneOf(hit).node().secret().recovered(again, again.hash());
     }
-    cluster.pass(TWO_TICKS.multipliedBy(2));
+    keepWriting(TWO_TICKS.multipliedBy(2));
   }
 
   private void damage(Machine node, Accident accident, Machine snapshot) {
@@ -198,12 +196,32 @@ final class RecoveryRun {
     switch (accident) {
       case OLD_DATA, OLD_DATA_OF_ONE_NODE -> node.disk().overwriteWith(snapshot.disk());
       case OLD_MACHINE -> node.restoreFrom(snapshot);
+      case ONE_FILE_MISSING -> deleteOneFile(node.disk());
       case DATA_DELETED -> node.disk().removeAll();
       default -> {
         node.disk().removeAll();
         node.forgetSecrets();
       }
     }
+  }
+
+  private void deleteOneFile(SparseDisk disk) {
+    String name = chance.oneOf(disk.list());
+    steps.add(name + " is missing");
+    try {
+      disk.delete(name);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  private boolean needsVolume(Machine node) {
+    return remedies.reportsLoss(node) || isDamaged(node);
+  }
+
+  /** A drain hides the reason why a node is closed, so this looks at its journal. */
+  private static boolean isDamaged(Machine node) {
+    return node.node().journal().filter(own -> own.status().isEmpty()).isPresent();
   }
 
   private void apply(Step step, Machine node) {
@@ -216,7 +234,7 @@ final class RecoveryRun {
         case DRAIN -> remedies.drain(node);
         case RESUME -> remedies.resume(node);
         case RESTART -> restart(node, false);
-        case PUT_JOURNAL_BACK -> restart(node, remedies.reportsLoss(node));
+        case PUT_JOURNAL_BACK -> restart(node, needsVolume(node));
         case READ_OLDER_JOURNAL -> remedies.readOlderJournal(node);
         case ADD_NODE, REPLACE_NODE -> changeMembers(node, step == Step.REPLACE_NODE);
         case LOST_AWAITED -> declareMembersLost(node);
@@ -249,13 +267,13 @@ final class RecoveryRun {
     machines.add(added);
     added.start();
     cluster.nodes().becomes(() -> added.node().secret().lastVerified().isPresent());
-    cluster.pass(TWO_TICKS);
+    keepWriting(TWO_TICKS);
   }
 
   private Machine remove(Machine node) {
     cluster.remove(node);
     machines.remove(node);
-    cluster.pass(TWO_TICKS);
+    keepWriting(TWO_TICKS);
     node.kill();
     return node;
   }
@@ -268,7 +286,7 @@ final class RecoveryRun {
         node.disk().overwriteWith(volumes.get(node));
       }
       node.start();
-      cluster.pass(TWO_TICKS);
+      keepWriting(TWO_TICKS);
     }
   }
 
@@ -320,7 +338,7 @@ final class RecoveryRun {
   }
 
   private void recover() {
-    cluster.pass(TWO_TICKS);
+    keepWriting(TWO_TICKS);
     for (Machine member : machines) {
       if (member
           .node()
@@ -328,13 +346,14 @@ final class RecoveryRun {
           .filter(own -> own.rewriteState() == RewriteState.UNREAD)
           .isPresent()) {
         apply(Step.READ_OLDER_JOURNAL, member);
-        cluster.pass(TWO_TICKS);
+        keepWriting(TWO_TICKS);
       }
     }
     Machine node = chance.oneOf(machines);
     if (isPatient) {
-      machines.stream().filter(remedies::reportsLoss).forEach(this::mount);
+      machines.stream().filter(this::needsVolume).forEach(this::mount);
     } else {
+      machines.stream().filter(RecoveryRun::isDamaged).forEach(this::mount);
       restoreNewest(node);
     }
     machines.forEach(remedies::resume);
@@ -361,6 +380,16 @@ final class RecoveryRun {
     }
   }
 
+  /** Lets {@code time} pass while the app writes at random nodes. */
+  private void keepWriting(Duration time) {
+    long end = cluster.nodes().now() + time.toNanos();
+    write(chance.oneOf(machines));
+    while (cluster.nodes().now() < end) {
+      cluster.pass(WRITE_PAUSE);
+      write(chance.oneOf(machines));
+    }
+  }
+
   private void write(Machine node) {
     String key = "key-" + ++keys;
     if (cluster.put(node, key, "value", false).isOk()) {
@@ -370,9 +399,10 @@ final class RecoveryRun {
 
   private void readAll() {
     for (Machine node : machines) {
+      Set<String> held = History.contents(node).keySet();
       for (String key : promised) {
         if (node.isOpen()
-            && !isHeld(key, List.of(node))
+            && !held.contains(place(key))
             && cluster.get(node, key, false).status() == 404) {
           broken("noticed: " + node.name() + " reports " + key + " as absent");
         }

@@ -67,7 +67,8 @@ class DeltaHandlerTest {
           new RecordIntake(
               store, VALUES, LIMITS, time, (apps, member) -> standings(apps), () -> {}),
           store,
-          incarnations);
+          incarnations,
+          () -> true);
   private final Map<AppId, Standing> standings = new HashMap<>();
 
   @Test

@@ -46,7 +46,8 @@ class InventedAppsTest {
       new DeltaHandler(
           new RecordIntake(store, Replica.VALUES, Replica.LIMITS, loop.time, apps::of, () -> {}),
           store,
-          new KnownIncarnations(() -> SELF, store.feed()::epoch, member -> true, loop.time));
+          new KnownIncarnations(() -> SELF, store.feed()::epoch, member -> true, loop.time),
+          () -> true);
 
   @Test
   void memberThatInvented200AppsCausesNoFurtherLookupButOthersDo() {

@@ -328,7 +328,8 @@ public final class Replica implements FakeNetwork.Host {
         false,
         Optional.empty(),
         false,
-        OptionalLong.empty());
+        OptionalLong.empty(),
+        false);
   }
 
   private List<String> protocol() {

@@ -63,8 +63,9 @@ record ModelCluster(
       }
     }
     for (List<ModelNode> some : subsets(members(node -> true))) {
-      if (!isAcknowledged && isQuorum(some)) {
-        List<ModelNode> after = change(some, ModelNode::acknowledge).nodes;
+      if (!isAcknowledged
+          && isQuorum(some.stream().filter(one -> one.trust().mayVouch()).toList())) {
+        List<ModelNode> after = change(some, ModelNode::store).nodes;
         next.accept(
             "write at " + numbers(some),
             new ModelCluster(after, registered, settled, true, generation, backup));

@@ -72,8 +72,7 @@ record ModelNode(
   /** Restarts with the notes that {@code noted} has stored. */
   ModelNode restartAs(Wallet wallet, Trust noted, List<Log> files, int generation) {
     Trust started =
-        Trust.start(
-            subject(wallet), noted.note(), noted.debt().map(Debt::limitAfterRestart), false, 1);
+        Trust.start(subject(wallet), noted.note(), noted.debt().map(Debt::limit), false, 1);
     return read(started, files, generation, false);
   }
 
@@ -123,20 +122,16 @@ record ModelNode(
         .after(new TrustEvent.Read(new Directory(none, Set.of(), incarnation)), false);
   }
 
-  /** Acknowledges the write. The missing volume then no longer has all of this node's data. */
-  ModelNode acknowledge() {
-    return new ModelNode(trust, disk, Optional.empty(), announced)
-        .after(TrustEvent.Simple.NEW_WRITE, true);
+  /** Stores the write. */
+  ModelNode store() {
+    return after(TrustEvent.Simple.READY, true);
   }
 
   /** Applies {@code event}, and then marks, notes and announces the journal as a tick does. */
   ModelNode after(TrustEvent event, boolean receivesWrite) {
     boolean holds = hasWrite() || receivesWrite;
     // Beside an unread journal, a node uses its new one only once members give it their data.
-    boolean isSilent =
-        trust.after(event).hasUnreadJournal()
-            && event != TrustEvent.Simple.NEW_WRITE
-            && position().segment() == 0;
+    boolean isSilent = trust.after(event).hasUnreadJournal() && position().segment() == 0;
     JournalPosition at =
         new JournalPosition(
             position().incarnation(), position().generation(), isSilent ? 0 : 1, holds ? 1 : 0);

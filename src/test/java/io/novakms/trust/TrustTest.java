@@ -2,7 +2,6 @@ package io.novakms.trust;
 
 import static io.novakms.testing.Members.wallet;
 import static io.novakms.trust.TrustEvent.Simple.LOSS_ACCEPTED;
-import static io.novakms.trust.TrustEvent.Simple.NEW_WRITE;
 import static io.novakms.trust.TrustEvent.Simple.READY;
 import static io.novakms.trust.TrustEvent.Simple.SERVED_APPS;
 import static io.novakms.trust.TrustEvent.Simple.SNAPSHOT_TAKEN;
@@ -121,19 +120,14 @@ class TrustTest {
   }
 
   @Test
-  void debtorAnnouncesNoNewPositionUntilItsFirstWrite() {
+  void debtorAnnouncesNoNewPositionWhileItsJournalCanEndTheDebt() {
+    Trust written =
+        Trust.start(lost.subject(), lost.note(), Optional.of(Debt.NO_JOURNAL), false, 1);
+
     assertThat(lost.announced(TEMPORARY.position())).isEqualTo(NOTED.position());
     assertThat(lost.announced(OLD.position())).isEqualTo(OLD.position());
-    assertThat(List.of(trusted, lost.after(NEW_WRITE)))
+    assertThat(List.of(trusted, written))
         .allMatch(trust -> trust.announced(LATER.position()).equals(LATER.position()));
-  }
-
-  @Test
-  void journalWithoutANewWriteEndsTheDebtOnlyBesideTheMemoryThatHasIt() {
-    assertThat(lost.after(NEW_WRITE).after(read(NOTED)).mayVouch()).isTrue();
-    assertThat(restart(lost.after(NEW_WRITE).after(read())).after(read(NOTED)).isLost()).isTrue();
-    assertThat(unread.after(read(OLD, INTERIM)).awaitsJournal()).isFalse();
-    assertThat(unread.after(read(OLD)).awaitsJournal()).isTrue();
   }
 
   @Test
@@ -173,11 +167,11 @@ class TrustTest {
   }
 
   @Test
-  void markedJournalAnswersOnlyReportsAboutItself() {
+  void markedJournalAnswersNoReport() {
     Trust again =
         restart(empty).after(read(Reading.COMPLETE, 0, Set.of(LATER, FOREIGN), LATER, FOREIGN));
 
-    assertThat(again.after(report(LATER))).isEqualTo(again);
+    assertThat(again.after(report(LATER)).owesJournal()).isTrue();
     assertThat(again.after(report(NOTED)).owesJournal()).isTrue();
     assertThat(again.after(report(FOREIGN)).owesJournal()).isTrue();
   }
@@ -274,12 +268,6 @@ class TrustTest {
   }
 
   @Test
-  void interimJournalOfAnotherWalletHasNoWriteOfThisNode() {
-    assertThat(unread.after(read(OLD, new Found(B, INTERIM.position(), false))).awaitsJournal())
-        .isTrue();
-  }
-
-  @Test
   void restoreDoesNotOpenTheGateDuringALaterDebt() {
     Trust restored = starting.after(new TrustEvent.Restored(Optional.empty(), 1));
 
@@ -317,8 +305,7 @@ class TrustTest {
 
   private static Trust restart(Trust before) {
     Optional<JournalNote> stored = before.note().map(JournalNote::text).map(JournalNote::parse);
-    return Trust.start(
-        before.subject(), stored, before.debt().map(Debt::limitAfterRestart), false, 1);
+    return Trust.start(before.subject(), stored, before.debt().map(Debt::limit), false, 1);
   }
 
   private static TrustEvent read(Found... journals) {

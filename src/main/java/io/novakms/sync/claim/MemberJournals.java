@@ -12,6 +12,7 @@ import io.novakms.peer.Probe;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -22,16 +23,25 @@ import java.util.stream.Collectors;
  * Thread-safe.
  */
 public final class MemberJournals {
+  private static final String LOST =
+      ". A member has lost its data and does not count ('nova-kms cluster status' names it): start"
+          + " all members, and if this lasts, an operator must mount its volume or restore a backup";
+
   private final Supplier<PeerSet> peers;
   private final Function<Wallet, Optional<Probe>> lastProbe;
+  private final BooleanSupplier isSelfLost;
 
   /** Remembered, so that a member that is down does not slow down a cluster without journals. */
   private final Set<Wallet> withoutJournal = ConcurrentHashMap.newKeySet();
 
   /** Creates the knowledge of a node that no member has answered yet. */
-  public MemberJournals(Supplier<PeerSet> peers, Function<Wallet, Optional<Probe>> lastProbe) {
+  public MemberJournals(
+      Supplier<PeerSet> peers,
+      Function<Wallet, Optional<Probe>> lastProbe,
+      BooleanSupplier isSelfLost) {
     this.peers = peers;
     this.lastProbe = lastProbe;
+    this.isSelfLost = isSelfLost;
   }
 
   /** Returns true unless every other member has said that it keeps no journal. */
@@ -55,6 +65,11 @@ public final class MemberJournals {
 
   /** See {@link io.novakms.sync.ClaimedKeys#awaitedConsent}. */
   String awaitedConsent() {
+    boolean isAnyLost =
+        isSelfLost.getAsBoolean()
+            || peers.get().wallets().stream()
+                .flatMap(member -> details(member).stream())
+                .anyMatch(PeerDetails::hasLostData);
     return peers.get().peers().stream()
         .filter(this::needsConsent)
         .map(
@@ -66,7 +81,7 @@ public final class MemberJournals {
                     + " read-older-journal --node "
                     + peer.url()
                     + "'")
-        .collect(Collectors.joining());
+        .collect(Collectors.joining("", "", isAnyLost ? LOST : ""));
   }
 
   private boolean needsConsent(Peer peer) {

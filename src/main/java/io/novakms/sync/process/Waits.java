@@ -7,11 +7,11 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
 
 /** Waits for results that are recorded elsewhere when they arrive. */
-final class Waits {
+public final class Waits {
   private Waits() {}
 
   /** Returns when {@code work} has ended in any way, or {@code time} has passed. */
-  static void atMost(Duration time, CompletableFuture<?> work, Scheduler scheduler) {
+  public static void atMost(Duration time, CompletableFuture<?> work, Scheduler scheduler) {
     try {
       scheduler.await(work, time);
     } catch (TimeoutException | ExecutionException e) {

@@ -10,7 +10,6 @@ import io.novakms.model.WriteConcern;
 import io.novakms.peer.PeerHealthMonitor;
 import io.novakms.peer.PeerSet;
 import io.novakms.peer.Probe;
-import io.novakms.quorum.Quorum;
 import io.novakms.secret.VerifiedSecret;
 import io.novakms.store.ChangeFeed;
 import io.novakms.store.DataRecord;
@@ -82,16 +81,6 @@ public final class DeltaPush {
 
   /** A caller waits until {@code peer} has everything up to {@code head}, or is given up. */
   private record Delivery(Wallet peer, long head, CompletableFuture<OptionalLong> over) {}
-
-  /** Creates the push of a node that compares with no peer. */
-  public DeltaPush(
-      SyncContext context,
-      ChangeFeed feed,
-      PeerHealthMonitor health,
-      Clock clock,
-      RandomGenerator random) {
-    this(context, feed, health, clock, random, Optional.empty());
-  }
 
   /**
    * A push that has sent nothing yet.
@@ -221,8 +210,7 @@ public final class DeltaPush {
    * @param heeds whether members that promised something later don't count as holding it
    */
   synchronized PendingWrite expect(AppId app, String key, WriteConcern concern, boolean heeds) {
-    Quorum quorum = context.catchUp().memberships().quorum();
-    PendingWrite write = new PendingWrite(context.catchUp().own(), concern, heeds, quorum);
+    PendingWrite write = new PendingWrite(context.catchUp(), concern, heeds);
     writes.add(write, new RecordKey(app, key), feed.head());
     return write;
   }

@@ -4,6 +4,7 @@ import io.novakms.message.Predecessor;
 import io.novakms.model.Majority;
 import io.novakms.model.Wallet;
 import io.novakms.model.WriteConcern;
+import io.novakms.quorum.CatchUp;
 import io.novakms.quorum.CrashConsistentQuorum;
 import io.novakms.quorum.IncarnationView;
 import io.novakms.quorum.Incarnations;
@@ -41,6 +42,7 @@ final class PendingWrite {
   private final WriteConcern concern;
   private final boolean heeds;
   private final Quorum quorum;
+  private final CatchUp node;
   private final Map<Wallet, Ack> acks = new HashMap<>();
   private final CompletableFuture<Integer> result = new CompletableFuture<>();
   private final WriteOrder order = new WriteOrder();
@@ -62,9 +64,11 @@ final class PendingWrite {
    */
   private record Ack(long counter, int memory, IncarnationView view, long claimedMs) {}
 
-  /** A write in the incarnation {@code own}; see {@link DeltaPush#expect} for {@code heeds}. */
-  PendingWrite(IncarnationView own, WriteConcern concern, boolean heeds, Quorum quorum) {
-    this.quorum = quorum;
+  /** A write in the present incarnation; see {@link DeltaPush#expect} for {@code heeds}. */
+  PendingWrite(CatchUp node, WriteConcern concern, boolean heeds) {
+    this.node = node;
+    this.quorum = node.memberships().quorum();
+    IncarnationView own = node.own();
     this.self = own.member();
     this.incarnation = own.incarnation();
     this.concern = concern;
@@ -173,7 +177,12 @@ final class PendingWrite {
             .toList();
     needed = members.replicas(concern);
     Set<Wallet> holding =
-        CrashConsistentQuorum.holders(new IncarnationView(self, incarnation, known), held);
+        new HashSet<>(
+            CrashConsistentQuorum.holders(new IncarnationView(self, incarnation, known), held));
+    if (!node.trust().mayVouch()) {
+      // The journal that ends this node's debt would not have the write.
+      holding.remove(self);
+    }
     holders = holding.size();
     if (isDisputed(holding, members) || holders < needed) {
       return;

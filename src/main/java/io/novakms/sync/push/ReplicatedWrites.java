@@ -329,7 +329,9 @@ public final class ReplicatedWrites {
       }
       if (replicas == PendingWrite.ENDED || replicas == PendingWrite.CLAIMED) {
         count(waited);
-        throw refused(push.holders(pending) + "; the write may survive, and repeating it is safe");
+        String remedy = claimed.map(ClaimedKeys::awaitedConsent).orElse("");
+        throw refused(
+            push.holders(pending) + "; the write may survive, and repeating it is safe" + remedy);
       }
       sync.await();
       waiting.answered();

@@ -23,6 +23,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 
@@ -149,11 +150,20 @@ public final class Repair {
             });
   }
 
-  /** Gives {@code peer} every record that this node holds now, and returns whether it took all. */
-  public CompletableFuture<Boolean> copyTo(VerifiedSecret secret, Peer peer) {
-    return new RepairSession(context, received, peer, secret)
+  /**
+   * Gives {@code peer} every record that this node holds now, and returns whether it took all. A
+   * large difference takes further comparisons, for as long as {@code hasTime} allows.
+   */
+  public CompletableFuture<Boolean> copyTo(
+      VerifiedSecret secret, Peer peer, BooleanSupplier hasTime) {
+    RepairSession session = new RepairSession(context, received, peer, secret);
+    return session
         .run()
-        .thenApply(RepairSession.Result::isDelivered);
+        .thenCompose(
+            result ->
+                session.wasCutShort() && hasTime.getAsBoolean()
+                    ? copyTo(secret, peer, hasTime)
+                    : CompletableFuture.completedFuture(result.isDelivered()));
   }
 
   /** How many peers held something else than this node at the last comparison. */

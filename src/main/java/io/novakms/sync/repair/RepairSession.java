@@ -216,6 +216,11 @@ final class RepairSession {
     return isPostponed;
   }
 
+  /** Returns whether this session has used up its requests, and the peer has refused nothing. */
+  boolean wasCutShort() {
+    return requests >= MOST_REQUESTS && !isRefused;
+  }
+
   private CompletableFuture<Result> next() {
     boolean isOver = toSend.isEmpty() && buckets.isEmpty() && ranges.isEmpty();
     if (isOver) {

@@ -135,7 +135,7 @@ public final class ClaimNode {
             () -> wallet, transport, Replica.SETTINGS, TIMEOUT, loop, this::nanos, records);
     PeerHealthMonitor health =
         new PeerHealthMonitor(transport, loop, loop.time, clock, Replica.PROBE_TTL, 8);
-    push = new DeltaPush(context, store.feed(), health, clock, random);
+    push = new DeltaPush(context, store.feed(), health, clock, random, Optional.empty());
     plain =
         new ReplicatedWrites(
             push, DurableLog.none(loop), config.writes(), new NoMetrics(), loop, loop.time);
@@ -307,12 +307,14 @@ public final class ClaimNode {
             () -> peers,
             cluster::probe,
             new ClaimCapableMembers(cluster::probe),
-            new MemberJournals(() -> peers, cluster::probe),
+            new MemberJournals(() -> peers, cluster::probe, () -> false),
             clock,
             random);
     claims = new Claims(context, store, intake, push, around, config);
     handlers.putAll(claims.handlers());
-    handlers.put(DeltaRequest.TYPE, claims.deltas(new DeltaHandler(intake, store, incarnations)));
+    handlers.put(
+        DeltaRequest.TYPE,
+        claims.deltas(new DeltaHandler(intake, store, incarnations, () -> true)));
     handlers.put(
         LookupRequest.TYPE,
         claims.lookups(new LookupHandler(store, records, Payload.batch(500, 1 << 20))));

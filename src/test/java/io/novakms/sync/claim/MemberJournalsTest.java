@@ -34,7 +34,7 @@ class MemberJournalsTest {
           Optional.empty());
 
   private final MemberJournals journals =
-      new MemberJournals(() -> Members.peers(PEER), wallet -> Optional.of(FORGED));
+      new MemberJournals(() -> Members.peers(PEER), wallet -> Optional.of(FORGED), () -> false);
 
   @Test
   void unsignedStatusDoesNotRuleOutAJournal() {

@@ -25,7 +25,7 @@ import java.util.UUID;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The position that a node remembers of a member whose statements arrive out of order. */
 class MemberPositionsTest {
@@ -59,14 +59,14 @@ class MemberPositionsTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"LOSS_ACCEPTED, true", "LOSS_ACCEPTED, false", "NEW_WRITE, true", "NEW_WRITE, false"})
-  void delayedOwedPositionDoesNotReplaceALaterStatement(TrustEvent.Simple end, boolean knewOfDebt) {
+  @ValueSource(booleans = {false, true})
+  void delayedOwedPositionDoesNotReplaceALaterStatement(boolean knewOfDebt) {
     report(OWED);
     ProcessStatement delayed = statement();
     if (knewOfDebt) {
       positions.accept(MEMBER, statement());
     }
-    trust.apply(end);
+    trust.apply(TrustEvent.Simple.LOSS_ACCEPTED);
     positions.accept(MEMBER, statement());
 
     positions.accept(MEMBER, delayed);
@@ -102,6 +102,20 @@ class MemberPositionsTest {
     positions.accept(MEMBER, statement());
 
     assertThat(objectsToAStartFrom(second)).isFalse();
+  }
+
+  @Test
+  void objectionPassesToTheNextProcessUntilItIsRead() {
+    positions.accept(MEMBER, statement());
+    String old = "1".repeat(32);
+    positions.accept(
+        MEMBER, new ProcessStatement(old, true, Optional.of(COPY), Optional.of(COPY), false, 0));
+    assertThat(objectsToAStartFrom(COPY)).isTrue();
+    assertThat(objectsToAStartFrom(LATER)).isFalse();
+
+    positions.objected(MEMBER, old);
+
+    assertThat(objectsToAStartFrom(COPY)).isFalse();
   }
 
   private void read(JournalPosition position) {

@@ -3,6 +3,8 @@ package io.novakms.sync.push;
 import static io.novakms.sync.Replica.APP;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.novakms.journal.FoundJournals;
+import io.novakms.journal.JournalPosition;
 import io.novakms.model.Majority;
 import io.novakms.model.WriteConcern;
 import io.novakms.quorum.IncarnationView;
@@ -14,8 +16,12 @@ import io.novakms.sync.FakeNetwork.Weather;
 import io.novakms.sync.Replica;
 import io.novakms.sync.TestCluster;
 import io.novakms.testing.Members;
+import io.novakms.trust.Directory;
+import io.novakms.trust.TrustEvent;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -53,6 +59,40 @@ class PendingWritesTest {
 
     assertThat(write.result()).isNotDone();
     assertThat(a.push.holders(write)).startsWith("1 of the 2");
+  }
+
+  @Test
+  void debtorStoresAWriteButHoldsItOnlyOnceItsDebtHasEnded() {
+    loseJournal(b);
+    cluster.network.setTo(Weather.DROP, c);
+
+    PendingWrite write = push("k", WriteConcern.MAJORITY);
+    assertThat(b.get("k")).isEqualTo("v");
+    assertThat(write.result()).isNotDone();
+
+    b.graph.trust().apply(TrustEvent.Simple.LOSS_ACCEPTED);
+    cluster.tickAfter(TestCluster.TICK, a);
+    assertThat(write.result()).isCompletedWithValue(2);
+  }
+
+  @Test
+  void debtorNeedsAMajorityOfOthersForItsOwnWrite() {
+    loseJournal(a);
+    cluster.network.setTo(Weather.DELAY, c);
+    PendingWrite write = push("k", WriteConcern.MAJORITY);
+    assertThat(write.result()).isNotDone();
+
+    cluster.deliver();
+
+    assertThat(write.result()).isCompletedWithValue(2);
+  }
+
+  /** A node warms up with such writes, before it has any data. */
+  @Test
+  void localWriteOfADebtorWaitsForNobody() {
+    loseJournal(a);
+
+    assertThat(write("k", WriteConcern.LOCAL).result()).isCompletedWithValue(1);
   }
 
   @Test
@@ -213,9 +253,7 @@ class PendingWritesTest {
   @ParameterizedTest
   @CsvSource({"4, 2", "5, -1", "7, -1"})
   void newerRecordStandsForNoWriteFromBeforeAPromise(long promisedMs, int replicas) {
-    PendingWrite write =
-        new PendingWrite(
-            a.catchUp.own(), WriteConcern.MAJORITY, true, a.catchUp.memberships().quorum());
+    PendingWrite write = new PendingWrite(a.catchUp, WriteConcern.MAJORITY, true);
     VectorClock clock = VectorClock.of(Map.of(a.wallet, 5L));
     write.stored(new DataRecord("k", new byte[] {1}, clock, 5, 0));
     DataRecord newer = new DataRecord("k", new byte[] {2}, clock, 9, 0);
@@ -296,6 +334,12 @@ class PendingWritesTest {
     a.push.stop();
 
     assertThat(write.result()).isCompletedWithValue(PendingWrite.ENDED);
+  }
+
+  private void loseJournal(Replica node) {
+    FoundJournals none = new FoundJournals(FoundJournals.Reading.COMPLETE, 0, List.of());
+    node.graph.trust().apply(new TrustEvent.Read(new Directory(none, Set.of(), 9)));
+    node.graph.trust().apply(new TrustEvent.Reported(c.wallet, new JournalPosition(7, 0, 1, 0)));
   }
 
   /** Writes at a, and lets everything happen that follows at this moment. */

@@ -89,7 +89,8 @@ public final class PushSchedules implements Schedules {
             self.store.feed(),
             self.graph.health(),
             cluster.time,
-            new Random(1));
+            new Random(1),
+            Optional.empty());
     final ReplicatedWrites writes =
         new ReplicatedWrites(
             push,

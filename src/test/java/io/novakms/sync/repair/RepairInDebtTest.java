@@ -43,6 +43,19 @@ class RepairInDebtTest {
     assertThat(cluster.replicas).allMatch(node -> node.catchUp.status().isCaughtUp());
   }
 
+  @ParameterizedTest
+  @CsvSource({"true", "false"})
+  void copyOfABackupGoesBeyondOneComparisonWhileThereIsTime(boolean hasTime) {
+    TestCluster two = new TestCluster(2, Replica.settings(1, 1 << 20));
+    Replica restored = two.get(0);
+    restored.fill(RepairSession.MOST_REQUESTS);
+    Peer debtor = two.peersOf(restored).peers().iterator().next();
+
+    boolean tookAll = two.finish(restored.repair.copyTo(Replica.SECRET, debtor, () -> hasTime));
+
+    assertThat(tookAll).isEqualTo(hasTime).isEqualTo(two.isEqual(restored, two.get(1)));
+  }
+
   private void compareAfter(Reading reading) {
     receiver.know(cluster.peersOf(receiver));
     for (Replica sender : senders) {
