@@ -58,7 +58,13 @@ class StartDocIT {
     String members =
         following(
             replaced(GuideCommands.pages("members"), "remove WALLET", "remove $(wallet_of node-4)"),
-            Map.of("shows `not_registered`", "eventually shows 4 not_registered"));
+            Map.of(
+                "shows `not_registered`",
+                "eventually shows 4 not_registered",
+                "Stop the node first",
+                "stop_node 4",
+                "opens at the new URL",
+                "eventually curl -fs -m 30 -o /dev/null --cacert ca/ca.pem https://127.0.0.1:9445/console/"));
     String pages =
         firstCluster()
             + (alerts ? alert : "")
@@ -82,6 +88,8 @@ class StartDocIT {
             "opens completely",
             "DB_PASSWORD",
             "generation 1",
+            "4 of 4 members serve",
+            "https://127.0.0.1:9445",
             "4 of 4 members serve");
     assertThat(Path.of("target/clusters/start/empty/backups").toFile().list())
         .filteredOn(name -> !name.contains("incomplete"))
