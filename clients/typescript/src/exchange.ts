@@ -56,6 +56,8 @@ export class NodeClient {
     if (this.#clusterKey && !this.#isCertified) {
       await requireCertificate(this.#http, this.node, this.#clusterKey, signal);
       this.#isCertified = true;
+      // Every node that has certificates also binds its responses.
+      this.#isOlder = false;
     }
     if (!this.#admits && doubtsOf(request).length > 0) {
       // A node can't seal its refusal of an unknown instance. Only a read can take that for a no.

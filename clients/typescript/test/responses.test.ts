@@ -1,0 +1,119 @@
+// Each response here has one defect, so that no other check can hide a missing one.
+import assert from 'node:assert/strict';
+import { createHash, generateKeyPairSync, randomBytes } from 'node:crypto';
+import { test, type TestContext } from 'node:test';
+import { AppKeys, NovaKms, op, type Node } from 'nova-kms';
+import { serve } from './programs.js';
+
+/** How a node's responses differ from a current node's response to `get('k')`. */
+interface Conduct {
+  status?: number;
+  fields?: object;
+  bound?: object;
+  isOlder?: boolean;
+  isUnsealed?: boolean;
+  isUnsigned?: boolean;
+  replays?: boolean;
+}
+
+const NO_RESULT = /the first round had no result/;
+const PROBE = 'nova-kms/version';
+const OLDER_404 = { isOlder: true, status: 404, isUnsealed: true };
+const [app, clusterKey] = [newKeys(), newKeys()];
+const hex = (data: Uint8Array) => Buffer.from(data).toString('hex');
+const sha256 = (data: Uint8Array | string) => createHash('sha256').update(data).digest('hex');
+
+function newKeys(): AppKeys {
+  const { privateKey } = generateKeyPairSync('ec', { namedCurve: 'P-384' });
+  return new AppKeys(randomBytes(32), privateKey.export({ format: 'der', type: 'pkcs8' }));
+}
+
+async function start(t: TestContext, conduct: Conduct): Promise<Node> {
+  const keys = newKeys();
+  const certificate = clusterKey.sign(`NovaKMS:NodeKey:${keys.address}:${sha256(keys.publicKey)}`);
+  let envelope: object;
+  const url = await serve(t, ({ method, url: route = '', headers }, response) => {
+    if (!route.startsWith('/kms/'))
+      return response.end(JSON.stringify({ nonce: 'n', certificates: [certificate] }));
+    const own: Conduct = route.startsWith('/kms/derive') ? { fields: { path: PROBE } } : conduct;
+    const { status = 200 } = own;
+    const signature = String(headers['x-app-signature']);
+    const bound = conduct.isOlder
+      ? undefined
+      : { method, route, status, request: sha256(signature), ...own.bound };
+    const fields = { app_id: 2, key: 'k', value: 'dg==', bound, ...own.fields };
+    const { nonce, ciphertext } = keys.seal(app.publicKey, JSON.stringify(fields));
+    if (!own.replays) envelope = { nonce: hex(nonce), encrypted_data: hex(ciphertext) };
+    const receipt = keys.sign(`NovaKMS:Response:${signature}:${keys.address}`);
+    response.writeHead(status, own.isUnsigned ? {} : { 'x-kms-response-signature': receipt });
+    const refusal = own.isUnsealed ? {} : { sealed: envelope };
+    return response.end(JSON.stringify(status === 200 ? envelope : refusal));
+  });
+  return { url, wallet: keys.address, teePubkey: hex(keys.publicKey) };
+}
+
+/** Returns a client that asks each node only once in a call. */
+async function client(t: TestContext, conducts: Conduct[], pin?: string): Promise<NovaKms> {
+  const listed = await Promise.all(conducts.map((conduct) => start(t, conduct)));
+  const nodes = async (_: unknown, maxAgeMs?: number) =>
+    maxAgeMs === Infinity ? listed : assert.fail(NO_RESULT.source);
+  return NovaKms.nodes({ nodes }, { keys: app, clusterKey: pin, timeoutMs: 120_000 });
+}
+
+const DEFECTS: [string, Conduct, Conduct][] = [
+  ['is unsigned', {}, { isUnsigned: true }],
+  ['names another key', {}, { fields: { key: 'other' } }],
+  ['is bound to another method', {}, { bound: { method: 'PUT' } }],
+  ['is bound to another route', {}, { bound: { route: '/kms/data' } }],
+  ['is bound to another request', {}, { bound: { request: '00' } }],
+  ['is bound to another status', {}, { status: 404, bound: { status: 200 } }],
+  ['is an unsealed 404', {}, { status: 404, isUnsealed: true }],
+  ['is an unsealed 507', {}, { status: 507, isUnsealed: true }],
+  ['is unbound after a bound one', {}, { isOlder: true }],
+  ['is unbound and replayed', { isOlder: true }, { replays: true }],
+  ['is unbound and names no app', { isOlder: true }, { fields: { app_id: undefined } }],
+  ['is unbound and passed off as a refusal', { isOlder: true }, { status: 507 }],
+  ["is an older node's unsigned 404", { isOlder: true }, { ...OLDER_404, isUnsigned: true }],
+];
+
+for (const [name, conduct, defect] of DEFECTS) {
+  test(`a response is discarded if it ${name}`, async (t) => {
+    const kms = await client(t, [conduct]);
+    assert.equal((await kms.get('k'))?.text(), 'v');
+    Object.assign(conduct, defect);
+    await assert.rejects(kms.get('k'), NO_RESULT);
+  });
+}
+
+test('a certified node must bind even its first response', async (t) => {
+  const kms = await client(t, [{ isOlder: true }], clusterKey.address);
+  await assert.rejects(kms.get('k'), NO_RESULT);
+});
+
+test('only a majority of older nodes proves that there is no value', async (t) => {
+  const second = { status: 503, isUnsealed: true };
+  const kms = await client(t, [OLDER_404, second]);
+  await assert.rejects(kms.get('k'), NO_RESULT);
+  Object.assign(second, OLDER_404);
+  assert.equal(await kms.get('k'), undefined);
+});
+
+test('an invalid field of a genuine response is named', async (t) => {
+  const conduct: Conduct = {};
+  const kms = await client(t, [conduct]);
+  const list = () => kms.keys('a');
+  const batch = () => kms.batch([op.get('a'), op.get('b')]);
+  const cases: [string, object, () => Promise<unknown>][] = [
+    ['value', { value: 'd!g==' }, () => kms.get('k')],
+    ['signature', {}, () => kms.sign('k', { message: 'm' })],
+    ['keys', { prefix: 'a', keys: [1] }, list],
+    ['prefix', { prefix: 'b', keys: [] }, list],
+    ['next', { prefix: 'a', keys: ['a1'], next: 'a1' }, list],
+    ['results', { results: [{ status: 404 }] }, batch],
+    ['results', { results: [{}, {}] }, batch],
+  ];
+  for (const [name, fields, call] of cases) {
+    conduct.fields = fields;
+    assert.match(String(await call().catch(String)), new RegExp(`no valid '${name}'`));
+  }
+});
