@@ -93,6 +93,15 @@ def test_closed_node_is_not_taken_for_a_false_one(app: AppKeys, nodes: list[Mock
         kms.derive("p")
 
 
+@pytest.mark.usefixtures("one_round")
+def test_certified_node_must_bind_its_first_response(app: AppKeys, nodes: list[MockNode]) -> None:
+    show(nodes[0], [certificate(CLUSTER_KEY, nodes[0].node)])
+    nodes[0].is_older = True
+
+    with pinned([nodes[0].node], app) as kms, pytest.raises(Unavailable, match="bound"):
+        kms.derive("p")
+
+
 def test_setting_pins_a_real_node(dev: Any, real: NovaKms) -> None:
     proof: Any = real.public_key("k", proof=True).proof
 

@@ -203,6 +203,13 @@ class AppRegistryTest {
   }
 
   @Test
+  void versionOrInstanceThatDoesNotExistIsRefused() {
+    assertReverts(
+        () -> chain.registerInstance(kms, BigInteger.TEN, instance(1)), "VersionNotFound()");
+    assertReverts(() -> chain.setZkVerified(BigInteger.TEN, true), "InstanceNotFound()");
+  }
+
+  @Test
   void statusThatDoesNotExistIsRefused() {
     BigInteger id = register(1);
 

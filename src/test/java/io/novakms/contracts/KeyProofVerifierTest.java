@@ -35,6 +35,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.web3j.abi.datatypes.DynamicArray;
 import org.web3j.abi.datatypes.DynamicBytes;
@@ -160,6 +161,7 @@ class KeyProofVerifierTest {
 
     assertThat(verifies(key(49, "k", "04ee", POLICY, 2))).isTrue();
     assertThat(verifies(older)).isFalse();
+    assertThat(verifies(key(49, "k", "04ee", POLICY, 3))).isFalse();
     assertThat(isTrue("verifyFromGeneration", struct(older), proof, new Uint32(1))).isTrue();
     assertThat(isTrue("verifyFromGeneration", struct(older), proof, new Uint32(2))).isFalse();
   }
@@ -192,6 +194,71 @@ class KeyProofVerifierTest {
     assertReverts(
         () -> feed.send(reporter, "report", number(1), point, new Uint32(0), proof(first, key)),
         "NotTheAppsKey()");
+    assertReverts(
+        () -> feed.send(OWNER, "report", number(1), point, new Uint32(0), proof(clusterKey, key)),
+        "NotTheAppsKey()");
+  }
+
+  @Test
+  void malformedProofFailsEvenIfTheMembersEndorsedTheZeroAddress() {
+    deploy(false);
+    endorse(Wallet.NOBODY, 0, first, second);
+
+    assertThat(isTrue("verify", struct(KEY), new DynamicBytes(new byte[65]))).isFalse();
+  }
+
+  @Test
+  void recordWithAnotherWalletOrAnUnknownVersionIsNotAMember() {
+    deploy(false);
+    chain.contradictWallet(instances.get(second), first.wallet());
+    chain.moveInstance(instances.get(third), BigInteger.TEN);
+
+    assertReverts(() -> endorse(0, second), "NotEndorsedByMember(uint256)", number(0));
+    assertReverts(() -> endorse(0, third), "NotEndorsedByMember(uint256)", number(0));
+    join(WalletKey.generate(CRYPTO), FIRST_VERSION);
+    endorse(0, first);
+    assertThat(verifies(KEY)).as("one of two, listed twice").isFalse();
+  }
+
+  @Test
+  void listedWalletIsNotAMemberIfItsOwnRecordIsStoppedOrOfAnotherApp() {
+    deploy(false);
+    chain.setInstanceStatus(instances.get(third), InstanceStatus.STOPPED);
+    chain.contradictWallet(instances.get(second), third.wallet());
+    assertReverts(() -> endorse(0, third), "NotEndorsedByMember(uint256)", number(0));
+
+    AppId app = chain.registerApp("app", Optional.empty(), Optional.empty());
+    chain.registerInstance(app, FIRST_VERSION, instance(third));
+    assertReverts(() -> endorse(0, third), "NotEndorsedByMember(uint256)", number(0));
+
+    chain.contradictWallet(instances.get(first), second.wallet());
+    assertReverts(() -> endorse(0, second), "NotEndorsedByMember(uint256)", number(0));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"P256, 04", "SECP256K1, 06"})
+  void onlyAnUncompressedSecp256k1KeyHasAnAddress(SigningAlgorithm algorithm, String prefix) {
+    deploy(false);
+    AppKeyStatement key =
+        new AppKeyStatement(
+            KEY.app(), "k", algorithm, prefix + "ee".repeat(64), KEY.policyHash(), 0);
+
+    assertReverts(() -> verifier.callRaw("addressOf", struct(key)), "NotAnEthereumKey()");
+  }
+
+  @Test
+  void deploymentNeedsAKmsRegistryThatNamesAnAppRegistry() {
+    deploy(false);
+    Contract bare = Contract.deploy(chain.rpc(), OWNER, "KMSRegistry", address(Wallet.NOBODY));
+    bare.send(OWNER, "setKmsAppId", number(1));
+
+    assertReverts(
+        () -> Contract.deploy(chain.rpc(), OWNER, "KeyProofVerifier", address(bare.address())),
+        "ClusterNotConfigured()");
+    assertReverts(
+        () -> Contract.deploy(chain.rpc(), OWNER, "KeyProofVerifier", address(OWNER)),
+        "NotAContract(address)",
+        address(OWNER));
   }
 
   private void deploy(boolean isOlderRegistry) {
@@ -213,12 +280,16 @@ class KeyProofVerifierTest {
   }
 
   private void endorse(long latestGeneration, WalletKey... nodes) {
+    endorse(clusterKey.wallet(), latestGeneration, nodes);
+  }
+
+  private void endorse(Wallet signer, long latestGeneration, WalletKey... nodes) {
     String text =
         new ClusterKeyStatement(
                 BigInteger.valueOf(chain.chainId()),
                 chain.kmsRegistry().address(),
                 SECRET,
-                clusterKey.wallet(),
+                signer,
                 latestGeneration)
             .text();
     List<DynamicBytes> signatures =
@@ -228,7 +299,7 @@ class KeyProofVerifierTest {
     verifier.send(
         OWNER,
         "endorse",
-        address(clusterKey.wallet()),
+        address(signer),
         new Uint32(latestGeneration),
         new DynamicArray<>(DynamicBytes.class, signatures));
   }

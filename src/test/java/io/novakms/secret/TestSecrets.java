@@ -62,6 +62,12 @@ public final class TestSecrets {
     holder.synced(secret, Members.peer(Members.wallet(9), Members.KEY, "https://giver.example"));
   }
 
+  /** Makes {@code secret} the current, verified secret of {@code holder}. */
+  public static VerifiedSecret serve(MasterSecretHolder holder, MasterSecret secret) {
+    synced(holder, secret);
+    return holder.verify(secret.hash()).orElseThrow();
+  }
+
   /** Asks peers over {@code transport} without any attestation, on the caller's thread. */
   public static SecretFetch fetch(PeerTransport transport, Ticker ticker, Duration budget) {
     Scheduler waiting = new ExecutorScheduler(Runnable::run);

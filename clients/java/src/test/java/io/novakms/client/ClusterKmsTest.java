@@ -167,10 +167,37 @@ class ClusterKmsTest {
 
     refuse(nodes.get(1), 404, "not_found");
     assertThat(cluster().get("k")).isEmpty();
+
+    nodes.get(1).signs = false;
+    assertThatThrownBy(() -> cluster().get("k")).isInstanceOf(Undecided.class);
+
+    nodes.get(1).signs = true;
+    refuse(nodes.get(1), 404, "another_code");
+    assertThatThrownBy(() -> cluster().get("k")).isInstanceOf(NovaKmsException.class);
   }
 
   @Test
-  void answerOfAnOlderNodeCountsOnce() {
+  void invalidFieldOfAGenuineResponseIsNamed() {
+    assertInvalid("key", "{'path':'p','key':'AA=='}", () -> kms.derive("p"));
+    assertInvalid("path", "{'path':'q','key':'AA=='}", () -> kms.derive("p"));
+    assertInvalid("updated_at_ms", "{'key':'k','value':''}", () -> kms.get("k"));
+    assertInvalid("key", "{'key':'q'}", () -> kms.put("k", BYTES));
+    assertInvalid("key", "{'key':'q'}", () -> kms.delete("k"));
+    assertInvalid("key", "{'key':'q'}", () -> kms.address("k"));
+    assertInvalid("key", "{'key':'q'}", () -> kms.sign("k", ToSign.message("m")));
+    assertInvalid("keys", "{'prefix':'a'}", () -> kms.keys("a"));
+    assertInvalid("prefix", "{'prefix':'b','keys':[]}", () -> kms.keys("a"));
+    assertInvalid("next", "{'prefix':'a','keys':[],'next':'a1'}", () -> kms.keys("a"));
+    assertInvalid("results", "{'results':[{}]}", () -> kms.getMany(List.of("a", "b")));
+  }
+
+  private void assertInvalid(String field, String response, Runnable call) {
+    all(request -> Json.object(response.replace('\'', '"')));
+    assertThatThrownBy(call::run).hasMessageContaining("invalid '" + field + "'");
+  }
+
+  @Test
+  void responseOfAnOlderNodeMustNameTheApp() {
     nodes.forEach(node -> node.binds = false);
     ObjectNode answer =
         Json.object().put("app_id", 2).put("key", "k").put("value", BASE64).put("updated_at_ms", 5);

@@ -163,7 +163,7 @@ final class FakeNode implements AutoCloseable {
     return JSON.readTree(keys.open(app, envelope));
   }
 
-  private JsonNode seal(JsonNode content) {
+  JsonNode seal(JsonNode content) {
     return JSON.valueToTree(sealer.seal(app, content.toString()));
   }
 

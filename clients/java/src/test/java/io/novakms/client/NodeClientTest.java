@@ -23,7 +23,7 @@ class NodeClientTest {
 
   private final InstanceKeys keys = TestKeys.random();
   private final FakeNode node = new FakeNode(keys.teePubkey());
-  private final NodeClient client =
+  private NodeClient client =
       new NodeClient(node.node(), keys, HttpClient.newHttpClient(), Clock.systemUTC());
 
   @AfterEach
@@ -128,6 +128,33 @@ class NodeClientTest {
   void refusalOfAnotherRequestIsNotBelieved(String member) {
     node.errorStatus = 404;
     node.boundAs = bound -> bound.put(member, "another");
+
+    assertNotBelieved();
+  }
+
+  @Test
+  void answerOfAnOlderNodeCountsOnce() {
+    node.binds = false;
+    client = new NodeClient(node.node(), keys, HttpClient.newHttpClient(), Clock.systemUTC());
+    node.rawBody = node.seal(Json.object().put("app_id", 2).put("path", "p")).toString();
+    assertThat(derive("p").path("path").asText()).isEqualTo("p");
+
+    // The same envelope arrives again, with the node's signature for the second request.
+    assertNotBelieved();
+  }
+
+  @Test
+  void unboundResponseOfACurrentNodeIsNotBelieved() {
+    node.rawBody = node.seal(Json.object().put("app_id", 2).put("path", "p")).toString();
+
+    assertNotBelieved();
+  }
+
+  @Test
+  void bindingIsCheckedEvenIfTheNodeIsListedAsOlder() {
+    node.binds = false;
+    client = new NodeClient(node.node(), keys, HttpClient.newHttpClient(), Clock.systemUTC());
+    node.answer = body -> Json.object().put("app_id", 2).set("bound", Json.object());
 
     assertNotBelieved();
   }
