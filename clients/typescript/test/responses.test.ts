@@ -109,7 +109,7 @@ test('an invalid field of a genuine response is named', async (t) => {
     ['keys', { prefix: 'a', keys: [1] }, list],
     ['prefix', { prefix: 'b', keys: [] }, list],
     ['next', { prefix: 'a', keys: ['a1'], next: 'a1' }, list],
-    ['results', { results: [{ status: 404 }] }, batch],
+    ['results', { results: Array(3).fill({ status: 404 }) }, batch],
     ['results', { results: [{}, {}] }, batch],
   ];
   for (const [name, fields, call] of cases) {
