@@ -1,4 +1,4 @@
-"""The app and the thief of LeakedAppKeyTest, which passes its directory and the leaked wallet.
+"""The app and the thief of LeakedAppKeyIT, which passes its directory and the leaked wallet.
 
 Each line of the input is a JSON string: the name of a step, or a Python example of the runbook.
 Each line of the output is the result, as a JSON array.
@@ -6,6 +6,7 @@ Each line of the output is the result, as a JSON array.
 
 from __future__ import annotations
 
+import contextlib
 import json
 import os
 import sys
@@ -77,6 +78,7 @@ class Thief:
             self.keys[path, 0] = key
         assert not works(kms.derive, "database", generation=kms.latest_generation() + 1)
         kms.decrypt(kms.encrypt(b"", format=2))
+        kms.decrypt_many(kms.encrypt_many([b""]))
 
     def sign(self) -> None:
         """Collects signatures for later use."""
@@ -127,17 +129,20 @@ class Leak:
         """Connects the app and the thief."""
         self.app = NovaKms.configured({**os.environ, **keys_of("shop-b")})
         self.thief = Thief()
-        self.rows: dict[bytes, bytes] = {}
+        self.rows: dict[bytes, Any] = {}
         self.old_rows: dict[bytes, bytes] = {}
         self.erasable: dict[str, bytes] = {}
         self.names: dict[str, Any] = {"leaked": wallet, "rows": self.rows, "erased": ["leaves"]}
+        self.names["is_log_complete"] = True
 
     def prepare(self) -> None:
         """Creates the data that the backup holds."""
         app = self.app
         app.put_many(VALUES)
         for place, version in {b"format 1": 1, b"fetched": 2, b"unseen": 2}.items():
-            self.rows[place] = self.old_rows[place] = app.encrypt(place, place, format=version)
+            self.old_rows[place] = app.encrypt(place, place, format=version)
+            # psycopg2 returns such views, whose items are bytes and not numbers.
+            self.rows[place] = memoryview(self.old_rows[place]).cast("c")
         for name in ("stays", "leaves"):
             app.create_erasable_key(name)
             self.erasable[name] = app.encrypt(b"data", erasable_key=name)
@@ -145,7 +150,7 @@ class Leak:
 
     def steal(self) -> None:
         """Lets the thief use every call, while the app keeps working."""
-        seen = [(self.rows[b"fetched"], None), (self.erasable["leaves"], "leaves")]
+        seen = [(self.old_rows[b"fetched"], None), (self.erasable["leaves"], "leaves")]
         self.thief.read([Header.read(memoryview(data), name) for data, name in seen])
         self.app.erase_key("leaves")
         self.app.put("untouched", b"later")
@@ -157,6 +162,11 @@ class Leak:
         """Tries each row of the runbook's table, and returns those that succeed."""
         tried = {**self._with_values(), **self._with_ciphertexts(), **self._with_keys()}
         return [ability for ability, succeeds in tried.items() if succeeds]
+
+    def stored(self) -> list[str]:
+        """Returns each of the app's keys with its value."""
+        values = self.app.get_many(self.app.keys())
+        return [f"{key}={bytes(value)!r}" for key, value in values.items()]
 
     def losses(self) -> list[str]:
         """Returns the genuine data that the app can no longer read."""
@@ -189,7 +199,7 @@ class Leak:
         thief, old = self.thief, self.old_rows
         later = self.app.encrypt(b"later", format=2)
         # The app's setting follows the format of its migrated rows.
-        following = self.app.encrypt(b"next", format=self.rows[b"format 1"][3])
+        following = self.app.encrypt(b"next", format=bytes(self.rows[b"format 1"])[3])
         accepted = {works(self._decrypt, forged) for forged in thief.forgeries()}
         assert len(accepted) == 1, "the page says that forgeries of both formats last equally long"
         return {
@@ -201,7 +211,7 @@ class Leak:
             ),
             "Decrypt what the app encrypts next, if it uses format 1": thief.opens(following),
             "Decrypt exposed rows of the current database": any(
-                thief.opens(row, place) for place, row in self.rows.items()
+                thief.opens(bytes(row), place) for place, row in self.rows.items()
             ),
             "Forge ciphertexts that the app accepts": any(accepted),
             "Decrypt old copies of format 1 data": thief.opens(old[b"format 1"], b"format 1"),
@@ -221,6 +231,16 @@ class Leak:
         }
 
 
+def run_example(code: str, names: dict[str, Any]) -> list[str]:
+    """Runs an example, and returns the message of the check that stopped it, if any did."""
+    try:
+        with contextlib.redirect_stdout(sys.stderr):
+            exec(code, names)  # noqa: S102
+    except AssertionError as stopped:
+        return [str(stopped)]
+    return []
+
+
 def main() -> None:
     """Answers each line of the input."""
     os.chdir(sys.argv[1])
@@ -228,7 +248,7 @@ def main() -> None:
     leak = Leak(sys.argv[2])
     for request in map(json.loads, sys.stdin):
         is_step = request.isidentifier()
-        result = getattr(leak, request)() if is_step else exec(request, leak.names)  # noqa: S102
+        result = getattr(leak, request)() if is_step else run_example(request, leak.names)
         print(json.dumps(result or []), flush=True)
 
 

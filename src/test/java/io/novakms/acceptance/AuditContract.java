@@ -8,8 +8,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.novakms.cli.TestShell;
 import io.novakms.crypto.StrictJson;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** The audit log, through the server's logging. */
@@ -27,6 +33,31 @@ interface AuditContract extends NodeContract {
                 assertThat(eventsOfTheApp())
                     .contains("derive ok", "data.write ok", "data.delete ok"));
     assertThat(String.join("\n", node().server().auditLines())).doesNotContain("not to be seen");
+  }
+
+  /** The exit code is not checked, because other tests may kill this server and so leave a gap. */
+  @Test
+  default void commandReadsEveryEventInTheServersFiles() throws IOException {
+    app().call("POST", DERIVE, object().put("path", "audited/ü"));
+
+    await()
+        .atMost(SingleNode.SOON)
+        .untilAsserted(() -> assertThat(audit("--name=audited/ü").out()).hasLineCount(1));
+    int logged = node().server().auditLines().size();
+    TestShell.Result all = audit();
+    assertThat(all.out().lines().count()).isGreaterThanOrEqualTo(logged);
+    assertThat(all.err()).doesNotContain("no audit events");
+  }
+
+  private TestShell.Result audit(String... options) throws IOException {
+    List<Object> command = new ArrayList<>(List.of("audit"));
+    command.addAll(List.of(options));
+    try (Stream<Path> files = Files.list(node().directory().resolve("server"))) {
+      List<Path> own =
+          files.filter(file -> file.getFileName().toString().startsWith("audit.log")).toList();
+      command.addAll(own.isEmpty() ? List.of(node().server().log()) : own);
+    }
+    return new TestShell().run(command.toArray());
   }
 
   private List<String> eventsOfTheApp() {

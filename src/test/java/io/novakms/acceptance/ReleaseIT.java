@@ -232,6 +232,7 @@ class ReleaseIT {
   void pythonStoresAndSignsWithOnlyJavaAndTheArchive(@TempDir Path elsewhere) throws IOException {
     run(elsewhere, "unzip", "-q", made.resolve(name + ".zip").toString());
 
+    assertThat(elsewhere.resolve(name + "/bin/age-plugin-nova-kms")).isExecutable();
     DevExamples.assertPytestPasses(elsewhere.resolve(name + "/bin/nova-kms").toString(), elsewhere);
   }
 

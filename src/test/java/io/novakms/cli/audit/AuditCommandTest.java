@@ -164,10 +164,12 @@ class AuditCommandTest {
         shell.run("derive", name).ok();
         shell.run("kv", "get", name);
         shell.run("derive", "x").ok();
+        shell.run("derive", "\n" + MICRO + event(1, 0)).ok();
       }
       String log = String.join("\n", lines.lines());
       Wallet wallet = cluster.apps().get(0).keys().walletKey().wallet();
 
+      assertThat(audit(log).ok().out()).hasLineCount(lines.lines().size());
       assertThat(audit(log, "--name", name).ok().out()).hasLineCount(4);
       assertThat(audit(log, "--name=x", "--app=3").ok().out())
           .hasLineCount(1)
