@@ -31,6 +31,7 @@ public final class BoundedLogOutput implements LogOutput {
   /** An idle thread ends by itself, so an undeployed application leaves none behind. */
   private static final long IDLE_SECONDS = 10;
 
+  private final CheckedLogging logging = new CheckedLogging();
   private final Duration maxWait;
   private final ThreadPoolExecutor writer;
   private final AtomicInteger waitingLines = new AtomicInteger();
@@ -73,7 +74,7 @@ public final class BoundedLogOutput implements LogOutput {
 
   @Override
   public boolean publish(Logger logger, List<LogRecord> lines) {
-    return submit(lines.size(), () -> CheckedLogging.log(logger, lines));
+    return submit(lines.size(), () -> logging.log(logger, lines));
   }
 
   @Override

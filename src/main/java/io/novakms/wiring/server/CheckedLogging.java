@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.logging.ConsoleHandler;
 import java.util.logging.ErrorManager;
 import java.util.logging.Handler;
+import java.util.logging.LogManager;
 import java.util.logging.LogRecord;
 import java.util.logging.Logger;
 
@@ -18,15 +19,22 @@ import java.util.logging.Logger;
 final class CheckedLogging {
   private static final OutputStream STANDARD_ERROR = new FileOutputStream(FileDescriptor.err);
 
-  private CheckedLogging() {}
+  private final List<Handler> consoles =
+      handlers(LogManager.getLogManager().getLogger("")).stream()
+          .filter(handler -> handler.getClass() == ConsoleHandler.class)
+          .toList();
 
   /** Returns whether {@code logger} has a handler, and none of its handlers reported an error. */
-  static boolean log(Logger logger, List<LogRecord> lines) {
+  boolean log(Logger logger, List<LogRecord> lines) {
     List<LogRecord> wanted =
         logger.getFilter() == null
             ? lines
             : lines.stream().filter(logger.getFilter()::isLoggable).toList();
     List<Handler> handlers = handlers(logger);
+    if (handlers.isEmpty() && logger.getUseParentHandlers() && LogAtStop.isProcessEnding()) {
+      // Java has removed them, and requests arrive before LogAtStop puts them back.
+      handlers = consoles;
+    }
     boolean isWritten = !handlers.isEmpty();
     for (Handler handler : handlers) {
       boolean isConsole = handler.getClass() == ConsoleHandler.class;

@@ -74,7 +74,7 @@ final class LogAtStop {
     return root.getHandlers().length == 0;
   }
 
-  private static boolean isProcessEnding() {
+  static boolean isProcessEnding() {
     Thread none = new Thread(() -> {});
     try {
       Runtime.getRuntime().addShutdownHook(none);
