@@ -77,7 +77,16 @@ def test_exhausted_quota_is_named_without_a_retry(chain: Chain, reply: dict[str,
 def test_failed_backend_is_not_a_missing_registry(chain: Chain, reply: dict[str, Any]) -> None:
     chain.script.append(response(reply))
 
-    with pytest.raises(Unavailable, match="it refused a call"):
+    with pytest.raises(Unavailable, match=f"it refused a call.* error {reply['error']['code']}"):
+        read(chain)
+
+
+@replies("out_of_sync")
+@pytest.mark.usefixtures("one_round")
+def test_light_client_that_is_out_of_sync_is_named(chain: Chain, reply: dict[str, Any]) -> None:
+    chain.script.append(response(reply))
+
+    with pytest.raises(Unavailable, match="the light client is out of sync: 61 seconds behind"):
         read(chain)
 
 

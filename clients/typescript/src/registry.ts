@@ -231,7 +231,7 @@ export class Registry implements Directory {
     if (isObject(json.error) && /revert/i.test(optionalText(json.error.message) ?? ''))
       throw this.#reverted();
     if (typeof json.result !== 'string' || !/^0x[\da-fA-F]*$/.test(json.result)) {
-      throw new NoAnswer(`it refused a call, with status ${status}`);
+      throw new NoAnswer(describeRefusal(status, json.error));
     }
     return json.result;
   }
@@ -239,6 +239,15 @@ export class Registry implements Directory {
   #reverted(): Reverted {
     return new Reverted(`there is no NovaAppRegistry at ${this.#address}`);
   }
+}
+
+/** Says why a call has no result, without the provider's text, which may quote an API key. */
+function describeRefusal(status: number, error: unknown): string {
+  const { code, message } = isObject(error) ? error : {};
+  const lag = /out of sync: \d{1,20} seconds behind/.exec(optionalText(message) ?? '');
+  if (lag) return `the light client is ${lag[0]}; check its consensus_rpc and the clock`;
+  const cause = typeof code === 'number' ? ` and JSON-RPC error ${code}` : '';
+  return `it refused a call, with status ${status}${cause}`;
 }
 
 function ifReverted(error: unknown): undefined {

@@ -77,9 +77,19 @@ describe('replies of real providers', { concurrency: true }, () => {
     it(`${reply.name}: the failure is not a missing registry`, async (t) => {
       const { registry } = await scripted(t, [reply]);
 
-      assert.ok((await registry.tryNodes(new Deadline(60_000))) instanceof Unavailable);
+      const failure = await registry.tryNodes(new Deadline(60_000));
+      assert.ok(failure instanceof Unavailable);
+      assert.match(failure.message, /JSON-RPC error -32/);
     });
   }
+
+  it('a light client that is out of sync is named', async (t) => {
+    const { registry } = await scripted(t, [REPLIES.find(({ means }) => means === 'out_of_sync')]);
+
+    const failure = await registry.tryNodes(new Deadline(60_000));
+    assert.ok(failure instanceof Unavailable);
+    assert.match(failure.message, /the light client is out of sync: 61 seconds behind/);
+  });
 
   it('a limit that outlasts the deadline is named', async (t) => {
     const { registry } = await scripted(t, Array<Reply | undefined>(10).fill(REPLIES[0]));

@@ -23,6 +23,7 @@ _LIMIT_WORDS = re.compile(
     "|too many|per second|throughput|capacity|throttl|exceeded the quota"
 )
 _QUOTA_WORDS = re.compile("daily request|daily credit|monthly capacity|monthly quota")
+_OUT_OF_SYNC = re.compile("out of sync: [0-9]{1,20} seconds behind")
 
 
 def _limit(status: int, answer: dict[str, Any]) -> Literal["rate", "quota"] | None:
@@ -36,6 +37,16 @@ def _limit(status: int, answer: dict[str, Any]) -> Literal["rate", "quota"] | No
     if status in _LIMIT_CODES or code in _LIMIT_CODES or _LIMIT_WORDS.search(words):
         return "rate"
     return None
+
+
+def describe_refusal(status: int, error: object) -> str:
+    """Says why a call has no result, without the provider's text, which may quote an API key."""
+    details = error if isinstance(error, dict) else {}
+    if lag := _OUT_OF_SYNC.search(str(details.get("message"))):
+        return f"the light client is {lag[0]}; check its consensus_rpc and the clock"
+    code = details.get("code")
+    cause = f" and JSON-RPC error {code}" if isinstance(code, int) else ""
+    return f"it refused a call, with status {status}{cause}"
 
 
 def _retry_after(response: Response) -> float:

@@ -14,7 +14,7 @@ from typing import Any, NamedTuple
 from .errors import InvalidProof, Unavailable
 from .ethereum import read_unsigned
 from .keys import from_hex
-from .provider import RATE_LIMITED, Provider
+from .provider import RATE_LIMITED, Provider, describe_refusal
 from .request import Deadline, Node
 from .runtime import Slot, Slots, TimeUp, gather, sleep, within
 from .transport import Http, NoAnswer, check_url, origin
@@ -221,7 +221,7 @@ class Registry:
         if returned == "0x":
             raise _RevertedError
         if not isinstance(returned, str):
-            raise NoAnswer(f"it refused a call, with status {status}")
+            raise NoAnswer(describe_refusal(status, error))
         try:
             return decode([result], from_hex(returned))[0]
         except (ValueError, DecodingError):

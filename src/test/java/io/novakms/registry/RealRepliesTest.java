@@ -88,6 +88,15 @@ class RealRepliesTest {
   }
 
   @ParameterizedTest
+  @ValueSource(strings = {ANY, "eth_getBlockByNumber", "eth_call"})
+  void nodeNamesALightClientThatIsOutOfSync(String method) {
+    RealReply.meaning("out_of_sync").findFirst().orElseThrow().answer(provider, method, ALWAYS);
+
+    assertThatThrownBy(node::read)
+        .hasMessageContaining("the light client is out of sync: 61 seconds behind");
+  }
+
+  @ParameterizedTest
   @MethodSource("passing")
   void nodeReadsEverythingInOneTick(RealReply reply) {
     reply.answer(provider, "eth_call", 3);

@@ -2,6 +2,8 @@ package io.novakms.registry.rpc;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import java.util.Locale;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** What the chain's node answered to one call. */
@@ -32,6 +34,10 @@ public sealed interface RpcResponse {
     private static final int LIMIT_EXCEEDED = -32005;
     private static final int TOO_MANY = 429;
     private static final int PAYMENT_REQUIRED = 402;
+
+    /** Helios reports every failure with code 1, so only these words identify a stale head. */
+    private static final Pattern OUT_OF_SYNC =
+        Pattern.compile("out of sync: [0-9]{1,20} seconds behind");
 
     /** There was no answer to this call. */
     public static final Failure MISSING = new Failure(0, "", "");
@@ -148,6 +154,12 @@ public sealed interface RpcResponse {
       if (isPruned()) {
         return "no state for that block: a CHAIN_CONFIRMATIONS above 127 requires an archive"
             + " node";
+      }
+      Matcher lag = OUT_OF_SYNC.matcher(message);
+      if (lag.find()) {
+        return describeCode()
+            + (" (the light client is " + lag.group())
+            + "; check its consensus_rpc and the clock)";
       }
       if (isQuota()) {
         return describeCode() + "; " + ProviderLimitException.QUOTA;

@@ -165,6 +165,16 @@ class RegistryTest {
   }
 
   @Test
+  void lightClientThatIsOutOfSyncIsNamed() {
+    chain.replies.addAll(
+        Collections.nCopies(100, replies("out_of_sync").findFirst().orElseThrow()));
+
+    assertThatThrownBy(this::now)
+        .isInstanceOf(Unavailable.class)
+        .hasMessageContaining("out of sync: 61 seconds behind");
+  }
+
+  @Test
   void truncatedResultIsRejected() {
     chain.tamper = response -> response.replaceFirst("(0x.{64})[0-9a-f]*", "$1");
 
