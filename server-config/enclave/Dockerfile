@@ -37,6 +37,10 @@ RUN echo "${PAYARA_MICRO_SHA256}  target/server/payara-micro.jar" | sha256sum -c
 FROM ${BASE_IMAGE}
 COPY --from=build /opt/java /opt/java
 COPY --from=build /opt/nova-kms /opt/nova-kms
+# Capsule's light client verifies its providers with this file, which Debian's image lacks. The authorities are
+# those of BUILD_IMAGE's JDK. A base that has its own file keeps it.
+RUN [ -s /etc/ssl/certs/ca-certificates.crt ] \
+  || install -D -p -m 644 /opt/nova-kms/ca-certificates.crt /etc/ssl/certs/ca-certificates.crt
 
 # The cluster: which chain it is on, and who may bring the master secret back.
 ARG NOVA_APP_REGISTRY_ADDRESS
@@ -114,4 +118,4 @@ ENV JAVA_HOME=/opt/java
 RUN mkdir -p /var/lib/nova-kms
 WORKDIR /var/lib/nova-kms
 EXPOSE 8000
-ENTRYPOINT ["/opt/nova-kms/server-config/enclave/as-user.sh", "/opt/nova-kms/server-config/enclave/start.sh", "/opt/nova-kms/payara-micro.jar", "/opt/nova-kms/nova-kms.war"]
+ENTRYPOINT ["/opt/nova-kms/server-config/enclave/limits.sh", "/opt/nova-kms/server-config/enclave/as-user.sh", "/opt/nova-kms/server-config/enclave/start.sh", "/opt/nova-kms/payara-micro.jar", "/opt/nova-kms/nova-kms.war"]

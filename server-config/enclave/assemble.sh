@@ -27,10 +27,13 @@ mkdir -p "$node/server-config/enclave"
   --add-modules java.se,jdk.charsets,jdk.crypto.ec,jdk.management,jdk.naming.dns,jdk.net,jdk.unsupported,jdk.xml.dom,jdk.zipfs
 # Debian's modules contain 700 MiB of debug symbols, and an enclave keeps its whole image in memory.
 find "$java" -name '*.debuginfo' -delete
-"$jdk/bin/java" "$config/enclave/AuthorityList.java" "$jdk/lib/security/cacerts" "$java/lib/security/cacerts"
+"$jdk/bin/java" "$config/enclave/AuthorityList.java" "$jdk/lib/security/cacerts" "$java/lib/security/cacerts" \
+  "$node/ca-certificates.crt"
 
 # Not the files with pins, so that the image is the same whether a digest is committed or passed as an argument.
-cp "$config/enclave/as-user.sh" "$config/enclave/inputs.sh" "$config/enclave/start.sh" "$node/server-config/enclave"
+for script in as-user.sh inputs.sh limits.sh start.sh; do
+  cp "$config/enclave/$script" "$node/server-config/enclave"
+done
 cp -R "$config/payara" "$node/server-config"
 cp "$2" "$node/payara-micro.jar"
 cp "$3" "$node/nova-kms.war"

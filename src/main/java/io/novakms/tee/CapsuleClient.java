@@ -6,6 +6,7 @@ import com.fasterxml.jackson.core.io.JsonStringEncoder;
 import io.novakms.model.KmsException;
 import java.io.IOException;
 import java.io.InterruptedIOException;
+import java.net.ConnectException;
 import java.net.URI;
 import java.time.Duration;
 import java.util.Optional;
@@ -108,6 +109,13 @@ final class CapsuleClient {
     } catch (InterruptedIOException e) {
       throw new TeeException(
           "the TEE did not answer " + path + " within " + timeout.toMillis() + " ms", e);
+    } catch (ConnectException e) {
+      // Capsule never restarts its API. Liveness stays UP, because a restart erases the secret.
+      throw new TeeException(
+          ("the TEE refused the connection for " + path + ": is it running, at CAPSULE_API_URL?")
+              + " If it keeps refusing, the enclave must be replaced. Another member must hold the"
+              + " master secret first, or only custodians can recover it",
+          e);
     } catch (IOException e) {
       throw new TeeException(
           "the TEE gave no usable answer to " + path + ": is it running, at CAPSULE_API_URL?", e);

@@ -55,6 +55,16 @@ class CapsuleTeeTest extends TeeContractTest {
   }
 
   @Test
+  void refusedConnectionSaysToReplaceTheEnclaveWithoutLosingTheSecret() {
+    capsule.close();
+
+    assertThatExceptionOfType(TeeException.class)
+        .isThrownBy(tee::identityNow)
+        .withMessageContainingAll(
+            "the enclave must be replaced", "Another member must hold the master secret first");
+  }
+
+  @Test
   void attestationIsOfThisEnclaveAndOfWhatWasAskedFor() throws Exception {
     AttestationAuthority authority = AttestationAuthority.create();
     EnclaveImage image = EnclaveImage.named("image");
