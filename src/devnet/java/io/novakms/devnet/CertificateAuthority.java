@@ -1,6 +1,7 @@
 package io.novakms.devnet;
 
 import io.novakms.cli.setup.DevelopmentCa;
+import io.novakms.config.Pem;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
@@ -72,6 +73,22 @@ public final class CertificateAuthority {
       newServer(end, "localhost", "127.0.0.1").store(out, PASSWORD.toCharArray());
     } catch (IOException e) {
       throw new UncheckedIOException(e);
+    } catch (GeneralSecurityException e) {
+      throw new IllegalStateException("this JDK cannot make certificates", e);
+    }
+  }
+
+  /** Writes {@code front.key} and {@code front.pem}, its certificate for {@code hosts}. */
+  public void issueToFront(Path directory, String... hosts) throws IOException {
+    try {
+      KeyStore.PrivateKeyEntry entry =
+          authority.issueEntry(List.of(hosts), Instant.now().plus(LIFETIME));
+      Files.writeString(
+          directory.resolve("front.pem"),
+          new Pem("CERTIFICATE", entry.getCertificate().getEncoded()).text());
+      Files.writeString(
+          directory.resolve("front.key"),
+          new Pem("PRIVATE KEY", entry.getPrivateKey().getEncoded()).text());
     } catch (GeneralSecurityException e) {
       throw new IllegalStateException("this JDK cannot make certificates", e);
     }

@@ -2,18 +2,22 @@ package io.novakms.devnet;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
 import java.net.URI;
+import java.net.UnixDomainSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.IntSupplier;
 
 /**
  * A machine that runs enclaves as {@code nova-enclave-capsule} does. Through its egress proxy they
- * reach each other, by their names, and nobody else.
+ * reach each other, by their names, the chain's provider, and nobody else.
  */
 final class EnclaveHost implements AutoCloseable {
   /** All names but those of one label, such as the host's own; no addresses. */
@@ -29,10 +33,15 @@ final class EnclaveHost implements AutoCloseable {
 
   private static final int HTTPS = 443;
 
+  /** What fits into a socket's address. */
+  private static final int MAX_PATH_BYTES = 107;
+
+  private static final Logger LOG = System.getLogger(EnclaveHost.class.getName());
+
   private final Path directory;
   private final Namespaces namespaces;
   private final CertificateAuthority authority;
-  private final URI chain;
+  private final TlsFront provider;
   private final EgressProxy egress = EgressProxy.start(POLICY);
 
   /**
@@ -47,7 +56,11 @@ final class EnclaveHost implements AutoCloseable {
     this.directory = directory;
     this.namespaces = namespaces;
     this.authority = authority;
-    this.chain = chain;
+    int port = FreePorts.next();
+    this.provider =
+        TlsFront.start(
+            port, authority.servingContext(List.of(LightClient.PROVIDER)), chain.getPort());
+    publish(LightClient.PROVIDER, port);
   }
 
   /**
@@ -68,8 +81,44 @@ final class EnclaveHost implements AutoCloseable {
   Enclave build(NodeLaunch launch, IntSupplier capsule) {
     Path shared = makeShared(launch.directory().resolve("mnt"));
     Enclave enclave = new Enclave(launch, shared, this, capsule);
-    egress.lead(enclave.registeredUrl().getHost() + ":" + HTTPS, enclave.url().getPort());
+    publish(enclave.registeredUrl().getHost(), enclave.url().getPort());
     return enclave;
+  }
+
+  /** Lets enclaves reach {@code port} of 127.0.0.1 as the HTTPS server {@code name}. */
+  void publish(String name, int port) {
+    egress.lead(name + ":" + HTTPS, port);
+  }
+
+  /**
+   * Opens the host's ends of the sockets that {@link EnclaveRuntime} expects in {@code shared}.
+   *
+   * @param capsule the current port of the emulated Capsule API
+   * @param published the port of 127.0.0.1 that will lead to the node
+   */
+  List<Relay> connect(Path shared, IntSupplier capsule, int published) {
+    return List.of(
+        Relay.start(socket(shared, "egress"), () -> Relay.port(egressPort())),
+        Relay.start(socket(shared, "capsule"), () -> Relay.port(capsule.getAsInt())),
+        Relay.start(Relay.port(published), () -> socket(shared, "ingress")));
+  }
+
+  /**
+   * Returns whether this machine can imitate Capsule's mount, and logs a warning if it can't.
+   *
+   * @throws DevnetException instead of the warning, with {@code -Dkms.fuse=required}
+   */
+  boolean canMount(Path shared) {
+    List<String> trial = CapsuleMount.before(shared.resolve("etc"), List.of("true"));
+    Optional<String> problem =
+        namespaces
+            .refusal(shared, List.of(Path.of("").toAbsolutePath()), trial)
+            .map(why -> "imitating Capsule's mount needs /dev/fuse and python3-fusepy: " + why);
+    if (problem.isPresent() && "required".equals(System.getProperty("kms.fuse"))) {
+      throw new DevnetException(problem.get());
+    }
+    problem.ifPresent(why -> LOG.log(Level.WARNING, "using an ordinary directory, since " + why));
+    return problem.isEmpty();
   }
 
   /**
@@ -103,17 +152,26 @@ final class EnclaveHost implements AutoCloseable {
     return egress.url().getPort();
   }
 
-  /** The port of 127.0.0.1 where the chain is. */
-  int chainPort() {
-    return chain.getPort();
-  }
-
   @Override
   public void close() {
     egress.close();
+    provider.close();
   }
 
-  private static Path makeShared(Path directory) {
+  /** By the shorter of its names: the address of a socket has little room. */
+  private static UnixDomainSocketAddress socket(Path shared, String what) {
+    Path file = shared.resolve(what + ".sock");
+    Path relative = Path.of("").toAbsolutePath().relativize(file);
+    Path shorter = relative.toString().length() < file.toString().length() ? relative : file;
+    if (shorter.toString().length() > MAX_PATH_BYTES) {
+      throw new DevnetException(
+          "the name of " + file + " is too long for a socket: choose another directory");
+    }
+    return UnixDomainSocketAddress.of(shorter);
+  }
+
+  /** Writes an enclave's files for name resolution into {@code directory/etc}. */
+  static Path makeShared(Path directory) {
     Path etc = Directories.make(directory.resolve("etc"));
     try {
       for (Map.Entry<String, String> file : ETC.entrySet()) {

@@ -76,12 +76,12 @@ final class Namespaces {
    */
   static Namespaces find(Path shared) {
     Namespaces plain = new Namespaces(List.of());
-    Optional<String> refused = plain.refusal(shared);
+    Optional<String> refused = plain.refusal(shared, List.of(), List.of("true"));
     if (refused.isEmpty()) {
       return plain;
     }
     Namespaces own = new Namespaces(OWN_USERS);
-    Optional<String> refusedToo = own.refusal(shared);
+    Optional<String> refusedToo = own.refusal(shared, List.of(), List.of("true"));
     if (refusedToo.isEmpty()) {
       return own;
     }
@@ -113,12 +113,11 @@ final class Namespaces {
     return line;
   }
 
-  private Optional<String> refusal(Path shared) {
+  /** Runs {@code command} as {@link #inside} does, and returns the reason if it fails. */
+  Optional<String> refusal(Path shared, Collection<Path> needed, List<String> command) {
     try {
       Process process =
-          new ProcessBuilder(inside(shared, List.of(), List.of("true")))
-              .redirectErrorStream(true)
-              .start();
+          new ProcessBuilder(inside(shared, needed, command)).redirectErrorStream(true).start();
       if (!process.waitFor(CHECK_SECONDS, TimeUnit.SECONDS)) {
         process.destroyForcibly();
         return Optional.of("unshare does not end");

@@ -15,6 +15,7 @@ import java.nio.channels.SocketChannel;
 import java.nio.file.Files;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 
 /**
@@ -24,11 +25,14 @@ import java.util.function.Supplier;
  * enclaves, too.
  */
 final class Relay implements AutoCloseable {
-  private static final int BUFFER_BYTES = 64 << 10;
+  private static final int BUFFER_BYTES = 16 << 10;
+  private static final int BACKLOG = 1024;
+  private static final long ACCEPT_PAUSE_NANOS = 10_000_000;
 
   private final ServerSocketChannel listener;
   private final Supplier<SocketAddress> target;
   private final Set<SocketChannel> open = ConcurrentHashMap.newKeySet();
+  private volatile boolean endsWhenOutOfFiles;
 
   private Relay(ServerSocketChannel listener, Supplier<SocketAddress> target) {
     this.listener = listener;
@@ -56,6 +60,11 @@ final class Relay implements AutoCloseable {
     return new InetSocketAddress(InetAddress.getLoopbackAddress(), port);
   }
 
+  /** Makes it stop listening for good once the process has no file left for a connection. */
+  void endWhenOutOfFiles() {
+    endsWhenOutOfFiles = true;
+  }
+
   /** Stops listening, and ends what is connected. */
   @Override
   public void close() {
@@ -66,9 +75,9 @@ final class Relay implements AutoCloseable {
   private static ServerSocketChannel listener(SocketAddress from) throws IOException {
     if (from instanceof UnixDomainSocketAddress file) {
       Files.deleteIfExists(file.getPath());
-      return ServerSocketChannel.open(StandardProtocolFamily.UNIX).bind(from);
+      return ServerSocketChannel.open(StandardProtocolFamily.UNIX).bind(from, BACKLOG);
     }
-    return ServerSocketChannel.open().bind(from);
+    return ServerSocketChannel.open().bind(from, BACKLOG);
   }
 
   private void accept() {
@@ -79,7 +88,20 @@ final class Relay implements AutoCloseable {
         start(() -> connect(client));
       } catch (IOException e) {
         // Closed, or the client has gone already.
+        endIfFatal(e);
+        pauseAfterFailedAccept();
       }
+    }
+  }
+
+  /** Keeps a listener from spinning while the process has no file left. */
+  static void pauseAfterFailedAccept() {
+    LockSupport.parkNanos(ACCEPT_PAUSE_NANOS);
+  }
+
+  private void endIfFatal(Exception failure) {
+    if (endsWhenOutOfFiles && failure.toString().contains("Too many open files")) {
+      end(listener);
     }
   }
 
@@ -91,6 +113,7 @@ final class Relay implements AutoCloseable {
       open.remove(server);
     } catch (IOException | InterruptedException e) {
       // Nobody is there: the client sees the end.
+      endIfFatal(e);
     }
     open.remove(client);
   }
@@ -137,7 +160,8 @@ final class Relay implements AutoCloseable {
     }
   }
 
-  private static Thread start(Runnable task) {
+  /** Runs {@code task} on a new daemon thread. */
+  static Thread start(Runnable task) {
     Thread thread = new Thread(task, "relay");
     thread.setDaemon(true);
     thread.start();

@@ -2,7 +2,6 @@ package io.novakms.deploy;
 
 import static org.awaitility.Awaitility.await;
 
-import io.novakms.config.Pem;
 import io.novakms.devnet.CertificateAuthority;
 import io.novakms.devnet.FreePorts;
 import io.novakms.devnet.OrphanGuard;
@@ -13,8 +12,6 @@ import java.net.Socket;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.GeneralSecurityException;
-import java.security.KeyStore;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.Optional;
@@ -44,14 +41,14 @@ final class Nginx implements AutoCloseable {
    * they fail.
    */
   static Nginx start(Path directory, CertificateAuthority authority, int behind, String name)
-      throws IOException, GeneralSecurityException {
+      throws IOException {
     Optional<Path> program = program();
     if ("required".equals(System.getProperty("kms.nginx")) && program.isEmpty()) {
       throw new AssertionError(MISSING);
     }
     Assumptions.assumeTrue(program.isPresent(), MISSING);
     int port = FreePorts.next();
-    writeCertificate(directory, authority);
+    authority.issueToFront(directory, "localhost", "127.0.0.1");
     String front =
         ServerConfig.read("nginx/nova-kms.conf")
             .replace("proxy_ssl_name localhost", "proxy_ssl_name " + name)
@@ -129,7 +126,7 @@ final class Nginx implements AutoCloseable {
         pid @/nginx.pid;
         error_log @/error.log;
         events {
-          worker_connections 2048;
+          worker_connections 768;
         }
         http {
           access_log off;
@@ -142,20 +139,5 @@ final class Nginx implements AutoCloseable {
         }
         """
             .replace("@", directory.toString());
-  }
-
-  private static void writeCertificate(Path directory, CertificateAuthority authority)
-      throws IOException, GeneralSecurityException {
-    Path store = directory.resolve("front.p12");
-    authority.issue(store);
-    char[] password = CertificateAuthority.PASSWORD.toCharArray();
-    KeyStore keys = KeyStore.getInstance(store.toFile(), password);
-    String alias = CertificateAuthority.ALIAS;
-    Files.writeString(
-        directory.resolve("front.pem"),
-        new Pem("CERTIFICATE", keys.getCertificate(alias).getEncoded()).text());
-    Files.writeString(
-        directory.resolve("front.key"),
-        new Pem("PRIVATE KEY", keys.getKey(alias, password).getEncoded()).text());
   }
 }

@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 import io.novakms.testing.Jvm;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.SocketAddress;
 import java.net.UnixDomainSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -13,7 +14,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.stream.Collectors;
 
 /**
  * Ways into and out of a container, or another namespace, that has no network but its own loopback
@@ -33,15 +33,6 @@ public final class ContainerWays implements AutoCloseable {
    * @param out ports of 127.0.0.1 out here that are reached in the container by the same numbers
    */
   public ContainerWays(long pid, Map<Integer, Integer> in, Set<Integer> out) {
-    this(pid, in, out.stream().collect(Collectors.toMap(port -> port, port -> port)));
-  }
-
-  /**
-   * As above.
-   *
-   * @param out ports of 127.0.0.1 out here, by those in the container that lead to them
-   */
-  ContainerWays(long pid, Map<Integer, Integer> in, Map<Integer, Integer> out) {
     try {
       sockets = Files.createTempDirectory("ways");
       List<String> line =
@@ -58,10 +49,10 @@ public final class ContainerWays implements AutoCloseable {
                   "-XX:TieredStopAtLevel=1",
                   "-cp",
                   EnclaveHost.classes().toString(),
-                  EnclaveInit.class.getName()));
+                  Inside.class.getName()));
       out.forEach(
-          (port, outside) -> {
-            relays.add(Relay.start(socket(port), () -> Relay.port(outside)));
+          port -> {
+            relays.add(Relay.start(socket(port), () -> Relay.port(port)));
             line.add(port + "=" + socket(port));
           });
       in.forEach(
@@ -69,8 +60,6 @@ public final class ContainerWays implements AutoCloseable {
             relays.add(Relay.start(Relay.port(outside), () -> socket(port)));
             line.add(socket(port) + "=" + port);
           });
-      // It ends with its input, which ends with this process.
-      line.addAll(List.of("--", "cat"));
       inside =
           new ProcessBuilder(line)
               .redirectOutput(ProcessBuilder.Redirect.DISCARD)
@@ -109,5 +98,25 @@ public final class ContainerWays implements AutoCloseable {
       Thread.currentThread().interrupt();
     }
     Directories.delete(sockets);
+  }
+
+  /** The process in the container's network. It ends with its input, and so with the test. */
+  static final class Inside {
+    private Inside() {}
+
+    /** Takes {@code FROM=TO...}, each a port of 127.0.0.1 or a socket's file. */
+    public static void main(String[] args) throws IOException {
+      for (String relay : args) {
+        String[] ends = relay.split("=", 2);
+        Relay.start(address(ends[0]), () -> address(ends[1]));
+      }
+      System.in.readAllBytes();
+    }
+
+    private static SocketAddress address(String text) {
+      return text.startsWith("/")
+          ? UnixDomainSocketAddress.of(text)
+          : Relay.port(Integer.parseInt(text));
+    }
   }
 }

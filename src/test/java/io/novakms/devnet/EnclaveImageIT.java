@@ -2,11 +2,9 @@ package io.novakms.devnet;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.novakms.testing.Program;
-import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -14,31 +12,31 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * The image of {@code server-config/enclave}, built as a whole on a base of Debian's packages: who
- * builds it again gets the same bytes, and a node of it serves an app in a world like an enclave's.
+ * The image of {@code server-config/enclave}, built on a base with only the packages of Debian's
+ * official image. It is reproducible, and its nodes serve under the imitated runtime.
  */
 @Tag("long")
 class EnclaveImageIT {
   private static final Path DIRECTORY =
       Path.of("target", "clusters", "EnclaveImageIT").toAbsolutePath();
   private static final Duration BUILD = Duration.ofMinutes(20);
-  private static final Duration DEADLINE = Duration.ofMinutes(5);
-  private static final List<String> TOOLS =
-      List.of("podman", "buildah", "runc", "debootstrap", "nsenter");
+  private static final List<String> TOOLS = List.of("podman", "buildah", "runc", "debootstrap");
 
-  private static final String BASE = "localhost/nova-kms-base-trixie";
-  private static final String BUILDER = "localhost/nova-kms-builder";
+  private static final String BASE = "localhost/nova-kms-base-slim";
+  private static final String MAVEN = "localhost/nova-kms-builder";
+  private static final String BUILDER = "localhost/nova-kms-builder-with-authority";
   private static final String IMAGE = "localhost/nova-kms-enclave";
 
-  private static boolean isBaseOurs;
+  /** The images to remove in the end. A base that was there already stays. */
+  private static final List<String> MADE = new ArrayList<>();
+
   private static CertificateAuthority authority;
   private static LocalChain chain;
 
@@ -46,7 +44,7 @@ class EnclaveImageIT {
   static void buildImage() throws Exception {
     assumeTrue(
         System.getProperty("user.name").equals("root")
-            && TOOLS.stream().allMatch(EnclaveImageIT::isThere),
+            && TOOLS.stream().allMatch(Program::isInstalled),
         "images are built by root, with " + TOOLS);
     Directories.delete(DIRECTORY);
     Directories.make(DIRECTORY);
@@ -54,9 +52,9 @@ class EnclaveImageIT {
     chain = LocalChain.start(DIRECTORY.resolve("anvil.log"));
     chain.mineEachSecond();
     if (run("podman", "images", "--quiet", BASE).isEmpty()) {
-      isBaseOurs = true;
+      MADE.add(0, BASE);
       String system = DIRECTORY.resolve("system").toString();
-      run("debootstrap", "--variant=minbase", "--include=ca-certificates", "trixie", system);
+      run("debootstrap", "--variant=minbase", "trixie", system);
       run("sh", "-c", "tar -C '" + system + "' -c . | podman import - " + BASE);
       Directories.delete(Path.of(system));
     }
@@ -68,9 +66,8 @@ class EnclaveImageIT {
   static void removeImages() throws Exception {
     if (chain != null) {
       chain.close();
-      run("podman", "rmi", "--force", IMAGE + ":first", IMAGE + ":second", BUILDER);
-      if (isBaseOurs) {
-        run("podman", "rmi", "--force", BASE);
+      for (String image : MADE) {
+        run("podman", "rmi", "--force", image);
       }
     }
   }
@@ -99,30 +96,29 @@ class EnclaveImageIT {
         .hasMessageContainingAll("maven-enforcer-plugin", "Missing from summaryFile");
   }
 
-  @Test
-  void nodeServesAnAppWhereOnlyLoopbackIs() throws Exception {
-    try (EnclaveContainer node =
-        new EnclaveContainer(IMAGE + ":first", DIRECTORY, chain.contracts(), authority)) {
-      NodeContact contact = node.contact();
-      NodeProbe probe = new NodeProbe(authority);
-      await()
-          .atMost(DEADLINE)
-          .untilAsserted(() -> assertThat(probe.code(contact.url(), "/health")).contains(200));
-      AppKeys keys = AppKeys.random();
-      DevChain contracts = chain.contracts();
-      contracts.registerInstance(
-          contracts.registerApp("app", Optional.empty(), Optional.empty()),
-          DevChain.FIRST_VERSION,
-          DevChain.NewInstance.verified(
-              keys.wallet(), "https://app.test", keys.publicKey().spki()));
-      AppClient app = new AppClient(keys, contact, AppHttp.trusting(authority, DEADLINE));
-
-      app.put("key", new byte[] {1}, 0);
-
-      assertThat(app.get("key").orElseThrow().bytes()).containsExactly(1);
-      assertThat(app.derive("path", "", 32)).hasSize(32);
-      assertThat(node.userId()).isEqualTo(10_001);
+  @Nested
+  class ThreeNodes extends EnclaveClusterContract {
+    ThreeNodes() {
+      super(IMAGE + ":first", DIRECTORY, chain.contracts(), authority);
     }
+  }
+
+  @Test
+  void imageHasThePublicAuthoritiesThatItsBaseLacks() throws IOException {
+    String file = EnclaveContainer.AUTHORITIES.toString();
+
+    assertThatThrownBy(() -> EnclaveContainer.run(DIRECTORY, "--rm", BASE, "cat", file))
+        .hasMessageContaining("No such file");
+    assertThat(
+            EnclaveContainer.run(
+                DIRECTORY,
+                "--rm",
+                "--entrypoint=/opt/java/bin/keytool",
+                IMAGE + ":first",
+                "-printcert",
+                "-file",
+                file))
+        .contains("ISRG Root X1");
   }
 
   @Test
@@ -158,24 +154,34 @@ class EnclaveImageIT {
     assertThat(printed.strip()).isEqualTo("10001");
   }
 
-  /** Makes an image with Maven and a JDK 25, as {@code BUILD_IMAGE} must have them. */
+  /**
+   * Makes an image with Maven and a JDK 25, as {@code BUILD_IMAGE} must have them. The test's
+   * authority joins the public ones of that JDK, so it reaches a node only in the way that they do.
+   */
   private static void buildBuilder() throws IOException, InterruptedException {
-    Path context = Directories.make(DIRECTORY.resolve("builder"));
-    Files.writeString(
-        context.resolve("Dockerfile"),
+    if (run("podman", "images", "--quiet", MAVEN + ":latest").isEmpty()) {
+      extend(
+          BASE,
+          MAVEN,
+          """
+          RUN apt-get update && apt-get install -y --no-install-recommends maven openjdk-25-jdk-headless
+          ENV JAVA_HOME=/usr/lib/jvm/java-25-openjdk-amd64
+          """);
+    }
+    extend(
+        MAVEN,
+        BUILDER,
         """
-        FROM %s
-        RUN apt-get update && apt-get install -y --no-install-recommends maven openjdk-25-jdk-headless
-        ENV JAVA_HOME=/usr/lib/jvm/java-25-openjdk-amd64
-        """
-            .formatted(BASE));
-    run(
-        "buildah",
-        "bud",
-        "--isolation=chroot",
-        "--pull=never",
-        "--tag=" + BUILDER,
-        context.toString());
+        COPY ca.pem /
+        RUN keytool -importcert -cacerts -storepass changeit -noprompt -alias test -file /ca.pem
+        """);
+  }
+
+  private static void extend(String base, String image, String steps)
+      throws IOException, InterruptedException {
+    Files.writeString(DIRECTORY.resolve("Dockerfile"), "FROM " + base + "\n" + steps);
+    run("buildah", "bud", "--isolation=chroot", "--pull=never", "--tag=" + image, ".");
+    MADE.add(0, image);
   }
 
   private static String withDigest(String image) throws IOException, InterruptedException {
@@ -224,11 +230,13 @@ class EnclaveImageIT {
             "BUILD_IMAGE", withDigest(BUILDER),
             "NOVA_APP_REGISTRY_ADDRESS", chain.contracts().appRegistry().address().address(),
             "KMS_REGISTRY_ADDRESS", chain.contracts().kmsRegistry().address().address(),
+            "KMS_OPERATORS", DevChain.OWNER.address(),
             "KMS_APP_ID", chain.contracts().kmsAppId().toString())
         .forEach((argument, value) -> line.add("--build-arg=" + argument + "=" + value));
     line.addAll(
         List.of("--file=server-config/enclave/Dockerfile", "--tag=" + IMAGE + ":" + name, "."));
     new Program(line, clone, Map.of()).run(BUILD);
+    MADE.add(0, IMAGE + ":" + name);
     Directories.delete(clone);
   }
 
@@ -244,10 +252,5 @@ class EnclaveImageIT {
 
   private static String run(String... line) throws IOException, InterruptedException {
     return new Program(List.of(line), DIRECTORY, Map.of()).run(BUILD);
-  }
-
-  private static boolean isThere(String program) {
-    return Stream.of(System.getenv("PATH").split(File.pathSeparator))
-        .anyMatch(directory -> Files.isExecutable(Path.of(directory, program)));
   }
 }

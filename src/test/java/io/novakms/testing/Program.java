@@ -1,6 +1,7 @@
 package io.novakms.testing;
 
 import io.novakms.devnet.OrphanGuard;
+import java.io.File;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -9,6 +10,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 /**
  * A program in another language that speaks to a node.
@@ -22,6 +24,12 @@ public record Program(List<String> line, Path directory, Map<String, String> env
   public Program {
     line = List.copyOf(line);
     environment = Map.copyOf(environment);
+  }
+
+  /** Returns whether the program {@code name} is on the PATH. */
+  public static boolean isInstalled(String name) {
+    return Stream.of(System.getenv("PATH").split(File.pathSeparator))
+        .anyMatch(directory -> Files.isExecutable(Path.of(directory, name)));
   }
 
   /**
