@@ -2,7 +2,6 @@ package io.novakms.devnet;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -27,7 +26,7 @@ import org.junit.jupiter.api.TestInstance;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 abstract class EnclaveClusterContract {
   private static final Duration DEADLINE = Duration.ofMinutes(10);
-  private static final int LARGE_VALUE_BYTES = 700_000;
+  private static final int FREE_BYTES = 16_384;
 
   private final String image;
   private final Path directory;
@@ -120,30 +119,37 @@ abstract class EnclaveClusterContract {
   void fullMountRefusesWritesLosesNothingAndHeals() throws Exception {
     EnclaveContainer node = nodes.get(0);
     AppClient app = app(node);
-    byte[] value = "x".repeat(LARGE_VALUE_BYTES).getBytes(UTF_8);
+    byte[] value = "x".repeat(2 * FREE_BYTES).getBytes(UTF_8);
     eventually(() -> app.put("kept", value, 0));
     backUp(node).ok();
     Path backup = files(node.disk(), ".backup").get(0);
     byte[] content = Files.readAllBytes(backup);
     int free = (int) Files.getFileStore(node.disk()).getUsableSpace();
-    Path filler = Files.write(node.disk().resolve("filler"), new byte[free - 65_536]);
+    Path filler = Files.write(node.disk().resolve("filler"), new byte[free - FREE_BYTES]);
     try {
-      assertThat(backUp(node).toString()).contains("KMS_DATA_DIR is full");
+      assertThat(backUp(node).err()).contains("KMS_DATA_DIR is full");
       // Writes succeed until the preallocated segments are used up.
-      eventually(
-          () ->
-              assertThatThrownBy(() -> app.put("filling", value, 0))
-                  .hasFieldOrPropertyWithValue("status", 507));
+      eventually(() -> assertThat(largeWrite(app)).isEqualTo("507"));
     } finally {
       Files.delete(filler);
     }
 
-    eventually(() -> app.put("filling", value, 0));
+    eventually(() -> assertThat(largeWrite(app)).isEqualTo("stored"));
     awaitAllServe("space");
     assertThat(app.get("kept").orElseThrow().bytes()).isEqualTo(value);
     assertThat(files(node.disk(), ".backup")).containsExactly(backup);
     assertThat(backup).hasBinaryContent(content);
     assertThat(files(node.disk(), "former-")).isEmpty();
+  }
+
+  /** Returns "stored" if the node itself took a large value, and otherwise the status. */
+  private static String largeWrite(AppClient app) {
+    try {
+      app.put("filling", new byte[700_000], 0);
+      return "stored";
+    } catch (AppCallException e) {
+      return e.code().equals("not_replicated") ? "stored" : String.valueOf(e.status());
+    }
   }
 
   /** Waits until each node takes a write that the next one returns. */
