@@ -23,6 +23,12 @@ final class Caddy implements AutoCloseable {
         admin off
         auto_https off
         ocsp_stapling off
+        # A burst's first connections must stay open until a slow machine has opened the last ones.
+        servers {
+          timeouts {
+            read_header 5m
+          }
+        }
       }
       https://:%s {
         bind 127.0.0.1
