@@ -191,6 +191,13 @@ class ClusterKmsTest {
     assertInvalid("results", "{'results':[{}]}", () -> kms.getMany(List.of("a", "b")));
   }
 
+  @Test
+  void latestGenerationBelowThatOfTheKeyIsRejected() {
+    ObjectNode response = Json.object().put("generation", 2).put("latest_generation", 1);
+
+    assertThatThrownBy(() -> Generations.latest(response)).isInstanceOf(Unavailable.class);
+  }
+
   private void assertInvalid(String field, String response, Runnable call) {
     all(request -> Json.object(response.replace('\'', '"')));
     assertThatThrownBy(call::run).hasMessageContaining("invalid '" + field + "'");
