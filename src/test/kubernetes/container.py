@@ -57,7 +57,8 @@ def _data(pod: Json, kind: str, reference: Json) -> dict[str, bytes]:
 
 
 def _environment(pod: Json, container: Json) -> dict[str, str]:
-    variables: dict[str, str] = {}
+    # A kubelet sets this even without enableServiceLinks.
+    variables = {"KUBERNETES_SERVICE_HOST": api.call("namespaces/default/services/kubernetes")["spec"]["clusterIP"]}
     for source in container.get("envFrom", []):
         ((kind, reference),) = source.items()
         variables |= {key: value.decode() for key, value in _data(pod, kind, reference).items()}

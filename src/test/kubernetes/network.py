@@ -117,7 +117,8 @@ def _proxy(client: socket.socket) -> None:
     elif not request.startswith(b"POST http://chain.example:"):
         client.close()
         return
-    relay(client, (GATEWAY, 8545))
+    with contextlib.suppress(OSError):
+        relay(client, (GATEWAY, 8545))
 
 
 def _route(client: socket.socket) -> None:

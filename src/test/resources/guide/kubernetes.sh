@@ -3,7 +3,7 @@
 
 export KMS_OWNER_PASSWORD='only for this trial' KMS_CUSTODIAN_PASSWORD='only for this trial'
 export RPC_URL="http://$GATEWAY:8545" XDG_CACHE_HOME="$PWD/../cache"
-export FINDINGS_OF_ANVIL=owner_key_public,owner_single_key,few_providers,provider_without_tls,no_confirmations
+export FINDINGS_OF_ANVIL=owner_key_public,few_providers,provider_without_tls,no_confirmations
 
 # Prints the members' wallets, or that of the pod $1.
 wallets() { nova-kms cluster status | awk -v "url=//${1:-nova-kms}" '/^0x/ && index($2, url) { print $1 }'; }
