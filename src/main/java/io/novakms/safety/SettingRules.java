@@ -56,7 +56,8 @@ public final class SettingRules {
     }
     String name = granted == usual ? "MAX_APP_STORAGE_BYTES" : "KMS_APP_STORAGE_EXCEPTIONS";
     String store = mebibytes(config.store().maxStoreBytes());
-    String heap = mebibytes(HeapShares.forStore(granted + usual).heap());
+    // The serial collector offers a little less than -Xmx.
+    String heap = mebibytes(HeapShares.forStore(granted + usual).heap() * 17 / 16);
     return Optional.of(
         Finding.warning(
             "quota_exceeds_store",

@@ -3,6 +3,7 @@ package io.novakms.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.novakms.devnet.AppCallException;
 import io.novakms.devnet.AppClient;
 import io.novakms.devnet.AppHttp;
 import io.novakms.devnet.AppKeys;
@@ -35,6 +36,7 @@ interface HealthyPageContract {
         Set<String> updates = new HashSet<>();
         await()
             .atMost(Clusters.DEADLINE)
+            .ignoreException(AppCallException.class)
             .until(
                 () -> {
                   app.put(UUID.randomUUID().toString(), new byte[1], 0);

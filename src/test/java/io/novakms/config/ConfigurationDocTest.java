@@ -73,11 +73,12 @@ class ConfigurationDocTest {
   private static String row(Setting<?> setting) {
     String names =
         "`" + setting.name() + "`" + setting.alias().map(a -> " or `" + a + "`").orElse("");
-    String secret = setting.sensitivity() == Sensitivity.SECRET ? "Secret\\. " : "(?!Secret\\. )";
+    boolean isShared = setting.sensitivity() == Sensitivity.PUBLIC && !setting.isLocal();
+    String mark = setting.sensitivity() == Sensitivity.SECRET ? "Secret\\. " : "Local\\. ";
     return Pattern.quote("| " + names + " | ")
         + defaultOf(setting)
         + Pattern.quote(" | " + setting.type().allowed() + " | ")
-        + secret
+        + (isShared ? "(?!(Secret|Local)\\. )" : mark)
         + "\\S.* \\|";
   }
 

@@ -22,6 +22,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** What Prometheus itself says of the files, where its tool is there. */
 @Tag("ci")
@@ -83,6 +85,40 @@ class PromtoolTest {
     json.writeValue(written.toFile(), file);
 
     assertSucceeds("check", "rules", "--lint=none", written.toString());
+  }
+
+  /** Two nodes report these values at second 60. A backup from before 1970 stands for none. */
+  @ParameterizedTest
+  @CsvSource({
+    "Age of the last backup, backup_timestamp_seconds, NaN, 50, 10",
+    "Age of the last backup, backup_timestamp_seconds, NaN, NaN, 120",
+    "Certificate time left, tls_certificate_expiry_timestamp_seconds, NaN, 100, 40",
+    "Grace period left, gate_grace_left_seconds, 0, 30, 30",
+    "Grace period left, gate_grace_left_seconds, 0, 0, 0",
+    "Majority, majority_available, 0, 1, 1"
+  })
+  void panelCombinesTheReportsOfAllNodes(
+      String panel, String metric, String first, String second, int shown, @TempDir Path directory)
+      throws Exception {
+    Expression query =
+        new Dashboard()
+            .expressions().stream()
+                .filter(one -> one.where().equals(panel))
+                .findFirst()
+                .orElseThrow();
+    String test =
+        """
+        tests:
+          - interval: 1m
+            input_series:
+              - {series: 'nova_kms_%1$s{cluster="c",instance="a"}', values: '%2$s'}
+              - {series: 'nova_kms_%1$s{cluster="c",instance="b"}', values: '%3$s'}
+            promql_expr_test:
+              - {expr: '%4$s', eval_time: 1m, exp_samples: [{labels: '{}', value: %5$s}]}
+        """
+            .formatted(metric, first, second, query.text(), shown);
+
+    assertSucceeds("test", "rules", Files.writeString(directory.resolve("t.yml"), test).toString());
   }
 
   private static void assertSucceeds(String... arguments) throws Exception {

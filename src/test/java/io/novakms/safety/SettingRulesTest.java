@@ -152,9 +152,9 @@ class SettingRulesTest {
 
   @ParameterizedTest
   @CsvSource({
-    "KMS_APP_STORAGE_EXCEPTIONS=7=200MB, 516",
-    "'KMS_APP_STORAGE_EXCEPTIONS=7=100MB,8=100MB', 516",
-    "MAX_APP_STORAGE_BYTES=138MB, 648"
+    "KMS_APP_STORAGE_EXCEPTIONS=7=200MB, 549",
+    "'KMS_APP_STORAGE_EXCEPTIONS=7=100MB,8=100MB', 549",
+    "MAX_APP_STORAGE_BYTES=138MB, 689"
   })
   void quotaThatCanFillTheStoreIsReportedWithTheHeapThatItNeeds(String quota, int heap) {
     set("KMS_MAX_STORE_BYTES=138MB " + quota);
