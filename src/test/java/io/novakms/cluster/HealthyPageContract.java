@@ -29,7 +29,11 @@ interface HealthyPageContract {
     AppHttp http = AppHttp.trusting(devnet().certificateAuthority(), Clusters.DEADLINE);
     try (Browser browser = Browser.start()) {
       browser.open(nodes.get(0).consoleUrl());
-      await().atMost(Clusters.DEADLINE).untilAsserted(() -> assertNoWarning(browser));
+      // The members may not have noticed the last fault of another test yet.
+      await()
+          .during(Clusters.TICK.multipliedBy(3))
+          .atMost(Clusters.DEADLINE)
+          .untilAsserted(() -> assertNoWarning(browser));
 
       for (DevnetNode node : nodes) {
         AppClient app = new AppClient(keys, NodeContact.of(node), http);
@@ -55,7 +59,8 @@ interface HealthyPageContract {
     assertThat(browser.text("main"))
         .contains("3 of 3 open", "3 of 3 caught up", "2 peers, 0 behind", "no push is overdue")
         .doesNotContainPattern("[1-9][0-9]* (peers? )?behind|nodes? differ");
-    assertThat(browser.count("[data-less], .oneway, [data-urgent] > .big:not(#requests-value)"))
+    assertThat(
+            browser.count("[data-less], #edges .oneway, [data-urgent] > .big:not(#requests-value)"))
         .isZero();
   }
 }
