@@ -5,8 +5,8 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.novakms.devnet.Directories;
+import io.novakms.testing.Program;
 import io.novakms.testing.TestApp;
-import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -33,7 +33,7 @@ class ImagesIT {
   private static final List<String> TOOLS =
       List.of("podman", "buildah", "runc", "debootstrap", "nsenter");
 
-  /** Has Java for the build, and for the server: both are one here. */
+  /** With {@code -jdk} the base of the build, and with {@code -jre} that of the server. */
   private static final String BASE = "localhost/nova-kms-java:25";
 
   private static final String BUILT = "localhost/nova-kms-test";
@@ -47,7 +47,7 @@ class ImagesIT {
   static void makeBase() {
     assumeTrue(
         System.getProperty("user.name").equals("root")
-            && TOOLS.stream().allMatch(ImagesIT::isThere),
+            && TOOLS.stream().allMatch(Program::isInstalled),
         "images are built by root, with " + TOOLS);
     Directories.delete(DIRECTORY);
     Directories.make(DIRECTORY);
@@ -61,7 +61,7 @@ class ImagesIT {
           "trixie",
           system);
       run("sh", "-c", "tar -C '" + system + "' -c . | podman import - " + BASE + "-jdk");
-      run("podman", "tag", BASE + "-jdk", BASE + "-jre");
+      run(ROOT.resolve("src/test/images/jre.sh").toString(), BASE);
       Directories.delete(Path.of(system));
     }
   }
@@ -221,11 +221,6 @@ class ImagesIT {
         .map(line -> line.substring(line.indexOf('=') + 1))
         .findFirst()
         .orElseThrow();
-  }
-
-  private static boolean isThere(String program) {
-    return Stream.of(System.getenv("PATH").split(File.pathSeparator))
-        .anyMatch(directory -> Files.isExecutable(Path.of(directory, program)));
   }
 
   private static String run(String... line) {
