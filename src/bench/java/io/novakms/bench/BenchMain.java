@@ -40,6 +40,7 @@ public final class BenchMain {
           new BudgetPart(),
           new RestartPart(),
           new RotationPart(),
+          new PausesPart(),
           new StartupPart());
 
   private BenchMain() {}

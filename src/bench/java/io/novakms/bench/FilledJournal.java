@@ -28,7 +28,7 @@ import java.util.concurrent.Executors;
  * @param writer the wallet in the records' clocks
  * @param records the number of records, which are the same for every node
  */
-record FilledJournal(MasterSecret secret, AppId app, Wallet writer, int records) {
+record FilledJournal(MasterSecret secret, AppId app, Wallet writer, int records, int valueBytes) {
 
   private static final int AT_ONCE = 1000;
 
@@ -63,7 +63,7 @@ record FilledJournal(MasterSecret secret, AppId app, Wallet writer, int records)
 
   private DataRecord record(int number, DataKey key, StoredValues values) {
     String name = Samples.key(number);
-    byte[] plain = Samples.bytes(Samples.VALUE_BYTES, number);
+    byte[] plain = Samples.bytes(valueBytes, number);
     byte[] ciphertext = values.seal(key, plain, name.getBytes(StandardCharsets.UTF_8));
     VectorClock clock = VectorClock.of(Map.of(writer, 1L + number));
     return new DataRecord(name, ciphertext, clock, Samples.PAST_MS, 0);

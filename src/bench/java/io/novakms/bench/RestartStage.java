@@ -50,7 +50,8 @@ final class RestartStage implements AutoCloseable {
   /** Appends a million records to the node's journal, as the node writes it. */
   void fillJournal() {
     stopped();
-    new FilledJournal(SECRET, app, contact.wallet(), RECORDS).writeTo(data, contact.wallet());
+    new FilledJournal(SECRET, app, contact.wallet(), RECORDS, Samples.VALUE_BYTES)
+        .writeTo(data, contact.wallet());
   }
 
   @Override

@@ -45,7 +45,8 @@ final class RotationStage implements AutoCloseable {
     try {
       BenchNodes plans = new BenchNodes(devnet, settings, directory, SECRET);
       AppId app = devnet.chain().registerApp("rotation", Optional.empty(), Optional.empty());
-      FilledJournal journal = new FilledJournal(MasterSecret.of(SECRET), app, wallet(0), records);
+      FilledJournal journal =
+          new FilledJournal(MasterSecret.of(SECRET), app, wallet(0), records, Samples.VALUE_BYTES);
       IntStream.range(0, NODES).forEach(node -> journal.writeTo(data(node), wallet(node)));
       nodes = devnet.addNodes(IntStream.range(0, NODES).mapToObj(n -> plan(plans, n)).toList());
       nodes.stream().map(BenchNodes::contact).toList().forEach(plans::register);

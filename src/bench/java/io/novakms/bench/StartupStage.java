@@ -2,13 +2,17 @@ package io.novakms.bench;
 
 import io.novakms.crypto.CryptoProviders;
 import io.novakms.crypto.MasterSecret;
+import io.novakms.devnet.AppClient;
+import io.novakms.devnet.AppHttp;
 import io.novakms.devnet.CertificateAuthority;
 import io.novakms.devnet.DevChain;
 import io.novakms.devnet.DevChain.NewInstance;
 import io.novakms.devnet.Directories;
 import io.novakms.devnet.FreePorts;
 import io.novakms.devnet.LocalChain;
+import io.novakms.devnet.NodeContact;
 import io.novakms.devnet.OrphanGuard;
+import io.novakms.model.AppId;
 import io.novakms.model.Hex;
 import io.novakms.tee.Tee;
 import io.novakms.tee.TeeFactory;
@@ -23,9 +27,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
@@ -39,14 +45,18 @@ final class StartupStage implements AutoCloseable {
   private static final String ON_LOOPBACK =
       "set configs.config.server-config.network-config.network-listeners.network-listener"
           + ".https-listener.address=127.0.0.1\n";
-  private static final Duration PATIENCE = Duration.ofMinutes(4);
+  private static final Duration PATIENCE = Duration.ofMinutes(10);
   private static final Duration POLL = Duration.ofMillis(100);
 
   /** In which Java gives back once what malloc holds for nothing. */
   private static final Duration REST = Duration.ofSeconds(70);
 
   private static final int OK = 200;
+  private static final byte[] SECRET = Samples.bytes(MasterSecret.BYTES, 15);
 
+  private final List<String> javaOptions;
+  private final Map<String, String> environment;
+  private final NodeContact node;
   private final Path directory;
   private final CertificateAuthority authority;
   private final LocalChain chain;
@@ -56,6 +66,13 @@ final class StartupStage implements AutoCloseable {
 
   /** Starts the chain, and registers the node, whose keys it makes. */
   StartupStage(Path directory) {
+    this(directory, List.of("-Xmx1g"), Map.of());
+  }
+
+  /** As above, for a node with these Java options and further settings. */
+  StartupStage(Path directory, List<String> javaOptions, Map<String, String> environment) {
+    this.javaOptions = javaOptions;
+    this.environment = environment;
     this.directory = directory.toAbsolutePath();
     Directories.delete(this.directory);
     Directories.make(this.directory);
@@ -67,7 +84,7 @@ final class StartupStage implements AutoCloseable {
       Files.writeString(
           file("preboot.asadmin"),
           Files.readString(FILES.resolve("micro-preboot.asadmin")) + ON_LOOPBACK);
-      register();
+      node = register();
     } catch (IOException e) {
       chain.close();
       throw new UncheckedIOException(e);
@@ -121,10 +138,42 @@ final class StartupStage implements AutoCloseable {
     }
   }
 
+  /**
+   * Registers an app, writes its records into a journal in {@code data}, and returns its clients.
+   */
+  List<AppClient> addApp(int instances, Path data, int records, int valueBytes) {
+    AppId app = chain.contracts().registerApp("app", Optional.empty(), Optional.empty());
+    new FilledJournal(MasterSecret.of(SECRET), app, node.wallet(), records, valueBytes)
+        .writeTo(data, node.wallet());
+    AppHttp trusting = AppHttp.trusting(authority, PATIENCE);
+    return BenchNodes.register(chain.contracts(), app, instances).stream()
+        .map(keys -> new AppClient(keys, node, trusting))
+        .toList();
+  }
+
+  /**
+   * Runs the node for the duration of {@code load}, and returns its peak resident memory in MiB.
+   */
+  double peakResident(Path server, Runnable load) {
+    Path log = file("node.log");
+    Process process = start(server, log);
+    try {
+      awaitOpen(process, log);
+      load.run();
+      return memory(process.toHandle(), "VmHWM:");
+    } finally {
+      stop(process);
+    }
+  }
+
   /** The memory that {@code process} holds, in MiB. */
   static double resident(ProcessHandle process) {
+    return memory(process, "VmRSS:");
+  }
+
+  private static double memory(ProcessHandle process, String field) {
     try (Stream<String> lines = Files.lines(Path.of("/proc", "" + process.pid(), "status"))) {
-      String line = lines.filter(one -> one.startsWith("VmRSS:")).findFirst().orElseThrow();
+      String line = lines.filter(one -> one.startsWith(field)).findFirst().orElseThrow();
       return Long.parseLong(line.replaceAll("\\D", "")) / 1024.0;
     } catch (IOException e) {
       throw new UncheckedIOException(e);
@@ -132,10 +181,12 @@ final class StartupStage implements AutoCloseable {
   }
 
   private Process start(Path server, Path log) {
-    ProcessBuilder builder = new ProcessBuilder(command(server));
+    ProcessBuilder builder = new ProcessBuilder(new ArrayList<>(command(server)));
+    builder.command().addAll(1, javaOptions);
     builder.directory(directory.toFile());
     builder.environment().put("JAVA_HOME", System.getProperty("java.home"));
     builder.environment().putAll(settings());
+    builder.environment().putAll(environment);
     builder.redirectErrorStream(true).redirectOutput(log.toFile());
     try {
       Process process = builder.start();
@@ -180,7 +231,7 @@ final class StartupStage implements AutoCloseable {
     }
   }
 
-  private void register() {
+  private NodeContact register() {
     Map<String, String> own = new HashMap<>(settings());
     Tee tee =
         TeeFactory.create(BenchConfig.with(own), CryptoProviders.available(), CapsuleHttp::new);
@@ -191,6 +242,7 @@ final class StartupStage implements AutoCloseable {
         DevChain.FIRST_VERSION,
         NewInstance.verified(tee.wallet(), "https://localhost:" + port, tee.publicKey().spki()));
     chain.mineEachSecond();
+    return new NodeContact(URI.create("https://localhost:" + port), tee.wallet(), tee.publicKey());
   }
 
   private Map<String, String> settings() {
@@ -199,7 +251,7 @@ final class StartupStage implements AutoCloseable {
         "HEALTH_PORT", Integer.toString(healthPort),
         "IN_ENCLAVE", "false",
         "KMS_KEYSTORE_FILE", file("node-keys.p12").toString(),
-        "MASTER_SECRET_HEX", Hex.encode(Samples.bytes(MasterSecret.BYTES, 15)),
+        "MASTER_SECRET_HEX", Hex.encode(SECRET),
         "NODE_URL", contracts.rpc().url().toString(),
         "NOVA_APP_REGISTRY_ADDRESS", contracts.appRegistry().address().address(),
         "KMS_REGISTRY_ADDRESS", contracts.kmsRegistry().address().address(),
@@ -213,7 +265,6 @@ final class StartupStage implements AutoCloseable {
   private List<String> command(Path server) {
     return List.of(
         FILES.resolve("start-micro.sh").toString(),
-        "-Xmx1g",
         "-Dkms.https.port=" + port,
         "-Djavax.net.ssl.keyStore=" + file("tls.p12"),
         "-Djavax.net.ssl.keyStoreType=PKCS12",
