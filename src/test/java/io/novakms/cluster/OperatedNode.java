@@ -262,7 +262,7 @@ final class OperatedNode implements AutoCloseable {
     return URI.create("https://localhost:" + port);
   }
 
-  private Path file(String name) {
+  Path file(String name) {
     return directory.resolve(name);
   }
 

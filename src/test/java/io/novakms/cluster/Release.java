@@ -42,6 +42,9 @@ record Release(String name, Path war, Path files) {
   /** The commit of release 1.5.0. */
   static final String V1_5_0 = "1bfa20cb";
 
+  /** The commit of release 1.6.0. */
+  static final String V1_6_0 = "fa96d65a";
+
   private static final Duration BUILD = Duration.ofMinutes(15);
 
   /** This one, as the build made it. */
@@ -93,7 +96,7 @@ record Release(String name, Path war, Path files) {
 
   /** Returns whether its nodes keep budgets. */
   boolean hasBudgets() {
-    return equals(present()) || List.of(V1_2_0, V1_3_0, V1_4_0, V1_5_0).contains(name);
+    return equals(present()) || List.of(V1_2_0, V1_3_0, V1_4_0, V1_5_0, V1_6_0).contains(name);
   }
 
   private static Path cache() {

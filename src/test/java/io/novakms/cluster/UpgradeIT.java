@@ -7,7 +7,10 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.devnet.AppCallException;
 import io.novakms.devnet.AppClient;
 import io.novakms.devnet.DevChain;
+import io.novakms.devnet.Directories;
 import io.novakms.testing.ControlTool;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collections;
 import java.util.List;
@@ -16,6 +19,7 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -69,6 +73,59 @@ class UpgradeIT {
     awaitEverything(load);
   }
 
+  @Test
+  void debtOfTheFormerReleaseSurvivesTheUpgradeAndEndsWithoutConsent() throws IOException {
+    Release former = Release.of(Release.V1_6_0);
+    startCluster(former);
+    OperatedNode upgraded = nodes.get(0);
+    List<OperatedNode> debtors = nodes.subList(0, 2);
+    CheckedLoad load = new CheckedLoad(() -> List.copyOf(serving.values()), pace);
+    try {
+      awaitMoreAnswers(load);
+      nodes.forEach(OperatedNode::stop);
+      for (OperatedNode node : debtors) {
+        Files.move(node.file("data"), node.file("volume"));
+        node.start();
+      }
+      debtors.forEach(this::awaitLoss);
+
+      upgraded.stop();
+      upgraded.install(Release.present());
+      upgraded.start();
+      awaitLoss(upgraded);
+
+      // Only its journal can end this node's debt. The other debtor then catches up from the rest.
+      upgraded.stop();
+      Directories.delete(upgraded.file("data"));
+      Files.move(upgraded.file("volume"), upgraded.file("data"));
+      upgraded.start();
+      nodes.get(2).start();
+      for (OperatedNode node : nodes) {
+        await().atMost(Clusters.DEADLINE).until(() -> isCaughtUp(node).orElseThrow());
+      }
+      awaitMoreAnswers(load);
+      replace(upgraded, former);
+    } finally {
+      load.end();
+    }
+
+    assertThat(load.lies()).isEmpty();
+    awaitEverything(load);
+  }
+
+  private void awaitLoss(OperatedNode node) {
+    pace.awaitBoot(node);
+    await()
+        .atMost(Clusters.DEADLINE)
+        .until(() -> node.status().at("/node/data_problem").isTextual());
+    assertThat(isCaughtUp(node)).contains(false);
+  }
+
+  private static void awaitMoreAnswers(CheckedLoad load) {
+    int enough = load.answers() + 200;
+    await().atMost(Clusters.DEADLINE).until(() -> load.answers() > enough);
+  }
+
   private void replaceAll(Release release, Optional<BudgetLoad> payments) {
     for (OperatedNode node : nodes) {
       payments.ifPresent(load -> load.awaitPayments(PAYMENTS_PER_NODE));
@@ -102,7 +159,8 @@ class UpgradeIT {
             Release.V1_2_0,
             Release.V1_3_0,
             Release.V1_4_0,
-            Release.V1_5_0)
+            Release.V1_5_0,
+            Release.V1_6_0)
         : List.of(only);
   }
 
