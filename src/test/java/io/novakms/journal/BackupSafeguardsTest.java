@@ -41,7 +41,7 @@ class BackupSafeguardsTest {
 
   private final SimulatedDisk disk = new SimulatedDisk();
   private final WatchedDisk watched = new WatchedDisk(disk);
-  private final JournaledNode.Threads threads = new JournaledNode.Threads();
+  private final DiskScheduler threads = new DiskScheduler();
   private final SettableClock clock = new SettableClock(Fixtures.NOW_MS);
   private final Random random = new Random(1);
   private final DurableLog log = DurableLog.closed(threads);

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 
 /** The log of a node that keeps no journal. */
 class DurableLogTest {
-  private final DurableLog log = DurableLog.none(new JournaledNode.Threads());
+  private final DurableLog log = DurableLog.none(new DiskScheduler());
 
   @Test
   void incarnationNeedsNoJournal() {

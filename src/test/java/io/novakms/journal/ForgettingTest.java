@@ -1,7 +1,7 @@
 package io.novakms.journal;
 
-import static io.novakms.journal.AgeingNode.RETENTION_MS;
 import static io.novakms.journal.Fixtures.APP;
+import static io.novakms.journal.JournaledNode.RETENTION_MS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.novakms.config.HeapShares;
@@ -22,7 +22,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** A record that a node has forgotten stays forgotten after a restart. */
 class ForgettingTest {
-  private final AgeingNode node = new AgeingNode();
+  private final JournaledNode node = JournaledNode.small();
 
   @ParameterizedTest
   @CsvSource({"true, 1", "false, 1", "true, 9", "false, 9"})
@@ -55,7 +55,7 @@ class ForgettingTest {
     node.restart();
 
     assertThat(node.live()).containsExactly(new Change(APP, kept));
-    assertThat(node.store.totals().bytes()).isLessThanOrEqualTo(AgeingNode.STORE_BYTES);
+    assertThat(node.store.totals().bytes()).isLessThanOrEqualTo(JournaledNode.STORE_BYTES);
     DataRecord large = node.put(AppId.of(8), "another app has its quota", 3_500, 0);
     assertThat(node.store.get(AppId.of(8), large.key())).contains(large);
   }

@@ -11,7 +11,7 @@ class HeapLimitTest {
   @Test
   void journalThatDoesNotFitNamesAHeapWithWhichItOpens() {
     SimulatedDisk disk = new SimulatedDisk();
-    JournaledNode writer = new JournaledNode(disk, 1);
+    JournaledNode writer = new JournaledNode(disk).startAs(1);
     writer.open();
     for (int i = 0; i < 50; i++) {
       writer.putDurably("key " + i, "value");
@@ -32,6 +32,8 @@ class HeapLimitTest {
   }
 
   private static JournaledNode withHeap(SimulatedDisk disk, long bytes) {
-    return new JournaledNode(disk, Fixtures.WALLET, 2, Fixtures.NOW_MS, new HeapShares(bytes));
+    JournaledNode node = new JournaledNode(disk);
+    node.heap = new HeapShares(bytes);
+    return node.startAs(2);
   }
 }

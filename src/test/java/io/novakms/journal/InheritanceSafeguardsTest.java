@@ -31,8 +31,8 @@ class InheritanceSafeguardsTest {
   private static final long HOUR_MS = Duration.ofHours(1).toMillis();
 
   private final SimulatedDisk disk = new SimulatedDisk();
-  private final WatchedDisk watched = new WatchedDisk(disk);
-  private final RotatingNode node = new RotatingNode(watched, Fixtures.WALLET, 1);
+  private final WatchedDisk watched = disk.watched;
+  private final JournaledNode node = JournaledNode.started(disk, Fixtures.WALLET, 1);
 
   @ParameterizedTest
   @CsvSource({
@@ -47,7 +47,7 @@ class InheritanceSafeguardsTest {
     write(FORMER, OLD, record("key", age)).close();
     writeIncarnation(Fixtures.wallet(laterWallet), laterAge, hasCaughtUp);
 
-    node.open(OLD);
+    node.serve(OLD);
     node.pass(InheritedJournals.GONE);
 
     assertThat(node.values().containsKey("key")).isEqualTo(isRead);
@@ -65,7 +65,7 @@ class InheritanceSafeguardsTest {
     journal.close();
     writeIncarnation(Fixtures.WALLET, 1, true);
 
-    node.open(OLD);
+    node.serve(OLD);
 
     assertThat(node.values()).containsKey("recent");
   }
@@ -76,7 +76,7 @@ class InheritanceSafeguardsTest {
     journal.append(new IncarnationMark(hoursAgo(1), true, Map.of(), hoursAgo(30)));
     journal.close();
 
-    node.open(OLD);
+    node.serve(OLD);
 
     assertThat(node.values()).containsOnlyKeys("key");
   }
@@ -88,7 +88,7 @@ class InheritanceSafeguardsTest {
     write(Fixtures.WALLET, OLD, record("key", heldAge)).close();
     writeIncarnation(Fixtures.WALLET, 1, true);
 
-    node.open(OLD);
+    node.serve(OLD);
     node.pass(InheritedJournals.GONE);
 
     assertThat(isAnySetAside()).isEqualTo(isKept);
@@ -98,8 +98,8 @@ class InheritanceSafeguardsTest {
   @ValueSource(ints = {0, 1})
   void journalStaysUntilItsWalletHasBeenNoMemberForTwoMinutesInARow(int generation) {
     write(FORMER, OLD, record("key", 0)).close();
-    node.open(OLD);
-    node.open(TestGenerations.secret(generation));
+    node.serve(OLD);
+    node.serve(TestGenerations.secret(generation));
     node.pass(2);
     node.members.add(FORMER);
     node.pass(1);
@@ -115,9 +115,9 @@ class InheritanceSafeguardsTest {
   @Test
   void journalStaysIfTheNodesOwnHasFailed() {
     write(FORMER, OLD, record("key", 0)).close();
-    node.open(OLD);
+    node.serve(OLD);
     watched.fail("write .*", new IOException());
-    assertRefusedAs(Kind.UNAVAILABLE, () -> node.put("lost", "value"));
+    assertRefusedAs(Kind.UNAVAILABLE, () -> node.putDurably("lost", "value"));
 
     node.pass(InheritedJournals.GONE);
 
@@ -130,7 +130,7 @@ class InheritanceSafeguardsTest {
     watched.fail("sync .*segment", new IOException());
 
     assertThat(node.tick(OLD)).contains(Reason.JOURNAL_UNUSABLE);
-    node.open(OLD);
+    node.serve(OLD);
   }
 
   @ParameterizedTest
@@ -140,7 +140,7 @@ class InheritanceSafeguardsTest {
     DataRecord large = Fixtures.value("key", 1, "x".repeat(400));
     Journal living = write(FORMER, OLD, large);
     disk.letLocksGo();
-    node.open(OLD);
+    node.serve(OLD);
     switch (growth) {
       case "record" -> living.append(Fixtures.APP, record("later", 0));
       case "file" -> new SegmentFiles(setup, FORMER, OLD).create(3);
@@ -162,7 +162,7 @@ class InheritanceSafeguardsTest {
     node.members.add(FORMER);
     node.journal.setAside(OLD.hash());
 
-    node.open(OLD);
+    node.serve(OLD);
 
     assertThat(node.values()).isEmpty();
     assertThat(isAnySetAside()).isFalse();
@@ -172,7 +172,7 @@ class InheritanceSafeguardsTest {
   void ownJournalIsNeverTakenForAnInheritedOne() {
     write(Fixtures.WALLET, OLD, record("key", 0)).close();
     disk.capacity(0);
-    node.open(OLD);
+    node.serve(OLD);
 
     node.pass(InheritedJournals.GONE);
 
@@ -213,7 +213,7 @@ class InheritanceSafeguardsTest {
     writeIncarnation(FORMER, 2, true);
     disk.delete(files(FORMER).get(0));
 
-    node.open(OLD);
+    node.serve(OLD);
 
     assertThat(node.values()).containsOnlyKeys("whole", "left");
     assertThat(reported).hasSize(counted).noneMatch(found -> found.wallet().equals(FORMER));
@@ -279,7 +279,7 @@ class InheritanceSafeguardsTest {
       node.journal.readOlderJournal();
     }
 
-    node.open(isRotated ? NEW : OLD);
+    node.serve(isRotated ? NEW : OLD);
 
     assertThat(reported).extracting(FoundJournals.Found::wallet).containsExactly(FORMER);
   }
@@ -289,7 +289,7 @@ class InheritanceSafeguardsTest {
     write(FORMER, OLD, record("key", 0)).close();
     node.journal.setAside(OLD.hash());
 
-    node.open(OLD);
+    node.serve(OLD);
 
     assertThat(watched.take(".*"))
         .map(each -> each.split(" ")[0])
@@ -305,7 +305,7 @@ class InheritanceSafeguardsTest {
     later.forget(new Forgotten(Fixtures.APP, "key", deletion.updatedAtMs(), deletion.mark()));
     later.close();
 
-    node.open(OLD);
+    node.serve(OLD);
     node.pass(InheritedJournals.GONE);
 
     assertThat(node.values()).isEmpty();
@@ -324,7 +324,7 @@ class InheritanceSafeguardsTest {
     node.tick(TestGenerations.secret(2));
     node.journal.readOlderJournal();
 
-    node.open(TestGenerations.secret(2));
+    node.serve(TestGenerations.secret(2));
 
     assertThat(node.values().isEmpty()).isEqualTo(hasMark);
   }
@@ -343,8 +343,8 @@ class InheritanceSafeguardsTest {
 
   private Map<String, String> restartedValues(MasterSecret secret) {
     disk.processEnds();
-    RotatingNode next = new RotatingNode(disk, Fixtures.WALLET, 2);
-    next.open(secret);
+    JournaledNode next = JournaledNode.started(disk, Fixtures.WALLET, 2);
+    next.serve(secret);
     return next.values();
   }
 

@@ -32,7 +32,7 @@ class InheritedJournalsTest {
 
     assertThat(node.value("key")).contains("value");
     assertThat(node.value("gone")).isEmpty();
-    assertThat(node.incarnations.begun).containsExactly("0 whole");
+    assertThat(node.keeper.begun).containsExactly("0 whole");
   }
 
   @Test
@@ -244,12 +244,12 @@ class InheritedJournalsTest {
   }
 
   private JournaledNode newNode(long nowMs) {
-    return new JournaledNode(disk, Fixtures.wallet(++wallets), nowMs + wallets, nowMs);
+    return new JournaledNode(disk, Fixtures.wallet(++wallets), nowMs).startAs(nowMs + wallets);
   }
 
   private static void pass(JournaledNode node, int seconds) {
     for (int i = 0; i < seconds; i++) {
-      node.maintain();
+      node.pass(1);
     }
   }
 

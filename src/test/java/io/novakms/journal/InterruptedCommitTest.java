@@ -21,12 +21,12 @@ class InterruptedCommitTest {
   private final SimulatedDisk disk = new SimulatedDisk();
   private final SecretCluster cluster = new SecretCluster();
   private final SecretNode node = cluster.joinServing(RotatedSecrets.of(1));
-  private RotatingNode storage = new RotatingNode(disk, node.wallet, 1);
+  private JournaledNode storage = JournaledNode.started(disk, node.wallet, 1);
   private boolean needsConsent = true;
 
   InterruptedCommitTest() {
-    storage.open(RotatedSecrets.of(1));
-    storage.put("key", "value");
+    storage.serve(RotatedSecrets.of(1));
+    storage.putDurably("key", "value");
   }
 
   @ParameterizedTest
@@ -137,7 +137,7 @@ class InterruptedCommitTest {
   void nodeWithAnOpenJournalDoesNotWait() {
     cluster.joinServing(RotatedSecrets.of(1));
     restart();
-    storage.open(RotatedSecrets.of(1));
+    storage.serve(RotatedSecrets.of(1));
     SecretHash candidate = node.prepareRotation();
 
     assertThat(node.offerAfterReset()).contains(candidate);
@@ -153,7 +153,7 @@ class InterruptedCommitTest {
 
   private void restart() {
     storage.close();
-    storage = new RotatingNode(disk, node.wallet, 2);
+    storage = JournaledNode.started(disk, node.wallet, 2);
     InterruptedCommit.Node parts =
         new InterruptedCommit.Node(
             storage.journal, disk, node::peers, node.search, () -> needsConsent);

@@ -30,15 +30,15 @@ class JournalRotationTest {
 
   private final Map<String, String> acknowledged = new TreeMap<>();
   private SimulatedDisk disk;
-  private RotatingNode node;
+  private JournaledNode node;
   private int starts;
 
   @BeforeEach
   void startWithRecords() {
     acknowledged.clear();
     disk = new SimulatedDisk();
-    node = new RotatingNode(disk, Fixtures.WALLET, ++starts);
-    node.open(OLD);
+    node = JournaledNode.started(disk, Fixtures.WALLET, ++starts);
+    node.serve(OLD);
     node.catchUp();
     for (int i = 0; i < 12; i++) {
       put("key " + i);
@@ -72,7 +72,7 @@ class JournalRotationTest {
     assertThat(files(OLD)).isEmpty();
 
     restart();
-    node.open(NEW);
+    node.serve(NEW);
 
     assertThat(node.values()).isEqualTo(acknowledged);
     assertThat(node.store.totals().tombstones()).isEqualTo(1);
@@ -85,10 +85,10 @@ class JournalRotationTest {
       put("many " + i);
     }
     node.openWithoutRewrite(NEW);
-    node.open(NEWEST);
+    node.serve(NEWEST);
 
     restart();
-    node.open(NEWEST);
+    node.serve(NEWEST);
 
     assertThat(node.values()).isEqualTo(acknowledged);
     assertThat(disk.segments()).isEqualTo(files(NEWEST));
@@ -105,14 +105,14 @@ class JournalRotationTest {
       disk.powerFailsAt(step);
       hasFailed = failsWhileRotating();
       disk.powerFails(new Random(step));
-      node = new RotatingNode(disk, hasNewWallet ? NEXT_WALLET : Fixtures.WALLET, ++starts);
+      node = JournaledNode.started(disk, hasNewWallet ? NEXT_WALLET : Fixtures.WALLET, ++starts);
 
       boolean isClosed = node.tick(NEW).isPresent();
       seen.add(node.journal.rewriteState());
       if (isClosed) {
         assertThat(node.incarnations.reported()).isEmpty();
         node.journal.readOlderJournal();
-        node.open(NEW);
+        node.serve(NEW);
         assertThat(node.incarnations.incarnation()).isGreaterThan(incarnation);
         assertThat(node.incarnations.hasCaughtUp()).isFalse();
       }
@@ -149,7 +149,7 @@ class JournalRotationTest {
       restart();
       if (node.tick(NEW).isPresent()) {
         node.journal.readOlderJournal();
-        node.open(NEW);
+        node.serve(NEW);
       }
 
       assertThat(node.values()).as("step %d", step).isEqualTo(acknowledged);
@@ -169,14 +169,14 @@ class JournalRotationTest {
     node.pass(3);
 
     restart();
-    node.open(NEW);
+    node.serve(NEW);
     assertThat(node.values()).isEqualTo(acknowledged);
     assertThat(files(OLD)).isEmpty();
   }
 
   @Test
   void compactionKeepsTheCompletionMark() {
-    node.open(NEW);
+    node.serve(NEW);
     long segments = node.journal.status().orElseThrow().segments();
     for (int i = 0; node.journal.status().orElseThrow().releasedSegments() < 2 * segments; i++) {
       assertThat(i).isLessThan(1_000);
@@ -186,7 +186,7 @@ class JournalRotationTest {
     long incarnation = node.incarnations.incarnation();
 
     restart();
-    node.open(NEW);
+    node.serve(NEW);
 
     assertThat(node.incarnations.isComplete(incarnation)).isTrue();
   }
@@ -201,7 +201,7 @@ class JournalRotationTest {
     assertRefusedAs(Kind.UNAVAILABLE, () -> put("refused"));
 
     node.journal.readOlderJournal();
-    node.open(NEWEST);
+    node.serve(NEWEST);
     assertThat(node.values()).isEqualTo(acknowledged);
     assertThat(disk.segments()).isEqualTo(files(NEWEST));
   }
@@ -210,7 +210,7 @@ class JournalRotationTest {
   void unreadJournalStaysUntilTheNodeHasCaughtUpWithOtherMembers() {
     restart();
     node.areOthersCaughtUp = true;
-    node.open(NEW);
+    node.serve(NEW);
     node.pass(5);
     assertThat(node.journal.rewriteState()).isEqualTo(RewriteState.UNREAD);
     assertThat(files(OLD)).isNotEmpty();
@@ -227,14 +227,14 @@ class JournalRotationTest {
   void closesAgainIfTheOtherMembersFailBeforeItHasCaughtUp() {
     restart();
     node.areOthersCaughtUp = true;
-    node.open(NEW);
+    node.serve(NEW);
     put("meanwhile");
     node.areOthersCaughtUp = false;
 
     assertThat(node.tick(NEW)).contains(Reason.JOURNAL_NEEDS_CONSENT);
 
     node.journal.readOlderJournal();
-    node.open(NEW);
+    node.serve(NEW);
     assertThat(node.values()).isEqualTo(acknowledged);
   }
 
@@ -242,9 +242,9 @@ class JournalRotationTest {
   void secondRotationDoesNotDeleteAnUnreadJournal() {
     restart();
     node.areOthersCaughtUp = true;
-    node.open(NEW);
+    node.serve(NEW);
 
-    node.open(NEWEST);
+    node.serve(NEWEST);
     node.pass(5);
 
     assertThat(node.journal.rewriteState()).isEqualTo(RewriteState.UNREAD);
@@ -254,12 +254,12 @@ class JournalRotationTest {
   @ParameterizedTest
   @ValueSource(ints = {1, 5, 6})
   void journalThatIsPlantedAfterTheRewriteIsNeverRead(int forgedWallet) {
-    node.open(NEW);
+    node.serve(NEW);
     node.close();
     plant(Fixtures.wallet(forgedWallet));
 
     restart();
-    node.open(NEW);
+    node.serve(NEW);
 
     assertThat(node.values()).isEqualTo(acknowledged);
     assertRefusedAs(Kind.CONFLICT, node.journal::readOlderJournal);
@@ -278,14 +278,14 @@ class JournalRotationTest {
 
   @Test
   void consentDoesNotReachBehindACompleteJournal() {
-    node.open(NEW);
+    node.serve(NEW);
     node.close();
     plant(Fixtures.WALLET);
     restart();
     node.tick(NEWEST);
 
     node.journal.readOlderJournal();
-    node.open(NEWEST);
+    node.serve(NEWEST);
 
     assertThat(node.values()).isEqualTo(acknowledged);
   }
@@ -293,10 +293,10 @@ class JournalRotationTest {
   @Test
   void oldJournalOfAMemberIsKept() {
     node.close();
-    node = new RotatingNode(disk, NEXT_WALLET, ++starts);
+    node = JournaledNode.started(disk, NEXT_WALLET, ++starts);
     node.members.add(Fixtures.WALLET);
-    node.open(OLD);
-    node.open(NEW);
+    node.serve(OLD);
+    node.serve(NEW);
 
     node.pass(2 * InheritedJournals.GONE);
     assertThat(files(OLD)).isNotEmpty().allMatch(name -> name.startsWith("journal-00000001"));
@@ -311,7 +311,7 @@ class JournalRotationTest {
     node.openWithoutRewrite(NEW);
 
     restart();
-    node.open(OLD);
+    node.serve(OLD);
 
     assertThat(node.incarnations.hasCaughtUp()).isFalse();
   }
@@ -321,7 +321,7 @@ class JournalRotationTest {
     restart();
     node.journal.setAside(NEW.hash());
 
-    node.open(NEW);
+    node.serve(NEW);
 
     assertThat(node.values()).isEmpty();
     assertThat(files(OLD)).isNotEmpty().allMatch(name -> name.startsWith("former-"));
@@ -364,13 +364,13 @@ class JournalRotationTest {
 
   private void put(String key) {
     String value = "value " + disk.operations();
-    node.put(key, value);
+    node.putDurably(key, value);
     acknowledged.put(key, value);
   }
 
   private void restart() {
     disk.processEnds();
-    node = new RotatingNode(disk, Fixtures.WALLET, ++starts);
+    node = JournaledNode.started(disk, Fixtures.WALLET, ++starts);
   }
 
   private List<String> files(MasterSecret secret) {

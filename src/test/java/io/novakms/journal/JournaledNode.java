@@ -4,19 +4,22 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.novakms.config.HeapShares;
 import io.novakms.crypto.MasterSecret;
-import io.novakms.journal.JournalException.Problem;
 import io.novakms.model.AppId;
 import io.novakms.model.NotReady;
-import io.novakms.model.Scheduler;
-import io.novakms.model.SecretHash;
+import io.novakms.model.Reason;
 import io.novakms.model.Wallet;
+import io.novakms.quorum.KnownIncarnations;
+import io.novakms.store.Change;
+import io.novakms.store.ChangeFeed;
+import io.novakms.store.DataRecord;
 import io.novakms.store.DataStore;
+import io.novakms.store.RecordLog;
 import io.novakms.store.StoreLimits;
+import io.novakms.store.StoreWalk;
+import io.novakms.testing.SettableClock;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.time.Clock;
 import java.time.Duration;
-import java.time.Instant;
-import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -24,69 +27,129 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.Function;
 
 /**
- * A process with a store and its journal: what it has in memory ends with it, and the disk stays.
+ * A store and its journal across restarts. Its disk works and its clock advances only on demand.
  */
 final class JournaledNode {
   static final Wallet PEER = Fixtures.wallet(2);
   static final Duration RETENTION = Duration.ofDays(1);
+  static final long RETENTION_MS = RETENTION.toMillis();
+  static final int QUOTA = 4_000;
+  static final int STORE_BYTES = 12_000;
 
   private static final AppId APP = Fixtures.APP;
-  private static final StoreLimits LIMITS = new StoreLimits(1 << 20, 1 << 24, RETENTION);
+  private static final NotReady NO_MEMBERS = new NotReady(Reason.JOURNAL_NEEDS_CONSENT, "none");
 
-  final Threads threads = new Threads();
+  final SimulatedDisk disk;
+  final SettableClock clock;
+  final Set<Wallet> members = new HashSet<>();
   final AtomicInteger opened = new AtomicInteger();
-  final DurableLog log = DurableLog.closed(threads);
-  final DataStore store;
-  final RecordingKeeper incarnations;
-  final NodeJournal journal;
 
-  /** The other members. */
-  final Set<Wallet> members;
+  /** Whether enough other members report that they have caught up. */
+  boolean areOthersCaughtUp;
 
-  /** A process that has the wallet of these tests. */
-  JournaledNode(SimulatedDisk disk, long incarnation) {
-    this(disk, Fixtures.WALLET, incarnation, Fixtures.NOW_MS);
+  // These apply from the next start.
+  Wallet wallet;
+  HeapShares heap = HeapShares.ofThisProcess();
+  StoreLimits limits = new StoreLimits(1 << 24, 1 << 24, RETENTION);
+  int segmentBytes = Fixtures.SEGMENT_BYTES;
+  boolean isAlone = true;
+
+  /** False writes the entries that release 1.5.0 wrote. */
+  boolean logsForgetting = true;
+
+  /** If set, the journal uses it instead of {@link #incarnations}. */
+  RecordingKeeper keeper;
+
+  // Each start replaces these.
+  DiskScheduler threads;
+  DurableLog log;
+  DataStore store;
+  KnownIncarnations incarnations;
+  NodeJournal journal;
+  private JournalSetup setup;
+
+  /** Creates a node that has not started. */
+  JournaledNode(SimulatedDisk disk, Wallet wallet, long nowMs) {
+    this.disk = disk;
+    this.wallet = wallet;
+    this.clock = new SettableClock(nowMs);
   }
 
-  /** One with {@code wallet}, which begins {@code incarnation}, where it is {@code nowMs}. */
-  JournaledNode(SimulatedDisk disk, Wallet wallet, long incarnation, long nowMs) {
-    this(disk, wallet, incarnation, nowMs, HeapShares.ofThisProcess());
+  JournaledNode(SimulatedDisk disk) {
+    this(disk, Fixtures.WALLET, Fixtures.NOW_MS);
   }
 
-  /** As above, in a process with {@code heap}. */
-  JournaledNode(SimulatedDisk disk, Wallet wallet, long incarnation, long nowMs, HeapShares heap) {
-    this(disk, wallet, incarnation, nowMs, heap, Fixtures.SEGMENT_BYTES);
+  /** Returns a node that has not started, and whose store and heap a few records fill. */
+  static JournaledNode small() {
+    JournaledNode node = new JournaledNode(new SimulatedDisk());
+    node.heap = new HeapShares(32_000);
+    node.limits = new StoreLimits(QUOTA, STORE_BYTES, RETENTION);
+    node.segmentBytes = 16 << 10;
+    node.members.add(PEER);
+    return node;
   }
 
-  /** As above, with segments of {@code segmentBytes}. */
-  JournaledNode(
-      SimulatedDisk disk,
-      Wallet wallet,
-      long incarnation,
-      long nowMs,
-      HeapShares heap,
-      int segmentBytes) {
-    Clock clock = Clock.fixed(Instant.ofEpochMilli(nowMs), ZoneOffset.UTC);
-    this.store = new DataStore(() -> wallet, LIMITS, clock, clock, new Random(3), log);
-    this.incarnations = new RecordingKeeper(incarnation);
-    this.members = incarnations.members;
-    Random salts = new Random(disk.operations());
-    this.journal =
+  /** Starts the {@code number}-th process on {@code disk}. */
+  static JournaledNode started(SimulatedDisk disk, Wallet wallet, int number) {
+    return new JournaledNode(disk, wallet, Fixtures.NOW_MS + 100L * number).start();
+  }
+
+  /** Starts a process with a {@link RecordingKeeper} that begins {@code incarnation}. */
+  JournaledNode startAs(long incarnation) {
+    keeper = new RecordingKeeper(incarnation, members);
+    return start();
+  }
+
+  private JournaledNode start() {
+    threads = new DiskScheduler();
+    log = DurableLog.closed(threads);
+    RecordLog used = logsForgetting ? log : log::append;
+    Random random = new Random(disk.operations());
+    store = new DataStore(() -> wallet, limits, clock, clock, random, used);
+    setup = new JournalSetup(disk.watched, threads.disk, random, clock, segmentBytes, heap);
+    incarnations =
+        new KnownIncarnations(
+            () -> wallet,
+            store.feed()::epoch,
+            members::contains,
+            clock,
+            Optional.of(log),
+            Optional.of(limits.tombstoneRetention()));
+    journal =
         new NodeJournal(
-            new JournalSetup(disk, threads.disk, salts, clock, segmentBytes, heap),
+            setup,
             () -> wallet,
             store,
             log,
-            incarnations,
+            keeper == null ? incarnations : keeper,
             threads,
             opened::incrementAndGet);
+    return this;
+  }
+
+  /** Ends the process, if there is one, without closing its journal, and starts another. */
+  void restart() {
+    assertThat(tryRestart()).isEmpty();
+  }
+
+  Optional<NotReady> tryRestart() {
+    if (threads != null) {
+      flush();
+      disk.processEnds();
+    }
+    Optional<NotReady> missing = start().missing();
+    incarnations.complete(incarnations.incarnation());
+    if (missing.isEmpty() && !isAlone) {
+      log.append(
+          new IncarnationMark(incarnations.incarnation(), true, Map.of(PEER, 1L), clock.millis()));
+    }
+    acknowledge();
+    return missing;
   }
 
   Optional<NotReady> missing() {
@@ -105,6 +168,38 @@ final class JournaledNode {
     assertThat(journal.missing(secret, Optional::empty)).isEmpty();
   }
 
+  /** Runs a tick that verified {@code secret}, and returns why the gate stays closed. */
+  Optional<Reason> tick(MasterSecret secret) {
+    store.rotate(secret.earlierHashes(), secret.hash());
+    store.switchTo(secret.hash());
+    return journal
+        .missing(secret, () -> areOthersCaughtUp ? Optional.empty() : Optional.of(NO_MEMBERS))
+        .map(NotReady::reason);
+  }
+
+  /** Runs a tick that must open the gate, and lets the disk finish its work. */
+  void serve(MasterSecret secret) {
+    assertThat(tick(secret)).isEmpty();
+    threads.disk.runAll();
+  }
+
+  /** Runs the disk's tasks only until the journal of {@code secret} takes records. */
+  void openWithoutRewrite(MasterSecret secret) {
+    threads.isSlow = true;
+    tick(secret);
+    for (int i = 0; journal.rewriteState() == RewriteState.UNKNOWN; i++) {
+      assertThat(i).isLessThan(1_000);
+      threads.disk.runOne();
+    }
+    assertThat(tick(secret)).isEmpty();
+    threads.isSlow = false;
+  }
+
+  void catchUp() {
+    incarnations.complete(incarnations.incarnation());
+    threads.disk.runAll();
+  }
+
   void close() {
     CompletableFuture<Void> closed = journal.close();
     threads.disk.runAll();
@@ -113,6 +208,18 @@ final class JournaledNode {
 
   void put(String key, String value) {
     store.put(APP, key, value.getBytes(StandardCharsets.UTF_8), 0);
+  }
+
+  DataRecord put(String key, long ttlMs) {
+    return put(Fixtures.APP, key, 500, ttlMs);
+  }
+
+  DataRecord put(AppId app, String key, int bytes, long ttlMs) {
+    byte[] value = new byte[bytes];
+    setup.random().nextBytes(value);
+    DataRecord record = store.put(app, key, value, ttlMs);
+    flush();
+    return record;
   }
 
   /** Writes as for an app that is answered. */
@@ -127,9 +234,21 @@ final class JournaledNode {
         .map(record -> new String(record.ciphertext(), StandardCharsets.UTF_8));
   }
 
-  void maintain() {
-    threads.runDelayed();
-    threads.disk.runAll();
+  Map<String, String> values() {
+    Map<String, String> values = new TreeMap<>();
+    for (String key : store.keys(Fixtures.APP)) {
+      byte[] value = store.get(Fixtures.APP, key).orElseThrow().ciphertext();
+      values.put(key, new String(value, StandardCharsets.UTF_8));
+    }
+    return values;
+  }
+
+  /** Lets so many seconds of maintenance pass. */
+  void pass(int seconds) {
+    for (int i = 0; i < seconds; i++) {
+      threads.runDelayed();
+      threads.disk.runAll();
+    }
   }
 
   /** Writes until every segment that there is now was cleaned. */
@@ -138,118 +257,56 @@ final class JournaledNode {
     for (int i = 0; status().releasedSegments() < all; i++) {
       assertThat(i).isLessThan(1_000);
       putDurably("busy", "value " + i);
-      maintain();
+      pass(1);
     }
   }
 
   /** What the journal says of the incarnation before this node's. */
   IncarnationMark formerIncarnation() {
-    return incarnations.former.orElseThrow();
+    return keeper.former.orElseThrow();
   }
 
   JournalStatus status() {
     return journal.status().orElseThrow();
   }
 
-  /** Begins an incarnation of its own, and remembers what the journal said of the former one. */
-  static final class RecordingKeeper implements IncarnationKeeper {
-    private final long incarnation;
-    final List<String> begun = new ArrayList<>();
-    final Set<Wallet> members = new HashSet<>();
-    Optional<IncarnationMark> former = Optional.empty();
-    boolean hasCaughtUp;
-    boolean failsToKeep;
-
-    RecordingKeeper(long incarnation) {
-      this.incarnation = incarnation;
-    }
-
-    @Override
-    public void begin(
-        SecretHash secret,
-        Optional<IncarnationMark> former,
-        boolean isWhole,
-        Function<IncarnationMark, CompletableFuture<Void>> journal) {
-      this.former = former;
-      begun.add(
-          former.map(IncarnationMark::incarnation).orElse(0L) + (isWhole ? " whole" : " cut"));
-      journal.apply(
-          new IncarnationMark(incarnation, true, Map.of(PEER, incarnation + 10), Fixtures.NOW_MS));
-    }
-
-    @Override
-    public CompletableFuture<Void> keepIn(
-        Function<IncarnationMark, CompletableFuture<Void>> journal) {
-      if (failsToKeep) {
-        return CompletableFuture.failedFuture(new JournalException(Problem.BUSY, null));
-      }
-      return journal.apply(new IncarnationMark(incarnation, true, Map.of(), Fixtures.NOW_MS));
-    }
-
-    @Override
-    public void leave(Function<IncarnationMark, CompletableFuture<Void>> journal) {
-      journal.apply(new IncarnationMark(incarnation, false, Map.of(), Fixtures.NOW_MS));
-    }
-
-    @Override
-    public void abandon() {
-      hasCaughtUp = false;
-    }
-
-    @Override
-    public boolean hasCaughtUp() {
-      return hasCaughtUp;
-    }
-
-    @Override
-    public boolean isOtherMember(Wallet wallet) {
-      return members.contains(wallet);
-    }
-
-    @Override
-    public void goesOn() {
-      // Nothing is told again.
-    }
+  /** Lets time pass, has all members acknowledge everything, and forgets what is due. */
+  void sweepAfter(long ms) {
+    clock.advance(ms);
+    acknowledge();
+    store.collect();
+    flush();
   }
 
-  /** Runs the tasks of the disk whenever something is waited for, unless the disk is slow. */
-  static final class Threads implements Scheduler {
-    final QueuedExecutor disk = new QueuedExecutor(new Random(1));
-    final List<Runnable> delayed = new ArrayList<>();
-    boolean isSlow;
+  void flush() {
+    threads.disk.runAll();
+  }
 
-    void runDelayed() {
-      List<Runnable> due = List.copyOf(delayed);
-      delayed.clear();
-      due.forEach(Runnable::run);
+  List<Change> held() {
+    List<Change> all = new ArrayList<>();
+    StoreWalk walk = store.under(Fixtures.SECRET.hash()).walk();
+    while (walk.hasNext()) {
+      all.addAll(walk.next());
     }
+    return all;
+  }
 
-    @Override
-    public void execute(Runnable task) {
-      throw new AssertionError("the journal runs on the threads of the disk");
-    }
+  List<Change> live() {
+    return held().stream().filter(change -> change.record().isLive(clock.millis())).toList();
+  }
 
-    @Override
-    public <T> T await(CompletableFuture<T> future, Duration time)
-        throws ExecutionException, InterruptedException, TimeoutException {
-      if (!isSlow) {
-        disk.runAll();
-      }
-      if (!future.isDone()) {
-        throw new TimeoutException();
-      }
-      return future.get();
-    }
+  /** Returns every record in the journal, including the replaced ones. */
+  List<DataRecord> onDisk() throws IOException {
+    List<DataRecord> all = new ArrayList<>();
+    SegmentHistory.of(new SegmentFiles(setup, wallet, Fixtures.SECRET))
+        .deliver(change -> all.add(change.record()));
+    return all;
+  }
 
-    @Override
-    public Task after(Duration delay, Runnable task) {
-      delayed.add(task);
-      return () -> delayed.remove(task);
-    }
-
-    @Override
-    public Task start(Runnable task) {
-      throw new AssertionError("the journal runs on the threads of the disk");
-    }
+  private void acknowledge() {
+    ChangeFeed feed = store.feed();
+    feed.acknowledged(isAlone ? Long.MAX_VALUE : feed.head());
+    feed.compared(isAlone ? Long.MAX_VALUE : feed.head());
+    feed.exchanged(isAlone ? ChangeFeed.START : feed.head());
   }
 }

@@ -22,25 +22,25 @@ class MaintenanceSafeguardsTest {
   private static final MasterSecret NEW = TestGenerations.secret(1);
 
   private final SimulatedDisk disk = new SimulatedDisk();
-  private final RotatingNode node = new RotatingNode(disk, Fixtures.WALLET, 1);
+  private final JournaledNode node = JournaledNode.started(disk, Fixtures.WALLET, 1);
 
   @Test
   void furtherTicksStartNoSecondMaintenance() {
-    node.open(OLD);
-    node.open(OLD);
+    node.serve(OLD);
+    node.serve(OLD);
 
     assertThat(node.threads.delayed).hasSize(1);
   }
 
   @Test
   void quietNodeKeepsItsRecordsAndItsIncarnationBeyondTheRetention() {
-    AgeingNode quiet = new AgeingNode();
+    JournaledNode quiet = JournaledNode.small();
     quiet.restart();
     DataRecord record = quiet.put("key", 0);
     long incarnation = quiet.journal.position().orElseThrow().incarnation();
-    quiet.clock.advance(2 * AgeingNode.RETENTION_MS);
+    quiet.clock.advance(2 * JournaledNode.RETENTION_MS);
 
-    quiet.maintain();
+    quiet.pass(10);
     quiet.restart();
 
     assertThat(quiet.store.get(Fixtures.APP, "key")).contains(record);
@@ -57,7 +57,7 @@ class MaintenanceSafeguardsTest {
           }
         });
     disk.capacity(0);
-    node.open(OLD);
+    node.serve(OLD);
     disk.capacity(Long.MAX_VALUE);
 
     node.pass(1);
@@ -67,17 +67,17 @@ class MaintenanceSafeguardsTest {
 
   @Test
   void rewriteThatFoundNoSpaceLosesNeitherARecordNorTheIncarnation() {
-    node.open(OLD);
+    node.serve(OLD);
     node.catchUp();
-    node.put("key", "value");
+    node.putDurably("key", "value");
     disk.capacity(0);
-    node.open(NEW);
+    node.serve(NEW);
     disk.capacity(Long.MAX_VALUE);
     node.pass(3);
     disk.processEnds();
 
-    RotatingNode next = new RotatingNode(disk, Fixtures.WALLET, 2);
-    next.open(NEW);
+    JournaledNode next = JournaledNode.started(disk, Fixtures.WALLET, 2);
+    next.serve(NEW);
 
     assertThat(next.values()).containsOnlyKeys("key");
     assertThat(next.incarnations.isComplete(node.incarnations.incarnation())).isTrue();
@@ -85,8 +85,8 @@ class MaintenanceSafeguardsTest {
 
   @Test
   void rewriteRunsOnceAtATime() {
-    node.open(OLD);
-    node.put("key", "value");
+    node.serve(OLD);
+    node.putDurably("key", "value");
     node.openWithoutRewrite(NEW);
 
     node.pass(3);
@@ -97,10 +97,10 @@ class MaintenanceSafeguardsTest {
 
   @Test
   void inheritedRecordsThatAreNotSyncedInTimeKeepTheNodeClosed() {
-    node.open(OLD);
-    node.put("key", "value");
+    node.serve(OLD);
+    node.putDurably("key", "value");
     node.close();
-    RotatingNode next = new RotatingNode(disk, Fixtures.wallet(5), 2);
+    JournaledNode next = JournaledNode.started(disk, Fixtures.wallet(5), 2);
     next.threads.isSlow = true;
 
     next.tick(OLD);
@@ -108,18 +108,18 @@ class MaintenanceSafeguardsTest {
 
     assertThat(next.journal.status()).isEmpty();
     next.threads.isSlow = false;
-    next.open(OLD);
+    next.serve(OLD);
   }
 
   @Test
   void completionMarkWaitsForTheIncarnation() {
-    JournaledNode busy = new JournaledNode(disk, 1);
-    busy.incarnations.failsToKeep = true;
+    JournaledNode busy = new JournaledNode(disk).startAs(1);
+    busy.keeper.failsToKeep = true;
     busy.open(NEW);
     assertThat(busy.journal.rewriteState()).isEqualTo(RewriteState.REWRITING);
 
-    busy.incarnations.failsToKeep = false;
-    busy.maintain();
+    busy.keeper.failsToKeep = false;
+    busy.pass(1);
 
     assertThat(busy.journal.rewriteState()).isEqualTo(RewriteState.COMPLETE);
   }
@@ -168,16 +168,16 @@ class MaintenanceSafeguardsTest {
 
   @Test
   void restartDoesNotKeepAReplacedValueOnTheDisk() throws IOException {
-    AgeingNode quiet = new AgeingNode();
+    JournaledNode quiet = JournaledNode.small();
     quiet.restart();
     DataRecord replaced = quiet.put("key", 0);
     DataRecord current = quiet.put("key", 0);
     quiet.restart();
-    quiet.maintain();
+    quiet.pass(10);
     assertThat(quiet.onDisk()).containsExactly(replaced, current);
 
-    quiet.clock.advance(AgeingNode.RETENTION_MS);
-    quiet.maintain();
+    quiet.clock.advance(JournaledNode.RETENTION_MS);
+    quiet.pass(10);
 
     assertThat(quiet.onDisk()).containsExactly(current);
   }

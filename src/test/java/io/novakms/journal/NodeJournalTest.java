@@ -113,7 +113,7 @@ class NodeJournalTest {
     assertThat(node.status().state()).isEqualTo(State.FULL);
 
     disk.capacity(1 << 20);
-    node.maintain();
+    node.pass(1);
     node.putDurably("key", "room again");
     assertThat(node.value("key")).contains("room again");
   }
@@ -129,13 +129,13 @@ class NodeJournalTest {
     node.put("taken", "before it was known");
     assertRefusedAs(Kind.UNAVAILABLE, node.log::awaitDurable);
     assertRefusedAs(Kind.STORAGE_FULL, () -> node.put("key", "refused"));
-    node.maintain();
+    node.pass(1);
     assertRefusedAs(Kind.STORAGE_FULL, () -> node.put("key", "refused"));
     assertThat(node.value("key")).contains("kept");
     assertThat(node.status().state()).isEqualTo(State.FULL);
 
     disk.capacity(1 << 20);
-    node.maintain();
+    node.pass(1);
     node.putDurably("key", "room again");
     assertThat(node.status().state()).isEqualTo(State.OPEN);
     restartAfterPowerFailure();
@@ -315,7 +315,7 @@ class NodeJournalTest {
     node.open();
     for (int i = 0; i < 500; i++) {
       node.putDurably("key " + i % 3, "value " + i);
-      node.maintain();
+      node.pass(1);
     }
     assertThat(node.status().bytes()).isLessThan(20L * Fixtures.SEGMENT_BYTES);
 
@@ -333,7 +333,7 @@ class NodeJournalTest {
     node.open(OTHER_SECRET);
     for (int i = 0; i < 200; i++) {
       node.putDurably("busy", "value " + i);
-      node.maintain();
+      node.pass(1);
     }
     node.open(Fixtures.SECRET);
     assertThat(node.value("key")).contains("value");
@@ -376,7 +376,7 @@ class NodeJournalTest {
     node.journal.setAside(Fixtures.SECRET.hash());
     node.store.switchTo(Fixtures.SECRET.hash());
     for (int i = 0; i < 20; i++) {
-      node.maintain();
+      node.pass(1);
     }
     node.open();
     node.close();
@@ -407,7 +407,7 @@ class NodeJournalTest {
     node.putDurably("key", "value");
     restartAfterPowerFailure();
 
-    assertThat(node.incarnations.begun).containsExactly("1 whole");
+    assertThat(node.keeper.begun).containsExactly("1 whole");
   }
 
   /** The first start after the damage cuts it, and the power fails at each of its operations. */
@@ -432,9 +432,7 @@ class NodeJournalTest {
         restart();
 
         assertThat(node.value("key")).isEmpty();
-        assertThat(node.incarnations.begun)
-            .as("at operation %d", at)
-            .isSubsetOf("1 cut", "2 whole");
+        assertThat(node.keeper.begun).as("at operation %d", at).isSubsetOf("1 cut", "2 whole");
       }
     }
   }
@@ -452,12 +450,12 @@ class NodeJournalTest {
     node.open();
     for (int i = 0; i < 200; i++) {
       node.putDurably("busy", "value " + i);
-      node.maintain();
+      node.pass(1);
     }
     assertThat(node.status().releasedSegments()).isPositive();
     restartAfterPowerFailure();
 
-    assertThat(node.incarnations.begun).containsExactly("1 whole");
+    assertThat(node.keeper.begun).containsExactly("1 whole");
     IncarnationMark former = node.formerIncarnation();
     assertThat(former).isEqualTo(new IncarnationMark(1, true, Map.of(PEER, 11L), Fixtures.NOW_MS));
   }
@@ -468,7 +466,7 @@ class NodeJournalTest {
     node.open(OTHER_SECRET);
     node.open(Fixtures.SECRET);
 
-    assertThat(node.incarnations.begun).containsExactly("0 whole", "0 whole", "1 whole");
+    assertThat(node.keeper.begun).containsExactly("0 whole", "0 whole", "1 whole");
   }
 
   @Test
@@ -521,7 +519,7 @@ class NodeJournalTest {
   }
 
   private JournaledNode newNode() {
-    return new JournaledNode(disk, born++);
+    return new JournaledNode(disk).startAs(born++);
   }
 
   private static DataRecord record(String key, String value, Wallet writer, long counter) {

@@ -29,17 +29,17 @@ class OpeningSafeguardsTest {
   private static final MasterSecret UNRELATED = TestSecrets.secret(9);
 
   private final SimulatedDisk disk = new SimulatedDisk();
-  private final WatchedDisk watched = new WatchedDisk(disk);
+  private final WatchedDisk watched = disk.watched;
   private final Listener listener = new Listener();
-  private RotatingNode node;
+  private JournaledNode node;
   private int starts;
 
   @BeforeEach
   void startWithARecord() {
     restart();
-    node.open(OLD);
+    node.serve(OLD);
     node.catchUp();
-    node.put("key", "value");
+    node.putDurably("key", "value");
   }
 
   @Test
@@ -49,7 +49,7 @@ class OpeningSafeguardsTest {
     assertThat(node.journal.position()).contains(position);
     restart();
 
-    node.open(OLD);
+    node.serve(OLD);
 
     assertThat(listener.found)
         .isEqualTo(
@@ -70,7 +70,7 @@ class OpeningSafeguardsTest {
     assertRefusesWrites();
 
     node.journal.readOlderJournal();
-    node.open(NEW);
+    node.serve(NEW);
 
     assertThat(listener.found.journals())
         .extracting(FoundJournals.Found::position)
@@ -90,7 +90,7 @@ class OpeningSafeguardsTest {
 
     assertThat(node.tick(OLD)).contains(Reason.JOURNAL_UNUSABLE);
     assertRefusesWrites();
-    node.open(OLD);
+    node.serve(OLD);
     assertThat(node.values()).containsOnlyKeys("key");
   }
 
@@ -107,7 +107,7 @@ class OpeningSafeguardsTest {
 
     assertThat(refusal.reason()).isEqualTo(Reason.JOURNAL_UNUSABLE);
     assertThat(refusal.detail()).doesNotContain("foreign text");
-    node.open(OLD);
+    node.serve(OLD);
   }
 
   @Test
@@ -166,13 +166,13 @@ class OpeningSafeguardsTest {
   @Test
   void journalIsSetAsideOnceAndOnlyUnderItsOwnSecret() {
     node.journal.setAside(OLD.hash());
-    node.open(UNRELATED);
+    node.serve(UNRELATED);
     assertThat(listener.found.reading()).isEqualTo(Reading.COMPLETE);
-    node.open(OLD);
+    node.serve(OLD);
     assertThat(listener.found.reading()).isEqualTo(Reading.SET_ASIDE);
 
-    node.open(UNRELATED);
-    node.open(OLD);
+    node.serve(UNRELATED);
+    node.serve(OLD);
 
     assertThat(listener.found.reading()).isEqualTo(Reading.COMPLETE);
   }
@@ -186,9 +186,9 @@ class OpeningSafeguardsTest {
     assertRefusesWrites();
     assertThat(listener.events).containsExactly("vanished");
     assertThat(node.journal.position()).isEmpty();
-    node.open(OLD);
+    node.serve(OLD);
     restart();
-    node.open(OLD);
+    node.serve(OLD);
     assertThat(node.values()).containsOnlyKeys("key");
   }
 
@@ -199,11 +199,11 @@ class OpeningSafeguardsTest {
     restart();
     listener.isLost = isLost;
     node.areOthersCaughtUp = true;
-    node.open(secret);
+    node.serve(secret);
     disk.delete(Collections.max(files(secret)));
 
     node.pass(1);
-    node.open(secret);
+    node.serve(secret);
 
     assertThat(listener.events).contains("vanished");
     assertThat(disk.list()).noneMatch(name -> name.startsWith("former-"));
@@ -213,7 +213,7 @@ class OpeningSafeguardsTest {
   @ValueSource(booleans = {false, true})
   void filesThatVanishFromAJournalThatWasJustLeftAreIgnored(boolean isClosed) throws IOException {
     disk.delete(disk.segments().get(1));
-    watched.before("list .", isClosed ? node::close : () -> node.open(UNRELATED));
+    watched.before("list .", isClosed ? node::close : () -> node.serve(UNRELATED));
 
     node.pass(1);
 
@@ -224,7 +224,7 @@ class OpeningSafeguardsTest {
   void unreadJournalNeedsOtherMembersUntilTheNodeHasCaughtUp() {
     restart();
     node.areOthersCaughtUp = true;
-    node.open(NEW);
+    node.serve(NEW);
     node.areOthersCaughtUp = false;
     assertThat(node.tick(NEW)).contains(Reason.JOURNAL_NEEDS_CONSENT);
 
@@ -243,7 +243,7 @@ class OpeningSafeguardsTest {
     assertThat(node.tick(NEW)).contains(Reason.JOURNAL_NEEDS_CONSENT);
     node.areOthersCaughtUp = true;
 
-    node.open(NEW);
+    node.serve(NEW);
 
     assertThat(node.incarnations.incarnation()).isGreaterThan(incarnation);
     assertThat(node.incarnations.hasCaughtUp()).isFalse();
@@ -257,7 +257,7 @@ class OpeningSafeguardsTest {
 
     assertThat(node.tick(NEW)).contains(Reason.JOURNAL_NEEDS_CONSENT);
     restart();
-    node.open(OLD);
+    node.serve(OLD);
     assertThat(node.incarnations.hasCaughtUp()).isTrue();
   }
 
@@ -265,7 +265,7 @@ class OpeningSafeguardsTest {
   @ValueSource(ints = {0, 1})
   void reopeningUnderTheSameSecretIsNotARotation(int generation) {
     MasterSecret secret = TestGenerations.secret(generation);
-    node.open(secret);
+    node.serve(secret);
     node.journal.setAside(secret.hash());
 
     assertThat(recordsOnDiskBeforeUse(secret)).hasSize(1);
@@ -289,8 +289,8 @@ class OpeningSafeguardsTest {
     restart();
     node.tick(NEW);
     node.journal.readOlderJournal();
-    node.open(NEW);
-    node.open(UNRELATED);
+    node.serve(NEW);
+    node.serve(UNRELATED);
     for (String name : files(NEW)) {
       disk.delete(name);
     }
@@ -304,13 +304,13 @@ class OpeningSafeguardsTest {
   void consentLapsesIfTheRewriteCompletesFirst() {
     restart();
     node.areOthersCaughtUp = true;
-    node.open(NEW);
+    node.serve(NEW);
     node.journal.readOlderJournal();
     node.catchUp();
     node.pass(1);
     plantOlderJournal();
 
-    node.open(NEW);
+    node.serve(NEW);
 
     assertThat(node.values()).isEmpty();
   }
@@ -332,7 +332,7 @@ class OpeningSafeguardsTest {
     String draft = old.get(0) + ".new";
     disk.create(draft, 1);
 
-    node.open(NEW);
+    node.serve(NEW);
 
     assertThat(watched.take("delete .*|sync ."))
         .containsSequence(
@@ -354,7 +354,7 @@ class OpeningSafeguardsTest {
     node.threads.isSlow = false;
     node.threads.disk.runAll();
 
-    node.open(UNRELATED);
+    node.serve(UNRELATED);
 
     assertThat(listener.found.reading()).isEqualTo(Reading.SET_ASIDE);
   }
@@ -368,7 +368,7 @@ class OpeningSafeguardsTest {
                 Fixtures.WALLET,
                 secret,
                 records::add);
-    node.open(secret);
+    node.serve(secret);
     return records;
   }
 
@@ -387,7 +387,7 @@ class OpeningSafeguardsTest {
 
   private void restart() {
     disk.processEnds();
-    node = new RotatingNode(watched, Fixtures.WALLET, ++starts);
+    node = JournaledNode.started(disk, Fixtures.WALLET, ++starts);
     node.journal.reportTo(listener);
   }
 

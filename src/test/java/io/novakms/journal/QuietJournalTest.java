@@ -1,6 +1,6 @@
 package io.novakms.journal;
 
-import static io.novakms.journal.AgeingNode.RETENTION_MS;
+import static io.novakms.journal.JournaledNode.RETENTION_MS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.novakms.store.DataRecord;
@@ -14,7 +14,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** A journal that never grows enough to need compaction is compacted by age. */
 class QuietJournalTest {
-  private final AgeingNode node = new AgeingNode();
+  private final JournaledNode node = JournaledNode.small();
 
   @BeforeEach
   void start() {
@@ -35,7 +35,7 @@ class QuietJournalTest {
       if (hour % hoursBetweenRestarts == 0) {
         node.restart();
       }
-      node.maintain();
+      node.pass(10);
     }
 
     assertThat(node.onDisk()).contains(current).doesNotContain(replaced, deleted);
@@ -46,7 +46,7 @@ class QuietJournalTest {
     node.put("key", 0);
     for (int hour = 0; hour < 24; hour++) {
       node.sweepAfter(RETENTION_MS / 24);
-      node.maintain();
+      node.pass(10);
     }
     assertThat(node.journal.status().orElseThrow().releasedSegments()).isEqualTo(1);
     assertThat(node.disk.segments()).hasSize(2);
@@ -57,7 +57,7 @@ class QuietJournalTest {
     node.put("credential", 0);
     DataRecord current = node.put("credential", 0);
     node.clock.advance(-365 * RETENTION_MS);
-    node.maintain();
+    node.pass(10);
     assertThat(node.onDisk()).containsExactly(current);
   }
 
@@ -73,7 +73,7 @@ class QuietJournalTest {
     node.sweepAfter(0);
     List<String> segments = node.disk.segments();
     node.sweepAfter(2 * RETENTION_MS);
-    node.maintain();
+    node.pass(10);
     assertThat(node.disk.segments()).isEqualTo(segments);
   }
 
@@ -81,14 +81,14 @@ class QuietJournalTest {
   void diskFailureAndPowerCutAtAnyStepOfTheCompactionLoseNothing() {
     boolean hasFailed = true;
     for (int step = 1; hasFailed; step++) {
-      AgeingNode failing = new AgeingNode();
+      JournaledNode failing = JournaledNode.small();
       failing.restart();
       failing.put("key", 0);
       DataRecord current = failing.put("key", 0);
       failing.clock.advance(RETENTION_MS);
       long before = failing.disk.operations();
       failing.disk.failsAt(step, new Random(step));
-      failing.maintain();
+      failing.pass(10);
       hasFailed = failing.disk.operations() >= before + step;
       failing.disk.powerFails(new Random(step));
 

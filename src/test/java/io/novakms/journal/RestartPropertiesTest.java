@@ -1,6 +1,6 @@
 package io.novakms.journal;
 
-import static io.novakms.journal.AgeingNode.RETENTION_MS;
+import static io.novakms.journal.JournaledNode.RETENTION_MS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.novakms.model.AppId;
@@ -39,7 +39,7 @@ class RestartPropertiesTest {
   @Property(tries = 150)
   void restartReproducesEveryRecord(
       @ForAll("histories") List<Step> history, @ForAll boolean isAlone) {
-    AgeingNode node = new AgeingNode();
+    JournaledNode node = JournaledNode.small();
     node.isAlone = isAlone;
     run(
         node,
@@ -56,7 +56,7 @@ class RestartPropertiesTest {
   @Property(tries = 150)
   void journalOfRelease150GivesTheSameValuesWithinTheStoresLimit(
       @ForAll("histories") List<Step> history, @ForAll boolean isAlone) {
-    AgeingNode node = new AgeingNode();
+    JournaledNode node = JournaledNode.small();
     node.isAlone = isAlone;
     node.logsForgetting = false;
     run(
@@ -66,11 +66,11 @@ class RestartPropertiesTest {
           List<Change> live = node.live();
           node.restart();
           assertThat(node.live()).containsExactlyInAnyOrderElementsOf(live);
-          assertThat(node.store.totals().bytes()).isLessThanOrEqualTo(AgeingNode.STORE_BYTES);
+          assertThat(node.store.totals().bytes()).isLessThanOrEqualTo(JournaledNode.STORE_BYTES);
         });
   }
 
-  private void run(AgeingNode node, List<Step> history, Runnable restart) {
+  private void run(JournaledNode node, List<Step> history, Runnable restart) {
     backup = List.of();
     node.restart();
     for (Step step : history) {
@@ -84,7 +84,7 @@ class RestartPropertiesTest {
     restart.run();
   }
 
-  private void apply(AgeingNode node, Step step, Runnable restart) {
+  private void apply(JournaledNode node, Step step, Runnable restart) {
     AppId app = AppId.of(1 + step.key() % 2);
     String key = "key " + step.key();
     long now = node.clock.millis();
@@ -102,7 +102,7 @@ class RestartPropertiesTest {
       case WAIT_LONG -> node.sweepAfter(RETENTION_MS);
       case BACK_UP -> backup = node.held();
       case RESTORE -> backup.forEach(one -> node.store.merge(one.app(), one.record(), node.wallet));
-      case COMPACT -> node.maintain();
+      case COMPACT -> node.pass(10);
       case RESTART -> restart.run();
     }
   }

@@ -64,7 +64,7 @@ class RestartSafeguardsTest {
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void expiredValuesMakeRoomInTheHeapOnlyIfNoMemberMayNeedThem(boolean isAlone) {
-    AgeingNode node = new AgeingNode();
+    JournaledNode node = JournaledNode.small();
     node.logsForgetting = false;
     node.isAlone = isAlone;
     node.restart();
@@ -91,9 +91,9 @@ class RestartSafeguardsTest {
       former.append(APP, Fixtures.value("key " + i, 1, "x".repeat(valueBytes)));
     }
     former.close();
-    JournaledNode node =
-        new JournaledNode(
-            disk, Fixtures.WALLET, 1, Fixtures.NOW_MS, HeapShares.ofThisProcess(), segmentBytes);
+    JournaledNode node = new JournaledNode(disk);
+    node.segmentBytes = segmentBytes;
+    node.startAs(1);
     node.store.switchTo(Fixtures.SECRET.hash());
     node.threads.isSlow = true;
 

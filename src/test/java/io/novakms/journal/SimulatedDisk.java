@@ -66,6 +66,9 @@ final class SimulatedDisk implements Disk {
     }
   }
 
+  /** The view through which a node uses this disk, so that a test can watch and disturb it. */
+  final WatchedDisk watched = new WatchedDisk(this);
+
   private final TreeMap<String, Inode> names = new TreeMap<>();
   private final TreeMap<String, Inode> durableNames = new TreeMap<>();
   private final List<NameChange> nameChanges = new ArrayList<>();
