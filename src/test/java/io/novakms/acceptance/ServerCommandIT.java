@@ -53,7 +53,8 @@ class ServerCommandIT {
         ProcessHandle command = server.process().toHandle();
         ProcessHandle node = command.children().findFirst().orElseThrow();
 
-        assertThat(launcher.run("ls -l /proc/" + node.pid() + "/fd").ok().lines())
+        // ls exits with 1 if the node closes a file meanwhile, but still lists all others.
+        assertThat(launcher.run("ls -l /proc/" + node.pid() + "/fd").out().lines())
             .filteredOn(file -> file.matches(".*(payaramicro|/runtime/|/WEB-INF/).*"))
             .isNotEmpty()
             .allMatch(file -> file.contains("ud 1/payara-micro.tmp/"));
