@@ -200,7 +200,7 @@ class ClusterCheckTest {
   }
 
   @Test
-  void whatAnOlderMemberDoesNotReportIsUncheckedAndNotADifference() {
+  void unreportedSettingsAreUncheckedAndNotADifference() {
     MemberSafety older = reporting(1, "IN_ENCLAVE", "false");
     ((ObjectNode) older.report()).remove("revision");
 
