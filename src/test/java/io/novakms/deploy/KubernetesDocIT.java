@@ -151,6 +151,8 @@ class KubernetesDocIT {
             try_token leaked; try_token new; template_follows_the_secret
             pods=$(ids pods) claims=$(ids pvc,secrets)
             kubectl apply -k kms; kms/manifests/update.sh; test "$pods" = "$(ids pods)"
+            # The next step deletes the Services, and a name that no longer exists does go upstream.
+            no_lookup_of_a_member_went_upstream
             """,
                 "The nodes return with",
                 "test \"$claims\" = \"$(ids pvc,secrets)\"; check_earlier_overlays",
@@ -160,7 +162,7 @@ class KubernetesDocIT {
                 "eventually all_show secret_lost",
                 "shows `journal_lost`",
                 "eventually all_show journal_lost; use_geth_wallet"))
-        + block(read + DERIVE + " | cmp - ../key; no_lookup_of_a_member_went_upstream");
+        + block(read + DERIVE + " | cmp - ../key");
   }
 
   private static String onCluster(String name, String text, String... variables) throws Exception {
