@@ -76,6 +76,7 @@
     <bench.load.tls>false</bench.load.tls>
     <bench.load.warmup>90000</bench.load.warmup>
     <bench.load.java />
+    <bench.former.java />
   </properties>
 
   <profiles>
@@ -455,7 +456,7 @@
                   <executable>${java.home}/bin/java</executable>
                   <classpathScope>test</classpathScope>
                   <inheritIo>true</inheritIo>
-                  <commandlineArgs>-XX:MaxGCPauseMillis=10 -Dkms.npm=${npm.directory} -Dkms.solidity=${solidity.directory} -Dkms.war=${project.build.directory}/${project.build.finalName}.war -Dpayara.micro.jar=${payara.micro.jar} -Dwildfly.home=${wildfly.home} -Dbench.parts=${bench.parts} "-Dbench.only=${bench.only}" "-Dbench.servers=${bench.servers}" "-Dbench.former=${bench.former}" -Dbench.seconds=${bench.seconds} -Dbench.measurements=${bench.measurements} -Dbench.load.seconds=${bench.load.seconds} -Dbench.load.tee=${bench.load.tee} -Dbench.load.tls=${bench.load.tls} -Dbench.load.warmup=${bench.load.warmup} "-Dbench.load.java=${bench.load.java}" -classpath %classpath io.novakms.bench.BenchMain</commandlineArgs>
+                  <commandlineArgs>-XX:MaxGCPauseMillis=10 -Dkms.npm=${npm.directory} -Dkms.solidity=${solidity.directory} -Dkms.war=${project.build.directory}/${project.build.finalName}.war -Dpayara.micro.jar=${payara.micro.jar} -Dwildfly.home=${wildfly.home} -Dbench.parts=${bench.parts} "-Dbench.only=${bench.only}" "-Dbench.servers=${bench.servers}" "-Dbench.former=${bench.former}" "-Dbench.former.java=${bench.former.java}" -Dbench.seconds=${bench.seconds} -Dbench.measurements=${bench.measurements} -Dbench.load.seconds=${bench.load.seconds} -Dbench.load.tee=${bench.load.tee} -Dbench.load.tls=${bench.load.tls} -Dbench.load.warmup=${bench.load.warmup} "-Dbench.load.java=${bench.load.java}" -classpath %classpath io.novakms.bench.BenchMain</commandlineArgs>
                 </configuration>
               </execution>
             </executions>

@@ -66,7 +66,10 @@ final class VersionsPart implements Part {
     List<MeasuredServer> nodes = new ArrayList<>();
     try {
       for (Candidate one : candidates) {
-        Map<String, String> options = Map.of("_JAVA_OPTIONS", settings.nodeOptions());
+        String former =
+            one.war().equals(BuiltWar.path()) ? "" : System.getProperty("bench.former.java", "");
+        Map<String, String> options =
+            Map.of("_JAVA_OPTIONS", settings.nodeOptions() + " " + former);
         String directory = "bench-version-" + nodes.size();
         nodes.add(MeasuredServer.start(one.kind(), one.javaHome(), directory, one.war(), options));
       }
