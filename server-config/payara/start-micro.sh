@@ -162,9 +162,8 @@ case " $* $inherited" in
 esac
 
 # Options of the operator come later, and win. The heap begins small, since what it once took it keeps.
-# Payara may lose the application where garbage is collected just when it has made its first class
-# loader. What it allocates until then hardly differs from start to start: a young generation of this size
-# is half full by then.
+# Payara loses the application if garbage is collected just after it has created its first class loader.
+# A minimum size for the young generation makes that rare.
 set -- -Xms109m -XX:NewSize=45m "$@"
 # The cryptographic libraries are native. Java 24 and newer warn about them unless they are allowed.
 set -- --enable-native-access=ALL-UNNAMED "$@"
@@ -177,10 +176,15 @@ set -- -Dorg.glassfish.startupThreadPolicy=USE_NO_THREADS "$@"
 directives=$(dirname "$0")/micro-compiler.directives
 [ ! -r "$directives" ] || set -- -XX:+UnlockDiagnosticVMOptions "-XX:CompilerDirectivesFile=$directives" "$@"
 if [ -n "$trims" ] || runs_with "$trim"; then set -- "$trim" "$@"; fi
-# The collector that takes the least memory.
+# On a small machine, Java would choose the serial collector, whose pauses grow with the store. This option makes G1
+# the default. Unlike -XX:+UseG1GC, it yields to a collector that a file of options names.
+prefer_g1=-XX:+AlwaysActAsServerClassMachine
 case " $* $inherited " in
   *-XX:+Use*GC*) ;;
-  *) set -- -XX:+UseSerialGC "$@" ;;
+  *)
+    if runs_with "$prefer_g1"; then set -- "$prefer_g1" "$@"; fi
+    set -- -XX:MaxGCPauseMillis=100 "$@"
+    ;;
 esac
 # Whether something listens at the port $1. Only Linux tells.
 is_taken() {

@@ -22,7 +22,7 @@ final class ServersPart implements Part {
   /** Undoes what {@code start-micro.sh} sets to keep the process small. */
   private static final Map<String, String> LARGE =
       Map.of(
-          "_JAVA_OPTIONS", "-XX:-UseSerialGC -XX:+UseG1GC -Xms512m -XX:TrimNativeHeapInterval=0",
+          "_JAVA_OPTIONS", "-Xms512m -XX:TrimNativeHeapInterval=0",
           "MALLOC_ARENA_MAX", "16");
 
   @Override
@@ -45,7 +45,7 @@ final class ServersPart implements Part {
       Map<String, MeasuredServer> nodes = new LinkedHashMap<>();
       nodes.put(Kind.PAYARA_MICRO.title(), payara);
       nodes.put(Kind.WILDFLY.title(), wildfly);
-      nodes.put(Kind.PAYARA_MICRO.title() + " with G1 and a heap of full size", large);
+      nodes.put(Kind.PAYARA_MICRO.title() + " with a heap of full size", large);
       compare(nodes, settings, report);
     }
   }

@@ -199,7 +199,6 @@ final class PayaraMicro implements ServerUnderTest {
         List.of(
             FILES.resolve("start-micro.sh").toString(),
             "-Xmx512m",
-            "-XX:+UseSerialGC",
             "-XX:TieredStopAtLevel=1",
             "-Dkms.https.port=" + port,
             "-Dcom.sun.management.config.file=" + plan.file("jmx.properties"),

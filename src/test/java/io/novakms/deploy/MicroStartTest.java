@@ -23,6 +23,7 @@ import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
@@ -154,12 +155,29 @@ class MicroStartTest {
     assertThat(started("-version")).anyMatch(line -> line.contains("1 compiler directives added"));
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "-Da=b, -Da=b, G1",
+    "-XX:+UseSerialGC, -Da=b, Serial",
+    "-Da=b, -XX:+UseParallelGC, Parallel",
+    "@options, -Da=b, Serial",
+    "-Da=b, -XX:VMOptionsFile=options, Serial"
+  })
+  void collectorIsG1EvenOnOneCoreUnlessTheOperatorChoseAnother(
+      String argument, String inherited, String collector) throws Exception {
+    Files.writeString(directory.resolve("options"), "-XX:+UseSerialGC");
+    environment.put("JAVA_HOME", System.getProperty("java.home"));
+    environment.put("JMX_PORT", "0");
+    environment.put("JAVA_TOOL_OPTIONS", inherited);
+
+    assertThat(started(argument, "-XX:ActiveProcessorCount=1", "-Xlog:gc", "-version"))
+        .anyMatch(line -> line.endsWith("Using " + collector));
+  }
+
   @Test
-  void collectorOfTheOperatorWins() throws Exception {
-    assertThat(started("-XX:+UseG1GC", "-jar", "micro.jar")).doesNotContain("-XX:+UseSerialGC");
-    assertThat(started("-jar", "micro.jar")).contains("-XX:+UseSerialGC");
-    environment.put("JAVA_TOOL_OPTIONS", "-XX:+UseG1GC");
-    assertThat(started("-jar", "micro.jar")).doesNotContain("-XX:+UseSerialGC");
+  void pauseGoalComesBeforeThatOfTheOperator() throws Exception {
+    assertThat(started("-XX:MaxGCPauseMillis=20", "-jar", "micro.jar"))
+        .containsSubsequence("-XX:MaxGCPauseMillis=100", "-XX:MaxGCPauseMillis=20");
   }
 
   @Test
