@@ -273,6 +273,9 @@ public final class DeltaPush {
 
   /** How many members hold {@code write}, and how many have to, in words for an app. */
   synchronized String holders(PendingWrite write) {
+    if (write.needed() > 0 && write.holders() >= write.needed()) {
+      return "the members did not confirm the write in time";
+    }
     return write.needed() == 0
         ? "the members of the cluster are not known yet"
         : write.holders() + " of the " + write.needed() + " required members hold the write";

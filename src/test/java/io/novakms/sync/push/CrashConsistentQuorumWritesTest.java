@@ -45,6 +45,16 @@ class CrashConsistentQuorumWritesTest {
     assertThat(write.result()).isCompletedWithValue(3);
   }
 
+  @Test
+  void acknowledgementsAfterTheTimeOutDoNotMakeTheRefusalContradictItself() {
+    PendingWrite write = write(WriteConcern.MAJORITY);
+
+    cluster.tasks.runAll();
+
+    assertThat(writer.push.holders(write))
+        .isEqualTo("the members did not confirm the write in time");
+  }
+
   private PendingWrite write(WriteConcern concern) {
     PendingWrite write = writer.push.expect(Replica.APP, "key", concern, false);
     writer.push.stored(Map.of(write, writer.put("key", "value")));
