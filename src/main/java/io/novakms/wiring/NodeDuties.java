@@ -64,7 +64,7 @@ record NodeDuties(
             new Duty(READY, "note the presence", sync::notePresence),
             new Duty(READY, "push changes", sync::pushDeltas),
             new Duty(READY, "exchange journal positions", sync::exchangePositions),
-            new Duty(READY, "pull from older nodes", sync::pullFromOlderNodes),
+            new Duty(READY, "pull from legacy nodes", sync::pullFromLegacyNodes),
             new Duty(READY, "compare and repair", sync::repair),
             new Duty(READY, "advance a membership change", sync::advanceMembership),
 

@@ -115,7 +115,7 @@ public class SyncBean {
     opening.process.exchangePositions(tick.secret(), tick.members());
   }
 
-  void pullFromOlderNodes(TickFindings tick) {
+  void pullFromLegacyNodes(TickFindings tick) {
     replication.legacy.pull(tick.secret(), tick.members());
   }
 
