@@ -30,7 +30,7 @@ public final class AppKeys {
     CryptoProviders crypto = CryptoProviders.available();
     return new AppKeys(
         WalletKey.of(Hex.decode(identity.walletPrivateKey()), crypto),
-        new P384(crypto).importPkcs8(Hex.decode(identity.teePrivateKeyPkcs8())),
+        new P384(crypto).importPkcs8(Hex.decode(Capsules.privateKey(identity))),
         crypto);
   }
 

@@ -3,7 +3,6 @@ package io.novakms.devnet;
 import io.novakms.caller.NodeAddress;
 import io.novakms.dev.capsule.AttestationAuthority;
 import io.novakms.dev.capsule.CapsuleEmulator;
-import io.novakms.dev.capsule.CapsuleIdentity;
 import io.novakms.dev.capsule.EnclaveImage;
 import io.novakms.model.AppId;
 import io.novakms.model.TeePublicKey;
@@ -302,7 +301,7 @@ public final class Devnet implements AutoCloseable {
 
   private CapsuleEmulator newTee(EnclaveImage image) {
     try {
-      return CapsuleEmulator.start(CapsuleIdentity.random(), 0, images, image);
+      return Capsules.start(Capsules.newIdentity(), images, image);
     } catch (IOException e) {
       throw new UncheckedIOException("no port for a Capsule API emulator", e);
     }

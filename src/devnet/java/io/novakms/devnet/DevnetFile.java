@@ -65,7 +65,7 @@ record DevnetFile(
           app.identity().address(),
           app.identity().walletPrivateKey(),
           app.identity().teePubkey(),
-          app.identity().teePrivateKeyPkcs8(),
+          Capsules.privateKey(app.identity()),
           app.capsule().url().toString(),
           DevnetApp.IMAGE.codeMeasurement());
     }

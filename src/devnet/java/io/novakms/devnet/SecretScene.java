@@ -79,7 +79,9 @@ final class SecretScene {
     ObjectNode request = JsonNodeFactory.instance.objectNode();
     request.put("name", NAME.text()).put("value", value).put("id", UUID.randomUUID().toString());
     try {
-      new ClusterCaller(List.of(NodeCaller.asPerson(NodeContact.of(node).address(), wallet, http)))
+      new ClusterCaller(
+              List.of(NodeCaller.asPerson(NodeContact.of(node).address(), wallet, http)),
+              checked -> {})
           .call("POST", "/apps/" + app + "/secrets/set", Optional.of(request));
       return 200;
     } catch (CallException e) {

@@ -36,6 +36,7 @@ import io.novakms.testing.TestCaller;
 import io.novakms.testing.TestControl;
 import io.novakms.testing.TestHandovers;
 import io.novakms.testing.TestNode;
+import io.novakms.testing.TestParts;
 import io.novakms.testing.TestServerProducers;
 import io.novakms.testing.TestSettings;
 import io.novakms.testing.TestWorld;
@@ -99,6 +100,7 @@ class PayaraMicroIT
             FakeTee.class,
             TestHandovers.class,
             TestSettings.class,
+            TestParts.class,
             UtcClock.class,
             ScriptedPeers.class,
             ScriptedPeers.Answers.class,

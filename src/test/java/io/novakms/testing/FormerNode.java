@@ -1,5 +1,7 @@
 package io.novakms.testing;
 
+import static io.novakms.store.TestStores.recordsOf;
+
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.config.KmsConfig;
@@ -20,6 +22,7 @@ import io.novakms.store.ChangeFeed;
 import io.novakms.store.DataRecord;
 import io.novakms.store.DataStore;
 import io.novakms.store.StoreLimits;
+import io.novakms.store.TestStores;
 import io.novakms.sync.MergeStats;
 import io.novakms.sync.RecordIntake;
 import java.nio.charset.StandardCharsets;
@@ -97,7 +100,7 @@ public final class FormerNode {
   /** A new process, with nothing in its memory but its seed. */
   public void restart() {
     positions.clear();
-    store = new DataStore(wallet, StoreLimits.of(LIMITS), clock, random);
+    store = TestStores.inMemory(wallet, StoreLimits.of(LIMITS), clock, random);
     intake =
         new RecordIntake(
             store,
@@ -117,17 +120,17 @@ public final class FormerNode {
   /** Writes a value for {@code ttlMs}, 0 for ever, as an app would have it do. */
   public DataRecord put(AppId app, String key, String value, long ttlMs) {
     byte[] plain = value.getBytes(StandardCharsets.UTF_8);
-    return store.put(app, key, values.seal(secret.keys().dataKey(app), plain), ttlMs);
+    return TestStores.put(store, app, key, values.seal(secret.keys().dataKey(app), plain), ttlMs);
   }
 
   /** Deletes a value, where there is one. */
   public void delete(AppId app, String key) {
-    store.delete(app, key);
+    TestStores.delete(store, app, key);
   }
 
   /** The value of {@code key}; empty where there is none. */
   public Optional<String> get(AppId app, String key) {
-    return store
+    return recordsOf(store)
         .get(app, key)
         .map(found -> values.open(secret.keys().dataKey(app), found.ciphertext()))
         .map(plain -> new String(plain, StandardCharsets.UTF_8));

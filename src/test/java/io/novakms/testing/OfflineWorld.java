@@ -14,7 +14,6 @@ import io.novakms.registry.ScriptedProvider;
 import io.novakms.registry.rpc.RpcTransport;
 import io.novakms.wiring.Substitutes;
 import io.novakms.wiring.World;
-import io.novakms.wiring.server.ExecutorScheduler;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -37,7 +36,7 @@ public abstract class OfflineWorld implements World, Substitutes {
   protected OfflineWorld(Clock clock, Ticker ticker, Executor executor) {
     this.clock = clock;
     this.ticker = ticker;
-    this.scheduler = new ExecutorScheduler(executor);
+    this.scheduler = TestParts.scheduler(executor);
   }
 
   @Override

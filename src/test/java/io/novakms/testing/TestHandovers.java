@@ -1,7 +1,6 @@
 package io.novakms.testing;
 
 import io.novakms.attestation.AttestationVerifier;
-import io.novakms.audit.AuditLog;
 import io.novakms.config.KmsConfig;
 import io.novakms.crypto.CryptoProviders;
 import io.novakms.crypto.Eip191;
@@ -65,7 +64,7 @@ public final class TestHandovers {
         tee,
         verifier,
         new Eip191(CryptoProviders.available()),
-        new AuditLog(true, clock, System::nanoTime),
+        TestParts.auditLog(true, clock, System::nanoTime),
         clock,
         () -> BigInteger.ONE);
   }

@@ -8,6 +8,7 @@ import io.novakms.dev.capsule.AttestationAuthority;
 import io.novakms.dev.capsule.CapsuleAttestation;
 import io.novakms.dev.capsule.CapsuleIdentity;
 import io.novakms.dev.capsule.EnclaveImage;
+import io.novakms.devnet.Capsules;
 import java.time.Clock;
 import java.util.Base64;
 
@@ -26,7 +27,7 @@ public final class TestOrigins {
   /** As above, at the time of {@code clock}. */
   public static OriginRecord record(
       AttestationAuthority authority, EnclaveImage image, OriginStatement statement, Clock clock) {
-    CapsuleIdentity enclave = CapsuleIdentity.random();
+    CapsuleIdentity enclave = Capsules.newIdentity();
     byte[] document =
         new CapsuleAttestation(authority, image, enclave.identity(), clock)
             .document(statement.hash().bytes(), enclave.identity().publicKey());

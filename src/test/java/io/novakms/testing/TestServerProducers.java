@@ -3,7 +3,6 @@ package io.novakms.testing;
 import io.novakms.config.KmsConfig;
 import io.novakms.config.KmsConfigLoader;
 import io.novakms.secret.TestSecrets;
-import io.novakms.transport.Outbound;
 import io.novakms.transport.TrustedAuthorities;
 import io.novakms.wiring.NodeGraph;
 import io.novakms.wiring.World;
@@ -48,7 +47,7 @@ public class TestServerProducers {
   @Produces
   @Singleton
   TrustedAuthorities authorities() {
-    return Outbound.open(config.egress(), config.peers().caCertificates()).tls();
+    return TestParts.outbound(config.egress(), config.peers().caCertificates()).tls();
   }
 
   @Produces

@@ -2,18 +2,29 @@ package io.novakms.testing;
 
 import io.novakms.config.KmsConfig;
 import io.novakms.config.KmsConfigLoader;
+import io.novakms.config.OlderImages;
 import io.smallrye.config.PropertiesConfigSource;
 import io.smallrye.config.SmallRyeConfigBuilder;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * Settings of a node outside an enclave, for tests: the defaults, but for what a test names, and
  * that a write is answered by this node alone, as most tests have no other.
  */
 public final class TestSettings {
+  /** The default rules, with which a node follows the chain. */
+  public static final KmsConfig.Continuity FOLLOWS_CHAIN =
+      new KmsConfig.Continuity(false, false, Optional.empty());
+
+  /** The default, which names no older image. */
+  public static final OlderImages NO_OLDER_IMAGES =
+      new OlderImages(List.of(), List.of(), false, false);
+
   private static final Map<String, String> NEEDED =
       Map.of(
           "IN_ENCLAVE", "false",
