@@ -1,5 +1,6 @@
 package io.novakms.budget;
 
+import static io.novakms.store.TestStores.recordsOf;
 import static io.novakms.sync.Replica.APP;
 import static io.novakms.sync.Replica.SECRET;
 import static io.novakms.sync.claim.ClaimCluster.TIMEOUT;
@@ -348,14 +349,16 @@ class BudgetSafeguardsTest {
 
   private void store(Wallet address, byte[] ledger) {
     byte[] sealed = Replica.VALUES.seal(SECRET.keys().dataKey(LedgerKeys.NAMESPACE), ledger);
-    node.store.merge(
-        LedgerKeys.NAMESPACE,
-        new DataRecord(LedgerKeys.of(APP, address), sealed, VectorClock.EMPTY, cluster.nowMs(), 0),
-        node.wallet);
+    recordsOf(node.store)
+        .merge(
+            LedgerKeys.NAMESPACE,
+            new DataRecord(
+                LedgerKeys.of(APP, address), sealed, VectorClock.EMPTY, cluster.nowMs(), 0),
+            node.wallet);
   }
 
   private List<String> storedLedgers() {
-    return node.store.keys(LedgerKeys.NAMESPACE);
+    return recordsOf(node.store).keys(LedgerKeys.NAMESPACE);
   }
 
   private static Spending spending(int identity, long amount) {

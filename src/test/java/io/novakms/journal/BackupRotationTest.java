@@ -12,7 +12,9 @@ import io.novakms.secret.TestGenerations;
 import io.novakms.secret.TestSecrets;
 import io.novakms.store.DataStore;
 import io.novakms.store.StoreLimits;
+import io.novakms.store.TestStores;
 import io.novakms.testing.ManualTime;
+import io.novakms.testing.TestParts;
 import io.novakms.wiring.server.ExecutorScheduler;
 import java.time.Duration;
 import java.util.Optional;
@@ -94,7 +96,7 @@ class BackupRotationTest {
 
   private String backup(MasterSecret secret) throws InterruptedException {
     Node node = new Node(secret);
-    node.store.put(Fixtures.APP, "key", new byte[] {1}, 0);
+    TestStores.put(node.store, Fixtures.APP, "key", new byte[] {1}, 0);
     return node.backups.write(BackupCalls.complete(node.store, secret), TIME).file();
   }
 
@@ -106,11 +108,11 @@ class BackupRotationTest {
 
     Node(MasterSecret secret) {
       this.secret = secret;
-      ExecutorScheduler threads = new ExecutorScheduler(Runnable::run);
+      ExecutorScheduler threads = TestParts.scheduler(Runnable::run);
       DurableLog log = DurableLog.none(threads);
       Random random = new Random(1);
       StoreLimits limits = new StoreLimits(1 << 20, 1 << 20, Duration.ofDays(1));
-      store = new DataStore(Fixtures.WALLET, limits, time, random);
+      store = TestStores.inMemory(Fixtures.WALLET, limits, time, random);
       store.switchTo(secret.hash());
       backups =
           new Backups(

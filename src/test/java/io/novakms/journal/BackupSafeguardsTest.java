@@ -2,6 +2,7 @@ package io.novakms.journal;
 
 import static io.novakms.journal.BackupCalls.MERGE;
 import static io.novakms.journal.Fixtures.APP;
+import static io.novakms.store.TestStores.recordsOf;
 import static io.novakms.testing.Refusals.assertRefusedAs;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -14,6 +15,7 @@ import io.novakms.store.Change;
 import io.novakms.store.DataRecord;
 import io.novakms.store.DataStore;
 import io.novakms.store.StoreLimits;
+import io.novakms.store.TestStores;
 import io.novakms.testing.SettableClock;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -46,7 +48,7 @@ class BackupSafeguardsTest {
   private final Random random = new Random(1);
   private final DurableLog log = DurableLog.closed(threads);
   private final DataStore store =
-      new DataStore(
+      TestStores.inMemory(
           Fixtures.WALLET, new StoreLimits(QUOTA, 1 << 24, Duration.ofDays(1)), clock, random);
   private final Backups backups =
       new Backups(
@@ -65,7 +67,7 @@ class BackupSafeguardsTest {
   void storeARecord() {
     log.open(Fixtures.open(new SimulatedDisk(), Runnable::run, 1));
     store.switchTo(OLD.hash());
-    store.put(APP, "key", new byte[1], 0);
+    TestStores.put(store, APP, "key", new byte[1], 0);
   }
 
   @Test
@@ -175,7 +177,7 @@ class BackupSafeguardsTest {
 
     assertRefusedAs(Kind.BAD_REQUEST, () -> backups.read(OLD, name, MERGE, TIME));
     assertRefusedAs(Kind.BAD_REQUEST, () -> upload(disk.content(name), CHECK));
-    assertThat(store.keys(APP)).isEmpty();
+    assertThat(recordsOf(store).keys(APP)).isEmpty();
   }
 
   @Test
@@ -225,7 +227,7 @@ class BackupSafeguardsTest {
 
     threads.disk.runAll();
 
-    assertThat(store.keys(APP)).isEmpty();
+    assertThat(recordsOf(store).keys(APP)).isEmpty();
     assertThat(watched.take("read " + name)).as("the header and the first records").hasSize(2);
   }
 
@@ -386,7 +388,7 @@ class BackupSafeguardsTest {
   }
 
   private void merge(AppId app, DataRecord record) {
-    store.merge(app, record, JournaledNode.PEER);
+    recordsOf(store).merge(app, record, JournaledNode.PEER);
   }
 
   private void emptyStore() {

@@ -1,5 +1,6 @@
 package io.novakms.journal;
 
+import static io.novakms.store.TestStores.recordsOf;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -9,7 +10,9 @@ import io.novakms.journal.BackupTransfers.Chunk;
 import io.novakms.model.KmsException;
 import io.novakms.store.DataStore;
 import io.novakms.store.StoreLimits;
+import io.novakms.store.TestStores;
 import io.novakms.testing.ManualTime;
+import io.novakms.testing.TestParts;
 import io.novakms.wiring.server.ExecutorScheduler;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -45,8 +48,8 @@ class BackupTransfersTest {
                 SECRET, "backup-1.backup", new BackupUse(true, false), Duration.ofMinutes(1)));
 
     assertThat(restored).isEqualTo(new Restored(3_000, 3_000));
-    assertThat(target.store.get(Fixtures.APP, "key 7"))
-        .isEqualTo(source.store.get(Fixtures.APP, "key 7"));
+    assertThat(recordsOf(target.store).get(Fixtures.APP, "key 7"))
+        .isEqualTo(recordsOf(source.store).get(Fixtures.APP, "key 7"));
   }
 
   @ParameterizedTest
@@ -77,7 +80,7 @@ class BackupTransfersTest {
     }
 
     assertThat(target.upload(file, 64, false)).isEqualTo(new Restored(2, 2));
-    assertThat(target.store.keys(Fixtures.APP)).isEmpty();
+    assertThat(recordsOf(target.store).keys(Fixtures.APP)).isEmpty();
   }
 
   @Test
@@ -163,7 +166,7 @@ class BackupTransfersTest {
     Node(Optional<Disk> disk) {
       ManualTime time = new ManualTime();
       Random random = new Random(47);
-      ExecutorScheduler threads = new ExecutorScheduler(Runnable::run);
+      ExecutorScheduler threads = TestParts.scheduler(Runnable::run);
       DurableLog log = DurableLog.none(threads);
       StoreLimits limits = new StoreLimits(1 << 26, 1 << 27, Duration.ofDays(1));
       store = new DataStore(() -> Fixtures.WALLET, limits, time, time, random, log);
@@ -175,7 +178,7 @@ class BackupTransfersTest {
 
     void fill(int records, int bytes) {
       for (int i = 0; i < records; i++) {
-        store.put(Fixtures.APP, "key " + i, new byte[bytes], 0);
+        TestStores.put(store, Fixtures.APP, "key " + i, new byte[bytes], 0);
       }
     }
 

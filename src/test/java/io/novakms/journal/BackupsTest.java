@@ -1,5 +1,6 @@
 package io.novakms.journal;
 
+import static io.novakms.store.TestStores.recordsOf;
 import static io.novakms.testing.Refusals.assertRefusedAs;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -14,8 +15,10 @@ import io.novakms.store.DataRecord;
 import io.novakms.store.DataStore;
 import io.novakms.store.LedgerKeys;
 import io.novakms.store.StoreLimits;
+import io.novakms.store.TestStores;
 import io.novakms.store.VectorClock;
 import io.novakms.testing.ManualTime;
+import io.novakms.testing.TestParts;
 import io.novakms.wiring.server.ExecutorScheduler;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -36,7 +39,7 @@ class BackupsTest {
 
   private final SimulatedDisk disk = new SimulatedDisk();
   private final ManualTime time = new ManualTime();
-  private final ExecutorScheduler threads = new ExecutorScheduler(Runnable::run);
+  private final ExecutorScheduler threads = TestParts.scheduler(Runnable::run);
   private final Node node = new Node(Fixtures.WALLET, Fixtures.SECRET);
 
   @Test
@@ -44,7 +47,7 @@ class BackupsTest {
     for (int i = 0; i < 2_500; i++) {
       node.put("key " + i, "value " + i);
     }
-    node.store.delete(APP, "key 7");
+    TestStores.delete(node.store, APP, "key 7");
     Written written = node.backup();
     assertThat(written.records()).isEqualTo(2_500);
     assertThat(written.bytes()).isEqualTo(disk.content(written.file()).length);
@@ -54,7 +57,8 @@ class BackupsTest {
 
     assertThat(other.value("key 2499")).contains("value 2499");
     assertThat(other.value("key 7")).isEmpty();
-    assertThat(other.store.get(APP, "key 3")).isEqualTo(node.store.get(APP, "key 3"));
+    assertThat(recordsOf(other.store).get(APP, "key 3"))
+        .isEqualTo(recordsOf(node.store).get(APP, "key 3"));
     assertThat(other.store.totals().tombstones()).isEqualTo(1);
   }
 
@@ -63,12 +67,12 @@ class BackupsTest {
     String key = LedgerKeys.of(APP, Fixtures.wallet(9));
     DataRecord ledger =
         new DataRecord(key, new byte[] {1, 2}, VectorClock.EMPTY.raised(Fixtures.WALLET, 1), 5, 0);
-    node.store.merge(LedgerKeys.NAMESPACE, ledger, Fixtures.WALLET);
+    recordsOf(node.store).merge(LedgerKeys.NAMESPACE, ledger, Fixtures.WALLET);
     Node other = new Node(Fixtures.wallet(2), Fixtures.SECRET);
 
     other.restore(node.backup().file());
 
-    assertThat(other.store.get(LedgerKeys.NAMESPACE, key)).contains(ledger);
+    assertThat(recordsOf(other.store).get(LedgerKeys.NAMESPACE, key)).contains(ledger);
     assertThat(other.store.totals().records()).isEqualTo(1);
   }
 
@@ -99,7 +103,7 @@ class BackupsTest {
     Written written = node.backup();
     time.advance(Duration.ofSeconds(1));
     node.put("changed", "new");
-    node.store.delete(APP, "deleted");
+    TestStores.delete(node.store, APP, "deleted");
     node.put("later", "new");
 
     assertThat(node.restore(written.file())).isEqualTo(new Restored(3, 0));
@@ -280,11 +284,13 @@ class BackupsTest {
     }
 
     void put(String key, String value) {
-      store.put(APP, key, value.getBytes(StandardCharsets.UTF_8), 0);
+      TestStores.put(store, APP, key, value.getBytes(StandardCharsets.UTF_8), 0);
     }
 
     Optional<String> value(String key) {
-      return store.get(APP, key).map(r -> new String(r.ciphertext(), StandardCharsets.UTF_8));
+      return recordsOf(store)
+          .get(APP, key)
+          .map(r -> new String(r.ciphertext(), StandardCharsets.UTF_8));
     }
   }
 }

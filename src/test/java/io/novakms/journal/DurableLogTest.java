@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.novakms.store.DataStore;
 import io.novakms.store.StoreLimits;
+import io.novakms.store.TestStores;
 import io.novakms.testing.SettableClock;
 import java.time.Duration;
 import java.util.Map;
@@ -26,7 +27,7 @@ class DurableLogTest {
     DataStore store =
         new DataStore(() -> Fixtures.WALLET, limits, clock, clock, new Random(1), log);
     store.switchTo(Fixtures.SECRET.hash());
-    store.put(Fixtures.APP, "session", new byte[1], 1);
+    TestStores.put(store, Fixtures.APP, "session", new byte[1], 1);
     store.feed().acknowledged(Long.MAX_VALUE);
     store.feed().compared(Long.MAX_VALUE);
     clock.advance(Duration.ofDays(2).toMillis());

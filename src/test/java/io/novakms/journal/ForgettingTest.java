@@ -2,6 +2,7 @@ package io.novakms.journal;
 
 import static io.novakms.journal.Fixtures.APP;
 import static io.novakms.journal.JournaledNode.RETENTION_MS;
+import static io.novakms.store.TestStores.recordsOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.novakms.config.HeapShares;
@@ -11,6 +12,7 @@ import io.novakms.store.DataRecord;
 import io.novakms.store.Forgotten;
 import io.novakms.store.LedgerKeys;
 import io.novakms.store.StoreLimits;
+import io.novakms.store.TestStores;
 import io.novakms.store.VectorClock;
 import io.novakms.testing.LogLines;
 import java.time.Duration;
@@ -30,14 +32,14 @@ class ForgettingTest {
     node.logsForgetting = logsForgetting;
     node.restart();
     DataRecord saved = node.put("wallet", 0);
-    node.store.delete(APP, "wallet");
+    TestStores.delete(node.store, APP, "wallet");
     node.sweepAfter(RETENTION_MS + 2);
-    node.store.merge(APP, saved, node.wallet);
+    recordsOf(node.store).merge(APP, saved, node.wallet);
 
     node.wallet = Fixtures.wallet(nextWallet);
     node.restart();
 
-    assertThat(node.store.get(APP, "wallet")).contains(saved);
+    assertThat(recordsOf(node.store).get(APP, "wallet")).contains(saved);
   }
 
   @ParameterizedTest
@@ -57,7 +59,7 @@ class ForgettingTest {
     assertThat(node.live()).containsExactly(new Change(APP, kept));
     assertThat(node.store.totals().bytes()).isLessThanOrEqualTo(JournaledNode.STORE_BYTES);
     DataRecord large = node.put(AppId.of(8), "another app has its quota", 3_500, 0);
-    assertThat(node.store.get(AppId.of(8), large.key())).contains(large);
+    assertThat(recordsOf(node.store).get(AppId.of(8), large.key())).contains(large);
   }
 
   @ParameterizedTest
@@ -68,7 +70,7 @@ class ForgettingTest {
     for (int i = 0; i < 10; i++) {
       node.put(APP, "key " + i, 8, deletes ? 0 : 1);
       node.clock.advance(10);
-      node.store.delete(APP, "key " + i);
+      TestStores.delete(node.store, APP, "key " + i);
     }
     node.clock.advance(2 * RETENTION_MS);
     node.heap = new HeapShares(4_000);
@@ -109,7 +111,7 @@ class ForgettingTest {
     journal.forget(new Forgotten(APP, "key", Fixtures.NOW_MS + 1, 0));
     journal.close();
     node.restart();
-    assertThat(node.store.get(APP, "key")).isPresent();
+    assertThat(recordsOf(node.store).get(APP, "key")).isPresent();
   }
 
   @Test
@@ -124,7 +126,7 @@ class ForgettingTest {
   void forgottenLedgerStaysForgotten() {
     node.restart();
     DataRecord ledger = Fixtures.tombstone(LedgerKeys.of(APP, Fixtures.WALLET), 1);
-    node.store.merge(LedgerKeys.NAMESPACE, ledger, node.wallet);
+    recordsOf(node.store).merge(LedgerKeys.NAMESPACE, ledger, node.wallet);
     node.sweepAfter(RETENTION_MS + 2);
     node.restart();
     assertThat(node.held()).isEmpty();

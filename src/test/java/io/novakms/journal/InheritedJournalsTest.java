@@ -1,5 +1,6 @@
 package io.novakms.journal;
 
+import static io.novakms.store.TestStores.recordsOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.novakms.model.AppId;
@@ -7,6 +8,7 @@ import io.novakms.model.NotReady;
 import io.novakms.model.Reason;
 import io.novakms.model.Wallet;
 import io.novakms.secret.TestSecrets;
+import io.novakms.store.TestStores;
 import java.io.IOException;
 import java.util.List;
 import java.util.Random;
@@ -24,7 +26,7 @@ class InheritedJournalsTest {
   @Test
   void whatAFormerWalletWroteIsThereUnderANewOneAndNothingOfItsIncarnation() {
     JournaledNode former = writes("key", "value");
-    former.store.delete(APP, "gone");
+    TestStores.delete(former.store, APP, "gone");
     former.log.awaitDurable();
     disk.powerFails(new Random(1));
 
@@ -59,7 +61,7 @@ class InheritedJournalsTest {
     for (int i = 0; i < 12; i++) {
       former.putDurably("filler " + i, "x".repeat(300));
     }
-    former.store.delete(APP, "filler 0");
+    TestStores.delete(former.store, APP, "filler 0");
     former.close();
     SimulatedDisk before = disk.copy();
 
@@ -74,7 +76,7 @@ class InheritedJournalsTest {
       JournaledNode next = opened();
       assertThat(next.value("key")).as("at operation %d", at).contains("value");
       assertThat(next.value("filler 0")).as("at operation %d", at).isEmpty();
-      assertThat(next.store.keys(APP)).as("at operation %d", at).hasSize(13);
+      assertThat(recordsOf(next.store).keys(APP)).as("at operation %d", at).hasSize(13);
     }
     assertThat(owners()).hasSize(2);
   }

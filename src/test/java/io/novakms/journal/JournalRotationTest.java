@@ -9,6 +9,7 @@ import io.novakms.model.KmsException.Kind;
 import io.novakms.model.Reason;
 import io.novakms.model.Wallet;
 import io.novakms.secret.TestGenerations;
+import io.novakms.store.TestStores;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
@@ -43,7 +44,7 @@ class JournalRotationTest {
     for (int i = 0; i < 12; i++) {
       put("key " + i);
     }
-    node.store.delete(Fixtures.APP, "key 3");
+    TestStores.delete(node.store, Fixtures.APP, "key 3");
     node.log.awaitDurable();
     acknowledged.remove("key 3");
   }
@@ -348,7 +349,7 @@ class JournalRotationTest {
 
   /** Unlike {@link #put}, this records a write that is acknowledged while the copying goes on. */
   private void writeBetweenTheCopies() {
-    node.store.put(Fixtures.APP, "during", new byte[] {'x'}, 0);
+    TestStores.put(node.store, Fixtures.APP, "during", new byte[] {'x'}, 0);
     node.log.durable().thenRun(() -> acknowledged.put("during", "x"));
     node.threads.disk.runAll();
   }

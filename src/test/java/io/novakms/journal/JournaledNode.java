@@ -1,5 +1,6 @@
 package io.novakms.journal;
 
+import static io.novakms.store.TestStores.recordsOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.novakms.config.HeapShares;
@@ -16,6 +17,7 @@ import io.novakms.store.DataStore;
 import io.novakms.store.RecordLog;
 import io.novakms.store.StoreLimits;
 import io.novakms.store.StoreWalk;
+import io.novakms.store.TestStores;
 import io.novakms.testing.SettableClock;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -207,7 +209,7 @@ final class JournaledNode {
   }
 
   void put(String key, String value) {
-    store.put(APP, key, value.getBytes(StandardCharsets.UTF_8), 0);
+    TestStores.put(store, APP, key, value.getBytes(StandardCharsets.UTF_8), 0);
   }
 
   DataRecord put(String key, long ttlMs) {
@@ -217,7 +219,7 @@ final class JournaledNode {
   DataRecord put(AppId app, String key, int bytes, long ttlMs) {
     byte[] value = new byte[bytes];
     setup.random().nextBytes(value);
-    DataRecord record = store.put(app, key, value, ttlMs);
+    DataRecord record = TestStores.put(store, app, key, value, ttlMs);
     flush();
     return record;
   }
@@ -229,15 +231,15 @@ final class JournaledNode {
   }
 
   Optional<String> value(String key) {
-    return store
+    return recordsOf(store)
         .get(APP, key)
         .map(record -> new String(record.ciphertext(), StandardCharsets.UTF_8));
   }
 
   Map<String, String> values() {
     Map<String, String> values = new TreeMap<>();
-    for (String key : store.keys(Fixtures.APP)) {
-      byte[] value = store.get(Fixtures.APP, key).orElseThrow().ciphertext();
+    for (String key : recordsOf(store).keys(Fixtures.APP)) {
+      byte[] value = recordsOf(store).get(Fixtures.APP, key).orElseThrow().ciphertext();
       values.put(key, new String(value, StandardCharsets.UTF_8));
     }
     return values;

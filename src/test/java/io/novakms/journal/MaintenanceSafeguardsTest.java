@@ -1,5 +1,6 @@
 package io.novakms.journal;
 
+import static io.novakms.store.TestStores.recordsOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.novakms.crypto.MasterSecret;
@@ -43,7 +44,7 @@ class MaintenanceSafeguardsTest {
     quiet.pass(10);
     quiet.restart();
 
-    assertThat(quiet.store.get(Fixtures.APP, "key")).contains(record);
+    assertThat(recordsOf(quiet.store).get(Fixtures.APP, "key")).contains(record);
     assertThat(quiet.journal.position().orElseThrow().incarnation()).isEqualTo(incarnation);
   }
 

@@ -1,5 +1,6 @@
 package io.novakms.journal;
 
+import static io.novakms.store.TestStores.recordsOf;
 import static io.novakms.testing.Refusals.assertRefusedAs;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
@@ -15,6 +16,7 @@ import io.novakms.model.Reason;
 import io.novakms.model.Wallet;
 import io.novakms.secret.TestSecrets;
 import io.novakms.store.DataRecord;
+import io.novakms.store.TestStores;
 import io.novakms.store.VectorClock;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -39,7 +41,7 @@ class NodeJournalTest {
   void answeredWritesAreThereAfterAPowerFailure() {
     node.open();
     node.putDurably("key", "value");
-    node.store.delete(APP, "key");
+    TestStores.delete(node.store, APP, "key");
     node.putDurably("other", "kept");
 
     restartAfterPowerFailure();
@@ -53,19 +55,20 @@ class NodeJournalTest {
   void recordsOfPeersAreThereAfterAPowerFailure() {
     node.open();
     DataRecord merged = record("key", "from a peer", PEER, 5);
-    node.store.merge(APP, merged, PEER);
+    recordsOf(node.store).merge(APP, merged, PEER);
     node.log.awaitDurable();
 
     restartAfterPowerFailure();
 
-    assertThat(node.store.get(APP, "key")).contains(merged);
+    assertThat(recordsOf(node.store).get(APP, "key")).contains(merged);
   }
 
   @Test
   void nothingIsStoredBeforeTheJournalIsOpen() {
     assertRefusedAs(Kind.UNAVAILABLE, () -> node.put("key", "value"));
     assertRefusedAs(
-        Kind.UNAVAILABLE, () -> node.store.merge(APP, record("key", "v", PEER, 5), PEER));
+        Kind.UNAVAILABLE,
+        () -> recordsOf(node.store).merge(APP, record("key", "v", PEER, 5), PEER));
     assertThat(node.log.durable()).isCompletedExceptionally();
     assertThat(node.value("key")).isEmpty();
 
@@ -106,10 +109,10 @@ class NodeJournalTest {
     }
 
     assertThat(refused.kind()).isEqualTo(Kind.STORAGE_FULL);
-    DataRecord held = node.store.get(APP, "key").orElseThrow();
+    DataRecord held = recordsOf(node.store).get(APP, "key").orElseThrow();
     assertRefusedAs(Kind.STORAGE_FULL, () -> node.put("key", "y".repeat(200)));
-    assertRefusedAs(Kind.STORAGE_FULL, () -> node.store.delete(APP, "key"));
-    assertThat(node.store.get(APP, "key")).contains(held);
+    assertRefusedAs(Kind.STORAGE_FULL, () -> TestStores.delete(node.store, APP, "key"));
+    assertThat(recordsOf(node.store).get(APP, "key")).contains(held);
     assertThat(node.status().state()).isEqualTo(State.FULL);
 
     disk.capacity(1 << 20);
@@ -248,11 +251,11 @@ class NodeJournalTest {
     journalHasTwoConcurrentRecords();
 
     node.open();
-    DataRecord joined = node.store.get(APP, "key").orElseThrow();
+    DataRecord joined = recordsOf(node.store).get(APP, "key").orElseThrow();
     assertThat(joined.version().size()).isEqualTo(2);
     node.cleanAll();
     restartAfterPowerFailure();
-    assertThat(node.store.get(APP, "key")).contains(joined);
+    assertThat(recordsOf(node.store).get(APP, "key")).contains(joined);
   }
 
   @Test
@@ -263,11 +266,11 @@ class NodeJournalTest {
     assertThat(node.missing().orElseThrow().reason()).isEqualTo(Reason.JOURNAL_UNUSABLE);
     disk.capacity(1 << 20);
     node.open();
-    DataRecord joined = node.store.get(APP, "key").orElseThrow();
+    DataRecord joined = recordsOf(node.store).get(APP, "key").orElseThrow();
     node.cleanAll();
 
     restartAfterPowerFailure();
-    assertThat(node.store.get(APP, "key")).contains(joined);
+    assertThat(recordsOf(node.store).get(APP, "key")).contains(joined);
   }
 
   @Test
@@ -277,11 +280,11 @@ class NodeJournalTest {
 
     node.open(OTHER_SECRET);
     node.open(Fixtures.SECRET);
-    node.store.merge(APP, merged, PEER);
+    recordsOf(node.store).merge(APP, merged, PEER);
     node.log.awaitDurable();
 
     restartAfterPowerFailure();
-    assertThat(node.store.get(APP, "key")).contains(merged);
+    assertThat(recordsOf(node.store).get(APP, "key")).contains(merged);
   }
 
   @Test
@@ -292,11 +295,11 @@ class NodeJournalTest {
 
     node.open(OTHER_SECRET);
     node.open(Fixtures.SECRET);
-    assertThat(node.store.get(APP, "key")).contains(later);
+    assertThat(recordsOf(node.store).get(APP, "key")).contains(later);
     node.cleanAll();
 
     restartAfterPowerFailure();
-    assertThat(node.store.get(APP, "key")).contains(later);
+    assertThat(recordsOf(node.store).get(APP, "key")).contains(later);
   }
 
   /** A record of a peer that is in memory, and that the disk failed before it was written. */
@@ -305,9 +308,9 @@ class NodeJournalTest {
     disk.failsAt(1, new Random(1));
     // They don't fit into one segment, so that the second is not even tried.
     node.put("filler", "x".repeat(300));
-    node.store.merge(APP, record(key, value + " ".repeat(600), PEER, 50), PEER);
+    recordsOf(node.store).merge(APP, record(key, value + " ".repeat(600), PEER, 50), PEER);
     assertRefusedAs(Kind.UNAVAILABLE, node.log::awaitDurable);
-    return node.store.get(APP, key).orElseThrow();
+    return recordsOf(node.store).get(APP, key).orElseThrow();
   }
 
   @Test
@@ -383,7 +386,7 @@ class NodeJournalTest {
 
     restoreFormer();
     restart();
-    assertThat(node.store.keys(APP)).hasSize(20);
+    assertThat(recordsOf(node.store).keys(APP)).hasSize(20);
   }
 
   /** What an operator does who wants what was set aside back. */

@@ -12,6 +12,7 @@ import io.novakms.model.SecretHash;
 import io.novakms.secret.TestGenerations;
 import io.novakms.secret.TestSecrets;
 import io.novakms.store.Change;
+import io.novakms.store.TestStores;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -382,7 +383,8 @@ class OpeningSafeguardsTest {
 
   private void assertRefusesWrites() {
     assertRefusedAs(
-        Kind.UNAVAILABLE, () -> node.store.put(Fixtures.APP, "refused", new byte[1], 0));
+        Kind.UNAVAILABLE,
+        () -> TestStores.put(node.store, Fixtures.APP, "refused", new byte[1], 0));
   }
 
   private void restart() {

@@ -1,9 +1,11 @@
 package io.novakms.journal;
 
 import static io.novakms.journal.JournaledNode.RETENTION_MS;
+import static io.novakms.store.TestStores.recordsOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.novakms.store.DataRecord;
+import io.novakms.store.TestStores;
 import java.io.IOException;
 import java.util.List;
 import java.util.Random;
@@ -27,7 +29,7 @@ class QuietJournalTest {
     DataRecord replaced = node.put("credential", 0);
     DataRecord deleted = node.put("token", 0);
     DataRecord current = node.put("credential", 0);
-    node.store.delete(Fixtures.APP, "token");
+    TestStores.delete(node.store, Fixtures.APP, "token");
     assertThat(node.onDisk()).contains(replaced, deleted);
 
     for (int hour = 1; hour < 48; hour++) {
@@ -93,7 +95,7 @@ class QuietJournalTest {
       failing.disk.powerFails(new Random(step));
 
       failing.restart();
-      assertThat(failing.store.get(Fixtures.APP, "key")).contains(current);
+      assertThat(recordsOf(failing.store).get(Fixtures.APP, "key")).contains(current);
     }
   }
 }

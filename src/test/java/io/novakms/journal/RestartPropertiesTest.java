@@ -1,12 +1,14 @@
 package io.novakms.journal;
 
 import static io.novakms.journal.JournaledNode.RETENTION_MS;
+import static io.novakms.store.TestStores.recordsOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.novakms.model.AppId;
 import io.novakms.store.Change;
 import io.novakms.store.DataRecord;
 import io.novakms.store.StoreFullException;
+import io.novakms.store.TestStores;
 import io.novakms.store.VectorClock;
 import java.util.List;
 import java.util.Map;
@@ -91,17 +93,19 @@ class RestartPropertiesTest {
     switch (step.action()) {
       case PUT -> node.put(app, key, step.size(), 0);
       case PUT_WITH_TTL -> node.put(app, key, step.size(), step.size());
-      case DELETE -> node.store.delete(app, key);
+      case DELETE -> TestStores.delete(node.store, app, key);
       case MERGE -> {
         long atMs = now - step.size() % 3 * RETENTION_MS;
         VectorClock version = VectorClock.of(Map.of(JournaledNode.PEER, atMs));
         byte[] value = step.size() % 2 == 0 ? null : new byte[step.size()];
-        node.store.merge(app, new DataRecord(key, value, version, atMs, 0), JournaledNode.PEER);
+        recordsOf(node.store)
+            .merge(app, new DataRecord(key, value, version, atMs, 0), JournaledNode.PEER);
       }
       case WAIT -> node.sweepAfter(1_000L * step.size());
       case WAIT_LONG -> node.sweepAfter(RETENTION_MS);
       case BACK_UP -> backup = node.held();
-      case RESTORE -> backup.forEach(one -> node.store.merge(one.app(), one.record(), node.wallet));
+      case RESTORE ->
+          backup.forEach(one -> recordsOf(node.store).merge(one.app(), one.record(), node.wallet));
       case COMPACT -> node.pass(10);
       case RESTART -> restart.run();
     }

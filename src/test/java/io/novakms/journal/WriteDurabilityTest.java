@@ -9,7 +9,7 @@ import io.novakms.store.DataRecord;
 import io.novakms.sync.Replica;
 import io.novakms.sync.TestCluster;
 import io.novakms.sync.push.ReplicatedWrites;
-import io.novakms.wiring.server.ExecutorScheduler;
+import io.novakms.testing.TestParts;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -27,7 +27,7 @@ class WriteDurabilityTest {
   private final TestCluster cluster = new TestCluster(2);
   private final Replica self = cluster.get(0);
   private final ExecutorService threads = Executors.newCachedThreadPool();
-  private final Scheduler scheduler = new ExecutorScheduler(threads);
+  private final Scheduler scheduler = TestParts.scheduler(threads);
   private final QueuedExecutor disk = new QueuedExecutor(new Random(1));
   private final Journal journal = Fixtures.open(new SimulatedDisk(), disk, 1);
   private final DurableLog log = DurableLog.closed(scheduler);
@@ -62,8 +62,8 @@ class WriteDurabilityTest {
   }
 
   private int write() {
-    return writes
-        .write(Fixtures.APP, "k", WriteConcern.MAJORITY, () -> Optional.of(stored()))
+    return TestParts.write(
+            writes, Fixtures.APP, "k", WriteConcern.MAJORITY, () -> Optional.of(stored()))
         .orElseThrow()
         .replicas();
   }

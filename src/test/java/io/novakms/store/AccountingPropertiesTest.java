@@ -4,6 +4,7 @@ import static io.novakms.store.Samples.APP;
 import static io.novakms.store.Samples.B;
 import static io.novakms.store.Samples.NOW;
 import static io.novakms.store.Samples.clock;
+import static io.novakms.store.TestStores.recordsOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.novakms.model.KmsException;
@@ -42,8 +43,8 @@ class AccountingPropertiesTest {
       assertThat(storage.values()).isEqualTo(recount.keys());
       assertThat(storage.liveBytes())
           .isEqualTo(
-              store.keys(APP).stream()
-                  .mapToLong(key -> store.get(APP, key).orElseThrow().chargedBytes())
+              recordsOf(store).keys(APP).stream()
+                  .mapToLong(key -> recordsOf(store).get(APP, key).orElseThrow().chargedBytes())
                   .sum());
       assertThat(store.totals().historyBytes())
           .isEqualTo(Math.min(storage.historyBytes(), Math.max(0, storage.bytes() - MAX)));
@@ -53,7 +54,7 @@ class AccountingPropertiesTest {
   private static void play(Call call, DataStore store, SettableClock time) {
     switch (call.name) {
       case "put" -> put(call, store);
-      case "delete" -> store.delete(APP, call.key);
+      case "delete" -> TestStores.delete(store, APP, call.key);
       case "pass" -> time.advance(call.number);
       case "collect" -> store.collect();
       case "acknowledge" -> store.feed().acknowledged(store.feed().head());
@@ -61,7 +62,8 @@ class AccountingPropertiesTest {
         byte[] value = call.length % 4 == 0 ? null : new byte[call.length];
         long at = NOW + call.number;
         long ttl = call.length % 3 == 0 ? 1 + call.length : 0;
-        store.merge(APP, new DataRecord(call.key, value, clock(B, call.number), at, ttl), B);
+        recordsOf(store)
+            .merge(APP, new DataRecord(call.key, value, clock(B, call.number), at, ttl), B);
       }
     }
   }
@@ -71,7 +73,8 @@ class AccountingPropertiesTest {
     long counted = store.stored.storage(APP).bytes();
     List<Change> changes = Samples.changes(store);
     try {
-      store.put(APP, call.key, new byte[call.length], call.number % 3 == 0 ? call.number : 0);
+      TestStores.put(
+          store, APP, call.key, new byte[call.length], call.number % 3 == 0 ? call.number : 0);
       // Above the quota a value can be replaced by one that is a little longer.
       long most = counted > MAX ? counted + RecordCost.BASE_BYTES : MAX;
       assertThat(store.stored.storage(APP).bytes()).isLessThanOrEqualTo(most);

@@ -9,6 +9,7 @@ import static io.novakms.store.Samples.bytes;
 import static io.novakms.store.Samples.clock;
 import static io.novakms.store.Samples.records;
 import static io.novakms.store.Samples.value;
+import static io.novakms.store.TestStores.recordsOf;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
@@ -32,18 +33,18 @@ class ChangeFeedTest {
 
   @Test
   void changesOfAllAppsComeInOrder() {
-    Change first = new Change(APP, store.put(APP, "k", bytes("1"), 0));
-    Change second = new Change(AppId.of(8), store.put(AppId.of(8), "k", bytes("2"), 0));
-    Change third = new Change(APP, store.put(APP, "j", bytes("3"), 0));
+    Change first = new Change(APP, TestStores.put(store, APP, "k", bytes("1"), 0));
+    Change second = new Change(AppId.of(8), TestStores.put(store, AppId.of(8), "k", bytes("2"), 0));
+    Change third = new Change(APP, TestStores.put(store, APP, "j", bytes("3"), 0));
     assertThat(Samples.changes(store)).containsExactly(first, second, third);
   }
 
   @Test
   void keyComesOnceAtItsLatestChange() {
-    store.put(APP, "k", bytes("1"), 0);
+    TestStores.put(store, APP, "k", bytes("1"), 0);
     long afterFirst = feed.head();
-    Change other = new Change(APP, store.put(APP, "other", bytes("2"), 0));
-    Change latest = new Change(APP, store.delete(APP, "k").orElseThrow());
+    Change other = new Change(APP, TestStores.put(store, APP, "other", bytes("2"), 0));
+    Change latest = new Change(APP, TestStores.delete(store, APP, "k").orElseThrow());
     assertThat(Samples.changes(store)).containsExactly(other, latest);
     assertThat(feed.after(afterFirst, all()).changes()).containsExactly(other, latest);
   }
@@ -51,7 +52,7 @@ class ChangeFeedTest {
   @Test
   void feedIsNoLongerThanTheStore() {
     for (int i = 0; i < 10_000; i++) {
-      store.put(APP, "k" + i % 10, bytes("v"), 0);
+      TestStores.put(store, APP, "k" + i % 10, bytes("v"), 0);
     }
     assertThat(Samples.changes(store)).hasSize(10);
     assertThat(feed.head()).isEqualTo(10_000);
@@ -59,7 +60,7 @@ class ChangeFeedTest {
 
   @Test
   void unacknowledgedChangesComeAgain() {
-    store.put(APP, "k", bytes("1"), 0);
+    TestStores.put(store, APP, "k", bytes("1"), 0);
     ChangeBatch once = feed.after(ChangeFeed.START, B::equals, all());
     assertThat(feed.after(ChangeFeed.START, B::equals, all())).isEqualTo(once);
     assertThat(feed.after(once.position(), B::equals, all()).changes()).isEmpty();
@@ -97,7 +98,7 @@ class ChangeFeedTest {
   @Test
   void recordDoesNotGoBackToWhomItCameFrom() {
     DataRecord theirs = value("k", "v", clock(B, 1), NOW);
-    store.merge(APP, theirs, B);
+    recordsOf(store).merge(APP, theirs, B);
     assertThat(changesFor(B)).isEmpty();
     assertThat(changesFor(C)).containsExactly(theirs);
     assertThat(Samples.changes(store)).containsExactly(new Change(APP, theirs));
@@ -105,8 +106,8 @@ class ChangeFeedTest {
 
   @Test
   void recordThatMergingChangedGoesBack() {
-    store.put(APP, "k", bytes("mine"), 0);
-    assertThat(store.merge(APP, value("k", "theirs", clock(B, 1), NOW + 1), B))
+    TestStores.put(store, APP, "k", bytes("mine"), 0);
+    assertThat(recordsOf(store).merge(APP, value("k", "theirs", clock(B, 1), NOW + 1), B))
         .isEqualTo(MergeOutcome.REPLACED_BY_CONCURRENT_LWW);
     assertThat(changesFor(B)).hasSize(1);
     assertThat(changesFor(B).get(0).version().size()).isEqualTo(2);
@@ -114,9 +115,9 @@ class ChangeFeedTest {
 
   @Test
   void clockThatMergingRaisedIsAChange() {
-    DataRecord mine = store.put(APP, "k", bytes("mine"), 0);
+    DataRecord mine = TestStores.put(store, APP, "k", bytes("mine"), 0);
     long before = feed.head();
-    assertThat(store.merge(APP, value("k", "theirs", clock(B, 1), NOW - 1), B))
+    assertThat(recordsOf(store).merge(APP, value("k", "theirs", clock(B, 1), NOW - 1), B))
         .isEqualTo(MergeOutcome.IGNORED_CONCURRENT_TIE_BREAK);
     assertThat(feed.after(before, B::equals, all()).changes())
         .containsExactly(new Change(APP, mine.withVersion(mine.version().max(clock(B, 1)))));
@@ -124,10 +125,10 @@ class ChangeFeedTest {
 
   @Test
   void ownWriteGoesToAllMembersAlsoWhereAPeerRaisedItsClock() {
-    DataRecord mine = store.put(APP, "k", bytes("mine"), 0);
+    DataRecord mine = TestStores.put(store, APP, "k", bytes("mine"), 0);
     DataRecord joined = mine.withVersion(mine.version().max(clock(B, 1)));
 
-    assertThat(store.merge(APP, joined, B)).isEqualTo(MergeOutcome.REPLACED_BY_VERSION);
+    assertThat(recordsOf(store).merge(APP, joined, B)).isEqualTo(MergeOutcome.REPLACED_BY_VERSION);
 
     assertThat(feed.after(ChangeFeed.START, B::equals, all()).changes())
         .containsExactly(new Change(APP, joined));
@@ -135,13 +136,16 @@ class ChangeFeedTest {
 
   @Test
   void ignoredRecordIsNoChange() {
-    DataRecord first = store.put(APP, "k", bytes("1"), 0);
-    DataRecord second = store.put(APP, "k", bytes("2"), 0);
+    DataRecord first = TestStores.put(store, APP, "k", bytes("1"), 0);
+    DataRecord second = TestStores.put(store, APP, "k", bytes("2"), 0);
     DataRecord smaller = new DataRecord("k", bytes("1"), second.version(), second.updatedAtMs(), 0);
     long before = feed.head();
-    assertThat(store.merge(APP, first, B)).isEqualTo(MergeOutcome.IGNORED_EXISTING_NEWER_VERSION);
-    assertThat(store.merge(APP, second, B)).isEqualTo(MergeOutcome.IGNORED_EQUAL_VERSION);
-    assertThat(store.merge(APP, smaller, B)).isEqualTo(MergeOutcome.IGNORED_CONCURRENT_TIE_BREAK);
+    assertThat(recordsOf(store).merge(APP, first, B))
+        .isEqualTo(MergeOutcome.IGNORED_EXISTING_NEWER_VERSION);
+    assertThat(recordsOf(store).merge(APP, second, B))
+        .isEqualTo(MergeOutcome.IGNORED_EQUAL_VERSION);
+    assertThat(recordsOf(store).merge(APP, smaller, B))
+        .isEqualTo(MergeOutcome.IGNORED_CONCURRENT_TIE_BREAK);
     assertThat(feed.head()).isEqualTo(before);
     assertThat(changesFor(B)).containsExactly(second);
   }
@@ -149,7 +153,7 @@ class ChangeFeedTest {
   @Test
   void positionPassesRecordsThatAreLeftOut() {
     for (int i = 0; i < 1000; i++) {
-      store.merge(APP, value("k" + i, "v", clock(B, 1), NOW), B);
+      recordsOf(store).merge(APP, value("k" + i, "v", clock(B, 1), NOW), B);
     }
     ChangeBatch batch = feed.after(ChangeFeed.START, B::equals, records(10));
     assertThat(batch).isEqualTo(new ChangeBatch(List.of(), feed.head(), false));
@@ -158,9 +162,9 @@ class ChangeFeedTest {
   @Test
   void oneCallLooksAtABoundedNumberOfRecords() {
     for (int i = 0; i <= ChangeFeed.MAX_EXAMINED; i++) {
-      store.merge(APP, value("k" + i, "v", clock(B, 1), NOW), B);
+      recordsOf(store).merge(APP, value("k" + i, "v", clock(B, 1), NOW), B);
     }
-    DataRecord mine = store.put(APP, "mine", bytes("v"), 0);
+    DataRecord mine = TestStores.put(store, APP, "mine", bytes("v"), 0);
     ChangeBatch first = feed.after(ChangeFeed.START, B::equals, records(10));
     assertThat(first).isEqualTo(new ChangeBatch(List.of(), ChangeFeed.MAX_EXAMINED, true));
     ChangeBatch second = feed.after(first.position(), B::equals, records(10));
@@ -177,11 +181,11 @@ class ChangeFeedTest {
       page = feed.after(page.position(), records(100));
       page.changes().forEach(change -> seen.add(change.record().key()));
       if (i < 5) {
-        store.put(APP, "key-" + (999 - i), bytes("changed"), 0);
-        store.put(APP, "key-" + i, bytes("changed"), 0);
+        TestStores.put(store, APP, "key-" + (999 - i), bytes("changed"), 0);
+        TestStores.put(store, APP, "key-" + i, bytes("changed"), 0);
       }
     }
-    assertThat(seen).containsAll(store.keys(APP));
+    assertThat(seen).containsAll(recordsOf(store).keys(APP));
   }
 
   @Test
@@ -200,7 +204,7 @@ class ChangeFeedTest {
 
   private void write(int count) {
     for (int i = 0; i < count; i++) {
-      store.put(APP, "key-" + i, bytes("v"), 0);
+      TestStores.put(store, APP, "key-" + i, bytes("v"), 0);
     }
   }
 

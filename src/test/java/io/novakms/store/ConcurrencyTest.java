@@ -7,6 +7,7 @@ import static io.novakms.store.Samples.bytes;
 import static io.novakms.store.Samples.clock;
 import static io.novakms.store.Samples.records;
 import static io.novakms.store.Samples.value;
+import static io.novakms.store.TestStores.recordsOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.novakms.model.AppId;
@@ -68,12 +69,12 @@ class ConcurrencyTest {
     for (int i = 1; i <= WRITES; i++) {
       if (writer == 0) {
         DataRecord legacy = value("k", "b" + i, clock(B, i), System.currentTimeMillis());
-        store.merge(APP, legacy, B);
+        recordsOf(store).merge(APP, legacy, B);
         answered.add(legacy);
       } else if (i % 5 == 0) {
-        store.delete(APP, "k").ifPresent(answered::add);
+        TestStores.delete(store, APP, "k").ifPresent(answered::add);
       } else {
-        answered.add(store.put(APP, "k", bytes(writer + "/" + i), i % 3));
+        answered.add(TestStores.put(store, APP, "k", bytes(writer + "/" + i), i % 3));
       }
     }
     return answered;
@@ -103,13 +104,14 @@ class ConcurrencyTest {
     AppId app = AppId.of(1 + random.nextInt(4));
     String key = "k" + random.nextInt(50);
     switch (random.nextInt(4)) {
-      case 0 -> store.delete(app, key);
+      case 0 -> TestStores.delete(store, app, key);
       case 1 -> {
         // Content of its own: a record of which only the clock is new keeps its place in the feed.
         String content = "b" + random.nextLong();
-        store.merge(app, value(key, content, clock(B, i + 1), System.currentTimeMillis()), B);
+        recordsOf(store)
+            .merge(app, value(key, content, clock(B, i + 1), System.currentTimeMillis()), B);
       }
-      default -> store.put(app, key, bytes("v" + i), 0);
+      default -> TestStores.put(store, app, key, bytes("v" + i), 0);
     }
   }
 
@@ -141,13 +143,13 @@ class ConcurrencyTest {
             writer -> () -> (int) IntStream.range(0, WRITES).filter(i -> fits(store, i)).count());
 
     assertThat(StoreStats.of(store, APP).bytes()).isEqualTo(50 * (100 + RecordCost.BASE_BYTES));
-    assertThat(store.keys(APP)).hasSize(50);
+    assertThat(recordsOf(store).keys(APP)).hasSize(50);
     assertThat(stored.stream().mapToInt(i -> i).sum()).isGreaterThanOrEqualTo(50);
   }
 
   private static boolean fits(DataStore store, int i) {
     try {
-      store.put(APP, String.format("%010d", i), new byte[90], 0);
+      TestStores.put(store, APP, String.format("%010d", i), new byte[90], 0);
       return true;
     } catch (KmsException e) {
       return false;
@@ -157,7 +159,7 @@ class ConcurrencyTest {
   @Test
   void readersAlwaysSeeAValueThatIsOnlyReplaced() throws Exception {
     DataStore store = Samples.soleStore(Clock.systemUTC());
-    store.put(APP, "k", bytes("v"), 0);
+    TestStores.put(store, APP, "k", bytes("v"), 0);
     List<Long> misses =
         atOnce(
             2,
@@ -167,9 +169,9 @@ class ConcurrencyTest {
                         .filter(
                             i ->
                                 thread == 0
-                                    ? store.put(APP, "k", bytes("v" + i), 0) == null
-                                    : store.get(APP, "k").isEmpty()
-                                        || !store.keys(APP).equals(List.of("k")))
+                                    ? TestStores.put(store, APP, "k", bytes("v" + i), 0) == null
+                                    : recordsOf(store).get(APP, "k").isEmpty()
+                                        || !recordsOf(store).keys(APP).equals(List.of("k")))
                         .count());
     assertThat(misses).containsOnly(0L);
   }
@@ -187,8 +189,8 @@ class ConcurrencyTest {
                   time.advance(Samples.DAY_MS);
                   store.collect();
                 } else {
-                  store.put(APP, "k" + i % 40, bytes("v"), 1);
-                  store.delete(APP, "k" + i % 40);
+                  TestStores.put(store, APP, "k" + i % 40, bytes("v"), 1);
+                  TestStores.delete(store, APP, "k" + i % 40);
                 }
               }
               return null;

@@ -9,6 +9,7 @@ import static io.novakms.store.Samples.NOW;
 import static io.novakms.store.Samples.bytes;
 import static io.novakms.store.Samples.clock;
 import static io.novakms.store.Samples.value;
+import static io.novakms.store.TestStores.recordsOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.novakms.model.KmsException;
@@ -45,7 +46,7 @@ class ExpiredValuesTest {
 
   @Test
   void valueThatMayStemFromAClaimStaysForTenMinutes() {
-    store.merge(APP, new DataRecord("k", bytes("v"), clock(B, NOW), NOW, 5), B);
+    recordsOf(store).merge(APP, new DataRecord("k", bytes("v"), clock(B, NOW), NOW, 5), B);
     store.feed().exchanged(1);
     assertThat(after(10 * MINUTE_MS + 5).isTombstone()).isFalse();
     assertThat(after(1).isTombstone()).isTrue();
@@ -56,19 +57,21 @@ class ExpiredValuesTest {
     DataRecord value = put(5);
     DataRecord tombstone = after(2 * MINUTE_MS);
     assertThat(Merge.join(value, tombstone, NOW).record()).isEqualTo(tombstone);
-    assertThat(store.merge(APP, value, B).isMerged()).isFalse();
-    assertThat(store.merge(APP, value("k", "older", clock(B, 1), NOW - 1), B).isMerged()).isFalse();
-    assertThat(store.merge(APP, value("k", "later", clock(C, 1), NOW + 1), C).isMerged()).isTrue();
+    assertThat(recordsOf(store).merge(APP, value, B).isMerged()).isFalse();
+    assertThat(recordsOf(store).merge(APP, value("k", "older", clock(B, 1), NOW - 1), B).isMerged())
+        .isFalse();
+    assertThat(recordsOf(store).merge(APP, value("k", "later", clock(C, 1), NOW + 1), C).isMerged())
+        .isTrue();
   }
 
   @Test
   void writeOfTheSameMillisecondAtAMemberThatWasCutOffSurvives() {
-    store.put(APP, "k", bytes("v"), 5);
+    TestStores.put(store, APP, "k", bytes("v"), 5);
     store.feed().acknowledged(1);
     store.feed().compared(1);
     after(60 * MINUTE_MS);
-    store.merge(APP, value("k", "w", clock(B, NOW), NOW), B);
-    assertThat(store.get(APP, "k")).isPresent();
+    recordsOf(store).merge(APP, value("k", "w", clock(B, NOW), NOW), B);
+    assertThat(recordsOf(store).get(APP, "k")).isPresent();
   }
 
   @Test
@@ -84,7 +87,7 @@ class ExpiredValuesTest {
   void valueWhoseTombstoneWouldBePastItsRetentionStaysAndDelaysNoOther() {
     DataRecord value = put(DAY_MS);
     after(DAY_MS);
-    store.put(APP, "short", bytes("v"), 5);
+    TestStores.put(store, APP, "short", bytes("v"), 5);
     store.feed().exchanged(2);
     assertThat(after(11 * MINUTE_MS)).isEqualTo(value);
     assertThat(store.totals().tombstones()).isEqualTo(1);
@@ -100,7 +103,7 @@ class ExpiredValuesTest {
   }
 
   private DataRecord put(long ttlMs) {
-    DataRecord value = store.put(APP, "k", bytes("v"), ttlMs);
+    DataRecord value = TestStores.put(store, APP, "k", bytes("v"), ttlMs);
     store.feed().exchanged(store.feed().head());
     return value;
   }

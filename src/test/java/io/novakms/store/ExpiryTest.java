@@ -8,6 +8,7 @@ import static io.novakms.store.Samples.DAY_MS;
 import static io.novakms.store.Samples.NOW;
 import static io.novakms.store.Samples.bytes;
 import static io.novakms.store.Samples.clock;
+import static io.novakms.store.TestStores.recordsOf;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
@@ -25,24 +26,24 @@ class ExpiryTest {
 
   @Test
   void expiredValueIsGoneAtOnce() {
-    store.put(APP, "k", bytes("v"), 1);
+    TestStores.put(store, APP, "k", bytes("v"), 1);
     time.advance(1);
-    assertThat(store.get(APP, "k")).isPresent();
-    assertThat(store.keys(APP)).containsExactly("k");
+    assertThat(recordsOf(store).get(APP, "k")).isPresent();
+    assertThat(recordsOf(store).keys(APP)).containsExactly("k");
     time.advance(1);
-    assertThat(store.get(APP, "k")).isEmpty();
-    assertThat(store.keys(APP)).isEmpty();
-    assertThat(store.delete(APP, "k")).isEmpty();
+    assertThat(recordsOf(store).get(APP, "k")).isEmpty();
+    assertThat(recordsOf(store).keys(APP)).isEmpty();
+    assertThat(TestStores.delete(store, APP, "k")).isEmpty();
     assertThat(StoreStats.of(store, APP).keys()).isZero();
   }
 
   @ParameterizedTest
   @ValueSource(longs = {0, Long.MAX_VALUE, Long.MAX_VALUE - NOW})
   void valueWithoutEndStays(long ttlMs) {
-    store.put(APP, "k", bytes("v"), ttlMs);
+    TestStores.put(store, APP, "k", bytes("v"), ttlMs);
     time.set(Long.MAX_VALUE);
     assertThat(store.collect()).isZero();
-    assertThat(store.get(APP, "k")).isPresent();
+    assertThat(recordsOf(store).get(APP, "k")).isPresent();
   }
 
   @Test
@@ -56,26 +57,26 @@ class ExpiryTest {
             new SteadyClock(time, nanos::get),
             new SecureRandom(),
             RecordLog.NONE);
-    steady.put(APP, "short", bytes("v"), DAY_MS);
-    steady.put(APP, "gone", bytes("v"), 0);
-    DataRecord tombstone = steady.delete(APP, "gone").orElseThrow();
+    TestStores.put(steady, APP, "short", bytes("v"), DAY_MS);
+    TestStores.put(steady, APP, "gone", bytes("v"), 0);
+    DataRecord tombstone = TestStores.delete(steady, APP, "gone").orElseThrow();
     time.advance(30 * DAY_MS);
     nanos.addAndGet(15_000_000_000L);
 
     assertThat(steady.collect()).isZero();
-    assertThat(steady.get(APP, "short")).isEmpty();
+    assertThat(recordsOf(steady).get(APP, "short")).isEmpty();
     assertThatExceptionOfType(KmsException.class)
-        .isThrownBy(() -> steady.put(APP, "large", new byte[40], 0));
+        .isThrownBy(() -> TestStores.put(steady, APP, "large", new byte[40], 0));
 
     time.advance(-30 * DAY_MS);
-    assertThat(steady.get(APP, "short")).isPresent();
+    assertThat(recordsOf(steady).get(APP, "short")).isPresent();
     assertThat(Samples.changes(steady)).extracting(Change::record).contains(tombstone).hasSize(2);
     assertThat(StoreStats.of(steady, APP).keys()).isEqualTo(1);
   }
 
   @Test
   void collectionForgetsExpiredValuesWhenItWouldForgetTombstones() {
-    store.put(APP, "k", bytes("v"), 10);
+    TestStores.put(store, APP, "k", bytes("v"), 10);
     time.advance(10 + DAY_MS);
     assertThat(store.collect()).isZero();
     assertThat(Samples.changes(store)).hasSize(1);
@@ -87,8 +88,8 @@ class ExpiryTest {
 
   @Test
   void collectionForgetsTombstonesAfterTheirRetention() {
-    store.put(APP, "k", bytes("v"), 0);
-    long deletedAt = store.delete(APP, "k").orElseThrow().updatedAtMs();
+    TestStores.put(store, APP, "k", bytes("v"), 0);
+    long deletedAt = TestStores.delete(store, APP, "k").orElseThrow().updatedAtMs();
     time.set(deletedAt + DAY_MS);
     assertThat(store.collect()).isZero();
     time.advance(1);
@@ -98,20 +99,20 @@ class ExpiryTest {
 
   @Test
   void writeOverAnExpiredValueSucceedsIt() {
-    DataRecord expired = store.put(APP, "k", bytes("old"), 1);
+    DataRecord expired = TestStores.put(store, APP, "k", bytes("old"), 1);
     time.advance(2);
-    DataRecord written = store.put(APP, "k", bytes("new"), 0);
+    DataRecord written = TestStores.put(store, APP, "k", bytes("new"), 0);
     assertThat(Merge.join(expired, written, NOW).outcome())
         .isEqualTo(MergeOutcome.REPLACED_BY_VERSION);
     time.advance(2 * DAY_MS);
     assertThat(store.collect()).isZero();
-    assertThat(store.get(APP, "k")).contains(written);
+    assertThat(recordsOf(store).get(APP, "k")).contains(written);
   }
 
   @Test
   void collectionTakesOnlyWhatIsOver() {
     for (int i = 0; i < 5000; i++) {
-      store.put(APP, "k" + i, bytes("v"), 1 + i);
+      TestStores.put(store, APP, "k" + i, bytes("v"), 1 + i);
     }
     time.advance(2500 + DAY_MS);
     assertThat(store.collect()).isEqualTo(2499);
@@ -126,8 +127,8 @@ class ExpiryTest {
   void newlyArrivedRecordThatIsOverIsNotPassedOn() {
     DataRecord tombstone = DataRecord.tombstone("k", clock(B, 1), NOW - DAY_MS - 1);
     DataRecord value = new DataRecord("l", bytes("v"), clock(B, 1), NOW - DAY_MS - 2, 1);
-    assertThat(store.merge(APP, tombstone, B)).isEqualTo(MergeOutcome.INSERTED);
-    assertThat(store.merge(APP, value, B)).isEqualTo(MergeOutcome.INSERTED);
+    assertThat(recordsOf(store).merge(APP, tombstone, B)).isEqualTo(MergeOutcome.INSERTED);
+    assertThat(recordsOf(store).merge(APP, value, B)).isEqualTo(MergeOutcome.INSERTED);
     assertThat(Samples.changes(store)).isEmpty();
     assertThat(store.collect()).isEqualTo(2);
     assertThat(StoreStats.of(store)).isEqualTo(StoreStats.EMPTY);
@@ -137,9 +138,10 @@ class ExpiryTest {
   void recordThatIsOverStillReplacesWhatItSucceeds() {
     DataRecord value = new DataRecord("k", bytes("v"), clock(B, 1), NOW - 2 * DAY_MS, 0);
     DataRecord tombstone = DataRecord.tombstone("k", clock(B, 2), NOW - DAY_MS - 1);
-    store.merge(APP, value, B);
-    assertThat(store.merge(APP, tombstone, C)).isEqualTo(MergeOutcome.REPLACED_BY_VERSION);
-    assertThat(store.get(APP, "k")).isEmpty();
+    recordsOf(store).merge(APP, value, B);
+    assertThat(recordsOf(store).merge(APP, tombstone, C))
+        .isEqualTo(MergeOutcome.REPLACED_BY_VERSION);
+    assertThat(recordsOf(store).get(APP, "k")).isEmpty();
     assertThat(Samples.changes(store)).containsExactly(new Change(APP, tombstone));
   }
 
@@ -148,13 +150,13 @@ class ExpiryTest {
     DataRecord first = new DataRecord("k", bytes("v"), clock(B, 1), NOW - 2 * DAY_MS, 0);
     DataRecord expired = new DataRecord("k", bytes("w"), clock(B, 2), NOW - DAY_MS - 2, 1);
     DataRecord tombstone = DataRecord.tombstone("k", clock(B, 3), NOW - DAY_MS + 2);
-    store.merge(APP, first, B);
-    store.merge(APP, expired, B);
+    recordsOf(store).merge(APP, first, B);
+    recordsOf(store).merge(APP, expired, B);
     assertKeptFor(DAY_MS, expired);
 
     time.set(NOW + 3);
-    store.merge(APP, first, B);
-    store.merge(APP, tombstone, B);
+    recordsOf(store).merge(APP, first, B);
+    recordsOf(store).merge(APP, tombstone, B);
     assertKeptFor(DAY_MS, tombstone);
   }
 
@@ -170,8 +172,8 @@ class ExpiryTest {
 
   @Test
   void expiredValuesAreCountedAsTheClockHasIt() {
-    store.put(APP, "a", bytes("v"), 10);
-    store.put(APP, "b", bytes("v"), 20);
+    TestStores.put(store, APP, "a", bytes("v"), 10);
+    TestStores.put(store, APP, "b", bytes("v"), 20);
     time.advance(11);
     store.collect();
     assertThat(StoreStats.of(store, APP).keys()).isEqualTo(1);
@@ -180,33 +182,33 @@ class ExpiryTest {
     store.collect();
     time.advance(-5);
     assertThat(StoreStats.of(store, APP).keys()).isEqualTo(1);
-    store.put(APP, "b", bytes("again"), 0);
+    TestStores.put(store, APP, "b", bytes("again"), 0);
     assertThat(StoreStats.of(store, APP))
         .isEqualTo(new StoreStats(1, 1, 0, 8 + 2 * RecordCost.BASE_BYTES));
   }
 
   @Test
   void expiredValueOutlivesAConcurrentWriteThatItHadBeaten() {
-    DataStore other = Samples.sole(new DataStore(B, Samples.ROOMY, time, new SecureRandom()));
-    DataRecord earlier = store.put(APP, "k", bytes("earlier"), 0);
+    DataStore other = Samples.sole(TestStores.inMemory(B, Samples.ROOMY, time, new SecureRandom()));
+    DataRecord earlier = TestStores.put(store, APP, "k", bytes("earlier"), 0);
     time.advance(1);
-    DataRecord later = other.put(APP, "k", bytes("later"), 1);
-    store.merge(APP, later, B);
+    DataRecord later = TestStores.put(other, APP, "k", bytes("later"), 1);
+    recordsOf(store).merge(APP, later, B);
     time.advance(60_000);
     store.collect();
     other.collect();
-    other.merge(APP, earlier, A);
-    assertThat(store.get(APP, "k")).isEmpty();
-    assertThat(other.get(APP, "k")).isEmpty();
+    recordsOf(other).merge(APP, earlier, A);
+    assertThat(recordsOf(store).get(APP, "k")).isEmpty();
+    assertThat(recordsOf(other).get(APP, "k")).isEmpty();
     assertThat(Samples.contents(other)).isEqualTo(Samples.contents(store));
   }
 
   @Test
   void deletionAndExpiredValueStayUntilEveryMemberHasThem() {
     store.feed().acknowledged(ChangeFeed.START);
-    store.put(APP, "deleted", bytes("v"), 0);
-    DataRecord tombstone = store.delete(APP, "deleted").orElseThrow();
-    DataRecord value = store.put(APP, "expired", bytes("v"), 1);
+    TestStores.put(store, APP, "deleted", bytes("v"), 0);
+    DataRecord tombstone = TestStores.delete(store, APP, "deleted").orElseThrow();
+    DataRecord value = TestStores.put(store, APP, "expired", bytes("v"), 1);
     time.advance(30 * DAY_MS);
     assertThat(store.collect()).isZero();
     assertThat(Samples.changes(store)).extracting(Change::record).contains(tombstone, value);
@@ -221,7 +223,7 @@ class ExpiryTest {
   @Test
   void deletionOfAPeerStaysUntilComparisonsShowedThatEveryMemberHasIt() {
     store.feed().compared(ChangeFeed.START);
-    store.merge(APP, new DataRecord("k", null, clock(B, NOW), NOW, 0), B);
+    recordsOf(store).merge(APP, new DataRecord("k", null, clock(B, NOW), NOW, 0), B);
     time.advance(30 * DAY_MS);
     assertThat(store.collect()).isZero();
     store.feed().compared(1);
@@ -233,15 +235,15 @@ class ExpiryTest {
     DataRecord old = new DataRecord("k", null, clock(B, 1), NOW - 2 * DAY_MS, 0);
     store.collect();
     store.collect();
-    store.merge(APP, old, B);
+    recordsOf(store).merge(APP, old, B);
     assertThat(Samples.changes(store)).isEmpty();
     store.collect();
 
-    store.put(APP, "other", bytes("v"), 0);
+    TestStores.put(store, APP, "other", bytes("v"), 0);
     store.feed().acknowledged(ChangeFeed.START);
     store.collect();
     store.collect();
-    store.merge(APP, old, B);
+    recordsOf(store).merge(APP, old, B);
     assertThat(Samples.changes(store)).extracting(Change::record).contains(old);
     assertThat(store.collect()).isZero();
 
@@ -252,12 +254,12 @@ class ExpiryTest {
   @Test
   void deletionThatAllMembersHadIsNotStoredAgainWhileOneIsBehind() {
     DataRecord tombstone = DataRecord.tombstone("k", clock(B, 1), NOW);
-    store.merge(APP, tombstone, B);
+    recordsOf(store).merge(APP, tombstone, B);
     time.advance(2 * DAY_MS);
     assertThat(store.collect()).isEqualTo(1);
 
     store.feed().acknowledged(ChangeFeed.START);
-    store.merge(APP, tombstone, B);
+    recordsOf(store).merge(APP, tombstone, B);
 
     assertThat(StoreStats.of(store)).isEqualTo(StoreStats.EMPTY);
   }
@@ -268,7 +270,7 @@ class ExpiryTest {
     fresh.collect();
     fresh.collect();
     DataRecord old = new DataRecord("k", null, clock(B, 1), NOW - 2 * DAY_MS, 0);
-    fresh.merge(APP, old, B);
+    recordsOf(fresh).merge(APP, old, B);
     assertThat(Samples.changes(fresh)).extracting(Change::record).contains(old);
     assertThat(fresh.collect()).isZero();
   }

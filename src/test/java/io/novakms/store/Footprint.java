@@ -2,6 +2,7 @@ package io.novakms.store;
 
 import static io.novakms.store.Samples.APP;
 import static io.novakms.store.Samples.NOW;
+import static io.novakms.store.TestStores.recordsOf;
 
 import io.novakms.model.Wallet;
 import io.novakms.testing.SettableClock;
@@ -58,17 +59,17 @@ final class Footprint {
     DataStore store = Samples.store(Samples.ROOMY, new SettableClock(NOW));
     for (int i = 0; i < count; i++) {
       if (kind == Kind.MERGED || kind == Kind.DELETED) {
-        store.merge(APP, received(i, i), Samples.wallet(2));
+        recordsOf(store).merge(APP, received(i, i), Samples.wallet(2));
       } else if (kind == Kind.LYING) {
-        store.merge(APP, lying(i), Samples.wallet(2));
+        recordsOf(store).merge(APP, lying(i), Samples.wallet(2));
       } else {
-        store.put(APP, key(i), new byte[CIPHERTEXT_BYTES], 0);
+        TestStores.put(store, APP, key(i), new byte[CIPHERTEXT_BYTES], 0);
       }
       for (int other = 0; kind == Kind.SCATTERED && other < CHANGES_BETWEEN; other++) {
-        store.put(APP, "the busy one", new byte[CIPHERTEXT_BYTES], 0);
+        TestStores.put(store, APP, "the busy one", new byte[CIPHERTEXT_BYTES], 0);
       }
       if (kind == Kind.DELETED) {
-        store.delete(APP, key(i));
+        TestStores.delete(store, APP, key(i));
       }
     }
     return store;

@@ -8,6 +8,7 @@ import static io.novakms.store.Samples.NOW;
 import static io.novakms.store.Samples.bytes;
 import static io.novakms.store.Samples.clock;
 import static io.novakms.store.Samples.value;
+import static io.novakms.store.TestStores.recordsOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.novakms.testing.SettableClock;
@@ -20,43 +21,43 @@ class ForgottenKeyTest {
 
   @Test
   void newWriteWinsOverTheForgottenTombstone() {
-    store.put(APP, "k", bytes("old"), 0);
-    DataRecord remembered = store.delete(APP, "k").orElseThrow();
+    TestStores.put(store, APP, "k", bytes("old"), 0);
+    DataRecord remembered = TestStores.delete(store, APP, "k").orElseThrow();
     forget();
-    assertWins(store.put(APP, "k", bytes("new"), 0), remembered);
+    assertWins(TestStores.put(store, APP, "k", bytes("new"), 0), remembered);
   }
 
   @Test
   void newWriteWinsWhereTheClockWasSetBack() {
-    DataRecord remembered = store.put(APP, "k", bytes("old"), 1);
+    DataRecord remembered = TestStores.put(store, APP, "k", bytes("old"), 1);
     forget();
     time.set(NOW - 50 * DAY_MS);
-    assertWins(store.put(APP, "k", bytes("new"), 0), remembered);
+    assertWins(TestStores.put(store, APP, "k", bytes("new"), 0), remembered);
   }
 
   @Test
   void newWriteWinsOverOthersWritesToo() {
-    store.put(APP, "k", bytes("old"), 1);
+    TestStores.put(store, APP, "k", bytes("old"), 1);
     DataRecord theirs = new DataRecord("k", bytes("theirs"), clock(A, NOW, B, NOW + 7), NOW + 7, 1);
-    store.merge(APP, theirs, B);
+    recordsOf(store).merge(APP, theirs, B);
     forget();
     time.set(NOW - 50 * DAY_MS);
-    assertWins(store.put(APP, "k", bytes("new"), 0), theirs);
+    assertWins(TestStores.put(store, APP, "k", bytes("new"), 0), theirs);
   }
 
   @Test
   void newWriteWinsOverACounterThatIsNoTime() {
     DataRecord odd = new DataRecord("k", bytes("odd"), clock(A, Long.MAX_VALUE - 9), NOW, 1);
-    store.merge(APP, odd, B);
+    recordsOf(store).merge(APP, odd, B);
     forget();
-    assertWins(store.put(APP, "k", bytes("new"), 0), odd);
+    assertWins(TestStores.put(store, APP, "k", bytes("new"), 0), odd);
   }
 
   @Test
   void floorDoesNotClaimToHaveSeenOthersWrites() {
-    store.merge(APP, new DataRecord("k", bytes("v"), clock(B, 100), NOW, 1), B);
+    recordsOf(store).merge(APP, new DataRecord("k", bytes("v"), clock(B, 100), NOW, 1), B);
     forget();
-    DataRecord written = store.put(APP, "other", bytes("v"), 0);
+    DataRecord written = TestStores.put(store, APP, "other", bytes("v"), 0);
     assertThat(written.version().counter(B)).isZero();
   }
 
@@ -64,27 +65,27 @@ class ForgottenKeyTest {
   void writeAfterARestartWinsBeforeAnySnapshotCame() {
     DataRecord remembered = null;
     for (int i = 0; i < 1000; i++) {
-      remembered = store.put(APP, "k", bytes("zz" + i), 0);
+      remembered = TestStores.put(store, APP, "k", bytes("zz" + i), 0);
     }
     time.advance(1001);
     DataStore restarted = Samples.soleStore(time);
-    assertWins(restarted.put(APP, "k", bytes("aa"), 0), remembered);
+    assertWins(TestStores.put(restarted, APP, "k", bytes("aa"), 0), remembered);
   }
 
   @Test
   void restartedNodeLearnsFromItsFormerWritesHowFarItsClockHadBeen() {
-    DataRecord other = store.put(APP, "other", bytes("v"), 0);
-    DataRecord remembered = store.put(APP, "k", bytes("old"), 0);
+    DataRecord other = TestStores.put(store, APP, "other", bytes("v"), 0);
+    DataRecord remembered = TestStores.put(store, APP, "k", bytes("old"), 0);
     time.set(NOW - DAY_MS);
     DataStore restarted = Samples.soleStore(time);
-    restarted.merge(APP, other, B);
-    assertWins(restarted.put(APP, "k", bytes("new"), 0), remembered);
+    recordsOf(restarted).merge(APP, other, B);
+    assertWins(TestStores.put(restarted, APP, "k", bytes("new"), 0), remembered);
   }
 
   @Test
   void counterThatIsNoTimeTeachesNothing() {
-    store.merge(APP, value("other", "v", clock(A, NOW + DAY_MS), NOW), B);
-    assertThat(store.put(APP, "k", bytes("v"), 0).updatedAtMs()).isEqualTo(NOW);
+    recordsOf(store).merge(APP, value("other", "v", clock(A, NOW + DAY_MS), NOW), B);
+    assertThat(TestStores.put(store, APP, "k", bytes("v"), 0).updatedAtMs()).isEqualTo(NOW);
   }
 
   private void forget() {

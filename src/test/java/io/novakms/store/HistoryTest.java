@@ -5,6 +5,7 @@ import static io.novakms.store.Samples.B;
 import static io.novakms.store.Samples.DAY_MS;
 import static io.novakms.store.Samples.NOW;
 import static io.novakms.store.Samples.clock;
+import static io.novakms.store.TestStores.recordsOf;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -34,9 +35,9 @@ class HistoryTest {
     store = store(10 << 20, 144 << 20, 36 << 20);
     long afterOneDay = 0;
     for (int second = 0; second < 120_000; second++) {
-      store.put(APP, key(second), new byte[1052], deletes ? 0 : 1_000_000);
+      TestStores.put(store, APP, key(second), new byte[1052], deletes ? 0 : 1_000_000);
       if (deletes) {
-        store.delete(APP, key(second - 1000));
+        TestStores.delete(store, APP, key(second - 1000));
       }
       time.advance(1000);
       if (second % 60 == 59) {
@@ -76,7 +77,7 @@ class HistoryTest {
   void memoryForHistoryHoldsNoLiveValues() {
     churn(APP, 30);
     fill(APP, 10);
-    assertThatThrownBy(() -> store.put(APP, key(0), new byte[0], 0))
+    assertThatThrownBy(() -> TestStores.put(store, APP, key(0), new byte[0], 0))
         .hasMessageContaining("storage of this app is full");
   }
 
@@ -92,8 +93,11 @@ class HistoryTest {
   @Test
   void longClocksCountAsHistory() {
     for (int i = 0; i < 10; i++) {
-      store.merge(
-          APP, Samples.value(key(i), "", Samples.clockOf(8, node -> node == 1 ? 0 : NOW), NOW), B);
+      recordsOf(store)
+          .merge(
+              APP,
+              Samples.value(key(i), "", Samples.clockOf(8, node -> node == 1 ? 0 : NOW), NOW),
+              B);
     }
     fill(APP, 10);
     assertThat(storage().liveBytes()).isEqualTo(QUOTA);
@@ -149,12 +153,13 @@ class HistoryTest {
   private void churn(AppId app, int sessions) {
     for (int i = 0; i < sessions; i++) {
       fill(app, 1);
-      store.delete(app, key(keys - 1));
+      TestStores.delete(store, app, key(keys - 1));
     }
   }
 
   private void fill(AppId app, int values) {
-    IntStream.range(0, values).forEach(i -> store.put(app, key(keys++), new byte[0], 0));
+    IntStream.range(0, values)
+        .forEach(i -> TestStores.put(store, app, key(keys++), new byte[0], 0));
   }
 
   private AppStorage storage() {

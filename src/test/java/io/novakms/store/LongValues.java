@@ -20,7 +20,7 @@ final class LongValues {
     int count = 0;
     try {
       while (true) {
-        store.put(APP, "k" + count, new byte[LENGTH], 0);
+        TestStores.put(store, APP, "k" + count, new byte[LENGTH], 0);
         count++;
       }
     } catch (StoreFullException full) {

@@ -1,5 +1,6 @@
 package io.novakms.store;
 
+import static io.novakms.store.TestStores.recordsOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -39,9 +40,10 @@ class MergeVectorsTest {
     StoreLimits limits = new StoreLimits(0, Long.MAX_VALUE, Duration.ofDays(1));
     DataStore store = Samples.store(limits, new SettableClock(0));
     if (!vector.get("existing").isNull()) {
-      store.merge(Samples.APP, record(vector.get("existing")), Samples.B);
+      recordsOf(store).merge(Samples.APP, record(vector.get("existing")), Samples.B);
     }
-    MergeOutcome outcome = store.merge(Samples.APP, record(vector.get("incoming")), Samples.B);
+    MergeOutcome outcome =
+        recordsOf(store).merge(Samples.APP, record(vector.get("incoming")), Samples.B);
 
     assertThat(outcome.code()).isEqualTo(vector.get("outcome").asText());
     assertThat(Samples.contents(store))

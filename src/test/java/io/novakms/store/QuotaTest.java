@@ -5,6 +5,7 @@ import static io.novakms.store.Samples.B;
 import static io.novakms.store.Samples.NOW;
 import static io.novakms.store.Samples.clock;
 import static io.novakms.store.Samples.value;
+import static io.novakms.store.TestStores.recordsOf;
 import static io.novakms.testing.Refusals.assertRefusedAs;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.InstanceOfAssertFactories.STRING;
@@ -31,47 +32,47 @@ class QuotaTest {
   @ParameterizedTest
   @CsvSource({"key, 97", "é✓, 95"})
   void lastByteMayBeUsedWithTheKeyCountedInUtf8AndOneMoreIsRefused(String key, int room) {
-    assertFull(() -> store.put(APP, key, new byte[room + 1], 0));
+    assertFull(() -> TestStores.put(store, APP, key, new byte[room + 1], 0));
     assertThat(StoreStats.of(store)).isEqualTo(StoreStats.EMPTY);
 
-    store.put(APP, key, new byte[room], 0);
+    TestStores.put(store, APP, key, new byte[room], 0);
     assertThat(StoreStats.of(store, APP).bytes()).isEqualTo(MAX);
   }
 
   @Test
   void refusedWriteChangesNothing() {
-    DataRecord kept = store.put(APP, "key", new byte[50], 0);
+    DataRecord kept = TestStores.put(store, APP, "key", new byte[50], 0);
     long head = store.feed().head();
-    assertFull(() -> store.put(APP, "key", new byte[98], 0));
-    assertFull(() -> store.put(APP, "new", new byte[0], 0));
-    assertThat(store.get(APP, "key")).contains(kept);
-    assertThat(store.keys(APP)).containsExactly("key");
+    assertFull(() -> TestStores.put(store, APP, "key", new byte[98], 0));
+    assertFull(() -> TestStores.put(store, APP, "new", new byte[0], 0));
+    assertThat(recordsOf(store).get(APP, "key")).contains(kept);
+    assertThat(recordsOf(store).keys(APP)).containsExactly("key");
     assertThat(store.feed().head()).isEqualTo(head);
     assertThat(StoreStats.of(store, APP).bytes()).isEqualTo(53 + BASE);
   }
 
   @Test
   void nothingIsEvicted() {
-    two.put(APP, "a", new byte[49], 0);
-    two.put(APP, "b", new byte[49], 0);
-    assertFull(() -> two.put(APP, "c", new byte[0], 0));
-    assertThat(two.keys(APP)).containsExactly("a", "b");
+    TestStores.put(two, APP, "a", new byte[49], 0);
+    TestStores.put(two, APP, "b", new byte[49], 0);
+    assertFull(() -> TestStores.put(two, APP, "c", new byte[0], 0));
+    assertThat(recordsOf(two).keys(APP)).containsExactly("a", "b");
   }
 
   @Test
   void replacedValueMakesRoomForTheNewOne() {
-    store.put(APP, "key", new byte[97], 0);
-    store.put(APP, "key", new byte[97], 0);
-    store.put(APP, "key", new byte[1], 0);
+    TestStores.put(store, APP, "key", new byte[97], 0);
+    TestStores.put(store, APP, "key", new byte[97], 0);
+    TestStores.put(store, APP, "key", new byte[1], 0);
     assertThat(StoreStats.of(store, APP).bytes()).isEqualTo(4 + BASE);
   }
 
   @Test
   void deletionIsAcceptedWhereFullAndMakesRoom() {
-    two.put(APP, "key", new byte[97 + BASE], 0);
-    two.delete(APP, "key");
+    TestStores.put(two, APP, "key", new byte[97 + BASE], 0);
+    TestStores.delete(two, APP, "key");
     assertThat(StoreStats.of(two, APP).bytes()).isEqualTo(3 + BASE);
-    two.put(APP, "new", new byte[94], 0);
+    TestStores.put(two, APP, "new", new byte[94], 0);
     assertThat(StoreStats.of(two, APP).bytes()).isEqualTo(MAX + BASE);
   }
 
@@ -84,8 +85,8 @@ class QuotaTest {
     while (!full) {
       String key = Integer.toString(deleted, Character.MAX_RADIX);
       try {
-        usual.put(APP, key, new byte[0], 0);
-        usual.delete(APP, key);
+        TestStores.put(usual, APP, key, new byte[0], 0);
+        TestStores.delete(usual, APP, key);
         deleted++;
       } catch (KmsException e) {
         full = true;
@@ -105,7 +106,8 @@ class QuotaTest {
 
   @Test
   void clockThatNamesManyNodesCounts() {
-    store.merge(APP, value("k", "v", Samples.clockOf(VectorClock.MAX_ENTRIES, i -> NOW), NOW), B);
+    recordsOf(store)
+        .merge(APP, value("k", "v", Samples.clockOf(VectorClock.MAX_ENTRIES, i -> NOW), NOW), B);
     int beyond = VectorClock.MAX_ENTRIES - RecordCost.FREE_NODES;
     assertThat(StoreStats.of(store, APP).bytes())
         .isEqualTo(2 + BASE + beyond * RecordCost.NODE_BYTES);
@@ -113,20 +115,20 @@ class QuotaTest {
 
   @Test
   void mergedRecordIsAcceptedWhereFull() {
-    store.put(APP, "key", new byte[97], 0);
-    assertThat(store.merge(APP, value("more", "v", clock(B, 1), NOW), B))
+    TestStores.put(store, APP, "key", new byte[97], 0);
+    assertThat(recordsOf(store).merge(APP, value("more", "v", clock(B, 1), NOW), B))
         .isEqualTo(MergeOutcome.INSERTED);
     assertThat(StoreStats.of(store, APP).bytes()).isEqualTo(MAX + 5 + BASE);
   }
 
   @Test
   void writeThatAddsNothingIsAcceptedAboveTheQuota() {
-    store.merge(APP, value("key", "v".repeat(500), clock(B, 1), NOW), B);
-    assertFull(() -> store.put(APP, "key", new byte[501], 0));
-    store.put(APP, "key", new byte[500], 0);
-    store.put(APP, "key", new byte[50], 0);
+    recordsOf(store).merge(APP, value("key", "v".repeat(500), clock(B, 1), NOW), B);
+    assertFull(() -> TestStores.put(store, APP, "key", new byte[501], 0));
+    TestStores.put(store, APP, "key", new byte[500], 0);
+    TestStores.put(store, APP, "key", new byte[50], 0);
     assertThat(StoreStats.of(store, APP).bytes()).isEqualTo(53 + BASE);
-    assertFull(() -> store.put(APP, "key", new byte[98], 0));
+    assertFull(() -> TestStores.put(store, APP, "key", new byte[98], 0));
   }
 
   /** The first release counted keys and values alone, so ten of these were a tenth of a quota. */
@@ -134,7 +136,7 @@ class QuotaTest {
   void valuesOfAFormerReleaseAreReplacedAboveTheQuota() {
     try (LogLines log = new LogLines("io.novakms.store")) {
       for (int i = 0; i < 10; i++) {
-        store.merge(APP, value("key-" + i, "9", clock(B, 1), NOW), B);
+        recordsOf(store).merge(APP, value("key-" + i, "9", clock(B, 1), NOW), B);
       }
       store.collect();
       store.collect();
@@ -143,53 +145,53 @@ class QuotaTest {
           .contains("app " + APP + " exceeds MAX_APP_STORAGE_BYTES, 400,");
     }
 
-    store.put(APP, "key-0", new byte[2], 0);
-    store.put(APP, "key-0", new byte[200], 0);
-    assertFull(() -> store.put(APP, "key-1", new byte[400], 0));
-    assertFull(() -> store.put(APP, "key-1", new byte[250], 0));
-    assertFull(() -> store.put(APP, "new", new byte[1], 0));
+    TestStores.put(store, APP, "key-0", new byte[2], 0);
+    TestStores.put(store, APP, "key-0", new byte[200], 0);
+    assertFull(() -> TestStores.put(store, APP, "key-1", new byte[400], 0));
+    assertFull(() -> TestStores.put(store, APP, "key-1", new byte[250], 0));
+    assertFull(() -> TestStores.put(store, APP, "new", new byte[1], 0));
   }
 
   @Test
   void appsHaveTheirOwnQuotas() {
-    store.put(APP, "key", new byte[97], 0);
-    store.put(AppId.of(8), "key", new byte[97], 0);
+    TestStores.put(store, APP, "key", new byte[97], 0);
+    TestStores.put(store, AppId.of(8), "key", new byte[97], 0);
     assertThat(StoreStats.of(store).bytes()).isEqualTo(2 * MAX);
   }
 
   @Test
   void expiredValuesMakeRoomOnceEveryMemberHasThemAndNoneCompares() {
-    two.put(APP, "a", new byte[49], 10);
-    two.put(APP, "b", new byte[48], 20);
+    TestStores.put(two, APP, "a", new byte[49], 10);
+    TestStores.put(two, APP, "b", new byte[48], 20);
     two.feed().acknowledged(1);
-    assertFull(() -> two.put(APP, "c", new byte[20], 0));
+    assertFull(() -> TestStores.put(two, APP, "c", new byte[20], 0));
     time.advance(11);
-    assertFull(() -> two.put(APP, "c", new byte[20], 0));
+    assertFull(() -> TestStores.put(two, APP, "c", new byte[20], 0));
     two.feed().compared(Long.MAX_VALUE);
-    two.put(APP, "c", new byte[20], 0);
-    assertThat(two.keys(APP)).containsExactly("b", "c");
+    TestStores.put(two, APP, "c", new byte[20], 0);
+    assertThat(recordsOf(two).keys(APP)).containsExactly("b", "c");
     assertThat(StoreStats.of(two, APP).bytes()).isEqualTo(49 + 21 + 2 * BASE);
   }
 
   @Test
   void expiredValueThatAMemberMayLackStays() {
     two.feed().compared(Long.MAX_VALUE);
-    DataRecord expired = two.put(APP, "a", new byte[49], 10);
-    two.put(APP, "b", new byte[48], 0);
+    DataRecord expired = TestStores.put(two, APP, "a", new byte[49], 10);
+    TestStores.put(two, APP, "b", new byte[48], 0);
     time.advance(2 * Samples.DAY_MS);
-    assertFull(() -> two.put(APP, "c", new byte[20], 0));
+    assertFull(() -> TestStores.put(two, APP, "c", new byte[20], 0));
     assertThat(Samples.contents(two)).containsValue(expired);
     two.feed().acknowledged(1);
-    two.put(APP, "c", new byte[20], 0);
-    assertThat(two.keys(APP)).containsExactly("b", "c");
+    TestStores.put(two, APP, "c", new byte[20], 0);
+    assertThat(recordsOf(two).keys(APP)).containsExactly("b", "c");
   }
 
   @Test
   void expiredValueMakesRoomForItsOwnSuccessor() {
-    DataRecord expired = store.put(APP, "a", new byte[10], 10);
+    DataRecord expired = TestStores.put(store, APP, "a", new byte[10], 10);
     time.advance(11);
-    assertFull(() -> store.put(APP, "a", new byte[100], 0));
-    DataRecord written = store.put(APP, "a", new byte[99], 0);
+    assertFull(() -> TestStores.put(store, APP, "a", new byte[100], 0));
+    DataRecord written = TestStores.put(store, APP, "a", new byte[99], 0);
     assertThat(StoreStats.of(store, APP).bytes()).isEqualTo(MAX);
     assertThat(Merge.join(expired, written, NOW).record()).isEqualTo(written);
   }

@@ -7,6 +7,7 @@ import static io.novakms.store.Samples.bytes;
 import static io.novakms.store.Samples.clock;
 import static io.novakms.store.Samples.hash;
 import static io.novakms.store.Samples.value;
+import static io.novakms.store.TestStores.recordsOf;
 import static io.novakms.testing.Refusals.assertRefusedAs;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -42,12 +43,12 @@ class RecordsUnderSecretTest {
   @Test
   void sameSecretKeepsEverything() {
     UUID epoch = store.feed().epoch();
-    DataRecord record = store.put(APP, "k", bytes("v"), 0);
+    DataRecord record = TestStores.put(store, APP, "k", bytes("v"), 0);
 
     assertThat(store.switchTo(ONE)).isEqualTo(SwitchOutcome.UNCHANGED);
     assertThat(store.switchTo(ONE)).isEqualTo(SwitchOutcome.UNCHANGED);
 
-    assertThat(store.get(APP, "k")).contains(record);
+    assertThat(recordsOf(store).get(APP, "k")).contains(record);
     assertThat(store.feed().epoch()).isEqualTo(epoch);
   }
 
@@ -55,18 +56,18 @@ class RecordsUnderSecretTest {
   void anotherSecretLeavesNothingAndBeginsAnotherEpoch() {
     store.switchTo(ONE);
     UUID epoch = store.feed().epoch();
-    store.put(APP, "k", bytes("v"), 0);
-    store.put(APP, "short", bytes("v"), 1);
-    store.put(AppId.of(8), "gone", bytes("v"), 0);
-    store.delete(AppId.of(8), "gone");
+    TestStores.put(store, APP, "k", bytes("v"), 0);
+    TestStores.put(store, APP, "short", bytes("v"), 1);
+    TestStores.put(store, AppId.of(8), "gone", bytes("v"), 0);
+    TestStores.delete(store, AppId.of(8), "gone");
     time.advance(2);
     store.collect();
 
     assertThat(store.switchTo(OTHER)).isEqualTo(SwitchOutcome.EMPTY);
 
     assertIsEmpty();
-    assertThat(store.get(APP, "k")).isEmpty();
-    assertThat(store.keys(APP)).isEmpty();
+    assertThat(recordsOf(store).get(APP, "k")).isEmpty();
+    assertThat(recordsOf(store).keys(APP)).isEmpty();
     assertThat(store.feed().epoch()).isNotEqualTo(epoch);
     time.advance(3 * Samples.DAY_MS);
     assertThat(store.collect()).isZero();
@@ -75,11 +76,11 @@ class RecordsUnderSecretTest {
   @Test
   void positionOfBeforeMissesNothingOfAfter() {
     store.switchTo(ONE);
-    store.put(APP, "a", bytes("v"), 0);
-    store.put(APP, "b", bytes("v"), 0);
+    TestStores.put(store, APP, "a", bytes("v"), 0);
+    TestStores.put(store, APP, "b", bytes("v"), 0);
     long position = store.feed().head();
     store.switchTo(OTHER);
-    DataRecord record = store.put(APP, "c", bytes("v"), 0);
+    DataRecord record = TestStores.put(store, APP, "c", bytes("v"), 0);
 
     ChangeBatch batch = store.feed().after(position, Samples.all());
 
@@ -90,14 +91,14 @@ class RecordsUnderSecretTest {
   void whoHasTheOtherSecretFindsNothingAndLeavesNothing() {
     store.switchTo(ONE);
     RecordsUnderSecret late = store.under(ONE);
-    late.put(APP, "k", bytes("v"), 0);
+    late.put(APP, "k", bytes("v"), 0, Stamping.ANY);
     store.switchTo(OTHER);
 
-    assertUnavailable(() -> late.put(APP, "k", bytes("late"), 0));
-    assertUnavailable(() -> late.put(AppId.of(9), "k", bytes("late"), 0));
+    assertUnavailable(() -> late.put(APP, "k", bytes("late"), 0, Stamping.ANY));
+    assertUnavailable(() -> late.put(AppId.of(9), "k", bytes("late"), 0, Stamping.ANY));
     assertUnavailable(() -> late.merge(APP, value("k", "late", clock(B, 1), NOW), B));
     assertUnavailable(() -> late.get(APP, "k"));
-    assertUnavailable(() -> late.delete(APP, "k"));
+    assertUnavailable(() -> late.delete(APP, "k", Stamping.ANY));
     assertUnavailable(() -> late.keys(APP));
     assertUnavailable(() -> store.under(ONE));
     assertIsEmpty();
@@ -130,7 +131,7 @@ class RecordsUnderSecretTest {
       RecordsUnderSecret scoped, int first, CountDownLatch writing) {
     for (int i = 0; true; i++) {
       try {
-        scoped.put(AppId.of(first + i % 1000), "k" + i % 7, bytes("v"), 1 + i % 2);
+        scoped.put(AppId.of(first + i % 1000), "k" + i % 7, bytes("v"), 1 + i % 2, Stamping.ANY);
       } catch (KmsException e) {
         assertThat(e.kind()).isEqualTo(Kind.UNAVAILABLE);
         return;
@@ -143,13 +144,13 @@ class RecordsUnderSecretTest {
 
   @Test
   void totalsCountOnFromNothing() {
-    store.put(APP, "short", bytes("v"), 1);
+    TestStores.put(store, APP, "short", bytes("v"), 1);
     time.advance(2);
     store.collect();
     store.switchTo(ONE);
     store.switchTo(OTHER);
 
-    store.put(APP, "k", bytes("v"), 0);
+    TestStores.put(store, APP, "k", bytes("v"), 0);
 
     assertThat(store.totals().values()).isEqualTo(1);
     assertThat(store.totals().namespaces()).isEqualTo(1);
@@ -158,17 +159,17 @@ class RecordsUnderSecretTest {
   @Test
   void formerSecretBringsItsRecordsBack() {
     store.switchTo(ONE);
-    store.put(APP, "k", bytes("v"), 0);
-    store.put(AppId.of(8), "deleted", bytes("v"), 0);
-    store.delete(AppId.of(8), "deleted");
-    store.put(APP, "expires", bytes("v"), Samples.DAY_MS);
+    TestStores.put(store, APP, "k", bytes("v"), 0);
+    TestStores.put(store, AppId.of(8), "deleted", bytes("v"), 0);
+    TestStores.delete(store, AppId.of(8), "deleted");
+    TestStores.put(store, APP, "expires", bytes("v"), Samples.DAY_MS);
     Map<String, DataRecord> before = Samples.contents(store);
     StoreStats stats = StoreStats.of(store);
     long head = store.feed().head();
     UUID epoch = store.feed().epoch();
 
     store.switchTo(OTHER);
-    store.put(APP, "k", bytes("other"), 0);
+    TestStores.put(store, APP, "k", bytes("other"), 0);
     assertThat(store.totals().formerSecrets()).isEqualTo(1);
     assertThat(store.totals().formerBytes()).isEqualTo(stats.bytes());
 
@@ -180,19 +181,19 @@ class RecordsUnderSecretTest {
     ChangeBatch batch = store.feed().after(head, Samples.all());
     assertThat(batch.changes()).hasSize(3);
     time.advance(Samples.DAY_MS + 1);
-    assertThat(store.get(APP, "expires")).isEmpty();
+    assertThat(recordsOf(store).get(APP, "expires")).isEmpty();
 
     assertThat(store.switchTo(OTHER)).isEqualTo(SwitchOutcome.RETURNED);
-    assertThat(store.get(APP, "k").orElseThrow().ciphertext()).isEqualTo(bytes("other"));
+    assertThat(recordsOf(store).get(APP, "k").orElseThrow().ciphertext()).isEqualTo(bytes("other"));
   }
 
   @Test
   void writesAfterAReturnWinOverThoseOfBefore() {
     store.switchTo(ONE);
-    DataRecord before = store.put(APP, "k", bytes("v"), 0);
+    DataRecord before = TestStores.put(store, APP, "k", bytes("v"), 0);
     store.switchTo(OTHER);
     store.switchTo(ONE);
-    DataRecord after = store.put(APP, "k", bytes("w"), 0);
+    DataRecord after = TestStores.put(store, APP, "k", bytes("w"), 0);
     assertThat(Merge.join(before, after, time.millis()).record()).isEqualTo(after);
   }
 
@@ -202,7 +203,7 @@ class RecordsUnderSecretTest {
     RecordsUnderSecret late = store.under(ONE);
     store.switchTo(OTHER);
     store.switchTo(ONE);
-    assertUnavailable(() -> late.put(APP, "k", bytes("late"), 0));
+    assertUnavailable(() -> late.put(APP, "k", bytes("late"), 0, Stamping.ANY));
   }
 
   @Test
@@ -210,44 +211,44 @@ class RecordsUnderSecretTest {
     long room = 2L * (RecordCost.BASE_BYTES + 100);
     DataStore small = store(room);
     small.switchTo(ONE);
-    small.put(APP, "a", new byte[99], 0);
+    TestStores.put(small, APP, "a", new byte[99], 0);
     small.switchTo(OTHER);
-    small.put(APP, "b", new byte[99], 0);
-    assertThatThrownBy(() -> small.put(APP, "c", new byte[9], 0))
+    TestStores.put(small, APP, "b", new byte[99], 0);
+    assertThatThrownBy(() -> TestStores.put(small, APP, "c", new byte[9], 0))
         .isInstanceOf(StoreFullException.class);
     time.advance(Samples.DAY_MS - 1);
-    assertThatThrownBy(() -> small.put(APP, "c", new byte[9], 0))
+    assertThatThrownBy(() -> TestStores.put(small, APP, "c", new byte[9], 0))
         .isInstanceOf(StoreFullException.class);
     time.advance(1);
 
-    small.put(APP, "c", new byte[9], 0);
+    TestStores.put(small, APP, "c", new byte[9], 0);
 
     assertThat(small.totals().formerSecrets()).isZero();
     assertThat(small.switchTo(ONE)).isEqualTo(SwitchOutcome.EMPTY);
-    assertThat(small.keys(APP)).isEmpty();
+    assertThat(recordsOf(small).keys(APP)).isEmpty();
   }
 
   @Test
   void recordsThatAreSetAsideStayWhileNothingNeedsTheirMemory() {
     store.switchTo(ONE);
-    DataRecord record = store.put(APP, "a", new byte[99], 0);
+    DataRecord record = TestStores.put(store, APP, "a", new byte[99], 0);
     store.switchTo(OTHER);
     time.advance(30 * Samples.DAY_MS);
-    store.put(APP, "b", new byte[99], 0);
+    TestStores.put(store, APP, "b", new byte[99], 0);
     store.switchTo(ONE);
-    assertThat(store.get(APP, "a")).contains(record);
+    assertThat(recordsOf(store).get(APP, "a")).contains(record);
   }
 
   @Test
   void manySecretsWithoutRecordsPushNoneOut() {
     store.switchTo(ONE);
-    DataRecord record = store.put(APP, "a", new byte[99], 0);
+    DataRecord record = TestStores.put(store, APP, "a", new byte[99], 0);
     for (int secret = 2; secret < 100; secret++) {
       store.switchTo(hash(secret));
     }
     assertThat(store.totals().formerSecrets()).isEqualTo(FormerStores.MOST);
     store.switchTo(ONE);
-    assertThat(store.get(APP, "a")).contains(record);
+    assertThat(recordsOf(store).get(APP, "a")).contains(record);
   }
 
   @Test
@@ -255,16 +256,16 @@ class RecordsUnderSecretTest {
     DataStore small = store(10_000);
     for (int round = 0; round < 100; round++) {
       small.switchTo(ONE);
-      small.put(APP, "a", new byte[100 + round], 0);
+      TestStores.put(small, APP, "a", new byte[100 + round], 0);
       small.switchTo(OTHER);
-      small.put(APP, "b", new byte[100], 0);
+      TestStores.put(small, APP, "b", new byte[100], 0);
     }
     long used = small.totals().bytes() + small.totals().formerBytes();
     assertThat(used).isEqualTo(2 * RecordCost.BASE_BYTES + 2 + 199 + 100);
     int rest = (int) (10_000 - used - RecordCost.BASE_BYTES - 1);
-    assertThatThrownBy(() -> small.put(APP, "c", new byte[rest + 1], 0))
+    assertThatThrownBy(() -> TestStores.put(small, APP, "c", new byte[rest + 1], 0))
         .isInstanceOf(StoreFullException.class);
-    small.put(APP, "c", new byte[rest], 0);
+    TestStores.put(small, APP, "c", new byte[rest], 0);
   }
 
   private DataStore store(long maxStoreBytes) {

@@ -78,7 +78,7 @@ final class Samples {
 
   /** An empty store of node A, which knows nothing of other members yet. */
   static DataStore store(StoreLimits limits, Clock clock) {
-    return new DataStore(A, limits, clock, new SecureRandom());
+    return TestStores.inMemory(A, limits, clock, new SecureRandom());
   }
 
   /** The same with room for everything, of a sole member. */

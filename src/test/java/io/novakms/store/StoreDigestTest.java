@@ -5,6 +5,7 @@ import static io.novakms.store.Samples.APP;
 import static io.novakms.store.Samples.B;
 import static io.novakms.store.Samples.NOW;
 import static io.novakms.store.Samples.hash;
+import static io.novakms.store.TestStores.recordsOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.novakms.model.AppId;
@@ -51,14 +52,15 @@ class StoreDigestTest {
       String key = "k" + random.nextInt(8);
       AppId app = AppId.of(1 + random.nextInt(2));
       switch (random.nextInt(5)) {
-        case 0 -> one.delete(app, key);
+        case 0 -> TestStores.delete(one, app, key);
         case 1 -> one.collect();
         case 2 -> time.advance(random.nextInt(50_000_000));
         case 3 -> {
           long at = time.millis() - random.nextInt(1000);
-          one.merge(app, new DataRecord(key, new byte[40], Samples.clock(B, at), at, 0), B);
+          recordsOf(one)
+              .merge(app, new DataRecord(key, new byte[40], Samples.clock(B, at), at, 0), B);
         }
-        default -> one.put(app, key, new byte[20], random.nextInt(3) * 1_000_000L);
+        default -> TestStores.put(one, app, key, new byte[20], random.nextInt(3) * 1_000_000L);
       }
     }
 
@@ -73,9 +75,9 @@ class StoreDigestTest {
       records.add(new DataRecord("k" + i, new byte[] {1, 2}, Samples.clock(B, i + 1), NOW, 0));
     }
     DataStore other = Samples.soleStore(clock);
-    records.forEach(record -> store.merge(APP, record, B));
+    records.forEach(record -> recordsOf(store).merge(APP, record, B));
     Collections.shuffle(records, new Random(1));
-    records.forEach(record -> other.merge(APP, record, A));
+    records.forEach(record -> recordsOf(other).merge(APP, record, A));
 
     assertThat(total(digest(other))).isEqualTo(total(digest)).isNotZero();
   }
@@ -92,32 +94,32 @@ class StoreDigestTest {
             new DataRecord("k", new byte[] {1, 2}, Samples.clock(B, 5), NOW + 1, 0),
             new DataRecord("k", new byte[] {1, 2}, Samples.clock(B, 5), NOW, 9_999_999),
             DataRecord.tombstone("k", Samples.clock(B, 5), NOW));
-    store.merge(APP, base, B);
+    recordsOf(store).merge(APP, base, B);
     for (DataRecord other : others) {
       DataStore second = Samples.soleStore(clock);
-      second.merge(APP, other, B);
+      recordsOf(second).merge(APP, other, B);
       assertThat(total(digest(second))).as(other.toString()).isNotEqualTo(total(digest));
     }
     DataStore ofAnotherApp = Samples.soleStore(clock);
-    ofAnotherApp.merge(AppId.of(50), base, B);
+    recordsOf(ofAnotherApp).merge(AppId.of(50), base, B);
     assertThat(total(digest(ofAnotherApp))).isNotEqualTo(total(digest));
   }
 
   @Test
   void allVersionsOfAKeyAreInOneBucket() {
-    store.put(APP, "k", new byte[30], 0);
+    TestStores.put(store, APP, "k", new byte[30], 0);
     int bucket = onlyBucket();
-    store.put(APP, "k", new byte[31], 0);
+    TestStores.put(store, APP, "k", new byte[31], 0);
     assertThat(onlyBucket()).isEqualTo(bucket);
-    store.delete(APP, "k");
+    TestStores.delete(store, APP, "k");
     assertThat(onlyBucket()).isEqualTo(bucket);
     assertThat(digest.records(bucket)).hasSize(1);
   }
 
   @Test
   void whatIsAboutToBeForgottenIsNotShown() {
-    store.put(APP, "k", new byte[30], 0);
-    store.delete(APP, "k");
+    TestStores.put(store, APP, "k", new byte[30], 0);
+    TestStores.delete(store, APP, "k");
     int bucket = onlyBucket();
 
     clock.advance(Samples.ROOMY.tombstoneRetention().toMillis() + 1000);
@@ -129,7 +131,7 @@ class StoreDigestTest {
   @Test
   void emptiedStoreHasADigestOfItsOwn() {
     store.switchTo(ONE);
-    store.put(APP, "k", new byte[30], 0);
+    TestStores.put(store, APP, "k", new byte[30], 0);
     assertThat(total(digest)).isNotZero();
 
     store.switchTo(OTHER);

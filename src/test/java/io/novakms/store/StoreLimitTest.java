@@ -4,6 +4,7 @@ import static io.novakms.store.Samples.APP;
 import static io.novakms.store.Samples.B;
 import static io.novakms.store.Samples.NOW;
 import static io.novakms.store.Samples.clock;
+import static io.novakms.store.TestStores.recordsOf;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
@@ -41,19 +42,19 @@ class StoreLimitTest {
   @Test
   void whatTakesNoMoreRoomIsAcceptedWhereAllIsFull() {
     DataStore store = filledByTwoApps();
-    store.put(AppId.of(1), "k", new byte[99], 0);
+    TestStores.put(store, AppId.of(1), "k", new byte[99], 0);
     DataRecord newer = new DataRecord("k", new byte[99], clock(B, NOW + 1), NOW + 1, 0);
-    assertThat(store.merge(AppId.of(2), newer, B).isMerged()).isTrue();
+    assertThat(recordsOf(store).merge(AppId.of(2), newer, B).isMerged()).isTrue();
     DataRecord deletion = DataRecord.tombstone("k", clock(B, NOW + 2), NOW + 2);
-    assertThat(store.merge(AppId.of(2), deletion, B).isMerged()).isTrue();
-    store.delete(AppId.of(1), "k");
+    assertThat(recordsOf(store).merge(AppId.of(2), deletion, B).isMerged()).isTrue();
+    TestStores.delete(store, AppId.of(1), "k");
     assertThat(store.totals().bytes()).isEqualTo(2L * (RecordCost.BASE_BYTES + 1));
   }
 
   @Test
   void tombstonesOfUnknownKeysHaveTheSameLimit() {
     DataStore store = filledByTwoApps();
-    full(() -> store.merge(APP, DataRecord.tombstone("x", clock(B, NOW), NOW), B));
+    full(() -> recordsOf(store).merge(APP, DataRecord.tombstone("x", clock(B, NOW), NOW), B));
   }
 
   @Test
@@ -65,8 +66,9 @@ class StoreLimitTest {
       longer = longer.max(clock(Samples.wallet(node), NOW));
     }
     DataRecord same = new DataRecord("k", new byte[99], longer, written.updatedAtMs(), 0);
-    full(() -> store.merge(AppId.of(1), same, B));
-    assertThat(store.get(AppId.of(1), "k").orElseThrow().version()).isEqualTo(written.version());
+    full(() -> recordsOf(store).merge(AppId.of(1), same, B));
+    assertThat(recordsOf(store).get(AppId.of(1), "k").orElseThrow().version())
+        .isEqualTo(written.version());
   }
 
   @Test
@@ -88,20 +90,20 @@ class StoreLimitTest {
   @Test
   void expiredValuesOfTheAppMakeRoomInTheWhole() {
     DataStore store = store(10L * EACH, 2L * EACH);
-    store.put(AppId.of(1), "e", new byte[99], 1);
+    TestStores.put(store, AppId.of(1), "e", new byte[99], 1);
     put(store, 2);
     full(() -> put(store, 1));
     time.advance(2);
     store.feed().acknowledged(1);
     put(store, 1);
-    assertThat(store.keys(AppId.of(1))).containsExactly("k");
+    assertThat(recordsOf(store).keys(AppId.of(1))).containsExactly("k");
   }
 
   @Test
   void whatIsForgottenMakesRoom() {
     DataStore store = filledByTwoApps();
-    store.delete(AppId.of(1), "k");
-    store.delete(AppId.of(2), "k");
+    TestStores.delete(store, AppId.of(1), "k");
+    TestStores.delete(store, AppId.of(2), "k");
     time.advance(2 * Samples.DAY_MS);
     store.collect();
     put(store, 3);
@@ -139,7 +141,8 @@ class StoreLimitTest {
     int stored = 0;
     for (int i = 0; i < most; i++) {
       try {
-        store.put(AppId.of(1 + writer), Character.toString((char) ('!' + i)), new byte[99], 0);
+        TestStores.put(
+            store, AppId.of(1 + writer), Character.toString((char) ('!' + i)), new byte[99], 0);
         stored++;
       } catch (StoreFullException e) {
         assertThat(e.isOfApp()).isFalse();
@@ -161,11 +164,12 @@ class StoreLimitTest {
   }
 
   private static DataRecord put(DataStore store, int app) {
-    return store.put(AppId.of(app), "k", new byte[99], 0);
+    return TestStores.put(store, AppId.of(app), "k", new byte[99], 0);
   }
 
   private static void merge(DataStore store, int app, String key) {
-    store.merge(AppId.of(app), new DataRecord(key, new byte[99], clock(B, NOW), NOW, 0), B);
+    recordsOf(store)
+        .merge(AppId.of(app), new DataRecord(key, new byte[99], clock(B, NOW), NOW, 0), B);
   }
 
   private static StoreFullException full(Runnable write) {

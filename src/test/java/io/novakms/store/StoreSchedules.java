@@ -9,6 +9,7 @@ import static io.novakms.store.Samples.clock;
 import static io.novakms.store.Samples.hash;
 import static io.novakms.store.Samples.records;
 import static io.novakms.store.Samples.value;
+import static io.novakms.store.TestStores.recordsOf;
 
 import io.novakms.model.AppId;
 import io.novakms.model.KmsException;
@@ -43,12 +44,12 @@ public final class StoreSchedules implements Schedules {
     long[] position = {ChangeFeed.START};
     Together.run(
         () -> {
-          store.put(APP, "k", bytes("1"), 0);
-          store.put(APP, "k", bytes("2"), 0);
+          TestStores.put(store, APP, "k", bytes("1"), 0);
+          TestStores.put(store, APP, "k", bytes("2"), 0);
         },
         () -> {
-          store.put(OTHER, "k", bytes("1"), 0);
-          store.delete(OTHER, "k");
+          TestStores.put(store, OTHER, "k", bytes("1"), 0);
+          TestStores.delete(store, OTHER, "k");
         },
         () -> {
           for (int i = 0; i < 3; i++) {
@@ -76,10 +77,10 @@ public final class StoreSchedules implements Schedules {
     DataRecord[] written = new DataRecord[2];
     DataRecord legacy = value("k", "b", clock(B, 1), Samples.NOW);
     Together.run(
-        () -> written[0] = store.put(APP, "k", bytes("1"), 0),
-        () -> written[1] = store.put(APP, "k", bytes("2"), 0),
-        () -> store.merge(APP, legacy, B));
-    DataRecord held = store.get(APP, "k").orElseThrow();
+        () -> written[0] = TestStores.put(store, APP, "k", bytes("1"), 0),
+        () -> written[1] = TestStores.put(store, APP, "k", bytes("2"), 0),
+        () -> recordsOf(store).merge(APP, legacy, B));
+    DataRecord held = recordsOf(store).get(APP, "k").orElseThrow();
     require(isIn(written[0], held) && isIn(written[1], held), "a write is lost");
     require(isIn(legacy, held), "a merge is lost");
     require(
@@ -96,12 +97,12 @@ public final class StoreSchedules implements Schedules {
     DataStore store = store(Samples.ROOMY);
     Together.run(
         () -> {
-          store.put(APP, "a", bytes("1"), 0);
-          store.delete(APP, "a");
+          TestStores.put(store, APP, "a", bytes("1"), 0);
+          TestStores.delete(store, APP, "a");
         },
-        () -> store.merge(APP, value("a", "b", clock(B, 1), Samples.NOW), B),
+        () -> recordsOf(store).merge(APP, value("a", "b", clock(B, 1), Samples.NOW), B),
         () -> {
-          store.put(OTHER, "c", bytes("12345"), 0);
+          TestStores.put(store, OTHER, "c", bytes("12345"), 0);
           store.collect();
         });
     StoreStats all = StoreStats.of(store);
@@ -115,7 +116,7 @@ public final class StoreSchedules implements Schedules {
 
   private void limit() throws Exception {
     DataStore one = store(Samples.ROOMY);
-    one.put(APP, "a", bytes("1"), 0);
+    TestStores.put(one, APP, "a", bytes("1"), 0);
     long size = StoreStats.of(one).bytes();
     DataStore store = store(Samples.limits(2 * size));
     int[] refused = new int[3];
@@ -131,7 +132,7 @@ public final class StoreSchedules implements Schedules {
 
   private static int put(DataStore store, String key) {
     try {
-      store.put(APP, key, bytes("1"), 0);
+      TestStores.put(store, APP, key, bytes("1"), 0);
       return 0;
     } catch (StoreFullException e) {
       return 1;
@@ -146,7 +147,7 @@ public final class StoreSchedules implements Schedules {
     Together.run(
         () -> {
           try {
-            under.put(APP, "k", bytes("1"), 0);
+            under.put(APP, "k", bytes("1"), 0, Stamping.ANY);
           } catch (KmsException e) {
             // The secret is another one already.
           }
@@ -155,7 +156,7 @@ public final class StoreSchedules implements Schedules {
     require(StoreStats.of(store).equals(StoreStats.EMPTY), "held: " + StoreStats.of(store));
     require(Samples.contents(store).isEmpty(), "the feed has a record of the former secret");
     try {
-      under.put(APP, "k", bytes("2"), 0);
+      under.put(APP, "k", bytes("2"), 0, Stamping.ANY);
       throw new AssertionError("a write under the former secret is taken");
     } catch (KmsException e) {
       // As it has to be.
@@ -164,6 +165,6 @@ public final class StoreSchedules implements Schedules {
 
   private static DataStore store(StoreLimits limits) {
     Clock clock = Clock.fixed(Instant.ofEpochMilli(Samples.NOW), ZoneOffset.UTC);
-    return new DataStore(A, limits, clock, new Random(1));
+    return TestStores.inMemory(A, limits, clock, new Random(1));
   }
 }

@@ -1,5 +1,7 @@
 package io.novakms.store;
 
+import static io.novakms.store.TestStores.recordsOf;
+
 import io.novakms.model.AppId;
 import java.util.stream.Stream;
 
@@ -39,7 +41,7 @@ public record StoreStats(long namespaces, long keys, long tombstones, long bytes
     Stream<DataRecord> held = namespace.entries.values().stream().map(entry -> entry.record);
     return new StoreStats(
         namespace.entries.isEmpty() ? 0 : 1,
-        store.keys(app).size(),
+        recordsOf(store).keys(app).size(),
         held.filter(DataRecord::isTombstone).count(),
         namespace.usage.held.memory());
   }
