@@ -13,6 +13,7 @@ import io.novakms.trust.Directory;
 import io.novakms.trust.TrustEvent;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
@@ -31,7 +32,13 @@ class CatchUpSafeguardsTest {
   private static final SecretHash ROTATED = secret(3);
 
   private final KnownIncarnations incarnations =
-      new KnownIncarnations(() -> SELF, () -> new UUID(0, 0), any -> true, new ManualTime());
+      new KnownIncarnations(
+          () -> SELF,
+          () -> new UUID(0, 0),
+          any -> true,
+          new ManualTime(),
+          Optional.empty(),
+          Optional.empty());
   private final MemoryTrust trust = new MemoryTrust();
   private final CatchUp catchUp = new CatchUp(incarnations, trust);
 

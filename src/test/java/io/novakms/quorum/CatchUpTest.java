@@ -33,7 +33,8 @@ class CatchUpTest {
   private UUID memory = UUID.randomUUID();
   private final ManualTime time = new ManualTime();
   private final KnownIncarnations incarnations =
-      new KnownIncarnations(() -> SELF, () -> memory, members::contains, time);
+      new KnownIncarnations(
+          () -> SELF, () -> memory, members::contains, time, Optional.empty(), Optional.empty());
   private final CatchUp catchUp = new CatchUp(incarnations, new MemoryTrust());
 
   @Test

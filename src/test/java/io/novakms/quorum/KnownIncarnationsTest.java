@@ -38,7 +38,8 @@ class KnownIncarnationsTest {
   private final Set<Wallet> members = new HashSet<>(Set.of(PEER, OTHER));
   private UUID memory = new UUID(0, 1);
   private final KnownIncarnations incarnations =
-      new KnownIncarnations(() -> SELF, () -> memory, members::contains, time);
+      new KnownIncarnations(
+          () -> SELF, () -> memory, members::contains, time, Optional.empty(), Optional.empty());
   private final long born = time.millis();
   private final IncarnationMark seventh = new IncarnationMark(7, true, Map.of(), born);
 

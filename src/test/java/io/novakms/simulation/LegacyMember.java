@@ -17,7 +17,6 @@ import io.novakms.model.Wallet;
 import io.novakms.peer.Failures;
 import io.novakms.peer.Peer;
 import io.novakms.peer.PeerClient;
-import io.novakms.peer.PeerClocks;
 import io.novakms.peer.PeerException;
 import io.novakms.peer.PeerHttp;
 import io.novakms.peer.PeerProof;
@@ -28,6 +27,7 @@ import io.novakms.tee.Envelopes;
 import io.novakms.tee.ReplayGuard;
 import io.novakms.tee.TeeKeys;
 import io.novakms.testing.Members;
+import io.novakms.testing.TestParts;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
@@ -99,7 +99,7 @@ final class LegacyMember implements Network.Host {
             new PeerClient.Limits(PATIENCE, MOST_BYTES, Duration.ofSeconds(60)),
             process,
             clock,
-            new PeerClocks(clock, clock));
+            TestParts.peerClocks(clock, clock));
     network.add(name, this);
   }
 

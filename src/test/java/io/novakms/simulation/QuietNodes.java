@@ -12,7 +12,6 @@ import io.novakms.model.TeePublicKey;
 import io.novakms.peer.Failures;
 import io.novakms.peer.Peer;
 import io.novakms.peer.PeerClient;
-import io.novakms.peer.PeerClocks;
 import io.novakms.peer.PeerException;
 import io.novakms.peer.PeerHttp;
 import io.novakms.peer.PeerProof;
@@ -23,6 +22,7 @@ import io.novakms.tee.Envelopes;
 import io.novakms.tee.ReplayGuard;
 import io.novakms.testing.Members;
 import io.novakms.testing.TestCustodians;
+import io.novakms.testing.TestParts;
 import io.novakms.testing.TestSettings;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -165,7 +165,7 @@ final class QuietNodes implements AutoCloseable {
             new PeerClient.Limits(time, 1 << 20, time),
             world,
             from.clock(),
-            new PeerClocks(from.clock(), from.clock()));
+            TestParts.peerClocks(from.clock(), from.clock()));
     Peer peer = Members.peer(to.wallet(), to.keys().envelopeKeys().publicKey(), to.url());
     CompletableFuture<Integer> status =
         within(world, () -> client.sync(peer, body, mac, time))

@@ -1,5 +1,7 @@
 package io.novakms.simulation;
 
+import static io.novakms.store.TestStores.recordsOf;
+
 import io.novakms.config.KmsConfig;
 import io.novakms.crypto.MasterSecret;
 import io.novakms.model.AppId;
@@ -12,6 +14,7 @@ import io.novakms.simulation.RegisterHistory.Call;
 import io.novakms.simulation.RegisterHistory.Kind;
 import io.novakms.store.DataRecord;
 import io.novakms.store.RecordsUnderSecret;
+import io.novakms.store.Stamping;
 import io.novakms.store.VectorClock;
 import io.novakms.sync.claim.Condition;
 import io.novakms.sync.claim.ConditionalWrite;
@@ -19,6 +22,7 @@ import io.novakms.sync.claim.ConditionalWrite.SealedValue;
 import io.novakms.sync.claim.Outcome;
 import io.novakms.sync.claim.WriteIdentity;
 import io.novakms.sync.push.ReplicatedWrites.Replicated;
+import io.novakms.testing.TestParts;
 import io.novakms.testing.TestSettings;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -351,9 +355,12 @@ final class RegisterRun {
             machine,
             key,
             call,
-            () -> Optional.of(stored.put(APP, key, value(machine, secret, call).ciphertext(), 0)));
+            () ->
+                Optional.of(
+                    stored.put(
+                        APP, key, value(machine, secret, call).ciphertext(), 0, Stamping.ANY)));
       case DELETE:
-        return plain(machine, key, call, () -> stored.delete(APP, key));
+        return plain(machine, key, call, () -> stored.delete(APP, key, Stamping.ANY));
       default:
         return conditional(machine, secret, key, call);
     }
@@ -365,7 +372,7 @@ final class RegisterRun {
       Call call,
       java.util.function.Supplier<Optional<DataRecord>> store) {
     Optional<Replicated> done =
-        machine.node().writes().write(APP, key, WriteConcern.MAJORITY, store);
+        TestParts.write(machine.node().writes(), APP, key, WriteConcern.MAJORITY, store);
     if (done.isEmpty()) {
       // Nothing to delete here: that says nothing of the others.
       return RegisterHistory.UNKNOWN;
@@ -433,7 +440,7 @@ final class RegisterRun {
           .process()
           .execute(
               () -> {
-                int uid = uid(machine.node().store().get(APP, history.key()));
+                int uid = uid(recordsOf(machine.node().store()).get(APP, history.key()));
                 if (uid != 0) {
                   history.shown(uid, timeline.now());
                 }

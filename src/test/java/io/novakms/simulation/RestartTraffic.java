@@ -8,6 +8,7 @@ import io.novakms.model.AppId;
 import io.novakms.model.WriteConcern;
 import io.novakms.peer.PeerHttp;
 import io.novakms.secret.VerifiedSecret;
+import io.novakms.store.TestStores;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -84,7 +85,7 @@ final class RestartTraffic implements AutoCloseable {
         first.process(),
         () -> {
           for (int i = 0; i < RECORDS; i++) {
-            first.node().store().put(APP, "key-" + i, sealed, 0);
+            TestStores.put(first.node().store(), APP, "key-" + i, sealed, 0);
           }
           return first.node().push().flush(WriteConcern.ALL, MINUTE);
         });

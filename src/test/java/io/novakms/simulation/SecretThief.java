@@ -15,13 +15,13 @@ import io.novakms.message.MasterSecretRequest;
 import io.novakms.model.TeePublicKey;
 import io.novakms.peer.Peer;
 import io.novakms.peer.PeerClient;
-import io.novakms.peer.PeerClocks;
 import io.novakms.peer.PeerHttp;
 import io.novakms.peer.PeerProof;
 import io.novakms.tee.Envelopes;
 import io.novakms.tee.ReplayGuard;
 import io.novakms.tee.TeeKeys;
 import io.novakms.testing.Members;
+import io.novakms.testing.TestParts;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -62,7 +62,7 @@ final class SecretThief implements Network.Host {
             new PeerClient.Limits(PATIENCE, MOST_BYTES, Duration.ofSeconds(60)),
             process,
             clock,
-            new PeerClocks(clock, clock));
+            TestParts.peerClocks(clock, clock));
     network.add(name, this);
   }
 

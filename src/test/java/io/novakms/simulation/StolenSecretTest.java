@@ -20,6 +20,7 @@ import io.novakms.model.AppId;
 import io.novakms.model.Reason;
 import io.novakms.model.SecretHash;
 import io.novakms.model.TeePublicKey;
+import io.novakms.store.Stamping;
 import io.novakms.tee.SealedSecrets;
 import java.time.Duration;
 import java.util.Base64;
@@ -167,7 +168,8 @@ class StolenSecretTest {
         .nodes()
         .within(
             removed.process(),
-            () -> removed.node().store().under(stolen.hash()).put(app, key, forged, 0));
+            () ->
+                removed.node().store().under(stolen.hash()).put(app, key, forged, 0, Stamping.ANY));
     cluster.pass(Duration.ofSeconds(1));
   }
 

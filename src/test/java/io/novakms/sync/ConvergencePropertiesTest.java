@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.novakms.config.KmsConfig;
 import io.novakms.store.DataRecord;
+import io.novakms.store.TestStores;
 import io.novakms.store.VectorClock.Order;
 import io.novakms.sync.FakeNetwork.Weather;
 import java.time.Duration;
@@ -108,7 +109,8 @@ class ConvergencePropertiesTest {
       }
       case DELETE -> {
         if (replica.up) {
-          replica.store.delete(APP, key).ifPresent(r -> kept.add(new Written(replica, r)));
+          TestStores.delete(replica.store, APP, key)
+              .ifPresent(r -> kept.add(new Written(replica, r)));
         }
       }
       case TICK -> cluster.tick(replica);

@@ -1,5 +1,6 @@
 package io.novakms.sync;
 
+import static io.novakms.store.TestStores.recordsOf;
 import static io.novakms.sync.Replica.SECRET;
 import static io.novakms.sync.Replica.VALUES;
 import static io.novakms.testing.Refusals.assertRefusedAs;
@@ -25,6 +26,7 @@ import io.novakms.secret.TestSecrets;
 import io.novakms.store.DataRecord;
 import io.novakms.store.DataStore;
 import io.novakms.store.StoreLimits;
+import io.novakms.store.TestStores;
 import io.novakms.store.VectorClock;
 import io.novakms.testing.ManualTime;
 import io.novakms.testing.Members;
@@ -54,14 +56,15 @@ class DeltaHandlerTest {
 
   private final ManualTime time = new ManualTime();
   private final DataStore store =
-      new DataStore(
+      TestStores.inMemory(
           SELF,
           new StoreLimits(
               LIMITS.maxAppBytes(), LIMITS.maxStoreBytes(), LIMITS.tombstoneRetention()),
           time,
           new SecureRandom());
   private final KnownIncarnations incarnations =
-      new KnownIncarnations(() -> SELF, store.feed()::epoch, PEER::equals, time);
+      new KnownIncarnations(
+          () -> SELF, store.feed()::epoch, PEER::equals, time, Optional.empty(), Optional.empty());
   private final DeltaHandler handler =
       new DeltaHandler(
           new RecordIntake(
@@ -114,7 +117,7 @@ class DeltaHandlerTest {
                 "{'status':'ok','total':9,'merged':3,'skipped':0,'rejected':6,'skip_reasons':{"
                     + "'future_timestamp':1,'value_too_large':1,'decryption_failed':3,"
                     + "'malformed_record':1}}"));
-    assertThat(store.keys(APP)).containsExactly("good", "last");
+    assertThat(recordsOf(store).keys(APP)).containsExactly("good", "last");
   }
 
   /** An app has room for 2 MiB from members here, and all together for 8 MiB. */
@@ -136,7 +139,7 @@ class DeltaHandlerTest {
     int rejected = last.path("rejected").asInt();
     assertThat(rejected).isPositive();
     assertThat(last.path("skip_reasons")).isEqualTo(json("{'" + reason + "':" + rejected + "}"));
-    assertThat(store.keys(AppId.of(apps))).hasSize(each - rejected);
+    assertThat(recordsOf(store).keys(AppId.of(apps))).hasSize(each - rejected);
   }
 
   @Test
@@ -297,7 +300,7 @@ class DeltaHandlerTest {
 
   private ObjectNode answer(JsonNode inner) {
     return handler.answer(
-        new SyncRequest(SECRET, PEER, null, inner, Optional.empty(), bytes -> {}));
+        new SyncRequest(SECRET, PEER, "", null, inner, Optional.empty(), bytes -> {}));
   }
 
   private static DataRecord sealed(AppId app, String key, long counter, long updatedAtMs) {

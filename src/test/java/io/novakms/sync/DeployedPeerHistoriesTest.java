@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.peer.PeerFaults;
+import io.novakms.store.TestStores;
 import io.novakms.sync.lookup.UndecidedException;
 import io.novakms.testing.DeployedNode;
 import io.novakms.testing.Members;
@@ -83,7 +84,7 @@ class DeployedPeerHistoriesTest {
         default -> {
           // Who hides one deletion from others could hide a new value behind it.
           Replica node = any();
-          node.store.delete(APP, "old " + random.nextInt(3));
+          TestStores.delete(node.store, APP, "old " + random.nextInt(3));
           node.push.pushSoon();
         }
       }

@@ -1,10 +1,12 @@
 package io.novakms.sync;
 
+import static io.novakms.store.TestStores.recordsOf;
 import static io.novakms.sync.Replica.APP;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.novakms.store.DataStore;
 import io.novakms.store.StoreLimits;
+import io.novakms.store.TestStores;
 import io.novakms.testing.ManualTime;
 import io.novakms.testing.Members;
 import java.security.SecureRandom;
@@ -15,7 +17,8 @@ import org.junit.jupiter.api.Test;
 class ExpirySweeperTest {
   private final ManualTime time = new ManualTime();
   private final DataStore store =
-      new DataStore(Members.wallet(1), StoreLimits.of(Replica.LIMITS), time, new SecureRandom());
+      TestStores.inMemory(
+          Members.wallet(1), StoreLimits.of(Replica.LIMITS), time, new SecureRandom());
   private final TaskQueue tasks = new TaskQueue();
   private final ExpirySweeper sweeper = new ExpirySweeper(store, tasks);
 
@@ -27,10 +30,10 @@ class ExpirySweeperTest {
 
   @Test
   void expiredRecordsAndOldTombstonesAreForgottenInTheBackground() {
-    store.put(APP, "short", new byte[3], 1000);
-    store.put(APP, "long", new byte[3], 0);
-    store.put(APP, "deleted", new byte[3], 0);
-    store.delete(APP, "deleted");
+    TestStores.put(store, APP, "short", new byte[3], 1000);
+    TestStores.put(store, APP, "long", new byte[3], 0);
+    TestStores.put(store, APP, "deleted", new byte[3], 0);
+    TestStores.delete(store, APP, "deleted");
     time.advance(Duration.ofDays(2));
 
     sweeper.run();
@@ -38,7 +41,7 @@ class ExpirySweeperTest {
     tasks.runAll();
 
     assertThat(Replica.changes(store)).hasSize(1);
-    assertThat(store.keys(APP)).containsExactly("long");
+    assertThat(recordsOf(store).keys(APP)).containsExactly("long");
   }
 
   @Test
@@ -54,7 +57,7 @@ class ExpirySweeperTest {
 
   @Test
   void serverWithoutThreadsIsTriedAgainAtTheNextTick() {
-    store.put(APP, "short", new byte[3], 1000);
+    TestStores.put(store, APP, "short", new byte[3], 1000);
     time.advance(Duration.ofDays(2));
     tasks.refuses = true;
 

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.novakms.crypto.CryptoProviders;
 import io.novakms.peer.PeerFaults;
+import io.novakms.store.TestStores;
 import io.novakms.sync.lookup.UndecidedException;
 import io.novakms.testing.FormerNode;
 import io.novakms.testing.Members;
@@ -94,7 +95,7 @@ class FormerPeerTest {
 
     assertThat(node.find("k")).contains("just now");
     cluster.time.advance(Duration.ofMillis(5));
-    node.store.delete(APP, "k");
+    TestStores.delete(node.store, APP, "k");
     cluster.time.advance(Duration.ofMillis(5));
     other.put(APP, "k", "anew", 0);
     assertThat(node.find("k")).contains("anew");

@@ -14,7 +14,6 @@ import io.novakms.peer.HolderStatement;
 import io.novakms.peer.Lie;
 import io.novakms.peer.Peer;
 import io.novakms.peer.PeerClient;
-import io.novakms.peer.PeerClocks;
 import io.novakms.peer.PeerHttp;
 import io.novakms.peer.PeerProof;
 import io.novakms.peer.PeerServer;
@@ -32,8 +31,7 @@ import io.novakms.tee.TeeKeys;
 import io.novakms.testing.ManualTicker;
 import io.novakms.testing.Members;
 import io.novakms.testing.TestHandovers;
-import io.novakms.transport.PeerHttpClient;
-import io.novakms.wiring.server.ExecutorScheduler;
+import io.novakms.testing.TestParts;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.Optional;
@@ -59,14 +57,14 @@ class HolderProofsTest {
   @AutoClose("shutdownNow")
   private final ScheduledExecutorService executor = Executors.newSingleThreadScheduledExecutor();
 
-  private final Scheduler scheduler = new ExecutorScheduler(executor);
+  private final Scheduler scheduler = TestParts.scheduler(executor);
 
   @AutoClose
   private final PeerServer member = PeerServer.honest(TestSecrets.secret(1)).knowing(tee);
 
   @AutoClose
   private final PeerHttp http =
-      PeerHttpClient.open(
+      TestParts.peerHttp(
           new KmsConfig.Peers(TIMEOUT, true, Optional.empty(), TIMEOUT, TIMEOUT),
           new UrlPolicy(false, true),
           scheduler);
@@ -174,7 +172,7 @@ class HolderProofsTest {
             new PeerClient.Limits(TIMEOUT, 100_000, TIMEOUT),
             scheduler,
             System::nanoTime,
-            new PeerClocks(Clock.systemUTC(), System::nanoTime));
+            TestParts.peerClocks(Clock.systemUTC(), System::nanoTime));
     return new HolderChallenge(
         client,
         own,

@@ -12,6 +12,7 @@ import io.novakms.registry.RegisteredApps;
 import io.novakms.store.DataRecord;
 import io.novakms.store.DataStore;
 import io.novakms.store.StoreLimits;
+import io.novakms.store.TestStores;
 import io.novakms.store.VectorClock;
 import io.novakms.sync.claim.EventLoop;
 import io.novakms.testing.Members;
@@ -37,7 +38,7 @@ class InventedAppsTest {
   private final RegisteredApps apps =
       new RegisteredApps(this::lookUp, Replica.REQUEST_TIME, loop.time, loop);
   private final DataStore store =
-      new DataStore(
+      TestStores.inMemory(
           SELF,
           new StoreLimits(1 << 20, 1 << 23, Duration.ofDays(1)),
           loop.time,
@@ -46,7 +47,13 @@ class InventedAppsTest {
       new DeltaHandler(
           new RecordIntake(store, Replica.VALUES, Replica.LIMITS, loop.time, apps::of, () -> {}),
           store,
-          new KnownIncarnations(() -> SELF, store.feed()::epoch, member -> true, loop.time),
+          new KnownIncarnations(
+              () -> SELF,
+              store.feed()::epoch,
+              member -> true,
+              loop.time,
+              Optional.empty(),
+              Optional.empty()),
           () -> true);
 
   @Test
@@ -72,6 +79,6 @@ class InventedAppsTest {
     ObjectNode data = body.putObject("data");
     ids.forEach(id -> data.putArray(Integer.toString(id)).add(StoredRecord.toJson(deletion)));
     handler.answer(
-        new SyncRequest(Replica.SECRET, member, null, body, Optional.empty(), bytes -> {}));
+        new SyncRequest(Replica.SECRET, member, "", null, body, Optional.empty(), bytes -> {}));
   }
 }

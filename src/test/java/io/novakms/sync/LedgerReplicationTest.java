@@ -1,5 +1,6 @@
 package io.novakms.sync;
 
+import static io.novakms.store.TestStores.recordsOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
@@ -65,7 +66,7 @@ class LedgerReplicationTest {
 
     cluster.pass(Replica.INTERVAL.multipliedBy(2));
 
-    assertThat(other.store.keys(LedgerKeys.NAMESPACE)).containsExactly(key);
+    assertThat(recordsOf(other.store).keys(LedgerKeys.NAMESPACE)).containsExactly(key);
   }
 
   @Test
@@ -76,7 +77,7 @@ class LedgerReplicationTest {
 
     cluster.pass(Replica.INTERVAL.multipliedBy(2));
 
-    assertThat(other.store.keys(LedgerKeys.NAMESPACE)).containsExactly(key);
+    assertThat(recordsOf(other.store).keys(LedgerKeys.NAMESPACE)).containsExactly(key);
   }
 
   @Test
@@ -91,7 +92,7 @@ class LedgerReplicationTest {
     cluster.pass(Replica.INTERVAL.multipliedBy(3));
 
     assertThat(other.get("key")).isEqualTo("value");
-    assertThat(other.store.keys(LedgerKeys.NAMESPACE)).isEmpty();
+    assertThat(recordsOf(other.store).keys(LedgerKeys.NAMESPACE)).isEmpty();
     assertThat(cluster.network.sentTo(other)).anyMatch(sent -> sent.body().has("ledger_digest"));
     assertThat(holder.repair.differingPeers() + holder.repair.failingPeers()).isZero();
   }
@@ -136,10 +137,11 @@ class LedgerReplicationTest {
     byte[] sealed =
         Replica.VALUES.seal(holder.secret.keys().dataKey(LedgerKeys.NAMESPACE), new byte[] {1});
     VectorClock version = VectorClock.EMPTY.raised(holder.wallet, 1);
-    holder.store.merge(
-        LedgerKeys.NAMESPACE,
-        new DataRecord(key, sealed, version, holder.clock.millis(), 0),
-        holder.wallet);
+    recordsOf(holder.store)
+        .merge(
+            LedgerKeys.NAMESPACE,
+            new DataRecord(key, sealed, version, holder.clock.millis(), 0),
+            holder.wallet);
     return key;
   }
 

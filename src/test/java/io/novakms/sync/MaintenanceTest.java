@@ -22,7 +22,7 @@ import io.novakms.sync.FakeNetwork.Weather;
 import io.novakms.testing.InstantTimeouts;
 import io.novakms.testing.Members;
 import io.novakms.testing.OwnThread;
-import io.novakms.wiring.server.ExecutorScheduler;
+import io.novakms.testing.TestParts;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -49,7 +49,7 @@ class MaintenanceTest {
   private final Maintenance maintenance = maintenance(cluster.time);
 
   private Maintenance maintenance(Ticker ticker) {
-    return maintenance(ticker, new ExecutorScheduler(Runnable::run));
+    return maintenance(ticker, TestParts.scheduler(Runnable::run));
   }
 
   private Maintenance maintenance(Ticker ticker, Scheduler scheduler) {

@@ -1,5 +1,7 @@
 package io.novakms.sync;
 
+import static io.novakms.store.TestStores.recordsOf;
+
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.config.KmsConfig;
@@ -29,6 +31,7 @@ import io.novakms.store.Change;
 import io.novakms.store.ChangeFeed;
 import io.novakms.store.DataRecord;
 import io.novakms.store.DataStore;
+import io.novakms.store.TestStores;
 import io.novakms.sync.push.DeltaPush;
 import io.novakms.sync.push.PeerProgress;
 import io.novakms.sync.repair.Repair;
@@ -232,7 +235,8 @@ public final class Replica implements FakeNetwork.Host {
   /** Writes a value that is valid for {@code ttl}; for ever, where that is zero. */
   public DataRecord put(AppId app, String key, String value, Duration ttl) {
     byte[] plain = value.getBytes(StandardCharsets.UTF_8);
-    return store.put(app, key, VALUES.seal(secret.keys().dataKey(app), plain), ttl.toMillis());
+    return TestStores.put(
+        store, app, key, VALUES.seal(secret.keys().dataKey(app), plain), ttl.toMillis());
   }
 
   /** Writes so many values, under {@code key-0} and on. */
@@ -248,7 +252,7 @@ public final class Replica implements FakeNetwork.Host {
 
   /** The value in plain; null where there is none. */
   public String get(AppId app, String key) {
-    return store.get(app, key).map(found -> plain(app, found)).orElse(null);
+    return recordsOf(store).get(app, key).map(found -> plain(app, found)).orElse(null);
   }
 
   /**
@@ -258,7 +262,12 @@ public final class Replica implements FakeNetwork.Host {
    * @throws io.novakms.sync.lookup.UndecidedException where nobody can tell
    */
   public Optional<String> find(String key) {
-    return graph.absent().find(secret, APP, key).map(found -> plain(APP, found));
+    return graph
+        .absent()
+        .findAll(secret, APP, List.of(key))
+        .get(0)
+        .get()
+        .map(found -> plain(APP, found));
   }
 
   private String plain(AppId app, DataRecord record) {
@@ -354,7 +363,13 @@ public final class Replica implements FakeNetwork.Host {
         .sync()
         .answer(
             new SyncRequest(
-                secret, from, envelope, inner, Optional.of(mac.sign(envelope)), responseMemory));
+                secret,
+                from,
+                "",
+                envelope,
+                inner,
+                Optional.of(mac.sign(envelope)),
+                responseMemory));
   }
 
   private final class ReplicaWorld extends OfflineWorld {

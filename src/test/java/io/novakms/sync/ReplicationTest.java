@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.novakms.config.KmsConfig;
 import io.novakms.model.AppId;
 import io.novakms.secret.SecretStatus.Origin;
+import io.novakms.store.TestStores;
 import io.novakms.sync.FakeNetwork.Sent;
 import io.novakms.sync.FakeNetwork.Weather;
 import java.time.Duration;
@@ -31,7 +32,7 @@ class ReplicationTest {
     c.put("gone", "x");
     cluster.settle();
     assertThat(a.get("gone")).isEqualTo("x");
-    a.store.delete(APP, "gone");
+    TestStores.delete(a.store, APP, "gone");
 
     cluster.settle();
 

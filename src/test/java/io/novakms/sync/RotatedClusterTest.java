@@ -1,5 +1,6 @@
 package io.novakms.sync;
 
+import static io.novakms.store.TestStores.recordsOf;
 import static io.novakms.sync.Replica.APP;
 import static io.novakms.sync.Replica.INTERVAL;
 import static io.novakms.sync.Replica.SECRET;
@@ -13,6 +14,7 @@ import io.novakms.secret.TestSecrets;
 import io.novakms.secret.VerifiedSecret;
 import io.novakms.store.DataRecord;
 import io.novakms.store.StoreDigest;
+import io.novakms.store.TestStores;
 import io.novakms.sync.FakeNetwork.Weather;
 import java.util.Map;
 import java.util.UUID;
@@ -127,13 +129,14 @@ class RotatedClusterTest {
     assertRefusedAs(Kind.UNAVAILABLE, () -> before.records(0));
     // The writes meet records that the new digest has, and records that it lacks so far.
     for (int i = 0; i < 10_000; i += 50) {
-      b.store.merge(APP, a.put("key-" + i, "changed"), a.wallet);
-      b.store.merge(APP, a.store.delete(APP, "key-" + (i + 1)).orElseThrow(), a.wallet);
+      recordsOf(b.store).merge(APP, a.put("key-" + i, "changed"), a.wallet);
+      recordsOf(b.store)
+          .merge(APP, TestStores.delete(a.store, APP, "key-" + (i + 1)).orElseThrow(), a.wallet);
     }
     cluster.tasks.runAll();
     c.secret = FIRST;
     c.restart();
-    Replica.changes(a.store).forEach(one -> c.store.merge(APP, one.record(), a.wallet));
+    Replica.changes(a.store).forEach(one -> recordsOf(c.store).merge(APP, one.record(), a.wallet));
 
     assertThat(sum(a)).isEqualTo(sum(b)).isEqualTo(sum(c)).isNotZero();
   }

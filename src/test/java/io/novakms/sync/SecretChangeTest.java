@@ -9,6 +9,7 @@ import io.novakms.model.WriteConcern;
 import io.novakms.secret.TestSecrets;
 import io.novakms.secret.VerifiedSecret;
 import io.novakms.store.StoreStats;
+import io.novakms.store.TestStores;
 import io.novakms.sync.FakeNetwork.Weather;
 import java.time.Duration;
 import java.util.Optional;
@@ -117,7 +118,7 @@ class SecretChangeTest {
   void nodeThatSawAnotherSecretForAWhileHearsWhatItMissed() {
     nextSecretWithoutASnapshot();
     cluster.network.allFine();
-    b.store.delete(APP, "old");
+    TestStores.delete(b.store, APP, "old");
     b.put("missed", "2");
     cluster.pass(INTERVAL.multipliedBy(2));
 

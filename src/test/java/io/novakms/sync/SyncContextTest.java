@@ -6,7 +6,7 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.novakms.peer.Peer;
 import io.novakms.peer.PeerTransport;
 import io.novakms.testing.ScriptedPeers;
-import io.novakms.wiring.server.ExecutorScheduler;
+import io.novakms.testing.TestParts;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
@@ -27,7 +27,7 @@ class SyncContextTest {
             broken,
             Replica.SETTINGS,
             Replica.REQUEST_TIME,
-            new ExecutorScheduler(Runnable::run),
+            TestParts.scheduler(Runnable::run),
             cluster.time,
             self.catchUp);
 

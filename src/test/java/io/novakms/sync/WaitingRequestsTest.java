@@ -2,7 +2,7 @@ package io.novakms.sync;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.novakms.wiring.server.ExecutorScheduler;
+import io.novakms.testing.TestParts;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 class WaitingRequestsTest {
   private final WaitingRequests requests =
       new WaitingRequests(
-          Duration.ofSeconds(30), new ExecutorScheduler(Runnable::run), System::nanoTime);
+          Duration.ofSeconds(30), TestParts.scheduler(Runnable::run), System::nanoTime);
 
   @Test
   void whatWasGivenUpIsNotKnown() {

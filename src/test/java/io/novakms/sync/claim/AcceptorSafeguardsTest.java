@@ -1,5 +1,6 @@
 package io.novakms.sync.claim;
 
+import static io.novakms.store.TestStores.recordsOf;
 import static io.novakms.sync.Replica.APP;
 import static io.novakms.sync.Replica.SECRET;
 import static io.novakms.sync.claim.ClaimCluster.KEY;
@@ -242,12 +243,12 @@ class AcceptorSafeguardsTest {
     a.tick();
     ClaimCluster.keys(65).forEach(key -> a.accept(key, "value"));
     a.tick();
-    assertThat(a.store.keys(APP)).isEmpty();
+    assertThat(recordsOf(a.store).keys(APP)).isEmpty();
 
     cluster.loop.pass(Duration.ofSeconds(5));
     a.tick();
 
-    assertThat(b.store.keys(APP)).hasSize(64);
+    assertThat(recordsOf(b.store).keys(APP)).hasSize(64);
   }
 
   @Test

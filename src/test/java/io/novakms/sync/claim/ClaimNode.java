@@ -1,5 +1,6 @@
 package io.novakms.sync.claim;
 
+import static io.novakms.store.TestStores.recordsOf;
 import static io.novakms.sync.Replica.APP;
 import static io.novakms.sync.Replica.SECRET;
 import static io.novakms.sync.claim.ClaimCluster.KEY;
@@ -45,6 +46,7 @@ import io.novakms.secret.VerifiedSecret;
 import io.novakms.store.DataRecord;
 import io.novakms.store.DataStore;
 import io.novakms.store.StoreLimits;
+import io.novakms.store.TestStores;
 import io.novakms.sync.ClaimedKeys;
 import io.novakms.sync.DeltaHandler;
 import io.novakms.sync.EarlierSeals;
@@ -63,6 +65,7 @@ import io.novakms.sync.push.WriteListener;
 import io.novakms.testing.Members;
 import io.novakms.testing.MemoryTrust;
 import io.novakms.testing.ReportedStatus;
+import io.novakms.testing.TestParts;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -126,7 +129,12 @@ public final class ClaimNode {
     store.switchTo(SECRET.hash());
     incarnations =
         new KnownIncarnations(
-            () -> wallet, store.feed()::epoch, other -> !other.equals(wallet), clock);
+            () -> wallet,
+            store.feed()::epoch,
+            other -> !other.equals(wallet),
+            clock,
+            Optional.empty(),
+            Optional.empty());
     records = new CatchUp(incarnations, new MemoryTrust());
     records.begin(SECRET.hash(), true, true);
     PeerTransport transport = cluster.transport(wallet);
@@ -191,11 +199,12 @@ public final class ClaimNode {
 
   /** Makes a plain write that waits for a majority. */
   void put(String value) {
-    plain.write(
+    TestParts.write(
+        plain,
         APP,
         KEY.key(),
         WriteConcern.MAJORITY,
-        () -> Optional.of(store.put(APP, KEY.key(), ClaimCluster.seal(APP, value), 0)));
+        () -> Optional.of(TestStores.put(store, APP, KEY.key(), ClaimCluster.seal(APP, value), 0)));
   }
 
   /** Continues a plain write that met a promise, and returns its final record. */
@@ -212,11 +221,13 @@ public final class ClaimNode {
 
   /** Returns the value in this node's store. */
   Optional<String> stored(RecordKey key) {
-    return store.get(key.app(), key.key()).map(record -> ClaimCluster.open(key.app(), record));
+    return recordsOf(store)
+        .get(key.app(), key.key())
+        .map(record -> ClaimCluster.open(key.app(), record));
   }
 
   void merge(DataRecord record) {
-    store.merge(APP, record, wallet);
+    recordsOf(store).merge(APP, record, wallet);
   }
 
   ClaimResponse prepare(RecordKey key, long timeMs) {
@@ -249,7 +260,7 @@ public final class ClaimNode {
   ObjectNode answer(Wallet from, ObjectNode body) {
     return handlers
         .get(type(body))
-        .answer(new SyncRequest(secret, from, body, body, Optional.empty(), bytes -> {}));
+        .answer(new SyncRequest(secret, from, "", body, body, Optional.empty(), bytes -> {}));
   }
 
   JsonNode receive(Wallet from, ObjectNode body) {

@@ -37,7 +37,13 @@ class ClaimRecoveryTest {
   private final ManualTime time = new ManualTime();
   private final UUID memory = UUID.randomUUID();
   private final KnownIncarnations incarnations =
-      new KnownIncarnations(() -> SELF, () -> memory, other -> !other.equals(SELF), time);
+      new KnownIncarnations(
+          () -> SELF,
+          () -> memory,
+          other -> !other.equals(SELF),
+          time,
+          Optional.empty(),
+          Optional.empty());
   private final ClaimRecovery recovery =
       new ClaimRecovery(
           incarnations, new CatchUp(incarnations, new MemoryTrust()), time, time, AHEAD, LEASE);

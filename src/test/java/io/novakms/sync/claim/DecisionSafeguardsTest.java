@@ -1,5 +1,6 @@
 package io.novakms.sync.claim;
 
+import static io.novakms.store.TestStores.recordsOf;
 import static io.novakms.sync.Replica.APP;
 import static io.novakms.sync.Replica.SECRET;
 import static io.novakms.sync.claim.ClaimCluster.KEY;
@@ -26,6 +27,7 @@ import io.novakms.model.TeePublicKey;
 import io.novakms.model.WriteConcern;
 import io.novakms.secret.TestSecrets;
 import io.novakms.store.DataRecord;
+import io.novakms.store.TestStores;
 import io.novakms.store.VectorClock;
 import io.novakms.sync.push.ReplicatedWrites;
 import io.novakms.testing.Members;
@@ -147,12 +149,12 @@ class DecisionSafeguardsTest {
 
   @Test
   void decidedWriteSupersedesTheVectorClocksThatItSaw() {
-    b.store.put(APP, KEY.key(), ClaimCluster.seal(APP, "old"), 0);
+    TestStores.put(b.store, APP, KEY.key(), ClaimCluster.seal(APP, "old"), 0);
     cluster.deliver();
 
     a.write(put("new"));
 
-    VectorClock clock = a.store.get(APP, KEY.key()).orElseThrow().version();
+    VectorClock clock = recordsOf(a.store).get(APP, KEY.key()).orElseThrow().version();
     assertThat(List.of(a, b)).allMatch(node -> clock.counter(node.wallet) > 0);
   }
 
@@ -172,7 +174,7 @@ class DecisionSafeguardsTest {
 
     a.read();
 
-    assertThat(a.store.get(APP, KEY.key())).map(DataRecord::ttlMs).contains(0L);
+    assertThat(recordsOf(a.store).get(APP, KEY.key())).map(DataRecord::ttlMs).contains(0L);
   }
 
   @Test
@@ -211,7 +213,8 @@ class DecisionSafeguardsTest {
 
     a.put("plain");
 
-    assertThat(b.store.get(APP, KEY.key()).orElseThrow().updatedAtMs()).isGreaterThan(promisedMs);
+    assertThat(recordsOf(b.store).get(APP, KEY.key()).orElseThrow().updatedAtMs())
+        .isGreaterThan(promisedMs);
   }
 
   @Test
@@ -225,7 +228,7 @@ class DecisionSafeguardsTest {
   @ParameterizedTest
   @ValueSource(strings = {"shown", "promised", "change"})
   void plainWriteGetsANewTimeOnlyIfNoMajorityCanHaveShownIt(String cause) {
-    DataRecord plain = a.store.put(APP, KEY.key(), ClaimCluster.seal(APP, "plain"), 0);
+    DataRecord plain = TestStores.put(a.store, APP, KEY.key(), ClaimCluster.seal(APP, "plain"), 0);
     long laterMs = cluster.nowMs() + 5;
     assertThat(a.writes.restamp(APP, plain, laterMs, Set.of())).isEmpty();
     if (cause.equals("promised")) {

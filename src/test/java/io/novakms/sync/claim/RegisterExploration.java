@@ -29,7 +29,9 @@ import io.novakms.simulation.RegisterHistory.Kind;
 import io.novakms.store.DataRecord;
 import io.novakms.store.DataStore;
 import io.novakms.store.RecordsUnderSecret;
+import io.novakms.store.Stamping;
 import io.novakms.store.StoreLimits;
+import io.novakms.store.TestStores;
 import io.novakms.store.VectorClock;
 import io.novakms.sync.EarlierSeals;
 import io.novakms.sync.RecordIntake;
@@ -332,8 +334,13 @@ public final class RegisterExploration {
         plain =
             call.kind == Kind.PUT
                 ? stored()
-                    .put(RECORD_KEY.app(), RECORD_KEY.key(), VALUES.get(call.uid).ciphertext(), 0)
-                : stored().delete(RECORD_KEY.app(), RECORD_KEY.key()).orElse(null);
+                    .put(
+                        RECORD_KEY.app(),
+                        RECORD_KEY.key(),
+                        VALUES.get(call.uid).ciphertext(),
+                        0,
+                        Stamping.ANY)
+                : stored().delete(RECORD_KEY.app(), RECORD_KEY.key(), Stamping.ANY).orElse(null);
         if (plain == null) {
           end(RegisterHistory.UNKNOWN);
         } else if (part.isClaimed(RECORD_KEY, plain.updatedAtMs())) {
@@ -398,7 +405,7 @@ public final class RegisterExploration {
     }
 
     void begin(boolean isFirst) {
-      store = new DataStore(wallet, StoreLimits.of(Replica.LIMITS), clock, chance);
+      store = TestStores.inMemory(wallet, StoreLimits.of(Replica.LIMITS), clock, chance);
       store.switchTo(SECRET.hash());
       incarnations = newIncarnations();
       records = new CatchUp(newIncarnations(), new MemoryTrust());
@@ -437,7 +444,12 @@ public final class RegisterExploration {
 
     private KnownIncarnations newIncarnations() {
       return new KnownIncarnations(
-          () -> wallet, store.feed()::epoch, other -> !other.equals(wallet), clock);
+          () -> wallet,
+          store.feed()::epoch,
+          other -> !other.equals(wallet),
+          clock,
+          Optional.empty(),
+          Optional.empty());
     }
 
     private long nanos() {

@@ -1,5 +1,6 @@
 package io.novakms.sync.lookup;
 
+import static io.novakms.store.TestStores.recordsOf;
 import static io.novakms.sync.Replica.APP;
 import static io.novakms.sync.TestCluster.TICK;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -7,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.novakms.metrics.ScrapeFormat;
 import io.novakms.store.DataRecord;
+import io.novakms.store.TestStores;
 import io.novakms.sync.FakeNetwork.Weather;
 import io.novakms.sync.Replica;
 import io.novakms.sync.TestCluster;
@@ -60,7 +62,7 @@ class AbsentReadsTest {
   void aTombstoneHereDoesNotHideALaterValueElsewhere() {
     a.put("k", "old");
     cluster.settle();
-    a.store.delete(APP, "k");
+    TestStores.delete(a.store, APP, "k");
     cluster.settle();
     assertThat(find(a, "k")).isEmpty();
     writtenWhileAIsCutOff("new");
@@ -74,14 +76,14 @@ class AbsentReadsTest {
   void anOlderValueElsewhereLosesAgainstTheTombstoneHere() {
     a.put("k", "old");
     cluster.settle();
-    a.store.delete(APP, "k");
+    TestStores.delete(a.store, APP, "k");
 
     assertThat(find(a, "k")).isEmpty();
   }
 
   @Test
   void aMemberWithARecordThatCanNotBeReadIsNotCaughtUp() {
-    b.store.put(APP, "k", new byte[40], 0);
+    TestStores.put(b.store, APP, "k", new byte[40], 0);
     c.up = false;
 
     assertUndecided(a, "k");
@@ -219,7 +221,7 @@ class AbsentReadsTest {
   }
 
   private Optional<DataRecord> find(Replica at, String key) {
-    return at.graph.absent().find(Replica.SECRET, APP, key);
+    return at.graph.absent().findAll(Replica.SECRET, APP, List.of(key)).get(0).get();
   }
 
   private AbstractThrowableAssert<?, ?> assertUndecided(Replica at, String key) {
@@ -228,7 +230,7 @@ class AbsentReadsTest {
 
   /** As a read does it. */
   private Optional<DataRecord> held(Replica at, String key) {
-    return at.store.get(APP, key).or(() -> find(at, key));
+    return recordsOf(at.store).get(APP, key).or(() -> find(at, key));
   }
 
   private void assertOneLookupEnded(Result result) {

@@ -69,7 +69,7 @@ class LookupHandlerTest {
             Stream.of(keys).map(key -> new RecordKey(APP, key)).toList());
     SyncRequest sent =
         new SyncRequest(
-            SECRET, asking.wallet, null, request.toJson(), Optional.empty(), bytes -> {});
+            SECRET, asking.wallet, "", null, request.toJson(), Optional.empty(), bytes -> {});
     return new LookupHandler(asked.store, asked.catchUp, limit).answer(sent);
   }
 }

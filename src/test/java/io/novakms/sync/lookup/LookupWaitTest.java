@@ -58,7 +58,7 @@ class LookupWaitTest {
   @Test
   void nothingIsWaitedForWhereAllMembersAnswerOrFailAtOnce() {
     wait = () -> ended.add("a wait");
-    assertThat(reads.find(Replica.SECRET, APP, "never")).isEmpty();
+    assertThat(reads.findAll(Replica.SECRET, APP, List.of("never")).get(0).get()).isEmpty();
     b.up = false;
     c.up = false;
     assertUndecided("never");
@@ -72,7 +72,7 @@ class LookupWaitTest {
   void timeThatAnAnswerTakesIsReported() {
     b.onAnswer = () -> cluster.time.advance(Duration.ofMillis(3));
 
-    assertThat(reads.find(Replica.SECRET, APP, "never")).isEmpty();
+    assertThat(reads.findAll(Replica.SECRET, APP, List.of("never")).get(0).get()).isEmpty();
 
     assertThat(ended).containsExactly("ABSENT 3");
   }
@@ -87,7 +87,7 @@ class LookupWaitTest {
           assertUndecided("third");
         };
 
-    assertThat(reads.find(Replica.SECRET, APP, "first")).isEmpty();
+    assertThat(reads.findAll(Replica.SECRET, APP, List.of("first")).get(0).get()).isEmpty();
 
     assertThat(keysAskedOf(b)).containsExactly(List.of("first"), List.of("second", "third"));
   }
@@ -148,14 +148,16 @@ class LookupWaitTest {
   void aReadUnderAFormerSecretSaysThatTheNodeHasAnother() {
     a.store.switchTo(TestSecrets.verified(2).hash());
 
-    assertRefusedAs(KmsException.Kind.UNAVAILABLE, () -> reads.find(Replica.SECRET, APP, "never"))
+    assertRefusedAs(
+            KmsException.Kind.UNAVAILABLE,
+            () -> reads.findAll(Replica.SECRET, APP, List.of("never")).get(0).get())
         .isNotInstanceOf(UndecidedException.class);
   }
 
   private String assertUndecided(String key) {
     UndecidedException why =
         assertThatExceptionOfType(UndecidedException.class)
-            .isThrownBy(() -> reads.find(Replica.SECRET, APP, key))
+            .isThrownBy(() -> reads.findAll(Replica.SECRET, APP, List.of(key)).get(0).get())
             .actual();
     assertThat(why.retryAfter()).isEqualTo(Duration.ofSeconds(1));
     return why.getMessage();

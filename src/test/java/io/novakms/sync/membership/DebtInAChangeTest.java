@@ -69,7 +69,13 @@ class DebtInAChangeTest {
     Clock clock = Clock.fixed(Instant.ofEpochMilli(INCARNATION), ZoneOffset.UTC);
     CatchUp catchUp =
         new CatchUp(
-            new KnownIncarnations(() -> SELF, () -> store, FORMER::contains, clock),
+            new KnownIncarnations(
+                () -> SELF,
+                () -> store,
+                FORMER::contains,
+                clock,
+                Optional.empty(),
+                Optional.empty()),
             new MemoryTrust());
     catchUp.begin(new SecretHash("22".repeat(32)), false, false);
     catchUp.know(new Members(FORMER, Set.of()));

@@ -20,7 +20,12 @@ import org.junit.jupiter.params.provider.CsvSource;
 class LossReportsTest {
   private final KnownIncarnations incarnations =
       new KnownIncarnations(
-          () -> wallet(1), () -> new UUID(0, 0), wallet(2)::equals, new ManualTime());
+          () -> wallet(1),
+          () -> new UUID(0, 0),
+          wallet(2)::equals,
+          new ManualTime(),
+          Optional.empty(),
+          Optional.empty());
   private final MemberPositions positions = new MemberPositions(incarnations, Optional.empty());
 
   /** The message has no {@code in_debt}, as if the debt began after its body was written. */

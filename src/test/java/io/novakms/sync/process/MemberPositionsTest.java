@@ -13,9 +13,9 @@ import io.novakms.peer.UrlPolicy;
 import io.novakms.quorum.KnownIncarnations;
 import io.novakms.testing.ManualTime;
 import io.novakms.testing.MemoryTrust;
+import io.novakms.testing.TestParts;
 import io.novakms.trust.Directory;
 import io.novakms.trust.TrustEvent;
-import io.novakms.wiring.server.ExecutorScheduler;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.List;
@@ -36,7 +36,13 @@ class MemberPositionsTest {
 
   private final ManualTime time = new ManualTime();
   private final KnownIncarnations incarnations =
-      new KnownIncarnations(() -> wallet(1), () -> new UUID(0, 0), MEMBER::equals, time);
+      new KnownIncarnations(
+          () -> wallet(1),
+          () -> new UUID(0, 0),
+          MEMBER::equals,
+          time,
+          Optional.empty(),
+          Optional.empty());
   private final MemberPositions positions = new MemberPositions(incarnations, Optional.empty());
   private final MemoryTrust trust = new MemoryTrust();
   private final OwnProcess sender =
@@ -50,7 +56,7 @@ class MemberPositionsTest {
               Optional.empty(),
               incarnations,
               trust,
-              new ExecutorScheduler(Runnable::run),
+              TestParts.scheduler(Runnable::run),
               time));
 
   @BeforeEach

@@ -1,5 +1,6 @@
 package io.novakms.sync.push;
 
+import static io.novakms.store.TestStores.recordsOf;
 import static io.novakms.sync.Replica.APP;
 import static io.novakms.sync.Replica.INTERVAL;
 import static io.novakms.sync.Replica.REQUEST_TIME;
@@ -11,6 +12,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.novakms.message.StoredRecord;
 import io.novakms.model.KmsException;
 import io.novakms.model.WriteConcern;
+import io.novakms.store.TestStores;
 import io.novakms.sync.FakeNetwork;
 import io.novakms.sync.FakeNetwork.Weather;
 import io.novakms.sync.Replica;
@@ -332,15 +334,15 @@ class DeltaPushTest {
     tick(INTERVAL);
     assertThat(a.progress(c).lag()).isZero();
     comparesWithNobody();
-    assertThatThrownBy(() -> a.store.put(APP, "long", new byte[tooMuch - 4], 0))
+    assertThatThrownBy(() -> TestStores.put(a.store, APP, "long", new byte[tooMuch - 4], 0))
         .isInstanceOf(KmsException.class);
 
     network.allFine();
     tick(INTERVAL);
 
     comparesWithNobody();
-    a.store.put(APP, "long", new byte[tooMuch - 4], 0);
-    assertThat(a.store.keys(APP)).containsExactly("long");
+    TestStores.put(a.store, APP, "long", new byte[tooMuch - 4], 0);
+    assertThat(recordsOf(a.store).keys(APP)).containsExactly("long");
   }
 
   /** As beside legacy members: only then does a node forget expired values to make room. */
@@ -358,7 +360,9 @@ class DeltaPushTest {
 
     comparesWithNobody();
     assertThatThrownBy(
-            () -> a.store.put(APP, "long", new byte[(int) Replica.LIMITS.maxAppBytes() - 308], 0))
+            () ->
+                TestStores.put(
+                    a.store, APP, "long", new byte[(int) Replica.LIMITS.maxAppBytes() - 308], 0))
         .isInstanceOf(KmsException.class);
   }
 

@@ -1,5 +1,6 @@
 package io.novakms.sync.push;
 
+import static io.novakms.store.TestStores.recordsOf;
 import static io.novakms.sync.Replica.APP;
 import static io.novakms.sync.Replica.REQUEST_TIME;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -15,6 +16,7 @@ import io.novakms.quorum.KnownIncarnations;
 import io.novakms.store.DataRecord;
 import io.novakms.store.DataStore;
 import io.novakms.store.StoreLimits;
+import io.novakms.store.TestStores;
 import io.novakms.store.VectorClock;
 import io.novakms.sync.PushFailure;
 import io.novakms.sync.PushFailure.Kind;
@@ -27,7 +29,7 @@ import io.novakms.testing.Members;
 import io.novakms.testing.MemoryTrust;
 import io.novakms.testing.ReportedStatus;
 import io.novakms.testing.ScriptedPeers;
-import io.novakms.wiring.server.ExecutorScheduler;
+import io.novakms.testing.TestParts;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -46,7 +48,8 @@ class PeerReplicatorTest {
   private final ManualTime time = new ManualTime();
   private final TaskQueue tasks = new TaskQueue();
   private final DataStore store =
-      new DataStore(Members.wallet(1), StoreLimits.of(Replica.LIMITS), time, new SecureRandom());
+      TestStores.inMemory(
+          Members.wallet(1), StoreLimits.of(Replica.LIMITS), time, new SecureRandom());
   private final List<String> sent = new ArrayList<>();
   private final List<BatchPush> ended = new ArrayList<>();
   private CompletableFuture<JsonNode> underWay;
@@ -62,11 +65,16 @@ class PeerReplicatorTest {
               }),
           Replica.SETTINGS,
           REQUEST_TIME,
-          new ExecutorScheduler(tasks),
+          TestParts.scheduler(tasks),
           time,
           new CatchUp(
               new KnownIncarnations(
-                  () -> Members.wallet(1), store.feed()::epoch, THEIRS::equals, time),
+                  () -> Members.wallet(1),
+                  store.feed()::epoch,
+                  THEIRS::equals,
+                  time,
+                  Optional.empty(),
+                  Optional.empty()),
               new MemoryTrust()));
   private final PeerReplicator replicator =
       new PeerReplicator(
@@ -233,13 +241,14 @@ class PeerReplicatorTest {
   }
 
   private void put(String key) {
-    store.put(APP, key, new byte[30], 0);
+    TestStores.put(store, APP, key, new byte[30], 0);
   }
 
   /** Takes in a record that the peer sent. */
   private void merge(String key) {
     VectorClock version = VectorClock.of(Map.of(THEIRS, 1L));
-    store.merge(APP, new DataRecord(key, new byte[30], version, time.millis(), 0), THEIRS);
+    recordsOf(store)
+        .merge(APP, new DataRecord(key, new byte[30], version, time.millis(), 0), THEIRS);
   }
 
   private BatchPush begin() {

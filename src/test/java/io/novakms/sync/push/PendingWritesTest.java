@@ -1,5 +1,6 @@
 package io.novakms.sync.push;
 
+import static io.novakms.store.TestStores.recordsOf;
 import static io.novakms.sync.Replica.APP;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -159,7 +160,7 @@ class PendingWritesTest {
   @Test
   void writeIsAnsweredWhateverCounterAMemberMadeUp() {
     VectorClock last = VectorClock.of(Map.of(a.wallet, Long.MAX_VALUE));
-    a.store.merge(APP, DataRecord.tombstone("k", last, a.clock.millis()), b.wallet);
+    recordsOf(a.store).merge(APP, DataRecord.tombstone("k", last, a.clock.millis()), b.wallet);
 
     PendingWrite write = push("k", WriteConcern.ALL);
 

@@ -13,6 +13,7 @@ import io.novakms.schedules.Schedules;
 import io.novakms.schedules.Together;
 import io.novakms.sync.Replica;
 import io.novakms.sync.TestCluster;
+import io.novakms.testing.TestParts;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -113,8 +114,8 @@ public final class PushSchedules implements Schedules {
 
     void write(String key) {
       int replicas =
-          writes
-              .write(APP, key, WriteConcern.MAJORITY, () -> Optional.of(self.put(key, "1")))
+          TestParts.write(
+                  writes, APP, key, WriteConcern.MAJORITY, () -> Optional.of(self.put(key, "1")))
               .orElseThrow()
               .replicas();
       require(replicas == 2, replicas + " members hold it");

@@ -14,11 +14,12 @@ import io.novakms.model.WriteConcern;
 import io.novakms.store.DataRecord;
 import io.novakms.store.RecordsUnderSecret;
 import io.novakms.store.Stamping;
+import io.novakms.store.TestStores;
 import io.novakms.sync.FakeNetwork.Weather;
 import io.novakms.sync.Replica;
 import io.novakms.sync.TestCluster;
 import io.novakms.sync.WaitingRequests;
-import io.novakms.wiring.server.ExecutorScheduler;
+import io.novakms.testing.TestParts;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -45,7 +46,7 @@ class ReplicatedWritesTest {
   private final ReplicatedWrites writes =
       new ReplicatedWrites(
           a.push,
-          DurableLog.none(new ExecutorScheduler(threads)),
+          DurableLog.none(TestParts.scheduler(threads)),
           new KmsConfig.Writes(WriteConcern.MAJORITY, TIMEOUT, List.of()),
           new WriteListener() {
             @Override
@@ -58,7 +59,7 @@ class ReplicatedWritesTest {
               notReplicated.incrementAndGet();
             }
           },
-          new ExecutorScheduler(threads),
+          TestParts.scheduler(threads),
           cluster.time);
 
   @AfterEach
@@ -107,7 +108,7 @@ class ReplicatedWritesTest {
 
   @Test
   void deletionOfWhatIsNotThereWaitsForNothing() {
-    assertThat(writes.write(APP, "k", WriteConcern.ALL, Optional::empty)).isEmpty();
+    assertThat(TestParts.write(writes, APP, "k", WriteConcern.ALL, Optional::empty)).isEmpty();
     assertThat(writes.waiting()).isZero();
   }
 
@@ -118,7 +119,8 @@ class ReplicatedWritesTest {
           throw new KmsException(Kind.STORAGE_FULL, "full");
         };
 
-    assertRefusedAs(Kind.STORAGE_FULL, () -> writes.write(APP, "k", WriteConcern.ALL, full));
+    assertRefusedAs(
+        Kind.STORAGE_FULL, () -> TestParts.write(writes, APP, "k", WriteConcern.ALL, full));
     assertThat(writes.waiting()).isZero();
     assertThat(notReplicated).hasValue(0);
   }
@@ -184,7 +186,7 @@ class ReplicatedWritesTest {
 
   @Test
   void writeCountsWhereThePeerRejectsAnotherRecordOfItsBatch() throws Exception {
-    a.store.put(APP, "no value of this app", new byte[40], 0);
+    TestStores.put(a.store, APP, "no value of this app", new byte[40], 0);
     Future<Integer> write = threads.submit(() -> write("k"));
 
     assertThat(cluster.finish(write)).isEqualTo(2);
@@ -193,18 +195,20 @@ class ReplicatedWritesTest {
   }
 
   private Optional<Integer> delete(RecordsUnderSecret stored) {
-    return writes
-        .write(
+    return TestParts.write(
+            writes,
             APP,
             "k",
             WriteConcern.MAJORITY,
-            () -> stored.delete(APP, "k").or(() -> stored.deleteAgain(APP, "k", Stamping.ANY)))
+            () ->
+                stored
+                    .delete(APP, "k", Stamping.ANY)
+                    .or(() -> stored.deleteAgain(APP, "k", Stamping.ANY)))
         .map(ReplicatedWrites.Replicated::replicas);
   }
 
   private int write(String key) {
-    return writes
-        .write(APP, key, WriteConcern.LOCAL, () -> Optional.of(a.put(key, "v")))
+    return TestParts.write(writes, APP, key, WriteConcern.LOCAL, () -> Optional.of(a.put(key, "v")))
         .orElseThrow()
         .replicas();
   }

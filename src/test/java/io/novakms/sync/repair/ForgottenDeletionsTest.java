@@ -1,5 +1,6 @@
 package io.novakms.sync.repair;
 
+import static io.novakms.store.TestStores.recordsOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.novakms.store.ChangeFeed;
@@ -23,7 +24,7 @@ class ForgottenDeletionsTest {
     long longAgo = holder.clock.millis() - 2 * Replica.LIMITS.tombstoneRetention().toMillis();
     DataRecord old = DataRecord.tombstone("k", VectorClock.of(Map.of(peer.wallet, 1L)), longAgo);
     holder.store.feed().acknowledged(ChangeFeed.UNKNOWN);
-    holder.store.merge(Replica.APP, old, peer.wallet);
+    recordsOf(holder.store).merge(Replica.APP, old, peer.wallet);
     peer.reopen();
     cluster.tick(peer);
     assertThat(peer.store.totals().tombstones()).isEqualTo(1);

@@ -8,9 +8,9 @@ import io.novakms.journal.JournalPosition;
 import io.novakms.peer.Peer;
 import io.novakms.sync.Replica;
 import io.novakms.sync.TestCluster;
+import io.novakms.testing.TestParts;
 import io.novakms.trust.Directory;
 import io.novakms.trust.TrustEvent;
-import io.novakms.wiring.server.ExecutorScheduler;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
@@ -64,7 +64,7 @@ class RepairInDebtTest {
       sender.catchUp.learn(receiver.catchUp.own());
       RepairSession session =
           new RepairSession(
-              sender.context(new ExecutorScheduler(Runnable::run)),
+              sender.context(TestParts.scheduler(Runnable::run)),
               sender.graph.replication().repaired,
               peer,
               Replica.SECRET);

@@ -1,5 +1,6 @@
 package io.novakms.sync.repair;
 
+import static io.novakms.store.TestStores.recordsOf;
 import static io.novakms.sync.Replica.APP;
 import static io.novakms.sync.Replica.INTERVAL;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -8,6 +9,7 @@ import io.novakms.model.KmsException;
 import io.novakms.model.Wallet;
 import io.novakms.store.DataRecord;
 import io.novakms.store.StoreDigest;
+import io.novakms.store.TestStores;
 import io.novakms.store.VectorClock;
 import io.novakms.sync.FakeNetwork;
 import io.novakms.sync.FakeNetwork.Sent;
@@ -16,7 +18,7 @@ import io.novakms.sync.Replica;
 import io.novakms.sync.TestCluster;
 import io.novakms.testing.LogLines;
 import io.novakms.testing.Members;
-import io.novakms.wiring.server.ExecutorScheduler;
+import io.novakms.testing.TestParts;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
@@ -61,7 +63,7 @@ class RepairTest {
     AtomicBoolean hasEnded = new AtomicBoolean();
     Repair repair =
         new Repair(
-            a.context(new ExecutorScheduler(Runnable::run)),
+            a.context(TestParts.scheduler(Runnable::run)),
             a.graph.replication().repaired,
             a.store.feed(),
             peer -> a.graph.health().of(peer).filter(probe -> hasEnded.getAndSet(true)),
@@ -101,10 +103,11 @@ class RepairTest {
     a.put("k", "v");
     cluster.settle();
     DataRecord stored = a.contents().get("7/k");
-    b.store.merge(
-        APP,
-        DataRecord.tombstone("k", stored.version().raised(HIDDEN, 9), stored.updatedAtMs() + 1),
-        a.wallet);
+    recordsOf(b.store)
+        .merge(
+            APP,
+            DataRecord.tombstone("k", stored.version().raised(HIDDEN, 9), stored.updatedAtMs() + 1),
+            a.wallet);
 
     cluster.pass(INTERVAL.multipliedBy(2));
 
@@ -120,7 +123,7 @@ class RepairTest {
     three.settle();
     // It stores what it gets, and a restart would forget it.
     three.get(2).disk = RepairTest::failedDisk;
-    writer.store.delete(APP, "k");
+    TestStores.delete(writer.store, APP, "k");
 
     three.pass(INTERVAL.multipliedBy(5));
     three.pass(Replica.LIMITS.tombstoneRetention(), Duration.ofMinutes(10));
@@ -454,7 +457,7 @@ class RepairTest {
             Replica.SECRET.keys().dataKey(APP), value.getBytes(StandardCharsets.UTF_8));
     VectorClock version = VectorClock.of(Map.of(HIDDEN, (long) counter));
     Wallet other = Members.wallet(replica.wallet.equals(Members.wallet(1)) ? 2 : 1);
-    replica.store.merge(APP, new DataRecord(key, sealed, version, atMs, 0), other);
+    recordsOf(replica.store).merge(APP, new DataRecord(key, sealed, version, atMs, 0), other);
   }
 
   private static void failedDisk() {

@@ -11,7 +11,7 @@ import io.novakms.sync.SyncContext;
 import io.novakms.sync.TestCluster;
 import io.novakms.testing.LogLines;
 import io.novakms.testing.ScriptedPeers;
-import io.novakms.wiring.server.ExecutorScheduler;
+import io.novakms.testing.TestParts;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -51,7 +51,7 @@ class SnapshotFailureLogTest {
             failing,
             SETTINGS,
             TIME,
-            new ExecutorScheduler(Runnable::run),
+            TestParts.scheduler(Runnable::run),
             () -> 0,
             node.catchUp);
     return new SnapshotDownload(

@@ -13,6 +13,7 @@ import io.novakms.model.AppId;
 import io.novakms.model.KmsException;
 import io.novakms.model.KmsException.Kind;
 import io.novakms.secret.SecretStatus.Origin;
+import io.novakms.store.TestStores;
 import io.novakms.sync.FakeNetwork;
 import io.novakms.sync.Replica;
 import io.novakms.sync.SyncExtensions;
@@ -44,7 +45,7 @@ class SnapshotHandlersTest {
     replica.put("a", "1");
     replica.put(AppId.of(8), "a", "2");
     replica.put("gone", "3");
-    replica.store.delete(APP, "gone");
+    TestStores.delete(replica.store, APP, "gone");
 
     ObjectNode answer = ask("{'type': 'snapshot_request'}");
 

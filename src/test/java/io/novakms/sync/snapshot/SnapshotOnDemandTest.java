@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.novakms.model.KmsException;
 import io.novakms.peer.Peer;
+import io.novakms.store.TestStores;
 import io.novakms.sync.FakeNetwork.Weather;
 import io.novakms.sync.Replica;
 import io.novakms.sync.TestCluster;
@@ -81,7 +82,7 @@ class SnapshotOnDemandTest {
   @Test
   void recordsAreCheckedAsAlways() throws Exception {
     b.fill(3);
-    b.store.put(APP, "foreign", new byte[60], 0);
+    TestStores.put(b.store, APP, "foreign", new byte[60], 0);
 
     PullReport report = pull();
 

@@ -17,6 +17,7 @@ import io.novakms.secret.SecretStatus;
 import io.novakms.secret.SecretStatus.Origin;
 import io.novakms.secret.TestSecrets;
 import io.novakms.secret.VerifiedSecret;
+import io.novakms.store.TestStores;
 import io.novakms.sync.FakeNetwork;
 import io.novakms.sync.FakeNetwork.Sent;
 import io.novakms.sync.FakeNetwork.Weather;
@@ -26,7 +27,7 @@ import io.novakms.sync.TestCluster;
 import io.novakms.testing.Members;
 import io.novakms.testing.OwnThread;
 import io.novakms.testing.ScriptedPeers;
-import io.novakms.wiring.server.ExecutorScheduler;
+import io.novakms.testing.TestParts;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -352,7 +353,7 @@ class SnapshotPullTest {
     c.up = false;
     b.clock.offset(Duration.ofMinutes(5));
     b.put("of the future", "x");
-    b.store.put(APP, "not encrypted", new byte[40], 0);
+    TestStores.put(b.store, APP, "not encrypted", new byte[40], 0);
 
     assertThat(missing()).isEmpty();
 
@@ -405,7 +406,7 @@ class SnapshotPullTest {
   @Test
   void snapshotOfNothingButBadRecordsIsNone() {
     b.restart();
-    b.store.put(APP, "not encrypted", new byte[40], 0);
+    TestStores.put(b.store, APP, "not encrypted", new byte[40], 0);
     c.up = false;
 
     assertThat(missing().orElseThrow()).contains("rejected");
@@ -520,7 +521,7 @@ class SnapshotPullTest {
                 large.network.from(one.wallet),
                 SMALL_PAGES,
                 Duration.ofMillis(50),
-                new ExecutorScheduler(Runnable::run),
+                TestParts.scheduler(Runnable::run),
                 System::nanoTime,
                 one.catchUp),
             one.graph.replication().intake,
@@ -650,7 +651,7 @@ class SnapshotPullTest {
             transport,
             SMALL_PAGES,
             Duration.ofSeconds(10),
-            new ExecutorScheduler(Runnable::run),
+            TestParts.scheduler(Runnable::run),
             ticker,
             joining.catchUp);
     return new SnapshotPull(

@@ -12,7 +12,7 @@ import io.novakms.testing.ManualTime;
 import io.novakms.testing.Members;
 import io.novakms.testing.ReportedStatus;
 import io.novakms.testing.ScriptedPeers;
-import io.novakms.wiring.server.ExecutorScheduler;
+import io.novakms.testing.TestParts;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -40,7 +40,7 @@ class StatusPollTest {
                 return calls.get(peer);
               }),
           PEERS,
-          new ExecutorScheduler(Runnable::run),
+          TestParts.scheduler(Runnable::run),
           time);
 
   @Test
