@@ -2,6 +2,7 @@ package io.novakms.http;
 
 import static io.novakms.http.ErrorShape.assertOk;
 import static io.novakms.http.ErrorShape.assertRefused;
+import static io.novakms.store.TestStores.recordsOf;
 import static io.novakms.testing.TestApp.DATA;
 import static io.novakms.testing.TestApp.DERIVE;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -52,8 +53,8 @@ class AppPermissionTest extends ServedApp {
     for (AppRoute route : AppRoute.all().toList()) {
       assertRefused(route.send(app), 403, "forbidden");
     }
-    assertThat(node.store.get(APP, "there")).isPresent();
-    assertThat(node.store.get(APP, "k")).isEmpty();
+    assertThat(recordsOf(node.store).get(APP, "there")).isPresent();
+    assertThat(recordsOf(node.store).get(APP, "k")).isEmpty();
   }
 
   @Test

@@ -23,6 +23,7 @@ import io.novakms.tee.Tee;
 import io.novakms.tee.TeeIdentity;
 import io.novakms.tee.TeeKeys;
 import io.novakms.testing.TestApp.Exchange;
+import io.novakms.testing.TestParts;
 import java.math.BigInteger;
 import java.time.Clock;
 import java.time.Duration;
@@ -124,7 +125,7 @@ class AttestedCallerTest extends ServedApp {
   void documentsThatProveNothingAreRefusedAndNotRemembered() {
     String signature = signature(key());
 
-    assertInvalid(document(AUTHORITY, EnclaveImage.DEBUG, wallet(), key()), signature, "debug");
+    assertInvalid(document(AUTHORITY, TestParts.debugImage(), wallet(), key()), signature, "debug");
     assertInvalid(
         document(AttestationAuthority.create(), IMAGE, wallet(), key()), signature, "AWS Nitro");
     assertInvalid(

@@ -1,6 +1,7 @@
 package io.novakms.http;
 
 import static io.novakms.http.ErrorShape.assertRefused;
+import static io.novakms.store.TestStores.recordsOf;
 import static io.novakms.testing.TestApp.DATA;
 import static io.novakms.testing.TestApp.DERIVE;
 import static io.novakms.testing.TestApp.object;
@@ -9,6 +10,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.http.message.RequestId;
+import io.novakms.store.TestStores;
 import io.novakms.testing.AuditLines;
 import io.novakms.testing.RawHttp.Answer;
 import io.novakms.testing.TestApp;
@@ -93,7 +95,7 @@ class AuditEventsTest extends ServedApp {
     // The other member can't be asked, so that nobody knows.
     app.get(DATA + "/absent");
     assertLast("data.read", "refused", "undecided", "absent");
-    node.store.put(APP, "other", new byte[1000], 0);
+    TestStores.put(node.store, APP, "other", new byte[1000], 0);
     put(value("large", "x".repeat(1500)));
     assertLast("data.write", "refused", "storage_full", "large");
     app.send("POST", DERIVE, object().put("path", "data_key"));
@@ -152,7 +154,7 @@ class AuditEventsTest extends ServedApp {
     Answer answer = app.send("PUT", DATA, proof, sealed(value("k", VALUE).toString())).answer();
 
     assertRefused(answer, 503, "service_unavailable");
-    assertThat(node.store.get(APP, "k")).isPresent();
+    assertThat(recordsOf(node.store).get(APP, "k")).isPresent();
     assertLast("data.write", "failed", "answer_not_sent", "k");
   }
 
@@ -160,11 +162,12 @@ class AuditEventsTest extends ServedApp {
   void writeAndDeletionWhoseAnswersCantBeSealedAreNoRefusals() {
     node.tee.failsToEncrypt = true;
     assertRefused(put(value("k", VALUE)), 503, "service_unavailable");
-    assertThat(node.store.get(APP, "k")).isPresent();
+    assertThat(recordsOf(node.store).get(APP, "k")).isPresent();
     assertLast("data.write", "failed", "answer_not_sent", "k");
 
     app.send("DELETE", DATA, object().put("key", "k"));
-    assertThat(node.store.get(APP, "k").filter(record -> !record.isTombstone())).isEmpty();
+    assertThat(recordsOf(node.store).get(APP, "k").filter(record -> !record.isTombstone()))
+        .isEmpty();
     assertLast("data.delete", "failed", "answer_not_sent", "k");
 
     app.get(DATA);

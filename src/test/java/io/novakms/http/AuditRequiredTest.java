@@ -1,6 +1,7 @@
 package io.novakms.http;
 
 import static io.novakms.http.ErrorShape.assertOk;
+import static io.novakms.store.TestStores.recordsOf;
 import static io.novakms.testing.TestApp.DATA;
 import static io.novakms.testing.TestApp.SIGN;
 import static io.novakms.testing.TestApp.object;
@@ -60,7 +61,7 @@ class AuditRequiredTest extends ServedApp {
 
     assertUnavailable(app.send("POST", SIGN, MESSAGE), "withheld");
     assertUnavailable(put(value("k", "v")), "not executed");
-    assertThat(node.store.keys(APP)).isEmpty();
+    assertThat(recordsOf(node.store).keys(APP)).isEmpty();
 
     sink.fails = false;
     // The event of this refusal is the first line that can be written again.

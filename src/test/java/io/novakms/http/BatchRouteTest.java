@@ -1,6 +1,7 @@
 package io.novakms.http;
 
 import static io.novakms.http.ErrorShape.assertRefused;
+import static io.novakms.store.TestStores.recordsOf;
 import static io.novakms.testing.TestApp.DATA;
 import static io.novakms.testing.TestApp.object;
 import static io.novakms.testing.TestApp.value;
@@ -128,7 +129,7 @@ class BatchRouteTest extends ServedApp {
     ObjectNode body = body(List.of(op("put", value("k", "v")), StrictJson.value(second)));
 
     assertRefused(app.send("POST", BATCH, body), 400, "bad_request", "operations[1]");
-    assertThat(node.store.keys(APP)).isEmpty();
+    assertThat(recordsOf(node.store).keys(APP)).isEmpty();
     assertThat(audit.events())
         .map(event -> event.path("event").asText() + " " + event.path("outcome").asText())
         .containsExactly("batch refused");
@@ -183,7 +184,7 @@ class BatchRouteTest extends ServedApp {
     assertRefused(
         app.send("POST", BATCH, body(many(11, i -> op("delete", "k" + i)))), 429, "rate_limited");
 
-    assertThat(node.store.keys(APP)).hasSize(100);
+    assertThat(recordsOf(node.store).keys(APP)).hasSize(100);
     assertRefused(app.get(DATA), 429, "rate_limited");
   }
 

@@ -11,8 +11,8 @@ import io.novakms.crypto.MasterSecret;
 import io.novakms.custodian.CustodianTool;
 import io.novakms.dev.capsule.AttestationAuthority;
 import io.novakms.dev.capsule.CapsuleAttestation;
-import io.novakms.dev.capsule.CapsuleIdentity;
 import io.novakms.dev.capsule.EnclaveImage;
+import io.novakms.devnet.Capsules;
 import io.novakms.model.Hex;
 import io.novakms.model.SecretHash;
 import io.novakms.model.TeePublicKey;
@@ -575,7 +575,7 @@ class CustodianToolTest extends ServedNode {
     AttestationAuthority authority = AttestationAuthority.create();
     node.tee.attestation =
         new CapsuleAttestation(
-            authority, IMAGE, CapsuleIdentity.random().identity(), Clock.systemUTC());
+            authority, IMAGE, Capsules.newIdentity().identity(), Clock.systemUTC());
 
     assertNothingIsSent("whose keys are not the node", "--root", authority.root());
   }

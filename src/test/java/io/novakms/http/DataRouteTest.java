@@ -1,6 +1,7 @@
 package io.novakms.http;
 
 import static io.novakms.http.ErrorShape.assertRefused;
+import static io.novakms.store.TestStores.recordsOf;
 import static io.novakms.testing.TestApp.DATA;
 import static io.novakms.testing.TestApp.object;
 import static io.novakms.testing.TestApp.text;
@@ -15,6 +16,7 @@ import io.novakms.model.Hex;
 import io.novakms.secret.TestSecrets;
 import io.novakms.store.DataRecord;
 import io.novakms.store.StoreStats;
+import io.novakms.store.TestStores;
 import io.novakms.store.VectorClock;
 import io.novakms.testing.Members;
 import io.novakms.testing.RawHttp.Answer;
@@ -89,7 +91,8 @@ class DataRouteTest extends ServedApp {
 
     TestNode other = TestNode.serving(node.secret);
     TestApp there = new TestApp(other, server.serve(other), APP);
-    other.store.merge(APP, node.store.get(APP, "k").orElseThrow(), node.tee.wallet());
+    recordsOf(other.store)
+        .merge(APP, recordsOf(node.store).get(APP, "k").orElseThrow(), node.tee.wallet());
 
     assertThat(second).isNotEqualTo(first).isNotEmpty();
     assertThat(there.read(DATA + "/k").path("version").textValue()).isEqualTo(second);
@@ -103,7 +106,7 @@ class DataRouteTest extends ServedApp {
   @MethodSource("knownStoredValues")
   void knownStoredValueIsReadByItsApp(JsonNode vector) {
     AppId id = restartAsIn(vector);
-    node.store.put(id, "k", Hex.decode(vector.path("stored").textValue()), 0);
+    TestStores.put(node.store, id, "k", Hex.decode(vector.path("stored").textValue()), 0);
 
     byte[] value = Base64.getDecoder().decode(app.read(DATA + "/k").path("value").textValue());
 
@@ -114,13 +117,13 @@ class DataRouteTest extends ServedApp {
   void storeHoldsWhatOnlyTheAppsDataKeyOpens() {
     byte[] plaintext = "what nobody may read".getBytes();
     app.call("PUT", DATA, value("k", plaintext));
-    byte[] stored = node.store.get(APP, "k").orElseThrow().ciphertext();
+    byte[] stored = recordsOf(node.store).get(APP, "k").orElseThrow().ciphertext();
 
     KeyDerivation keys = node.secret.keys();
     assertThat(stored).hasSize(12 + plaintext.length + 16);
     assertThat(node.values.open(keys.dataKey(APP), stored)).isEqualTo(plaintext);
     app.call("PUT", DATA, value("k", plaintext));
-    assertThat(node.store.get(APP, "k").orElseThrow().ciphertext()).isNotEqualTo(stored);
+    assertThat(recordsOf(node.store).get(APP, "k").orElseThrow().ciphertext()).isNotEqualTo(stored);
   }
 
   @Test
@@ -162,8 +165,8 @@ class DataRouteTest extends ServedApp {
     restart(Map.of());
     List<String> keys =
         IntStream.range(0, 10_000).mapToObj(i -> String.format("key/%05d", i)).toList();
-    keys.forEach(key -> node.store.put(APP, key, new byte[28], 0));
-    node.store.put(AppId.of(50), "another's", new byte[28], 0);
+    keys.forEach(key -> TestStores.put(node.store, APP, key, new byte[28], 0));
+    TestStores.put(node.store, AppId.of(50), "another's", new byte[28], 0);
 
     JsonNode list = app.read(DATA);
 
@@ -215,7 +218,8 @@ class DataRouteTest extends ServedApp {
 
     assertSignedRefusal(
         refused, 413, "too_large", "'value'", "MAX_KV_VALUE_SIZE_BYTES, " + MAX_VALUE);
-    assertThat(node.store.get(APP, "k").orElseThrow().ciphertextBytes()).isEqualTo(MAX_VALUE + 28);
+    assertThat(recordsOf(node.store).get(APP, "k").orElseThrow().ciphertextBytes())
+        .isEqualTo(MAX_VALUE + 28);
   }
 
   @Test
@@ -344,7 +348,7 @@ class DataRouteTest extends ServedApp {
       assertRefused(app.get(DATA + "?key=" + key), 404, "not_found");
       byte[] stored = node.values.seal(node.secret.keys().dataKey(APP), key.getBytes());
       DataRecord record = new DataRecord(key, stored, VectorClock.EMPTY, 1, 0);
-      node.store.merge(APP, record, Members.wallet(5));
+      recordsOf(node.store).merge(APP, record, Members.wallet(5));
 
       assertThat(text(app.read(DATA + "?key=" + key))).isEqualTo(key);
     }
@@ -408,9 +412,9 @@ class DataRouteTest extends ServedApp {
   @Test
   void valueThatWasAlteredInTheStoreIsAFaultAndNotAValue() {
     write("k", "1");
-    byte[] stored = node.store.get(APP, "k").orElseThrow().ciphertext();
+    byte[] stored = recordsOf(node.store).get(APP, "k").orElseThrow().ciphertext();
     stored[20] ^= 1;
-    node.store.put(APP, "k", stored, 0);
+    TestStores.put(node.store, APP, "k", stored, 0);
     assertSignedRefusal(app.get(DATA + "/k"), 500, "internal_error");
   }
 

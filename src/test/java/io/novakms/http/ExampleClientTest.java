@@ -1,5 +1,6 @@
 package io.novakms.http;
 
+import static io.novakms.store.TestStores.recordsOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
@@ -7,6 +8,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.crypto.StrictJson;
 import io.novakms.dev.capsule.CapsuleIdentity;
 import io.novakms.devnet.Anvil;
+import io.novakms.devnet.Capsules;
 import io.novakms.model.Hex;
 import io.novakms.testing.ExampleClient;
 import java.nio.charset.StandardCharsets;
@@ -51,7 +53,7 @@ class ExampleClientTest extends ServedNode {
         .addObject()
         .put("appId", APP.value())
         .put("walletPrivateKey", app.walletPrivateKey())
-        .put("teePrivateKeyPkcs8", app.teePrivateKeyPkcs8());
+        .put("teePrivateKeyPkcs8", Capsules.privateKey(app));
     Path path = Files.createTempFile(folder, "devnet", ".json");
     return Files.writeString(path, file.toString()).toString();
   }
@@ -91,7 +93,7 @@ class ExampleClientTest extends ServedNode {
   void itWritesReadsListsAndDeletes() throws Exception {
     run("put", "ключ/1", "значение");
 
-    byte[] stored = node.store.get(APP, "ключ/1").orElseThrow().ciphertext();
+    byte[] stored = recordsOf(node.store).get(APP, "ключ/1").orElseThrow().ciphertext();
     assertThat(node.values.open(node.secret.keys().dataKey(APP), stored))
         .asString(StandardCharsets.UTF_8)
         .isEqualTo("значение");

@@ -10,7 +10,6 @@ import io.novakms.config.KmsConfig;
 import io.novakms.crypto.CryptoProviders;
 import io.novakms.peer.Peer;
 import io.novakms.peer.PeerClient;
-import io.novakms.peer.PeerClocks;
 import io.novakms.peer.PeerException;
 import io.novakms.peer.PeerException.Fault;
 import io.novakms.peer.PeerHttp;
@@ -22,11 +21,10 @@ import io.novakms.tee.ReplayGuard;
 import io.novakms.tee.Tee;
 import io.novakms.tee.TeeKeys;
 import io.novakms.testing.Members;
+import io.novakms.testing.TestParts;
 import io.novakms.testing.TlsEnd;
 import io.novakms.testing.TlsEnd.Asked;
 import io.novakms.testing.TlsEnd.Told;
-import io.novakms.transport.PeerHttpClient;
-import io.novakms.wiring.server.ExecutorScheduler;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
@@ -55,11 +53,11 @@ class HostileTlsEndOfPeerTest extends ServedNode {
   private final Tee tee = new KeystoreTee(TeeKeys.generate(PROVIDERS), PROVIDERS);
   private final ExecutorService executor = Executors.newCachedThreadPool();
   private final PeerHttp connections =
-      PeerHttpClient.open(
+      TestParts.peerHttp(
           new KmsConfig.Peers(
               PLENTY, true, Optional.empty(), Duration.ofSeconds(10), Duration.ofSeconds(10)),
           new UrlPolicy(false, true),
-          new ExecutorScheduler(executor));
+          TestParts.scheduler(executor));
   // Two requests with one nonce then have the same signature, however slow the machine is.
   private final Clock stopped = Clock.fixed(Instant.now(), ZoneOffset.UTC);
   private PeerClient client = restarted();
@@ -263,9 +261,9 @@ class HostileTlsEndOfPeerTest extends ServedNode {
         new PeerProof(tee, PROVIDERS, stopped),
         new Envelopes(tee, new ReplayGuard(PROVIDERS, 1000)),
         new PeerClient.Limits(PLENTY, 1_000_000, Duration.ofSeconds(90)),
-        new ExecutorScheduler(executor),
+        TestParts.scheduler(executor),
         System::nanoTime,
-        new PeerClocks(Clock.systemUTC(), System::nanoTime));
+        TestParts.peerClocks(Clock.systemUTC(), System::nanoTime));
   }
 
   private JsonNode ask(ObjectNode request) throws Exception {

@@ -2,6 +2,7 @@ package io.novakms.http;
 
 import static io.novakms.http.ErrorShape.assertOk;
 import static io.novakms.http.ErrorShape.assertRefused;
+import static io.novakms.store.TestStores.recordsOf;
 import static io.novakms.testing.TestApp.DATA;
 import static io.novakms.testing.TestApp.DERIVE;
 import static io.novakms.testing.TestApp.object;
@@ -19,6 +20,7 @@ import io.novakms.model.AppId;
 import io.novakms.model.KmsException;
 import io.novakms.model.TeePublicKey;
 import io.novakms.registry.AppCaller;
+import io.novakms.store.TestStores;
 import io.novakms.testing.RawHttp.Answer;
 import io.novakms.testing.TestApp;
 import io.novakms.testing.TestApp.Exchange;
@@ -56,13 +58,13 @@ class IsolationTest extends ServedNode {
     victim = new TestApp(node, http, VICTIM);
     attacker = new TestApp(node, http, ATTACKER);
     victim.call("PUT", DATA, value("k", SECRET));
-    stored = node.store.get(VICTIM, "k").orElseThrow().ciphertext();
+    stored = recordsOf(node.store).get(VICTIM, "k").orElseThrow().ciphertext();
   }
 
   @AfterEach
   void victimStillHasWhatItHad() {
-    assertThat(node.store.keys(VICTIM)).containsExactly("k");
-    assertThat(node.store.get(VICTIM, "k").orElseThrow().ciphertext()).isEqualTo(stored);
+    assertThat(recordsOf(node.store).keys(VICTIM)).containsExactly("k");
+    assertThat(recordsOf(node.store).get(VICTIM, "k").orElseThrow().ciphertext()).isEqualTo(stored);
   }
 
   /** The registry says whose namespace it is; nothing in a request does. */
@@ -212,7 +214,7 @@ class IsolationTest extends ServedNode {
   /** Each app's values are sealed with a key of its own, so even a mix-up tells nothing. */
   @Test
   void valueOfAnotherDoesNotOpenUnderOnesOwnDataKey() {
-    node.store.put(ATTACKER, "k", stored, 0);
+    TestStores.put(node.store, ATTACKER, "k", stored, 0);
 
     assertRefused(attacker.get(DATA + "/k"), 500, "internal_error");
     assertThatExceptionOfType(DecryptionException.class)

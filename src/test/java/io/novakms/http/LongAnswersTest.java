@@ -9,6 +9,7 @@ import static org.awaitility.Awaitility.await;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.http.exchange.MemoryBudget;
 import io.novakms.model.AddressBlock;
+import io.novakms.store.TestStores;
 import io.novakms.testing.Members;
 import io.novakms.testing.RawHttp.Answer;
 import io.novakms.testing.TestCaller;
@@ -47,7 +48,7 @@ class LongAnswersTest extends ServedNode {
     node.heart.open();
     http = server.serve(node, new MemoryBudget(BUDGET));
     for (int i = 0; i < VALUES; i++) {
-      node.store.put(APP, "key-" + i, new byte[VALUE_BYTES], 0);
+      TestStores.put(node.store, APP, "key-" + i, new byte[VALUE_BYTES], 0);
     }
   }
 

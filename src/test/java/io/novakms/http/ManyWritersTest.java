@@ -1,5 +1,6 @@
 package io.novakms.http;
 
+import static io.novakms.store.TestStores.recordsOf;
 import static io.novakms.testing.TestApp.DATA;
 import static io.novakms.testing.TestApp.text;
 import static io.novakms.testing.TestApp.value;
@@ -49,7 +50,7 @@ class ManyWritersTest extends ServedApp {
 
     // Each answered write has a time of its own, so none was answered with another's.
     assertThat(answered).hasSize(WRITERS * WRITES);
-    DataRecord last = node.store.get(APP, "k").orElseThrow();
+    DataRecord last = recordsOf(node.store).get(APP, "k").orElseThrow();
     long lastTime = Collections.max(answered.keySet());
     assertThat(last.updatedAtMs()).isEqualTo(lastTime);
     // Each raised this node's counter: the record that is left has seen every one of them.
@@ -61,7 +62,7 @@ class ManyWritersTest extends ServedApp {
   }
 
   private long counter() {
-    return node.store.get(APP, "k").orElseThrow().version().counter(node.tee.wallet());
+    return recordsOf(node.store).get(APP, "k").orElseThrow().version().counter(node.tee.wallet());
   }
 
   private static Map<Long, String> writeMany(TestApp writer, String name) {

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.crypto.StrictJson;
 import io.novakms.model.AppId;
+import io.novakms.store.TestStores;
 import io.novakms.testing.AuditLines;
 import io.novakms.testing.TestApp;
 import io.novakms.testing.TestApp.Exchange;
@@ -31,7 +32,7 @@ class PagedListTest extends ServedApp {
   @Test
   void pagesEchoThePrefixAndNameTheNextPageUnlessTheyAreLast() {
     store(List.of("a", "b/1", "b/2", "b/3", "b/4", "c"));
-    node.store.put(AppId.of(50), "b/0", new byte[1], 0);
+    TestStores.put(node.store, AppId.of(50), "b/0", new byte[1], 0);
 
     assertThat(app.read(DATA + "?prefix=b%2F&limit=2").toString())
         .isEqualTo(
@@ -68,8 +69,8 @@ class PagedListTest extends ServedApp {
   @Test
   void deletedAndExpiredKeysAreLeftOut() {
     store(List.of("deleted", "kept"));
-    node.store.put(APP, "expires", new byte[1], 1_000);
-    node.store.delete(APP, "deleted");
+    TestStores.put(node.store, APP, "expires", new byte[1], 1_000);
+    TestStores.delete(node.store, APP, "deleted");
     assertThat(keys("?limit=9")).containsExactly("expires", "kept");
 
     later(Duration.ofSeconds(2));
@@ -129,7 +130,7 @@ class PagedListTest extends ServedApp {
   }
 
   private void store(List<String> keys) {
-    keys.forEach(key -> node.store.put(APP, key, new byte[1], 0));
+    keys.forEach(key -> TestStores.put(node.store, APP, key, new byte[1], 0));
   }
 
   private List<String> keys(String query) {

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.model.AppId;
 import io.novakms.peer.PeerDetails;
+import io.novakms.store.TestStores;
 import io.novakms.testing.RawHttp;
 import io.novakms.testing.RawHttp.Answer;
 import io.novakms.testing.TestCaller;
@@ -138,9 +139,9 @@ class PublicRoutesTest extends ServedNode {
 
   @Test
   void storeIsToldAsItIsKeptUpWithSoThatWhoAsksHoldsUpNoWrite() {
-    node.store.put(AppId.of(5), "stays", new byte[5], 0);
-    node.store.put(AppId.of(5), "expires", new byte[3], 1);
-    node.store.put(AppId.of(6), "expires", new byte[3], 1);
+    TestStores.put(node.store, AppId.of(5), "stays", new byte[5], 0);
+    TestStores.put(node.store, AppId.of(5), "expires", new byte[3], 1);
+    TestStores.put(node.store, AppId.of(6), "expires", new byte[3], 1);
     time.advance(Duration.ofSeconds(1));
     // To leave out what expired since the last tick, the node would have to look for it.
     assertThat(get("/status").path("data_store").toString())

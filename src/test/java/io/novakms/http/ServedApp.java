@@ -9,6 +9,7 @@ import io.novakms.crypto.MasterSecret;
 import io.novakms.model.AppId;
 import io.novakms.model.Hex;
 import io.novakms.secret.TestSecrets;
+import io.novakms.store.TestStores;
 import io.novakms.testing.TestApp;
 import io.novakms.testing.TestApp.Exchange;
 import io.novakms.testing.TestNode;
@@ -71,7 +72,7 @@ abstract class ServedApp extends ServedNode {
   /** Stores the value that each {@link AppRoute} needs. */
   final void storeThere() {
     byte[] stored = node.values.seal(node.secret.keys().dataKey(APP), new byte[1]);
-    node.store.put(APP, "there", stored, 0);
+    TestStores.put(node.store, APP, "there", stored, 0);
   }
 
   /** Moves the time on, and renews the gate's lease. */

@@ -12,6 +12,7 @@ import io.novakms.dev.capsule.AttestationAuthority;
 import io.novakms.dev.capsule.CapsuleAttestation;
 import io.novakms.dev.capsule.CapsuleIdentity;
 import io.novakms.dev.capsule.EnclaveImage;
+import io.novakms.devnet.Capsules;
 import io.novakms.metrics.ScrapeFormat;
 import io.novakms.model.AppId;
 import io.novakms.model.TeePublicKey;
@@ -111,7 +112,7 @@ abstract class ServedNode {
 
   /** The keys of a new instance of {@link #APP}, for a client in another process. */
   final CapsuleIdentity registerInstance() {
-    CapsuleIdentity app = CapsuleIdentity.random();
+    CapsuleIdentity app = Capsules.newIdentity();
     Wallet wallet = Wallet.parse(app.address());
     TeePublicKey key = TeePublicKey.parse(app.teePubkey());
     node.registry.put(wallet, () -> new AppCaller(APP, BigInteger.ONE, key, wallet));

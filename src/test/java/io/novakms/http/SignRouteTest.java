@@ -1,6 +1,7 @@
 package io.novakms.http;
 
 import static io.novakms.http.ErrorShape.assertRefused;
+import static io.novakms.store.TestStores.recordsOf;
 import static io.novakms.testing.TestApp.DATA;
 import static io.novakms.testing.TestApp.DERIVE;
 import static io.novakms.testing.TestApp.PUBLIC_KEY;
@@ -226,7 +227,7 @@ class SignRouteTest extends ServedApp {
     address("k");
     sign("transaction", "{transaction}");
 
-    assertThat(node.store.keys(APP)).isEmpty();
+    assertThat(recordsOf(node.store).keys(APP)).isEmpty();
     assertThat(app.read(DATA).path("count").intValue()).isZero();
   }
 

@@ -15,6 +15,7 @@ import io.novakms.message.SnapshotPageRequest;
 import io.novakms.message.SnapshotRequest;
 import io.novakms.model.AppId;
 import io.novakms.quorum.KnownIncarnations;
+import io.novakms.store.TestStores;
 import io.novakms.sync.DeltaHandler;
 import io.novakms.sync.MasterSecretHandler;
 import io.novakms.sync.RecordIntake;
@@ -57,7 +58,12 @@ class SyncMessagesTest {
                       () -> {}),
                   node.store,
                   new KnownIncarnations(
-                      node.tee::wallet, node.store.feed()::epoch, wallet -> true, time),
+                      node.tee::wallet,
+                      node.store.feed()::epoch,
+                      wallet -> true,
+                      time,
+                      Optional.empty(),
+                      Optional.empty()),
                   () -> true),
               SnapshotRequest.TYPE,
               LegacyMembers.handlers(
@@ -76,7 +82,7 @@ class SyncMessagesTest {
   @Test
   void wholeSnapshot() {
     store("a");
-    node.store.delete(APP, "a");
+    TestStores.delete(node.store, APP, "a");
     store("b");
 
     assertThat(ask(request("snapshot_request")).path("data").path("49")).hasSize(2);
@@ -122,7 +128,8 @@ class SyncMessagesTest {
   }
 
   private void store(String key) {
-    node.store.put(APP, key, node.values.seal(node.secret.keys().dataKey(APP), new byte[] {1}), 0);
+    TestStores.put(
+        node.store, APP, key, node.values.seal(node.secret.keys().dataKey(APP), new byte[] {1}), 0);
   }
 
   private ObjectNode request(String type) {
@@ -133,7 +140,8 @@ class SyncMessagesTest {
     ObjectNode envelope = peer.seal(inner);
     Optional<String> mac = Optional.of(node.secret.syncMac().sign(envelope));
     JsonNode answer =
-        sync.answer(new SyncRequest(node.secret, peer.wallet(), envelope, inner, mac, bytes -> {}));
+        sync.answer(
+            new SyncRequest(node.secret, peer.wallet(), "", envelope, inner, mac, bytes -> {}));
     answers.opened("POST", "/sync", inner.toString(), answer);
     return answer;
   }

@@ -1,5 +1,6 @@
 package io.novakms.http;
 
+import static io.novakms.store.TestStores.recordsOf;
 import static io.novakms.testing.TestApp.object;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -111,7 +112,7 @@ class WalletRoutesTest extends ServedApp {
 
     int status = send(owner, SET, secret("api.key")).status();
 
-    assertThat(node.store.keys(APP)).isEmpty();
+    assertThat(recordsOf(node.store).keys(APP)).isEmpty();
     assertThat(status).isEqualTo(503);
   }
 
@@ -261,7 +262,7 @@ class WalletRoutesTest extends ServedApp {
     Answer response = send(owner, SET, secret("a"));
 
     ErrorShape.assertRefused(response, 503, "undecided");
-    assertThat(node.store.keys(APP)).isEmpty();
+    assertThat(recordsOf(node.store).keys(APP)).isEmpty();
   }
 
   @Test
@@ -291,7 +292,7 @@ class WalletRoutesTest extends ServedApp {
 
       assertRefusedAndAudited(post(route, sign(other, route, body), body), "secret.set");
     }
-    assertThat(node.store.keys(OTHER_APP)).isEmpty();
+    assertThat(recordsOf(node.store).keys(OTHER_APP)).isEmpty();
   }
 
   @Test
@@ -496,7 +497,7 @@ class WalletRoutesTest extends ServedApp {
   }
 
   private List<String> storedKeys() {
-    return node.store.keys(APP);
+    return recordsOf(node.store).keys(APP);
   }
 
   private Answer send(Tee person, String route, ObjectNode fields) {

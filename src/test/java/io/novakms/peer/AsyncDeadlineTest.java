@@ -3,7 +3,7 @@ package io.novakms.peer;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.novakms.wiring.server.ExecutorScheduler;
+import io.novakms.testing.TestParts;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 
 class AsyncDeadlineTest {
   private final AsyncDeadline<String> deadline =
-      new AsyncDeadline<>(new ExecutorScheduler(Runnable::run));
+      new AsyncDeadline<>(TestParts.scheduler(Runnable::run));
 
   @Test
   void stepThatIsLateIsCancelled() {

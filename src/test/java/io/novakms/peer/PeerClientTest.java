@@ -27,8 +27,7 @@ import io.novakms.testing.ForwardingTee;
 import io.novakms.testing.ManualTime;
 import io.novakms.testing.Members;
 import io.novakms.testing.RawServer;
-import io.novakms.transport.PeerHttpClient;
-import io.novakms.wiring.server.ExecutorScheduler;
+import io.novakms.testing.TestParts;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
@@ -58,7 +57,7 @@ class PeerClientTest {
   private final ExecutorService executor = Executors.newCachedThreadPool();
   private final PeerHttp http = http();
   private final ManualTime time = new ManualTime();
-  private final PeerClocks clocks = new PeerClocks(Clock.systemUTC(), time);
+  private final PeerClocks clocks = TestParts.peerClocks(Clock.systemUTC(), time);
   private final PeerClient client = client(PLENTY);
   @AutoClose private final PeerServer peer = echoing(PeerServer.honest(secret).knowing(tee));
   private final P384KeyPair fresh = SEALING.requestKeys();
@@ -459,7 +458,7 @@ class PeerClientTest {
         new PeerProof(tee, PROVIDERS, Clock.systemUTC()),
         new Envelopes(opening, new ReplayGuard(PROVIDERS, 1000)),
         new PeerClient.Limits(requestTime, LIMIT, Duration.ofSeconds(90)),
-        new ExecutorScheduler(executor),
+        TestParts.scheduler(executor),
         time,
         clocks);
   }
@@ -467,8 +466,7 @@ class PeerClientTest {
   private PeerHttp http() {
     KmsConfig.Peers settings =
         new KmsConfig.Peers(PLENTY, true, Optional.empty(), Duration.ofSeconds(5), PLENTY);
-    return PeerHttpClient.open(
-        settings, new UrlPolicy(false, true), new ExecutorScheduler(executor));
+    return TestParts.peerHttp(settings, new UrlPolicy(false, true), TestParts.scheduler(executor));
   }
 
   private static <T> T get(CompletableFuture<T> future) throws Exception {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.novakms.testing.ManualTime;
 import io.novakms.testing.Members;
+import io.novakms.testing.TestParts;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
@@ -17,7 +18,7 @@ class PeerClocksTest {
   private static final Duration PRECISION = Duration.ofSeconds(1);
 
   private final ManualTime time = new ManualTime();
-  private final PeerClocks clocks = new PeerClocks(time, time);
+  private final PeerClocks clocks = TestParts.peerClocks(time, time);
   private final PeerSet members = Members.peers(SamplePeers.peer(2), SamplePeers.peer(3));
 
   @Test

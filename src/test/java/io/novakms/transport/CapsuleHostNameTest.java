@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.novakms.testing.Jvm;
 import io.novakms.testing.RawServer;
+import io.novakms.testing.TestParts;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -38,7 +39,7 @@ class CapsuleHostNameTest {
     private Caller() {}
 
     public static void main(String[] arguments) throws IOException {
-      CapsuleHttp api = new CapsuleHttp(arguments[0], Duration.ofSeconds(30));
+      CapsuleHttp api = TestParts.capsuleHttp(arguments[0], Duration.ofSeconds(30));
       byte[] body = api.send("/", Optional.empty(), 2).get().body();
       System.out.print(new String(body, StandardCharsets.UTF_8));
     }

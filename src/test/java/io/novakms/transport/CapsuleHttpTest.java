@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.novakms.tee.CapsuleTransport.Answer;
 import io.novakms.tee.CapsuleTransport.Pending;
 import io.novakms.testing.RawServer;
+import io.novakms.testing.TestParts;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.net.Socket;
@@ -94,7 +95,7 @@ class CapsuleHttpTest {
     Duration time = Duration.ofSeconds(2);
     String answer = OK + "content-length: 2\r\n\r\n{}";
     try (RawServer server = RawServer.answering(answer)) {
-      CapsuleHttp client = new CapsuleHttp(server.url().toString(), time);
+      CapsuleHttp client = TestParts.capsuleHttp(server.url().toString(), time);
       Pending sent = client.send("/", Optional.empty(), 2);
       long begun = System.nanoTime();
       Awaitility.await().until(() -> System.nanoTime() - begun > time.toNanos());
@@ -184,7 +185,7 @@ class CapsuleHttpTest {
   void longRequestThatIsNotTakenIsGivenUp() {
     CountDownLatch never = new CountDownLatch(1);
     try (RawServer server = RawServer.playing(c -> await(never))) {
-      CapsuleHttp hasty = new CapsuleHttp(server.url().toString(), Duration.ofMillis(300));
+      CapsuleHttp hasty = TestParts.capsuleHttp(server.url().toString(), Duration.ofMillis(300));
 
       assertThatThrownBy(hasty.send("/", body(10 << 20), 0)::get)
           .isInstanceOf(InterruptedIOException.class);
@@ -192,7 +193,7 @@ class CapsuleHttpTest {
   }
 
   private static CapsuleHttp client(RawServer server) {
-    return new CapsuleHttp(server.url().toString(), PLENTY);
+    return TestParts.capsuleHttp(server.url().toString(), PLENTY);
   }
 
   private static Optional<byte[]> body(int length) {

@@ -14,7 +14,7 @@ import io.novakms.peer.PeerHttp;
 import io.novakms.peer.PeerServer;
 import io.novakms.peer.UrlPolicy;
 import io.novakms.secret.TestSecrets;
-import io.novakms.wiring.server.ExecutorScheduler;
+import io.novakms.testing.TestParts;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.URI;
@@ -101,7 +101,7 @@ class ClientTlsTest {
           new CapsuleHttp(
               server.url().toString(),
               PLENTY,
-              Outbound.open(Egress.DIRECT, Optional.of(authority.file())));
+              TestParts.outbound(Egress.DIRECT, Optional.of(authority.file())));
       return capsule.send("/status", Optional.empty(), 100_000).get().status();
     }
   }
@@ -177,7 +177,7 @@ class ClientTlsTest {
     Path file = directory.resolve("cut.pem");
     Files.writeString(file, one + one.substring(0, one.length() / 2));
 
-    assertThatThrownBy(() -> Outbound.open(Egress.DIRECT, Optional.of(file)))
+    assertThatThrownBy(() -> TestParts.outbound(Egress.DIRECT, Optional.of(file)))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining("KMS_CA_FILE");
   }
@@ -192,7 +192,7 @@ class ClientTlsTest {
             "-----BEGIN CERTIFICATE-----\nAAAA\n-----END CERTIFICATE-----\n");
 
     for (Path file : List.of(missing, empty, broken, directory)) {
-      assertThatThrownBy(() -> Outbound.open(Egress.DIRECT, Optional.of(file)))
+      assertThatThrownBy(() -> TestParts.outbound(Egress.DIRECT, Optional.of(file)))
           .isInstanceOf(IllegalArgumentException.class)
           .hasMessageContaining("KMS_CA_FILE")
           .hasMessageContaining(file.toString());
@@ -203,10 +203,10 @@ class ClientTlsTest {
     MasterSecret secret = MasterSecret.of("a secret of thirty-two bytes ...".getBytes());
     PeerServer server = PeerServer.honest(secret, tls);
     PeerHttp http =
-        PeerHttpClient.open(
+        TestParts.peerHttp(
             new KmsConfig.Peers(PLENTY, true, authorities, PLENTY, PLENTY),
             new UrlPolicy(true, true),
-            new ExecutorScheduler(executor));
+            TestParts.scheduler(executor));
     return http.send(
             PeerHttp.Request.get(URI.create(server.url() + "/status")), PLENTY, info -> 10_000)
         .whenComplete(
@@ -221,7 +221,7 @@ class ClientTlsTest {
   }
 
   private static Set<X509Certificate> trusted(Optional<Path> file) {
-    return Set.of(Outbound.open(Egress.DIRECT, file).tls().trust().getAcceptedIssuers());
+    return Set.of(TestParts.outbound(Egress.DIRECT, file).tls().trust().getAcceptedIssuers());
   }
 
   private static void assertUntrusted(CompletableFuture<?> answer) {

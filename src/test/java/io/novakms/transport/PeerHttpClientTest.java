@@ -13,7 +13,7 @@ import io.novakms.peer.PeerException.Fault;
 import io.novakms.peer.PeerHttp;
 import io.novakms.peer.UrlPolicy;
 import io.novakms.testing.RawServer;
-import io.novakms.wiring.server.ExecutorScheduler;
+import io.novakms.testing.TestParts;
 import java.net.InetAddress;
 import java.net.URI;
 import java.time.Duration;
@@ -335,18 +335,18 @@ class PeerHttpClientTest {
   }
 
   private PeerHttp open(UrlPolicy policy) {
-    return PeerHttpClient.open(settings(), policy, new ExecutorScheduler(executor));
+    return TestParts.peerHttp(settings(), policy, TestParts.scheduler(executor));
   }
 
   private PeerHttp open(HostLookup.Resolver resolver, int atOnce) {
     ExecutorService threads = HostLookup.threads();
     HostLookup lookup = new HostLookup(new UrlPolicy(false, true), resolver, threads, PLENTY);
     return PeerHttpClient.open(
-        Outbound.open(Egress.DIRECT, Optional.empty()),
+        TestParts.outbound(Egress.DIRECT, Optional.empty()),
         settings(),
         lookup,
         threads,
-        new ExecutorScheduler(executor),
+        TestParts.scheduler(executor),
         atOnce);
   }
 

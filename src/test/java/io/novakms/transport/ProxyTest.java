@@ -23,7 +23,7 @@ import io.novakms.registry.rpc.JsonRpc;
 import io.novakms.registry.rpc.RpcCall;
 import io.novakms.registry.rpc.RpcTransport.UnreachableException;
 import io.novakms.testing.RawServer;
-import io.novakms.wiring.server.ExecutorScheduler;
+import io.novakms.testing.TestParts;
 import java.net.URI;
 import java.net.UnknownHostException;
 import java.nio.charset.StandardCharsets;
@@ -231,7 +231,7 @@ class ProxyTest {
         JsonRpc.toAll(
                 chain,
                 (to, timeout, most) -> rpc(to),
-                new ExecutorScheduler(threads),
+                TestParts.scheduler(threads),
                 System::nanoTime,
                 ChainListener.NONE)
             .get(0)) {
@@ -246,7 +246,7 @@ class ProxyTest {
   }
 
   private RpcHttp rpc(URI url) {
-    Outbound outbound = Outbound.open(proxied(), Optional.of(authority.file()));
+    Outbound outbound = TestParts.outbound(proxied(), Optional.of(authority.file()));
     return new RpcHttp(outbound, url, connecting, 100_000);
   }
 
@@ -279,11 +279,11 @@ class ProxyTest {
         };
     PeerHttp http =
         PeerHttpClient.open(
-            Outbound.open(egress, Optional.of(authority.file())),
+            TestParts.outbound(egress, Optional.of(authority.file())),
             new KmsConfig.Peers(PLENTY, true, Optional.empty(), connecting, WHOLE),
             new HostLookup(policy, resolver, lookupThreads, PLENTY),
             lookupThreads,
-            new ExecutorScheduler(threads),
+            TestParts.scheduler(threads),
             8);
     return http.send(PeerHttp.Request.get(url), WHOLE, head -> 100_000)
         .whenComplete((answer, failure) -> http.close());

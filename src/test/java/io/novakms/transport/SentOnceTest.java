@@ -8,7 +8,7 @@ import io.novakms.peer.PeerHttp;
 import io.novakms.peer.UrlPolicy;
 import io.novakms.registry.rpc.RpcTransport.RefusedException;
 import io.novakms.testing.RawServer;
-import io.novakms.wiring.server.ExecutorScheduler;
+import io.novakms.testing.TestParts;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
@@ -33,8 +33,8 @@ class SentOnceTest {
     KmsConfig.Peers settings = new KmsConfig.Peers(PLENTY, true, Optional.empty(), PLENTY, PLENTY);
     try (RawServer server = refusing(status);
         PeerHttp http =
-            PeerHttpClient.open(
-                settings, new UrlPolicy(false, true), new ExecutorScheduler(threads))) {
+            TestParts.peerHttp(
+                settings, new UrlPolicy(false, true), TestParts.scheduler(threads))) {
       Optional<byte[]> body = isPost ? Optional.of(new byte[] {'{', '}'}) : Optional.empty();
       PeerHttp.Request request = new PeerHttp.Request(server.url(), Map.of(), body);
 
@@ -49,7 +49,7 @@ class SentOnceTest {
   @ValueSource(ints = {408, 503})
   void providerThatInvitesToComeBackIsNotAskedAgain(int status) {
     try (RawServer server = refusing(status);
-        RpcHttp rpc = new RpcHttp(server.url(), PLENTY, 100)) {
+        RpcHttp rpc = TestParts.rpcHttp(server.url(), PLENTY, 100)) {
       assertThatThrownBy(() -> rpc.post("[]"))
           .isInstanceOf(RefusedException.class)
           .hasMessageContaining("HTTP status " + status);

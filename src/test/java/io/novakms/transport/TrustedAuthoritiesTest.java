@@ -12,7 +12,7 @@ import io.novakms.peer.PeerServer;
 import io.novakms.peer.UrlPolicy;
 import io.novakms.secret.TestSecrets;
 import io.novakms.testing.LogLines;
-import io.novakms.wiring.server.ExecutorScheduler;
+import io.novakms.testing.TestParts;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
@@ -54,14 +54,14 @@ class TrustedAuthoritiesTest {
         PeerServer.honest(
             TestSecrets.verified(1).secret(),
             other.servingContext("127.0.0.1", Instant.now().plus(Duration.ofDays(1))));
-    Outbound outbound = Outbound.open(Egress.DIRECT, Optional.of(file));
+    Outbound outbound = TestParts.outbound(Egress.DIRECT, Optional.of(file));
     authorities = outbound.tls();
     http =
         PeerHttpClient.open(
             outbound,
             new KmsConfig.Peers(PLENTY, true, Optional.of(file), PLENTY, PLENTY),
             new UrlPolicy(true, true),
-            new ExecutorScheduler(executor));
+            TestParts.scheduler(executor));
   }
 
   @Test
