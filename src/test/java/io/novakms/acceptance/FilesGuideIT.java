@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.novakms.acceptance.Launcher.Result;
 import io.novakms.cli.TestShell;
 import io.novakms.dev.DevCluster;
-import io.novakms.dev.DevOptions;
+import io.novakms.dev.DevSetup;
 import io.novakms.devnet.FreePorts;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -32,7 +32,7 @@ class FilesGuideIT {
         "required".equals(System.getProperty("kms.age"))
             || new Launcher(directory).run("command -v age; command -v sops").status() == 0,
         "age and sops must be on the PATH");
-    cluster = DevCluster.start(DevOptions.defaults().withApps(2));
+    cluster = new DevSetup().withApps(2).start();
     asApp(0)
         .run(
             "head -c 3000000 /dev/urandom > model; age-keygen -o offline.key; age-keygen -y offline.key > offline.pub")
@@ -95,7 +95,7 @@ class FilesGuideIT {
   void erasedKeyIsNamed() {
     TestShell app =
         new TestShell()
-            .with("NOVA_KMS_SETTINGS", cluster.settingsFile())
+            .with("NOVA_KMS_SETTINGS", DevSetup.settingsFile(cluster))
             .with("NOVA_KMS_APP_KEYS", keys(0));
     app.piping("\1" + "s".repeat(32)).run("kv", "put", SEED).ok();
     String recipient = app.run("age", "recipient", "--erasable-key", "models/müller").ok().out();
@@ -166,7 +166,7 @@ class FilesGuideIT {
   private static Launcher asApp(int index) {
     return new Launcher(directory)
         .with("HOME", directory)
-        .with("NOVA_KMS_SETTINGS", cluster.settingsFile())
+        .with("NOVA_KMS_SETTINGS", DevSetup.settingsFile(cluster))
         .with("NOVA_KMS_APP_KEYS", keys(index));
   }
 

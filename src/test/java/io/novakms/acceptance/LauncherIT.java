@@ -7,7 +7,7 @@ import io.novakms.acceptance.Launcher.Result;
 import io.novakms.cli.DevApps;
 import io.novakms.cli.TestShell;
 import io.novakms.dev.DevCluster;
-import io.novakms.dev.DevOptions;
+import io.novakms.dev.DevSetup;
 import io.novakms.testing.BuiltWar;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -44,7 +44,7 @@ class LauncherIT {
 
   @BeforeAll
   static void start() throws IOException {
-    cluster = DevCluster.start(DevOptions.defaults());
+    cluster = new DevSetup().start();
     jar = CommandJar.write(installation);
   }
 
@@ -174,7 +174,7 @@ class LauncherIT {
   @Test
   void pipedBackupCountsOnlyIfItsReaderTookEveryByte() throws IOException {
     // This backup fits into a pipe's buffer, so no write of it has to wait for the reader.
-    try (DevCluster small = DevCluster.start(DevOptions.defaults())) {
+    try (DevCluster small = new DevSetup().start()) {
       DevApps.app(small, 0).put("key", new byte[3_000], 0);
       launcher.with("NOVA_KMS_KEY_FILE", small.description().at("/owner/key_file").asText());
       String backup =

@@ -10,7 +10,7 @@ import io.novakms.acceptance.Launcher.Result;
 import io.novakms.acceptance.Launcher.Running;
 import io.novakms.cli.DevApps;
 import io.novakms.dev.DevCluster;
-import io.novakms.dev.DevOptions;
+import io.novakms.dev.DevSetup;
 import io.novakms.model.SecretName;
 import io.novakms.testing.BuiltWar;
 import java.io.IOException;
@@ -58,7 +58,7 @@ class ReplacedProcessIT {
         JAVA_TOOL_OPTIONS=-javaagent:of-the-program.jar \
       """;
 
-  @AutoClose private static final DevCluster CLUSTER = DevCluster.start(DevOptions.defaults());
+  @AutoClose private static final DevCluster CLUSTER = new DevSetup().start();
   private static final Map<String, String> SECRETS = generatedSecrets();
 
   @TempDir private Path directory;

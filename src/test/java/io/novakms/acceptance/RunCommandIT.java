@@ -8,7 +8,7 @@ import io.novakms.acceptance.Launcher.Result;
 import io.novakms.acceptance.Launcher.Running;
 import io.novakms.cli.DevApps;
 import io.novakms.dev.DevCluster;
-import io.novakms.dev.DevOptions;
+import io.novakms.dev.DevSetup;
 import io.novakms.model.SecretName;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -49,7 +49,7 @@ class RunCommandIT {
       while kill -0 $!; do wait; done
       """;
 
-  @AutoClose private static final DevCluster CLUSTER = DevCluster.start(DevOptions.defaults());
+  @AutoClose private static final DevCluster CLUSTER = new DevSetup().start();
   private static Path jar;
 
   @TempDir private Path directory;

@@ -6,7 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.novakms.acceptance.Launcher.Result;
 import io.novakms.acceptance.Launcher.Running;
 import io.novakms.dev.DevCluster;
-import io.novakms.dev.DevOptions;
+import io.novakms.dev.DevSetup;
 import io.novakms.devnet.FreePorts;
 import java.io.IOException;
 import java.io.InputStream;
@@ -30,7 +30,7 @@ class ServerCommandIT {
   private static final String SERVER =
       "exec env a.b=c nova-kms server " + NODE + " --heap 384m 2>&1";
 
-  @AutoClose private final DevCluster registry = DevCluster.start(DevOptions.defaults());
+  @AutoClose private final DevCluster registry = new DevSetup().start();
   private final int healthPort = FreePorts.next();
 
   @TempDir private Path directory;
@@ -39,7 +39,7 @@ class ServerCommandIT {
   void nodeKeepsItsFilesToItselfAndSurvivesAHangUp() throws IOException {
     Launcher launcher =
         new Launcher(directory)
-            .with("NOVA_KMS_SETTINGS", registry.settingsFile())
+            .with("NOVA_KMS_SETTINGS", DevSetup.settingsFile(registry))
             .with("JAR", CommandJar.write(directory))
             .with("JAVA_TOOL_OPTIONS", "-XX:+UseG1GC -XX:TieredStopAtLevel=1");
     launcher

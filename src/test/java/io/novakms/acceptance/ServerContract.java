@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.dev.capsule.CapsuleIdentity;
+import io.novakms.devnet.Capsules;
 import io.novakms.devnet.CertificateAuthority;
 import io.novakms.devnet.Directories;
 import io.novakms.http.BadInputContract;
@@ -174,7 +175,7 @@ abstract class ServerContract
     CapsuleIdentity tee = node.capsule().identity();
     assertThat(Files.readString(log, StandardCharsets.ISO_8859_1).toLowerCase(Locale.ROOT))
         .contains("cryptography: ")
-        .doesNotContain(tee.walletPrivateKey().substring(2), tee.teePrivateKeyPkcs8())
+        .doesNotContain(tee.walletPrivateKey().substring(2), Capsules.privateKey(tee))
         .doesNotContain(CertificateAuthority.PASSWORD);
   }
 

@@ -8,7 +8,7 @@ import io.novakms.auth.CallerKind;
 import io.novakms.crypto.CryptoProviders;
 import io.novakms.crypto.StrictJson;
 import io.novakms.dev.capsule.CapsuleEmulator;
-import io.novakms.dev.capsule.CapsuleIdentity;
+import io.novakms.devnet.Capsules;
 import io.novakms.devnet.CertificateAuthority;
 import io.novakms.devnet.DevChain;
 import io.novakms.devnet.Directories;
@@ -217,7 +217,7 @@ public final class SingleNode implements AutoCloseable {
 
   private static CapsuleEmulator newTee() {
     try {
-      return CapsuleEmulator.start(CapsuleIdentity.random());
+      return Capsules.start(Capsules.newIdentity());
     } catch (IOException e) {
       throw new UncheckedIOException("no port for a Capsule API emulator", e);
     }

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.novakms.acceptance.Launcher.Result;
 import io.novakms.dev.DevCluster;
-import io.novakms.dev.DevOptions;
+import io.novakms.dev.DevSetup;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 class VolumesIT {
   private static final String TRACE = "strace -f --seccomp-bpf -qq -y -o trace -e signal=none ";
 
-  @AutoClose private static final DevCluster CLUSTER = DevCluster.start(DevOptions.defaults());
+  @AutoClose private static final DevCluster CLUSTER = new DevSetup().start();
 
   @TempDir private Path directory;
   private Launcher launcher;

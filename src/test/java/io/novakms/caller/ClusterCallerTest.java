@@ -11,7 +11,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.auth.CallerKind;
 import io.novakms.crypto.CryptoProviders;
 import io.novakms.dev.DevCluster;
-import io.novakms.dev.DevOptions;
+import io.novakms.dev.DevSetup;
 import io.novakms.peer.PeerHttp;
 import java.net.URI;
 import java.time.Duration;
@@ -33,10 +33,10 @@ class ClusterCallerTest {
 
   @AutoClose
   private static final DevCluster CLUSTER =
-      DevCluster.start(
-          DevOptions.defaults()
-              .withSetting("MAX_APP_STORAGE_BYTES", "1600")
-              .withSetting("MAX_KV_VALUE_SIZE_BYTES", "1600"));
+      new DevSetup()
+          .withSetting("MAX_APP_STORAGE_BYTES", "1600")
+          .withSetting("MAX_KV_VALUE_SIZE_BYTES", "1600")
+          .start();
 
   private static final String LIST = "/apps/" + CLUSTER.apps().get(0).id() + "/secrets/list";
   private static final Optional<ObjectNode> EMPTY_BODY =
@@ -138,7 +138,7 @@ class ClusterCallerTest {
     NodeCaller down =
         NodeCaller.asPerson(
             new NodeAddress(URI.create("http://down.invalid"), real.wallet(), real.publicKey()),
-            CLUSTER.owner(),
+            DevSetup.owner(CLUSTER),
             (request, limit) -> {
               throw CallException.noResponse("connection refused", null);
             });
@@ -167,7 +167,7 @@ class ClusterCallerTest {
     NodeCaller first =
         NodeCaller.asPerson(
             CLUSTER.node(),
-            CLUSTER.owner(),
+            DevSetup.owner(CLUSTER),
             (request, limit) -> {
               if (isLost.test(request)) {
                 throw CallException.noResponse("connection reset", null);
@@ -176,7 +176,8 @@ class ClusterCallerTest {
             });
     ObjectNode large =
         JsonNodeFactory.instance.objectNode().put("name", "large").put("value", "A".repeat(2_000));
-    ClusterCaller caller = new ClusterCaller(List.of(first, altering(UnaryOperator.identity())));
+    ClusterCaller caller =
+        new ClusterCaller(List.of(first, altering(UnaryOperator.identity())), checked -> {});
     return catchThrowableOfType(
         CallException.class,
         () -> caller.change(Change.ofPerson(LIST.replace("list", "set"), large, LIST)));
@@ -196,7 +197,7 @@ class ClusterCallerTest {
   private NodeCaller altering(UnaryOperator<PeerHttp.Answer> change) {
     return NodeCaller.asPerson(
         CLUSTER.node(),
-        CLUSTER.owner(),
+        DevSetup.owner(CLUSTER),
         (request, limit) -> {
           PeerHttp.Answer response = http.send(request, limit);
           return request.method().equals("POST") ? change.apply(response) : response;
@@ -211,6 +212,7 @@ class ClusterCallerTest {
   }
 
   private static JsonNode list(NodeCaller... nodes) {
-    return new ClusterCaller(Stream.of(nodes).toList()).call("POST", LIST, EMPTY_BODY);
+    return new ClusterCaller(Stream.of(nodes).toList(), checked -> {})
+        .call("POST", LIST, EMPTY_BODY);
   }
 }

@@ -12,7 +12,7 @@ import io.novakms.cli.TestShell.Result;
 import io.novakms.crypto.CryptoProviders;
 import io.novakms.dev.AppKeyFiles;
 import io.novakms.dev.DevCluster;
-import io.novakms.dev.DevOptions;
+import io.novakms.dev.DevSetup;
 import io.novakms.model.Hex;
 import io.novakms.tee.TeeKeys;
 import io.novakms.testing.Payments;
@@ -46,7 +46,7 @@ class CommandBehindHostileFrontTest {
   private static final long SEED = System.getProperty("kms.seed", "1").hashCode();
   private static final int CALLS = 24;
 
-  @AutoClose private static final DevCluster CLUSTER = DevCluster.start(DevOptions.defaults());
+  @AutoClose private static final DevCluster CLUSTER = new DevSetup().start();
   private static final Object APP = CLUSTER.apps().get(0).id();
 
   @AutoClose private final TlsEnd front = new TlsEnd(CLUSTER.url());
@@ -54,7 +54,8 @@ class CommandBehindHostileFrontTest {
   @AutoClose
   private final TlsEnd registry =
       new TlsEnd(
-          ClusterSettings.of(Optional.of(CLUSTER.settingsFile()), Optional.empty(), Map.of())
+          ClusterSettings.of(
+                  Optional.of(DevSetup.settingsFile(CLUSTER)), Optional.empty(), Map.of())
               .rpc());
 
   private final HostileFront hostile = new HostileFront(SEED);

@@ -6,7 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.cli.TestShell.Result;
 import io.novakms.crypto.StrictJson;
 import io.novakms.dev.DevCluster;
-import io.novakms.dev.DevOptions;
+import io.novakms.dev.DevSetup;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -37,7 +37,7 @@ class AppCommandsTest {
 
   @BeforeAll
   static void start() {
-    cluster = DevCluster.start(DevOptions.defaults());
+    cluster = new DevSetup().start();
   }
 
   @AfterAll
@@ -111,7 +111,7 @@ class AppCommandsTest {
     String signer = cluster.description().at("/apps/0/attested_signer").asText();
     TestShell noRuntime =
         new TestShell()
-            .with("NOVA_KMS_SETTINGS", cluster.settingsFile())
+            .with("NOVA_KMS_SETTINGS", DevSetup.settingsFile(cluster))
             .with("NOVA_KMS_APP_KEYS", cluster.apps().get(0).files().directory());
 
     assertThat(signAttested(noRuntime, "measurements", image).err()).contains("--capsule URL");

@@ -6,7 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.cli.TestShell.Result;
 import io.novakms.crypto.StrictJson;
 import io.novakms.dev.DevCluster;
-import io.novakms.dev.DevOptions;
+import io.novakms.dev.DevSetup;
 import io.novakms.registry.ScriptedProvider;
 import io.novakms.tool.ClusterSettings;
 import java.io.IOException;
@@ -33,14 +33,15 @@ class CommandsWithoutChainTest {
   @AutoClose
   private final ScriptedProvider provider =
       ScriptedProvider.inFrontOf(
-          ClusterSettings.of(Optional.of(cluster.settingsFile()), Optional.empty(), Map.of())
+          ClusterSettings.of(
+                  Optional.of(DevSetup.settingsFile(cluster)), Optional.empty(), Map.of())
               .rpc());
 
   @TempDir private Path home;
 
   @BeforeAll
   static void start() {
-    cluster = DevCluster.start(DevOptions.defaults());
+    cluster = new DevSetup().start();
   }
 
   @AfterAll

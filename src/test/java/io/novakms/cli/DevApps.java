@@ -2,6 +2,7 @@ package io.novakms.cli;
 
 import io.novakms.caller.NodeAddress;
 import io.novakms.dev.DevCluster;
+import io.novakms.dev.DevSetup;
 import io.novakms.devnet.AppClient;
 import io.novakms.devnet.AppHttp;
 import io.novakms.devnet.AppKeys;
@@ -23,7 +24,7 @@ public final class DevApps {
   /** Returns a shell whose environment names the cluster and its owner's key. */
   public static TestShell ownerShell(DevCluster cluster) {
     return new TestShell()
-        .with("NOVA_KMS_SETTINGS", cluster.settingsFile())
+        .with("NOVA_KMS_SETTINGS", DevSetup.settingsFile(cluster))
         .with("NOVA_KMS_KEY_FILE", cluster.description().at("/owner/key_file").asText());
   }
 
@@ -40,7 +41,8 @@ public final class DevApps {
    * provider, and remembers those nodes in {@code cache} as after an outage of the chain.
    */
   public static TestShell appShellFor(DevCluster cluster, List<NodeAddress> nodes, Path cache) {
-    Map<String, String> environment = new HashMap<>(SettingsFile.read(cluster.settingsFile()));
+    Map<String, String> environment =
+        new HashMap<>(SettingsFile.read(DevSetup.settingsFile(cluster)));
     environment.put("NODE_URL", cluster.url() + "/no-provider");
     environment.put("XDG_CACHE_HOME", cache.toString());
     TestShell shell =

@@ -6,7 +6,7 @@ import io.novakms.auth.NotAdminException;
 import io.novakms.cli.TestShell.Result;
 import io.novakms.crypto.StrictJson;
 import io.novakms.dev.DevCluster;
-import io.novakms.dev.DevOptions;
+import io.novakms.dev.DevSetup;
 import io.novakms.testing.TlsEnd;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
  */
 @Tag("ci")
 class HandoverBehindFrontTest extends WithAppOnAnvil {
-  @AutoClose private static final DevCluster NODE = DevCluster.start(DevOptions.defaults());
+  @AutoClose private static final DevCluster NODE = new DevSetup().start();
 
   @AutoClose private final TlsEnd front = new TlsEnd(NODE.url());
 

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.cli.TestShell.Result;
 import io.novakms.dev.DevCluster;
-import io.novakms.dev.DevOptions;
+import io.novakms.dev.DevSetup;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,7 +21,7 @@ class PinSettingTest {
   private static final String PIN = "NOVA_KMS_CLIENT_CLUSTER_KEY";
   private static final String OTHER_KEY = "0x" + "ab".repeat(20);
 
-  @AutoClose private static final DevCluster CLUSTER = DevCluster.start(DevOptions.defaults());
+  @AutoClose private static final DevCluster CLUSTER = new DevSetup().start();
   private static final JsonNode PROOF =
       DevApps.ownerShell(CLUSTER).run("key", "show", "k", "--app", 2, "--json").json();
   private static final String SIGNER = PROOF.at("/proof/signer").asText();
@@ -122,7 +122,7 @@ class PinSettingTest {
   }
 
   private TestShell withFile(String line) throws IOException {
-    String settings = Files.readString(CLUSTER.settingsFile()) + line + "\n";
+    String settings = Files.readString(DevSetup.settingsFile(CLUSTER)) + line + "\n";
     return DevApps.ownerShell(CLUSTER)
         .with("NOVA_KMS_SETTINGS", Files.writeString(directory.resolve("cluster.env"), settings))
         .with("NOVA_KMS_APP_KEYS", CLUSTER.apps().get(0).files().directory())

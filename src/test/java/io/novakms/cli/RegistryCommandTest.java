@@ -7,7 +7,7 @@ import io.novakms.caller.NodeAddress;
 import io.novakms.cli.TestShell.Result;
 import io.novakms.crypto.CryptoProviders;
 import io.novakms.dev.DevCluster;
-import io.novakms.dev.DevOptions;
+import io.novakms.dev.DevSetup;
 import io.novakms.devnet.CertificateAuthority;
 import io.novakms.tee.TeeKeys;
 import io.novakms.testing.LocalServer;
@@ -88,7 +88,7 @@ class RegistryCommandTest extends OnAnvil {
   @Test
   void registeredNodeCanMoveToAnotherUrlOnlyIfThisRegistryHasItsKeys() {
     change("enroll", "1.1.0").ok();
-    try (DevCluster running = DevCluster.start(DevOptions.defaults())) {
+    try (DevCluster running = new DevSetup().start()) {
       NodeAddress node = running.node();
       assertThat(change("register", "--node", node.url()).err())
           .contains("registered already, but this registry has no active instance");

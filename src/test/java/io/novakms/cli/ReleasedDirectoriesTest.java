@@ -8,7 +8,7 @@ import io.novakms.crypto.CryptoProviders;
 import io.novakms.crypto.StrictJson;
 import io.novakms.dev.AppKeyFiles;
 import io.novakms.dev.DevCluster;
-import io.novakms.dev.DevOptions;
+import io.novakms.dev.DevSetup;
 import io.novakms.dev.NodeSettings;
 import io.novakms.tee.KeystoreFile;
 import io.novakms.tee.TeeKeys;
@@ -70,7 +70,7 @@ class ReleasedDirectoriesTest {
   void dataDirectoryKeepsItsValueAndTheKeysOfBothGenerations() throws IOException {
     unpack("dev-data-1.1.0.zip");
 
-    try (DevCluster cluster = DevCluster.start(DevOptions.defaults().withData(directory))) {
+    try (DevCluster cluster = new DevSetup().withData(directory).start()) {
       TestShell app =
           DevApps.ownerShell(cluster).with("NOVA_KMS_APP_KEYS", directory.resolve("app-2"));
 
@@ -86,7 +86,7 @@ class ReleasedDirectoriesTest {
   void dataDirectoryWithLedgersKeepsItsValueSecretAndStoredObject() throws Exception {
     unpack("dev-data-1.2.0.zip");
 
-    try (DevCluster cluster = DevCluster.start(DevOptions.defaults().withData(directory))) {
+    try (DevCluster cluster = new DevSetup().withData(directory).start()) {
       TestShell app =
           DevApps.ownerShell(cluster).with("NOVA_KMS_APP_KEYS", directory.resolve("app-2"));
       HttpRequest object =

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.novakms.cli.TestShell.Result;
 import io.novakms.dev.DevCluster;
-import io.novakms.dev.DevOptions;
+import io.novakms.dev.DevSetup;
 import io.novakms.model.Hex;
 import io.novakms.model.SecretName;
 import java.io.IOException;
@@ -28,9 +28,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class RunCommandTest {
   private static final String VALUE = "sk-confidential";
 
-  @AutoClose
-  private static final DevCluster CLUSTER =
-      DevCluster.start(DevOptions.defaults().withGenerations(2));
+  @AutoClose private static final DevCluster CLUSTER = new DevSetup().withGenerations(2).start();
 
   private final TestShell shell = new TestShell();
   @TempDir private Path directory;

@@ -7,7 +7,7 @@ import io.novakms.caller.NodeAddress;
 import io.novakms.cli.TestShell.Result;
 import io.novakms.crypto.StrictJson;
 import io.novakms.dev.DevCluster;
-import io.novakms.dev.DevOptions;
+import io.novakms.dev.DevSetup;
 import io.novakms.devnet.FreePorts;
 import io.novakms.testing.LocalServer;
 import java.io.IOException;
@@ -65,7 +65,7 @@ class SharedUrlTest extends OnAnvil {
 
   @Test
   void memberCannotBeUpdatedToTheUrl() {
-    try (DevCluster other = DevCluster.start(DevOptions.defaults())) {
+    try (DevCluster other = new DevSetup().start()) {
       NodeAddress node = other.node();
       change("register", "--wallet", node.wallet(), "--tee-pubkey", node.publicKey().hex()).ok();
 

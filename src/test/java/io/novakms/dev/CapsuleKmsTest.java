@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.novakms.caller.HttpTransport;
 import io.novakms.caller.NodeAddress;
 import io.novakms.dev.capsule.CapsuleEmulator;
-import io.novakms.dev.capsule.CapsuleIdentity;
+import io.novakms.devnet.Capsules;
 import io.novakms.model.KmsException;
 import io.novakms.tee.TeeIdentity;
 import io.novakms.testing.LocalServer;
@@ -27,7 +27,7 @@ class CapsuleKmsTest {
   @AutoClose private final HttpTransport transport = new HttpTransport(Optional.empty());
 
   CapsuleKmsTest() throws IOException {
-    capsule = CapsuleEmulator.start(CapsuleIdentity.random());
+    capsule = Capsules.start(Capsules.newIdentity());
   }
 
   @Test
@@ -69,7 +69,7 @@ class CapsuleKmsTest {
   }
 
   private static NodeAddress node(String url) {
-    TeeIdentity identity = CapsuleIdentity.random().identity();
+    TeeIdentity identity = Capsules.newIdentity().identity();
     return new NodeAddress(URI.create(url), identity.wallet(), identity.publicKey());
   }
 }

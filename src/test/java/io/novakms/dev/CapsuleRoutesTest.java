@@ -51,7 +51,7 @@ class CapsuleRoutesTest {
 
   @BeforeAll
   static void start() {
-    cluster = DevCluster.start(DevOptions.defaults().withApps(3));
+    cluster = new DevSetup().withApps(3).start();
     capsule = cluster.apps().get(0).capsuleUrl();
     instance = cluster.apps().get(0).keys().walletKey().wallet().address();
   }
@@ -273,15 +273,15 @@ class CapsuleRoutesTest {
 
   @Test
   void dataDirectoryKeepsTheObjectsAndTheAppWallet(@TempDir Path directory) {
-    DevOptions options = DevOptions.defaults().withData(directory);
+    DevSetup options = new DevSetup().withData(directory);
     JsonNode wallet;
-    try (DevCluster first = DevCluster.start(options)) {
+    try (DevCluster first = options.start()) {
       URI url = first.apps().get(0).capsuleUrl();
       ok(post(url, "/v1/s3/put", "{'key':'kept','value':'aGk='}"));
       wallet = ok(get(url, "/v1/app-wallet/address"));
     }
 
-    try (DevCluster second = DevCluster.start(options)) {
+    try (DevCluster second = options.start()) {
       URI url = second.apps().get(0).capsuleUrl();
       assertThat(post(url, "/v1/s3/get", "{'key':'kept'}").body()).contains("aGk=");
       assertThat(ok(get(url, "/v1/app-wallet/address"))).isEqualTo(wallet);

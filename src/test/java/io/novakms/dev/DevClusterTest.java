@@ -19,8 +19,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Base64;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -37,7 +35,7 @@ class DevClusterTest {
 
   @BeforeAll
   static void start() {
-    cluster = DevCluster.start(DevOptions.defaults().withApps(2).withSeed("example"));
+    cluster = new DevSetup().withApps(2).withSeed("example").start();
     capsule = cluster.apps().get(0).capsuleUrl();
   }
 
@@ -125,7 +123,7 @@ class DevClusterTest {
   /** The expected values were computed with Python's hmac module and eth-account. */
   @Test
   void seedGivesTheSameKeysInEveryRelease() {
-    assertThat(cluster.owner().wallet().address())
+    assertThat(DevSetup.owner(cluster).wallet().address())
         .isEqualTo("0x8e8d6af84536dbd43e25bc956be0b67b7e574570");
     assertThat(cluster.description().path("master_secret_hash").asText())
         .isEqualTo("0xaaf14a58c24d56e2b1147343b0460f5ccad5d7d82d56b74bab7267082253b8ac");
@@ -133,18 +131,18 @@ class DevClusterTest {
 
   @Test
   void dataDirectoryKeepsKeysAndValuesAndIsUsedByOneClusterAtATime() {
-    DevOptions options = DevOptions.defaults().withData(directory.resolve("new"));
+    DevSetup options = new DevSetup().withData(directory.resolve("new"));
     String key;
-    try (DevCluster first = DevCluster.start(options)) {
+    try (DevCluster first = options.start()) {
       URI url = first.apps().get(0).capsuleUrl();
       post(url, "/v1/kms/kv/put", "{'key':'kept','value':'aGk='}");
       key = derived(url);
-      assertThatThrownBy(() -> DevCluster.start(options)).hasMessageContaining("Another nova-kms");
+      assertThatThrownBy(() -> options.start()).hasMessageContaining("Another nova-kms");
     }
-    assertThatThrownBy(() -> DevCluster.start(options.withSeed("other")))
+    assertThatThrownBy(() -> options.withSeed("other").start())
         .hasMessageContaining("different seed");
 
-    try (DevCluster second = DevCluster.start(options)) {
+    try (DevCluster second = options.start()) {
       URI url = second.apps().get(0).capsuleUrl();
       assertThat(json(post(url, "/v1/kms/kv/get", "{'key':'kept'}")).path("value").asText())
           .isEqualTo("aGk=");
@@ -154,15 +152,15 @@ class DevClusterTest {
 
   @Test
   void moreGenerationsKeepTheKeysAndValuesOfADataDirectory() {
-    DevOptions options = DevOptions.defaults().withData(directory);
+    DevSetup options = new DevSetup().withData(directory);
     String key;
-    try (DevCluster first = DevCluster.start(options)) {
+    try (DevCluster first = options.start()) {
       post(first.apps().get(0).capsuleUrl(), "/v1/kms/kv/put", "{'key':'kept','value':'aGk='}");
       key = derived(first.apps().get(0).capsuleUrl());
     }
 
-    for (DevOptions later : List.of(options.withGenerations(3), options)) {
-      try (DevCluster rotated = DevCluster.start(later)) {
+    for (DevSetup later : List.of(options.withGenerations(3), options)) {
+      try (DevCluster rotated = later.start()) {
         URI url = rotated.apps().get(0).capsuleUrl();
         assertThat(rotated.description().path("latest_generation").asInt()).isEqualTo(2);
         assertThat(post(url, "/v1/kms/kv/get", "{'key':'kept'}").body()).contains("aGk=");
@@ -175,7 +173,7 @@ class DevClusterTest {
   void leavesADirectoryWithOtherFilesUntouched() throws IOException {
     Path mine = Files.writeString(directory.resolve("owner.key"), "mine");
 
-    assertThatThrownBy(() -> DevCluster.start(DevOptions.defaults().withData(directory)))
+    assertThatThrownBy(() -> new DevSetup().withData(directory).start())
         .hasMessageContaining("has other files");
     assertThat(directory.toFile().list()).containsExactly("owner.key");
     assertThat(mine).hasContent("mine");
@@ -184,20 +182,18 @@ class DevClusterTest {
   @Test
   void saysWhatToDoIfThePortIsInUse() throws IOException {
     try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"))) {
-      DevOptions options =
-          new DevOptions(taken.getLocalPort(), 1, Optional.empty(), Optional.empty(), Map.of());
-
-      assertThatThrownBy(() -> DevCluster.start(options)).hasMessageContaining("--port 0");
+      assertThatThrownBy(() -> new DevSetup().startAt(taken.getLocalPort()))
+          .hasMessageContaining("--port 0");
     }
   }
 
   @Test
   void rejectsInvalidSettingsAndThoseThatWouldJoinAnotherCluster() {
-    DevOptions options = DevOptions.defaults();
+    DevSetup options = new DevSetup();
 
-    assertThatThrownBy(() -> DevCluster.start(options.withSetting("NODE_URL", "http://127.0.0.1")))
+    assertThatThrownBy(() -> options.withSetting("NODE_URL", "http://127.0.0.1").start())
         .hasMessageContaining("can't change NODE_URL");
-    assertThatThrownBy(() -> DevCluster.start(options.withSetting("MAX_NONCES", "many")))
+    assertThatThrownBy(() -> options.withSetting("MAX_NONCES", "many").start())
         .hasMessageContaining("MAX_NONCES is 'many'");
   }
 

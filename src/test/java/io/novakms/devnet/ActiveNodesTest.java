@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.novakms.caller.NodeAddress;
-import io.novakms.dev.capsule.CapsuleIdentity;
 import io.novakms.model.KmsException;
 import io.novakms.registry.InstanceStatus;
 import io.novakms.tee.TeeIdentity;
@@ -48,7 +47,7 @@ class ActiveNodesTest {
   }
 
   private static NodeAddress newNode() {
-    TeeIdentity identity = CapsuleIdentity.random().identity();
+    TeeIdentity identity = Capsules.newIdentity().identity();
     return new NodeAddress(
         URI.create("https://localhost"), identity.wallet(), identity.publicKey());
   }

@@ -40,7 +40,7 @@ class CapsuleEmulatorTest {
 
   @BeforeEach
   void start() throws IOException {
-    capsule = CapsuleEmulator.start(CapsuleIdentity.random());
+    capsule = Capsules.start(Capsules.newIdentity());
   }
 
   @AfterEach
@@ -56,7 +56,7 @@ class CapsuleEmulatorTest {
     assertThat(identity.address()).isEqualTo(wallet.wallet().address());
     assertThat(
             new P384(PROVIDERS)
-                .importPkcs8(Hex.decode(identity.teePrivateKeyPkcs8()))
+                .importPkcs8(Hex.decode(Capsules.privateKey(identity)))
                 .publicKey()
                 .hex())
         .isEqualTo(identity.teePubkey());
@@ -109,7 +109,7 @@ class CapsuleEmulatorTest {
 
   @Test
   void attestationHasThePublicKeyThatIsAskedFor() throws Exception {
-    CapsuleIdentity other = CapsuleIdentity.random();
+    CapsuleIdentity other = Capsules.newIdentity();
     String base64 = Base64.getEncoder().encodeToString(other.teeKeys().getPublic().getEncoded());
     String pem = "-----BEGIN PUBLIC KEY-----\\n" + base64 + "\\n-----END PUBLIC KEY-----\\n";
 
@@ -120,7 +120,7 @@ class CapsuleEmulatorTest {
   /** The runtime's flaw, because of which a document's key needs the wallet's signature. */
   @Test
   void auxiliaryApiCertifiesAnOutsidersKeyThatIsSentInAnArray() throws Exception {
-    CapsuleIdentity other = CapsuleIdentity.random();
+    CapsuleIdentity other = Capsules.newIdentity();
     String base64 = Base64.getEncoder().encodeToString(other.teeKeys().getPublic().getEncoded());
 
     HttpResponse<byte[]> answer =
@@ -133,7 +133,7 @@ class CapsuleEmulatorTest {
 
   @Test
   void auxiliaryApiPassesOnNonceAndUserDataButNoKey() throws Exception {
-    CapsuleIdentity other = CapsuleIdentity.random();
+    CapsuleIdentity other = Capsules.newIdentity();
     String base64 = Base64.getEncoder().encodeToString(other.teeKeys().getPublic().getEncoded());
     String request =
         "{\"nonce\":\"bm9uY2U=\",\"user_data\":{\"a\":1},\"public_key\":\"" + base64 + "\"}";

@@ -1,7 +1,6 @@
 package io.novakms.devnet;
 
 import io.novakms.dev.capsule.CapsuleEmulator;
-import io.novakms.dev.capsule.CapsuleIdentity;
 import io.novakms.model.TeePublicKey;
 import io.novakms.model.Wallet;
 import io.novakms.testing.Program;
@@ -28,7 +27,7 @@ final class EnclaveContainer implements AutoCloseable {
   private final Path directory;
   private final int published = FreePorts.next();
   private final String name = "nova-kms-enclave-" + published;
-  private final CapsuleEmulator tee = CapsuleEmulator.start(CapsuleIdentity.random());
+  private final CapsuleEmulator tee = Capsules.start(Capsules.newIdentity());
   private final List<Path> mounts = new ArrayList<>();
   private final List<Relay> relays;
   private final Caddy front;

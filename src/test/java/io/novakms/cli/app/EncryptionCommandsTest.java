@@ -9,7 +9,7 @@ import io.novakms.cli.DevApps;
 import io.novakms.cli.TestShell;
 import io.novakms.cli.TestShell.Result;
 import io.novakms.dev.DevCluster;
-import io.novakms.dev.DevOptions;
+import io.novakms.dev.DevSetup;
 import io.novakms.devnet.FreePorts;
 import java.io.IOException;
 import java.net.URI;
@@ -36,7 +36,7 @@ class EncryptionCommandsTest {
 
   @BeforeAll
   static void start() {
-    cluster = DevCluster.start(DevOptions.defaults().withApps(2).withGenerations(2));
+    cluster = new DevSetup().withApps(2).withGenerations(2).start();
   }
 
   @AfterAll

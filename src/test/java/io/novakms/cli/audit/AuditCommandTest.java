@@ -10,7 +10,7 @@ import io.novakms.cli.TestShell;
 import io.novakms.cli.TestShell.Result;
 import io.novakms.dev.DevApp;
 import io.novakms.dev.DevCluster;
-import io.novakms.dev.DevOptions;
+import io.novakms.dev.DevSetup;
 import io.novakms.model.Wallet;
 import io.novakms.testing.LogLines;
 import java.io.IOException;
@@ -155,9 +155,9 @@ class AuditCommandTest {
   void selectsANodesEventsByAppWalletAndShortenedOrHashedName(String names) {
     // The log cuts this name within a surrogate pair.
     String name = "x" + "🔑".repeat(200);
-    DevOptions options = DevOptions.defaults().withApps(2).withSetting("KMS_AUDIT_NAMES", names);
+    DevSetup options = new DevSetup().withApps(2).withSetting("KMS_AUDIT_NAMES", names);
     try (LogLines lines = new LogLines(AuditLog.LOGGER);
-        DevCluster cluster = DevCluster.start(options)) {
+        DevCluster cluster = options.start()) {
       for (DevApp app : cluster.apps()) {
         TestShell shell =
             DevApps.ownerShell(cluster).with("NOVA_KMS_APP_KEYS", app.files().directory());

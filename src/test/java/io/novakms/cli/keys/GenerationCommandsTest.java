@@ -15,7 +15,7 @@ import io.novakms.crypto.Hkdf;
 import io.novakms.crypto.MasterSecret;
 import io.novakms.crypto.SigningKey;
 import io.novakms.dev.DevCluster;
-import io.novakms.dev.DevOptions;
+import io.novakms.dev.DevSetup;
 import io.novakms.model.Hex;
 import io.novakms.peer.PeerHttp;
 import io.novakms.registry.ChainSnapshot;
@@ -44,8 +44,8 @@ class GenerationCommandsTest {
 
   @BeforeAll
   static void start() {
-    before = DevCluster.start(DevOptions.defaults().withSeed(SEED));
-    after = DevCluster.start(DevOptions.defaults().withSeed(SEED).withGenerations(2));
+    before = new DevSetup().withSeed(SEED).start();
+    after = new DevSetup().withSeed(SEED).withGenerations(2).start();
   }
 
   @AfterAll
@@ -183,7 +183,7 @@ class GenerationCommandsTest {
 
   private static ChainSnapshot chainOf(DevCluster cluster) {
     ClusterSettings settings =
-        ClusterSettings.of(Optional.of(cluster.settingsFile()), Optional.empty(), Map.of());
+        ClusterSettings.of(Optional.of(DevSetup.settingsFile(cluster)), Optional.empty(), Map.of());
     try (Web3Chain chain =
         Machine.chain(
             Machine.world(Optional.empty()),

@@ -11,7 +11,7 @@ import io.novakms.crypto.CryptoProviders;
 import io.novakms.crypto.StrictJson;
 import io.novakms.crypto.WalletKey;
 import io.novakms.dev.DevCluster;
-import io.novakms.dev.DevOptions;
+import io.novakms.dev.DevSetup;
 import io.novakms.model.Wallet;
 import io.novakms.testing.Payments;
 import java.io.IOException;
@@ -34,7 +34,7 @@ class KeyCommandsTest {
 
   @BeforeAll
   static void publishAProof(@TempDir Path directory) throws IOException {
-    dev = DevCluster.start(DevOptions.defaults());
+    dev = new DevSetup().start();
     policyFile =
         Files.writeString(
             directory.resolve("policy.json"), SPECIFIED.at("/policies/0/policy") + "");
@@ -169,12 +169,14 @@ class KeyCommandsTest {
   }
 
   private static TestShell outsider(JsonNode proof) {
-    return new TestShell().with("NOVA_KMS_SETTINGS", dev.settingsFile()).piping(proof.toString());
+    return new TestShell()
+        .with("NOVA_KMS_SETTINGS", DevSetup.settingsFile(dev))
+        .piping(proof.toString());
   }
 
   private static TestShell owner() {
     return new TestShell()
-        .with("NOVA_KMS_SETTINGS", dev.settingsFile())
+        .with("NOVA_KMS_SETTINGS", DevSetup.settingsFile(dev))
         .with("NOVA_KMS_KEY_FILE", dev.description().at("/owner/key_file").asText());
   }
 }

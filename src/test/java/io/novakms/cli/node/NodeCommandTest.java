@@ -7,7 +7,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.cli.DevApps;
 import io.novakms.cli.TestShell.Result;
 import io.novakms.dev.DevCluster;
-import io.novakms.dev.DevOptions;
+import io.novakms.dev.DevSetup;
 import io.novakms.devnet.AppClient;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -22,14 +22,14 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** {@code nova-kms node} and {@code nova-kms cluster} against real nodes without a disk. */
 class NodeCommandTest {
-  private static final DevOptions OPTIONS = DevOptions.defaults().withSeed("operators");
+  private static final DevSetup OPTIONS = new DevSetup().withSeed("operators");
   private static DevCluster cluster;
 
   @TempDir private Path directory;
 
   @BeforeAll
   static void start() {
-    cluster = DevCluster.start(OPTIONS);
+    cluster = OPTIONS.start();
   }
 
   @AfterAll
@@ -69,7 +69,7 @@ class NodeCommandTest {
     bytes[bytes.length - 100] ^= 1;
     Path damaged = Files.write(directory.resolve("damaged.backup"), bytes);
 
-    try (DevCluster empty = DevCluster.start(OPTIONS)) {
+    try (DevCluster empty = OPTIONS.start()) {
       AppClient app = DevApps.app(empty, 0);
       Result refused = run(empty, "restore", "--upload", damaged);
       assertThat(refused.status()).isEqualTo(1);

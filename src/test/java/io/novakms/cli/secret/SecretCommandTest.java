@@ -8,7 +8,7 @@ import io.novakms.cli.DevApps;
 import io.novakms.cli.TestShell;
 import io.novakms.cli.TestShell.Result;
 import io.novakms.dev.DevCluster;
-import io.novakms.dev.DevOptions;
+import io.novakms.dev.DevSetup;
 import io.novakms.devnet.AppClient;
 import io.novakms.policy.PolicyVectors;
 import java.io.IOException;
@@ -35,7 +35,7 @@ class SecretCommandTest {
 
   @BeforeAll
   static void start() {
-    cluster = DevCluster.start(DevOptions.defaults().withApps(20).withGenerations(2));
+    cluster = new DevSetup().withApps(20).withGenerations(2).start();
   }
 
   @AfterAll
@@ -125,7 +125,7 @@ class SecretCommandTest {
     Result result = run(owner().piping("1"), "set", "key", "--key", key);
 
     assertThat(result.status()).isEqualTo(1);
-    assertThat(result.err()).contains("not an admin", cluster.owner().wallet().address());
+    assertThat(result.err()).contains("not an admin", DevSetup.owner(cluster).wallet().address());
     assertThat(secret("key")).isEmpty();
   }
 
