@@ -1,8 +1,11 @@
 package io.novakms.bench;
 
+import static io.novakms.store.TestStores.recordsOf;
+
 import io.novakms.model.AppId;
 import io.novakms.store.DataStore;
 import io.novakms.store.StoreLimits;
+import io.novakms.store.TestStores;
 import java.security.SecureRandom;
 import java.time.Clock;
 import java.time.Duration;
@@ -18,7 +21,7 @@ public final class GrowthMain {
   private final String[] names = Samples.keys(RECORDS);
   private final int[] indexes = Samples.indexes(INDEXES, RECORDS);
   private final DataStore store =
-      new DataStore(
+      TestStores.inMemory(
           Samples.wallet(1),
           new StoreLimits(Long.MAX_VALUE, Long.MAX_VALUE, Duration.ofDays(1)),
           Clock.systemUTC(),
@@ -42,11 +45,11 @@ public final class GrowthMain {
 
   private void measure() {
     for (int i = 0; i < RECORDS; i++) {
-      store.put(app(i), names[i], value, 0);
+      TestStores.put(store, app(i), names[i], value, 0);
     }
-    print("read", () -> store.get(app(index()), names[indexes[next]]).orElseThrow());
-    print("overwrite", () -> store.put(app(index()), names[indexes[next]], value, 0));
-    print("list of an app's keys", () -> store.keys(app(0)));
+    print("read", () -> recordsOf(store).get(app(index()), names[indexes[next]]).orElseThrow());
+    print("overwrite", () -> TestStores.put(store, app(index()), names[indexes[next]], value, 0));
+    print("list of an app's keys", () -> recordsOf(store).keys(app(0)));
     print("forget what is due", store::collect);
     print("totals, for metrics and status", store::totals);
   }

@@ -1,5 +1,7 @@
 package io.novakms.bench;
 
+import static io.novakms.store.TestStores.recordsOf;
+
 import io.novakms.crypto.MasterSecret;
 import io.novakms.journal.FileDisk;
 import io.novakms.journal.Journal;
@@ -12,6 +14,7 @@ import io.novakms.store.Change;
 import io.novakms.store.DataRecord;
 import io.novakms.store.DataStore;
 import io.novakms.store.StoreLimits;
+import io.novakms.store.TestStores;
 import io.novakms.store.VectorClock;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -125,9 +128,10 @@ final class JournalMain {
     close(journal);
     print("journal of 1,000,000 records", bytes / (1 << 20), "MiB");
     StoreLimits limits = new StoreLimits(Long.MAX_VALUE, Long.MAX_VALUE, Duration.ofDays(1));
-    DataStore store = new DataStore(SELF, limits, Clock.systemUTC(), new SecureRandom());
+    DataStore store = TestStores.inMemory(SELF, limits, Clock.systemUTC(), new SecureRandom());
     long start = System.nanoTime();
-    Journal loaded = open(directory, change -> store.merge(change.app(), change.record(), SELF));
+    Journal loaded =
+        open(directory, change -> recordsOf(store).merge(change.app(), change.record(), SELF));
     double seconds = (System.nanoTime() - start) / NANOS;
     if (store.totals().values() != loaded.status().loadedRecords()) {
       throw new IllegalStateException("the journal lost records");

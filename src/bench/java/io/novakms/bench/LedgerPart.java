@@ -1,5 +1,7 @@
 package io.novakms.bench;
 
+import static io.novakms.store.TestStores.recordsOf;
+
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -38,8 +40,9 @@ final class LedgerPart implements Part {
         chargeBatch(stage, old);
       }
       DataStore store = stage.node().store;
-      String ledger = store.keys(LedgerKeys.NAMESPACE).get(0);
-      double kib = store.get(LedgerKeys.NAMESPACE, ledger).orElseThrow().chargedBytes() / 1024.0;
+      String ledger = recordsOf(store).keys(LedgerKeys.NAMESPACE).get(0);
+      double kib =
+          recordsOf(store).get(LedgerKeys.NAMESPACE, ledger).orElseThrow().chargedBytes() / 1024.0;
       double afterFew = 0;
       double afterMany = 0;
       // The first half warms the JVM up.

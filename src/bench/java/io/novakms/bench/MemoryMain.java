@@ -1,5 +1,7 @@
 package io.novakms.bench;
 
+import static io.novakms.store.TestStores.recordsOf;
+
 import io.novakms.model.AppId;
 import io.novakms.model.Wallet;
 import io.novakms.secret.TestSecrets;
@@ -7,6 +9,7 @@ import io.novakms.secret.VerifiedSecret;
 import io.novakms.store.DataRecord;
 import io.novakms.store.DataStore;
 import io.novakms.store.StoreLimits;
+import io.novakms.store.TestStores;
 import io.novakms.store.VectorClock;
 import java.lang.management.ManagementFactory;
 import java.security.SecureRandom;
@@ -35,13 +38,13 @@ public final class MemoryMain {
     boolean merged = digested || args[0].equals("merged");
     byte[] value = Samples.bytes(CIPHERTEXT_BYTES, 9);
     StoreLimits limits = new StoreLimits(Long.MAX_VALUE, Long.MAX_VALUE, Duration.ofDays(1));
-    DataStore store = new DataStore(SELF, limits, Clock.systemUTC(), new SecureRandom());
+    DataStore store = TestStores.inMemory(SELF, limits, Clock.systemUTC(), new SecureRandom());
     if (digested) {
       VerifiedSecret secret = TestSecrets.verified(1);
       store.switchTo(secret.hash());
       store.under(secret.hash()).buildDigest(secret.hash(), secret.keys()::digestHash);
     }
-    store.put(APP, "the first", value, 0);
+    TestStores.put(store, APP, "the first", value, 0);
     long before = usedHeap();
     long contents = 0;
     for (int i = 0; i < RECORDS; i++) {
@@ -50,9 +53,9 @@ public final class MemoryMain {
       if (merged) {
         // A new map each time, as every request brings its own.
         VectorClock clock = VectorClock.of(Map.of(SELF, 1L + i, PEER, 2L + i, THIRD, 3L + i));
-        store.merge(APP, new DataRecord(key, value, clock, Samples.PAST_MS, 0), PEER);
+        recordsOf(store).merge(APP, new DataRecord(key, value, clock, Samples.PAST_MS, 0), PEER);
       } else {
-        store.put(APP, key, value, 0);
+        TestStores.put(store, APP, key, value, 0);
       }
     }
     long grown = usedHeap() - before;

@@ -16,6 +16,7 @@ import io.novakms.secret.TestSecrets;
 import io.novakms.secret.VerifiedSecret;
 import io.novakms.store.DataStore;
 import io.novakms.store.StoreLimits;
+import io.novakms.store.TestStores;
 import io.novakms.sync.DeltaHandler;
 import io.novakms.sync.RecordIntake;
 import io.novakms.sync.SyncRequest;
@@ -104,6 +105,7 @@ public class MergeBenchmark {
         new SyncRequest(
             secret,
             peer.wallet(),
+            "",
             envelope,
             body,
             Optional.of(signatures.get(batch)),
@@ -122,6 +124,7 @@ public class MergeBenchmark {
     return new SyncRequest(
         secret,
         peer.wallet(),
+        "",
         envelope,
         bodies.get(batch),
         Optional.of(secret.syncMac().sign(envelope)),
@@ -140,13 +143,19 @@ public class MergeBenchmark {
     Tee tee = new KeystoreTee(nodeKeys, crypto);
     Clock clock = Clock.systemUTC();
     DataStore store =
-        new DataStore(tee.wallet(), StoreLimits.of(limits), clock, new SecureRandom());
+        TestStores.inMemory(tee.wallet(), StoreLimits.of(limits), clock, new SecureRandom());
     RecordIntake intake =
         new RecordIntake(
             store, new StoredValues(crypto), limits, clock, (apps, member) -> all(apps), () -> {});
     envelopes = new Envelopes(tee, new ReplayGuard(crypto, ReplayGuard.DEFAULT_CAPACITY));
     KnownIncarnations incarnations =
-        new KnownIncarnations(tee::wallet, store.feed()::epoch, wallet -> true, clock);
+        new KnownIncarnations(
+            tee::wallet,
+            store.feed()::epoch,
+            wallet -> true,
+            clock,
+            Optional.empty(),
+            Optional.empty());
     service =
         new SyncService(
             Map.of(DeltaRequest.TYPE, new DeltaHandler(intake, store, incarnations, () -> true)));

@@ -4,6 +4,7 @@ import io.novakms.auth.CallerKind;
 import io.novakms.auth.ClientAddress;
 import io.novakms.model.AppId;
 import io.novakms.peer.PeerHttp;
+import io.novakms.store.TestStores;
 import io.novakms.testing.NodeEntry;
 import io.novakms.testing.TestCaller;
 import io.novakms.testing.TestNode;
@@ -77,7 +78,7 @@ final class PagingPart implements Part {
       node.registry.put(caller.wallet(), () -> caller.instanceOf(id));
       for (long i = 0; i < keys; i++) {
         // The factor shares no divisor with the key count, so this visits every number once.
-        node.store.put(id, Samples.key((int) (i * 617_707 % keys)), new byte[1], 0);
+        TestStores.put(node.store, id, Samples.key((int) (i * 617_707 % keys)), new byte[1], 0);
       }
     }
 

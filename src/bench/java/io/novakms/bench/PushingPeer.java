@@ -16,7 +16,6 @@ import io.novakms.model.AppId;
 import io.novakms.model.Hex;
 import io.novakms.peer.Peer;
 import io.novakms.peer.PeerClient;
-import io.novakms.peer.PeerClocks;
 import io.novakms.peer.PeerHttp;
 import io.novakms.peer.PeerProof;
 import io.novakms.peer.UrlPolicy;
@@ -26,8 +25,7 @@ import io.novakms.tee.ReplayGuard;
 import io.novakms.tee.Tee;
 import io.novakms.tee.TeeKeys;
 import io.novakms.testing.Members;
-import io.novakms.transport.PeerHttpClient;
-import io.novakms.wiring.server.ExecutorScheduler;
+import io.novakms.testing.TestParts;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.Map;
@@ -58,17 +56,17 @@ final class PushingPeer implements AutoCloseable {
     this.secret = secret;
     this.mac = secret.keys().syncMac();
     this.http =
-        PeerHttpClient.open(
-            config.peers(), new UrlPolicy(false, true), new ExecutorScheduler(threads));
+        TestParts.peerHttp(
+            config.peers(), new UrlPolicy(false, true), TestParts.scheduler(threads));
     this.client =
         new PeerClient(
             http,
             new PeerProof(tee, crypto, Clock.systemUTC()),
             new Envelopes(tee, new ReplayGuard(crypto, ReplayGuard.DEFAULT_CAPACITY)),
             PeerClient.Limits.of(config.peers(), config.sync(), config.auth()),
-            new ExecutorScheduler(threads),
+            TestParts.scheduler(threads),
             System::nanoTime,
-            new PeerClocks(Clock.systemUTC(), System::nanoTime));
+            TestParts.peerClocks(Clock.systemUTC(), System::nanoTime));
   }
 
   /** What it has to be registered with. */

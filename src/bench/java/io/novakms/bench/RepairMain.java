@@ -9,7 +9,6 @@ import io.novakms.crypto.CryptoProviders;
 import io.novakms.crypto.MasterSecret;
 import io.novakms.message.RepairRequest;
 import io.novakms.peer.PeerClient;
-import io.novakms.peer.PeerClocks;
 import io.novakms.peer.PeerProof;
 import io.novakms.peer.PeerServer;
 import io.novakms.peer.UrlPolicy;
@@ -21,7 +20,7 @@ import io.novakms.tee.KeystoreTee;
 import io.novakms.tee.ReplayGuard;
 import io.novakms.tee.Tee;
 import io.novakms.tee.TeeKeys;
-import io.novakms.transport.PeerHttpClient;
+import io.novakms.testing.TestParts;
 import io.novakms.wiring.server.ExecutorScheduler;
 import java.lang.management.ManagementFactory;
 import java.time.Clock;
@@ -56,10 +55,10 @@ final class RepairMain {
 
   private RepairMain() {
     KmsConfig config = BenchConfig.with(Map.of());
-    ExecutorScheduler scheduler = new ExecutorScheduler(threads);
+    ExecutorScheduler scheduler = TestParts.scheduler(threads);
     http =
         new CountingPeerHttp(
-            PeerHttpClient.open(config.peers(), new UrlPolicy(false, true), scheduler));
+            TestParts.peerHttp(config.peers(), new UrlPolicy(false, true), scheduler));
     client =
         new PeerClient(
             http,
@@ -68,7 +67,7 @@ final class RepairMain {
             PeerClient.Limits.of(config.peers(), config.sync(), config.auth()),
             scheduler,
             System::nanoTime,
-            new PeerClocks(Clock.systemUTC(), System::nanoTime));
+            TestParts.peerClocks(Clock.systemUTC(), System::nanoTime));
   }
 
   /**
@@ -121,7 +120,7 @@ final class RepairMain {
             .handler()
             .answer(
                 new SyncRequest(
-                    secret, tee.wallet(), envelope, inner, Optional.empty(), bytes -> {}));
+                    secret, tee.wallet(), "", envelope, inner, Optional.empty(), bytes -> {}));
     answer.set("bound", bound().put("route", "/sync").put("status", 200));
     return answer;
   }

@@ -1,5 +1,7 @@
 package io.novakms.bench;
 
+import static io.novakms.store.TestStores.recordsOf;
+
 import io.novakms.config.KmsConfig;
 import io.novakms.crypto.CryptoProviders;
 import io.novakms.crypto.StoredValues;
@@ -14,6 +16,7 @@ import io.novakms.store.DataRecord;
 import io.novakms.store.DataStore;
 import io.novakms.store.StoreDigest;
 import io.novakms.store.StoreLimits;
+import io.novakms.store.TestStores;
 import io.novakms.store.VectorClock;
 import io.novakms.sync.RecordIntake;
 import io.novakms.sync.repair.ReceivedRecords;
@@ -24,6 +27,7 @@ import java.security.SecureRandom;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Collectors;
 
 /** What one node stores, and how it answers comparisons. */
@@ -43,7 +47,7 @@ final class RepairSide {
     StoreLimits limits = new StoreLimits(Long.MAX_VALUE, Long.MAX_VALUE, Duration.ofDays(1));
     Clock clock = Clock.systemUTC();
     this.secret = secret;
-    this.store = new DataStore(self, limits, clock, new SecureRandom());
+    this.store = TestStores.inMemory(self, limits, clock, new SecureRandom());
     this.intake =
         new RecordIntake(
             store,
@@ -58,7 +62,13 @@ final class RepairSide {
         new RefusedRecords(config.store().maxClockSkew(), clock, System::nanoTime);
     this.catchUp =
         new CatchUp(
-            new KnownIncarnations(() -> self, store.feed()::epoch, peer -> true, clock),
+            new KnownIncarnations(
+                () -> self,
+                store.feed()::epoch,
+                peer -> true,
+                clock,
+                Optional.empty(),
+                Optional.empty()),
             new MemoryTrust());
     this.handler =
         new RepairHandler(
@@ -76,7 +86,7 @@ final class RepairSide {
       byte[] ciphertext = Samples.bytes(CIPHERTEXT_BYTES, i);
       VectorClock clock = VectorClock.of(Map.of(writer, 1L + i));
       DataRecord record = new DataRecord(Samples.key(i), ciphertext, clock, Samples.PAST_MS, 0);
-      store.merge(APP, record, writer);
+      recordsOf(store).merge(APP, record, writer);
     }
   }
 

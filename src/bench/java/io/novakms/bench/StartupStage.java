@@ -16,7 +16,7 @@ import io.novakms.model.AppId;
 import io.novakms.model.Hex;
 import io.novakms.tee.Tee;
 import io.novakms.tee.TeeFactory;
-import io.novakms.transport.CapsuleHttp;
+import io.novakms.testing.TestParts;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
@@ -234,7 +234,8 @@ final class StartupStage implements AutoCloseable {
   private NodeContact register() {
     Map<String, String> own = new HashMap<>(settings());
     Tee tee =
-        TeeFactory.create(BenchConfig.with(own), CryptoProviders.available(), CapsuleHttp::new);
+        TeeFactory.create(
+            BenchConfig.with(own), CryptoProviders.available(), TestParts::capsuleHttp);
     DevChain contracts = chain.contracts();
     contracts.fund(tee.wallet(), DevChain.ONE_ETHER);
     contracts.registerInstance(

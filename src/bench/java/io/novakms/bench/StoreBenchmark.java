@@ -1,5 +1,7 @@
 package io.novakms.bench;
 
+import static io.novakms.store.TestStores.recordsOf;
+
 import io.novakms.crypto.CryptoProviders;
 import io.novakms.crypto.DataKey;
 import io.novakms.crypto.StoredValues;
@@ -12,6 +14,7 @@ import io.novakms.store.DataRecord;
 import io.novakms.store.DataStore;
 import io.novakms.store.MergeOutcome;
 import io.novakms.store.StoreLimits;
+import io.novakms.store.TestStores;
 import io.novakms.store.VectorClock;
 import java.security.SecureRandom;
 import java.time.Clock;
@@ -50,12 +53,12 @@ public class StoreBenchmark {
   @Setup
   public void fill() {
     StoreLimits limits = new StoreLimits(Long.MAX_VALUE, Long.MAX_VALUE, Duration.ofDays(1));
-    store = new DataStore(SELF, limits, Clock.systemUTC(), new SecureRandom());
+    store = TestStores.inMemory(SELF, limits, Clock.systemUTC(), new SecureRandom());
     names = Samples.keys(keys);
     indexes = Samples.indexes(INDEXES, keys);
     value = values.seal(dataKey, plaintext);
     for (String name : names) {
-      store.put(APP, name, value, 0);
+      TestStores.put(store, APP, name, value, 0);
     }
     counter = System.currentTimeMillis();
   }
@@ -63,25 +66,25 @@ public class StoreBenchmark {
   /** Reads one. */
   @Benchmark
   public Optional<DataRecord> get() {
-    return store.get(APP, name());
+    return recordsOf(store).get(APP, name());
   }
 
   /** Reads one and decrypts it, as {@code GET /kms/data} does. */
   @Benchmark
   public byte[] getAndOpen() {
-    return values.open(dataKey, store.get(APP, name()).orElseThrow().ciphertext());
+    return values.open(dataKey, recordsOf(store).get(APP, name()).orElseThrow().ciphertext());
   }
 
   /** Overwrites one. */
   @Benchmark
   public DataRecord put() {
-    return store.put(APP, name(), value, 0);
+    return TestStores.put(store, APP, name(), value, 0);
   }
 
   /** Encrypts a value and overwrites one, as {@code PUT /kms/data} does. */
   @Benchmark
   public DataRecord sealAndPut() {
-    return store.put(APP, name(), values.seal(dataKey, plaintext), 0);
+    return TestStores.put(store, APP, name(), values.seal(dataKey, plaintext), 0);
   }
 
   /** Merges a peer's newer value of one. */
@@ -89,13 +92,13 @@ public class StoreBenchmark {
   public MergeOutcome merge() {
     counter++;
     VectorClock clock = VectorClock.of(Map.of(SELF, counter, PEER, counter));
-    return store.merge(APP, new DataRecord(name(), value, clock, counter, 0), PEER);
+    return recordsOf(store).merge(APP, new DataRecord(name(), value, clock, counter, 0), PEER);
   }
 
   /** Overwrites one, and takes it from the feed's end. */
   @Benchmark
   public ChangeBatch feedStep() {
-    store.put(APP, name(), value, 0);
+    TestStores.put(store, APP, name(), value, 0);
     return store.feed().after(store.feed().head() - 1, PEER::equals, BATCH);
   }
 

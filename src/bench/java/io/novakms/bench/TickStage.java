@@ -16,7 +16,7 @@ import io.novakms.tee.KeystoreTee;
 import io.novakms.tee.Tee;
 import io.novakms.tee.TeeFactory;
 import io.novakms.tee.TeeKeys;
-import io.novakms.transport.CapsuleHttp;
+import io.novakms.testing.TestParts;
 import io.novakms.wiring.NodeGraph;
 import io.novakms.wiring.World;
 import io.novakms.wiring.server.ServerWorld;
@@ -63,7 +63,7 @@ final class TickStage implements AutoCloseable {
     }
     registry = new SlowRegistry(latency);
     registry.hash(secret.hash());
-    Tee self = TeeFactory.create(config(true), crypto, CapsuleHttp::new);
+    Tee self = TeeFactory.create(config(true), crypto, TestParts::capsuleHttp);
     registry.register(self.wallet(), self.publicKey(), "http://127.0.0.1:1");
     for (int i = 0; i < count; i++) {
       if (i % ONE_UNREACHABLE_IN == 0) {

@@ -10,12 +10,13 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import io.novakms.dev.capsule.AttestationAuthority;
-import io.novakms.dev.capsule.CapsuleIdentity;
 import io.novakms.dev.capsule.Cbor;
 import io.novakms.dev.capsule.EnclaveImage;
+import io.novakms.devnet.Capsules;
 import io.novakms.model.Pcr;
 import io.novakms.model.TeePublicKey;
 import io.novakms.model.Wallet;
+import io.novakms.testing.TestParts;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
@@ -37,7 +38,7 @@ class AttestationVerifierTest {
   @Test
   void genuineDocumentSaysWhatItsEnclaveRunsAndHolds() throws AttestationException {
     Wallet wallet = new Wallet("0x" + "5a".repeat(Wallet.BYTES));
-    TeePublicKey key = TeePublicKey.parse(CapsuleIdentity.random().teePubkey());
+    TeePublicKey key = TeePublicKey.parse(Capsules.newIdentity().teePubkey());
     Map<String, Object> fields = with("nonce", new byte[] {1, 2, 3});
     fields.put("public_key", key.sec1());
     fields.put("user_data", utf8("{\"a\": 1, \"eth_addr\": \"" + wallet + "\"}"));
@@ -71,7 +72,7 @@ class AttestationVerifierTest {
 
   @Test
   void publicKeyIsReadFromEitherForm() throws AttestationException {
-    TeePublicKey key = TeePublicKey.parse(CapsuleIdentity.random().teePubkey());
+    TeePublicKey key = TeePublicKey.parse(Capsules.newIdentity().teePubkey());
 
     assertThat(verified(with("public_key", key.spki())).publicKey()).contains(key);
     assertThat(verified(with("public_key", utf8("of another kind"))).publicKey()).isEmpty();
@@ -100,8 +101,8 @@ class AttestationVerifierTest {
     tagged[0] = (byte) 0xd2;
     System.arraycopy(plain, 0, tagged, 1, plain.length);
     Map<String, Object> all = fields();
-    all.put("certificate", AUTHORITY.certificate());
-    all.put("cabundle", AUTHORITY.authorities());
+    all.put("certificate", Documents.certificate(AUTHORITY));
+    all.put("cabundle", Documents.authorities(AUTHORITY));
     byte[] definite = Cbor.encode(all);
     byte[] indefinite = Arrays.copyOf(definite, definite.length + 1);
     indefinite[0] = (byte) 0xbf;
@@ -114,7 +115,7 @@ class AttestationVerifierTest {
 
   @Test
   void debugModeProvesNothing() {
-    assertRefused(with("pcrs", EnclaveImage.DEBUG.registers()), "debug mode");
+    assertRefused(with("pcrs", TestParts.debugImage().registers()), "debug mode");
     for (long pcr = 0; pcr < 3; pcr++) {
       Map<Long, byte[]> registers = IMAGE.registers();
       registers.put(pcr, new byte[Pcr.BYTES]);
@@ -129,15 +130,15 @@ class AttestationVerifierTest {
 
     assertRefused(other.document(fields()), other.root());
     // Beside the accepted root, the certificates of the other one lead nowhere.
-    Map<String, Object> mixed = with("certificate", other.certificate());
-    mixed.put("cabundle", AUTHORITY.authorities());
+    Map<String, Object> mixed = with("certificate", Documents.certificate(other));
+    mixed.put("cabundle", Documents.authorities(AUTHORITY));
     assertRefused(other.document(mixed), "certificates");
     mixed.put(
         "cabundle",
         List.of(
-            AUTHORITY.authorities().get(0),
-            other.authorities().get(1),
-            other.authorities().get(2)));
+            Documents.authorities(AUTHORITY).get(0),
+            Documents.authorities(other).get(1),
+            Documents.authorities(other).get(2)));
     assertRefused(other.document(mixed), "certificates");
   }
 
@@ -149,7 +150,7 @@ class AttestationVerifierTest {
 
   @Test
   void certificatesOutOfOrderAreRefused() {
-    List<byte[]> right = AUTHORITY.authorities();
+    List<byte[]> right = Documents.authorities(AUTHORITY);
 
     assertRefused(with("cabundle", List.of(right.get(0), right.get(2), right.get(1))), "lead");
     assertRefused(with("cabundle", List.of(right.get(2), right.get(1), right.get(0))), "root");
@@ -160,7 +161,7 @@ class AttestationVerifierTest {
 
   @Test
   void authorityCannotSignDocumentsItself() throws AttestationException {
-    List<byte[]> all = AUTHORITY.authorities();
+    List<byte[]> all = Documents.authorities(AUTHORITY);
     CertificateChain chain = new CertificateChain(all.get(2), all.subList(0, 2));
 
     assertThatExceptionOfType(AttestationException.class)
@@ -221,8 +222,8 @@ class AttestationVerifierTest {
   @Test
   void nonsenseIsRefusedInWordsWhoeverSignedIt() {
     Map<String, Object> fields = fields();
-    fields.put("certificate", AUTHORITY.certificate());
-    fields.put("cabundle", AUTHORITY.authorities());
+    fields.put("certificate", Documents.certificate(AUTHORITY));
+    fields.put("cabundle", Documents.authorities(AUTHORITY));
     byte[] payload = Cbor.encode(fields);
     Random random = new Random(34);
     int refused = 0;

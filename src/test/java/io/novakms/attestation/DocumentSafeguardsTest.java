@@ -126,7 +126,7 @@ class DocumentSafeguardsTest {
     SubjectPublicKeyInfo key =
         fault == Fault.LEAF_OF_ANOTHER_ALGORITHM
             ? publicKey(KeyPairGenerator.getInstance("Ed25519").generateKeyPair())
-            : new X509CertificateHolder(AUTHORITY.certificate()).getSubjectPublicKeyInfo();
+            : new X509CertificateHolder(Documents.certificate(AUTHORITY)).getSubjectPublicKeyInfo();
     int usage =
         fault == Fault.LEAF_MAY_NOT_SIGN ? KeyUsage.keyAgreement : KeyUsage.digitalSignature;
     byte[] leaf =

@@ -4,6 +4,7 @@ import io.novakms.dev.capsule.AttestationAuthority;
 import io.novakms.dev.capsule.EnclaveImage;
 import java.time.Instant;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 
 /** Attestation documents of every kind, good and bad. */
@@ -35,5 +36,24 @@ final class Documents {
     Map<String, Object> fields = fields();
     fields.put(name, value);
     return fields;
+  }
+
+  /** Returns the certificates above the signer's in DER, the root first. */
+  static List<byte[]> authorities(AttestationAuthority authority) {
+    return ((List<?>) signedField(authority, "cabundle")).stream().map(byte[].class::cast).toList();
+  }
+
+  /** Returns the signer's certificate in DER. */
+  static byte[] certificate(AttestationAuthority authority) {
+    return (byte[]) signedField(authority, "certificate");
+  }
+
+  private static Object signedField(AttestationAuthority authority, String name) {
+    try {
+      List<?> parts = (List<?>) CborReader.read(authority.document(Map.of()), 0);
+      return ((Map<?, ?>) CborReader.read((byte[]) parts.get(2), 0)).get(name);
+    } catch (AttestationException e) {
+      throw new AssertionError(e);
+    }
   }
 }

@@ -14,6 +14,7 @@ import io.novakms.model.Wallet;
 import io.novakms.tee.TeeIdentity;
 import io.novakms.tee.TeeKeys;
 import io.novakms.testing.Members;
+import io.novakms.testing.TestParts;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
@@ -106,7 +107,7 @@ public enum Forgery {
       case OTHER_IMAGE -> document(authority, another, wallet, nonce, key);
       case SIGNED_BY_ANOTHER ->
           document(authority, another.signedBy("another"), wallet, nonce, key);
-      case DEBUG_MODE -> document(authority, EnclaveImage.DEBUG, wallet, nonce, key);
+      case DEBUG_MODE -> document(authority, TestParts.debugImage(), wallet, nonce, key);
       case OTHER_REQUEST ->
           document(authority, image, wallet, terms.side().nonce("0x" + "00".repeat(65)), key);
       case OTHER_SIDE -> document(authority, image, wallet, other.nonce(terms.signature()), key);

@@ -36,8 +36,8 @@ import io.novakms.tee.TeeKeys;
 import io.novakms.testing.Members;
 import io.novakms.testing.TestEnclave;
 import io.novakms.testing.TestHandovers;
+import io.novakms.testing.TestParts;
 import io.novakms.testing.TestSettings;
-import io.novakms.wiring.server.ExecutorScheduler;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.Map;
@@ -256,7 +256,7 @@ class AttestedFetchTest {
         wire,
         SEALING,
         taker,
-        new ExecutorScheduler(Runnable::run),
+        TestParts.scheduler(Runnable::run),
         System::nanoTime,
         Duration.ofMinutes(1));
   }

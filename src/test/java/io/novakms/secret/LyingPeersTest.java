@@ -9,7 +9,6 @@ import io.novakms.crypto.SecretSealing;
 import io.novakms.peer.Lie;
 import io.novakms.peer.PeerCache;
 import io.novakms.peer.PeerClient;
-import io.novakms.peer.PeerClocks;
 import io.novakms.peer.PeerHttp;
 import io.novakms.peer.PeerProof;
 import io.novakms.peer.PeerServer;
@@ -25,8 +24,7 @@ import io.novakms.testing.ManualTime;
 import io.novakms.testing.Members;
 import io.novakms.testing.ScriptedPeers;
 import io.novakms.testing.TestHandovers;
-import io.novakms.transport.PeerHttpClient;
-import io.novakms.wiring.server.ExecutorScheduler;
+import io.novakms.testing.TestParts;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -49,7 +47,7 @@ class LyingPeersTest {
   private final ExecutorService executor = Executors.newCachedThreadPool();
   private final List<PeerServer> servers = new ArrayList<>();
   private final PeerHttp http =
-      PeerHttpClient.open(
+      TestParts.peerHttp(
           new KmsConfig.Peers(
               Duration.ofSeconds(30),
               true,
@@ -57,7 +55,7 @@ class LyingPeersTest {
               Duration.ofSeconds(3),
               Duration.ofSeconds(5)),
           new UrlPolicy(false, true),
-          new ExecutorScheduler(executor));
+          TestParts.scheduler(executor));
 
   @AfterEach
   void stop() {
@@ -99,15 +97,15 @@ class LyingPeersTest {
             new PeerProof(tee, PROVIDERS, Clock.systemUTC()),
             new Envelopes(tee, new ReplayGuard(PROVIDERS, 1000)),
             new PeerClient.Limits(Duration.ofSeconds(4), 100_000, Duration.ofSeconds(90)),
-            new ExecutorScheduler(executor),
+            TestParts.scheduler(executor),
             System::nanoTime,
-            new PeerClocks(Clock.systemUTC(), System::nanoTime));
+            TestParts.peerClocks(Clock.systemUTC(), System::nanoTime));
     return new SecretFetch(
         ScriptedPeers.answering(
             (peer, body, mac, time) -> client.sync(peer, body, mac, Duration.ofSeconds(5))),
         new SecretSealing(PROVIDERS),
         TestHandovers.off(),
-        new ExecutorScheduler(executor),
+        TestParts.scheduler(executor),
         System::nanoTime,
         Duration.ofMinutes(1));
   }

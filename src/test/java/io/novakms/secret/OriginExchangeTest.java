@@ -21,7 +21,7 @@ import io.novakms.testing.ScriptedPeers;
 import io.novakms.testing.TestEnclave;
 import io.novakms.testing.TestHandovers;
 import io.novakms.testing.TestOrigins;
-import io.novakms.wiring.server.ExecutorScheduler;
+import io.novakms.testing.TestParts;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -52,7 +52,7 @@ class OriginExchangeTest {
           ScriptedPeers.answering((peer, body, mac, deadline) -> respond()),
           wallet -> Optional.of(probe()),
           Duration.ofSeconds(5),
-          new ExecutorScheduler(Runnable::run),
+          TestParts.scheduler(Runnable::run),
           time);
 
   @Test

@@ -14,7 +14,7 @@ import io.novakms.secret.SecretStatus.Origin;
 import io.novakms.testing.Members;
 import io.novakms.testing.ReportedStatus;
 import io.novakms.testing.ScriptedPeers;
-import io.novakms.wiring.server.ExecutorScheduler;
+import io.novakms.testing.TestParts;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -35,8 +35,7 @@ class SecondHolderTest {
   private final SecondHolder second =
       new SecondHolder(
           () -> origin,
-          new HolderSearch(
-              statuses(), new ExecutorScheduler(Runnable::run), Duration.ofSeconds(4)));
+          new HolderSearch(statuses(), TestParts.scheduler(Runnable::run), Duration.ofSeconds(4)));
 
   @Test
   void generatingNodeWaitsUntilAMemberThatAnswersHasTheSecret() {
@@ -104,7 +103,7 @@ class SecondHolderTest {
     HolderSearch endless =
         new HolderSearch(
             ScriptedPeers.telling(peer -> new CompletableFuture<>()),
-            new ExecutorScheduler(Runnable::run),
+            TestParts.scheduler(Runnable::run),
             Duration.ofMinutes(5));
     Thread.currentThread().interrupt();
 

@@ -22,6 +22,7 @@ import io.novakms.testing.ManualTime;
 import io.novakms.testing.Members;
 import io.novakms.testing.ReportedStatus;
 import io.novakms.testing.TestHandovers;
+import io.novakms.testing.TestSettings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -56,7 +57,7 @@ class SecretBootstrapTest {
   void startAmongEmptyNodes() throws IOException {
     statuses.put(SECOND, says(SecretState.UNINITIALIZED));
     statuses.put(THIRD, says(SecretState.UNINITIALIZED));
-    start(Continuity.DEFAULT);
+    start(TestSettings.FOLLOWS_CHAIN);
   }
 
   @Test
@@ -130,7 +131,7 @@ class SecretBootstrapTest {
   void fileOfAnEarlierSecretPreventsGeneratingUntilAnOperatorAllowsIt(String file)
       throws IOException {
     Files.createFile(data.resolve(file));
-    start(Continuity.DEFAULT);
+    start(TestSettings.FOLLOWS_CHAIN);
     assertThat(advance()).isEqualTo(Reason.SECRET_NEEDS_CONSENT);
     assertThat(continuity.standing().holding()).isEqualTo(SecretHolding.EARLIER);
 

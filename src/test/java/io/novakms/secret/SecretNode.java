@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.novakms.audit.AuditLog;
 import io.novakms.config.KmsConfig;
 import io.novakms.crypto.CryptoProviders;
 import io.novakms.crypto.MasterSecret;
@@ -41,6 +40,8 @@ import io.novakms.testing.ManualTime;
 import io.novakms.testing.Members;
 import io.novakms.testing.ScriptedPeers;
 import io.novakms.testing.TestHandovers;
+import io.novakms.testing.TestParts;
+import io.novakms.testing.TestSettings;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -71,7 +72,7 @@ public final class SecretNode {
   public int failingTicks;
 
   // Settings, which take effect at the next restart.
-  public KmsConfig.Continuity rules = KmsConfig.Continuity.DEFAULT;
+  public KmsConfig.Continuity rules = TestSettings.FOLLOWS_CHAIN;
   public KmsConfig.Custody custodians = KmsConfig.Custody.NONE;
   public Handovers handovers = NO_ENCLAVE;
   public Optional<Disk> disk = Optional.empty();
@@ -121,7 +122,7 @@ public final class SecretNode {
         new SecretContinuity(
             holder, new SecretHistory(holder, Optional.of(keystore), disk), choice);
     custody = CustodyFiles.custody(custodians, SIGNER, holder, () -> {}, time);
-    candidates = new Candidates(Optional.of(keystore), new AuditLog(true, time, time), time);
+    candidates = new Candidates(Optional.of(keystore), TestParts.auditLog(true, time, time), time);
     ticks = new RotationTicks(candidates, () -> wallet, this::requestedTick, scheduler, time);
     member = new RotationMember(candidates, ticks, fetch, custody::custodiansDigest);
     MemberPoll poll =

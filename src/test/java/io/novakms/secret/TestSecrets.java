@@ -1,7 +1,6 @@
 package io.novakms.secret;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.novakms.config.KmsConfig;
 import io.novakms.crypto.CryptoProviders;
 import io.novakms.crypto.MasterSecret;
 import io.novakms.crypto.SecretSealing;
@@ -12,7 +11,8 @@ import io.novakms.peer.PeerTransport;
 import io.novakms.tee.SealedSecrets;
 import io.novakms.testing.Members;
 import io.novakms.testing.TestHandovers;
-import io.novakms.wiring.server.ExecutorScheduler;
+import io.novakms.testing.TestParts;
+import io.novakms.testing.TestSettings;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.Optional;
@@ -54,7 +54,7 @@ public final class TestSecrets {
     return new SecretContinuity(
         holder,
         new SecretHistory(holder, sealed, Optional.empty()),
-        new SecretChoice(mayGenerate, KmsConfig.Continuity.DEFAULT, time));
+        new SecretChoice(mayGenerate, TestSettings.FOLLOWS_CHAIN, time));
   }
 
   /** Has {@code holder} hold {@code secret}, as one that it fetched. */
@@ -70,7 +70,7 @@ public final class TestSecrets {
 
   /** Asks peers over {@code transport} without any attestation, on the caller's thread. */
   public static SecretFetch fetch(PeerTransport transport, Ticker ticker, Duration budget) {
-    Scheduler waiting = new ExecutorScheduler(Runnable::run);
+    Scheduler waiting = TestParts.scheduler(Runnable::run);
     return new SecretFetch(transport, sealing(), TestHandovers.off(), waiting, ticker, budget);
   }
 

@@ -9,8 +9,8 @@ import io.novakms.crypto.StrictJson;
 import io.novakms.dev.NodeInEnclave;
 import io.novakms.dev.capsule.AttestationAuthority;
 import io.novakms.dev.capsule.CapsuleEmulator;
-import io.novakms.dev.capsule.CapsuleIdentity;
 import io.novakms.dev.capsule.EnclaveImage;
+import io.novakms.devnet.Capsules;
 import io.novakms.devnet.CertificateAuthority;
 import io.novakms.devnet.DevChain;
 import io.novakms.devnet.DevChain.NewInstance;
@@ -66,7 +66,7 @@ final class Platform {
 
   /** Starts an enclave's runtime with fresh keys. */
   CapsuleEmulator enclave(EnclaveImage image) throws IOException {
-    return own(CapsuleEmulator.start(CapsuleIdentity.random(), 0, NITRO, image));
+    return own(Capsules.start(Capsules.newIdentity(), NITRO, image));
   }
 
   /** Starts an HTTPS server that everybody trusts. */

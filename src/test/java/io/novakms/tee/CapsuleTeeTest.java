@@ -9,11 +9,11 @@ import io.novakms.attestation.AttestationVerifier;
 import io.novakms.crypto.CryptoProviders;
 import io.novakms.dev.capsule.AttestationAuthority;
 import io.novakms.dev.capsule.CapsuleEmulator;
-import io.novakms.dev.capsule.CapsuleIdentity;
 import io.novakms.dev.capsule.EnclaveImage;
+import io.novakms.devnet.Capsules;
 import io.novakms.model.KmsException;
 import io.novakms.model.TeePublicKey;
-import io.novakms.transport.CapsuleHttp;
+import io.novakms.testing.TestParts;
 import java.io.IOException;
 import java.time.Duration;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
@@ -28,13 +28,13 @@ class CapsuleTeeTest extends TeeContractTest {
 
   @BeforeEach
   void start() throws IOException {
-    capsule = CapsuleEmulator.start(CapsuleIdentity.random());
+    capsule = Capsules.start(Capsules.newIdentity());
     tee = tee(capsule);
   }
 
   private static Tee tee(CapsuleEmulator enclave) {
     return new CapsuleTee(
-        enclave.url(), Duration.ofSeconds(20), CryptoProviders.available(), CapsuleHttp::new);
+        enclave.url(), Duration.ofSeconds(20), CryptoProviders.available(), TestParts::capsuleHttp);
   }
 
   @AfterEach
@@ -68,9 +68,9 @@ class CapsuleTeeTest extends TeeContractTest {
   void attestationIsOfThisEnclaveAndOfWhatWasAskedFor() throws Exception {
     AttestationAuthority authority = AttestationAuthority.create();
     EnclaveImage image = EnclaveImage.named("image");
-    TeePublicKey key = TeePublicKey.parse(CapsuleIdentity.random().teePubkey());
+    TeePublicKey key = TeePublicKey.parse(Capsules.newIdentity().teePubkey());
     byte[] nonce = {1, 2, 3};
-    try (CapsuleEmulator enclave = CapsuleEmulator.start(capsule.identity(), 0, authority, image)) {
+    try (CapsuleEmulator enclave = Capsules.start(capsule.identity(), authority, image)) {
       Attestation proven =
           new AttestationVerifier(authority.root())
               .verify(tee(enclave).attest(nonce, key).orElseThrow());

@@ -13,7 +13,7 @@ import io.novakms.crypto.WalletSignature;
 import io.novakms.model.Hex;
 import io.novakms.model.KmsException;
 import io.novakms.model.Wallet;
-import io.novakms.transport.CapsuleHttp;
+import io.novakms.testing.TestParts;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.InetAddress;
@@ -49,7 +49,7 @@ class LyingCapsuleTest {
   @BeforeEach
   void start() throws IOException {
     capsule = new FakeCapsule();
-    tee = new CapsuleTee(capsule.url(), Duration.ofSeconds(20), PROVIDERS, CapsuleHttp::new);
+    tee = new CapsuleTee(capsule.url(), Duration.ofSeconds(20), PROVIDERS, TestParts::capsuleHttp);
     capsule.answer("/v1/eth/address", JSON.objectNode().put("address", honest.wallet().address()));
     capsule.answer(
         "/v1/encryption/public_key",
@@ -377,7 +377,8 @@ class LyingCapsuleTest {
   void slashBehindTheUrlDoesNotMatter() {
     URI url = URI.create(capsule.url() + "/");
 
-    assertThat(new CapsuleTee(url, Duration.ofSeconds(20), PROVIDERS, CapsuleHttp::new).wallet())
+    assertThat(
+            new CapsuleTee(url, Duration.ofSeconds(20), PROVIDERS, TestParts::capsuleHttp).wallet())
         .isEqualTo(honest.wallet());
   }
 
@@ -400,7 +401,8 @@ class LyingCapsuleTest {
   }
 
   private static void assertTimesOut(URI url) {
-    CapsuleTee hasty = new CapsuleTee(url, Duration.ofMillis(200), PROVIDERS, CapsuleHttp::new);
+    CapsuleTee hasty =
+        new CapsuleTee(url, Duration.ofMillis(200), PROVIDERS, TestParts::capsuleHttp);
 
     assertThatThrownBy(hasty::wallet)
         .isInstanceOf(TeeException.class)

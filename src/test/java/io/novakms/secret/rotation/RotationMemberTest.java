@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.novakms.audit.AuditLog;
 import io.novakms.crypto.InsecureSecretAccess;
 import io.novakms.crypto.MasterSecret;
 import io.novakms.crypto.StrictJson;
@@ -30,7 +29,7 @@ import io.novakms.testing.ManualTime;
 import io.novakms.testing.Members;
 import io.novakms.testing.RotatedSecrets;
 import io.novakms.testing.ScriptedPeers;
-import io.novakms.wiring.server.ExecutorScheduler;
+import io.novakms.testing.TestParts;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -254,10 +253,10 @@ class RotationMemberTest {
   }
 
   private void restart() {
-    candidates = new Candidates(Optional.of(disk), new AuditLog(true, time, time), time);
+    candidates = new Candidates(Optional.of(disk), TestParts.auditLog(true, time, time), time);
     ticks =
         new RotationTicks(
-            candidates, () -> SELF, () -> {}, new ExecutorScheduler(Runnable::run), time);
+            candidates, () -> SELF, () -> {}, TestParts.scheduler(Runnable::run), time);
     ScriptedPeers giver =
         ScriptedPeers.answering(
             (peer, body, mac, deadline) ->
