@@ -1,5 +1,6 @@
 package io.novakms.admin;
 
+import static io.novakms.store.TestStores.recordsOf;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
@@ -11,6 +12,7 @@ import io.novakms.model.AppId;
 import io.novakms.peer.PeerException;
 import io.novakms.peer.PeerException.Fault;
 import io.novakms.quorum.Members;
+import io.novakms.store.TestStores;
 import io.novakms.testing.AuditLines;
 import io.novakms.testing.ManualTime;
 import io.novakms.testing.TestCaller;
@@ -127,7 +129,7 @@ class NodeBeanTest {
 
   @Test
   void storeAndLimitsAreShown() throws JMException {
-    node.store.put(AppId.of(5), "key", new byte[30], 0);
+    TestStores.put(node.store, AppId.of(5), "key", new byte[30], 0);
 
     assertThat(get("Store", "keys")).isEqualTo(1L);
     assertThat(get("Store", "bytes")).isEqualTo(333L);
@@ -201,7 +203,7 @@ class NodeBeanTest {
 
   @Test
   void appWhoseStatusIsUnknownIsListedAndKeepsItsData() throws Exception {
-    node.store.put(AppId.of(5), "key", new byte[30], 0);
+    TestStores.put(node.store, AppId.of(5), "key", new byte[30], 0);
 
     CompositeData usage = (CompositeData) invoke("appUsage");
     CompositeData app = ((CompositeData[]) usage.get("apps"))[0];
@@ -210,7 +212,7 @@ class NodeBeanTest {
         .containsExactly("5", "unknown", 1L);
     assertThat(refusal("deleteAppData", "5")).isInstanceOf(IllegalStateException.class);
     assertThat(refusal("deleteAppData", "five")).hasMessageContaining("app's id");
-    assertThat(node.store.keys(AppId.of(5))).containsExactly("key");
+    assertThat(recordsOf(node.store).keys(AppId.of(5))).containsExactly("key");
   }
 
   @Tag("ci")
@@ -225,7 +227,7 @@ class NodeBeanTest {
             node.tee::wallet,
             node.store,
             node.log);
-    node.store.put(AppId.of(5), "key", new byte[30], 0);
+    TestStores.put(node.store, AppId.of(5), "key", new byte[30], 0);
     try (Registration shown = AdminNode.register(server, node, backups)) {
       assertThat(shown).isNotNull();
 

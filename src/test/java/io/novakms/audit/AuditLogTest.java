@@ -8,6 +8,7 @@ import io.novakms.model.AppId;
 import io.novakms.testing.AuditLines;
 import io.novakms.testing.ManualTime;
 import io.novakms.testing.Members;
+import io.novakms.testing.TestParts;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.logging.Level;
@@ -22,7 +23,7 @@ class AuditLogTest {
 
   @AutoClose private final AuditLines written = new AuditLines();
   private final ManualTime time = new ManualTime();
-  private final AuditLog log = new AuditLog(true, time, time);
+  private final AuditLog log = TestParts.auditLog(true, time, time);
 
   @Test
   void lineSaysWhoDidWhatToWhichKeyAndWhatCameOfIt() {
@@ -62,7 +63,7 @@ class AuditLogTest {
 
   @Test
   void namesOfKeysAreHashesWhereTheyAreNotToBeRead() {
-    new AuditLog(false, time, time).write(about(Target.key("abc")));
+    TestParts.auditLog(false, time, time).write(about(Target.key("abc")));
 
     // The first known answer of FIPS 180-2.
     assertThat(written.last().path("key_sha256").textValue())
@@ -72,7 +73,7 @@ class AuditLogTest {
 
   @Test
   void peersAreNamedInAnyCase() {
-    new AuditLog(false, time, time).write(about(Target.peer("0x01")));
+    TestParts.auditLog(false, time, time).write(about(Target.peer("0x01")));
 
     assertThat(written.last().path("peer").textValue()).isEqualTo("0x01");
   }

@@ -13,7 +13,6 @@ import io.novakms.message.MasterSecretRequest;
 import io.novakms.message.MasterSecretResponse;
 import io.novakms.model.Wallet;
 import io.novakms.peer.PeerClient;
-import io.novakms.peer.PeerClocks;
 import io.novakms.peer.PeerHttp;
 import io.novakms.peer.PeerProof;
 import io.novakms.peer.PeerServer;
@@ -24,9 +23,8 @@ import io.novakms.tee.Envelopes;
 import io.novakms.tee.ReplayGuard;
 import io.novakms.testing.DeployedNode;
 import io.novakms.testing.Members;
+import io.novakms.testing.TestParts;
 import io.novakms.testing.TestSettings;
-import io.novakms.transport.PeerHttpClient;
-import io.novakms.wiring.server.ExecutorScheduler;
 import java.math.BigInteger;
 import java.time.Clock;
 import java.time.Duration;
@@ -71,17 +69,17 @@ final class NativeNode implements AutoCloseable {
         TestSettings.with(
             Map.of("KMS_PEER_CA_FILE", devnet.certificateAuthority().file().toString()));
     this.http =
-        PeerHttpClient.open(
-            config.peers(), new UrlPolicy(false, true), new ExecutorScheduler(threads));
+        TestParts.peerHttp(
+            config.peers(), new UrlPolicy(false, true), TestParts.scheduler(threads));
     this.client =
         new PeerClient(
             http,
             new PeerProof(server.tee(), crypto, Clock.systemUTC()),
             new Envelopes(server.tee(), new ReplayGuard(crypto, ReplayGuard.DEFAULT_CAPACITY)),
             PeerClient.Limits.of(config.peers(), config.sync(), config.auth()),
-            new ExecutorScheduler(threads),
+            TestParts.scheduler(threads),
             System::nanoTime,
-            new PeerClocks(Clock.systemUTC(), System::nanoTime));
+            TestParts.peerClocks(Clock.systemUTC(), System::nanoTime));
     this.instance =
         chain.registerInstance(
             chain.kmsAppId(),

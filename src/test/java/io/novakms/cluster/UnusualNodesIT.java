@@ -6,8 +6,8 @@ import static io.novakms.cluster.Clusters.awaitTicks;
 import static io.novakms.cluster.Clusters.status;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.novakms.dev.capsule.CapsuleIdentity;
 import io.novakms.devnet.AppClient;
+import io.novakms.devnet.Capsules;
 import io.novakms.devnet.Devnet;
 import io.novakms.devnet.DevnetNode;
 import io.novakms.devnet.NodePlan;
@@ -53,7 +53,7 @@ class UnusualNodesIT {
     devnet
         .chain()
         .setVersionStatus(devnet.chain().kmsAppId(), oldVersion, VersionStatus.DEPRECATED);
-    TeePublicKey legacy = TeePublicKey.parse(CapsuleIdentity.random().teePubkey());
+    TeePublicKey legacy = TeePublicKey.parse(Capsules.newIdentity().teePubkey());
     List<DevnetNode> nodes =
         devnet.addNodes(
             List.of(
@@ -140,7 +140,7 @@ class UnusualNodesIT {
       assertThat(lowerCase)
           .doesNotContain(Hex.encode(SEED))
           .doesNotContain(node.capsule().identity().walletPrivateKey().substring(2))
-          .doesNotContain(node.capsule().identity().teePrivateKeyPkcs8());
+          .doesNotContain(Capsules.privateKey(node.capsule().identity()));
       assertThat(log)
           .doesNotContain(Base64.getEncoder().withoutPadding().encodeToString(SEED))
           .doesNotContain(Base64.getUrlEncoder().withoutPadding().encodeToString(SEED));

@@ -18,6 +18,7 @@ import io.novakms.model.Pcr;
 import io.novakms.model.SecretHash;
 import io.novakms.model.Wallet;
 import io.novakms.model.WriteConcern;
+import io.novakms.testing.TestSettings;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -76,8 +77,12 @@ class KmsConfigLoaderTest {
                 false,
                 KmsConfig.Custody.NONE,
                 new KmsConfig.PeerAttestation(
-                    false, List.of(), Optional.empty(), Optional.empty(), OlderImages.NONE),
-                KmsConfig.Continuity.DEFAULT));
+                    false,
+                    List.of(),
+                    Optional.empty(),
+                    Optional.empty(),
+                    TestSettings.NO_OLDER_IMAGES),
+                TestSettings.FOLLOWS_CHAIN));
     assertThat(config.tick())
         .isEqualTo(
             new KmsConfig.Tick(
@@ -318,7 +323,7 @@ class KmsConfigLoaderTest {
                         List.of(IMAGE),
                         Optional.of(SIGNER),
                         Optional.of(SEED),
-                        OlderImages.NONE),
+                        TestSettings.NO_OLDER_IMAGES),
                     new KmsConfig.Continuity(true, true, Optional.of(new SecretHash(KEY)))),
                 new KmsConfig.Tick(
                     Duration.ofSeconds(10), Duration.ofSeconds(21), Duration.ofSeconds(22)),

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import static org.assertj.core.api.Assertions.assertThatNullPointerException;
 
 import io.novakms.model.AddressBlock;
+import io.novakms.testing.TestSettings;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -63,8 +64,12 @@ class KmsConfigTest {
                     false,
                     KmsConfig.Custody.NONE,
                     new KmsConfig.PeerAttestation(
-                        false, List.of(), Optional.empty(), Optional.empty(), OlderImages.NONE),
-                    KmsConfig.Continuity.DEFAULT));
+                        false,
+                        List.of(),
+                        Optional.empty(),
+                        Optional.empty(),
+                        TestSettings.NO_OLDER_IMAGES),
+                    TestSettings.FOLLOWS_CHAIN));
   }
 
   @Test

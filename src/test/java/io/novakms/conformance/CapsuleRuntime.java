@@ -4,6 +4,7 @@ import io.novakms.caller.HttpTransport;
 import io.novakms.caller.NodeAddress;
 import io.novakms.dev.capsule.CapsuleEmulator;
 import io.novakms.dev.capsule.CapsuleIdentity;
+import io.novakms.devnet.Capsules;
 import io.novakms.testing.TlsEnd;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -18,7 +19,7 @@ final class CapsuleRuntime implements AutoCloseable {
 
   CapsuleRuntime(CapsuleIdentity identity, List<NodeAddress> nodes) {
     try {
-      emulator = CapsuleEmulator.start(identity);
+      emulator = Capsules.start(identity);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

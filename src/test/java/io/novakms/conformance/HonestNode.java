@@ -1,5 +1,7 @@
 package io.novakms.conformance;
 
+import static io.novakms.store.TestStores.recordsOf;
+
 import io.novakms.config.KmsConfig;
 import io.novakms.crypto.CryptoProviders;
 import io.novakms.journal.Disk;
@@ -18,9 +20,9 @@ import io.novakms.tee.KeystoreTee;
 import io.novakms.tee.Tee;
 import io.novakms.tee.TeeKeys;
 import io.novakms.testing.NodeEntry;
+import io.novakms.testing.TestParts;
 import io.novakms.wiring.NodeGraph;
 import io.novakms.wiring.World;
-import io.novakms.wiring.server.ExecutorScheduler;
 import java.security.SecureRandom;
 import java.time.Clock;
 import java.util.Optional;
@@ -90,7 +92,7 @@ final class HonestNode implements AutoCloseable {
 
   /** What it holds of {@code app} under {@code key}. */
   Optional<DataRecord> stored(AppId app, String key) {
-    return graph.store().get(app, key);
+    return recordsOf(graph.store()).get(app, key);
   }
 
   /** Answers a request from loopback. */
@@ -117,7 +119,7 @@ final class HonestNode implements AutoCloseable {
 
     @Override
     public Scheduler scheduler() {
-      return new ExecutorScheduler(threads);
+      return TestParts.scheduler(threads);
     }
 
     @Override

@@ -7,6 +7,7 @@ import io.novakms.caller.NodeAddress;
 import io.novakms.crypto.CryptoProviders;
 import io.novakms.crypto.StrictJson;
 import io.novakms.dev.capsule.CapsuleIdentity;
+import io.novakms.devnet.Capsules;
 import io.novakms.model.AppId;
 import io.novakms.model.KmsException;
 import io.novakms.model.TeePublicKey;
@@ -79,7 +80,7 @@ final class Stage implements AutoCloseable {
   void begin() {
     IntStream.range(0, HonestCluster.NODES).forEach(i -> cluster.end(i).isHonest());
     cluster.connectPeers();
-    identity = CapsuleIdentity.random();
+    identity = Capsules.newIdentity();
     register(identity.address(), identity.teePubkey());
     knowsNodes(0, 1, 2);
   }
@@ -188,7 +189,7 @@ final class Stage implements AutoCloseable {
         .put("wallet", identity.address())
         .put("walletPrivateKey", identity.walletPrivateKey())
         .put("teePubkey", identity.teePubkey())
-        .put("teePrivateKeyPkcs8", identity.teePrivateKeyPkcs8());
+        .put("teePrivateKeyPkcs8", Capsules.privateKey(identity));
     request
         .put("rpcUrl", cluster.rpc().url().toString())
         .put("novaAppRegistry", cluster.contracts().address().address())

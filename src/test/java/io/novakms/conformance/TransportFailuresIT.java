@@ -13,7 +13,7 @@ import io.novakms.cli.DevApps;
 import io.novakms.conformance.TransportFailure.Fault;
 import io.novakms.conformance.TransportFailure.Phase;
 import io.novakms.dev.DevCluster;
-import io.novakms.dev.DevOptions;
+import io.novakms.dev.DevSetup;
 import io.novakms.devnet.AppClient;
 import io.novakms.devnet.CertificateAuthority;
 import io.novakms.testing.ClientJars;
@@ -65,7 +65,7 @@ class TransportFailuresIT {
 
   @BeforeAll
   static void start() {
-    cluster = DevCluster.start(DevOptions.defaults());
+    cluster = new DevSetup().start();
     truth = DevApps.app(cluster, 0);
     truth.put("present", VALUE, 0);
     authority = CertificateAuthority.create(directory.resolve("ca.pem"));

@@ -16,7 +16,7 @@ import io.novakms.testing.ManualTime;
 import io.novakms.testing.Members;
 import io.novakms.testing.ScriptedPeers;
 import io.novakms.testing.TestHandovers;
-import io.novakms.wiring.server.ExecutorScheduler;
+import io.novakms.testing.TestParts;
 import java.lang.ref.Reference;
 import java.lang.ref.WeakReference;
 import java.security.PrivateKey;
@@ -140,7 +140,7 @@ class SecretSafeguardsTest {
             giver,
             new SecretSealing(watched.libraries()),
             TestHandovers.off(),
-            new ExecutorScheduler(Runnable::run),
+            TestParts.scheduler(Runnable::run),
             new ManualTime(),
             Duration.ofSeconds(30));
 

@@ -77,7 +77,14 @@ final class TrustMachine {
       tee.sealedSecrets = Optional.of(secrets);
     }
     Optional<Disk> disk = keepsJournal ? Optional.of(new FileDisk(data)) : Optional.empty();
-    incarnations = new KnownIncarnations(tee::wallet, () -> new UUID(0, 0), any -> false, time);
+    incarnations =
+        new KnownIncarnations(
+            tee::wallet,
+            () -> new UUID(0, 0),
+            any -> false,
+            time,
+            Optional.empty(),
+            Optional.empty());
     gate = new Gate(time, time, Duration.ZERO);
     trust =
         new StoreTrust(

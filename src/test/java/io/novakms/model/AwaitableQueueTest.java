@@ -2,7 +2,7 @@ package io.novakms.model;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.novakms.wiring.server.ExecutorScheduler;
+import io.novakms.testing.TestParts;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,8 +15,7 @@ class AwaitableQueueTest {
   private static final Duration PLENTY = Duration.ofSeconds(30);
 
   private final ExecutorService threads = Executors.newCachedThreadPool();
-  private final AwaitableQueue<Integer> queue =
-      new AwaitableQueue<>(new ExecutorScheduler(threads));
+  private final AwaitableQueue<Integer> queue = new AwaitableQueue<>(TestParts.scheduler(threads));
 
   @AfterEach
   void stop() {

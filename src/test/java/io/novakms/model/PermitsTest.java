@@ -3,7 +3,7 @@ package io.novakms.model;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.novakms.wiring.server.ExecutorScheduler;
+import io.novakms.testing.TestParts;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -19,7 +19,7 @@ class PermitsTest {
   private static final Duration PLENTY = Duration.ofSeconds(30);
 
   private final ExecutorService threads = Executors.newCachedThreadPool();
-  private final Permits permits = new Permits(1, new ExecutorScheduler(threads));
+  private final Permits permits = new Permits(1, TestParts.scheduler(threads));
 
   @AfterEach
   void stop() {

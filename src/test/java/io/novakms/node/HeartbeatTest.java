@@ -12,7 +12,7 @@ import io.novakms.secret.TestSecrets;
 import io.novakms.secret.VerifiedSecret;
 import io.novakms.testing.LogLines;
 import io.novakms.testing.ManualTime;
-import io.novakms.wiring.server.ExecutorScheduler;
+import io.novakms.testing.TestParts;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -367,7 +367,7 @@ class HeartbeatTest {
         gate,
         settings,
         time,
-        new ExecutorScheduler(server),
+        TestParts.scheduler(server),
         ticks,
         () -> afterTicks.add(List.copyOf(ticks.reported)));
   }

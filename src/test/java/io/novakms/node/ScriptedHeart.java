@@ -7,7 +7,7 @@ import io.novakms.node.TickReport.Outcome;
 import io.novakms.node.TickReport.StepReport;
 import io.novakms.registry.rpc.ChainBlock;
 import io.novakms.secret.VerifiedSecret;
-import io.novakms.wiring.server.ExecutorScheduler;
+import io.novakms.testing.TestParts;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
@@ -56,7 +56,7 @@ public final class ScriptedHeart {
             gate,
             settings,
             ticker,
-            new ExecutorScheduler(executor),
+            TestParts.scheduler(executor),
             new ReportedTicks(),
             () -> {});
   }

@@ -1,5 +1,6 @@
 package io.novakms.node;
 
+import static io.novakms.store.TestStores.recordsOf;
 import static io.novakms.sync.Replica.SECRET;
 import static io.novakms.testing.Members.KEY;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -16,6 +17,7 @@ import io.novakms.peer.Probe;
 import io.novakms.registry.Instance;
 import io.novakms.registry.Member;
 import io.novakms.secret.SecretStatus.Origin;
+import io.novakms.store.TestStores;
 import io.novakms.sync.Replica;
 import io.novakms.sync.TestCluster;
 import io.novakms.testing.Members;
@@ -63,7 +65,7 @@ class StaleDataTest {
   @Test
   void deletedValueDoesNotComeBackWithANodeThatWasOutForLongerThanTheRetention() {
     remove();
-    a.store.delete(APP, "deleted");
+    TestStores.delete(a.store, APP, "deleted");
     out(RETENTION.multipliedBy(3));
     assertThat(a.contents()).as("both have forgotten the deletion").hasSize(1);
 
@@ -138,7 +140,7 @@ class StaleDataTest {
   void whatTheNodeHasIsSetAsideWhileItIsOut() {
     outForLong();
 
-    assertThatThrownBy(() -> c.store.get(APP, "kept")).isInstanceOf(KmsException.class);
+    assertThatThrownBy(() -> recordsOf(c.store).get(APP, "kept")).isInstanceOf(KmsException.class);
   }
 
   @Test
@@ -199,7 +201,7 @@ class StaleDataTest {
   @Test
   void restartDoesNotForgetTheAbsence() throws Exception {
     remove();
-    a.store.delete(APP, "deleted");
+    TestStores.delete(a.store, APP, "deleted");
     out(RETENTION.multipliedBy(3));
     stale = fresh();
 
@@ -252,7 +254,7 @@ class StaleDataTest {
     outForLong();
     assertThat(comeBack()).isEmpty();
     remove();
-    a.store.delete(APP, "deleted");
+    TestStores.delete(a.store, APP, "deleted");
     out(RETENTION.multipliedBy(3));
 
     assertThat(comeBack()).isEmpty();
@@ -343,7 +345,7 @@ class StaleDataTest {
   @Test
   void shortAbsencesWithoutAnyExchangeAddUp() {
     remove();
-    a.store.delete(APP, "deleted");
+    TestStores.delete(a.store, APP, "deleted");
     out(RETENTION.dividedBy(2));
     waits(STEP);
     out(RETENTION);

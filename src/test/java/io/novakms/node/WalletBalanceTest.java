@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.novakms.registry.rpc.ChainException;
 import io.novakms.testing.ManualTime;
-import io.novakms.wiring.server.ExecutorScheduler;
+import io.novakms.testing.TestParts;
 import java.math.BigInteger;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -19,7 +19,7 @@ class WalletBalanceTest {
   private final WalletBalance balance =
       new WalletBalance(
           () -> onChain.orElseThrow(() -> new ChainException("no answer", null)),
-          new ExecutorScheduler(readings::add),
+          TestParts.scheduler(readings::add),
           time);
 
   @Test

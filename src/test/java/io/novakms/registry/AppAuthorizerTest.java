@@ -14,7 +14,7 @@ import io.novakms.model.TeePublicKey;
 import io.novakms.model.Wallet;
 import io.novakms.registry.rpc.ChainException;
 import io.novakms.testing.ManualTicker;
-import io.novakms.wiring.server.ExecutorScheduler;
+import io.novakms.testing.TestParts;
 import java.math.BigInteger;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -69,7 +69,7 @@ class AppAuthorizerTest {
   }
 
   private AppAuthorizer authorizer(Duration ttl, Duration patience, Executor executor) {
-    return new AppAuthorizer(this::find, ttl, patience, ticker, new ExecutorScheduler(executor));
+    return new AppAuthorizer(this::find, ttl, patience, ticker, TestParts.scheduler(executor));
   }
 
   /** One that gives up at once what {@link #queue} has not done. */

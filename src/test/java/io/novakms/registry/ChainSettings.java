@@ -9,8 +9,7 @@ import io.novakms.registry.rpc.ChainListener;
 import io.novakms.registry.rpc.JsonRpc;
 import io.novakms.tee.Tee;
 import io.novakms.testing.ManualTicker;
-import io.novakms.transport.RpcHttp;
-import io.novakms.wiring.server.ExecutorScheduler;
+import io.novakms.testing.TestParts;
 import java.net.URI;
 import java.time.Clock;
 import java.time.Duration;
@@ -73,8 +72,8 @@ public final class ChainSettings {
         tee,
         clock,
         ticker,
-        RpcHttp::new,
-        new SkippedPauses(new ExecutorScheduler(ForkJoinPool.commonPool()), advance),
+        TestParts::rpcHttp,
+        new SkippedPauses(TestParts.scheduler(ForkJoinPool.commonPool()), advance),
         ChainListener.NONE);
   }
 
@@ -82,8 +81,8 @@ public final class ChainSettings {
   public List<JsonRpc> clients(Executor threads, Ticker ticker) {
     return JsonRpc.toAll(
         build(),
-        (url, limit, most) -> new RpcHttp(url, limit, 1 << 20),
-        new ExecutorScheduler(threads),
+        (url, limit, most) -> TestParts.rpcHttp(url, limit, 1 << 20),
+        TestParts.scheduler(threads),
         ticker,
         ChainListener.NONE);
   }

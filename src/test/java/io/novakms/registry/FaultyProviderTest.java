@@ -13,7 +13,7 @@ import io.novakms.tee.KeystoreTee;
 import io.novakms.tee.Tee;
 import io.novakms.tee.TeeKeys;
 import io.novakms.testing.ManualTicker;
-import io.novakms.wiring.server.ExecutorScheduler;
+import io.novakms.testing.TestParts;
 import java.nio.charset.StandardCharsets;
 import java.time.Clock;
 import java.time.Duration;
@@ -39,7 +39,7 @@ class FaultyProviderTest {
 
   private final AppAuthorizer apps =
       new AppAuthorizer(
-          chain, TTL, Duration.ofSeconds(30), ticker, new ExecutorScheduler(Runnable::run));
+          chain, TTL, Duration.ofSeconds(30), ticker, TestParts.scheduler(Runnable::run));
 
   /** The chain is at block 100. Before block 96 it had neither members nor a hash. */
   FaultyProviderTest() {

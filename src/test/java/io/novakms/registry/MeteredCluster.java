@@ -7,7 +7,7 @@ import io.novakms.registry.rpc.ChainListener;
 import io.novakms.tee.KeystoreTee;
 import io.novakms.tee.TeeKeys;
 import io.novakms.testing.ManualTime;
-import io.novakms.wiring.server.ExecutorScheduler;
+import io.novakms.testing.TestParts;
 import java.io.InterruptedIOException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
@@ -49,7 +49,7 @@ public final class MeteredCluster implements AutoCloseable {
             time,
             time,
             (url, timeout, most) -> provider.transport(),
-            new SkippedPauses(new ExecutorScheduler(Runnable::run), time::advance),
+            new SkippedPauses(TestParts.scheduler(Runnable::run), time::advance),
             ChainListener.NONE);
   }
 

@@ -21,7 +21,7 @@ import io.novakms.registry.tx.Submission;
 import io.novakms.tee.KeystoreTee;
 import io.novakms.tee.TeeKeys;
 import io.novakms.testing.ManualTime;
-import io.novakms.wiring.server.ExecutorScheduler;
+import io.novakms.testing.TestParts;
 import java.math.BigInteger;
 import java.net.URI;
 import java.time.Duration;
@@ -49,7 +49,7 @@ class RealRepliesTest {
   private final ScriptedProvider provider = ScriptedProvider.answering(registry);
   private final ManualTime time = new ManualTime();
   private final Scheduler pauses =
-      new SkippedPauses(new ExecutorScheduler(Runnable::run), time::advance);
+      new SkippedPauses(TestParts.scheduler(Runnable::run), time::advance);
   private final RpcTransport.Factory transports = (url, timeout, most) -> provider.transport();
   private final ChainSettings settings = ChainSettings.at(URI.create("http://provider.example"));
   private final Web3Chain node =

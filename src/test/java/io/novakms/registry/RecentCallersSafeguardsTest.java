@@ -10,7 +10,7 @@ import io.novakms.model.KmsException.Kind;
 import io.novakms.model.TeePublicKey;
 import io.novakms.model.Wallet;
 import io.novakms.testing.ManualTicker;
-import io.novakms.wiring.server.ExecutorScheduler;
+import io.novakms.testing.TestParts;
 import java.math.BigInteger;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -34,7 +34,7 @@ class RecentCallersSafeguardsTest {
   private final Map<Wallet, Kind> errors = new HashMap<>();
   private final List<Wallet> lookups = new ArrayList<>();
   private final AppAuthorizer authorizer =
-      new AppAuthorizer(this::find, TTL, DAY, TTL, ticker, new ExecutorScheduler(Runnable::run));
+      new AppAuthorizer(this::find, TTL, DAY, TTL, ticker, TestParts.scheduler(Runnable::run));
   private final RecentCallers recent = authorizer.recent();
 
   @Test

@@ -8,7 +8,7 @@ import io.novakms.registry.RegisteredApps.Standing;
 import io.novakms.registry.rpc.ChainException;
 import io.novakms.testing.ManualTime;
 import io.novakms.testing.Members;
-import io.novakms.wiring.server.ExecutorScheduler;
+import io.novakms.testing.TestParts;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -32,7 +32,7 @@ class RegisteredAppsTest {
   private final ManualTime time = new ManualTime();
   private final RegisteredApps apps =
       new RegisteredApps(
-          this::answer, Duration.ofSeconds(5), time, new ExecutorScheduler(Runnable::run));
+          this::answer, Duration.ofSeconds(5), time, TestParts.scheduler(Runnable::run));
 
   private Map<AppId, Boolean> answer(Set<AppId> asked) {
     readings.add(Set.copyOf(asked));

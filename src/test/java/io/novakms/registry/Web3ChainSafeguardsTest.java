@@ -15,7 +15,7 @@ import io.novakms.testing.FakeTee;
 import io.novakms.testing.ManualTicker;
 import io.novakms.testing.Members;
 import io.novakms.testing.SettableClock;
-import io.novakms.wiring.server.ExecutorScheduler;
+import io.novakms.testing.TestParts;
 import java.math.BigInteger;
 import java.net.URI;
 import java.time.Duration;
@@ -207,7 +207,7 @@ class Web3ChainSafeguardsTest {
         clock,
         ticker,
         (url, timeout, maxBytes) -> provider.transport(),
-        new SkippedPauses(new ExecutorScheduler(Runnable::run), ticker::advance),
+        new SkippedPauses(TestParts.scheduler(Runnable::run), ticker::advance),
         ChainListener.NONE);
   }
 }

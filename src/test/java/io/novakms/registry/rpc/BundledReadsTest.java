@@ -13,7 +13,7 @@ import io.novakms.registry.ScriptedProvider;
 import io.novakms.registry.SkippedPauses;
 import io.novakms.testing.ManualTicker;
 import io.novakms.testing.Members;
-import io.novakms.wiring.server.ExecutorScheduler;
+import io.novakms.testing.TestParts;
 import java.net.SocketTimeoutException;
 import java.net.URI;
 import java.time.Duration;
@@ -56,7 +56,7 @@ class BundledReadsTest {
                     ChainSettings.at(URI.create("http://127.0.0.1")).with(TIMEOUT).build(),
                     (url, timeout, maxBytes) -> transport(),
                     new SkippedPauses(
-                        new ExecutorScheduler(ForkJoinPool.commonPool()), ticker::advance),
+                        TestParts.scheduler(ForkJoinPool.commonPool()), ticker::advance),
                     ticker,
                     ChainListener.NONE)
                 .get(0));

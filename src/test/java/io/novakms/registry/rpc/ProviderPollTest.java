@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.novakms.registry.ChainSettings;
 import io.novakms.registry.rpc.ProviderPoll.Reply;
 import io.novakms.testing.ManualTicker;
-import io.novakms.wiring.server.ExecutorScheduler;
+import io.novakms.testing.TestParts;
 import java.net.URI;
 import java.time.Duration;
 import java.util.List;
@@ -44,7 +44,7 @@ class ProviderPollTest {
   }
 
   private ProviderPoll poll(Duration timeout) {
-    return new ProviderPoll(providers, new ExecutorScheduler(threads), timeout, System::nanoTime);
+    return new ProviderPoll(providers, TestParts.scheduler(threads), timeout, System::nanoTime);
   }
 
   private String nameUnlessItHangs(Provider provider) {
@@ -65,7 +65,7 @@ class ProviderPollTest {
   void oneThatHangsHasFailedWhenTheTimeIsOver() {
     ManualTicker ticker = new ManualTicker();
     ProviderPoll poll =
-        new ProviderPoll(providers, new ExecutorScheduler(threads), Duration.ofSeconds(30), ticker);
+        new ProviderPoll(providers, TestParts.scheduler(threads), Duration.ofSeconds(30), ticker);
 
     List<Reply<String>> replies =
         poll.ask(

@@ -12,7 +12,7 @@ import io.novakms.registry.ScriptedProvider;
 import io.novakms.registry.SkippedPauses;
 import io.novakms.registry.Web3Chain;
 import io.novakms.testing.ManualTicker;
-import io.novakms.wiring.server.ExecutorScheduler;
+import io.novakms.testing.TestParts;
 import java.net.URI;
 import java.time.Clock;
 import java.util.List;
@@ -90,7 +90,7 @@ class ProviderQuorumSafeguardsTest {
         ticker,
         (url, timeout, maxBytes) ->
             ScriptedProvider.answering(registries.get(URLS.indexOf(url))).transport(),
-        new SkippedPauses(new ExecutorScheduler(Runnable::run), ticker::advance),
+        new SkippedPauses(TestParts.scheduler(Runnable::run), ticker::advance),
         ChainListener.NONE);
   }
 }

@@ -16,8 +16,7 @@ import io.novakms.registry.SkippedPauses;
 import io.novakms.registry.Structs;
 import io.novakms.registry.Web3Chain;
 import io.novakms.testing.LogLines;
-import io.novakms.transport.RpcHttp;
-import io.novakms.wiring.server.ExecutorScheduler;
+import io.novakms.testing.TestParts;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.time.Clock;
@@ -62,8 +61,8 @@ class ProviderQuorumTest {
         null,
         Clock.systemUTC(),
         System::nanoTime,
-        RpcHttp::new,
-        new SkippedPauses(new ExecutorScheduler(threads), pause -> {}),
+        TestParts::rpcHttp,
+        new SkippedPauses(TestParts.scheduler(threads), pause -> {}),
         ChainListener.NONE);
   }
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.novakms.diagnostics.LogContext;
 import io.novakms.model.Scheduler.Task;
+import io.novakms.testing.TestParts;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
@@ -21,7 +22,7 @@ class ExecutorSchedulerTest {
   private static final Duration SHORTLY = Duration.ofMillis(1);
 
   private final ExecutorService threads = Executors.newCachedThreadPool();
-  private final ExecutorScheduler scheduler = new ExecutorScheduler(threads);
+  private final ExecutorScheduler scheduler = TestParts.scheduler(threads);
 
   @AfterEach
   void stop() {
