@@ -19,6 +19,7 @@ import io.novakms.registry.AppStatuses;
 import io.novakms.store.AppStorage;
 import io.novakms.store.DataStore;
 import io.novakms.store.RecordsUnderSecret;
+import io.novakms.store.Stamping;
 import io.novakms.sync.push.ReplicatedWrites;
 import io.novakms.sync.push.ReplicatedWrites.Write;
 import io.novakms.sync.repair.Repair;
@@ -126,7 +127,11 @@ final class AppDataOperations {
             keys.subList(from, Math.min(keys.size(), from + BATCH)).stream()
                 .map(
                     key ->
-                        new Write(app, key, WriteConcern.MAJORITY, () -> records.delete(app, key)))
+                        new Write(
+                            app,
+                            key,
+                            WriteConcern.MAJORITY,
+                            () -> records.delete(app, key, Stamping.ANY)))
                 .toList();
         deleted +=
             writes.writeAll(batch).stream().map(Attempt::get).filter(Optional::isPresent).count();

@@ -67,17 +67,6 @@ public final class AuditLog {
   private final AtomicLong leftOut = new AtomicLong();
   private final AtomicLong written = new AtomicLong();
 
-  /**
-   * A log that has no line yet.
-   *
-   * @param plainNames {@code KMS_AUDIT_NAMES}: whether names of apps' keys are shown as they are
-   * @param clock stamps events
-   * @param ticker measures how many there are
-   */
-  public AuditLog(boolean plainNames, Clock clock, Ticker ticker) {
-    this(LOG, LogOutput.DIRECT, false, plainNames, plainNames, clock, ticker);
-  }
-
   /** Creates the log of a node with these {@code settings}, which writes through {@code output}. */
   public AuditLog(KmsConfig.Auth settings, LogOutput output, Clock clock, Ticker ticker) {
     this(

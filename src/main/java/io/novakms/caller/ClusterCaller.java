@@ -28,12 +28,10 @@ public final class ClusterCaller {
   private final Consumer<NodeAddress> check;
   private final Optional<Supplier<ObjectNode>> attestation;
 
-  /** Calls {@code nodes}, of which there must be at least one, in their order. */
-  public ClusterCaller(List<NodeCaller> nodes) {
-    this(nodes, node -> {});
-  }
-
-  /** Calls only those of {@code nodes} for which {@code check} throws no {@link CallException}. */
+  /**
+   * Calls, in their order, the {@code nodes} for which {@code check} throws no {@link
+   * CallException}.
+   */
   public ClusterCaller(List<NodeCaller> nodes, Consumer<NodeAddress> check) {
     this(nodes, check, Optional.empty());
   }

@@ -210,9 +210,6 @@ public record KmsConfig(
    *     continues
    */
   public record Continuity(boolean asks, boolean asksIfEmpty, Optional<SecretHash> origin) {
-    /** The default, with which a node follows the chain. */
-    public static final Continuity DEFAULT = new Continuity(false, false, Optional.empty());
-
     /** Rejects null. */
     public Continuity {
       Checks.present(origin);

@@ -20,9 +20,6 @@ public record OlderImages(
     List<Measurement> refused,
     boolean legacyHandover,
     boolean tiedOnly) {
-  /** The defaults. */
-  public static final OlderImages NONE = new OlderImages(List.of(), List.of(), false, false);
-
   /** Copies the lists. */
   public OlderImages {
     predecessors = List.copyOf(predecessors);

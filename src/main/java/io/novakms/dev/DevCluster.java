@@ -45,7 +45,6 @@ public final class DevCluster implements AutoCloseable {
   private final AttestationAuthority authority = AttestationAuthority.create();
   private final WalletKey owner;
   private final NodeAddress address;
-  private final Path settingsFile;
   private final ObjectNode description;
   private final List<String> warnings;
 
@@ -81,7 +80,7 @@ public final class DevCluster implements AutoCloseable {
     registry.json("POST", "/", new DevRpc(contracts, clock)::respond);
     registry.start();
 
-    this.settingsFile =
+    Path settingsFile =
         directory.write(
             "cluster.env",
             ClusterSettings.text(
@@ -152,16 +151,6 @@ public final class DevCluster implements AutoCloseable {
   /** Returns the apps, whose ids count from 2. */
   public List<DevApp> apps() {
     return List.copyOf(apps);
-  }
-
-  /** Returns the wallet that owns all apps and operates the node. */
-  public WalletKey owner() {
-    return owner;
-  }
-
-  /** Returns the cluster's settings file, for {@code --settings}. */
-  public Path settingsFile() {
-    return settingsFile;
   }
 
   /** Returns what {@code nova-kms dev --json} prints. It includes the private keys. */

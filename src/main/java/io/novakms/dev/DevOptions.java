@@ -4,7 +4,6 @@ import io.novakms.crypto.MasterSecret;
 import io.novakms.dev.capsule.ListenAddress;
 import io.novakms.tool.ToolException;
 import java.nio.file.Path;
-import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 
@@ -50,48 +49,6 @@ public record DevOptions(
           "--generations must be from 1 to " + (MasterSecret.MAX_GENERATION + 1));
     }
     settings = Map.copyOf(settings);
-  }
-
-  /** Creates the options for a master secret that was never rotated. */
-  public DevOptions(
-      int port,
-      int apps,
-      Optional<String> seed,
-      Optional<Path> data,
-      Map<String, String> settings) {
-    this(port, apps, seed, data, settings, 1, ListenAddress.LOOPBACK);
-  }
-
-  /** Returns the options for one app with random keys, on free ports. */
-  public static DevOptions defaults() {
-    return new DevOptions(0, 1, Optional.empty(), Optional.empty(), Map.of());
-  }
-
-  /** Returns these options with {@code count} apps. */
-  public DevOptions withApps(int count) {
-    return new DevOptions(port, count, seed, data, settings, generations, listen);
-  }
-
-  /** Returns these options with a seed. */
-  public DevOptions withSeed(String text) {
-    return new DevOptions(port, apps, Optional.of(text), data, settings, generations, listen);
-  }
-
-  /** Returns these options with a data directory. */
-  public DevOptions withData(Path directory) {
-    return new DevOptions(port, apps, seed, Optional.of(directory), settings, generations, listen);
-  }
-
-  /** Returns these options with one more setting of the node. */
-  public DevOptions withSetting(String name, String value) {
-    Map<String, String> more = new HashMap<>(settings);
-    more.put(name, value);
-    return new DevOptions(port, apps, seed, data, more, generations, listen);
-  }
-
-  /** Returns these options with the generations 0 to {@code count} - 1. */
-  public DevOptions withGenerations(int count) {
-    return new DevOptions(port, apps, seed, data, settings, count, listen);
   }
 
   /** Returns the port that is {@code offset} after the node's, or 0 for a free one. */

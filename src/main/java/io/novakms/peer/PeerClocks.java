@@ -48,12 +48,8 @@ public final class PeerClocks {
    *
    * @param clock this node's, which the peers' are compared with
    * @param ticker measures how long ago an answer came
+   * @param cluster receives the times in authenticated responses
    */
-  public PeerClocks(Clock clock, Ticker ticker) {
-    this(clock, ticker, new ClusterClock(clock, ticker, Duration.ZERO, wallet -> false));
-  }
-
-  /** As above, and passes the times in authenticated responses on to {@code cluster}. */
   public PeerClocks(Clock clock, Ticker ticker, ClusterClock cluster) {
     this.clock = clock;
     this.ticker = ticker;

@@ -59,21 +59,12 @@ public final class KnownIncarnations implements IncarnationKeeper {
   private volatile boolean wasSuperseded;
 
   /**
-   * Begins an incarnation that ends with the process. No other has been known yet.
+   * Begins an incarnation that ends with the process. With a log, {@link #begin} decides instead.
    *
    * @param self the wallet of this node; not asked for before something is received or reported
    * @param memory the epoch of the store: another one means that the store was emptied
    * @param isOtherMember whether a wallet is that of another member
    * @param clock gives the number of an incarnation
-   */
-  public KnownIncarnations(
-      Supplier<Wallet> self, Supplier<UUID> memory, Predicate<Wallet> isOtherMember, Clock clock) {
-    this(self, memory, isOtherMember, clock, Optional.empty(), Optional.empty());
-  }
-
-  /**
-   * As above; with a log, the incarnation is not decided before {@link #begin}.
-   *
    * @param log where the incarnation is kept; empty where memory is all there is
    * @param longestAway for how long the node may have been away and go on with its incarnation;
    *     empty where it never does: in an enclave the host can show an old journal

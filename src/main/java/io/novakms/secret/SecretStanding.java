@@ -21,14 +21,4 @@ public record SecretStanding(
     Optional<SecretHash> origin,
     boolean isPinned,
     Optional<String> replaced,
-    Optional<String> chosen) {
-  /** The standing of a node that has not looked at its files yet. */
-  public static final SecretStanding UNKNOWN =
-      new SecretStanding(
-          SecretHolding.UNKNOWN,
-          Optional.empty(),
-          Optional.empty(),
-          false,
-          Optional.empty(),
-          Optional.empty());
-}
+    Optional<String> chosen) {}

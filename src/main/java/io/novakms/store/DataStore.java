@@ -1,6 +1,5 @@
 package io.novakms.store;
 
-import io.novakms.model.AppId;
 import io.novakms.model.KmsException;
 import io.novakms.model.KmsException.Kind;
 import io.novakms.model.SecretHash;
@@ -37,7 +36,7 @@ import java.util.random.RandomGenerator;
  *       acknowledged it, and for {@link StoreLimits#tombstoneRetention} at least.
  *   <li>Apps share nothing but the feed.
  *   <li>{@linkplain LedgerKeys Ledgers} are only ever merged, and count against no limit.
- *   <li>All calls but {@link #keys} and {@link #collect} cost O(log n) or less in the number of
+ *   <li>All calls but {@code keys} and {@link #collect} cost O(log n) or less in the number of
  *       records. Writes to one app wait for each other; reads wait for nothing.
  * </ul>
  *
@@ -59,23 +58,13 @@ public final class DataStore {
   private boolean isAside;
 
   /**
-   * An empty store.
+   * Creates an empty store.
    *
-   * @param self the wallet of this node, whose counter local writes raise
-   * @param clock the wall clock, which stamps local writes and ends the validity of values; it may
-   *     step back
-   * @param random makes the feed's epochs
-   */
-  public DataStore(Wallet self, StoreLimits limits, Clock clock, RandomGenerator random) {
-    this(() -> self, limits, clock, clock, random, RecordLog.NONE);
-  }
-
-  /**
-   * As above, with a separate clock for decisions that can't be undone.
-   *
-   * @param self asked for when it is first needed: a TEE may not answer yet when the node is built
+   * @param self this node's wallet, asked for when first needed, since a TEE may not answer yet
+   * @param clock the wall clock, which stamps local writes and expires values; it may step back
    * @param forgetting says when a record has been kept for long enough; a {@link SteadyClock}, so
    *     that no record is forgotten early when the wall clock jumps ahead
+   * @param random creates the feed's epochs
    * @param log gets each record before it can be seen
    */
   public DataStore(
@@ -196,31 +185,6 @@ public final class DataStore {
       throw RecordsUnderSecret.emptied();
     }
     return now;
-  }
-
-  /** See {@link RecordsUnderSecret#put}. */
-  public DataRecord put(AppId app, String key, byte[] ciphertext, long ttlMs) {
-    return stored.put(app, key, ciphertext, ttlMs);
-  }
-
-  /** See {@link RecordsUnderSecret#delete}. */
-  public Optional<DataRecord> delete(AppId app, String key) {
-    return stored.delete(app, key);
-  }
-
-  /** See {@link RecordsUnderSecret#get}. */
-  public Optional<DataRecord> get(AppId app, String key) {
-    return stored.get(app, key);
-  }
-
-  /** See {@link RecordsUnderSecret#keys}. */
-  public List<String> keys(AppId app) {
-    return stored.keys(app);
-  }
-
-  /** See {@link RecordsUnderSecret#merge}. */
-  public MergeOutcome merge(AppId app, DataRecord record, Wallet from) {
-    return stored.merge(app, record, from);
   }
 
   /**

@@ -58,16 +58,12 @@ public final class RecordsUnderSecret {
    * @param key see {@link DataRecord#key}
    * @param ciphertext the stored value; copied
    * @param ttlMs how long it is valid, in milliseconds, 0 for ever; may be {@link Long#MAX_VALUE}
+   * @param stamping if it forbids the time, nothing is stored, and UNAVAILABLE is thrown
    * @return the record that was stored
    * @throws KmsException {@link Kind#BAD_REQUEST} where the key or the validity is out of range;
    *     {@link StoreFullException} if this write would exceed one of the {@link StoreLimits}.
    *     Nothing that can be read has changed then
    */
-  public DataRecord put(AppId app, String key, byte[] ciphertext, long ttlMs) {
-    return put(app, key, ciphertext, ttlMs, Stamping.ANY);
-  }
-
-  /** As above, but throws UNAVAILABLE and stores nothing if {@code stamping} forbids the time. */
   public DataRecord put(AppId app, String key, byte[] ciphertext, long ttlMs, Stamping stamping) {
     requireValid(key, ciphertext, ttlMs);
     return namespace(app)
@@ -114,15 +110,10 @@ public final class RecordsUnderSecret {
   }
 
   /**
-   * Deletes a value.
+   * Deletes a value. Throws UNAVAILABLE and stores nothing if {@code stamping} forbids the time.
    *
    * @return the tombstone that was stored; empty where there was no value
    */
-  public Optional<DataRecord> delete(AppId app, String key) {
-    return delete(app, key, Stamping.ANY);
-  }
-
-  /** As above, but throws UNAVAILABLE and stores nothing if {@code stamping} forbids the time. */
   public Optional<DataRecord> delete(AppId app, String key, Stamping stamping) {
     return ask(app, known -> known.delete(key, stamping, clock.millis(), forgetting.millis()));
   }

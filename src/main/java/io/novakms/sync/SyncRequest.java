@@ -26,15 +26,4 @@ public record SyncRequest(
     JsonNode envelope,
     JsonNode inner,
     Optional<String> signature,
-    LongConsumer memory) {
-  /** A request of a type to which it does not matter how the caller proved its wallet. */
-  public SyncRequest(
-      VerifiedSecret secret,
-      Wallet caller,
-      JsonNode envelope,
-      JsonNode inner,
-      Optional<String> signature,
-      LongConsumer memory) {
-    this(secret, caller, "", envelope, inner, signature, memory);
-  }
-}
+    LongConsumer memory) {}

@@ -36,18 +36,9 @@ public final class CapsuleHttp implements CapsuleTransport {
   // The API has few paths: the head of each is written once.
   private final Map<String, byte[]> heads = new ConcurrentHashMap<>();
 
-  /** A transport; see {@link CapsuleTransport.Factory#open}. */
-  public CapsuleHttp(String base, Duration timeout) {
-    this(base, timeout, () -> (SSLSocketFactory) SSLSocketFactory.getDefault());
-  }
-
   /** A transport that trusts the same authorities as the other connections of {@code outbound}. */
   public CapsuleHttp(String base, Duration timeout, Outbound outbound) {
-    this(base, timeout, outbound.tls()::sockets);
-  }
-
-  private CapsuleHttp(String base, Duration timeout, Supplier<SSLSocketFactory> tls) {
-    this.tls = tls;
+    this.tls = outbound.tls()::sockets;
     this.base = URI.create(base);
     this.timeout = timeout;
   }

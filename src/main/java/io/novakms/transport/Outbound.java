@@ -17,17 +17,9 @@ public record Outbound(Egress egress, TrustedAuthorities tls) {
    * As the settings have it.
    *
    * @param caCertificates {@code KMS_CA_FILE}: further authorities to trust
-   * @throws IllegalArgumentException where that file is of no use
-   */
-  public static Outbound open(Egress egress, Optional<Path> caCertificates) {
-    return open(egress, caCertificates, authority -> false);
-  }
-
-  /**
-   * As above, on a server that brings a trust store of its own.
-   *
    * @param isBundled recognizes entries of {@code javax.net.ssl.trustStore} that came with the
    *     server, which are not trusted
+   * @throws IllegalArgumentException where that file is of no use
    */
   public static Outbound open(
       Egress egress, Optional<Path> caCertificates, Predicate<X509Certificate> isBundled) {

@@ -1,6 +1,5 @@
 package io.novakms.transport;
 
-import io.novakms.config.Egress;
 import io.novakms.config.KmsConfig;
 import io.novakms.model.Scheduler;
 import io.novakms.peer.AsyncDeadline;
@@ -58,13 +57,6 @@ public final class PeerHttpClient implements PeerHttp {
     this.lookup = lookup;
     this.lookupThreads = lookupThreads;
     this.scheduler = scheduler;
-  }
-
-  /** As below, without a proxy. */
-  public static PeerHttpClient open(
-      KmsConfig.Peers settings, UrlPolicy policy, Scheduler scheduler) {
-    return open(
-        Outbound.open(Egress.DIRECT, settings.caCertificates()), settings, policy, scheduler);
   }
 
   /**

@@ -1,6 +1,5 @@
 package io.novakms.transport;
 
-import io.novakms.config.Egress;
 import io.novakms.peer.PeerException;
 import io.novakms.peer.PeerException.Fault;
 import io.novakms.registry.rpc.RpcTransport;
@@ -12,7 +11,6 @@ import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import okhttp3.Call;
@@ -45,11 +43,6 @@ public final class RpcHttp implements RpcTransport {
   private final ProxiedClient client;
   private final Request.Builder template;
   private final long maxAnswerBytes;
-
-  /** As below, without a proxy, and trusting whom Java trusts. */
-  public RpcHttp(URI url, Duration timeout, long maxAnswerBytes) {
-    this(Outbound.open(Egress.DIRECT, Optional.empty()), url, timeout, maxAnswerBytes);
-  }
 
   /**
    * A transport to one provider; see {@link RpcTransport.Factory#to}.

@@ -24,17 +24,6 @@ class DeadCodeTest {
   /** What only tests call, since they prove something by it that can't be seen otherwise. */
   private static final Set<String> FOR_TESTS =
       Set.of(
-          // The parts of a node, and a world, outside of a container.
-          "audit.AuditLog.<init>(boolean, Clock, Ticker)",
-          "store.DataStore.<init>(Wallet, StoreLimits, Clock, RandomGenerator)",
-          "quorum.KnownIncarnations.<init>(Supplier, Supplier, Predicate, Clock)",
-          "peer.PeerClocks.<init>(Clock, Ticker)",
-          "transport.CapsuleHttp.<init>(String, Duration)",
-          "transport.Outbound.open(Egress, Optional)",
-          "transport.PeerHttpClient.open(Peers, UrlPolicy, Scheduler)",
-          "transport.RpcHttp.<init>(URI, Duration, long)",
-          "sync.SyncRequest.<init>(VerifiedSecret, Wallet, JsonNode, JsonNode, Optional, LongConsumer)",
-          "wiring.server.ExecutorScheduler.<init>(Executor)",
           // That memory is bounded and given back.
           "auth.RateLimiter.clients()",
           "http.exchange.MemoryBudget.owners()",
@@ -43,35 +32,25 @@ class DeadCodeTest {
           "store.WalletPool.size()",
           // That both providers of cryptography compute the same; benchmarks, too.
           "crypto.CryptoProviders.portable()",
-          // That documents say what the code does.
-          "http.OpenApiResource.bytes()",
-          // What exactly was wrong.
-          "config.ConfigException.faults()",
-          // The other side of an exchange.
-          "crypto.StrictJson.object(String)",
-          "secret.custody.CustodianKey.publicKey()",
-          "store.DataRecord.tombstone(String, VectorClock, long)",
-          // A write with any timestamp.
-          "store.RecordsUnderSecret.delete(AppId, String)",
-          "store.RecordsUnderSecret.put(AppId, String, byte[], long)",
-          // A batch of one.
-          "sync.lookup.AbsentReads.find(VerifiedSecret, AppId, String)",
-          "sync.push.ReplicatedWrites.write(AppId, String, WriteConcern, Supplier)",
-          // A store of whatever secret, and what an app of it takes.
-          "store.AppUsage.bytes()",
-          "store.DataStore.delete(AppId, String)",
-          "store.DataStore.get(AppId, String)",
-          "store.DataStore.keys(AppId)",
-          "store.DataStore.merge(AppId, DataRecord, Wallet)",
-          "store.DataStore.put(AppId, String, byte[], long)");
+          // The devnet and the tests share these stand-ins with the command.
+          "cli.setup.DevelopmentCa.inMemory()",
+          "cli.setup.DevelopmentCa.issueEntry(List, Instant)",
+          "dev.DevCluster.apps()",
+          "dev.DevCluster.node()",
+          "dev.capsule.CapsuleAttestation.document(byte[], TeePublicKey)",
+          "dev.capsule.CapsuleEmulator.auxiliaryUrl()",
+          "dev.capsule.CapsuleEmulator.identity()");
 
   /** The product calls it on a copy of the class, in another class loader. */
   private static final String BY_REFLECTION =
       "wiring.server.DetachedLoading.<init>(String, URL, String)";
 
-  /** What the server, JAX-RS, Jackson or a JMX console calls, by annotation of member or class. */
+  /**
+   * What the server, JAX-RS, Jackson, picocli or a JMX console calls, by annotation of member or
+   * class.
+   */
   private static final List<String> CALLED_FROM_OUTSIDE =
-      List.of("jakarta.", "com.fasterxml.jackson.", "org.eclipse.microprofile.");
+      List.of("jakarta.", "com.fasterxml.jackson.", "org.eclipse.microprofile.", "picocli.");
 
   private final JavaClasses product = Product.WITH_COMMAND;
 
@@ -84,8 +63,7 @@ class DeadCodeTest {
     }
 
     assertThat(dead.stream().map(DeadCodeTest::name))
-        .filteredOn(name -> !FOR_TESTS.contains(name))
-        .isEmpty();
+        .containsExactlyInAnyOrderElementsOf(FOR_TESTS);
   }
 
   private Set<JavaCodeUnit> deadBeside(Set<JavaCodeUnit> dead) {
@@ -105,10 +83,10 @@ class DeadCodeTest {
   private static boolean isEntry(JavaCodeUnit member) {
     JavaClass type = member.getOwner();
     return member.getModifiers().contains(JavaModifier.SYNTHETIC)
-        || JavaClass.Predicates.resideInAnyPackage(Product.COMMAND).test(type)
         || member.getName().equals("<clinit>")
         || member.getName().equals("main")
-            && Set.of("CustodianTool", "RegistryTool").contains(type.getSimpleName())
+            && Set.of("CustodianTool", "JarLauncher", "Main", "RegistryTool")
+                .contains(type.getSimpleName())
         || name(member).equals(BY_REFLECTION)
         || type.isAnnotation()
         || type.isEnum()
@@ -122,6 +100,8 @@ class DeadCodeTest {
   private static boolean isUtilityOrBean(JavaCodeUnit constructor) {
     return constructor.getModifiers().contains(JavaModifier.PRIVATE)
             && constructor.getRawParameterTypes().isEmpty()
+        || constructor.getRawParameterTypes().isEmpty()
+            && constructor.getOwner().getPackageName().startsWith("io.novakms.cli")
         || isOfTheServer(constructor.getOwner());
   }
 

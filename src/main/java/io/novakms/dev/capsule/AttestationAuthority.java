@@ -85,16 +85,6 @@ public final class AttestationAuthority {
     return Sha256.hexOf(authorities.get(0));
   }
 
-  /** The certificates above the signer's in DER, the root first. */
-  public List<byte[]> authorities() {
-    return List.copyOf(authorities);
-  }
-
-  /** The certificate of the key that signs documents, in DER. */
-  public byte[] certificate() {
-    return certificate.clone();
-  }
-
   /**
    * A signed document with these {@code fields}; {@code certificate} and {@code cabundle} are added
    * where they are missing.

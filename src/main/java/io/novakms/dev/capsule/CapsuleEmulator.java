@@ -51,27 +51,10 @@ public final class CapsuleEmulator implements AutoCloseable {
     this.kms = new CapsuleKms(identity);
   }
 
-  /** Starts one on a free port. */
-  public static CapsuleEmulator start(CapsuleIdentity identity) throws IOException {
-    return start(identity, 0);
-  }
-
-  /** Starts one on {@code port}, whose documents nobody trusts. */
-  public static CapsuleEmulator start(CapsuleIdentity identity, int port) throws IOException {
-    return start(identity, port, AttestationAuthority.create(), EnclaveImage.named("devnet"));
-  }
-
   /**
    * Starts one on {@code port}, 0 for a free one, that says it runs {@code image}, and proves that
-   * to whoever trusts {@code authority}.
+   * to whoever trusts {@code authority}. The auxiliary API stays on loopback.
    */
-  public static CapsuleEmulator start(
-      CapsuleIdentity identity, int port, AttestationAuthority authority, EnclaveImage image)
-      throws IOException {
-    return start(identity, ListenAddress.LOOPBACK, port, authority, image);
-  }
-
-  /** As above, at {@code address}. The auxiliary API stays on loopback. */
   public static CapsuleEmulator start(
       CapsuleIdentity identity,
       ListenAddress address,

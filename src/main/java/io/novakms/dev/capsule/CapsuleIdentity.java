@@ -13,14 +13,10 @@ import io.novakms.tee.TeeKeys;
 import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
 import java.security.KeyPair;
-import java.security.KeyPairGenerator;
-import java.security.SecureRandom;
-import java.security.spec.ECGenParameterSpec;
 import java.security.spec.PKCS8EncodedKeySpec;
 import java.security.spec.X509EncodedKeySpec;
 import org.web3j.crypto.Credentials;
 import org.web3j.crypto.ECKeyPair;
-import org.web3j.crypto.Keys;
 import org.web3j.utils.Numeric;
 
 /**
@@ -31,26 +27,6 @@ import org.web3j.utils.Numeric;
  */
 public record CapsuleIdentity(Credentials wallet, KeyPair teeKeys) {
   private static final int KEY_DIGITS = 64;
-
-  /** Fresh keys. */
-  public static CapsuleIdentity random() {
-    try {
-      return of(Keys.createEcKeyPair(new SecureRandom()));
-    } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("no wallet could be made", e);
-    }
-  }
-
-  /** A given wallet and a fresh P-384 key. */
-  public static CapsuleIdentity of(ECKeyPair wallet) {
-    try {
-      KeyPairGenerator generator = KeyPairGenerator.getInstance("EC", "SunEC");
-      generator.initialize(new ECGenParameterSpec("secp384r1"));
-      return new CapsuleIdentity(Credentials.create(wallet), generator.generateKeyPair());
-    } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("no P-384 key could be made", e);
-    }
-  }
 
   /** Returns an identity with the same keys as {@code keys}. */
   public static CapsuleIdentity of(TeeKeys keys) {
@@ -94,11 +70,6 @@ public record CapsuleIdentity(Credentials wallet, KeyPair teeKeys) {
   /** The P-384 public key: SubjectPublicKeyInfo in hex. */
   public String teePubkey() {
     return Hex.encode(teeKeys.getPublic().getEncoded());
-  }
-
-  /** The P-384 private key: PKCS#8 in hex. */
-  public String teePrivateKeyPkcs8() {
-    return Hex.encode(teeKeys.getPrivate().getEncoded());
   }
 
   /** The public halves. */

@@ -19,9 +19,6 @@ import java.util.Map;
  * @param pcr8 the certificate that it is signed with; zero where it is not signed
  */
 public record EnclaveImage(Pcr pcr0, Pcr pcr1, Pcr pcr2, Pcr pcr8) {
-  /** What stands in the registers of an enclave in debug mode, whatever image it runs. */
-  public static final EnclaveImage DEBUG = new EnclaveImage(zero(), zero(), zero(), zero());
-
   private static final int REGISTERS = 16;
 
   /** An image that differs from those of other names, and is not signed. */
@@ -34,7 +31,7 @@ public record EnclaveImage(Pcr pcr0, Pcr pcr1, Pcr pcr2, Pcr pcr8) {
     return new EnclaveImage(pcr0, pcr1, pcr2, hash(signer));
   }
 
-  /** What others see of it; fails for {@link #DEBUG}. */
+  /** What others see of it; fails for the zeros of debug mode. */
   public Measurement measurement() {
     return new Measurement(pcr0, pcr1, pcr2);
   }

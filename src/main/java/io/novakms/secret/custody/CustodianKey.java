@@ -45,7 +45,7 @@ public final class CustodianKey {
    * @throws KmsException FORBIDDEN where the file has no share for this key
    */
   public CustodyEntry entryIn(CustodyFile file) {
-    return file.entryOf(keys.publicKey())
+    return file.entryOf(publicKey())
         .orElseThrow(
             () ->
                 new KmsException(
@@ -90,7 +90,7 @@ public final class CustodianKey {
     byte[] text = body.toString().getBytes(StandardCharsets.UTF_8);
     try {
       EncryptedPayload sealed = new EncryptedPayload(nonce, envelopes.encrypt(node, nonce, text));
-      return new Envelope(keys.publicKey(), sealed, Envelope.FIELD).toJson();
+      return new Envelope(publicKey(), sealed, Envelope.FIELD).toJson();
     } finally {
       Arrays.fill(text, (byte) 0);
     }

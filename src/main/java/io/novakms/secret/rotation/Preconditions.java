@@ -11,7 +11,6 @@ import io.novakms.registry.InstanceStatus;
 import io.novakms.registry.VersionStatus;
 import io.novakms.registry.rpc.ChainException;
 import io.novakms.secret.rotation.MemberPoll.Reply;
-import io.novakms.secret.rotation.RotationCheck.MemberState;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -47,18 +46,9 @@ record Preconditions(
     return new RotationCheck(
         view.secret().hash(),
         view.secret().generation(),
-        replies.stream().map(Preconditions::state).toList(),
         problems,
         Stream.concat(problems.stream(), unprepared()).toList(),
         own.filter(facts -> facts.state() == CandidateState.PREPARED).map(Candidate::hash));
-  }
-
-  private static MemberState state(Reply reply) {
-    return new MemberState(
-        reply.wallet(),
-        reply.response().isPresent(),
-        reply.response().flatMap(RotationResponse::candidate),
-        reply.response().flatMap(RotationResponse::state));
   }
 
   private Stream<String> limits() {
@@ -128,8 +118,8 @@ record Preconditions(
   private Stream<String> otherCandidates() {
     Optional<SecretHash> mine = own.map(Candidate::hash);
     return replies.stream()
-        .map(Preconditions::state)
-        .filter(member -> member.candidate().isPresent() && !member.candidate().equals(mine))
+        .filter(member -> member.response().flatMap(RotationResponse::candidate).isPresent())
+        .filter(member -> !member.response().get().candidate().equals(mine))
         .map(member -> MemberPoll.about(member.wallet(), RotationRefusal.OTHER_CANDIDATE.advice()));
   }
 
@@ -147,9 +137,9 @@ record Preconditions(
       return Stream.of("this node has no prepared rotation: prepare one first");
     }
     return replies.stream()
-        .map(Preconditions::state)
-        .filter(member -> member.answered() && own.get().recipients().contains(member.wallet()))
-        .filter(member -> !member.state().equals(Optional.of(CandidateState.PREPARED)))
+        .filter(member -> member.response().isPresent())
+        .filter(member -> own.get().recipients().contains(member.wallet()))
+        .filter(member -> member.response().get().state().orElse(null) != CandidateState.PREPARED)
         .map(
             member ->
                 MemberPoll.about(member.wallet(), "has not prepared the rotation: prepare again"));

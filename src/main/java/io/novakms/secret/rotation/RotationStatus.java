@@ -12,8 +12,4 @@ import java.util.OptionalInt;
  * @param candidate the active candidate, or else the one that was cancelled last
  */
 public record RotationStatus(
-    OptionalInt generation, Optional<SecretHash> hash, Optional<Candidate> candidate) {
-  /** The status of a node that has not verified a secret yet. */
-  public static final RotationStatus NONE =
-      new RotationStatus(OptionalInt.empty(), Optional.empty(), Optional.empty());
-}
+    OptionalInt generation, Optional<SecretHash> hash, Optional<Candidate> candidate) {}

@@ -110,7 +110,9 @@ public final class Claims {
             context.self(),
             store.feed()::epoch,
             wallet -> around.peers().get().mayBePeer(wallet),
-            clock);
+            clock,
+            Optional.empty(),
+            Optional.empty());
     this.memory = new ClaimMemory(context.ticker());
     this.recovery =
         new ClaimRecovery(

@@ -127,11 +127,6 @@ public final class AbsentReads {
     return keys.stream().map(found::get).toList();
   }
 
-  /** Like {@link #findAll} for one key, whose failure is thrown. */
-  public Optional<DataRecord> find(VerifiedSecret secret, AppId app, String key) {
-    return findAll(secret, app, List.of(key)).get(0).get();
-  }
-
   private Map<String, Attempt<Optional<DataRecord>>> lookUp(
       VerifiedSecret secret, AppId app, List<String> keys, long begun) {
     Map<String, Attempt<Optional<DataRecord>>> found = new HashMap<>();

@@ -134,12 +134,6 @@ public final class ReplicatedWrites {
     return writeAll(writes, false);
   }
 
-  /** Like {@link #writeAll} for one write, whose failure is thrown. */
-  public Optional<Replicated> write(
-      AppId app, String key, WriteConcern asked, Supplier<Optional<DataRecord>> store) {
-    return writeAll(List.of(new Write(app, key, asked, store))).get(0).get();
-  }
-
   /**
    * As {@link #writeAll}, for {@code record}, which a majority of the members accepted: no promise
    * stands against it.

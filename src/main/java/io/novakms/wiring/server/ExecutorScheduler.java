@@ -19,11 +19,6 @@ public final class ExecutorScheduler implements Scheduler {
   private final Executor workers;
   private final Executor threads;
 
-  /** Both worker threads and threads of their own come from {@code executor}. */
-  public ExecutorScheduler(Executor executor) {
-    this(executor, executor);
-  }
-
   /**
    * A scheduler on a server's threads.
    *
