@@ -83,7 +83,7 @@ class BackupRotationTest {
 
     assertRefusedAs(
         Kind.UNAVAILABLE, () -> node.backups.write(BackupCalls.complete(node.store, OLD), TIME));
-    assertThat(disk.list()).isEmpty();
+    assertThat(disk.files()).isEmpty();
   }
 
   private static void assertNeedsConsent(ThrowingCallable restore) {

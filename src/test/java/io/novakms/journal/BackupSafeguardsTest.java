@@ -42,7 +42,7 @@ class BackupSafeguardsTest {
   private static final int QUOTA = 10_000;
 
   private final SimulatedDisk disk = new SimulatedDisk();
-  private final WatchedDisk watched = new WatchedDisk(disk);
+  private final DiskWatch watched = disk.watch();
   private final DiskScheduler threads = new DiskScheduler();
   private final SettableClock clock = new SettableClock(Fixtures.NOW_MS);
   private final Random random = new Random(1);
@@ -52,7 +52,7 @@ class BackupSafeguardsTest {
           Fixtures.WALLET, new StoreLimits(QUOTA, 1 << 24, Duration.ofDays(1)), clock, random);
   private final Backups backups =
       new Backups(
-          Optional.of(watched),
+          Optional.of(disk),
           new Backups.DiskThreads(this::execute, threads),
           random,
           clock,
@@ -77,8 +77,8 @@ class BackupSafeguardsTest {
 
   @Test
   void backupIsSyncedBeforeItGetsItsNameAndAfterOldDraftsAreDeleted() throws Exception {
-    disk.create("backup-1.backup.new", 1);
-    disk.create("note.new", 1);
+    disk.create("backup-1.backup.new", 1).close();
+    disk.create("note.new", 1).close();
 
     String draft = write() + ".new";
 
@@ -92,11 +92,11 @@ class BackupSafeguardsTest {
   @ParameterizedTest
   @ValueSource(ints = {0, SegmentHeader.BYTES + 20})
   void backupThatTheDiskDidNotKeepIsNeitherNamedNorCounted(int damagedByte) {
-    watched.before("open .*", () -> disk.flip(disk.list().get(0), damagedByte));
+    watched.before("open .*", () -> disk.flip(disk.files().get(0), damagedByte));
 
     assertRefusedAs(Kind.UNAVAILABLE, this::write);
 
-    assertThat(disk.list()).isEmpty();
+    assertThat(disk.files()).isEmpty();
     assertThat(backups.lastCompleted()).isEmpty();
   }
 
@@ -107,7 +107,7 @@ class BackupSafeguardsTest {
 
     assertRefusedAs(Kind.STORAGE_FULL, this::write);
 
-    assertThat(disk.list()).containsExactly(earlier);
+    assertThat(disk.files()).containsExactly(earlier);
   }
 
   @Test
@@ -116,7 +116,7 @@ class BackupSafeguardsTest {
 
     assertRefusedAs(Kind.UNAVAILABLE, () -> backups.write(source(), TIME));
     write();
-    assertThat(disk.list()).hasSize(2);
+    assertThat(disk.files()).hasSize(2);
   }
 
   @ParameterizedTest
@@ -188,7 +188,7 @@ class BackupSafeguardsTest {
 
     assertRefusedAs(Kind.UNAVAILABLE, () -> backups.write(checked, TIME));
     assertRefusedAs(Kind.UNAVAILABLE, () -> transfers.download(OLD, transfer, 0));
-    assertThat(disk.list()).isEmpty();
+    assertThat(disk.files()).isEmpty();
   }
 
   @Test
@@ -200,7 +200,7 @@ class BackupSafeguardsTest {
     assertRefusedAs(Kind.UNAVAILABLE, this::write).hasMessageContaining("under way");
     threads.disk.runAll();
     String name = write();
-    assertThat(disk.list()).containsExactly(name);
+    assertThat(disk.files()).containsExactly(name);
   }
 
   @Test
@@ -213,7 +213,7 @@ class BackupSafeguardsTest {
 
     String name = write();
 
-    assertThat(disk.list()).containsExactly(name);
+    assertThat(disk.files()).containsExactly(name);
   }
 
   @ParameterizedTest
@@ -253,7 +253,7 @@ class BackupSafeguardsTest {
 
     backups.prune(OLD, latest, 1, TIME);
 
-    assertThat(disk.list()).containsExactly(full, unreadable, latest);
+    assertThat(disk.files()).containsExactly(full, unreadable, latest);
   }
 
   @Test

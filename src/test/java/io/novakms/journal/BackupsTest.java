@@ -237,7 +237,7 @@ class BackupsTest {
     disk.failsAt(2, new Random(1));
 
     assertRefusedAs(Kind.UNAVAILABLE, node::backup);
-    assertThat(disk.list()).isEmpty();
+    assertThat(disk.files()).isEmpty();
     assertThat(node.backup().records()).isEqualTo(1);
   }
 
@@ -249,7 +249,7 @@ class BackupsTest {
 
     disk.powerFails(new Random(1));
 
-    assertThat(disk.list()).isEqualTo(List.of(file));
+    assertThat(disk.files()).isEqualTo(List.of(file));
     assertThat(disk.content(file)).isEqualTo(bytes);
   }
 

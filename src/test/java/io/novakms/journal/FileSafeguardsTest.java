@@ -163,25 +163,27 @@ class FileSafeguardsTest {
 
   @Test
   void smallFileIsReadWithinALimitAndDeletedDurably() throws IOException {
-    WatchedDisk disk = new WatchedDisk(new SimulatedDisk());
+    SimulatedDisk disk = new SimulatedDisk();
+    DiskWatch watched = disk.watch();
     SmallFile file = new SmallFile(disk, "note");
     file.write(CONTENT);
     assertThat(file.read(2).orElseThrow()).containsExactly(1, 2);
     assertThat(file.isMissing()).isFalse();
-    disk.take("");
+    watched.take("");
 
     file.delete();
     file.delete();
 
-    assertThat(disk.take("(delete|sync) .*")).containsExactly("delete note", "sync .");
+    assertThat(watched.take("(delete|sync) .*")).containsExactly("delete note", "sync .");
     assertThat(file.read(2)).isEmpty();
     assertThat(file.isMissing()).isTrue();
   }
 
   @Test
   void smallFileOnAFailingDiskIsNotKnownToBeMissing() {
-    WatchedDisk disk = new WatchedDisk(new SimulatedDisk());
-    disk.fail("list .", new IOException());
+    SimulatedDisk disk = new SimulatedDisk();
+    DiskWatch watched = disk.watch();
+    watched.fail("list .", new IOException());
 
     assertThat(new SmallFile(disk, "note").isMissing()).isFalse();
   }

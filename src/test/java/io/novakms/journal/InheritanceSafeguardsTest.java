@@ -31,7 +31,7 @@ class InheritanceSafeguardsTest {
   private static final long HOUR_MS = Duration.ofHours(1).toMillis();
 
   private final SimulatedDisk disk = new SimulatedDisk();
-  private final WatchedDisk watched = disk.watched;
+  private final DiskWatch watched = disk.watch();
   private final JournaledNode node = JournaledNode.started(disk, Fixtures.WALLET, 1);
 
   @ParameterizedTest
@@ -309,7 +309,7 @@ class InheritanceSafeguardsTest {
     node.pass(InheritedJournals.GONE);
 
     assertThat(node.values()).isEmpty();
-    assertThat(disk.list()).isEqualTo(files(Fixtures.WALLET));
+    assertThat(disk.files()).isEqualTo(files(Fixtures.WALLET));
   }
 
   @ParameterizedTest
@@ -372,11 +372,11 @@ class InheritanceSafeguardsTest {
   }
 
   private boolean isAnySetAside() {
-    return disk.list().stream().anyMatch(name -> name.startsWith("former-"));
+    return disk.files().stream().anyMatch(name -> name.startsWith("former-"));
   }
 
   private List<String> files(Wallet wallet) {
     String prefix = new JournalIdentity(wallet, OLD.hash()).filePrefix();
-    return disk.list().stream().filter(name -> name.startsWith(prefix)).toList();
+    return disk.files().stream().filter(name -> name.startsWith(prefix)).toList();
   }
 }

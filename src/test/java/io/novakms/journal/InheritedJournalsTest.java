@@ -95,14 +95,14 @@ class InheritedJournalsTest {
   void journalOfAMemberIsReadAndStaysUntilItIsNoneAnyMore() {
     writes("key", "value").close();
     Wallet member = Fixtures.wallet(wallets);
-    List<String> files = disk.list();
+    List<String> files = disk.files();
 
     JournaledNode node = newNode(Fixtures.NOW_MS);
     node.members.add(member);
     node.open();
     pass(node, UNTIL_GONE);
     assertThat(node.value("key")).contains("value");
-    assertThat(disk.list()).containsAll(files);
+    assertThat(disk.files()).containsAll(files);
 
     node.members.clear();
     pass(node, UNTIL_GONE);
@@ -127,7 +127,7 @@ class InheritedJournalsTest {
   @Test
   void deletedValueDoesNotComeBackFromAnOldJournalThatALaterOneReplaced() throws IOException {
     writes("deleted", "old").close();
-    List<String> old = disk.list();
+    List<String> old = disk.files();
     // As a release did that read no journal of another wallet.
     for (String name : old) {
       disk.rename(name, "hidden-" + name);
@@ -148,7 +148,7 @@ class InheritedJournalsTest {
 
     pass(node, UNTIL_GONE);
     assertThat(owners()).hasSize(1);
-    assertThat(disk.list()).anyMatch(name -> name.startsWith("former-"));
+    assertThat(disk.files()).anyMatch(name -> name.startsWith("former-"));
   }
 
   @Test
@@ -170,7 +170,7 @@ class InheritedJournalsTest {
 
     assertThat(notReady.reason()).isEqualTo(Reason.JOURNAL_UNUSABLE);
     assertThat(notReady.detail()).contains(name);
-    assertThat(disk.list()).contains(name);
+    assertThat(disk.files()).contains(name);
   }
 
   @Test
@@ -183,7 +183,7 @@ class InheritedJournalsTest {
     node.open();
     pass(node, UNTIL_GONE);
 
-    assertThat(disk.list()).contains(name);
+    assertThat(disk.files()).contains(name);
   }
 
   private String damaged() {
@@ -228,7 +228,7 @@ class InheritedJournalsTest {
     node.close();
 
     assertThat(opened().value("key")).isEmpty();
-    assertThat(disk.list()).anyMatch(name -> name.startsWith("former-"));
+    assertThat(disk.files()).anyMatch(name -> name.startsWith("former-"));
   }
 
   /** A node with a new wallet, which wrote something. */
@@ -257,7 +257,7 @@ class InheritedJournalsTest {
 
   /** The wallets of which there are segments, as in their names. */
   private List<String> owners() {
-    return disk.list().stream()
+    return disk.files().stream()
         .filter(name -> name.startsWith("journal-"))
         .map(name -> name.substring(0, 24))
         .distinct()

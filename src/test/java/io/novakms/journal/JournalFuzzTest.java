@@ -37,7 +37,7 @@ class JournalFuzzTest {
   @FuzzTest
   void isRefusedOrGivesWhatWasWritten(FuzzedDataProvider data) {
     SimulatedDisk disk = WRITTEN.copy();
-    for (String name : disk.list().stream().sorted().toList()) {
+    for (String name : disk.files().stream().sorted().toList()) {
       if (data.remainingBytes() > 4) {
         disk.content(name, changed(data, disk.content(name)));
       }

@@ -141,7 +141,7 @@ class JournalRotationTest {
       try {
         node.tick(NEW);
         node.pass(1);
-        disk.list();
+        disk.files();
         hasFailed = false;
       } catch (SimulatedDisk.PowerFailure e) {
         disk.powerFails(new Random(step));
@@ -336,11 +336,11 @@ class JournalRotationTest {
       // The disk runs the write and the rewrite in an order that the seed chooses.
       while (node.journal.rewriteState() == RewriteState.UNKNOWN) {
         node.threads.disk.runOne();
-        disk.list();
+        disk.files();
       }
       writeBetweenTheCopies();
       node.pass(1);
-      disk.list();
+      disk.files();
       return false;
     } catch (SimulatedDisk.PowerFailure | KmsException e) {
       return true;

@@ -313,7 +313,7 @@ class JournalTest {
     Journal journal = open();
     journal.append(Fixtures.APP, Fixtures.value("a-telling-key", 1, "a-telling-value"));
     close(journal);
-    for (String name : disk.list()) {
+    for (String name : disk.files()) {
       String text = new String(disk.content(name), StandardCharsets.ISO_8859_1);
       assertThat(text).doesNotContain("telling", "key", "value");
     }
@@ -333,7 +333,7 @@ class JournalTest {
       }
       close(journal);
     }
-    assertThat(disk.list().size()).isLessThan(20);
+    assertThat(disk.files().size()).isLessThan(20);
   }
 
   private JournalException refusal(Journal journal) {

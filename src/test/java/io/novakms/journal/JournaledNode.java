@@ -113,7 +113,7 @@ final class JournaledNode {
     RecordLog used = logsForgetting ? log : log::append;
     Random random = new Random(disk.operations());
     store = new DataStore(() -> wallet, limits, clock, clock, random, used);
-    setup = new JournalSetup(disk.watched, threads.disk, random, clock, segmentBytes, heap);
+    setup = new JournalSetup(disk, threads.disk, random, clock, segmentBytes, heap);
     incarnations =
         new KnownIncarnations(
             () -> wallet,

@@ -26,7 +26,7 @@ class LoadingSafeguardsTest {
   private static final int RECORDS = 15;
 
   private final SimulatedDisk disk = new SimulatedDisk();
-  private final WatchedDisk watched = new WatchedDisk(disk);
+  private final DiskWatch watched = disk.watch();
   private String first;
   private String last;
   private String unused;
@@ -255,7 +255,7 @@ class LoadingSafeguardsTest {
 
   @Test
   void fileThatShrinksWhileItIsReadIsNotTakenForATornOne() {
-    WatchedDisk.Event shrink = () -> disk.content(last, Arrays.copyOf(disk.content(last), 200));
+    DiskWatch.Event shrink = () -> disk.content(last, Arrays.copyOf(disk.content(last), 200));
     watched.before("read " + last, () -> watched.before("read " + last, shrink));
 
     assertRefused(Problem.UNREADABLE);
@@ -283,7 +283,7 @@ class LoadingSafeguardsTest {
     disk.create(first + ".new", 1);
 
     assertThat(open().status().others()).isEmpty();
-    assertThat(disk.list()).containsAll(kept).doesNotContain(first + ".new");
+    assertThat(disk.files()).containsAll(kept).doesNotContain(first + ".new");
   }
 
   @Test
@@ -320,7 +320,7 @@ class LoadingSafeguardsTest {
   void interruptedRepairIsFinishedWithoutASpareSegment(boolean isTruncated) throws IOException {
     disk.flip(last, Fixtures.endOf(disk.content(last)) - 1);
     disk.delete(unused);
-    WatchedDisk.Event failSync =
+    DiskWatch.Event failSync =
         () -> watched.fail(isTruncated ? "sync ." : "sync " + last, new IOException());
     watched.before("sync " + last, failSync);
     assertRefused(Problem.UNREADABLE);
@@ -413,6 +413,7 @@ class LoadingSafeguardsTest {
   }
 
   private Journal open() {
-    return Fixtures.open(watched, Runnable::run, 2);
+    watched.take("");
+    return Fixtures.open(disk, Runnable::run, 2);
   }
 }

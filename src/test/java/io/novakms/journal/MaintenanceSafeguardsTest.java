@@ -199,8 +199,8 @@ class MaintenanceSafeguardsTest {
   @Test
   void compactionThatMeetsAnotherOneDoesNothing() {
     Fixtures.open(disk, Runnable::run, 1).close();
-    WatchedDisk watched = new WatchedDisk(disk);
-    Journal journal = Fixtures.open(watched, Runnable::run, 2);
+    DiskWatch watched = disk.watch();
+    Journal journal = Fixtures.open(disk, Runnable::run, 2);
     Runnable compaction = () -> journal.maintain(new HeldRecords(any -> false, 0), 1 << 16, 1);
     watched.before(
         "open .*",

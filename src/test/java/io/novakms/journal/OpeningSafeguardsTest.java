@@ -30,7 +30,7 @@ class OpeningSafeguardsTest {
   private static final MasterSecret UNRELATED = TestSecrets.secret(9);
 
   private final SimulatedDisk disk = new SimulatedDisk();
-  private final WatchedDisk watched = disk.watched;
+  private final DiskWatch watched = disk.watch();
   private final Listener listener = new Listener();
   private JournaledNode node;
   private int starts;
@@ -207,7 +207,7 @@ class OpeningSafeguardsTest {
     node.serve(secret);
 
     assertThat(listener.events).contains("vanished");
-    assertThat(disk.list()).noneMatch(name -> name.startsWith("former-"));
+    assertThat(disk.files()).noneMatch(name -> name.startsWith("former-"));
   }
 
   @ParameterizedTest
@@ -395,19 +395,19 @@ class OpeningSafeguardsTest {
 
   private List<String> files(MasterSecret secret) {
     String prefix = new JournalIdentity(Fixtures.WALLET, secret.hash()).filePrefix();
-    return disk.list().stream().filter(name -> name.startsWith(prefix)).toList();
+    return disk.files().stream().filter(name -> name.startsWith(prefix)).toList();
   }
 
   private static final class Listener implements JournalListener {
     final List<String> events = new ArrayList<>();
     FoundJournals found;
-    WatchedDisk.Event next = () -> {};
+    DiskWatch.Event next = () -> {};
     boolean isLost;
 
     @Override
     public void found(SecretHash origin, FoundJournals journals) throws IOException {
       found = journals;
-      WatchedDisk.Event due = next;
+      DiskWatch.Event due = next;
       next = () -> {};
       due.happen();
     }

@@ -14,45 +14,10 @@ import java.util.TreeMap;
  * of what was not synced, in any order, down to bytes within a sector. A sync that fails leaves
  * behind what can be read but is not on the disk, and never will be.
  */
-final class SimulatedDisk implements Disk {
-  private static final int SECTOR_BYTES = 64;
-
+public final class SimulatedDisk implements Disk {
   /** The power went off in the middle of an operation; nothing can be done any more. */
   static final class PowerFailure extends Error {
     private static final long serialVersionUID = 1L;
-  }
-
-  /** One change that was not synced. */
-  private interface Change {
-    void apply(Content content);
-  }
-
-  /** Bytes of a file. */
-  private static final class Content {
-    byte[] bytes = {};
-
-    void resize(int length) {
-      bytes = Arrays.copyOf(bytes, length);
-    }
-
-    void write(int position, byte[] source) {
-      if (position + source.length > bytes.length) {
-        resize(position + source.length);
-      }
-      System.arraycopy(source, 0, bytes, position, source.length);
-    }
-  }
-
-  /** A file, under whatever name. */
-  private static final class Inode {
-    final Content seen = new Content();
-    final Content durable = new Content();
-    final List<Change> changes = new ArrayList<>();
-
-    void change(Change change) {
-      change.apply(seen);
-      changes.add(change);
-    }
   }
 
   /** A change of a name: to another file, or to none. */
@@ -65,9 +30,6 @@ final class SimulatedDisk implements Disk {
       }
     }
   }
-
-  /** The view through which a node uses this disk, so that a test can watch and disturb it. */
-  final WatchedDisk watched = new WatchedDisk(this);
 
   private final TreeMap<String, Inode> names = new TreeMap<>();
   private final TreeMap<String, Inode> durableNames = new TreeMap<>();
@@ -82,6 +44,39 @@ final class SimulatedDisk implements Disk {
   private boolean power = true;
   private boolean locked;
   private int incarnation;
+  private double failureRate;
+  private DiskWatch watch;
+
+  /** Returns the record of operations, which begins with the first call. */
+  synchronized DiskWatch watch() {
+    if (watch == null) {
+      watch = new DiskWatch();
+    }
+    return watch;
+  }
+
+  /** Makes each operation fail with this probability. */
+  public synchronized void setFailing(double probability, Random outcome) {
+    failureRate = probability;
+    failing = outcome;
+  }
+
+  /** Returns whether operations fail at random. */
+  public synchronized boolean isFailing() {
+    return failureRate > 0;
+  }
+
+  /** Leaves no free space, or unlimited space. */
+  public void setFull(boolean isFull) {
+    capacity(isFull ? 0 : Long.MAX_VALUE);
+  }
+
+  /** Returns approximately how much heap the files take. */
+  public synchronized long heapBytes() {
+    return names.values().stream()
+        .mapToLong(inode -> inode.seen.heapBytes() + inode.durable.heapBytes())
+        .sum();
+  }
 
   /** How many changes and syncs there were. */
   synchronized long operations() {
@@ -108,7 +103,11 @@ final class SimulatedDisk implements Disk {
 
   @Override
   public synchronized long freeBytes() {
-    return capacity - names.values().stream().mapToLong(inode -> inode.seen.bytes.length).sum();
+    return Math.max(0, room());
+  }
+
+  private long room() {
+    return capacity - names.values().stream().mapToLong(inode -> inode.seen.length()).sum();
   }
 
   synchronized void capacity(long bytes) {
@@ -119,7 +118,7 @@ final class SimulatedDisk implements Disk {
    * To overwrite takes room, too, as on btrfs and ZFS; {@link #capacity} 0 leaves none. The write
    * says so, or the sync.
    */
-  synchronized void copiesOnWrite() {
+  public synchronized void copiesOnWrite() {
     copiesOnWrite = true;
   }
 
@@ -129,15 +128,18 @@ final class SimulatedDisk implements Disk {
   }
 
   /** The process ended; the system goes on, with all that it has in memory. */
-  synchronized void processEnds() {
+  public synchronized void processEnds() {
     incarnation++;
     locked = false;
     power = true;
     failureAt = Long.MAX_VALUE;
+    if (watch != null) {
+      watch.open.clear();
+    }
   }
 
   /** What the power failure left, and power again. */
-  synchronized void powerFails(Random outcome) {
+  public synchronized void powerFails(Random outcome) {
     processEnds();
     // Now and then all, or nothing, so that orders between files are met, too.
     double kept = new double[] {0, 0.5, 0.5, 0.9, 1}[outcome.nextInt(5)];
@@ -147,98 +149,126 @@ final class SimulatedDisk implements Disk {
       }
     }
     nameChanges.clear();
+    durableNames.values().forEach(inode -> settle(inode, kept, outcome));
+    durableNames.replaceAll((name, inode) -> new Inode(inode.durable));
     names.clear();
     names.putAll(durableNames);
-    for (Inode inode : names.values()) {
-      settle(inode, kept, outcome);
-      inode.seen.bytes = inode.durable.bytes.clone();
-    }
   }
 
-  /** The bytes of a file, as they are on the disk; not to be changed. */
+  /** The bytes of a file, as they are on the disk. */
   synchronized byte[] content(String name) {
-    return names.get(name).durable.bytes;
+    FileContent durable = names.get(name).durable;
+    byte[] bytes = new byte[(int) durable.length()];
+    durable.read(0, bytes, 0, bytes.length);
+    return bytes;
   }
 
   /** Puts other bytes into a file, and onto the disk. */
   synchronized void content(String name, byte[] bytes) {
     Inode inode = names.get(name);
-    inode.changes.clear();
-    inode.seen.bytes = bytes.clone();
-    inode.durable.bytes = bytes.clone();
+    inode.resize(0);
+    inode.write(0, bytes);
+    inode.settle(() -> true);
   }
 
   /** Flips the lowest bit of a byte of a file, on the disk. */
   synchronized void flip(String name, int index) {
-    byte[] bytes = content(name).clone();
+    byte[] bytes = content(name);
     bytes[index] ^= 1;
     content(name, bytes);
   }
 
   /** The names of all segments, sorted. */
-  List<String> segments() {
-    return list().stream().filter(name -> name.endsWith(".segment")).toList();
+  public synchronized List<String> segments() {
+    return files().stream().filter(name -> name.endsWith(".segment")).toList();
   }
 
   /** A disk with the same content. */
-  synchronized SimulatedDisk copy() {
+  public synchronized SimulatedDisk copy() {
     SimulatedDisk copy = new SimulatedDisk();
-    names.forEach(
-        (name, inode) -> {
-          Inode same = new Inode();
-          same.seen.bytes = inode.seen.bytes.clone();
-          same.durable.bytes = inode.seen.bytes.clone();
-          copy.names.put(name, same);
-          copy.durableNames.put(name, same);
-        });
+    copy.overwriteWith(this);
     return copy;
   }
 
-  @Override
-  public synchronized List<String> list() {
+  /** Replaces all files with copies of those on {@code other}. */
+  public synchronized void overwriteWith(SimulatedDisk other) {
+    removeAll();
+    addFilesOf(other, "");
+  }
+
+  /** Adds copies of the files of {@code other} whose names start with {@code prefix}. */
+  public synchronized void addFilesOf(SimulatedDisk other, String prefix) {
+    other.files().stream()
+        .filter(name -> name.startsWith(prefix))
+        .forEach(name -> names.put(name, new Inode(other.names.get(name).seen)));
+    syncNames();
+  }
+
+  /** Removes all files. Those that are open can still be written, as on a real file system. */
+  public synchronized void removeAll() {
+    names.clear();
+    syncNames();
+  }
+
+  /** Returns the sorted names of all files. Unlike {@link #list}, it is not a watched operation. */
+  public synchronized List<String> files() {
     requirePower();
     return List.copyOf(names.keySet());
   }
 
   @Override
+  public synchronized List<String> list() throws IOException {
+    note("list", ".");
+    return files();
+  }
+
+  @Override
   public synchronized DiskFile create(String name, long bytes) throws IOException {
+    note("create", name);
     operate();
-    if (bytes > freeBytes()) {
+    if (bytes > room()) {
       throw new DiskFullException("full", null);
     }
-    Inode inode = new Inode();
-    inode.change(content -> content.resize((int) bytes));
+    Inode inode = new Inode(new FileContent());
+    inode.resize(bytes);
     rename(new NameChange(name, inode));
-    return new SimulatedFile(inode);
+    return new SimulatedFile(name);
   }
 
   @Override
   public synchronized DiskFile open(String name) throws IOException {
+    note("open", name);
     requirePower();
-    if (!names.containsKey(name)) {
-      throw new IOException("no such file");
-    }
-    return new SimulatedFile(names.get(name));
+    return new SimulatedFile(name);
   }
 
   @Override
   public synchronized void rename(String from, String to) throws IOException {
+    note("rename", from);
     operate();
-    Inode inode = names.get(from);
+    Inode inode = find(from);
+    inode.name = to;
     rename(new NameChange(from, null));
     rename(new NameChange(to, inode));
   }
 
   @Override
   public synchronized void delete(String name) throws IOException {
+    note("delete", name);
     operate();
     rename(new NameChange(name, null));
   }
 
   @Override
   public synchronized void sync() throws IOException {
+    note("sync", ".");
     operate();
-    nameChanges.forEach(change -> change.apply(durableNames));
+    syncNames();
+  }
+
+  private void syncNames() {
+    durableNames.clear();
+    durableNames.putAll(names);
     nameChanges.clear();
   }
 
@@ -258,6 +288,16 @@ final class SimulatedDisk implements Disk {
     nameChanges.add(change);
   }
 
+  private Inode find(String name) throws IOException {
+    return Optional.ofNullable(names.get(name)).orElseThrow(() -> new IOException("no such file"));
+  }
+
+  private void note(String verb, String name) throws IOException {
+    if (watch != null) {
+      watch.note(verb + " " + name);
+    }
+  }
+
   private void requirePower() {
     if (!power) {
       throw new PowerFailure();
@@ -270,7 +310,7 @@ final class SimulatedDisk implements Disk {
     if (++operations == eventAt) {
       event.run();
     }
-    if (operations == failureAt) {
+    if (operations == failureAt || isFailing() && failing.nextDouble() < failureRate) {
       if (failing != null) {
         throw new IOException("the disk failed");
       }
@@ -281,12 +321,7 @@ final class SimulatedDisk implements Disk {
 
   /** Lets a part of what was not synced come to the disk, and forgets the rest. */
   private static void settle(Inode inode, double kept, Random outcome) {
-    for (Change change : inode.changes) {
-      if (outcome.nextDouble() < kept) {
-        change.apply(inode.durable);
-      }
-    }
-    inode.changes.clear();
+    inode.settle(() -> outcome.nextDouble() < kept);
   }
 
   /** A handle, which ends with its process. */
@@ -294,74 +329,63 @@ final class SimulatedDisk implements Disk {
     private final Inode inode;
     private final int mine = incarnation;
 
-    SimulatedFile(Inode inode) {
-      this.inode = inode;
+    SimulatedFile(String name) throws IOException {
+      inode = find(name);
+      inode.name = name;
+      if (watch != null) {
+        watch.open.put(this, inode);
+      }
     }
 
     @Override
     public long size() throws IOException {
       synchronized (SimulatedDisk.this) {
         requireLife();
-        return inode.seen.bytes.length;
+        return inode.seen.length();
       }
     }
 
     @Override
     public int read(long position, byte[] target, int offset, int length) throws IOException {
       synchronized (SimulatedDisk.this) {
+        note("read", inode.name);
         requireLife();
-        int there = (int) Math.max(0, Math.min(length, inode.seen.bytes.length - position));
-        System.arraycopy(inode.seen.bytes, (int) position, target, offset, there);
-        return there;
+        return inode.seen.read(position, target, offset, length);
       }
     }
 
     @Override
     public void write(long position, byte[] source, int offset, int length) throws IOException {
       synchronized (SimulatedDisk.this) {
+        note("write", inode.name);
         requireLife();
         if (copiesOnWrite && capacity == 0 && operations % 2 == 0) {
-          writeSectors(position, Arrays.copyOfRange(source, offset, offset + length / 2));
+          inode.write(position, Arrays.copyOfRange(source, offset, offset + length / 2));
           throw new DiskFullException("no room to overwrite", null);
         }
         // The power may fail in the middle: then a part of it may be there, as of all others.
         try {
           operate();
         } finally {
-          writeSectors(position, Arrays.copyOfRange(source, offset, offset + length));
+          inode.write(position, Arrays.copyOfRange(source, offset, offset + length));
         }
-      }
-    }
-
-    private void writeSectors(long position, byte[] bytes) {
-      int end = (int) position + bytes.length;
-      if (end > inode.seen.bytes.length) {
-        // At once: to grow with each sector takes long.
-        inode.change(content -> content.resize(Math.max(end, content.bytes.length)));
-      }
-      int from = 0;
-      while (from < bytes.length) {
-        int at = (int) position + from;
-        // Sectors, and now and then a piece of one.
-        int piece = at % 7 == 0 ? 8 : SECTOR_BYTES - at % SECTOR_BYTES;
-        byte[] sector = Arrays.copyOfRange(bytes, from, Math.min(bytes.length, from + piece));
-        inode.change(content -> content.write(at, sector));
-        from += piece;
       }
     }
 
     @Override
     public void truncate(long bytes) throws IOException {
       synchronized (SimulatedDisk.this) {
+        note("truncate", inode.name);
         requireLife();
         operate();
-        inode.change(content -> content.resize((int) bytes));
+        inode.resize(bytes);
       }
     }
 
     @Override
     public void sync() throws IOException {
       synchronized (SimulatedDisk.this) {
+        note("sync", inode.name);
         requireLife();
         if (copiesOnWrite && capacity == 0) {
           settle(inode, 0.5, new Random(operations));
@@ -373,13 +397,15 @@ final class SimulatedDisk implements Disk {
           settle(inode, 0.5, failing);
           throw e;
         }
-        settle(inode, 1, new Random(0));
+        inode.settle(() -> true);
       }
     }
 
     @Override
     public void close() {
-      // Nothing is kept open.
+      if (watch != null) {
+        watch.open.remove(this);
+      }
     }
 
     private void requireLife() throws IOException {

@@ -33,8 +33,8 @@ class SmallFilePowerCutTest {
 
       disk.powerFails(outcomes);
 
-      assertThat(disk.list()).singleElement().asString().endsWith(".json");
-      assertThat(disk.content(disk.list().get(0))).isEqualTo(custody.requireFile().bytes());
+      assertThat(disk.files()).singleElement().asString().endsWith(".json");
+      assertThat(disk.content(disk.files().get(0))).isEqualTo(custody.requireFile().bytes());
     }
   }
 }

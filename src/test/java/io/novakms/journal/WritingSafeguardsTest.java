@@ -29,14 +29,14 @@ class WritingSafeguardsTest {
   private static final long NO_AGE = -1;
 
   private final SimulatedDisk disk = new SimulatedDisk();
-  private final WatchedDisk watched = new WatchedDisk(disk);
+  private final DiskWatch watched = disk.watch();
   private final List<Runnable> tasks = new ArrayList<>();
   private Journal journal;
   private int counter;
 
   @BeforeEach
   void open() {
-    journal = Fixtures.open(watched, tasks::add, ++counter);
+    journal = Fixtures.open(disk, tasks::add, ++counter);
     runTasks();
   }
 
@@ -116,7 +116,7 @@ class WritingSafeguardsTest {
     watched.fail("sync .*new", new IOException());
     fill(2);
     assertThat(journal.status().state()).isEqualTo(State.NO_SEGMENT);
-    assertThat(disk.list()).isEqualTo(disk.segments());
+    assertThat(disk.files()).isEqualTo(disk.segments());
 
     journal.maintain(ALL, 0);
     journal.maintain(ALL, 0);
@@ -208,7 +208,7 @@ class WritingSafeguardsTest {
 
     open();
 
-    assertThat(disk.list()).doesNotContain(oldest);
+    assertThat(disk.files()).doesNotContain(oldest);
     assertThat(journal.formerIncarnation())
         .isEqualTo(isTorn ? Optional.empty() : Optional.of(MARK));
   }
@@ -237,7 +237,7 @@ class WritingSafeguardsTest {
 
     compact(ALL, NO_AGE);
 
-    assertThat(disk.list()).contains(oldest);
+    assertThat(disk.files()).contains(oldest);
   }
 
   @Test
@@ -248,7 +248,7 @@ class WritingSafeguardsTest {
 
     compact(NONE, NO_AGE);
 
-    assertThat(disk.list()).doesNotContain(oldest);
+    assertThat(disk.files()).doesNotContain(oldest);
     assertThat(journal.status().state()).isEqualTo(State.FAILED);
     assertThat(journal.hasVanished()).isFalse();
   }

@@ -1,5 +1,6 @@
 package io.novakms.simulation;
 
+import io.novakms.journal.SimulatedDisk;
 import io.novakms.model.WriteConcern;
 import io.novakms.trust.TrustEvent;
 import java.time.Duration;
@@ -32,7 +33,7 @@ final class Accidents {
   private Optional<Machine> clone = Optional.empty();
 
   /** The true data directory of a sole node that runs with another one. */
-  private Optional<SparseDisk> unmounted = Optional.empty();
+  private Optional<SimulatedDisk> unmounted = Optional.empty();
 
   private int copies;
   private int removals;
@@ -240,7 +241,7 @@ final class Accidents {
                   && removal == removals
                   && !cluster.disturbances().mayBeStuck(machine);
           if (isDue
-              && !machine.disk().hasJournal()
+              && !machine.hasJournalFiles()
               && !machine.node().log().durable().isCompletedExceptionally()) {
             cluster.broken(
                 "noticed", machine.name() + " still writes to a journal that was removed");

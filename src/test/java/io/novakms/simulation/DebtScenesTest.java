@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.novakms.crypto.InsecureSecretAccess;
 import io.novakms.crypto.MasterSecret;
+import io.novakms.journal.SimulatedDisk;
 import io.novakms.journal.SmallFile;
 import io.novakms.model.Reason;
 import java.io.IOException;
@@ -96,7 +97,7 @@ class DebtScenesTest {
   @Test
   void oldDirectoryOfOneNodeCoversNoOtherNodesNote() {
     start(3);
-    SparseDisk old = first.disk().copy();
+    SimulatedDisk old = first.disk().copy();
     write(first, "later");
 
     restart(all, node -> node.disk().overwriteWith(old));
@@ -107,10 +108,10 @@ class DebtScenesTest {
   @Test
   void consentToReadAnOlderJournalIsNotConsentToALoss() {
     start(1);
-    SparseDisk old = first.disk().copy();
+    SimulatedDisk old = first.disk().copy();
     new Rotator(cluster).rotate(first);
     write(first, "later");
-    SparseDisk volume = first.disk().copy();
+    SimulatedDisk volume = first.disk().copy();
     restart(all, node -> node.disk().overwriteWith(old));
 
     operator.readOlderJournal(first);
@@ -126,7 +127,7 @@ class DebtScenesTest {
   void volumesThatAreMountedOneByOneUnderTrafficNeedNoConsent(int count) {
     start(3);
     DataCalls.ok(cluster.put(first, "just before", "a", false));
-    Map<Machine, SparseDisk> volumes = unmount(all.subList(0, count));
+    Map<Machine, SimulatedDisk> volumes = unmount(all.subList(0, count));
 
     for (Machine node : all.subList(0, count)) {
       all.forEach(any -> cluster.put(any, "meanwhile", "a", false));
@@ -198,7 +199,7 @@ class DebtScenesTest {
     restart(all, node -> {});
     byte[] secret = InsecureSecretAccess.bytes(first.offeredSecret().orElseThrow().secret());
     first.kill();
-    SparseDisk oldest = takeOldestSegment(first.disk());
+    SimulatedDisk oldest = takeOldestSegment(first.disk());
 
     restartWithNewWallet(secret, disk -> {});
     // By now, a node without debt would have deleted the inherited journal.
@@ -206,7 +207,7 @@ class DebtScenesTest {
     assertThat(first.isClosedFor(Reason.JOURNAL_LOST)).isTrue();
     assertThat(operator.backUp(first).missing()).isPresent();
 
-    restartWithNewWallet(secret, disk -> disk.addJournalFilesOf(oldest));
+    restartWithNewWallet(secret, disk -> disk.addFilesOf(oldest, "journal-"));
     assertRecovered();
   }
 
@@ -214,38 +215,38 @@ class DebtScenesTest {
   void journalThatIsCopiedOverATemporaryOneNeedsItsFirstSegment() throws IOException {
     start(1);
     restart(all, node -> {});
-    SparseDisk volume = unmount(all).get(first);
-    SparseDisk oldest = takeOldestSegment(volume);
+    SimulatedDisk volume = unmount(all).get(first);
+    SimulatedDisk oldest = takeOldestSegment(volume);
     // This start seals the temporary first segment.
     restart(all, node -> {});
 
-    restart(all, node -> node.disk().addJournalFilesOf(volume));
+    restart(all, node -> node.disk().addFilesOf(volume, "journal-"));
     assertThat(first.isClosedFor(Reason.JOURNAL_UNUSABLE)).isTrue();
 
-    restart(all, node -> node.disk().addJournalFilesOf(oldest));
+    restart(all, node -> node.disk().addFilesOf(oldest, "journal-"));
     assertRecovered();
   }
 
   @Test
   void journalFilesEndAnEmptyStartUnderANewWalletUnlessTheyWereWrittenInDebt() {
     start(1);
-    SparseDisk real = first.disk().copy();
+    SimulatedDisk real = first.disk().copy();
     byte[] secret = InsecureSecretAccess.bytes(first.offeredSecret().orElseThrow().secret());
-    restartWithNewWallet(secret, SparseDisk::removeAll);
-    SparseDisk temporary = first.disk().copy();
+    restartWithNewWallet(secret, SimulatedDisk::removeAll);
+    SimulatedDisk temporary = first.disk().copy();
 
     restartWithNewWallet(
         secret,
         disk -> {
           disk.removeAll();
-          disk.addJournalFilesOf(temporary);
+          disk.addFilesOf(temporary, "journal-");
         });
     assertThat(first.isClosedFor(Reason.JOURNAL_LOST)).isTrue();
-    assertThat(first.disk().list()).contains("started-empty");
+    assertThat(first.disk().files()).contains("started-empty");
 
-    restartWithNewWallet(secret, disk -> disk.addJournalFilesOf(real));
+    restartWithNewWallet(secret, disk -> disk.addFilesOf(real, "journal-"));
     assertRecovered();
-    assertThat(first.disk().list()).noneMatch(name -> name.matches("started-empty|.*\\.debt"));
+    assertThat(first.disk().files()).noneMatch(name -> name.matches("started-empty|.*\\.debt"));
   }
 
   @ParameterizedTest
@@ -256,10 +257,10 @@ class DebtScenesTest {
     if (startedEmpty) {
       Keystore.of(first).keepJournalNote("1 none");
     }
-    SparseDisk volume = unmount(all).get(first);
+    SimulatedDisk volume = unmount(all).get(first);
     first.kill();
     Keystore.of(first).loseTrustNote();
-    for (String name : first.disk().list()) {
+    for (String name : first.disk().files()) {
       if (name.endsWith(".debt")) {
         first.disk().delete(name);
       }
@@ -317,8 +318,8 @@ class DebtScenesTest {
     write(first, "wallet");
   }
 
-  private Map<Machine, SparseDisk> unmount(List<Machine> nodes) {
-    Map<Machine, SparseDisk> volumes = new HashMap<>();
+  private Map<Machine, SimulatedDisk> unmount(List<Machine> nodes) {
+    Map<Machine, SimulatedDisk> volumes = new HashMap<>();
     restart(
         nodes,
         node -> {
@@ -329,9 +330,9 @@ class DebtScenesTest {
   }
 
   /** Moves the first segment of {@code disk} to a disk of its own. */
-  private static SparseDisk takeOldestSegment(SparseDisk disk) throws IOException {
-    SparseDisk taken = disk.copy();
-    for (String name : disk.list()) {
+  private static SimulatedDisk takeOldestSegment(SimulatedDisk disk) throws IOException {
+    SimulatedDisk taken = disk.copy();
+    for (String name : disk.files()) {
       (name.endsWith("-000000000001.segment") ? disk : taken).delete(name);
     }
     return taken;
@@ -345,7 +346,7 @@ class DebtScenesTest {
     cluster.pass(TICKS);
   }
 
-  private void restartWithNewWallet(byte[] secret, Consumer<SparseDisk> meanwhile) {
+  private void restartWithNewWallet(byte[] secret, Consumer<SimulatedDisk> meanwhile) {
     restart(
         all,
         node -> {

@@ -241,14 +241,14 @@ final class Disturbances {
               faults.count(Faults.Kind.DISK_FAILS);
               cluster.trace("the disk of " + machine.name() + " fails");
               weaken(machine, time);
-              machine.disk().setFailing(chance.spread(0.01, 1));
+              machine.failDisk(chance.spread(0.01, 1));
               world.after(time, () -> repair(machine));
             });
   }
 
   private void repair(Machine machine) {
     if (machine.disk().isFailing()) {
-      machine.disk().setFailing(0);
+      machine.failDisk(0);
       if (machine.isRunning()) {
         machine.kill();
         cluster.memoryLost();

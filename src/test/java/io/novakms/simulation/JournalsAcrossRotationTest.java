@@ -66,7 +66,7 @@ class JournalsAcrossRotationTest {
     assertThat(calls.node(2).contents()).hasSize(1);
     assertThat(journal(calls.node(2)).status().orElseThrow().loadedRecords()).isZero();
     String digits = candidate.hex().substring(0, 16);
-    assertThat(calls.node(2).disk().list())
+    assertThat(calls.node(2).disk().files())
         .filteredOn(name -> name.startsWith("journal-"))
         .isNotEmpty()
         .allMatch(name -> name.contains(digits));

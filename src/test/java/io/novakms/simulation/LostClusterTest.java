@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.novakms.journal.SimulatedDisk;
 import io.novakms.model.Reason;
 import io.novakms.secret.custody.CustodyFile;
 import io.novakms.simulation.BackupCalls.Backup;
@@ -186,7 +187,7 @@ class LostClusterTest {
   @Test
   void journalThatWasBegunEmptyProvesNothingUntilTheRealOneIsBack() {
     start(1, Map.of("KMS_DATA_DIR", "/data", "KMS_EMPTY_START", "ask"));
-    SparseDisk volume = first.disk().copy();
+    SimulatedDisk volume = first.disk().copy();
     loseEverything();
     giveShares();
 

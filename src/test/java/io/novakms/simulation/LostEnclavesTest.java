@@ -102,7 +102,7 @@ class LostEnclavesTest {
 
     answered.forEach((key, value) -> assertThat(read(machine, key)).isEqualTo(value));
     assertThat(
-            machine.disk().list().stream()
+            machine.disk().files().stream()
                 .filter(name -> name.endsWith(".segment"))
                 .map(name -> name.substring(0, "journal-".length() + 16))
                 .distinct())

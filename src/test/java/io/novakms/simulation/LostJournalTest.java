@@ -2,6 +2,7 @@ package io.novakms.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.novakms.journal.SimulatedDisk;
 import io.novakms.model.Reason;
 import java.time.Duration;
 import java.util.List;
@@ -29,7 +30,7 @@ class LostJournalTest {
     node.removeJournal();
     cluster.pass(TICK);
     assertThat(cluster.put(node, "later", "b", false).status()).isEqualTo(200);
-    assertThat(node.disk().list()).contains("membership");
+    assertThat(node.disk().files()).contains("membership");
     restart(node, () -> {});
 
     assertThat(read(node, "wallet")).isEqualTo(200);
@@ -69,9 +70,9 @@ class LostJournalTest {
   @Test
   void volumeThatMountsLateOpensTheNodeAndItsStandInStaysRefused() {
     Machine node = withValue(1);
-    SparseDisk volume = node.disk().copy();
+    SimulatedDisk volume = node.disk().copy();
     restart(node, node.disk()::removeAll);
-    SparseDisk mountPoint = node.disk().copy();
+    SimulatedDisk mountPoint = node.disk().copy();
 
     restart(node, () -> node.disk().overwriteWith(volume));
     assertThat(read(node, "wallet")).isEqualTo(200);
@@ -83,7 +84,7 @@ class LostJournalTest {
   @Test
   void soleNodeRefusesAnOldCopyOfItsDataDirectory() {
     Machine node = withValue(1);
-    SparseDisk old = node.disk().copy();
+    SimulatedDisk old = node.disk().copy();
     assertThat(cluster.put(node, "later", "b", false).status()).isEqualTo(200);
     cluster.pass(TICK.multipliedBy(2));
 

@@ -2,6 +2,7 @@ package io.novakms.simulation;
 
 import io.novakms.config.KmsConfig;
 import io.novakms.crypto.RepeatableCrypto;
+import io.novakms.journal.SimulatedDisk;
 import io.novakms.model.KmsException;
 import io.novakms.model.Reason;
 import io.novakms.model.Wallet;
@@ -22,6 +23,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Random;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.Consumer;
@@ -43,7 +45,8 @@ final class Machine implements Network.Host {
   private final Chance chance;
   private final MachineClock clock;
   private final double slowness;
-  private final SparseDisk disk;
+  private final SimulatedDisk disk = new SimulatedDisk();
+  private final Random diskFaults;
   private final Optional<Keystore> keystore;
 
   /** What the latest process that kept a journal held when it ended, by place. */
@@ -87,7 +90,10 @@ final class Machine implements Network.Host {
     this.chance = chance;
     this.slowness = slowness;
     this.clock = new MachineClock(timeline, chance.next() >> 4);
-    this.disk = new SparseDisk(chance.of("disk"));
+    this.diskFaults = new Random(chance.of("disk").next());
+    if (chance.of("disk").of("kind").once(0.3)) {
+      disk.copiesOnWrite();
+    }
     SecureRandom own = chance.of("keystore").secure();
     this.keystore =
         config
@@ -213,7 +219,7 @@ final class Machine implements Network.Host {
                 (one, other) -> one.updatedAtMs() >= other.updatedAtMs() ? one : other));
     journalled = keepsJournal() ? all : Map.of();
     if (wasJournalRemoved
-        && (!disk.hasJournal() || node.journal().orElseThrow().position().isEmpty())) {
+        && (!hasJournalFiles() || node.journal().orElseThrow().position().isEmpty())) {
       loseJournal();
     }
     wasJournalRemoved = false;
@@ -352,8 +358,17 @@ final class Machine implements Network.Host {
     node.heartbeat().beat();
   }
 
-  SparseDisk disk() {
+  SimulatedDisk disk() {
     return disk;
+  }
+
+  boolean hasJournalFiles() {
+    return disk.segments().stream().anyMatch(name -> name.startsWith("journal-"));
+  }
+
+  /** Makes each change of the disk fail with this probability. */
+  void failDisk(double probability) {
+    disk.setFailing(probability, diskFaults);
   }
 
   /** Ends the process, wherever it is. */
@@ -369,7 +384,7 @@ final class Machine implements Network.Host {
     timeline.trace(name + " has no power");
     ends();
     process.kill();
-    disk.powerFails();
+    disk.powerFails(diskFaults);
   }
 
   /** Ends the process as an operator does; it pushes what it has, and ends by itself. */

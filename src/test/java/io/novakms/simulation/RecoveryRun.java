@@ -5,6 +5,7 @@ import io.novakms.crypto.MasterSecret;
 import io.novakms.crypto.RepeatableCrypto;
 import io.novakms.journal.BackupNames;
 import io.novakms.journal.RewriteState;
+import io.novakms.journal.SimulatedDisk;
 import io.novakms.model.KmsException;
 import io.novakms.simulation.BackupCalls.Backup;
 import io.novakms.store.DataRecord;
@@ -51,7 +52,7 @@ final class RecoveryRun {
   private final Set<String> promised = new TreeSet<>();
 
   private final NavigableMap<String, Backup> saved = new TreeMap<>();
-  private final Map<Machine, SparseDisk> volumes = new HashMap<>();
+  private final Map<Machine, SimulatedDisk> volumes = new HashMap<>();
   private final List<String> steps = new ArrayList<>();
   private final List<String> violations = new ArrayList<>();
   private final List<Machine> retired = new ArrayList<>();
@@ -205,8 +206,8 @@ final class RecoveryRun {
     }
   }
 
-  private void deleteOneFile(SparseDisk disk) {
-    String name = chance.oneOf(disk.list());
+  private void deleteOneFile(SimulatedDisk disk) {
+    String name = chance.oneOf(disk.files());
     steps.add(name + " is missing");
     try {
       disk.delete(name);

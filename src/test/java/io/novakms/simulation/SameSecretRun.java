@@ -1,6 +1,7 @@
 package io.novakms.simulation;
 
 import io.novakms.journal.NodeJournal;
+import io.novakms.journal.SimulatedDisk;
 import io.novakms.model.KmsException;
 import io.novakms.model.Reason;
 import io.novakms.model.SecretHash;
@@ -162,7 +163,7 @@ final class SameSecretRun {
         case LOST_DISK -> {
           node.forgetSecrets();
           if (asks || wiped < minority) {
-            node.disk().overwriteWith(new SparseDisk(chance));
+            node.disk().overwriteWith(new SimulatedDisk());
             wiped++;
           }
         }

@@ -2,6 +2,7 @@ package io.novakms.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.novakms.journal.SimulatedDisk;
 import io.novakms.model.Reason;
 import io.novakms.model.SecretHash;
 import io.novakms.secret.TestSecrets;
@@ -266,7 +267,7 @@ class SameSecretTest {
   @Test
   void journalOfAGenerationThatWasRetiredEarlierStillNeedsConsent() {
     start(Map.of());
-    SparseDisk stolen = new SparseDisk(new Chance(1));
+    SimulatedDisk stolen = new SimulatedDisk();
     stolen.overwriteWith(first.disk());
     rotator.rotate(first);
     rotator.prepare(first);
@@ -318,7 +319,7 @@ class SameSecretTest {
 
   private void wipe(Machine node) {
     node.forgetSecrets();
-    node.disk().overwriteWith(new SparseDisk(new Chance(1)));
+    node.disk().overwriteWith(new SimulatedDisk());
   }
 
   private long after(Duration time) {
