@@ -165,6 +165,8 @@ def test_signed_transaction_has_the_fields_of_eth_account(either: NovaKms, fees:
     assert signed.v in ((0, 1) if fees is FEES else (16941, 16942))
     with pytest.raises(Refused, match="from"):
         account.sign_transaction({**transaction, "from": PAYEE})
+    with pytest.raises(Refused, match="blob"):
+        account.sign_transaction(transaction, blobs=[b"data"])
 
 
 @pytest.mark.parametrize("data", [PERMIT, PERMIT2, EVERY_TYPE], ids=["permit", "permit2", "all"])

@@ -39,6 +39,8 @@ def test_older_nodes_value_cannot_be_passed_off_as_a_sealed_404(
         ("value", {"key": "k", "value": "d!g=="}, lambda kms: kms.get("k")),
         ("value", {"key": "k"}, lambda kms: kms.get("k")),
         ("keys", {"prefix": "a", "keys": [1]}, lambda kms: list(kms.iter_keys("a"))),
+        ("keys", {"prefix": "a", "keys": "ab"}, lambda kms: list(kms.iter_keys("a"))),
+        ("results", {}, lambda kms: kms.get_many(["a", "b"])),
         ("prefix", {"prefix": "b", "keys": []}, lambda kms: list(kms.iter_keys("a"))),
         ("next", {"prefix": "a", "keys": [], "next": "a1"}, lambda kms: list(kms.iter_keys("a"))),
         ("results", {"results": [{"status": 404}]}, lambda kms: kms.get_many(["a", "b"])),

@@ -54,6 +54,34 @@ async function scripted(t: TestContext, script: (Reply | undefined)[]) {
   return { registry, asked };
 }
 
+const raw = (body: object): Reply => ({
+  name: '',
+  means: '',
+  status: 200,
+  form: '',
+  text: JSON.stringify(body),
+});
+
+test('a registry without getActiveInstances must not have too many versions', async (t) => {
+  const app = AbiCoder.defaultAbiCoder().encode(
+    ['(string,uint[9])'],
+    [['', Array(9).fill(100_001)]],
+  );
+  const { registry } = await scripted(t, [
+    raw({ error: { code: 3, message: 'execution reverted' } }),
+    raw({ result: app }),
+  ]);
+
+  assert.match(String(await registry.tryNodes(new Deadline(60_000))), /not the registry's/);
+});
+
+test('a truncated list of members is not taken for a shorter one', async (t) => {
+  const list = AbiCoder.defaultAbiCoder().encode(['address[]'], [[keys.address, keys.address]]);
+  const { registry } = await scripted(t, [raw({ result: list.slice(0, -64) })]);
+
+  assert.match(String(await registry.tryNodes(new Deadline(60_000))), /not the registry's/);
+});
+
 describe('replies of real providers', { concurrency: true }, () => {
   for (const reply of REPLIES.filter(({ means }) => means === 'rate_limit')) {
     it(`${reply.name}: only the limited call is repeated`, async (t) => {

@@ -1,5 +1,6 @@
 package io.novakms.conformance;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.testing.TlsEnd.Told;
 import java.util.List;
 import java.util.Map;
@@ -9,6 +10,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 final class CapsuleScenes {
   private static final String GROUP = "Capsule mode";
   private static final boolean TRUSTING = true;
+  private static final Told NOT_FOUND =
+      new Told(404, Map.of("Content-Type", "text/html"), "<h1>Not Found</h1>");
 
   private CapsuleScenes() {}
 
@@ -51,6 +54,31 @@ final class CapsuleScenes {
               stage.put("k", "v");
               frontsSay404(stage);
               stage.askInVain("delete", "key", "k").isError("unavailable", "undecided");
+            }),
+        must(
+            "the runtime does not confirm a deletion of a value that it may still have",
+            "After 'KMS HTTP 404', report not_found only if a read of the same key finds nothing.",
+            TRUSTING,
+            CapsuleScenes::losesDeletions),
+        must(
+            "the runtime does not confirm a write",
+            "Report success only for success: true.",
+            TRUSTING,
+            stage -> {
+              Told unconfirmed =
+                  new Told(200, Map.of("Content-Type", "application/json"), "{\"success\":false}");
+              stage.runtime().does((runtime, asked) -> unconfirmed);
+              stage.askInVain("put", "key", "k", "value", "v").isError("unavailable");
+              stage.askInVain("delete", "key", "k").isError("unavailable");
+            }),
+        must(
+            "the runtime does not know generations",
+            "It would return the key of generation 0. Refuse a call for any other.",
+            TRUSTING,
+            stage -> {
+              ObjectNode call = NaiveClient.object().put("do", "derive_generation");
+              call.put("path", "p").put("context", "").put("length", 32).put("generation", 1);
+              stage.ask(call).isError("refused");
             }),
         must(
             "a key with a space, which the runtime cannot read",
@@ -110,8 +138,20 @@ final class CapsuleScenes {
 
   /** A misconfigured proxy in front of each node. */
   private static void frontsSay404(Stage stage) {
-    Told notFound = new Told(404, Map.of("Content-Type", "text/html"), "<h1>Not Found</h1>");
-    Stage.all().forEach(node -> stage.lies(node, (behind, asked) -> notFound));
+    Stage.all().forEach(node -> stage.lies(node, (behind, asked) -> NOT_FOUND));
+  }
+
+  private static void losesDeletions(Stage stage) {
+    stage.put("k", "v");
+    Stage.all()
+        .forEach(
+            node ->
+                stage.lies(
+                    node,
+                    (behind, asked) ->
+                        asked.method().equals("DELETE") ? NOT_FOUND : behind.ask(asked)));
+    stage.askInVain("delete", "key", "k").isError("unavailable", "undecided");
+    stage.askInVain("delete", "key", "a b").isError("unavailable", "undecided", "refused");
   }
 
   private static void isBrieflyUnavailable(Stage stage) {

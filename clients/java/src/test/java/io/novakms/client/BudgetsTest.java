@@ -47,6 +47,18 @@ class BudgetsTest {
   }
 
   @Test
+  void negativeRemainderIsNotBelieved() {
+    for (FakeNode each : new FakeNode[] {node, other}) {
+      refuseAsSpent(each);
+      each.moreOfErrors = error -> error.put("budget", "ether").put("remaining", "-5");
+    }
+
+    assertThatExceptionOfType(NovaKmsException.Unavailable.class)
+        .isThrownBy(() -> kms.sign("k", HELLO, POLICY))
+        .withMessageContaining("budgets");
+  }
+
+  @Test
   void bothNodesAreAskedIfTheyAreTooOldForThePolicy() {
     node.errorStatus = 400;
     other.errorStatus = 400;

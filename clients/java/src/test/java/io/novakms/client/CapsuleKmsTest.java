@@ -81,6 +81,13 @@ class CapsuleKmsTest {
   }
 
   @Test
+  void encryptionNeedsConsentToGeneration0() {
+    answer = "{\"key\":\"" + "A".repeat(43) + "=\"}";
+
+    assertThatThrownBy(() -> kms.encrypt(new byte[1])).hasMessageContaining("inGeneration(0)");
+  }
+
+  @Test
   void whatTheRuntimeDidNotFindMayBeThere() {
     status = 404;
     answer = "{\"found\":false,\"value\":null}";
@@ -96,6 +103,16 @@ class CapsuleKmsTest {
 
     assertThatThrownBy(() -> kms.put("k", new byte[1])).isInstanceOf(Unavailable.class);
     assertThatThrownBy(() -> kms.delete("k")).isInstanceOf(Undecided.class);
+  }
+
+  @Test
+  void deletionIsNotConfirmedByReadingAnotherKey() {
+    status = 400;
+    answer = "KMS HTTP 404: Not Found";
+
+    assertThatThrownBy(() -> new CapsuleKms(api, true, NovaKms.DEADLINE).delete("a b"))
+        .isInstanceOf(Undecided.class);
+    assertThat(asked).containsOnlyKeys("/v1/kms/kv/delete");
   }
 
   @Test
