@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** When a backup counts as complete, with whole nodes in virtual time. */
 @Tag("ci")
@@ -120,6 +121,36 @@ class BackupScenesTest {
 
     assertThat(backUp(c).missing().orElseThrow()).contains("holds other records");
     assertThat(backUp(a).missing()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void debtorDoesNotCompleteAMajority(boolean isOutage) {
+    start(3, Map.of("KMS_DATA_DIR", "/data", "KMS_CHAIN_GRACE_SECONDS", "3600"));
+    writeWithout(c);
+    b.kill();
+    b.disk().removeAll();
+    cluster.isolate(List.of(a));
+    b.start();
+    cluster.nodes().becomes(b::isOpen);
+    if (isOutage) {
+      silenceChain();
+      cluster.reconnect();
+    }
+
+    assertThat(backUp(c).missing().orElseThrow()).contains("it has not caught up");
+    assertThat(backUp(b).missing().orElseThrow()).contains("this node has not caught up");
+  }
+
+  @Test
+  void formerMajorityIsNeededWhileTheMembershipChanges() {
+    start(3, Map.of("CHAIN_MAX_AGE_SECONDS", "600"));
+    writeWithout(c);
+    cluster.remove(a);
+    cluster.remove(b);
+    cluster.pass(Duration.ofMinutes(1));
+
+    assertThat(backUp(c).missing().orElseThrow()).contains("the membership is changing");
   }
 
   @Test
