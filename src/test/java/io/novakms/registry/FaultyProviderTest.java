@@ -17,6 +17,7 @@ import io.novakms.testing.TestParts;
 import java.nio.charset.StandardCharsets;
 import java.time.Clock;
 import java.time.Duration;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -61,6 +62,21 @@ class FaultyProviderTest {
 
   private int transactions() {
     return provider.calls("eth_sendRawTransaction").size();
+  }
+
+  /** A lagging list costs one of the three rounds, which leaves none for the members' version. */
+  @Test
+  void readThatFoundNoRoundIsMadeNextTimeAlthoughNothingHasChanged() {
+    AtomicBoolean lags = new AtomicBoolean(true);
+    String list = registry.apps.getActiveInstances(MemoryRegistry.KMS).data();
+    provider.changeEach(
+        (call, answer) ->
+            call.at("/params/0/data").asText().equals(list) && lags.getAndSet(false)
+                ? answer.put("result", Structs.wallets(Structs.firstWallets(0)))
+                : answer);
+    assertThat(chain.read().unknown()).hasSize(3);
+
+    assertThat(chain.read().members()).hasSize(3);
   }
 
   @Test

@@ -27,10 +27,11 @@ public record CallResults(Map<ContractRead, RpcResponse> byRead) {
     return new CallResults(all);
   }
 
-  /** Of these, the answers to {@code reads}. */
+  /** Returns an entry for each of {@code reads}, so that a skipped one is made the next time. */
   CallResults only(Set<ContractRead> reads) {
     Map<ContractRead, RpcResponse> some = new LinkedHashMap<>(byRead);
     some.keySet().retainAll(reads);
+    reads.forEach(read -> some.putIfAbsent(read, new RpcResponse.Unknown(ContractResponse.UNREAD)));
     return new CallResults(some);
   }
 

@@ -12,6 +12,7 @@ import java.util.Optional;
  * says nothing about the chain: what was asked is unknown.
  */
 final class ContractResponse {
+  static final String UNREAD = "it appeared while the chain was being read";
   private static final String EMPTY = "0x";
   private static final int WORD_DIGITS = 64;
 
@@ -25,7 +26,7 @@ final class ContractResponse {
   /** Why {@code answer}, null where there is none, does not count; empty where it does. */
   static Optional<String> doubt(RpcResponse answer) {
     if (answer == null) {
-      return Optional.of("it appeared while the chain was being read");
+      return Optional.of(UNREAD);
     }
     if (answer instanceof RpcResponse.Unknown unknown) {
       return Optional.of(unknown.why());

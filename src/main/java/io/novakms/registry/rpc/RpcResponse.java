@@ -12,7 +12,7 @@ public sealed interface RpcResponse {
   record Result(JsonNode value) implements RpcResponse {}
 
   /**
-   * No answer that counts, although some came: providers gave different ones.
+   * No answer that counts, because providers gave different ones, or the call was not made.
    *
    * @param why in words that are safe to be passed on
    */
