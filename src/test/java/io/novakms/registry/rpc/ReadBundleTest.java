@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** How a bundle is written and read. On a real EVM, tests of readings of the chain use it. */
+/** How a bundle is written and read. {@link ReadBundleOnEvmTest} runs its contract. */
 class ReadBundleTest {
   private static final List<ContractRead> READS =
       List.of(
