@@ -30,7 +30,7 @@ public final class ClusterCaller {
 
   /**
    * Calls, in their order, the {@code nodes} for which {@code check} throws no {@link
-   * CallException}.
+   * CallException}. There must be at least one node.
    */
   public ClusterCaller(List<NodeCaller> nodes, Consumer<NodeAddress> check) {
     this(nodes, check, Optional.empty());
