@@ -2,6 +2,10 @@ package io.novakms.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.novakms.message.ClaimBatch;
+import io.novakms.message.ClaimPageRequest;
+import io.novakms.message.ClaimRequest;
 import io.novakms.model.AppId;
 import io.novakms.model.Reason;
 import io.novakms.model.WriteConcern;
@@ -10,10 +14,14 @@ import io.novakms.simulation.BackupCalls.Backup;
 import io.novakms.sync.claim.Condition;
 import io.novakms.sync.claim.ConditionalWrite;
 import io.novakms.sync.claim.WriteIdentity;
+import io.novakms.testing.DeployedNode;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -59,35 +67,71 @@ class BackupScenesTest {
   @Test
   void conditionalWriteThatOnlyADeadNodeHadStoredIsInTheBackup() {
     start(3, Map.of());
-    cluster
-        .nodes()
-        .within(
-            a.process(),
-            () -> {
-              VerifiedSecret secret = a.node().gate().serving().secret();
-              byte[] sealed =
-                  a.node().values().seal(secret.keys().dataKey(AppId.of(2)), new byte[1]);
-              a.node()
-                  .claims()
-                  .write(
-                      secret,
-                      new ConditionalWrite(
-                          AppId.of(2),
-                          "late",
-                          Condition.ABSENT,
-                          Optional.of(new ConditionalWrite.SealedValue(sealed, 0)),
-                          Optional.empty(),
-                          WriteConcern.MAJORITY,
-                          new WriteIdentity("", true, Optional.empty(), Optional.empty(), 0)));
-              cluster.isolate(List.of(a));
-              return secret;
-            });
-    assertThat(List.of(b, c)).noneMatch(node -> History.contents(node).containsKey(LATE));
+    claimAndLoseTheOnlyStore();
 
     Backup backup = backUp(c);
 
     assertThat(backup.missing()).isEmpty();
     assertThat(backup.records()).containsKey(LATE);
+  }
+
+  @Test
+  void conditionalWriteThatCannotBeDecidedMakesTheBackupIncomplete() {
+    start(3, Map.of());
+    claimAndLoseTheOnlyStore();
+    List.of(b, c)
+        .forEach(node -> node.refusedTypes().addAll(List.of(ClaimRequest.CLAIM, ClaimBatch.TYPE)));
+
+    assertThat(backUp(c).missing().orElseThrow()).contains("could not be decided in time");
+  }
+
+  @Test
+  void memberThatHasItsRecordsButNotItsProposalsDoesNotCompleteAMajority() {
+    start(3, Map.of());
+    a.refusedTypes().add(ClaimPageRequest.TYPE);
+    c.kill();
+    c.start();
+    cluster.nodes().becomes(() -> c.isOpen() && c.node().catchUp().status().isCaughtUp());
+
+    assertThat(backUp(c).missing().orElseThrow()).contains("this node has not caught up");
+    assertThat(backUp(b).missing().orElseThrow()).contains(c.wallet() + ": it has not caught up");
+  }
+
+  @Test
+  void memberThatRestartsDuringTheCopyDoesNotCount() {
+    start(2, Map.of());
+    List<Runnable> delayed = delaySecondRequest(b);
+    CompletableFuture<Backup> backup =
+        cluster.nodes().begin(a.process(), Duration.ZERO, () -> BackupCalls.download(a.node()));
+    cluster.nodes().becomes(() -> !delayed.isEmpty());
+
+    b.kill();
+    b.start();
+    cluster.awaitServing(b);
+    delayed.forEach(Runnable::run);
+    cluster.nodes().becomes(backup::isDone);
+
+    assertThat(backup.join().missing().orElseThrow()).contains("it restarted while");
+  }
+
+  @Test
+  void legacyMemberMustGiveAllItsRecordsBesideAMajority() {
+    start(3, Map.of());
+    DeployedNode legacy = cluster.nodes().addLegacyMember();
+    cluster.pass(Duration.ofMinutes(2));
+    legacy.put(AppId.of(2), "late", "x");
+
+    legacy.closed = true;
+    assertThat(backUp(a).missing().orElseThrow()).contains(legacy.wallet().toString());
+
+    legacy.closed = false;
+    Backup whole = backUp(b);
+    assertThat(whole.missing()).isEmpty();
+    assertThat(whole.records()).containsKey(LATE);
+
+    legacy.put(AppId.of(2), "damaged", "x");
+    ((ObjectNode) legacy.record(AppId.of(2), "damaged")).put("value", "00".repeat(40));
+    assertThat(backUp(c).missing().orElseThrow()).contains("not all of its records");
   }
 
   @Test
@@ -174,9 +218,55 @@ class BackupScenesTest {
     cluster.pass(Duration.ofSeconds(15));
   }
 
+  private void claimAndLoseTheOnlyStore() {
+    cluster
+        .nodes()
+        .within(
+            a.process(),
+            () -> {
+              VerifiedSecret secret = a.node().gate().serving().secret();
+              byte[] sealed =
+                  a.node().values().seal(secret.keys().dataKey(AppId.of(2)), new byte[1]);
+              a.node()
+                  .claims()
+                  .write(
+                      secret,
+                      new ConditionalWrite(
+                          AppId.of(2),
+                          "late",
+                          Condition.ABSENT,
+                          Optional.of(new ConditionalWrite.SealedValue(sealed, 0)),
+                          Optional.empty(),
+                          WriteConcern.MAJORITY,
+                          new WriteIdentity("", true, Optional.empty(), Optional.empty(), 0)));
+              cluster.isolate(List.of(a));
+              return secret;
+            });
+    assertThat(List.of(b, c)).noneMatch(node -> History.contents(node).containsKey(LATE));
+  }
+
   private void writeWithout(Machine absent) {
     cluster.isolate(List.of(absent));
     DataCalls.ok(cluster.put(a, "late", "x", false));
+  }
+
+  /**
+   * Holds back the second request to {@code /sync}, and returns the list that gets its delivery.
+   */
+  private List<Runnable> delaySecondRequest(Machine node) {
+    List<Runnable> delayed = new ArrayList<>();
+    AtomicInteger count = new AtomicInteger();
+    Network network = cluster.nodes().network();
+    network.intercept(
+        node.name(),
+        (request, delivery) -> {
+          if (request.body().isPresent() && count.incrementAndGet() == 2) {
+            delayed.add(delivery);
+          } else {
+            delivery.run();
+          }
+        });
+    return delayed;
   }
 
   private void silenceChain() {

@@ -32,7 +32,7 @@ import java.util.stream.Stream;
 /**
  * One run: a cluster, its apps, its faults, and the promises that are held against what happens.
  */
-final class Cluster {
+final class Cluster implements LegacyMember.Surroundings {
   private static final Duration MONITORED = Duration.ofSeconds(10);
   private static final int MOST_VIOLATIONS = 5;
 
@@ -481,15 +481,18 @@ final class Cluster {
     broken("standing", process.name() + " has a task that threw " + thrown + where);
   }
 
-  List<Machine> machines() {
+  @Override
+  public List<Machine> machines() {
     return machines;
   }
 
-  long now() {
+  @Override
+  public long now() {
     return timeline.now();
   }
 
-  void trace(String what) {
+  @Override
+  public void trace(String what) {
     timeline.trace(what);
   }
 
@@ -608,7 +611,8 @@ final class Cluster {
     }
   }
 
-  void broken(String promise, String what) {
+  @Override
+  public void broken(String promise, String what) {
     Violation violation = new Violation(promise, timeline.now(), what);
     timeline.trace("VIOLATION " + violation);
     if (violations.size() < MOST_VIOLATIONS) {

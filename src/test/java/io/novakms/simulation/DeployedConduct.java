@@ -27,6 +27,10 @@ final class DeployedConduct implements LegacyMember.Conduct {
     this.node = new DeployedNode(member.tee().wallet(), secret, member.clock(), member.crypto());
   }
 
+  DeployedNode node() {
+    return node;
+  }
+
   /** Begins; it ends with its process. */
   void begin() {
     member.process().after(chance.around(PAUSE), this::go);

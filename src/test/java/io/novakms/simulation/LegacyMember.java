@@ -51,7 +51,7 @@ final class LegacyMember implements Network.Host {
   private static final int TOO_LARGE = 413;
 
   private final String name;
-  private final Cluster cluster;
+  private final Surroundings cluster;
   private final Process process;
   private final MachineClock clock;
   private final CryptoProviders crypto;
@@ -60,6 +60,17 @@ final class LegacyMember implements Network.Host {
   private final PeerClient client;
   private Conduct conduct;
   private VerifiedSecret secret;
+
+  /** What a legacy member needs of the cluster that it joins. */
+  interface Surroundings {
+    List<Machine> machines();
+
+    long now();
+
+    void trace(String what);
+
+    void broken(String promise, String what);
+  }
 
   /** What a legacy member says and does. */
   interface Conduct {
@@ -83,7 +94,8 @@ final class LegacyMember implements Network.Host {
   }
 
   /** A member that has no secret yet. */
-  LegacyMember(int number, Cluster cluster, Timeline timeline, Network network, Chance chance) {
+  LegacyMember(
+      int number, Surroundings cluster, Timeline timeline, Network network, Chance chance) {
     this.name = "node-" + number;
     this.cluster = cluster;
     this.process = new Process(name, timeline, chance.of("threads"), 1);
@@ -124,7 +136,7 @@ final class LegacyMember implements Network.Host {
     return clock;
   }
 
-  Cluster cluster() {
+  Surroundings cluster() {
     return cluster;
   }
 

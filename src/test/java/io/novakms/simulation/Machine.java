@@ -20,10 +20,12 @@ import io.novakms.tee.TeeKeys;
 import io.novakms.wiring.NodeGraph;
 import java.security.SecureRandom;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.Consumer;
@@ -52,6 +54,7 @@ final class Machine implements Network.Host {
   /** What the latest process that kept a journal held when it ended, by place. */
   private Map<String, DataRecord> journalled = Map.of();
 
+  private final Set<String> refusedTypes = new HashSet<>();
   private boolean isEarlier;
   private boolean takesClaimBatches = true;
   private int openedIn;
@@ -131,6 +134,11 @@ final class Machine implements Network.Host {
   /** From its next process on it takes each claim in a message of its own, like release 1.4.0. */
   void refuseClaimBatches() {
     takesClaimBatches = false;
+  }
+
+  /** Returns the types of {@code /sync} that this node refuses, which a test may change. */
+  Set<String> refusedTypes() {
+    return refusedTypes;
   }
 
   boolean takesClaimBatches() {

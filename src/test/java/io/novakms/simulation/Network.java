@@ -12,6 +12,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.ToIntFunction;
 
@@ -24,6 +25,7 @@ final class Network {
   private final double latencyMs;
   private final Map<String, Host> hosts = new TreeMap<>();
   private final Map<Link, String> aliases = new HashMap<>();
+  private final Map<String, BiConsumer<PeerHttp.Request, Runnable>> fronts = new HashMap<>();
   private final Set<Link> cut = new HashSet<>();
 
   /** A machine that can be asked. */
@@ -59,6 +61,11 @@ final class Network {
   /** Lets a name lead to {@code host} on one machine only, as an entry in its hosts file does. */
   void alias(Link link, String host) {
     aliases.put(link, host);
+  }
+
+  /** Gives {@code front} each request for the machine {@code name}, and the means to deliver it. */
+  void intercept(String name, BiConsumer<PeerHttp.Request, Runnable> front) {
+    fronts.put(name, front);
   }
 
   /** Loses all that goes from one machine to another. */
@@ -151,6 +158,10 @@ final class Network {
     }
 
     private void arrive() {
+      fronts.getOrDefault(to, (any, delivery) -> delivery.run()).accept(request, this::deliver);
+    }
+
+    private void deliver() {
       Host host = hosts.get(to);
       Optional<Process> listening = host == null ? Optional.empty() : host.listening();
       if (listening.isEmpty()) {

@@ -15,11 +15,13 @@ import io.novakms.peer.PeerClient;
 import io.novakms.peer.PeerException;
 import io.novakms.peer.PeerHttp;
 import io.novakms.peer.PeerProof;
+import io.novakms.secret.VerifiedSecret;
 import io.novakms.secret.custody.CustodyFile;
 import io.novakms.secret.custody.Purpose;
 import io.novakms.secret.custody.ShareOffer;
 import io.novakms.tee.Envelopes;
 import io.novakms.tee.ReplayGuard;
+import io.novakms.testing.DeployedNode;
 import io.novakms.testing.Members;
 import io.novakms.testing.TestCustodians;
 import io.novakms.testing.TestParts;
@@ -38,7 +40,7 @@ import java.util.function.Supplier;
  * that play one scene, where {@link Cluster} plays all at once. The test's own thread moves the
  * time.
  */
-final class QuietNodes implements AutoCloseable {
+final class QuietNodes implements AutoCloseable, LegacyMember.Surroundings {
   private static final Duration PATIENCE = Duration.ofMinutes(15);
   private static final double SLOWNESS = 50;
   private static final int PROVIDERS = 9;
@@ -116,7 +118,8 @@ final class QuietNodes implements AutoCloseable {
     return app;
   }
 
-  List<Machine> machines() {
+  @Override
+  public List<Machine> machines() {
     return machines;
   }
 
@@ -130,8 +133,31 @@ final class QuietNodes implements AutoCloseable {
   }
 
   /** Returns the time of the simulation, in nanoseconds. */
-  long now() {
+  @Override
+  public long now() {
     return timeline.now();
+  }
+
+  @Override
+  public void trace(String what) {
+    timeline.trace(what);
+  }
+
+  @Override
+  public void broken(String promise, String what) {
+    throw new AssertionError(promise + ": " + what);
+  }
+
+  /** Registers a legacy member with the cluster's secret, which responds but never pushes. */
+  DeployedNode addLegacyMember() {
+    Chance own = chance.of("legacy");
+    LegacyMember member = new LegacyMember(91, this, timeline, network, own);
+    VerifiedSecret secret = machines.get(0).offeredSecret().orElseThrow();
+    DeployedConduct conduct =
+        new DeployedConduct(member, secret, new History(Duration.ZERO, false), own);
+    member.begin(secret, conduct);
+    chain.join(member.tee().wallet(), member.tee().publicKey(), member.url());
+    return conduct.node();
   }
 
   SimulatedChain chain() {

@@ -88,7 +88,9 @@ final class SimulatedWorld implements World {
     if (!machine.takesClaimBatches()) {
       return new WithoutClaimBatches();
     }
-    return machine.isEarlier() ? new WithoutMemberships() : Substitutes.NONE;
+    return machine.isEarlier()
+        ? new WithoutMemberships()
+        : new RefusedRequests(machine.refusedTypes());
   }
 
   @Override
