@@ -159,6 +159,7 @@ class DebtScenesTest {
     unmount(all.subList(0, 2));
     cluster.pass(TICKS);
     assertThat(all).noneMatch(node -> cluster.snapshot(node).takesWrites());
+    assertThat(all).allMatch(node -> cluster.snapshot(node).majority().reachable() == 1);
 
     for (Machine node : all) {
       for (boolean isConditional : List.of(false, true)) {
