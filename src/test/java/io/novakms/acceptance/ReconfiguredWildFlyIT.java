@@ -122,7 +122,12 @@ class ReconfiguredWildFlyIT {
     Supplier<String> logged = server.logFromNow();
     List<String> commands = new ArrayList<>(changes);
     commands.add(":reload");
-    server.manage(commands);
+    try {
+      server.manage(commands);
+    } catch (IllegalStateException e) {
+      // WildFly may close the connection before it has responded. The log proves the reload.
+      assertThat(e).hasMessageContaining("CancellationException");
+    }
     await().atMost(SingleNode.SOON).until(() -> logged.get().contains("WFLYSRV0025"));
   }
 
