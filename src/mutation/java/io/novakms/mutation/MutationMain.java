@@ -77,7 +77,8 @@ public final class MutationMain {
   /** Excludes no mutated package, and nothing if the user names the tests. Tags still apply. */
   private static String excludedTests(List<Scope> scopes) {
     if (!option("tests", "").isEmpty()) {
-      return "";
+      // PIT would take the next option in place of an empty value.
+      return "none";
     }
     List<String> mutated = scopes.stream().map(scope -> scope.name().split("\\.")[0]).toList();
     return DISTANT_PACKAGES.stream()
