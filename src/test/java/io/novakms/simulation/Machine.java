@@ -136,7 +136,10 @@ final class Machine implements Network.Host {
     takesClaimBatches = false;
   }
 
-  /** Returns the types of {@code /sync} that this node refuses, which a test may change. */
+  /**
+   * Returns the types of {@code /sync} that this node refuses, which a test may change. A node that
+   * imitates an older release ignores them.
+   */
   Set<String> refusedTypes() {
     return refusedTypes;
   }

@@ -7,7 +7,10 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
 
-/** Makes a node respond with 503 to the types of {@code /sync} that {@code types} has just then. */
+/**
+ * Makes a node respond with 503 to each {@code /sync} request whose type is currently in {@code
+ * types}.
+ */
 record RefusedRequests(Set<String> types) implements Substitutes {
   @Override
   public Map<String, SyncHandler> handlers(Map<String, SyncHandler> real) {
