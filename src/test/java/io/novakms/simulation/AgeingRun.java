@@ -16,7 +16,6 @@ import java.lang.management.MemoryMXBean;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.ToLongFunction;
 
@@ -73,7 +72,7 @@ final class AgeingRun implements AutoCloseable {
   record Sample(int period, long store, long journal, long traffic) {}
 
   AgeingRun() {
-    calls.nodes.machines().forEach(node -> calls.nodes.network().add(node.name(), metered(node)));
+    calls.nodes.machines().forEach(node -> calls.nodes.network().intercept(node, metered(node)));
   }
 
   /** Runs one retention period. */
@@ -145,19 +144,11 @@ final class AgeingRun implements AutoCloseable {
     machine.opensFirst();
   }
 
-  private Network.Host metered(Machine node) {
-    return new Network.Host() {
-      @Override
-      public Optional<Process> listening() {
-        return node.listening();
-      }
-
-      @Override
-      public void answer(String from, PeerHttp.Request request, Consumer<PeerHttp.Answer> answer) {
-        int sent = request.body().map(body -> body.length).orElse(0);
-        Consumer<PeerHttp.Answer> count = response -> traffic += sent + response.body().length;
-        node.answer(from, request, from.startsWith("node-") ? count.andThen(answer) : answer);
-      }
+  private Network.Front metered(Machine node) {
+    return (from, request, answer) -> {
+      int sent = request.body().map(body -> body.length).orElse(0);
+      Consumer<PeerHttp.Answer> count = response -> traffic += sent + response.body().length;
+      node.answer(from, request, from.startsWith("node-") ? count.andThen(answer) : answer);
     };
   }
 

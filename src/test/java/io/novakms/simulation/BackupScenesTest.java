@@ -108,7 +108,7 @@ class BackupScenesTest {
     b.kill();
     b.start();
     cluster.awaitServing(b);
-    delayed.forEach(Runnable::run);
+    delayed.forEach(b.process()::execute);
     cluster.nodes().becomes(backup::isDone);
 
     assertThat(backup.join().missing().orElseThrow()).contains("it restarted while");
@@ -258,8 +258,9 @@ class BackupScenesTest {
     AtomicInteger count = new AtomicInteger();
     Network network = cluster.nodes().network();
     network.intercept(
-        node.name(),
-        (request, delivery) -> {
+        node,
+        (from, request, response) -> {
+          Runnable delivery = () -> node.answer(from, request, response);
           if (request.body().isPresent() && count.incrementAndGet() == 2) {
             delayed.add(delivery);
           } else {

@@ -19,7 +19,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
@@ -258,13 +257,8 @@ class HoldersTest {
    * Lets {@code edit} change the node's public documents, and refuses the {@code blocked} paths.
    */
   private void front(Machine node, BiConsumer<Request, ObjectNode> edit, String... blocked) {
-    Network.Host front =
-        new Network.Host() {
-          @Override
-          public Optional<Process> listening() {
-            return node.listening();
-          }
-
+    Network.Front front =
+        new Network.Front() {
           @Override
           public void answer(String from, Request request, Consumer<Answer> answer) {
             if (List.of(blocked).contains(request.url().getPath())) {
@@ -282,6 +276,6 @@ class HoldersTest {
             return new Answer(real.head(), Json.bytes(body));
           }
         };
-    cluster.nodes().network().add(node.name(), front);
+    cluster.nodes().network().intercept(node, front);
   }
 }

@@ -12,7 +12,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.ToIntFunction;
 
@@ -25,7 +24,6 @@ final class Network {
   private final double latencyMs;
   private final Map<String, Host> hosts = new TreeMap<>();
   private final Map<Link, String> aliases = new HashMap<>();
-  private final Map<String, BiConsumer<PeerHttp.Request, Runnable>> fronts = new HashMap<>();
   private final Set<Link> cut = new HashSet<>();
 
   /** A machine that can be asked. */
@@ -34,6 +32,11 @@ final class Network {
     Optional<Process> listening();
 
     /** Answers {@code request} of the machine {@code from}, in that process. */
+    void answer(String from, PeerHttp.Request request, Consumer<PeerHttp.Answer> answer);
+  }
+
+  /** Receives a machine's requests in its place, and decides whether and when to pass them on. */
+  interface Front {
     void answer(String from, PeerHttp.Request request, Consumer<PeerHttp.Answer> answer);
   }
 
@@ -58,14 +61,27 @@ final class Network {
     hosts.put(name, host);
   }
 
+  /** Puts {@code front} before {@code node}. It is reachable whenever the node runs. */
+  void intercept(Machine node, Front front) {
+    add(
+        node.name(),
+        new Host() {
+          @Override
+          public Optional<Process> listening() {
+            return node.listening();
+          }
+
+          @Override
+          public void answer(
+              String from, PeerHttp.Request request, Consumer<PeerHttp.Answer> answer) {
+            front.answer(from, request, answer);
+          }
+        });
+  }
+
   /** Lets a name lead to {@code host} on one machine only, as an entry in its hosts file does. */
   void alias(Link link, String host) {
     aliases.put(link, host);
-  }
-
-  /** Gives {@code front} each request for the machine {@code name}, and the means to deliver it. */
-  void intercept(String name, BiConsumer<PeerHttp.Request, Runnable> front) {
-    fronts.put(name, front);
   }
 
   /** Loses all that goes from one machine to another. */
@@ -158,10 +174,6 @@ final class Network {
     }
 
     private void arrive() {
-      fronts.getOrDefault(to, (any, delivery) -> delivery.run()).accept(request, this::deliver);
-    }
-
-    private void deliver() {
       Host host = hosts.get(to);
       Optional<Process> listening = host == null ? Optional.empty() : host.listening();
       if (listening.isEmpty()) {

@@ -9,6 +9,7 @@ import io.novakms.peer.PeerHttp;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -41,7 +42,7 @@ class ReportedMajorityTest {
     cluster.nodes().becomes(() -> !cluster.snapshot(node).cluster().peers().get(0).isSeen());
     assertThat(majority().isAvailable()).isFalse();
     cluster.reconnect();
-    cluster.nodes().network().intercept(peer.name(), ReportedMajorityTest::loseProbes);
+    cluster.nodes().network().intercept(peer, this::loseProbes);
 
     assertThat(write()).isEqualTo(200);
     assertThat(majority()).isEqualTo(new MajoritySnapshot(2, 2, true, Set.of()));
@@ -65,9 +66,10 @@ class ReportedMajorityTest {
     assertThat(write()).isEqualTo(503);
   }
 
-  private static void loseProbes(PeerHttp.Request request, Runnable delivery) {
+  private void loseProbes(
+      String from, PeerHttp.Request request, Consumer<PeerHttp.Answer> response) {
     if (!request.url().getPath().equals("/status")) {
-      delivery.run();
+      peer.answer(from, request, response);
     }
   }
 

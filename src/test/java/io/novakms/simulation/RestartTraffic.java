@@ -12,7 +12,6 @@ import io.novakms.store.TestStores;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
@@ -42,7 +41,7 @@ final class RestartTraffic implements AutoCloseable {
     calls = new DataCalls(3, members, settings);
     nodes = calls.nodes;
     restarted = calls.node(members - 1);
-    nodes.machines().forEach(machine -> nodes.network().add(machine.name(), new Meter(machine)));
+    nodes.machines().forEach(machine -> nodes.network().intercept(machine, new Meter(machine)));
   }
 
   /**
@@ -104,16 +103,11 @@ final class RestartTraffic implements AutoCloseable {
   }
 
   /** Counts a machine's traffic, and delays the pages that it returns. */
-  private final class Meter implements Network.Host {
+  private final class Meter implements Network.Front {
     private final Machine machine;
 
     Meter(Machine machine) {
       this.machine = machine;
-    }
-
-    @Override
-    public Optional<Process> listening() {
-      return machine.listening();
     }
 
     @Override
