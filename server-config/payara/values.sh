@@ -1,6 +1,103 @@
 # What configure.sh reads and checks before it changes anything; it is read, not run. wildfly/values.sh is a
 # symbolic link to this file, and a copy of it in the release archive.
 
+node_dir=
+
+# Opens the values in $1, which is a node's directory or an env file. Sets env_file, and node_dir, which is the
+# directory's absolute path, or empty for an env file.
+open_values() {
+  env_file=$1
+  if [ ! -d "$1" ]; then
+    [ -e "$1" ] || fail "there is no file or directory '$1'; nova-kms init creates a node's directory"
+    [ ! -f "$(dirname "$1")/tls.properties" ] || [ "$(basename "$1")" != node.env ] || grep -qs TLS_KEYSTORE "$1" ||
+      fail "name the node's directory, $(dirname "$1"), instead of its node.env"
+    check_env_file
+    return
+  fi
+  node_dir=$(CDPATH='' cd -- "$1" 2> /dev/null && pwd) || fail "the user $(id -un) can't read $1; run this as the node's user"
+  env_file=$node_dir/node.env
+  for file in node.env tls.properties; do
+    [ -e "$node_dir/$file" ] || fail "$node_dir has no $file; name a directory that nova-kms init created"
+    [ -r "$node_dir/$file" ] || fail "the user $(id -un) can't read $node_dir/$file; run this as the node's user"
+  done
+}
+
+# Prints the node's node.env in UTF-8.
+node_env() {
+  case $(od -An -N2 -tx1 "$env_file" | tr -d ' ') in
+    fffe | ??00) iconv -f UTF-16LE -t UTF-8 ;;
+    feff | 00??) iconv -f UTF-16BE -t UTF-8 ;;
+    *) cat ;;
+  esac < "$env_file"
+}
+
+# Prints the value of the setting $1 in the node's node.env, or nothing. It reads the file as the node does
+# (SettingsFile.java), and NodeValuesTest compares the two. The escapes are Unicode's blanks and typographic quotes.
+node_setting() {
+  node_env | LC_ALL=C tr '\r' '\n' | LC_ALL=C awk -v "name=$1" '
+    function stripped(text) {
+      sub("^" blank "+", "", text)
+      sub(blank "+$", "", text)
+      return text
+    }
+    function isQuoted(text, left, right,   end) {
+      if (index(text, left) != 1) return 0
+      text = substr(text, length(left) + 1)
+      end = index(text, right)
+      if (!end || substr(text, end + length(right)) !~ "^" blank "*(#.*)?$") return 0
+      value = stripped(substr(text, 1, end - 1))
+      return 1
+    }
+    BEGIN { blank = "([ \t\f\v]|\302\240|\357\273\277|\342\200[\200-\213\257]|\343\200\200)" }
+    {
+      line = stripped($0)
+      sub(/^export[ \t]/, "", line)
+      equals = index(line, "=")
+      if (!equals || stripped(substr(line, 1, equals - 1)) != name) next
+      value = stripped(substr(line, equals + 1))
+      if (!isQuoted(value, "\"", "\"") && !isQuoted(value, "\047", "\047") && !isQuoted(value, "\342\200\234", "\342\200\235"))
+        sub("(" blank "+#|#" blank ").*", "", value)
+    }
+    END { printf "%s", value }'
+}
+
+# Prints the property javax.net.ssl.$1 of the node's tls.properties. wildfly/standalone.conf reads it in the same way.
+tls_property() {
+  tr -d '\r' < "$node_dir/tls.properties" |
+    sed -n "s/^[[:blank:]]*javax\.net\.ssl\.$1[[:blank:]]*[=:][[:blank:]]*//p" | tail -n 1 | sed 's/\\\(.\)/\1/g'
+}
+
+# Prints the value that a node's directory has for the name $1 of server.env, or else $2. Paths are absolute.
+node_value() {
+  missing="$env_file does not set $1"
+  case $1 in
+    NODE_DIR) found=$node_dir ;;
+    TLS_KEYSTORE) found=$(tls_property keyStore) missing="$node_dir/tls.properties does not set javax.net.ssl.keyStore" ;;
+    TLS_KEYSTORE_PASSWORD)
+      found=$(tls_property keyStorePassword) missing="$node_dir/tls.properties does not set javax.net.ssl.keyStorePassword"
+      ;;
+    *) found=$(node_setting "$1") ;;
+  esac
+  [ -n "$found" ] || case $1 in
+    HTTPS_ADDRESS) found=0.0.0.0 ;;
+    TLS_ALIAS) found=nova-kms ;;
+    JAVA_MAX_HEAP) found=1g ;;
+    AUDIT_LOG) found=audit.log ;;
+    # Nodes that share a machine differ in HEALTH_PORT. Its default, 8081, gives WildFly's usual 9990.
+    MANAGEMENT_PORT) found=$(node_value HEALTH_PORT 8081) && found=$((found + 1909)) || exit 1 ;;
+    *) found=${2:-} ;;
+  esac
+  [ -n "$found" ] || fail "$missing"
+  case $1 in
+    *_PORT)
+      found=$(printf '%s\n' "$found" | sed -n 's/^0*\([0-9]\{1,5\}\)$/\1/p')
+      [ -n "$found" ] && [ "$found" -le 65535 ] || fail "set $1 to a port number up to 65535, in $env_file"
+      ;;
+    TLS_KEYSTORE | AUDIT_LOG) [ "${found#/}" != "$found" ] || found=$node_dir/$found ;;
+  esac
+  printf '%s' "$found"
+}
+
 # Refuses an env file with line ends of Windows: a shell that loads it for the server would take them for a
 # part of each value. Warns about each malformed line, without its text, which may be a secret.
 check_env_file() {
@@ -16,6 +113,10 @@ check_env_file() {
 # The value of one name, as a shell and systemd read it. A missing one is the second argument, where there is
 # one, and else ends the script.
 value() {
+  if [ -n "$node_dir" ]; then
+    node_value "$@"
+    return
+  fi
   found=$(sed -n "s/^$1=//p" "$env_file" | tail -n 1 | sed 's/[[:blank:]]*$//')
   case $found in
     \"*[\$\`\\]*\") fail "$1 has a \$, \` or \\ in double quotes; put it into single ones, in $env_file" ;;
@@ -46,8 +147,18 @@ fill_in() {
     case $name in *=*) default=${name#*=} ;; esac
     name=${name%%=*}
     text=$(value "$name" "$default")
-    case $text in
-      *[!A-Za-z0-9._/-]*) fail "$name may have letters, digits and the characters . _ / - only" ;;
+    case ${node_dir:+path:}$name in
+      path:NODE_DIR | path:TLS_KEYSTORE | path:AUDIT_LOG)
+        case $text in
+          *[\"\\\$\`[:cntrl:]]*) fail "the server can't use the path $text, which contains \", \\, \$, \` or a control character; rename it" ;;
+        esac
+        text=$(printf '%s\n' "$text" | sed 's/[&|]/\\&/g')
+        ;;
+      *)
+        case $text in
+          *[!A-Za-z0-9._/-]*) fail "$name may have letters, digits and the characters . _ / - only" ;;
+        esac
+        ;;
     esac
     fill="$fill s|@$name@|$text|g;"
   done
@@ -84,7 +195,10 @@ check_key_store() {
   listed=$("$keytool" -J-Duser.language=en -J-Duser.country=US -list -storetype PKCS12 \
     -storepass:env TLS_KEYSTORE_PASSWORD -keystore "$key_store" 2>&1) ||
     case $listed in
-      *"password was incorrect"*) fail "TLS_KEYSTORE_PASSWORD is not the password of $key_store" ;;
+      *"password was incorrect"*)
+        [ -z "$node_dir" ] || fail "the password in $node_dir/tls.properties is not that of $key_store"
+        fail "TLS_KEYSTORE_PASSWORD is not the password of $key_store"
+        ;;
       *) fail "$key_store is not a PKCS#12 file, or damaged: $listed" ;;
     esac
   keys=$(printf '%s\n' "$listed" | sed -n 's/,.*, PrivateKeyEntry.*//p')
@@ -94,4 +208,13 @@ check_key_store() {
   [ -n "$found" ] ||
     fail "$key_store has no private key with the alias $alias; set TLS_ALIAS to the one that it has: $(printf '%s' "$keys" | tr '\n' ' ')"
   fill="s|@TLS_ALIAS@|$found|g; $fill"
+}
+
+# Warns about the other applications in the server, which standard input names, one on each line. $1 is the
+# command that undoes the configuration.
+report_others() {
+  others=$(sed 's/^/  /')
+  [ -z "$others" ] || printf '%s\n' "Warning: this server has other applications:" "$others" \
+    "An application in the node's server can read the master secret, so give the node a server of its own." \
+    "To undo all changes, run: $1" >&2
 }

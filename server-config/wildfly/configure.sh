@@ -2,10 +2,12 @@
 # Configures WildFly for Nova KMS. A second run changes nothing, and one with other values changes
 # those only; restore.sh takes it all back.
 #
+#   configure.sh WILDFLY NODE_DIR [CONFIG]
 #   configure.sh WILDFLY ENV_FILE [CONFIG]
 #
 # WILDFLY   the directory of the unpacked server, the one with bin/jboss-cli.sh
-# ENV_FILE  the values; see server.env
+# NODE_DIR  a node's directory, from nova-kms init. The server then needs nothing in its environment
+# ENV_FILE  the server's values for a node without such a directory; see server.env
 # CONFIG    a file of standalone/configuration; standalone.xml where it isn't given
 #
 # The server must not be running. The commands are applied to a copy, which takes the place of the
@@ -19,15 +21,19 @@ values=$here/values.sh
 grep -qs '^check_env_file()' "$values" || values=$here/../payara/values.sh
 [ -r "$values" ] || fail "copy server-config/payara/values.sh into $here, in place of the link values.sh"
 . "$values"
+. "$here/report.sh"
 open_server "${1:-}" "${3:-}"
-env_file=${2:?"usage: configure.sh WILDFLY ENV_FILE [CONFIG]"}
+open_values "${2:?"usage: configure.sh WILDFLY NODE_DIR|ENV_FILE [CONFIG]"}"
 
-check_env_file
 # The first releases had no HTTP_PORT.
-fill_in HTTPS_ADDRESS HTTPS_PORT HTTP_PORT=0 MANAGEMENT_PORT TLS_KEYSTORE TLS_ALIAS JAVA_MAX_HEAP AUDIT_LOG
+fill_in HTTPS_ADDRESS HTTPS_PORT HTTP_PORT=0 MANAGEMENT_PORT TLS_KEYSTORE TLS_ALIAS JAVA_MAX_HEAP AUDIT_LOG \
+  ${node_dir:+NODE_DIR}
 check_key_store
 fill="s|@CONFIG@|$config|g; $fill"
 is_stopped || fail "stop the server first: bin/jboss-cli.sh --connect :shutdown"
+check_port HTTPS_PORT ''
+check_port MANAGEMENT_PORT ''
+management_port=$(value MANAGEMENT_PORT)
 
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
@@ -37,7 +43,11 @@ trap 'rm -rf "$work"' EXIT
   echo stop-embedded-server
 } > "$work/server.cli"
 without_block "$wildfly/bin/standalone.conf" > "$work/standalone.conf"
-filled standalone.conf >> "$work/standalone.conf"
+if [ -n "$node_dir" ]; then
+  filled standalone.conf
+else
+  filled standalone.conf | without_node
+fi >> "$work/standalone.conf"
 
 # A server of its own, with the configuration, and with what is deployed in it.
 mkdir -p "$work/standalone/data"
@@ -60,4 +70,20 @@ if [ ! -d "$original" ]; then
 fi
 replace "$work/standalone/configuration/$config" "$configuration/$config"
 replace "$work/standalone.conf" "$wildfly/bin/standalone.conf"
+# Otherwise "jboss-cli.sh --connect" would deploy to whichever server of this machine has port 9990.
+client=$wildfly/bin/jboss-cli.xml
+if [ -f "$client" ] && { [ -n "$node_dir" ] || [ -f "$original/jboss-cli.xml" ]; }; then
+  [ -f "$original/jboss-cli.xml" ] || cp -p "$client" "$original"
+  sed "/<default-controller>/,/<\/default-controller>/s|<port>[^<]*<|<port>$management_port<|" "$client" > "$work/client"
+  replace "$work/client" "$client"
+fi
+
 echo "configured: $config of $wildfly"
+[ -z "$node_dir" ] || echo "node: $node_dir"
+echo "HTTPS port: $(value HTTPS_PORT)"
+echo "console: http://127.0.0.1:$management_port"
+turned_off | sed 's/^/turned off: /'
+[ "$config" = standalone.xml ] || echo "start it with: standalone.sh -c $config"
+restore="'$here/restore.sh' '$wildfly'${3:+ $config}"
+echo "to undo: $restore"
+other_applications | report_others "$restore"

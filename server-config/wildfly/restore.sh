@@ -1,7 +1,7 @@
 #!/bin/sh
 # Takes back what configure.sh did to WildFly: its configuration, its logging.properties (which the
-# server writes after its configuration) and its bin/standalone.conf are again, byte for byte, as they
-# were before the first run. What was deployed or set there since is gone with them.
+# server writes after its configuration), bin/standalone.conf and bin/jboss-cli.xml are again, byte for
+# byte, as they were before the first run. What was deployed or set there since is gone with them.
 #
 #   restore.sh WILDFLY [CONFIG]
 set -eu
@@ -18,6 +18,7 @@ is_stopped || fail "stop the server first: bin/jboss-cli.sh --connect :shutdown"
 replace "$original/standalone.conf" "$wildfly/bin/standalone.conf"
 replace "$original/logging.properties" "$configuration/logging.properties"
 replace "$original/$config" "$configuration/$config"
+[ ! -f "$original/jboss-cli.xml" ] || replace "$original/jboss-cli.xml" "$wildfly/bin/jboss-cli.xml"
 rm -r "$original"
 rm -f "$archive"
 echo "restored: $config of $wildfly"

@@ -36,6 +36,11 @@ without_block() {
   sed '/^# Nova KMS: begin\./,/^# Nova KMS: end\./d' "$1"
 }
 
+# Copies standard input without the part of standalone.conf that names a node's directory.
+without_node() {
+  sed '/^[[:blank:]]*# Nova KMS node: begin\./,/^[[:blank:]]*# Nova KMS node: end\./d'
+}
+
 # Gives the file $2 what is in $1. It stays the file that it was, with its owner and its mode, and is
 # not written to where it says the same.
 replace() {
