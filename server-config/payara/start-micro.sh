@@ -46,6 +46,37 @@ fi
 # The options that Java reads from the environment.
 inherited="${JAVA_TOOL_OPTIONS:-} ${JDK_JAVA_OPTIONS:-} ${_JAVA_OPTIONS:-}"
 
+# Succeeds if Java, with the arguments after $1, is known to find no address for the host name $1.
+has_no_address() (
+  name=$1
+  shift
+  hosts=
+  set -f
+  # shellcheck disable=SC2086 # Several options.
+  for option in $inherited "$@"; do
+    case $option in
+      -Djdk.net.hosts.file=*) hosts=${option#*=} ;;
+      # A file of options may name a hosts file.
+      @* | -XX:VMOptionsFile=*) return 1 ;;
+    esac
+  done
+  if [ -n "$hosts" ]; then
+    ! grep -qsiF -e "$name" "$hosts"
+  else
+    # Each database misses some names that Java finds. The status 2 means "not found".
+    getent ahosts "$name" > /dev/null 2>&1 || getent hosts "$name" > /dev/null 2>&1
+    [ $? = 2 ]
+  fi
+)
+
+# Payara Micro would fail, and exit with 0. A hosts file for Java is no remedy here, because it replaces DNS.
+host=$(uname -n)
+if has_no_address "$host" "$@"; then
+  echo "start-micro.sh: this machine's host name '$host' does not resolve, and Payara Micro can't start without it;" \
+    "add the line '127.0.1.1 $host' to /etc/hosts" >&2
+  exit 1
+fi
+
 # In the C locale, Java cannot open a file whose name is not ASCII.
 case ${LC_ALL:-${LC_CTYPE:-${LANG:-C}}} in C | POSIX) export LC_ALL=C.UTF-8 ;; esac
 

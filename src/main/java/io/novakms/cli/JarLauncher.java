@@ -2,8 +2,10 @@ package io.novakms.cli;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.lang.reflect.InvocationTargetException;
 import java.net.URL;
 import java.net.URLClassLoader;
+import java.net.UnknownHostException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collections;
@@ -24,7 +26,9 @@ public final class JarLauncher {
   /** The system property that names the directory of the unpacked libraries. */
   static final String LIBRARIES_PROPERTY = "nova-kms.libraries";
 
-  private static final String SERVER = "fish.payara.micro.PayaraMicro";
+  /** Payara's own main class calls this one, but exits with 0 if it throws. */
+  private static final String SERVER = "fish.payara.micro.boot.PayaraMicroLauncher";
+
   private static final String LIBRARIES = "COMMAND-INF/";
   private static final Set<String> OWN_OPTIONS =
       Set.of("-h", "--help", "-V", "--version", "--json");
@@ -35,11 +39,39 @@ public final class JarLauncher {
   public static void main(String[] args) throws Exception {
     boolean isCommand =
         args.length > 0 && (!args[0].startsWith("-") || OWN_OPTIONS.contains(args[0]));
-    if (!isCommand) {
-      ignoreSignal("HUP");
-      System.getProperties().putIfAbsent("kms.exit.on.failed.start", "true");
+    if (isCommand) {
+      run(loadCommand(), args);
+    } else {
+      startNode(args);
     }
-    Class<?> program = isCommand ? loadCommand() : Class.forName(SERVER);
+  }
+
+  private static void startNode(String[] args) throws ReflectiveOperationException {
+    ignoreSignal("HUP");
+    System.getProperties().putIfAbsent("kms.exit.on.failed.start", "true");
+    try {
+      run(Class.forName(SERVER), args);
+    } catch (InvocationTargetException failure) {
+      failure.printStackTrace();
+      System.err.println("Payara Micro can't start: " + explain(failure));
+      System.exit(1);
+    }
+  }
+
+  private static String explain(Throwable failure) {
+    Throwable cause = failure;
+    while (cause.getCause() != null) {
+      cause = cause.getCause();
+    }
+    // The only name that the server looks up while it boots is the machine's own.
+    return cause instanceof UnknownHostException
+        ? "this machine's host name does not resolve ("
+            + cause.getMessage()
+            + "); add it to /etc/hosts"
+        : cause.toString();
+  }
+
+  private static void run(Class<?> program, String[] args) throws ReflectiveOperationException {
     program.getMethod("main", String[].class).invoke(null, (Object) args);
   }
 

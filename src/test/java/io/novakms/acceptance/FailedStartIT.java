@@ -3,8 +3,11 @@ package io.novakms.acceptance;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.novakms.cli.JarLauncher;
 import io.novakms.devnet.FreePorts;
+import io.novakms.testing.Jvm;
 import io.novakms.testing.LocalServer;
+import java.io.File;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -56,15 +59,39 @@ class FailedStartIT {
   @Test
   @Tag("long")
   void serverCommandEndsIfASettingIsInvalid() throws IOException {
-    Files.writeString(
-        plan.file("node.env"),
-        "KMS_NODE_TICK_SECONDS=abc\nJMX_PORT=0\nHEALTH_PORT=" + FreePorts.next());
-    Files.createFile(plan.file("tls.properties"));
-    String command = plan.war().resolveSibling("bin/nova-kms").toString();
+    assertEnds(serverCommand("KMS_NODE_TICK_SECONDS=abc", QUICK), "KMS_NODE_TICK_SECONDS is 'abc'");
+  }
 
-    assertEnds(
-        start(Map.of(), command, "server", ".", "--java-option=" + QUICK),
-        "KMS_NODE_TICK_SECONDS is 'abc'");
+  @Test
+  void serverCommandEndsIfTheHostNameDoesNotResolve() throws IOException {
+    assertEnds(serverCommand("", withoutHostNames()), "does not resolve");
+  }
+
+  /** With this option Java exits with 0 at once, as Payara does after it has failed to boot. */
+  @Test
+  void serverCommandFailsIfItsNodeExitsWithZeroByItself() throws IOException {
+    assertEnds(serverCommand("", "-version"), "The node ended with status 0");
+  }
+
+  @Test
+  void runnableJarEndsIfTheHostNameDoesNotResolve() throws IOException {
+    Path launcher = CommandJar.write(plan.directory());
+    Process server =
+        start(
+            Map.of(),
+            Jvm.JAVA,
+            QUICK,
+            withoutHostNames(),
+            "@" + Path.of("server-config", "payara", "micro-java.options").toAbsolutePath(),
+            "-cp",
+            System.getProperty("payara.micro.jar") + File.pathSeparator + launcher,
+            JarLauncher.class.getName(),
+            "--nohazelcast",
+            "--disablephonehome",
+            "--prebootcommandfile",
+            withoutListener().toString());
+
+    assertEnds(server, "this machine's host name does not resolve");
   }
 
   @Test
@@ -94,6 +121,26 @@ class FailedStartIT {
     assertEnds(
         startImage("wildfly.sh", home, Map.of("KMS_NODE_TICK_SECONDS", "abc")),
         "KMS_NODE_TICK_SECONDS is 'abc'");
+  }
+
+  private Process serverCommand(String setting, String javaOption) throws IOException {
+    Files.writeString(
+        plan.file("node.env"), setting + "\nJMX_PORT=0\nHEALTH_PORT=" + FreePorts.next());
+    Files.writeString(plan.file("tls.properties"), "");
+    String command = plan.war().resolveSibling("bin/nova-kms").toString();
+    return start(Map.of(), command, "server", ".", "--java-option=" + javaOption);
+  }
+
+  /** Returns the option with which Java finds no address for any name. */
+  private String withoutHostNames() throws IOException {
+    return "-Djdk.net.hosts.file=" + Files.writeString(plan.file("hosts"), "");
+  }
+
+  private Path withoutListener() throws IOException {
+    return Files.writeString(
+        plan.file("preboot.asadmin"),
+        "set configs.config.server-config.network-config.network-listeners"
+            + ".network-listener.http-listener.enabled=false\n");
   }
 
   private Map<String, String> unusableDirectory() {

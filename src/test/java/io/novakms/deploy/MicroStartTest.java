@@ -316,6 +316,39 @@ class MicroStartTest {
         .endsWith("--systemproperties", "tls.properties", "--rootdir", unpacked());
   }
 
+  @Test
+  void hostNameWithoutAnAddressEndsInOneLine() throws Exception {
+    Tool.install(directory.resolve("bin/uname"), "echo kms-1");
+    Tool.install(directory.resolve("bin/getent"), "exit 2");
+    environment.put("PATH", directory.resolve("bin") + ":" + System.getenv("PATH"));
+
+    Process process = run(SCRIPT, "-jar", "micro.jar");
+
+    assertThat(process.inputReader().lines())
+        .singleElement()
+        .asString()
+        .contains("host name 'kms-1' does not resolve", "'127.0.1.1 kms-1' to /etc/hosts");
+    assertThat(process.waitFor()).isEqualTo(1);
+  }
+
+  /** The status 127 is that of a system without {@code getent}, such as macOS. */
+  @ParameterizedTest
+  @CsvSource({
+    "exit 127, -Da=b",
+    "[ $1 = hosts ] || exit 2, -Da=b",
+    "[ $1 = ahosts ] || exit 2, -Da=b",
+    "exit 2, -Djdk.net.hosts.file=own hosts",
+    "exit 2, @options"
+  })
+  void serverStartsIfJavaMayFindTheHostName(String getent, String option) throws Exception {
+    Tool.install(directory.resolve("bin/uname"), "echo kms-1");
+    Tool.install(directory.resolve("bin/getent"), getent);
+    Files.writeString(directory.resolve("own hosts"), "10.0.0.1 KMS-1\n");
+    environment.put("PATH", directory.resolve("bin") + ":" + System.getenv("PATH"));
+
+    assertThat(started(option, "-jar", "micro.jar")).contains("micro.jar");
+  }
+
   /** An interrupted preparation leaves a part of what is begun with its options. */
   @Test
   void onlyWhatAPreparationLeftIsReplacedByTheNext() throws Exception {

@@ -35,13 +35,21 @@ class UnitsTest {
         .noneMatch(line -> line.startsWith("MemoryDenyWriteExecute"));
   }
 
-  /** WildFly's start script reports success after its JVM was killed. */
+  /** Payara exits with 0 if it fails to boot, and WildFly's script after its JVM was killed. */
   @ParameterizedTest
   @MethodSource("nodes")
-  void unitRestartsAKilledNode(String server) {
-    boolean hidesTheStatus = unit(server).contains("bin/standalone.sh");
+  void unitRestartsItsNodeAfterAnyExit(String server) {
     assertThat(unit(server).lines())
-        .contains(hidesTheStatus ? "Restart=always" : "Restart=on-failure");
+        .contains("Restart=always", "StartLimitIntervalSec=0")
+        .noneMatch(line -> line.startsWith("RestartPreventExitStatus"));
+  }
+
+  /** A value of 0 selects journald's default in older versions (systemd's issue 22034). */
+  @ParameterizedTest
+  @MethodSource("nodes")
+  void unitLetsJournaldKeepMillionsOfLinesASecond(String server) {
+    assertThat(unit(server).lines())
+        .contains("LogRateLimitIntervalSec=1s", "LogRateLimitBurst=10000000");
   }
 
   @ParameterizedTest

@@ -36,8 +36,8 @@ public final class ServerCommand extends Subcommand {
   private static final Duration STOP_TIMEOUT = Duration.ofMinutes(1);
   private static final String LOCK = "server.lock";
 
-  /** The exit statuses of Java after a normal end, SIGINT and SIGTERM. */
-  private static final Set<Integer> STOPPED_IN_ORDER = Set.of(0, 130, 143);
+  /** Java's exit statuses after SIGINT and SIGTERM. Payara exits with 0 if it fails to boot. */
+  private static final Set<Integer> STOPPED_IN_ORDER = Set.of(130, 143);
 
   @Parameters(paramLabel = "DIR", description = "The node's directory.")
   private Path directory;
@@ -80,7 +80,8 @@ public final class ServerCommand extends Subcommand {
     lockDirectory();
     int status = runToEnd(node);
     if (!STOPPED_IN_ORDER.contains(status)) {
-      throw new CommandException(ExitCode.REFUSED, "The node ended with status " + status);
+      throw new CommandException(
+          ExitCode.REFUSED, "The node ended with status " + status + ". See its log above");
     }
     return ExitCode.OK;
   }
