@@ -10,27 +10,40 @@ import org.eclipse.microprofile.config.Config;
 
 /**
  * Reads every setting from MicroProfile Config and checks it. What its sources say wins in their
- * usual order: system properties, environment variables, the file in the application.
+ * usual order: system properties, environment variables, the node's {@link NodeFile}, the file in
+ * the application.
  */
 public final class KmsConfigLoader {
   private KmsConfigLoader() {}
 
   /**
-   * Reads {@code config}.
+   * Reads {@code server}, and the file in {@code KMS_NODE_DIR}.
    *
    * @throws ConfigException with every fault at once
    */
-  public static LoadedConfig load(Config config) {
+  public static LoadedConfig load(Config server) {
+    Sources config = NodeFileChoice.addTo(Sources.of(server));
     Profiles profiles = new Profiles(config);
     SettingReader reader = new SettingReader(config, profiles);
     SettingValues values = reader.read(Settings.ALL);
     List<ConfigError> faults = new ArrayList<>(reader.faults());
     faults.addAll(CrossChecks.of(values));
+    Optional<String> ignoredFile = ignoredFile(config, values);
     if (!faults.isEmpty()) {
+      ignoredFile.ifPresent(
+          why ->
+              faults.add(
+                  0,
+                  Settings.NODE_DIR.fault(
+                      NodeFile.DIRECTORY,
+                      values.raw(Settings.NODE_DIR).orElseThrow().text(),
+                      new InvalidValueException(why))));
       throw new ConfigException(faults);
     }
     List<String> effective = new ArrayList<>(effective(values));
     List<String> warnings = new ArrayList<>(new UnknownSettings(Settings.ALL).warnings(config));
+    config.file().ifPresent(file -> warnings.addAll(file.warnings()));
+    ignoredFile.ifPresent(why -> warnings.add(NodeFile.DIRECTORY + " has no effect: " + why));
     KmsConfig loaded = config(values);
     loaded.egress().exceptions().unread().stream()
         .map(
@@ -52,6 +65,13 @@ public final class KmsConfigLoader {
     mistypedAddresses(values).forEach(warnings::add);
     new RelativePaths(config, values).describe(effective, warnings);
     return new LoadedConfig(loaded, effective, warnings);
+  }
+
+  private static Optional<String> ignoredFile(Sources sources, SettingValues values) {
+    return values
+        .find(Settings.NODE_DIR)
+        .filter(directory -> sources.file().isEmpty())
+        .map(directory -> "its node.env is read only if IN_ENCLAVE is `false`");
   }
 
   private static List<String> mistypedAddresses(SettingValues values) {

@@ -1,21 +1,17 @@
 package io.novakms.config;
 
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
-import java.util.Set;
 import java.util.stream.Stream;
-import java.util.stream.StreamSupport;
-import org.eclipse.microprofile.config.Config;
 import org.eclipse.microprofile.config.spi.ConfigSource;
 
 /**
- * The selected profiles, and the values of properties under them.
+ * The selected profiles.
  *
  * <p>MicroProfile Config accepts the name {@value #VARIABLE} only from the environment. Operators
  * also enter it in a server's console, like every other line of {@code node.env}, so this class
- * applies the profile if the server has not.
+ * selects and applies the profile by itself.
  */
 final class Profiles {
   static final String PROPERTY = "mp.config.profile";
@@ -23,44 +19,40 @@ final class Profiles {
 
   private static final String PROD = "prod";
 
-  private final Config config;
-  private final List<String> ofServer;
+  private final Sources sources;
   private final List<String> selected;
 
-  Profiles(Config config) {
-    this.config = config;
-    this.ofServer = parse(config.getOptionalValue(PROPERTY, String.class).orElse(""));
+  Profiles(Sources sources) {
+    this.sources = sources;
     this.selected =
-        sources()
-            .filter(source -> !value(source, PROPERTY).isBlank() || selectsByVariable(source))
+        sources
+            .all()
+            .flatMap(source -> Stream.of(value(source, PROPERTY), value(source, VARIABLE)))
+            .filter(text -> !text.isBlank())
             .findFirst()
-            .filter(Profiles::selectsByVariable)
-            .map(source -> parse(value(source, VARIABLE)))
-            .orElse(ofServer);
+            .map(text -> parse(resolved(text)))
+            .orElse(List.of());
   }
 
-  /** Returns the names of the selected profiles. */
-  Set<String> names() {
-    return Set.copyOf(selected);
+  /** Returns the names of the selected profiles, the weakest first. */
+  List<String> names() {
+    return selected;
   }
 
-  /** Returns the text of a property, with its references unresolved; empty if it is not set. */
-  Optional<String> raw(String name) {
-    if (selected.equals(ofServer)) {
-      return Optional.ofNullable(config.getConfigValue(name).getRawValue());
+  private String resolved(String text) {
+    try {
+      return new References(sources, List.of()).resolved(text);
+    } catch (InvalidValueException e) {
+      // The warning about a profile without values then shows the reference.
+      return text;
     }
-    // Within a source, a value under a profile wins, and the last profile before the first.
-    List<String> keys = new ArrayList<>(List.of(name));
-    selected.forEach(profile -> keys.add(0, "%" + profile + "." + name));
-    return sources()
-        .flatMap(source -> keys.stream().flatMap(key -> Stream.ofNullable(source.getValue(key))))
-        .findFirst();
   }
 
   /** Returns a warning for each profile that was named and changes nothing. */
   List<String> warnings() {
     Stream<String> overridden =
-        sources()
+        sources
+            .all()
             .flatMap(source -> Stream.of(value(source, PROPERTY), value(source, VARIABLE)))
             // A value with a reference can't be compared with the resolved one.
             .filter(text -> !text.contains("${"))
@@ -84,18 +76,10 @@ final class Profiles {
 
   private boolean hasValues(String profile) {
     String variable = "_" + profile.toUpperCase(Locale.ROOT) + "_";
-    return sources()
+    return sources
+        .all()
         .flatMap(source -> source.getPropertyNames().stream())
         .anyMatch(name -> name.startsWith("%" + profile + ".") || name.startsWith(variable));
-  }
-
-  /** Returns the sources, the strongest first. */
-  private Stream<ConfigSource> sources() {
-    return StreamSupport.stream(config.getConfigSources().spliterator(), false);
-  }
-
-  private static boolean selectsByVariable(ConfigSource source) {
-    return value(source, PROPERTY).isBlank() && !value(source, VARIABLE).isBlank();
   }
 
   private static String value(ConfigSource source, String name) {

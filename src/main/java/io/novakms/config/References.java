@@ -2,9 +2,9 @@ package io.novakms.config;
 
 import static io.novakms.config.InvalidValueException.require;
 
+import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
-import org.eclipse.microprofile.config.Config;
 
 /**
  * The text of properties, with each reference {@code ${NAME}} or {@code ${NAME:default}} replaced.
@@ -18,15 +18,27 @@ final class References {
 
   private static final String SWITCH = "mp.config.property.expressions.enabled";
   private static final Pattern NAME = Pattern.compile("[A-Za-z_][A-Za-z0-9_.-]{0,63}");
+  private static final Pattern ON = Pattern.compile("(?i)true|1|yes|y|on");
   private static final String CIRCLE = "its references lead back to themselves";
   private static final int DEEPEST = 10;
 
-  private final Profiles profiles;
+  private final Sources sources;
+  private final List<String> profiles;
   private final boolean enabled;
 
-  References(Config config, Profiles profiles) {
+  References(Sources sources, List<String> profiles) {
+    this.sources = sources;
     this.profiles = profiles;
-    this.enabled = config.getOptionalValue(SWITCH, Boolean.class).orElse(true);
+    this.enabled =
+        sources
+            .raw(SWITCH, profiles)
+            .map(text -> text.isEmpty() || ON.matcher(text.strip()).matches())
+            .orElse(true);
+  }
+
+  /** Returns {@code text} with its references replaced. It fails as {@link #text} does. */
+  String resolved(String text) {
+    return enabled ? expand(text, 0) : text;
   }
 
   /**
@@ -41,16 +53,10 @@ final class References {
 
   private Optional<String> text(String name, int depth) {
     require(depth <= DEEPEST, CIRCLE);
-    return raw(name).map(raw -> enabled ? expand(raw, depth) : raw).filter(text -> !text.isEmpty());
-  }
-
-  private Optional<String> raw(String name) {
-    try {
-      return profiles.raw(name);
-    } catch (IllegalArgumentException e) {
-      // The server expands it, too, though only the text before that is asked for.
-      throw new InvalidValueException(CIRCLE);
-    }
+    return sources
+        .raw(name, profiles)
+        .map(raw -> enabled ? expand(raw, depth) : raw)
+        .filter(text -> !text.isEmpty());
   }
 
   private String expand(String text, int depth) {

@@ -3,18 +3,17 @@ package io.novakms.config;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import org.eclipse.microprofile.config.Config;
 
-/** Says where relative paths lead, which depends on the directory that the server runs in. */
+/** Says where relative paths lead, which depends on the node's or the server's directory. */
 final class RelativePaths {
   /** The system properties in which Payara and WildFly say where they are installed. */
   private static final List<String> INSTALLATIONS =
       List.of("com.sun.aas.installRoot", "jboss.home.dir");
 
-  private final Config config;
+  private final Sources config;
   private final SettingValues values;
 
-  RelativePaths(Config config, SettingValues values) {
+  RelativePaths(Sources config, SettingValues values) {
     this.config = config;
     this.values = values;
   }
@@ -30,7 +29,7 @@ final class RelativePaths {
   }
 
   private void describe(Setting<Path> setting, List<String> lines, List<String> warnings) {
-    Optional<Path> relative = values.find(setting).filter(path -> !path.isAbsolute());
+    Optional<Path> relative = values.find(setting).filter(path -> !isTypedAbsolute(setting));
     if (relative.isEmpty()) {
       return;
     }
@@ -48,9 +47,13 @@ final class RelativePaths {
     }
   }
 
+  private boolean isTypedAbsolute(Setting<Path> setting) {
+    return setting.type().parse(values.raw(setting).orElseThrow().text()).isAbsolute();
+  }
+
   private boolean isInServer(Path path) {
     return INSTALLATIONS.stream()
-        .map(name -> config.getOptionalValue(name, String.class))
+        .map(name -> config.raw(name, List.of()).filter(home -> !home.isEmpty()))
         .flatMap(Optional::stream)
         .anyMatch(home -> path.startsWith(Path.of(home).toAbsolutePath().normalize()));
   }

@@ -3,6 +3,7 @@ package io.novakms.config;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /**
  * One setting: everything that the loader and the log say of it.
@@ -60,6 +61,11 @@ record Setting<T>(
   /** Returns a copy that {@code nova-kms cluster check} does not compare between members. */
   Setting<T> local() {
     return new Setting<>(name, alias, type, fallback, sensitivity, true);
+  }
+
+  /** Returns the name, and then the alias if there is one. */
+  Stream<String> names() {
+    return Stream.concat(Stream.of(name), alias.stream());
   }
 
   /**

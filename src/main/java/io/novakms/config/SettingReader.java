@@ -1,11 +1,11 @@
 package io.novakms.config;
 
 import io.novakms.config.SettingValues.Origin;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import org.eclipse.microprofile.config.Config;
 
 /** Reads settings one by one and collects what is wrong with them. Used once. */
 final class SettingReader {
@@ -18,13 +18,15 @@ final class SettingReader {
   }
 
   private final References references;
-  private final Set<String> profiles;
+  private final Sources sources;
+  private final List<String> profiles;
   private final SettingValues values = new SettingValues();
   private final List<ConfigError> faults = new ArrayList<>();
 
-  /** Reads {@code config} under {@code profiles}. */
-  SettingReader(Config config, Profiles profiles) {
-    this.references = new References(config, profiles);
+  /** Reads {@code sources} under {@code profiles}. */
+  SettingReader(Sources sources, Profiles profiles) {
+    this.sources = sources;
+    this.references = new References(sources, profiles.names());
     this.profiles = profiles.names();
   }
 
@@ -81,7 +83,7 @@ final class SettingReader {
       boolean asDefault = defaultText(setting).filter(entry.text()::equals).isPresent();
       values.put(
           setting,
-          setting.type().parse(entry.text()),
+          located(setting.type().parse(entry.text()), isInFile(entry.name())),
           entry.name(),
           entry.text(),
           asDefault ? Origin.CONFIRMED : Origin.CHOSEN);
@@ -98,12 +100,29 @@ final class SettingReader {
         .ifPresent(
             text ->
                 values.put(
-                    setting, setting.type().parse(text), setting.name(), text, Origin.DEFAULTED));
+                    setting,
+                    located(setting.type().parse(text), true),
+                    setting.name(),
+                    text,
+                    Origin.DEFAULTED));
+  }
+
+  private boolean isInFile(String name) {
+    return sources.file().isPresent()
+        && sources.sourceOf(name, profiles).filter(NodeFile.class::isInstance).isPresent();
+  }
+
+  /** Makes a relative path start from the node's directory, if it belongs to that directory. */
+  @SuppressWarnings("unchecked") // A Path is replaced by a Path.
+  private <T> T located(T value, boolean belongsToDirectory) {
+    return belongsToDirectory && value instanceof Path path
+        ? (T) sources.file().map(file -> file.directory().resolve(path)).orElse(path)
+        : value;
   }
 
   private Optional<String> defaultText(Setting<?> setting) {
     if (setting.fallback() instanceof DefaultValue.Text text) {
-      return Optional.of(text.under(profiles));
+      return Optional.of(text.under(Set.copyOf(profiles)));
     }
     if (setting.fallback() instanceof DefaultValue.Derived derived) {
       return derived.rule().apply(values);

@@ -38,6 +38,9 @@ final class Settings {
 
   // The node.
 
+  static final Setting<Path> NODE_DIR =
+      Setting.of(NodeFile.DIRECTORY, ValueType.NODE_DIRECTORY).orNothing().local();
+
   static final Setting<Boolean> IN_ENCLAVE =
       Setting.of("IN_ENCLAVE", ValueType.BOOLEAN).orPackagedDefault();
 

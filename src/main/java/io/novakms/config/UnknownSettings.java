@@ -7,9 +7,6 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
-import java.util.stream.StreamSupport;
-import org.eclipse.microprofile.config.Config;
 
 /**
  * Finds settings that this node does not know: those called {@code KMS_*}, and those whose name is
@@ -47,9 +44,9 @@ final class UnknownSettings {
   }
 
   /** One warning for each unknown setting, by name. Their values are not shown. */
-  List<String> warnings(Config config) {
+  List<String> warnings(Sources config) {
     Set<String> unknown = new LinkedHashSet<>();
-    for (String listed : config.getPropertyNames()) {
+    for (String listed : config.all().flatMap(s -> s.getPropertyNames().stream()).toList()) {
       String name = PROFILE.matcher(listed).replaceFirst("");
       boolean isMeant = isOwn(name) ? !isFromKubernetes(config, name) : isAlmostKnown(name);
       if (isMeant && !known.contains(name) && !isReadInCapitals(config, name)) {
@@ -60,9 +57,10 @@ final class UnknownSettings {
   }
 
   /** Payara lists a password alias in lower case, and finds it in any case. */
-  private boolean isReadInCapitals(Config config, String name) {
+  private boolean isReadInCapitals(Sources config, String name) {
     return known.contains(capitals(name))
-        && StreamSupport.stream(config.getConfigSources().spliterator(), false)
+        && config
+            .all()
             .filter(source -> source.getPropertyNames().contains(name))
             .allMatch(
                 source ->
@@ -126,10 +124,10 @@ final class UnknownSettings {
     return name.startsWith(PREFIX) ? name.substring(PREFIX.length()) : name;
   }
 
-  private static boolean isFromKubernetes(Config config, String name) {
+  private static boolean isFromKubernetes(Sources config, String name) {
     return KUBERNETES.matcher(name).matches()
         || KUBERNETES_PORT.matcher(name).matches()
-            && Stream.ofNullable(config.getConfigValue(name).getRawValue())
+            && config.raw(name, List.of()).stream()
                 .anyMatch(value -> SERVICE_URL.matcher(value).matches());
   }
 }

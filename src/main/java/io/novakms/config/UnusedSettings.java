@@ -1,12 +1,12 @@
 package io.novakms.config;
 
+import static io.novakms.config.Sources.ENVIRONMENT;
+import static io.novakms.config.Sources.SYSTEM_PROPERTIES;
+
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
-import java.util.stream.Stream;
-import java.util.stream.StreamSupport;
-import org.eclipse.microprofile.config.Config;
 import org.eclipse.microprofile.config.spi.ConfigSource;
 
 /**
@@ -14,11 +14,6 @@ import org.eclipse.microprofile.config.spi.ConfigSource;
  * which may be secret.
  */
 final class UnusedSettings {
-  /** The ordinals of the standard sources (MicroProfile Config 3.0, "Default ConfigSources"). */
-  private static final int SYSTEM_PROPERTIES = 400;
-
-  private static final int ENVIRONMENT = 300;
-
   /**
    * The variables of {@code node.env} and {@code server.env} that only scripts and servers read.
    */
@@ -39,19 +34,16 @@ final class UnusedSettings {
   /** The operator's sources, the strongest first. The application's own file has only defaults. */
   private final List<ConfigSource> sources;
 
-  UnusedSettings(Config config) {
+  UnusedSettings(Sources config) {
     this.sources =
-        StreamSupport.stream(config.getConfigSources().spliterator(), false)
-            .filter(source -> source.getOrdinal() > ConfigSource.DEFAULT_ORDINAL)
-            .toList();
+        config.all().filter(source -> source.getOrdinal() > ConfigSource.DEFAULT_ORDINAL).toList();
   }
 
   /** Returns one warning for each value that has no effect. */
   List<String> warnings() {
     List<String> warnings = new ArrayList<>();
     for (Setting<?> setting : Settings.ALL) {
-      for (String name :
-          Stream.concat(Stream.of(setting.name()), setting.alias().stream()).toList()) {
+      for (String name : setting.names().toList()) {
         // A system property is how a console resumes a node that the environment drained.
         warnings.addAll(setting == Settings.DRAIN ? unreadDrains() : overridden(name));
         withDots(name).ifPresent(warnings::add);
@@ -113,7 +105,8 @@ final class UnusedSettings {
             .map(source -> text(source, name))
             .toList();
     return sources.stream()
-        .filter(source -> !text(source, name).isEmpty())
+        // The scripts that configure and start a server read the node's file too.
+        .filter(source -> !(source instanceof NodeFile) && !text(source, name).isEmpty())
         .filter(source -> !inEnvironment.contains(text(source, name)))
         .map(
             source ->
@@ -137,10 +130,15 @@ final class UnusedSettings {
   }
 
   private static boolean isStandard(ConfigSource source) {
-    return source.getOrdinal() == SYSTEM_PROPERTIES || source.getOrdinal() == ENVIRONMENT;
+    return source.getOrdinal() == SYSTEM_PROPERTIES
+        || source.getOrdinal() == ENVIRONMENT
+        || source instanceof NodeFile;
   }
 
   private static String place(ConfigSource source) {
+    if (source instanceof NodeFile) {
+      return NodeFile.NAME;
+    }
     return switch (source.getOrdinal()) {
       case SYSTEM_PROPERTIES -> "the system properties";
       case ENVIRONMENT -> "the environment";

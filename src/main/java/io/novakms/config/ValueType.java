@@ -124,6 +124,12 @@ record ValueType<T>(String allowed, Function<String, T> parser, UnaryOperator<St
   static final ValueType<Path> DIRECTORY =
       new ValueType<>("the path of a directory", TypedPath::parse, TypedText::stripped);
 
+  static final ValueType<Path> NODE_DIRECTORY =
+      new ValueType<>(
+          "the path of a directory with a `node.env` that the server's user can read",
+          TypedPath::parse,
+          TypedText::stripped);
+
   static final ValueType<List<AddressBlock>> ADDRESS_BLOCKS =
       new ValueType<>(
           "IP addresses or CIDR blocks, IPv4 or IPv6, separated by commas",

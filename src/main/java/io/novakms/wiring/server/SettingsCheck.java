@@ -24,7 +24,8 @@ public class SettingsCheck implements Extension {
 
   private static final int FIRST = 0;
   private static final String NEXT_STEP =
-      "Set these as environment variables or system properties of the server, and deploy again."
+      "Set these as environment variables or system properties of the server, or in the node.env"
+          + " of the directory KMS_NODE_DIR, and deploy again."
           + " \"nova-kms init\" writes the settings of a new node: see docs/guide/deploy.md."
           + " To try Nova KMS without any settings, run \"nova-kms dev\".";
 

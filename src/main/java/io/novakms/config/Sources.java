@@ -1,0 +1,59 @@
+package io.novakms.config;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import java.util.stream.StreamSupport;
+import org.eclipse.microprofile.config.Config;
+import org.eclipse.microprofile.config.spi.ConfigSource;
+
+/**
+ * The places where settings can be set. They are asked directly, because the server's {@link
+ * Config} does not know the node's file, and because Payara caches its values for a minute.
+ *
+ * @param ofServer the server's sources, the strongest first
+ * @param file the node's file, if it has one
+ */
+record Sources(List<ConfigSource> ofServer, Optional<NodeFile> file) {
+  /** The ordinals of the standard sources (MicroProfile Config 3.0, "Default ConfigSources"). */
+  static final int SYSTEM_PROPERTIES = 400;
+
+  static final int ENVIRONMENT = 300;
+
+  /** Returns the sources of {@code server}, without a file. */
+  static Sources of(Config server) {
+    return new Sources(
+        StreamSupport.stream(server.getConfigSources().spliterator(), false).toList(),
+        Optional.empty());
+  }
+
+  /** Returns the server's sources with {@code other} as the node's file. */
+  Sources with(NodeFile other) {
+    return new Sources(ofServer, Optional.of(other));
+  }
+
+  /** Returns all sources, the strongest first. */
+  Stream<ConfigSource> all() {
+    return Stream.concat(ofServer.stream(), file.stream())
+        .sorted(Comparator.comparingInt(ConfigSource::getOrdinal).reversed());
+  }
+
+  /** Returns the text of a property with its references unresolved, or empty if it is not set. */
+  Optional<String> raw(String name, List<String> profiles) {
+    return all().flatMap(source -> textIn(source, name, profiles).stream()).findFirst();
+  }
+
+  /** Returns the source that decides the value of a property. */
+  Optional<ConfigSource> sourceOf(String name, List<String> profiles) {
+    return all().filter(source -> textIn(source, name, profiles).isPresent()).findFirst();
+  }
+
+  /** Within a source, a value under a profile wins, and the last profile before the first. */
+  private static Optional<String> textIn(ConfigSource source, String name, List<String> profiles) {
+    List<String> keys = new ArrayList<>(List.of(name));
+    profiles.forEach(profile -> keys.add(0, "%" + profile + "." + name));
+    return keys.stream().flatMap(key -> Stream.ofNullable(source.getValue(key))).findFirst();
+  }
+}
