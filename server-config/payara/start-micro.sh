@@ -200,6 +200,8 @@ set -- -Xms109m -XX:NewSize=45m "$@"
 set -- --enable-native-access=ALL-UNNAMED "$@"
 # The server would stay up without a node that can't start, and log that it is ready.
 set -- -Dkms.exit.on.failed.start=true "$@"
+# Java would translate the level in each log line, which collectors read.
+set -- -Duser.language=en "$@"
 # Without a port the server can't start; at 0 the node does not listen.
 set -- "-Dkms.https.port=${HTTPS_PORT:-0}" "$@"
 # The server's services start one after the other: side by side they may trip over each other, and end it.

@@ -36,12 +36,20 @@ public record Actor(
     /** A person who may set an app's secrets. */
     APP_ADMIN,
     /** An operator, authenticated by the server's management or by a wallet. */
-    OPERATOR;
+    OPERATOR,
+    /** The node itself. */
+    NODE;
 
     /** What a caller that proves its wallet as {@code kind} came as. */
     public static Kind of(CallerKind kind) {
       return kind == CallerKind.APP ? APP : PEER;
     }
+  }
+
+  /** The node that writes the log. */
+  static Actor self() {
+    return new Actor(
+        Kind.NODE, Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty(), true);
   }
 
   /** An operator. */

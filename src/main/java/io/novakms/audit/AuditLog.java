@@ -20,22 +20,21 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.logging.Handler;
 import java.util.logging.Level;
-import java.util.logging.LogRecord;
 import java.util.logging.Logger;
 import java.util.logging.SimpleFormatter;
 import java.util.logging.StreamHandler;
 
 /**
- * Writes the audit log: each event as one line of JSON to the logger {@value #LOGGER}, at the level
- * INFO. Where it goes from there, and whether at all, is up to the server's logging.
+ * Writes the audit log: each event as one line of JSON, which its {@link AuditRun} numbers.
  *
  * <p>Every event of a caller that the registry knows, and of an operator, is written. Of the events
  * of unregistered callers a bounded number in each second is written; the next line says how many
- * were left out. Lines are numbered from 1 with each start, so that a gap shows. Safe for use by
- * many threads.
+ * were left out. Safe for use by many threads.
  */
 public final class AuditLog {
   /** The name of the logger. */
@@ -44,38 +43,35 @@ public final class AuditLog {
   /** The text with which every event begins. */
   public static final String EVENT_START = "{\"time\":\"";
 
+  /** The name of the last event of a run that ends in order. */
+  public static final String STOP = "node.stop";
+
   /** How many events of unregistered callers are written in a second. */
   static final int UNREGISTERED_PER_SECOND = 20;
 
   /** What is shown of a longer name, in characters. */
   static final int MOST_CHARS = 256;
 
-  // Not with a thread's context before each line: a line is JSON, and names its request itself.
-  // System.Logger would find out for each line which code writes it: a third of what a line costs.
-  private static final Logger LOG = Logger.getLogger(LOGGER);
-
   private static final ObjectWriter ASCII =
       JsonMapper.builder().enable(JsonWriteFeature.ESCAPE_NON_ASCII).build().writer();
 
-  private final Logger logger;
-  private final LogOutput output;
+  private final AuditRun run;
+  private final AuditOutput output;
   private final boolean isRequired;
   private final boolean plainNames;
   private final boolean showsSignatures;
-  private final Clock clock;
   private final Bucket unregistered;
   private final AtomicLong leftOut = new AtomicLong();
-  private final AtomicLong written = new AtomicLong();
+  private final AtomicBoolean isStartDue = new AtomicBoolean();
+  private volatile boolean isStopped;
 
-  /** Creates the log of a node with these {@code settings}, which writes through {@code output}. */
-  public AuditLog(KmsConfig.Auth settings, LogOutput output, Clock clock, Ticker ticker) {
+  /** Creates the log of a node with these {@code settings}. */
+  public AuditLog(KmsConfig.Auth settings, AuditRun run, Ticker ticker) {
     this(
-        LOG,
-        output,
+        run,
         settings.auditRequired(),
         settings.plainAuditNames(),
         settings.auditSignatures(),
-        clock,
         ticker);
   }
 
@@ -83,26 +79,26 @@ public final class AuditLog {
   public static AuditLog discarding(boolean plainNames, Clock clock, Ticker ticker) {
     Logger nowhere = Logger.getAnonymousLogger();
     nowhere.setUseParentHandlers(false);
+    nowhere.setLevel(Level.INFO);
     Handler handler = new StreamHandler(OutputStream.nullOutputStream(), new SimpleFormatter());
     QuickFormatter.install(handler);
     nowhere.addHandler(handler);
-    return new AuditLog(nowhere, LogOutput.DIRECT, false, plainNames, plainNames, clock, ticker);
+    AuditOutput output = new LoggerOutput(nowhere, LogOutput.DIRECT);
+    AuditRun run = new AuditRun("0", Optional::empty, output, clock);
+    return new AuditLog(run, false, plainNames, plainNames, ticker);
   }
 
   private AuditLog(
-      Logger logger,
-      LogOutput output,
+      AuditRun run,
       boolean isRequired,
       boolean plainNames,
       boolean showsSignatures,
-      Clock clock,
       Ticker ticker) {
-    this.logger = logger;
-    this.output = output;
+    this.run = run;
+    this.output = run.output();
     this.isRequired = isRequired;
     this.plainNames = plainNames;
     this.showsSignatures = showsSignatures;
-    this.clock = clock;
     this.unregistered =
         Bucket.builder()
             .addLimit(
@@ -114,9 +110,9 @@ public final class AuditLog {
             .build();
   }
 
-  /** Whether the server's logging takes events: where not, an event need not be made. */
+  /** Returns whether events go anywhere. If not, they need not be made. */
   public boolean isOn() {
-    return LOG.isLoggable(Level.INFO);
+    return output.isOn();
   }
 
   /** Returns whether the event of a signature may have its {@link SignatureFacts}. */
@@ -143,26 +139,69 @@ public final class AuditLog {
   /** Writes {@code events}, and returns whether they are known to be written. */
   public boolean writeAll(List<AuditEvent> events) {
     if (!isOn()) {
+      run.skip(events.size());
       return false;
     }
-    List<LogRecord> lines = new ArrayList<>();
+    List<String> lines = new ArrayList<>();
     for (AuditEvent event : events) {
-      if (event.actor().isKnown() || unregistered.tryConsume(1)) {
-        LogRecord line = new LogRecord(Level.INFO, text(line(event)));
-        line.setLoggerName(LOGGER);
-        line.setSourceClassName(LOGGER);
-        lines.add(line);
+      if (event.actor().isKnown() || !isStopped && unregistered.tryConsume(1)) {
+        lines.add(text(line(event)));
       } else {
         leftOut.incrementAndGet();
       }
     }
-    return !lines.isEmpty() && output.publish(logger, lines);
+    if (lines.isEmpty()) {
+      return false;
+    }
+    boolean isWritten = run.append(lines).getAsBoolean();
+    if (isStopped) {
+      // A request has outlasted the node. The run's last event must still be its stop.
+      stop();
+    }
+    return isWritten;
+  }
+
+  /** Writes {@code node.start} now, or at the first {@link #maintain} that knows the wallet. */
+  public void start() {
+    isStartDue.set(true);
+    writeStartIfDue();
+  }
+
+  /** Does the log's periodic work. */
+  public void maintain() {
+    writeStartIfDue();
+    output.maintain();
+  }
+
+  /** Writes {@link #STOP} as the last event of this run, and releases the files. */
+  public void stop() {
+    isStopped = true;
+    writeOwn(STOP);
+    output.release();
+  }
+
+  private void writeStartIfDue() {
+    if (!isStopped && run.knowsWallet() && isStartDue.getAndSet(false)) {
+      writeOwn("node.start");
+    }
+  }
+
+  private void writeOwn(String action) {
+    AuditEvent event =
+        new AuditEvent(
+            action,
+            Actor.self(),
+            Optional.empty(),
+            AuditEvent.Outcome.OK,
+            Optional.empty(),
+            Optional.empty());
+    if (isOn()) {
+      run.append(List.of(text(line(event)))).getAsBoolean();
+    }
   }
 
   private ObjectNode line(AuditEvent event) {
     ObjectNode line = JsonNodeFactory.instance.objectNode();
-    line.put("time", clock.instant().toString());
-    line.put("seq", written.incrementAndGet());
     line.put("event", event.action());
     line.put("outcome", event.outcome().name().toLowerCase(Locale.ROOT));
     event.detail().ifPresent(detail -> line.put("detail", detail));

@@ -12,7 +12,7 @@ import java.util.logging.SimpleFormatter;
 /**
  * Writes the lines of the audit log as a {@link SimpleFormatter} does with the format of {@code
  * micro-logging.properties}. That one parses its format for each line, which takes a twentieth of a
- * request's time. Immutable.
+ * request's time. It also translates the level, which this class writes in English. Immutable.
  */
 public final class QuickFormatter extends Formatter {
   private final DateTimeFormatter time =
@@ -35,7 +35,8 @@ public final class QuickFormatter extends Formatter {
     QuickFormatter quick = new QuickFormatter(usual);
     LogRecord sample = new LogRecord(Level.INFO, "{}");
     sample.setLoggerName(AuditLog.LOGGER);
-    if (!(usual instanceof SimpleFormatter) || !quick.format(sample).equals(usual.format(sample))) {
+    if (!(usual instanceof SimpleFormatter)
+        || !quick.format(sample).equals(quick.withEnglishLevel(sample))) {
       return () -> {};
     }
     handler.setFormatter(quick);
@@ -46,11 +47,22 @@ public final class QuickFormatter extends Formatter {
   public String format(LogRecord line) {
     if (!AuditLog.LOGGER.equals(line.getLoggerName())) {
       // A message or an exception may quote a caller's text, which must not pass for an event.
-      return usual.format(line).replace(AuditLog.EVENT_START, "{ \"time\":\"");
+      return withEnglishLevel(line).replace(AuditLog.EVENT_START, "{ \"time\":\"");
     }
     return time.format(line.getInstant())
         + (" INFO    [" + AuditLog.LOGGER + "] ")
         + line.getMessage()
         + System.lineSeparator();
+  }
+
+  private String withEnglishLevel(LogRecord line) {
+    String text = usual.format(line);
+    String translated = " %-7s [".formatted(line.getLevel().getLocalizedName());
+    int at = text.indexOf(' ');
+    return text.startsWith(translated, at)
+        ? text.substring(0, at)
+            + " %-7s [".formatted(line.getLevel().getName())
+            + text.substring(at + translated.length())
+        : text;
   }
 }

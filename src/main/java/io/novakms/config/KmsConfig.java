@@ -33,6 +33,7 @@ import java.util.Optional;
  * @param sync replication
  * @param store limits of the key-value store
  * @param auth limits of callers
+ * @param audit where audit events go
  * @param apps limits of whole apps
  * @param http limits of requests
  * @param metrics who may read the metrics
@@ -53,6 +54,7 @@ public record KmsConfig(
     Sync sync,
     Store store,
     Auth auth,
+    AuditDestinations audit,
     AppLimits apps,
     Http http,
     Metrics metrics,
@@ -73,6 +75,7 @@ public record KmsConfig(
         sync,
         store,
         auth,
+        audit,
         apps,
         http,
         metrics);

@@ -171,6 +171,10 @@ public final class KmsConfigLoader {
             values.find(Settings.BACKUP_OPERATORS).orElse(List.of()),
             values.get(Settings.AUDIT_REQUIRED),
             values.get(Settings.AUDIT_SIGNATURES)),
+        new AuditDestinations(
+            values.find(Settings.AUDIT_LOG),
+            values.get(Settings.AUDIT_LOG_BYTES),
+            values.get(Settings.AUDIT_STDOUT)),
         new AppLimits(
             values.find(Settings.APP_RATE_LIMIT),
             values.find(Settings.APP_RATE_EXCEPTIONS).orElse(Map.of()),

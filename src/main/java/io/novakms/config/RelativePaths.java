@@ -26,6 +26,7 @@ final class RelativePaths {
       describe(Settings.KEYSTORE, lines, warnings);
     }
     describe(Settings.DATA_DIR, lines, warnings);
+    describe(Settings.AUDIT_LOG, lines, warnings);
   }
 
   private void describe(Setting<Path> setting, List<String> lines, List<String> warnings) {

@@ -315,6 +315,15 @@ final class Settings {
   static final Setting<Boolean> AUDIT_REQUIRED =
       Setting.of("KMS_AUDIT_REQUIRED", ValueType.BOOLEAN).orPackagedDefault();
 
+  static final Setting<Path> AUDIT_LOG =
+      Setting.of("AUDIT_LOG", ValueType.FILE).orNothing().local();
+
+  static final Setting<Long> AUDIT_LOG_BYTES =
+      Setting.of("KMS_AUDIT_LOG_BYTES", bytes((long) MIB, 1L << 40)).orPackagedDefault().local();
+
+  static final Setting<Boolean> AUDIT_STDOUT =
+      Setting.of("KMS_AUDIT_STDOUT", ValueType.BOOLEAN).orPackagedDefault().local();
+
   // Requests.
 
   static final Setting<Integer> MAX_BODY =

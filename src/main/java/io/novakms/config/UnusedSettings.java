@@ -28,8 +28,7 @@ final class UnusedSettings {
           "TLS_KEYSTORE",
           "TLS_ALIAS",
           "TLS_KEYSTORE_PASSWORD",
-          "JAVA_MAX_HEAP",
-          "AUDIT_LOG");
+          "JAVA_MAX_HEAP");
 
   /** The operator's sources, the strongest first. The application's own file has only defaults. */
   private final List<ConfigSource> sources;

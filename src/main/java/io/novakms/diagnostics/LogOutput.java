@@ -1,6 +1,7 @@
 package io.novakms.diagnostics;
 
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import java.util.logging.LogRecord;
 import java.util.logging.Logger;
 
@@ -47,6 +48,15 @@ public interface LogOutput {
    * @return whether they are known to be written. After false, they may still be written later
    */
   boolean publish(Logger logger, List<LogRecord> lines);
+
+  /**
+   * Like {@link #publish}, but leaves the wait to the caller. Lines are written in the order of the
+   * calls.
+   */
+  default BooleanSupplier enqueue(Logger logger, List<LogRecord> lines) {
+    boolean isWritten = publish(logger, lines);
+    return () -> isWritten;
+  }
 
   /** Returns the current state, without waiting. */
   Status status();

@@ -1,6 +1,7 @@
 package io.novakms.wiring;
 
 import io.novakms.audit.AuditLog;
+import io.novakms.audit.AuditRun;
 import io.novakms.auth.CallerAuthentication;
 import io.novakms.auth.ClientAddressResolver;
 import io.novakms.auth.NonceStore;
@@ -10,6 +11,7 @@ import io.novakms.auth.ResponseSigner;
 import io.novakms.config.KmsConfig;
 import io.novakms.crypto.Eip191;
 import io.novakms.model.Ticker;
+import io.novakms.tee.TeeIdentity;
 import jakarta.enterprise.inject.Produces;
 import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
@@ -40,7 +42,18 @@ final class CallerGraph {
     this.signer = new ResponseSigner(node.tee);
     this.limits = RateLimits.of(config, ticker);
     this.clients = new ClientAddressResolver(auth.trustedProxies(), config.inEnclave());
-    this.audit = new AuditLog(auth, node.world.auditOutput(), clock, ticker);
+    AuditRun run =
+        new AuditRun(
+            node.world.runId(),
+            () -> node.tee.knownIdentity().map(TeeIdentity::wallet),
+            node.world.auditOutput(config),
+            clock);
+    this.audit = new AuditLog(auth, run, ticker);
+    // Simulated nodes and those of unit tests share one logger, which has only their requests.
+    if (node.world.hasOwnJvm()) {
+      audit.start();
+      node.shutdown.register(NodeShutdown.Part.AUDIT, audit::stop);
+    }
     node.metrics.watch(nonces, limits).watchLog("audit", audit::status);
   }
 }

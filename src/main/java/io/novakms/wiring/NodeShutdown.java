@@ -31,6 +31,7 @@ public final class NodeShutdown implements AutoCloseable {
     CUSTODY,
     ROTATION,
     MASTER_SECRET,
+    AUDIT,
     METRICS
   }
 

@@ -1,5 +1,7 @@
 package io.novakms.wiring;
 
+import io.novakms.audit.AuditOutput;
+import io.novakms.audit.LoggerOutput;
 import io.novakms.config.KmsConfig;
 import io.novakms.crypto.CryptoProviders;
 import io.novakms.diagnostics.LogOutput;
@@ -66,9 +68,14 @@ public interface World {
     return scheduler();
   }
 
-  /** The way of audit events to the logging. A node asks for it once. */
-  default LogOutput auditOutput() {
-    return LogOutput.DIRECT;
+  /** Returns the destination of audit events. A node asks for it once. */
+  default AuditOutput auditOutput(KmsConfig config) {
+    return new LoggerOutput(LogOutput.DIRECT);
+  }
+
+  /** Returns hexadecimal digits that tell this start of the node from its other starts. */
+  default String runId() {
+    return Long.toHexString(clock().millis());
   }
 
   /** Whether no other node is in this JVM, so that the node measures it, too. */

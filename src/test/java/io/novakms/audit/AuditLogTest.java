@@ -4,13 +4,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.novakms.audit.AuditEvent.Outcome;
 import io.novakms.audit.AuditEvent.Target;
+import io.novakms.diagnostics.LogOutput;
 import io.novakms.model.AppId;
+import io.novakms.model.Wallet;
 import io.novakms.testing.AuditLines;
 import io.novakms.testing.ManualTime;
 import io.novakms.testing.Members;
 import io.novakms.testing.TestParts;
+import io.novakms.testing.TestSettings;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.logging.Level;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
@@ -38,7 +44,9 @@ class AuditLogTest {
 
     assertThat(written.lines())
         .containsExactly(
-            "{\"time\":\"2026-01-01T00:00:00Z\",\"seq\":1,\"event\":\"data.write\",\"outcome\":\"refused\","
+            "{\"time\":\"2026-01-01T00:00:00Z\",\"seq\":1,\"node\":\""
+                + Members.wallet(1)
+                + "\",\"run\":\"1f\",\"event\":\"data.write\",\"outcome\":\"refused\","
                 + "\"detail\":\"storage_full\",\"by\":\"app\",\"wallet\":\""
                 + Members.wallet(9)
                 + "\",\"app_id\":5,\"address\":\"192.0.2.7\",\"key\":\"greeting\",\"request\":\"00ab\"}");
@@ -50,7 +58,7 @@ class AuditLogTest {
 
     assertThat(written.last().fieldNames())
         .toIterable()
-        .containsExactly("time", "seq", "event", "outcome", "by", "address");
+        .containsExactly("time", "seq", "node", "run", "event", "outcome", "by", "address");
   }
 
   @Test
@@ -130,6 +138,64 @@ class AuditLogTest {
 
     assertThat(log.isOn()).isFalse();
     assertThat(written.lines()).isEmpty();
+  }
+
+  @Test
+  void eventsWhileTheLoggerIsOffLeaveAGap() {
+    written.level(Level.OFF);
+    log.write(event("derive", APP));
+    written.level(Level.INFO);
+    log.write(event("derive", APP));
+
+    assertThat(written.last().path("seq").asInt()).isEqualTo(2);
+  }
+
+  @Test
+  void concurrentEventsAreWrittenInTheOrderOfTheirNumbers() {
+    IntStream.range(0, 4)
+        .mapToObj(
+            i -> CompletableFuture.runAsync(this::writeMany, task -> new Thread(task).start()))
+        .toList()
+        .forEach(CompletableFuture::join);
+
+    assertThat(written.events())
+        .extracting(line -> line.path("seq").asInt())
+        .hasSize(4000)
+        .isSorted();
+  }
+
+  @Test
+  void stopIsTheLastEventEvenIfARequestOutlastsIt() {
+    log.start();
+    log.stop();
+    log.write(event("derive", APP));
+    log.write(event("derive", UNREGISTERED));
+
+    assertThat(written.events())
+        .extracting(line -> line.path("event").asText())
+        .containsExactly("node.start", "node.stop", "derive", "node.stop");
+  }
+
+  @Test
+  void startWaitsUntilAnEnclaveKnowsItsWallet() {
+    AtomicReference<Optional<Wallet>> wallet = new AtomicReference<>(Optional.empty());
+    AuditRun run = new AuditRun("2e", wallet::get, new LoggerOutput(LogOutput.DIRECT), time);
+    AuditLog early = new AuditLog(TestSettings.with(Map.of()).auth(), run, time);
+
+    early.start();
+    early.write(event("derive", UNREGISTERED));
+    wallet.set(Optional.of(Members.wallet(3)));
+    early.maintain();
+    early.maintain();
+
+    assertThat(written.events())
+        .extracting(
+            line -> line.get("run").asText() + line.get("event") + line.path("node").asText())
+        .containsExactly("2e\"derive\"", "2e\"node.start\"" + Members.wallet(3));
+  }
+
+  private void writeMany() {
+    IntStream.range(0, 1000).forEach(i -> log.write(event("derive", APP)));
   }
 
   private static AuditEvent event(String action, Actor actor) {

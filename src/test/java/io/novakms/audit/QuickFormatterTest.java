@@ -8,6 +8,7 @@ import java.io.Reader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.Locale;
 import java.util.Properties;
 import java.util.logging.Formatter;
 import java.util.logging.Handler;
@@ -52,6 +53,23 @@ class QuickFormatterTest {
     assertThat(new QuickFormatter(simple(ofPayaraMicro())).format(line))
         .contains("\"time\":\"2027")
         .doesNotContain(AuditLog.EVENT_START);
+  }
+
+  @Test
+  void levelIsEnglishOnAGermanMachine() throws IOException {
+    Handler handler = new StreamHandler(OutputStream.nullOutputStream(), simple(ofPayaraMicro()));
+    LogRecord line = new LogRecord(Level.WARNING, "text");
+    Locale before = Locale.getDefault();
+    Locale.setDefault(Locale.GERMANY);
+    try {
+      assertThat(handler.getFormatter().format(line)).contains(" WARNUNG [");
+
+      QuickFormatter.install(handler);
+
+      assertThat(handler.getFormatter().format(line)).contains(" WARNING [");
+    } finally {
+      Locale.setDefault(before);
+    }
   }
 
   @Test

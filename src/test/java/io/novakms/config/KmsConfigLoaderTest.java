@@ -257,6 +257,12 @@ class KmsConfigLoaderTest {
             "10.0.0.0/8, ::1",
             "KMS_DEV_IDENTITY",
             "true",
+            "AUDIT_LOG",
+            "/var/log/nova-kms/audit.log",
+            "KMS_AUDIT_LOG_BYTES",
+            "5000000",
+            "KMS_AUDIT_STDOUT",
+            "false",
             "KMS_AUDIT_NAMES",
             "sha256",
             "MAX_REQUEST_BODY_BYTES",
@@ -357,6 +363,8 @@ class KmsConfigLoaderTest {
                     List.of(Wallet.parse("ba".repeat(20))),
                     false,
                     false),
+                new AuditDestinations(
+                    Optional.of(Path.of("/var/log/nova-kms/audit.log")), 5_000_000, false),
                 new AppLimits(
                     Optional.of(600), Map.of(AppId.of(7), 60), Map.of(AppId.of(8), 5_000L)),
                 new KmsConfig.Http(

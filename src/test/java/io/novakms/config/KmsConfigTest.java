@@ -109,6 +109,7 @@ class KmsConfigTest {
                     outside.sync(),
                     outside.store(),
                     outside.auth(),
+                    outside.audit(),
                     outside.apps(),
                     outside.http(),
                     outside.metrics(),

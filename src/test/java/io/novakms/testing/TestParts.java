@@ -1,6 +1,8 @@
 package io.novakms.testing;
 
 import io.novakms.audit.AuditLog;
+import io.novakms.audit.AuditRun;
+import io.novakms.audit.LoggerOutput;
 import io.novakms.config.Egress;
 import io.novakms.config.KmsConfig;
 import io.novakms.dev.capsule.EnclaveImage;
@@ -49,7 +51,10 @@ public final class TestParts {
                 plainNames ? "plain" : "sha256",
                 "KMS_AUDIT_SIGNATURES",
                 Boolean.toString(plainNames)));
-    return new AuditLog(config.auth(), LogOutput.DIRECT, clock, ticker);
+    AuditRun run =
+        new AuditRun(
+            "1f", () -> Optional.of(Members.wallet(1)), new LoggerOutput(LogOutput.DIRECT), clock);
+    return new AuditLog(config.auth(), run, ticker);
   }
 
   /** Returns readings of peers' clocks that never correct the node's own time. */

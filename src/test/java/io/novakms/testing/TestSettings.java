@@ -73,6 +73,7 @@ public final class TestSettings {
         sync,
         store,
         config.auth(),
+        config.audit(),
         config.apps(),
         config.http(),
         config.metrics(),

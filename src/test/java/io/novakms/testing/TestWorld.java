@@ -2,6 +2,8 @@ package io.novakms.testing;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.novakms.audit.AuditOutput;
+import io.novakms.audit.LoggerOutput;
 import io.novakms.config.KmsConfig;
 import io.novakms.crypto.CryptoProviders;
 import io.novakms.diagnostics.LogOutput;
@@ -89,8 +91,8 @@ public final class TestWorld extends OfflineWorld {
   }
 
   @Override
-  public LogOutput auditOutput() {
-    return auditOutput;
+  public AuditOutput auditOutput(KmsConfig config) {
+    return new LoggerOutput(auditOutput);
   }
 
   @Override

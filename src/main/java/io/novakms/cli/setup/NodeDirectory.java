@@ -64,6 +64,7 @@ final class NodeDirectory {
     settings.put("KMS_KEYSTORE_FILE", KEYS);
     settings.put(KEYS_PASSWORD, newPassword());
     settings.put("KMS_DATA_DIR", "data");
+    settings.put("AUDIT_LOG", "audit/audit.log");
     settings.put("KMS_BOOTSTRAP", "generate");
     settings.put("KMS_NEW_SECRET", "ask");
     settings.put("KMS_EMPTY_START", "ask");

@@ -64,17 +64,22 @@ public final class BoundedLogOutput implements LogOutput {
 
   @Override
   public void write(Runnable line) {
-    submit(
-        1,
+    BooleanSupplier work =
         () -> {
           line.run();
           return true;
-        });
+        };
+    enqueue(1, work).getAsBoolean();
   }
 
   @Override
   public boolean publish(Logger logger, List<LogRecord> lines) {
-    return submit(lines.size(), () -> logging.log(logger, lines));
+    return enqueue(logger, lines).getAsBoolean();
+  }
+
+  @Override
+  public BooleanSupplier enqueue(Logger logger, List<LogRecord> lines) {
+    return enqueue(lines.size(), () -> logging.log(logger, lines));
   }
 
   @Override
@@ -82,18 +87,23 @@ public final class BoundedLogOutput implements LogOutput {
     return new Status(hasFailed || hasTimedOut && waitingLines.get() > 0, lostLines.sum());
   }
 
-  private boolean submit(int lines, BooleanSupplier work) {
+  /**
+   * Queues {@code work}, which writes that many lines and returns whether it succeeded.
+   *
+   * @return a bounded wait, whose result says whether the lines are known to be written
+   */
+  BooleanSupplier enqueue(int lines, BooleanSupplier work) {
     int before = waitingLines.getAndAdd(lines);
     if (before + lines > MAX_WAITING_LINES) {
       waitingLines.addAndGet(-lines);
       lostLines.add(lines);
-      return false;
+      return () -> false;
     }
     if (before == 0) {
       hasTimedOut = false;
     }
     Future<Boolean> written = writer.submit(() -> perform(lines, work));
-    return !hasTimedOut && await(written);
+    return () -> !hasTimedOut && await(written);
   }
 
   private boolean perform(int lines, BooleanSupplier work) {

@@ -1,9 +1,9 @@
 package io.novakms.wiring.server;
 
+import io.novakms.audit.AuditOutput;
 import io.novakms.config.Egress;
 import io.novakms.config.KmsConfig;
 import io.novakms.crypto.CryptoProviders;
-import io.novakms.diagnostics.LogOutput;
 import io.novakms.journal.Disk;
 import io.novakms.model.Scheduler;
 import io.novakms.model.Ticker;
@@ -20,6 +20,7 @@ import io.novakms.wiring.World;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Clock;
+import java.util.HexFormat;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 
@@ -99,10 +100,14 @@ public class ServerWorld implements World {
         config, crypto, (base, timeout) -> new CapsuleHttp(base, timeout, outbound));
   }
 
-  /** It has a thread of its own, because it often has a file of its own. */
   @Override
-  public LogOutput auditOutput() {
-    return new BoundedLogOutput("nova-kms-audit");
+  public AuditOutput auditOutput(KmsConfig config) {
+    return AuditOutputs.open(config, System.getenv(), ticker());
+  }
+
+  @Override
+  public String runId() {
+    return HexFormat.of().toHexDigits(random.nextLong());
   }
 
   @Override

@@ -1,0 +1,168 @@
+package io.novakms.wiring.server;
+
+import io.novakms.audit.AuditOutput;
+import io.novakms.diagnostics.LogContext;
+import io.novakms.diagnostics.LogOutput;
+import io.novakms.journal.DiskFault;
+import io.novakms.model.Ticker;
+import java.io.IOException;
+import java.lang.System.Logger.Level;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.Files;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+
+/**
+ * Writes audit events to the files of {@code AUDIT_LOG}, and recovers from failures by opening them
+ * again. Only the thread of its queue touches the mutable state.
+ */
+final class FileAuditOutput implements AuditOutput {
+  private static final System.Logger LOG = LogContext.logger("io.novakms.node");
+
+  /** The file and the free space are checked after this time or this much text. */
+  private static final long CHECK_NANOS = Duration.ofSeconds(1).toNanos();
+
+  private static final int CHECK_BYTES = 1 << 18;
+
+  private final AuditFiles files;
+  private final long totalBytes;
+  private final Optional<JournalReserve> reserve;
+  private final BoundedLogOutput queue;
+  private final Ticker ticker;
+  private AuditFileWriter writer;
+  private long checkedAt;
+  private long uncheckedBytes;
+  private boolean isFailing;
+
+  FileAuditOutput(
+      AuditFiles files,
+      long totalBytes,
+      Optional<JournalReserve> reserve,
+      BoundedLogOutput queue,
+      Ticker ticker) {
+    this.files = files;
+    this.totalBytes = totalBytes;
+    this.reserve = reserve;
+    this.queue = queue;
+    this.ticker = ticker;
+  }
+
+  @Override
+  public boolean isOn() {
+    return true;
+  }
+
+  @Override
+  public BooleanSupplier append(List<String> lines) {
+    String text = String.join("\n", lines) + "\n";
+    return queue.enqueue(lines.size(), () -> write(text));
+  }
+
+  @Override
+  public LogOutput.Status status() {
+    return queue.status();
+  }
+
+  @Override
+  public Optional<Position> lastEvent() {
+    try {
+      return files.lastEvent();
+    } catch (IOException e) {
+      LOG.log(
+          Level.WARNING,
+          "the audit files {0} cannot be read, so this run does not name the previous one: {1}",
+          files.base(),
+          DiskFault.reason(e));
+      return Optional.empty();
+    }
+  }
+
+  /** Replication grows the journal without causing any event. */
+  @Override
+  public void maintain() {
+    queue.enqueue(
+        0,
+        () -> {
+          try {
+            makeRoom();
+          } catch (IOException e) {
+            fail(e);
+          }
+          return !isFailing;
+        });
+  }
+
+  @Override
+  public void release() {
+    BooleanSupplier close =
+        () -> {
+          closeWriter();
+          return !isFailing;
+        };
+    queue.enqueue(0, close).getAsBoolean();
+  }
+
+  private boolean write(String text) {
+    try {
+      uncheckedBytes += text.length();
+      if (writer == null
+          || uncheckedBytes > CHECK_BYTES
+          || ticker.nanos() - checkedAt > CHECK_NANOS) {
+        prepare();
+      }
+      writer.write(text);
+      if (isFailing) {
+        isFailing = false;
+        LOG.log(Level.INFO, "the audit file {0} is written again", files.newest());
+      }
+      return true;
+    } catch (IOException e) {
+      fail(e);
+      return false;
+    }
+  }
+
+  private void prepare() throws IOException {
+    if (writer != null && !writer.isInPlace()) {
+      closeWriter();
+    }
+    if (writer == null) {
+      writer = new AuditFileWriter(files, totalBytes);
+    }
+    if (!Files.isWritable(files.directory())) {
+      // The handler would fail to rename the full file, and then truncate it.
+      throw new AccessDeniedException(files.directory().toString());
+    }
+    makeRoom();
+    checkedAt = ticker.nanos();
+    uncheckedBytes = 0;
+  }
+
+  private void makeRoom() throws IOException {
+    if (reserve.isPresent()) {
+      reserve.get().makeRoom();
+    }
+  }
+
+  private void fail(IOException cause) {
+    closeWriter();
+    if (!isFailing) {
+      isFailing = true;
+      LOG.log(
+          Level.WARNING,
+          "audit events are lost, because {0} cannot be written: {1}. See"
+              + " docs/reference/audit.md#if-the-log-cannot-be-written",
+          files.newest(),
+          DiskFault.reason(cause));
+    }
+  }
+
+  private void closeWriter() {
+    if (writer != null) {
+      writer.close();
+      writer = null;
+    }
+  }
+}
