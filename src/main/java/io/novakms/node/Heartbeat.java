@@ -59,7 +59,7 @@ public final class Heartbeat {
    * @param ticker measures both
    * @param scheduler runs each tick on a thread of its own
    * @param listener is notified of ticks
-   * @param afterTick runs after each tick, however it ended; {@link Duties#tickEnded}
+   * @param afterTick runs after each tick, however it ended
    */
   public Heartbeat(
       Work work,

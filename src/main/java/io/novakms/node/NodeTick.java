@@ -6,7 +6,6 @@ import io.novakms.model.Reason;
 import io.novakms.model.TeePublicKey;
 import io.novakms.model.Ticker;
 import io.novakms.model.Wallet;
-import io.novakms.node.Duty.When;
 import io.novakms.node.TickReport.Outcome;
 import io.novakms.node.TickReport.StepReport;
 import io.novakms.peer.PeerCache;
@@ -16,7 +15,6 @@ import io.novakms.registry.ChainSnapshot;
 import io.novakms.registry.Member;
 import io.novakms.registry.rpc.ChainBlock;
 import io.novakms.registry.rpc.ChainException;
-import io.novakms.secret.MasterSecretReconciler;
 import io.novakms.secret.SecretCheck;
 import io.novakms.secret.VerifiedSecret;
 import io.novakms.tee.Tee;
@@ -34,8 +32,7 @@ import java.util.function.Supplier;
 /**
  * One tick: discover, verify self, check the secret, open the gate, push. Each step begins only
  * after the one before it succeeded. A fault that a step verified closes the gate at once; a
- * failure to verify leaves an open gate to its lease. Between the steps, it runs the duties that
- * {@code NodeDuties} lists.
+ * failure to verify leaves an open gate to its lease.
  */
 public final class NodeTick {
   private static final System.Logger LOG = LogContext.logger("io.novakms.node");
@@ -47,52 +44,44 @@ public final class NodeTick {
     Optional<String> check(ChainBlock block, PeerSet peers);
   }
 
-  /** Compares the master secret with the chain's hash; {@link MasterSecretReconciler#check}. */
-  @FunctionalInterface
-  public interface SecretStep {
-    /** Returns the verified secret, or the reason why there is none yet; bounded in time. */
-    SecretCheck check(ChainSnapshot chain, Member self, PeerSet members);
-  }
+  /**
+   * The parts of the node that a tick calls.
+   *
+   * @param registry the source of truth for the members and the secret's hash
+   * @param tee holds the keys of this node
+   * @param peers receives every new snapshot of the chain
+   * @param secret checks, fetches or generates the master secret
+   * @param clocks finds a wrong clock, with which a node must not stamp writes
+   * @param sync catches up with the other members, and pushes deltas
+   * @param outage keeps the node ready for an outage of the chain
+   * @param operator follows an operator's decisions
+   */
+  public record Parts(
+      Chain registry,
+      Tee tee,
+      PeerCache peers,
+      SecretSteps secret,
+      ClockCheck clocks,
+      SyncSteps sync,
+      OutageSteps outage,
+      OperatorSteps operator) {}
 
-  private final Chain chain;
+  private final Parts node;
   private final Tee tee;
-  private final PeerCache peers;
-  private final SecretStep reconciler;
-  private final ClockCheck clocks;
-  private final Duties duties;
   private final Duration lease;
   private final Clock clock;
   private final Ticker ticker;
 
   /**
-   * A tick over its parts.
+   * Creates the tick of a node.
    *
-   * @param chain the first and third steps' source of truth
-   * @param tee the keys of this node
-   * @param peers gets every new snapshot of the chain
-   * @param reconciler the third step
-   * @param clocks what the fourth step asks first: a node whose clock is wrong stamps no writes
-   * @param duties the work that runs between the steps
    * @param lease how long the gate stays open after a tick began that verified everything
    * @param clock for reports
    * @param ticker for the lease
    */
-  public NodeTick(
-      Chain chain,
-      Tee tee,
-      PeerCache peers,
-      SecretStep reconciler,
-      ClockCheck clocks,
-      Duties duties,
-      Duration lease,
-      Clock clock,
-      Ticker ticker) {
-    this.chain = chain;
-    this.tee = tee;
-    this.peers = peers;
-    this.reconciler = reconciler;
-    this.clocks = clocks;
-    this.duties = duties;
+  public NodeTick(Parts node, Duration lease, Clock clock, Ticker ticker) {
+    this.node = node;
+    this.tee = node.tee();
     this.lease = lease;
     this.clock = clock;
     this.ticker = ticker;
@@ -100,7 +89,9 @@ public final class NodeTick {
 
   /** Runs the steps, moves the gate by {@code gate}, and returns a report. Throws nothing. */
   public TickReport run(long number, Gate.Control gate) {
-    duties.run(When.TICK_BEGINS, new TickFindings());
+    // These come before the chain is read, so that they also work while it is unreachable.
+    node.operator().followSettings();
+    node.outage().watch();
     return new Run(number, gate).run();
   }
 
@@ -116,9 +107,12 @@ public final class NodeTick {
     private final Instant startedAt = clock.instant();
     private final long start = ticker.nanos();
     private final List<StepReport> steps = new ArrayList<>();
-    private final TickFindings found = new TickFindings();
+
+    // Set by the steps, each for those after it.
     private ChainSnapshot snapshot;
+    private PeerSet members;
     private Member self;
+    private VerifiedSecret secret;
 
     Run(long number, Gate.Control gate) {
       this.number = number;
@@ -131,7 +125,7 @@ public final class NodeTick {
               && step(Step.VERIFY_SELF, this::verifySelf)
               && step(Step.CHECK_SECRET, this::checkSecret)
               && step(Step.OPEN_GATE, this::openGate)
-              && step(Step.PUSH, this::pushChanges);
+              && step(Step.PUSH, this::pushDeltas);
       LOG.log(Level.DEBUG, "tick {0} {1}", number, done ? "finished" : "stopped");
       return new TickReport(
           number,
@@ -144,12 +138,11 @@ public final class NodeTick {
 
     private Ended discover() {
       Wallet wallet = tee.wallet();
-      snapshot = chain.read();
+      snapshot = node.registry().read();
       if (!gate.isCurrent()) {
         return givenUp();
       }
-      PeerSet members = peers.refresh(snapshot);
-      found.read(members);
+      members = node.peers().refresh(snapshot);
       Optional<Member> record = snapshot.member(wallet);
       Optional<String> unknown = whyUnknown(wallet);
       if (unknown.isPresent()) {
@@ -158,13 +151,20 @@ public final class NodeTick {
         return new Ended(Outcome.FAILED, why);
       }
       if (record.isEmpty() || !record.get().isEligible()) {
-        found.removed(gate.isVerified());
+        boolean wasMember = gate.isVerified();
         Ended closed = close(Reason.NOT_REGISTERED, whyNotRegistered(wallet, record));
-        duties.run(When.NOT_A_MEMBER, found);
+        // The gate closes first, so that no write arrives after the records are handed over.
+        if (wasMember) {
+          node.operator().handOverRecords();
+        }
+        node.sync().noteAbsence(members);
         return closed;
       }
       self = record.get();
-      duties.run(When.MEMBER, found);
+      node.sync().readJournalNote();
+      node.outage().end(members);
+      node.sync().probePeers(members);
+      node.outage().prepare();
       return Ended.ok(members.peers().size() + " peers at block " + snapshot.block().number());
     }
 
@@ -198,12 +198,12 @@ public final class NodeTick {
       if (!gate.isCurrent()) {
         return givenUp();
       }
-      SecretCheck check = reconciler.check(snapshot, self, found.members());
+      SecretCheck check = node.secret().check(snapshot, self, members);
       if (check instanceof SecretCheck.NotYet notYet) {
         return close(notYet.reason(), notYet.detail());
       }
-      found.verified(((SecretCheck.Verified) check).secret());
-      gate.verified(found.secret(), start + lease.toNanos());
+      secret = ((SecretCheck.Verified) check).secret();
+      gate.verified(secret, start + lease.toNanos());
       return Ended.ok("the secret's hash is the chain's");
     }
 
@@ -212,15 +212,13 @@ public final class NodeTick {
       if (!gate.isCurrent()) {
         return givenUp();
       }
-      VerifiedSecret secret = found.secret();
       gate.closeToOthersThan(secret);
-      Optional<String> wrong = clocks.check(snapshot.block(), found.members());
+      Optional<String> wrong = node.clocks().check(snapshot.block(), members);
       if (wrong.isPresent()) {
         gate.closeToApps(Reason.CLOCK_SKEW, wrong.get());
         return stopped(Reason.CLOCK_SKEW, wrong.get());
       }
-      duties.run(When.SECRET_VERIFIED, found);
-      Optional<NotReady> missing = found.missing();
+      Optional<NotReady> missing = prepareToServe();
       if (missing.isPresent()) {
         gate.closeToApps(missing.get().reason(), missing.get().detail());
         return stopped(missing.get().reason(), missing.get().detail());
@@ -231,9 +229,18 @@ public final class NodeTick {
       return Ended.ok(open ? "" : "verified; the gate stays closed, as an operator drained it");
     }
 
-    private Ended pushChanges() {
-      duties.run(When.READY, found);
-      return Ended.ok(found.summary());
+    /** Returns the first reason why apps can't be served yet, if there is one. */
+    private Optional<NotReady> prepareToServe() {
+      // Claims come before the catch-up, because a claim that this node forgot blocks the others'
+      // writes for as long as the catch-up takes.
+      Optional<NotReady> missing = node.sync().joinMembers(secret, members);
+      node.outage().exchangeCallers(secret, members);
+      node.secret().completeOrigins(secret, members);
+      return node.sync().catchUp(secret, members, missing);
+    }
+
+    private Ended pushDeltas() {
+      return Ended.ok(node.sync().pushDeltas(secret, members));
     }
 
     /** An abandoned tick may be late by any time: its findings are not used. */

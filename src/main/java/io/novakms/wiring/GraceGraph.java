@@ -8,8 +8,11 @@ import io.novakms.node.ChainGrace;
 import io.novakms.node.ChainReads;
 import io.novakms.node.OutagePoll;
 import io.novakms.node.OutageReadiness;
+import io.novakms.node.OutageSteps;
+import io.novakms.peer.PeerSet;
 import io.novakms.registry.RecentCallers;
 import io.novakms.registry.Web3Chain;
+import io.novakms.secret.VerifiedSecret;
 import io.novakms.sync.SyncHandler;
 import jakarta.inject.Inject;
 import java.time.Duration;
@@ -17,7 +20,7 @@ import java.util.Map;
 
 /** The parts of a node that carry it through an outage of the chain. */
 @NodeScoped
-final class GraceGraph {
+final class GraceGraph implements OutageSteps {
   final ChainGrace period;
   final OutageReadiness readiness;
 
@@ -58,6 +61,28 @@ final class GraceGraph {
             new OutageReadiness.Parts(reads, chain, callers, exchange, node.members, peers.health),
             config,
             node.scheduler);
+  }
+
+  @Override
+  public void watch() {
+    readiness.probePeers();
+    period.tickBegins();
+  }
+
+  @Override
+  public void end(PeerSet members) {
+    period.chainRead(members);
+  }
+
+  @Override
+  public void prepare() {
+    readiness.learnChainIdSoon();
+    readiness.renewPermissionsSoon();
+  }
+
+  @Override
+  public void exchangeCallers(VerifiedSecret secret, PeerSet members) {
+    readiness.exchangeCallers(secret, members);
   }
 
   /** Returns for how long after its expiry an app's permission may still be needed. */

@@ -5,7 +5,7 @@ import io.novakms.handover.Handovers;
 import io.novakms.journal.NodeJournal;
 import io.novakms.model.Reason;
 import io.novakms.node.GateState;
-import io.novakms.node.TickFindings;
+import io.novakms.node.SecretSteps;
 import io.novakms.peer.Peer;
 import io.novakms.peer.PeerSet;
 import io.novakms.peer.PeerStatus;
@@ -41,7 +41,7 @@ import java.util.function.Predicate;
  * differ it fetches the right secret, and if the chain has no hash it offers one.
  */
 @NodeScoped
-public class SecretBean {
+public class SecretBean implements SecretSteps {
   private static final Duration HOLDER_SEARCH = Duration.ofSeconds(4);
 
   @Produces @Singleton final SecretChoice choice;
@@ -90,13 +90,14 @@ public class SecretBean {
     storage.journal.ifPresent(rotation.member::watch);
   }
 
-  /** Takes the tick's third step; see {@link MasterSecretReconciler#check}. */
-  SecretCheck check(ChainSnapshot chain, Member self, PeerSet members) {
+  @Override
+  public SecretCheck check(ChainSnapshot chain, Member self, PeerSet members) {
     return reconciler.check(chain, self, members);
   }
 
-  void completeOrigins(TickFindings tick) {
-    origins.tick(tick.secret(), tick.members());
+  @Override
+  public void completeOrigins(VerifiedSecret secret, PeerSet members) {
+    origins.tick(secret, members);
   }
 
   void destroyExpiredShares() {

@@ -1,15 +1,19 @@
 package io.novakms.wiring;
 
 import io.novakms.budget.LedgerSweeper;
+import io.novakms.model.NotReady;
 import io.novakms.node.ReplicationSnapshot;
-import io.novakms.node.TickFindings;
+import io.novakms.node.SyncSteps;
 import io.novakms.peer.PeerHealthMonitor;
+import io.novakms.peer.PeerSet;
 import io.novakms.quorum.CatchUp;
+import io.novakms.secret.VerifiedSecret;
 import io.novakms.sync.ExpirySweeper;
 import io.novakms.sync.SyncService;
 import jakarta.enterprise.inject.Produces;
 import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
+import java.util.Optional;
 
 /**
  * The sync bean, which keeps this node's records equal to those of the other members. The tick
@@ -17,7 +21,7 @@ import jakarta.inject.Singleton;
  * SyncService} answers the deltas and other requests that peers send to {@code /sync}.
  */
 @NodeScoped
-public class SyncBean {
+public class SyncBean implements SyncSteps {
   @Produces @Singleton final SyncService service;
   private final LocalGraph node;
   private final PeerHealthMonitor health;
@@ -51,80 +55,56 @@ public class SyncBean {
     node.metrics.watch(service, replication.intake.outcomes());
   }
 
-  void noteAbsence(TickFindings tick) {
-    opening.stale.removed(tick.members());
+  @Override
+  public void noteAbsence(PeerSet members) {
+    opening.stale.removed(members);
   }
 
-  void readJournalNote() {
+  @Override
+  public void readJournalNote() {
     opening.trust.load();
   }
 
-  void probePeers(TickFindings tick) {
-    health.refresh(tick.members());
+  @Override
+  public void probePeers(PeerSet members) {
+    health.refresh(members);
   }
 
-  void recallTrust(TickFindings tick) {
-    opening.trustDuties.begin(tick.secret());
+  @Override
+  public Optional<NotReady> joinMembers(VerifiedSecret secret, PeerSet members) {
+    // The debt and the settled membership must be recalled before the membership is read.
+    opening.trustDuties.begin(secret);
+    // If another process answers at this node's registered URL, this one must not act as a member.
+    Optional<NotReady> missing =
+        opening.process.duplicate(secret, members).or(() -> quorum.change.read(members));
+    quorum.keptClaims.tick(secret, members);
+    ledgers.tick(secret);
+    return missing;
   }
 
-  /** Keeps the gate closed if another process answers at this node's registered URL. */
-  void checkUrl(TickFindings tick) {
-
-    tick.require(() -> opening.process.duplicate(tick.secret(), tick.members()));
-  }
-
-  void readMembership(TickFindings tick) {
-    tick.require(() -> quorum.change.read(tick.members()));
-  }
-
-  void settleClaims(TickFindings tick) {
-    quorum.keptClaims.tick(tick.secret(), tick.members());
-  }
-
-  void deleteEndedLedgers(TickFindings tick) {
-    ledgers.tick(tick.secret());
-  }
-
-  /** Loads the journal and a peer's snapshot, and keeps the gate closed until that is done. */
-  void catchUp(TickFindings tick) {
-    tick.require(() -> opening.conditions.missing(tick.secret(), tick.members()));
-  }
-
-  void notePosition(TickFindings tick) {
-    if (tick.missing().isEmpty()) {
+  @Override
+  public Optional<NotReady> catchUp(
+      VerifiedSecret secret, PeerSet members, Optional<NotReady> missing) {
+    Optional<NotReady> stillMissing = missing.or(() -> opening.conditions.missing(secret, members));
+    if (stillMissing.isEmpty()) {
+      // A new journal's position must be noted before the journal takes an app's write.
       opening.trustDuties.awaitPosition();
     }
     opening.trustDuties.note();
+    return stillMissing;
   }
 
-  void deleteExpiredRecords() {
+  @Override
+  public String pushDeltas(VerifiedSecret secret, PeerSet members) {
     expiry.run();
-  }
-
-  void notePresence(TickFindings tick) {
     opening.trustDuties.gateOpened();
-    opening.stale.member(tick.members());
-  }
-
-  /** Starts sending each peer the records that it lacks, and does not wait for the responses. */
-  void pushDeltas(TickFindings tick) {
-    tick.summarize(replication.push.push(tick.secret(), tick.members()));
-  }
-
-  void exchangePositions(TickFindings tick) {
-    opening.process.exchangePositions(tick.secret(), tick.members());
-  }
-
-  void pullFromLegacyNodes(TickFindings tick) {
-    replication.legacy.pull(tick.secret(), tick.members());
-  }
-
-  void repair(TickFindings tick) {
-    replication.repair.run(tick.secret(), tick.members());
-  }
-
-  void advanceMembership(TickFindings tick) {
-    quorum.change.advance(tick.secret(), tick.members());
+    opening.stale.member(members);
+    String summary = replication.push.push(secret, members);
+    opening.process.exchangePositions(secret, members);
+    replication.legacy.pull(secret, members);
+    replication.repair.run(secret, members);
+    quorum.change.advance(secret, members);
+    return summary;
   }
 
   void reportWriteOnceKeys() {

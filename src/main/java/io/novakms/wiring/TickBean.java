@@ -1,10 +1,10 @@
 package io.novakms.wiring;
 
 import io.novakms.node.DrainSwitch;
-import io.novakms.node.Duties;
 import io.novakms.node.Heartbeat;
 import io.novakms.node.Maintenance;
 import io.novakms.node.NodeTick;
+import io.novakms.node.OperatorSteps;
 import jakarta.enterprise.inject.Produces;
 import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
@@ -12,13 +12,15 @@ import jakarta.inject.Singleton;
 /**
  * The periodic task {@code node_tick}, over the registry, secret and sync beans. A tick discovers
  * the peers with the first, checks the master secret with the second, opens or closes the gate, and
- * pushes deltas with the third. {@link NodeTick} has the steps, and {@link NodeDuties} the work
- * between them.
+ * pushes deltas with the third. {@link NodeTick} has the steps.
  */
 @NodeScoped
-public class TickBean {
+public class TickBean implements OperatorSteps {
   @Produces @Singleton final Heartbeat heartbeat;
   @Produces @Singleton final Maintenance maintenance;
+  private final SecretBean secret;
+  private final SyncBean sync;
+  private final DrainSwitch drain;
 
   @Inject
   TickBean(
@@ -30,20 +32,14 @@ public class TickBean {
       ClockGraph clocks,
       CallerGraph access,
       ReplicationGraph replication) {
-    DrainSwitch drain = new DrainSwitch(node.world::drainSetting, access.audit::write);
-    Duties duties = new NodeDuties(secret, sync, grace, drain, this::maintenance).list();
-    NodeTick tick =
-        new NodeTick(
-            registry,
-            node.tee,
-            node.members,
-            secret::check,
-            clocks.check,
-            duties,
-            node.config.tick().lease(),
-            node.clock,
-            node.ticker);
-    this.heartbeat = newHeartbeat(node, tick, duties);
+    this.secret = secret;
+    this.sync = sync;
+    this.drain = new DrainSwitch(node.world::drainSetting, access.audit::write);
+    NodeTick.Parts parts =
+        new NodeTick.Parts(
+            registry, node.tee, node.members, secret, clocks.check, sync, grace, this);
+    NodeTick tick = new NodeTick(parts, node.config.tick().lease(), node.clock, node.ticker);
+    this.heartbeat = newHeartbeat(node, tick);
     this.maintenance = newMaintenance(node, replication);
     node.ticks.sendTo(heartbeat);
     node.shutdown.register(
@@ -65,11 +61,29 @@ public class TickBean {
     heartbeat.stop();
   }
 
-  private Maintenance maintenance() {
-    return maintenance;
+  @Override
+  public void followSettings() {
+    drain.obey(maintenance);
+    maintenance.followDrain();
   }
 
-  private static Heartbeat newHeartbeat(LocalGraph node, NodeTick tick, Duties duties) {
+  @Override
+  public void handOverRecords() {
+    maintenance.removed(NodeShutdown.FLUSH);
+  }
+
+  /**
+   * Runs after every tick, even one that failed, hung or found no thread. Each call must return at
+   * once, because the {@link Heartbeat} holds its lock.
+   */
+  private void afterTick() {
+    secret.destroyExpiredShares();
+    secret.paceRotation();
+    sync.reportWriteOnceKeys();
+    secret.learnImage();
+  }
+
+  private Heartbeat newHeartbeat(LocalGraph node, NodeTick tick) {
     return new Heartbeat(
         node.world.substitutes().ticks(tick::run),
         node.gate,
@@ -77,7 +91,7 @@ public class TickBean {
         node.ticker,
         node.scheduler,
         node.metrics.ticks(),
-        duties::tickEnded);
+        this::afterTick);
   }
 
   private Maintenance newMaintenance(LocalGraph node, ReplicationGraph replication) {

@@ -6,10 +6,12 @@ import static io.novakms.testing.Refusals.assertRefusedAs;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.novakms.model.KmsException.Kind;
+import io.novakms.model.NotReady;
 import io.novakms.model.Reason;
 import io.novakms.model.SecretHash;
 import io.novakms.model.Wallet;
 import io.novakms.peer.PeerCache;
+import io.novakms.peer.PeerSet;
 import io.novakms.peer.UrlPolicy;
 import io.novakms.registry.Chain;
 import io.novakms.registry.ChainSnapshot;
@@ -28,7 +30,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -49,11 +50,14 @@ class NodeTickSafeguardsTest {
   private Map<Wallet, String> contradicted = Map.of();
   private String abandonedAt = "";
   private Optional<String> clockFault = Optional.empty();
+  private Optional<NotReady> membershipFault = Optional.empty();
 
   @Test
   void goodTickDoesAllItsWorkWithoutClosingTheGate() {
     tick();
-    assertThat(work).containsExactly("TICK_BEGINS", "MEMBER", "secret", "SECRET_VERIFIED", "READY");
+    assertThat(work)
+        .containsSubsequence(
+            "followSettings", "probePeers", "check", "joinMembers", "catchUp", "pushDeltas");
 
     tick();
 
@@ -103,11 +107,21 @@ class NodeTickSafeguardsTest {
 
     tick();
 
-    assertThat(work).endsWith("secret");
+    assertThat(work).endsWith("check");
+  }
+
+  @Test
+  void nodeThatCannotJoinTheMembersStaysClosedAndPushesNothing() {
+    membershipFault = Optional.of(new NotReady(Reason.DUPLICATE_NODE, "a clone answers"));
+
+    tick();
+
+    assertClosed(gate, Reason.DUPLICATE_NODE);
+    assertThat(work).endsWith("catchUp");
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"TICK_BEGINS", "MEMBER", "secret"})
+  @ValueSource(strings = {"watch", "prepare", "check"})
   void abandonedTickTakesNoFurtherStep(String last) {
     abandonedAt = last;
 
@@ -119,22 +133,15 @@ class NodeTickSafeguardsTest {
   private void tick() {
     PeerCache peers =
         new PeerCache(() -> SELF, Members.KMS, new UrlPolicy(true, false), time, time, LEASE);
-    List<Duty> duties =
-        Stream.of(Duty.When.values())
-            .map(when -> new Duty(when, when.name(), found -> did(when.name())))
-            .toList();
-    NodeTick.SecretStep secret =
-        (chain, self, members) -> {
-          did("secret");
-          return new SecretCheck.Verified(SECRET);
+    RecordedSteps steps =
+        new RecordedSteps((chain, self, members) -> new SecretCheck.Verified(SECRET), this::did) {
+          @Override
+          public Optional<NotReady> joinMembers(VerifiedSecret secret, PeerSet members) {
+            return super.joinMembers(secret, members).or(() -> membershipFault);
+          }
         };
     new NodeTick(
-            new ListingChain(),
-            tee,
-            peers,
-            secret,
-            (block, members) -> clockFault,
-            new Duties(duties),
+            steps.with(new ListingChain(), tee, peers, (block, members) -> clockFault),
             LEASE,
             time,
             time)

@@ -16,7 +16,6 @@ import io.novakms.model.Reason;
 import io.novakms.model.SecretHash;
 import io.novakms.model.TeePublicKey;
 import io.novakms.model.Wallet;
-import io.novakms.node.Duty.When;
 import io.novakms.node.GateState.Serving;
 import io.novakms.node.GateState.Unavailable;
 import io.novakms.node.TickReport.Outcome;
@@ -24,6 +23,7 @@ import io.novakms.node.TickReport.StepReport;
 import io.novakms.peer.Peer;
 import io.novakms.peer.PeerCache;
 import io.novakms.peer.PeerException;
+import io.novakms.peer.PeerSet;
 import io.novakms.peer.PeerStatus;
 import io.novakms.peer.PeerStatus.SecretState;
 import io.novakms.peer.UrlPolicy;
@@ -39,6 +39,7 @@ import io.novakms.secret.SecretContinuity;
 import io.novakms.secret.SecretFetch;
 import io.novakms.secret.SecretStatus.Origin;
 import io.novakms.secret.TestSecrets;
+import io.novakms.secret.VerifiedSecret;
 import io.novakms.tee.SealedSecretFile;
 import io.novakms.tee.TeeIdentity;
 import io.novakms.testing.FakeChain;
@@ -738,52 +739,53 @@ class NodeTickTest {
     UrlPolicy policy = new UrlPolicy(true, mayConnectToPrivate);
     PeerCache peers =
         new PeerCache(() -> SELF, Members.KMS, policy, time, time, Duration.ofSeconds(30));
-    tick =
-        new NodeTick(
-            chain,
-            tee,
-            peers,
-            new MasterSecretReconciler(
-                    holder,
-                    bootstrap,
-                    continuity,
-                    fetch,
-                    reportsSecret,
-                    new NoCustody(),
-                    new NoRotation())
-                ::check,
-            (block, members) -> clockFault,
-            duties(),
-            LEASE,
-            time,
-            time);
+    MasterSecretReconciler reconciler =
+        new MasterSecretReconciler(
+            holder, bootstrap, continuity, fetch, reportsSecret, new NoCustody(), new NoRotation());
+    NodeTick.Parts parts =
+        steps(reconciler).with(chain, tee, peers, (block, members) -> clockFault);
+    tick = new NodeTick(parts, LEASE, time, time);
   }
 
-  private Duties duties() {
-    return new Duties(
-        List.of(
-            new Duty(
-                When.NOT_A_MEMBER,
-                "leave",
-                t -> order.add((t.wasMember() ? "removed, " : "still removed, ") + gateWord())),
-            new Duty(
-                When.MEMBER, "probe", t -> order.add("discovered " + t.members().peers().size())),
-            new Duty(
-                When.SECRET_VERIFIED,
-                "catch up",
-                t -> {
-                  order.add("catch up, " + gateWord());
-                  t.require(() -> missingData);
-                }),
-            new Duty(
-                When.READY,
-                "push",
-                t -> {
-                  order.add("push, " + gateWord());
-                  if (pushFault != null) {
-                    throw pushFault;
-                  }
-                })));
+  private RecordedSteps steps(MasterSecretReconciler reconciler) {
+    return new RecordedSteps(reconciler::check) {
+      private boolean hasHandedOver;
+
+      @Override
+      public void handOverRecords() {
+        hasHandedOver = true;
+        order.add("removed, " + gateWord());
+      }
+
+      @Override
+      public void noteAbsence(PeerSet members) {
+        if (!hasHandedOver) {
+          order.add("still removed, " + gateWord());
+        }
+        hasHandedOver = false;
+      }
+
+      @Override
+      public void probePeers(PeerSet members) {
+        order.add("discovered " + members.peers().size());
+      }
+
+      @Override
+      public Optional<NotReady> catchUp(
+          VerifiedSecret secret, PeerSet members, Optional<NotReady> missing) {
+        order.add("catch up, " + gateWord());
+        return missingData;
+      }
+
+      @Override
+      public String pushDeltas(VerifiedSecret secret, PeerSet members) {
+        order.add("push, " + gateWord());
+        if (pushFault != null) {
+          throw pushFault;
+        }
+        return "";
+      }
+    };
   }
 
   private PeerStatus statusOfOther() {

@@ -19,6 +19,7 @@ import io.novakms.node.GateState.Unavailable;
 import io.novakms.peer.Peer;
 import io.novakms.peer.PeerCache;
 import io.novakms.peer.PeerException;
+import io.novakms.peer.PeerSet;
 import io.novakms.peer.UrlPolicy;
 import io.novakms.registry.Member;
 import io.novakms.secret.MasterSecretHolder;
@@ -27,6 +28,7 @@ import io.novakms.secret.SecretBootstrap;
 import io.novakms.secret.SecretContinuity;
 import io.novakms.secret.SecretStatus.Origin;
 import io.novakms.secret.TestSecrets;
+import io.novakms.secret.VerifiedSecret;
 import io.novakms.secret.custody.Custody;
 import io.novakms.secret.custody.CustodyFile;
 import io.novakms.secret.custody.CustodyFileReader;
@@ -262,39 +264,38 @@ class RecoveryTest {
       this.custody =
           CustodyFiles.custody(custodians.twoOfThree(), tee, holder, () -> ticksAsked++, time);
       SecretContinuity continuity = TestSecrets.continuity(holder, Optional.empty(), false, time);
+      MasterSecretReconciler reconciler =
+          new MasterSecretReconciler(
+              holder,
+              new SecretBootstrap(
+                  holder,
+                  tee,
+                  chain,
+                  continuity,
+                  peers -> Map.of(),
+                  TestHandovers.off().origins(),
+                  time),
+              continuity,
+              TestSecrets.fetch(
+                  ScriptedPeers.answering((peer, body, mac, deadline) -> answer(peer, body)),
+                  time,
+                  LEASE),
+              peer -> network.get(peer.publicKey()).gate.state() instanceof Serving,
+              custody,
+              new NoRotation());
+      RecordedSteps steps =
+          new RecordedSteps(reconciler::check) {
+            @Override
+            public Optional<NotReady> catchUp(
+                VerifiedSecret secret, PeerSet members, Optional<NotReady> earlier) {
+              return missing;
+            }
+          };
+      PeerCache cache =
+          new PeerCache(tee::wallet, Members.KMS, new UrlPolicy(true, true), time, time, LEASE);
       this.tick =
           new NodeTick(
-              chain,
-              tee,
-              new PeerCache(tee::wallet, Members.KMS, new UrlPolicy(true, true), time, time, LEASE),
-              new MasterSecretReconciler(
-                      holder,
-                      new SecretBootstrap(
-                          holder,
-                          tee,
-                          chain,
-                          continuity,
-                          peers -> Map.of(),
-                          TestHandovers.off().origins(),
-                          time),
-                      continuity,
-                      TestSecrets.fetch(
-                          ScriptedPeers.answering(
-                              (peer, body, mac, deadline) -> answer(peer, body)),
-                          time,
-                          LEASE),
-                      peer -> network.get(peer.publicKey()).gate.state() instanceof Serving,
-                      custody,
-                      new NoRotation())
-                  ::check,
-              (block, peers) -> Optional.empty(),
-              new Duties(
-                  List.of(
-                      new Duty(
-                          Duty.When.SECRET_VERIFIED, "catch up", t -> t.require(() -> missing)))),
-              LEASE,
-              time,
-              time);
+              steps.with(chain, tee, cache, (block, peers) -> Optional.empty()), LEASE, time, time);
       network.put(tee.publicKey(), this);
       chain.members.add(member());
     }
