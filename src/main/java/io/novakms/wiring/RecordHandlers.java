@@ -24,7 +24,10 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.Map;
 
-/** The handlers of the peers' requests that are about records and members. */
+/**
+ * The handlers of the peers' requests that are about records and members. {@link SyncHandlers}
+ * lists the steps that a request passes before it reaches one.
+ */
 @NodeScoped
 final class RecordHandlers {
   final Map<String, SyncHandler> byType;
@@ -33,7 +36,6 @@ final class RecordHandlers {
   RecordHandlers(
       LocalGraph node,
       StorageGraph storage,
-      ProcessGraph processes,
       MembershipGraph membership,
       ReplicationGraph replication,
       QuorumGraph quorum) {
@@ -48,13 +50,9 @@ final class RecordHandlers {
     Map<String, SyncHandler> all = new HashMap<>(claims.handlers());
     all.put(
         DeltaRequest.TYPE,
-        claims.deltas(
-            new DeltaHandler(
-                replication.intake,
-                store,
-                storage.incarnations,
-                () -> catchUp.trust().mayVouch())));
-    all.put(LookupRequest.TYPE, claims.lookups(new LookupHandler(store, catchUp, batch)));
+        new DeltaHandler(
+            replication.intake, store, storage.incarnations, () -> catchUp.trust().mayVouch()));
+    all.put(LookupRequest.TYPE, new LookupHandler(store, catchUp, batch));
     all.put(
         SnapshotPageRequest.TYPE,
         new SnapshotPageHandler(feed, settings, pull::isComplete, catchUp));
@@ -64,7 +62,6 @@ final class RecordHandlers {
             replication.repaired, feed, settings, replication.repair::equal, catchUp));
     all.putAll(LegacyMembers.handlers(feed, onePiece, pull::isComplete, store.clock()));
     all.put(MembershipReport.TYPE, quorum.change::answer);
-    all.replaceAll((type, handler) -> processes.fence.around(membership.gossip.around(handler)));
     this.byType = Collections.unmodifiableMap(all);
   }
 }
