@@ -22,7 +22,8 @@ public final class CountedWrite {
     PendingWrite write = writer.push.expect(APP, "key", WriteConcern.ALL, false);
     writer.push.stored(Map.of(write, writer.put(APP, "key", "value")));
     cluster.tasks.runAll();
-    if (write.result().getNow(0) != members) {
+    if (!(write.result().getNow(null) instanceof WriteResult.Held held)
+        || held.holders() != members) {
       throw new IllegalStateException("not all members hold the write");
     }
     return cluster.network.sent.size();

@@ -31,12 +31,6 @@ import java.util.stream.Collectors;
  * it.
  */
 final class PendingWrite {
-  /** What the result is where the write is not waited for to the end. */
-  static final int ENDED = 0;
-
-  /** The result if members promised something later, or object to the write's time. */
-  static final int CLAIMED = -1;
-
   private final Wallet self;
   private final long incarnation;
   private final WriteConcern concern;
@@ -44,7 +38,7 @@ final class PendingWrite {
   private final Quorum quorum;
   private final CatchUp node;
   private final Map<Wallet, Ack> acks = new HashMap<>();
-  private final CompletableFuture<Integer> result = new CompletableFuture<>();
+  private final CompletableFuture<WriteResult> result = new CompletableFuture<>();
   private final WriteOrder order = new WriteOrder();
   private volatile boolean ignoresObjections;
   private DataRecord written;
@@ -82,14 +76,14 @@ final class PendingWrite {
     written = record;
     isStored = true;
     if (concern == WriteConcern.LOCAL) {
-      result.complete(1);
+      result.complete(new WriteResult.Held(1));
     }
   }
 
-  /** Completes {@link #result} with {@link #CLAIMED} where a member that has it does not count. */
+  /** Ends the wait as claimed if a member that has the write does not count. */
   void endClaimed() {
     if (isStored && (mayRestamp || acks.values().stream().anyMatch(this::isClaimed))) {
-      result.complete(CLAIMED);
+      result.complete(new WriteResult.Claimed());
     }
   }
 
@@ -150,7 +144,7 @@ final class PendingWrite {
     }
     mayRestamp = 1 + objectors.size() >= members.recovery();
     if (objectors.size() >= members.size()) {
-      result.complete(CLAIMED);
+      result.complete(new WriteResult.Claimed());
     }
     return true;
   }
@@ -198,12 +192,12 @@ final class PendingWrite {
       holders -= (int) held.stream().filter(view -> view.incarnation() == 0).count();
     }
     if (holders >= needed) {
-      result.complete(all);
+      result.complete(new WriteResult.Held(all));
     }
   }
 
-  /** Completes with how many members hold it, this node included, or with {@link #ENDED}. */
-  CompletableFuture<Integer> result() {
+  /** Returns a future that completes when the wait for holders ends. */
+  CompletableFuture<WriteResult> result() {
     return result;
   }
 

@@ -94,6 +94,6 @@ final class PendingWrites {
 
   /** Ends the waiting for all of them. */
   void end() {
-    writes.keySet().forEach(write -> write.result().complete(PendingWrite.ENDED));
+    writes.keySet().forEach(write -> write.result().complete(new WriteResult.Ended()));
   }
 }

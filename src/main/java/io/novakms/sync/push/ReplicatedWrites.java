@@ -170,7 +170,7 @@ public final class ReplicatedWrites {
       replicate(started);
       restamp(unfinished(started));
       settle(unfinished(started));
-      return started.stream().map(write -> write.outcome).toList();
+      return started.stream().map(Started::response).toList();
     } finally {
       started.forEach(write -> push.forget(write.pending));
       waiting.end();
@@ -178,7 +178,7 @@ public final class ReplicatedWrites {
   }
 
   private static List<Started> unfinished(List<Started> writes) {
-    return writes.stream().filter(write -> write.outcome == null).toList();
+    return writes.stream().filter(write -> write.progress instanceof Progress.Unfinished).toList();
   }
 
   /** Stores and pushes writes. Those that meet a promise or an objection remain unfinished. */
@@ -194,7 +194,7 @@ public final class ReplicatedWrites {
       try {
         write.await(sync);
       } catch (RuntimeException e) {
-        write.outcome = Attempt.failed(e);
+        write.finish(Attempt.failed(e));
       }
     }
   }
@@ -234,7 +234,7 @@ public final class ReplicatedWrites {
       int index = i;
       Supplier<ClaimedKeys.Settled> result = () -> results.get().get(index).get();
       Started write = writes.get(i);
-      write.outcome = Attempt.of(() -> Optional.of(write.settled(result)));
+      write.finish(Attempt.of(() -> Optional.of(write.settled(result))));
     }
   }
 
@@ -260,6 +260,15 @@ public final class ReplicatedWrites {
     }
   }
 
+  /** How far a started write has come. */
+  private sealed interface Progress {
+    /** The write still needs its first push, a second push or a claim. */
+    record Unfinished() implements Progress {}
+
+    /** The write has its response: it is held, stored no record, or has failed. */
+    record Finished(Attempt<Optional<Replicated>> response) implements Progress {}
+  }
+
   /** A write from before it is stored until it is answered. Used by one thread. */
   private final class Started {
     private final Write write;
@@ -269,9 +278,7 @@ public final class ReplicatedWrites {
     private final PendingWrite pending;
     private Attempt<Optional<DataRecord>> stored;
     private boolean isClaimed;
-
-    /** Null while the write is unfinished. */
-    private Attempt<Optional<Replicated>> outcome;
+    private Progress progress = new Progress.Unfinished();
 
     Started(Write write, boolean isDecided, long begun) {
       this.write = write;
@@ -303,34 +310,44 @@ public final class ReplicatedWrites {
               });
     }
 
+    /** Waits for the holders and the journal. A write that meets a claim remains unfinished. */
     void await(JournalSync sync) {
       Optional<DataRecord> record = stored.get();
       if (record.isEmpty()) {
-        outcome = Attempt.of(Optional::empty);
+        finish(Attempt.of(Optional::empty));
         return;
       }
-      int replicas =
+      WriteResult result =
           isClaimed
-              ? PendingWrite.CLAIMED
+              ? new WriteResult.Claimed()
               : waiting
                   .await(pending.result(), settings.timeout().minus(elapsed()))
-                  .orElse(PendingWrite.ENDED);
+                  .orElseGet(WriteResult.Ended::new);
       Duration waited = elapsed();
       // A claim has a time-out of its own, so the total time needs a bound.
       boolean isLate = waited.compareTo(settings.timeout().multipliedBy(2)) > 0;
-      if (replicas == PendingWrite.CLAIMED && !isLate) {
-        return;
-      }
-      if (replicas == PendingWrite.ENDED || replicas == PendingWrite.CLAIMED) {
+      if (result instanceof WriteResult.Held held) {
+        sync.await();
+        waiting.answered();
+        listener.replicated(waited);
+        finish(Attempt.of(() -> Optional.of(new Replicated(record.get(), held.holders()))));
+      } else if (result instanceof WriteResult.Ended || isLate) {
         count(waited);
         String remedy = claimed.map(ClaimedKeys::awaitedConsent).orElse("");
         throw refused(
             push.holders(pending) + "; the write may survive, and repeating it is safe" + remedy);
       }
-      sync.await();
-      waiting.answered();
-      listener.replicated(waited);
-      outcome = Attempt.of(() -> Optional.of(new Replicated(record.get(), replicas)));
+    }
+
+    void finish(Attempt<Optional<Replicated>> response) {
+      progress = new Progress.Finished(response);
+    }
+
+    Attempt<Optional<Replicated>> response() {
+      if (progress instanceof Progress.Finished finished) {
+        return finished.response();
+      }
+      throw new IllegalStateException("the write has not been finished");
     }
 
     /** Returns the second push of this write; empty if no later time may answer the objections. */
@@ -356,7 +373,7 @@ public final class ReplicatedWrites {
     void continueAs(Started again) {
       if (again.stored.result().filter(Optional::isEmpty).isEmpty()) {
         stored = again.stored;
-        outcome = again.outcome;
+        progress = again.progress;
       }
     }
 

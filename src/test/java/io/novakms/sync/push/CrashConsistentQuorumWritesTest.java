@@ -42,7 +42,7 @@ class CrashConsistentQuorumWritesTest {
     PendingWrite write = write(WriteConcern.ALL);
     cluster.tasks.runAll();
 
-    assertThat(write.result()).isCompletedWithValue(3);
+    assertThat(write.result()).isCompletedWithValue(new WriteResult.Held(3));
   }
 
   @Test

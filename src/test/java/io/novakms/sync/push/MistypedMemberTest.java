@@ -41,7 +41,7 @@ class MistypedMemberTest {
     cluster.register(cluster.get(1), "https://node.example");
     cluster.pass(Duration.ofSeconds(10));
 
-    assertThat(write.result()).isCompletedWithValue(2);
+    assertThat(write.result()).isCompletedWithValue(new WriteResult.Held(2));
   }
 
   @Test
@@ -52,7 +52,7 @@ class MistypedMemberTest {
     PendingWrite write = write(cluster.get(0), "k", "v");
     cluster.tasks.runAll();
 
-    assertThat(write.result()).isCompletedWithValue(2);
+    assertThat(write.result()).isCompletedWithValue(new WriteResult.Held(2));
     assertThat(mistyped.get("k")).isNull();
   }
 

@@ -45,7 +45,7 @@ class PendingWritesTest {
     assertThat(write.result()).isNotDone();
     cluster.tasks.runAll();
 
-    assertThat(write.result()).isCompletedWithValue(2);
+    assertThat(write.result()).isCompletedWithValue(new WriteResult.Held(2));
     assertThat(b.get("k")).isEqualTo("v");
   }
 
@@ -73,7 +73,7 @@ class PendingWritesTest {
 
     b.graph.trust().apply(TrustEvent.Simple.LOSS_ACCEPTED);
     cluster.tickAfter(TestCluster.TICK, a);
-    assertThat(write.result()).isCompletedWithValue(2);
+    assertThat(write.result()).isCompletedWithValue(new WriteResult.Held(2));
   }
 
   @Test
@@ -85,7 +85,7 @@ class PendingWritesTest {
 
     cluster.deliver();
 
-    assertThat(write.result()).isCompletedWithValue(2);
+    assertThat(write.result()).isCompletedWithValue(new WriteResult.Held(2));
   }
 
   /** A node warms up with such writes, before it has any data. */
@@ -93,7 +93,8 @@ class PendingWritesTest {
   void localWriteOfADebtorWaitsForNobody() {
     loseJournal(a);
 
-    assertThat(write("k", WriteConcern.LOCAL).result()).isCompletedWithValue(1);
+    assertThat(write("k", WriteConcern.LOCAL).result())
+        .isCompletedWithValue(new WriteResult.Held(1));
   }
 
   @Test
@@ -104,7 +105,7 @@ class PendingWritesTest {
 
     cluster.deliver();
 
-    assertThat(write.result()).isCompletedWithValue(3);
+    assertThat(write.result()).isCompletedWithValue(new WriteResult.Held(3));
   }
 
   @Test
@@ -113,7 +114,7 @@ class PendingWritesTest {
     cluster.tickAll();
     PendingWrite majority = write("k", WriteConcern.MAJORITY);
     PendingWrite all = push("j", WriteConcern.ALL);
-    assertThat(majority.result()).isCompletedWithValue(3);
+    assertThat(majority.result()).isCompletedWithValue(new WriteResult.Held(3));
     assertThat(all.result()).isNotDone();
 
     cluster.unknown.add(Members.wallet(9));
@@ -133,7 +134,7 @@ class PendingWritesTest {
 
     PendingWrite write = push("k", WriteConcern.MAJORITY);
 
-    assertThat(write.result()).isCompletedWithValue(2);
+    assertThat(write.result()).isCompletedWithValue(new WriteResult.Held(2));
   }
 
   /** They can't be asked for it, so a majority of the others could miss it. */
@@ -154,7 +155,7 @@ class PendingWritesTest {
     mixed.network.allFine();
     mixed.pass(Duration.ofSeconds(5));
 
-    assertThat(write.result()).isCompletedWithValue(4);
+    assertThat(write.result()).isCompletedWithValue(new WriteResult.Held(4));
   }
 
   @Test
@@ -165,7 +166,7 @@ class PendingWritesTest {
     PendingWrite write = push("k", WriteConcern.ALL);
 
     assertThat(c.get("k")).isEqualTo("v");
-    assertThat(write.result()).isCompletedWithValue(3);
+    assertThat(write.result()).isCompletedWithValue(new WriteResult.Held(3));
   }
 
   @Test
@@ -185,7 +186,7 @@ class PendingWritesTest {
     cluster.members.remove(c);
     cluster.tick(a);
 
-    assertThat(write("k", WriteConcern.ALL).result()).isCompletedWithValue(1);
+    assertThat(write("k", WriteConcern.ALL).result()).isCompletedWithValue(new WriteResult.Held(1));
   }
 
   @Test
@@ -193,12 +194,12 @@ class PendingWritesTest {
     TestCluster fresh = new TestCluster(1);
     PendingWrite local = write(fresh.get(0), "k", WriteConcern.LOCAL);
     PendingWrite one = write(fresh.get(0), "j", WriteConcern.ONE);
-    assertThat(local.result()).isCompletedWithValue(1);
+    assertThat(local.result()).isCompletedWithValue(new WriteResult.Held(1));
     assertThat(one.result()).isNotDone();
 
     fresh.tickAll();
 
-    assertThat(one.result()).isCompletedWithValue(1);
+    assertThat(one.result()).isCompletedWithValue(new WriteResult.Held(1));
   }
 
   @Test
@@ -244,16 +245,16 @@ class PendingWritesTest {
 
     cluster.deliver();
 
-    assertThat(first.result()).isCompletedWithValue(2);
-    assertThat(second.result()).isCompletedWithValue(2);
+    assertThat(first.result()).isCompletedWithValue(new WriteResult.Held(2));
+    assertThat(second.result()).isCompletedWithValue(new WriteResult.Held(2));
   }
 
   /**
    * Whoever wrote it need not have seen the write, and was promised that nothing earlier counts.
    */
   @ParameterizedTest
-  @CsvSource({"4, 2", "5, -1", "7, -1"})
-  void newerRecordStandsForNoWriteFromBeforeAPromise(long promisedMs, int replicas) {
+  @CsvSource({"4, true", "5, false", "7, false"})
+  void newerRecordStandsForNoWriteFromBeforeAPromise(long promisedMs, boolean isHeld) {
     PendingWrite write = new PendingWrite(a.catchUp, WriteConcern.MAJORITY, true);
     VectorClock clock = VectorClock.of(Map.of(a.wallet, 5L));
     write.stored(new DataRecord("k", new byte[] {1}, clock, 5, 0));
@@ -264,7 +265,8 @@ class PendingWritesTest {
     write.settle(Incarnations.NONE, ofThree, ofThree, member -> 1);
     write.endClaimed();
 
-    assertThat(write.result()).isCompletedWithValue(replicas);
+    assertThat(write.result())
+        .isCompletedWithValue(isHeld ? new WriteResult.Held(2) : new WriteResult.Claimed());
   }
 
   @Test
@@ -283,7 +285,7 @@ class PendingWritesTest {
 
     cluster.deliver();
 
-    assertThat(last.result()).isCompletedWithValue(2);
+    assertThat(last.result()).isCompletedWithValue(new WriteResult.Held(2));
     assertThat(cluster.network.sentTo(b)).extracting(Sent::records).containsExactly(20);
   }
 
@@ -309,7 +311,7 @@ class PendingWritesTest {
       fresh.tasks.runAll();
     }
 
-    assertThat(write.result()).isCompletedWithValue(2);
+    assertThat(write.result()).isCompletedWithValue(new WriteResult.Held(2));
     assertThat(waited).isLessThanOrEqualTo(Duration.ofSeconds(2));
   }
 
@@ -323,7 +325,7 @@ class PendingWritesTest {
     PendingWrite write = write(many.get(0), "k", WriteConcern.ALL);
     many.tasks.runAll();
 
-    assertThat(write.result()).isCompletedWithValue(size);
+    assertThat(write.result()).isCompletedWithValue(new WriteResult.Held(size));
     assertThat(many.network.sent).hasSize(size - 1);
   }
 
@@ -334,7 +336,7 @@ class PendingWritesTest {
 
     a.push.stop();
 
-    assertThat(write.result()).isCompletedWithValue(PendingWrite.ENDED);
+    assertThat(write.result()).isCompletedWithValue(new WriteResult.Ended());
   }
 
   private void loseJournal(Replica node) {

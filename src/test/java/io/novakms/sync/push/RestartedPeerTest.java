@@ -100,7 +100,7 @@ class RestartedPeerTest {
 
     cluster.pass(INTERVAL);
 
-    assertThat(write.result()).isCompletedWithValue(2);
+    assertThat(write.result()).isCompletedWithValue(new WriteResult.Held(2));
   }
 
   private int pushedRecords() {
