@@ -28,6 +28,7 @@ public class DeploymentListener implements ServletContextListener {
   @Inject private KmsConfig config;
   @Inject private OpenPorts ports;
   @Inject private Certificates certificates;
+  @Inject private ServletContexts contexts;
 
   private final LogAtStop log = new LogAtStop();
   private Optional<WildFlyCheck> check = Optional.empty();
@@ -35,10 +36,14 @@ public class DeploymentListener implements ServletContextListener {
 
   @Override
   public void contextInitialized(ServletContextEvent event) {
+    if (!contexts.start()) {
+      return;
+    }
     ClassPreloader.loadAll(event.getServletContext());
     ContextRoot.warning(event.getServletContext().getContextPath(), config.instanceUrl())
         .ifPresent(warning -> LOG.log(Level.WARNING, warning));
-    ClassLoader application = event.getServletContext().getClassLoader();
+    // With several virtual servers, Payara gives each context a child of this class loader.
+    ClassLoader application = DeploymentListener.class.getClassLoader();
     if (PayaraProperties.isPayara()) {
       certificates.monitor(new PayaraTlsListeners(application));
     }
@@ -57,6 +62,9 @@ public class DeploymentListener implements ServletContextListener {
   public void contextDestroyed(ServletContextEvent event) {
     check.ifPresent(WildFlyCheck::close);
     usualFormatters.forEach(Runnable::run);
+    if (!contexts.end()) {
+      return;
+    }
     try {
       stopNode();
     } finally {

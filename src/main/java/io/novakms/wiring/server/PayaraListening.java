@@ -270,9 +270,7 @@ final class PayaraListening {
     }
     Object info = hook(event);
     Class<?> type = info.getClass();
-    boolean isThis =
-        application == PayaraServices.call(type.getMethod("getAppClassLoader"), info)
-            || application == PayaraServices.call(type.getMethod("getModuleClassLoader"), info);
+    boolean isThis = PayaraApplications.isThisNode(type, info);
     if (isThis) {
       name = (String) PayaraServices.call(type.getMethod("getName"), info);
     }
