@@ -116,12 +116,14 @@ public final class NodeControl {
   }
 
   /**
-   * Describes the server in {@code home}, if there is one whose files this user may read.
+   * Describes the server in {@code directory}, if there is one whose files this user may read.
    *
-   * @param home the working directory of Payara Micro, a domain of Payara Server, or WildFly's home
+   * @param directory a node's directory, the working directory of Payara Micro, a domain of Payara
+   *     Server, or WildFly's home
    */
-  public static Optional<Map<String, String>> serverIn(Path home, Map<String, String> environment)
-      throws IOException {
+  public static Optional<Map<String, String>> serverIn(
+      Path directory, Map<String, String> environment) throws IOException {
+    Path home = serverOf(directory);
     Path micro = home.resolve("payara-micro.operator");
     Path domain = home.resolve("config/domain.xml");
     Path library = home.resolve("bin/client/jboss-cli-client.jar");
@@ -147,6 +149,17 @@ public final class NodeControl {
       server.put("library", library.toString());
     }
     return server.isEmpty() ? Optional.empty() : Optional.of(server);
+  }
+
+  /**
+   * Returns the server that {@code configure.sh} has recorded in a node's directory. Returns the
+   * directory itself if there is no such record, or if Payara Micro has started there since.
+   */
+  private static Path serverOf(Path directory) throws IOException {
+    Path record = directory.resolve("server.home");
+    Path micro = directory.resolve("payara-micro.operator/password");
+    boolean hasMovedToMicro = micro.toFile().lastModified() > record.toFile().lastModified();
+    return hasMovedToMicro ? directory : find(record, "^(.+)").map(Path::of).orElse(directory);
   }
 
   /** Returns the first group of the first match in {@code file}, if the file may be read. */

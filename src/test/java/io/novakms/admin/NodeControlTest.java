@@ -8,6 +8,7 @@ import io.novakms.testing.ControlTool.Run;
 import io.novakms.testing.Members;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -124,6 +125,27 @@ class NodeControlTest {
         files.resolve("jmx.properties"),
         "com.sun.management.jmxremote.port=" + node.address().split(":")[1]);
     assertThat(tool.run(Map.of(), line).printed()).contains("wallet   0x");
+  }
+
+  @Test
+  void nodeDirectoryLeadsToTheServerThatGotItLast(@TempDir Path home) throws Exception {
+    String port = Integer.toString(FreePorts.next());
+    Path domain = Files.createDirectories(home.resolve("a domain/config")).getParent();
+    Files.writeString(domain.resolve("config/domain.xml"), "<jmx-connector port=\"" + port + "\">");
+    Path record = Files.writeString(home.resolve("server.home"), domain + "\n");
+    Path files = Files.createDirectory(home.resolve("payara-micro.operator"));
+    Files.writeString(
+        files.resolve("jmx.properties"),
+        "com.sun.management.jmxremote.port=" + node.address().split(":")[1]);
+    Path micro = Files.writeString(files.resolve("password"), "operator " + RemoteProcess.PASSWORD);
+    Map<String, String> login = Map.of("KMS_JMX_PASSWORD", "any");
+    String[] line = {"--dir", home.toString(), "status"};
+
+    Files.setLastModifiedTime(micro, FileTime.fromMillis(2000));
+    assertThat(tool.run(login, line).printed()).contains(port + ": nothing listens there");
+
+    Files.setLastModifiedTime(record, FileTime.fromMillis(1000));
+    assertThat(tool.run(login, line).printed()).contains("wallet   0x");
   }
 
   private static Run as(String user, String... command) {

@@ -52,7 +52,7 @@ abstract class NodeSubcommand extends Subcommand {
       names = "--dir",
       paramLabel = "DIR",
       description =
-          "Reach the node over JMX by its server's directory: that of nova-kms server or Payara"
+          "Reach the node over JMX by its directory from init, or by its server's: that of Payara"
               + " Micro, a domain of Payara Server, or WildFly's home.")
   private Path directory;
 
