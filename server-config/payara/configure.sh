@@ -2,55 +2,88 @@
 # Configures a domain of Payara Server for Nova KMS. A second run changes nothing, and one with
 # other values changes those only; restore.sh takes it all back.
 #
-#   configure.sh PAYARA ENV_FILE [DOMAIN]
-#   configure.sh --target INSTANCE PAYARA ENV_FILE [DOMAIN]
+#   configure.sh [--target INSTANCE] PAYARA NODE_DIR [DOMAIN]
+#   configure.sh [--target INSTANCE] PAYARA ENV_FILE [DOMAIN]
 #
 # INSTANCE  an instance of the domain, such as one of a deployment group, to configure instead of the
 #           administration server. Instances that share its configuration get the same values
 # PAYARA    the directory of the unpacked server, the one with bin/asadmin
-# ENV_FILE  the values; see server.env
+# NODE_DIR  the directory that nova-kms init created. The domain then needs nothing in its environment
+# ENV_FILE  the values for a node that has no such directory; see server.env
 # DOMAIN    domain1 where it isn't given
 #
 # The domain must not be running: it is started for the while, and stopped. With --target, the domain
-# must be running, and the instance stopped. Where the administrator has a password,
-# AS_ADMIN_PASSWORDFILE names asadmin's file with it.
+# must be running, and the instance stopped. Run this as the domain's user. If the domain has its own master
+# password, AS_ADMIN_PASSWORDFILE names asadmin's file with it.
 set -eu
 
 here=$(cd "$(dirname "$0")" && pwd)
 . "$here/domain.sh"
 . "$here/values.sh"
-usage="usage: configure.sh [--target INSTANCE] PAYARA ENV_FILE [DOMAIN]"
+. "$here/node.sh"
+usage="usage: configure.sh [--target INSTANCE] PAYARA NODE_DIR|ENV_FILE [DOMAIN]"
 target=server
 case ${1:-} in
   --target) target=${2:?$usage} && shift 2 ;;
   --target=*) target=${1#*=} && shift ;;
 esac
 open_domain "${1:-}" "${3:-}"
-env_file=${2:?$usage}
-[ $# -le 3 ] || fail "$usage"
+[ $# -ge 2 ] && [ $# -le 3 ] || fail "$usage"
 open_target "$target"
+open_values "$2"
 
-check_env_file
+work=$(mktemp -d)
+trap 'rm -rf "$work"' EXIT
+# Some shells skip the exit trap after a signal, and the directory holds passwords.
+trap 'exit 1' HUP INT TERM
+
 # The first releases had no HEALTH_PORT and no HTTP_PORT.
-fill_in HTTPS_ADDRESS HTTPS_PORT HTTP_PORT=0 HEALTH_PORT=8081 TLS_KEYSTORE TLS_ALIAS JAVA_MAX_HEAP AUDIT_LOG
+fill_in HTTPS_ADDRESS HTTPS_PORT HTTP_PORT=0 HEALTH_PORT=8081 TLS_KEYSTORE TLS_ALIAS JAVA_MAX_HEAP AUDIT_LOG \
+  ${node_dir:+NODE_DIR}
+password_alias=$alias_prefix$settings
+fill="s|@PASSWORD_ALIAS@|$password_alias|g; $fill"
+if [ -n "$node_dir" ]; then
+  case $node_dir in *[:=]*) fail "Payara can't use the path $node_dir, which contains : or =; rename it" ;; esac
+else
+  audit_bytes=$(value KMS_AUDIT_LOG_BYTES 268435456)
+  printf '%s\n' "$audit_bytes" | grep -Eqx '[1-9][0-9]{6,14}' ||
+    fail "KMS_AUDIT_LOG_BYTES must be a number of bytes, such as 268435456, in $env_file"
+  fill="s|@AUDIT_FILE_BYTES@|$((audit_bytes / 10))|g; $fill"
+fi
 check_port HEALTH_PORT 8081
+
+# Runs a command of asadmin on the running domain, in English. At each start, the domain writes a password with
+# which its own user can log in. Lines of the operator's password file come later, and take precedence.
+manage() {
+  {
+    [ ! -r "$config/local-password" ] || awk '{ print "AS_ADMIN_PASSWORD=" $0 }' "$config/local-password"
+    [ -z "${AS_ADMIN_PASSWORDFILE:-}" ] || awk 1 "$AS_ADMIN_PASSWORDFILE"
+    [ -z "$node_dir" ] || alias_password
+  } > "$work/passwords"
+  JAVA_TOOL_OPTIONS="${JAVA_TOOL_OPTIONS:-} -Duser.language=en" \
+    "$payara/bin/asadmin" --port "$management_port" --passwordfile "$work/passwords" "$@"
+}
+
 check_files() {
   check_key_store
+  [ -z "$node_dir" ] || return 0
   # Java's logging goes on without a file that it can't write.
   audit_directory=$(dirname "$(value AUDIT_LOG)")
   [ -w "$audit_directory" ] || fail "the directory of AUDIT_LOG, $audit_directory, must exist and be writable"
 }
+management_port=$(admin_port)
 if [ "$target" = server ]; then
   check_files
   is_stopped || fail "stop the domain first: asadmin stop-domain $domain"
+  [ -z "$node_dir" ] || check_node_ports
 else
-  if [ -e "$(value TLS_KEYSTORE)" ]; then
+  if [ -n "$node_dir" ] || [ -e "$(value TLS_KEYSTORE)" ]; then
     check_files
   else
     echo "configure.sh: TLS_KEYSTORE is not on this machine, so $target must find it and AUDIT_LOG on its own" >&2
   fi
   ! is_stopped || fail "start the domain first, which manages $target: asadmin start-domain $domain"
-  state=$(JAVA_TOOL_OPTIONS="${JAVA_TOOL_OPTIONS:-} -Duser.language=en" asadmin --port "$(admin_port)" list-instances "$target") ||
+  state=$(manage list-instances "$target") ||
     fail "the domain does not report the state of $target: $state"
   case $state in *"not running"*) ;; *) fail "stop the instance first: asadmin stop-instance $target" ;; esac
 fi
@@ -64,17 +97,24 @@ if [ ! -d "$original" ]; then
   mv "$original.part" "$original"
 fi
 [ "$target" = server ] || [ -f "$original/$settings.logging" ] || cp -p "$logging" "$original/$settings.logging"
+# The master password that encrypts aliases is usually the public default, and Payara creates their file anew with
+# each change, so only the directory's mode protects them.
+[ -z "$node_dir" ] || chmod go-rwx "$config"
 
-work=$(mktemp -d)
-trap 'rm -rf "$work"' EXIT
-
-without_block "$logging" > "$work/logging"
-filled logging.properties >> "$work/logging"
+if [ -z "$node_dir" ]; then
+  without_block "$logging" && filled logging.properties
+else
+  # The console drops the block's markers when it saves the file, so an earlier handler may be outside them.
+  without_block "$logging" | sed '/^io\.novakms\.audit\.handlers=/d'
+  filled logging.properties | sed -E '/^[[:blank:]]*(io\.novakms\.audit\.handlers|java\.util\.logging\.)/d'
+fi > "$work/logging"
 cmp -s "$work/logging" "$logging" || cat "$work/logging" > "$logging"
 
 # Whatever heap there was; one that isn't there is deleted without a complaint.
 sed -n 's|.*<jvm-options>\(-Xmx[^<]*\)</jvm-options>.*|delete-jvm-options \1|p' "$config/domain.xml" | sort -u > "$work/commands"
+[ -z "$node_dir" ] || alias_commands >> "$work/commands"
 filled server.asadmin >> "$work/commands"
+[ -z "$node_dir" ] || node_commands >> "$work/commands"
 front_port=$(value HTTP_PORT 0)
 had_front=
 ! sed -n "/<config [^>]*name=\"$settings\"/,/<\/config>/p" "$config/domain.xml" |
@@ -99,11 +139,17 @@ fi
 # Runs the commands on the running domain, and fails if it refuses one.
 apply_commands() {
   status=0
-  JAVA_TOOL_OPTIONS="${JAVA_TOOL_OPTIONS:-} -Duser.language=en" \
-    "$payara/bin/asadmin" --port "$(admin_port)" multimode --file "$work/commands" > "$work/output" 2>&1 || status=$?
-  cat "$work/output"
+  manage multimode --encoding UTF-8 --file "$work/commands" > "$work/output" 2>&1 || status=$?
   # multimode continues after a refused command, and exits with the status of the last one.
-  [ "$status" = 0 ] && ! grep -q '^Command .* failed\.' "$work/output"
+  if [ "$status" != 0 ] || grep '^Command .* failed\.' "$work/output" | grep -qv create-password-alias; then
+    cat "$work/output" >&2
+    return 1
+  fi
+}
+report_node() {
+  [ -z "$node_dir" ] || echo "node: $node_dir"
+  echo "HTTPS port: $(value HTTPS_PORT), open only while the node is deployed"
+  echo "probes: http://127.0.0.1:$(value HEALTH_PORT 8081)/health/ready"
 }
 refused="the server refused a command, see above; restore.sh undoes the earlier commands"
 
@@ -113,11 +159,12 @@ if [ "$target" != server ]; then
   sed -E -e '/das-config|phone-home|admin-listener\.address|healthcheck-configuration\.endpoint/d' \
     -e 's/^set .*healthcheck-configuration\.enabled=.*/set-microprofile-healthcheck-configuration --enabled=true --endpoint=health/' \
     -e "s/configs\\.config\\.server-config\\./configs.config.$settings./" \
-    -e "s/^(create-[a-z-]+|delete-[a-z-]+|set-[a-z-]+) /\\1 --target=$settings /" \
+    -e "/^[a-z]+-password-alias /!s/^(create-[a-z-]+|delete-[a-z-]+|set-[a-z-]+) /\\1 --target=$settings /" \
     "$work/commands" > "$work/targeted"
   mv "$work/targeted" "$work/commands"
   apply_commands || fail "$refused"
   echo "configured: $settings, the configuration of $target in $domain of $payara"
+  report_node
   exit 0
 fi
 
@@ -129,11 +176,34 @@ if ! grep -q '<phone-home-runtime-configuration ' "$config/domain.xml"; then
 fi
 
 # With commands before it boots, so that what is open by default is never open to others.
+filled server-preboot.asadmin > "$work/preboot"
+if [ -n "$node_dir" ]; then
+  move_admin_port
+  node_preboot_commands >> "$work/preboot"
+fi
+echo "configure.sh: starting $domain to configure it" >&2
 # server.asadmin says why its services start one after the other.
 JAVA_TOOL_OPTIONS="${JAVA_TOOL_OPTIONS:-} -Dorg.glassfish.startupThreadPolicy=USE_NO_THREADS" \
-  "$payara/bin/asadmin" start-domain --prebootcommandfile "$here/server-preboot.asadmin" "$domain"
+  "$payara/bin/asadmin" --terse start-domain --prebootcommandfile "$work/preboot" "$domain"
 is_applied=yes
 apply_commands || is_applied=
-asadmin stop-domain "$domain"
+is_protected=yes
+echo AS_ADMIN_PASSWORD= > "$work/empty"
+! asadmin --port "$management_port" --interactive=false --passwordfile "$work/empty" uptime > /dev/null 2>&1 ||
+  is_protected=
+asadmin --terse stop-domain "$domain"
 [ -n "$is_applied" ] || fail "$refused"
+[ -z "$node_dir" ] || record_domain
+
 echo "configured: $domain of $payara"
+report_node
+echo "console: http://127.0.0.1:$management_port"
+echo "turned off: autodeploy and dynamic reloading; deploy with asadmin or the console"
+echo "turned off: JMS, the data grid,${node_dir:+ IIOP,} and plain HTTP and administration from other machines"
+echo "start it with: asadmin start-domain $domain; then: asadmin --port $management_port deploy nova-kms.war"
+restore="'$here/restore.sh' '$payara' $domain"
+echo "to undo: $restore"
+other_applications | report_others "$restore"
+[ -n "$is_protected" ] ||
+  echo "Warning: the administrator has no password, so every user of this machine can read the node's secrets." \
+    "Set one with: asadmin change-admin-password --domain_name $domain" >&2

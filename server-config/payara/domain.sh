@@ -4,6 +4,9 @@
 # command on that changes anything.
 instances=.instancestate
 
+# The beginning of the name of each password alias that configure.sh creates.
+alias_prefix=nova-kms-tls-
+
 fail() {
   printf '%s: %s\n' "$(basename "$0")" "$*" >&2
   exit 1
@@ -41,6 +44,19 @@ is_stopped() {
 
 admin_port() {
   asadmin list-domains --long | awk -v name="$domain" '$1 == name { print $3 }'
+}
+
+# Prints the names of the domain's applications other than the node, and the files that wait in autodeploy.
+other_applications() {
+  domain_directory=$(dirname "$config")
+  grep '<application ' "$config/domain.xml" | grep -v 'object-type="system' | sed -n 's/.* name="\([^"]*\)".*/\1/p' |
+    while read -r name; do
+      [ -d "$domain_directory/applications/$name/WEB-INF/classes/io/novakms" ] || echo "$name"
+    done
+  for file in "$domain_directory"/autodeploy/*.?ar; do
+    case $file in */nova-kms*.war) continue ;; esac
+    [ ! -e "$file" ] || echo "autodeploy/${file##*/}, whose updates are no longer deployed"
+  done
 }
 
 # The file $1 without what configure.sh added.

@@ -1,6 +1,7 @@
 #!/bin/sh
 # Takes back what configure.sh did to a domain of Payara Server: its configuration is again, byte for
-# byte, as it was before the first run. What was deployed or set there since is gone with it.
+# byte, as it was before the first run. What was deployed or set there since is gone with it. The node's directory
+# is not touched, and the domain's directory config stays private to its user.
 #
 #   restore.sh PAYARA [DOMAIN]
 set -eu
@@ -14,6 +15,14 @@ if [ ! -d "$original" ]; then
   exit 0
 fi
 is_stopped || fail "stop the domain first: asadmin stop-domain $domain"
+
+# Other aliases stay, because one of them may be the only copy of a password.
+sed -n "s/.*\\\${ALIAS=\\(${alias_prefix}[^}]*\\)}.*/\\1/p" "$config/domain.xml" | sort -u | while read -r name; do
+  # Payara's default master password is public.
+  "${JAVA_HOME:+$JAVA_HOME/bin/}keytool" -delete -alias "$name" -keystore "$config/domain-passwords" \
+    -storepass changeit > /dev/null 2>&1 ||
+    echo "restore.sh: the password alias $name remains; once the domain runs: asadmin delete-password-alias $name" >&2
+done
 
 # Nothing is lost where this is interrupted: the copy goes last, and in one step.
 take_back() {

@@ -170,13 +170,17 @@ filled() {
   tr -d '\000\r' < "$here/$1" | LC_ALL=C sed "1s/^[^[:print:][:space:]]*//; $fill" | awk 1
 }
 
+# Succeeds if something listens at the port $1. Only Linux tells.
+is_listening() {
+  awk -v "port=$(printf ':%04X' "$1" 2> /dev/null)" \
+    '$4 == "0A" && substr($2, length($2) - 4) == port { found = 1 } END { exit !found }' \
+    /proc/net/tcp /proc/net/tcp6 2> /dev/null
+}
+
 # Warns where something listens already at the port that this name has, as another node on this machine does.
-# Only Linux tells.
 check_port() {
   port=$(value "$1" "$2")
-  ! awk -v "port=$(printf ':%04X' "$port" 2> /dev/null)" \
-    '$4 == "0A" && substr($2, length($2) - 4) == port { found = 1 } END { exit !found }' \
-    /proc/net/tcp /proc/net/tcp6 2> /dev/null ||
+  ! is_listening "$port" ||
     echo "$(basename "$0"): something listens at port $port already; another node on this machine needs another $1 in $env_file" >&2
 }
 

@@ -264,7 +264,7 @@ class ServerEnvTest {
         for argument; do
           case $argument in
             --file=*) cat "${argument#--file=}"; exit 1 ;;
-            */commands) cat "$argument" ;;
+            */commands) cat "$argument"; exit 1 ;;
           esac
         done
         """);

@@ -1,0 +1,182 @@
+package io.novakms.deploy;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.novakms.devnet.FreePorts;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Properties;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * The commands and reports of Payara's {@code configure.sh} for a node's directory. The stand-in
+ * for {@code asadmin} records what it is given; {@code PayaraPageIT} uses the real one.
+ */
+@Tag("ci")
+@EnabledOnOs(OS.LINUX)
+class PayaraScriptTest {
+  private static final String PASSWORD = "se cr\\et";
+
+  private final int adminPort = FreePorts.next();
+
+  @TempDir private Path directory;
+
+  private Path node;
+  private Path domain;
+
+  @BeforeEach
+  void installServerAndNode() throws IOException {
+    domain = directory.resolve("payara/glassfish/domains/domain1");
+    Files.createDirectories(domain.resolve("config"));
+    writeDomain("");
+    Files.writeString(domain.resolve("config/logging.properties"), "");
+    Tool.install(
+        directory.resolve("payara/bin/asadmin"),
+        """
+        cd '%s'
+        echo "$*" >> arguments
+        for argument; do
+          case $argument in */commands | */preboot | */passwords) cp "$argument" . ;; esac
+        done
+        case $* in
+          list-domains) echo 'domain1 not running' ;;
+          list-domains*) echo 'domain1 localhost %d false' ;;
+          *uptime) [ ! -e has-password ] ;;
+          *multimode*) echo 'Command create-password-alias failed.' ;;
+        esac
+        """
+            .formatted(directory, adminPort));
+    node = Files.createDirectory(directory.resolve("node 1"));
+    Files.writeString(node.resolve("node.env"), "HTTPS_PORT=9442\nHEALTH_PORT=8082\n");
+    Files.createFile(node.resolve("tls.p12"));
+    Files.writeString(
+        node.resolve("tls.properties"),
+        "javax.net.ssl.keyStore=tls.p12\njavax.net.ssl.keyStorePassword=se cr\\\\et\n");
+  }
+
+  @Test
+  void passwordReachesOnlyAsadminsPasswordFileAndAPrivateDirectory() throws Exception {
+    String printed = configure();
+
+    Properties passwords = new Properties();
+    try (var file = Files.newInputStream(directory.resolve("passwords"))) {
+      passwords.load(file);
+    }
+    assertThat(passwords).containsEntry("AS_ADMIN_ALIASPASSWORD", PASSWORD);
+    assertThat(printed + read("arguments") + read("commands") + read("preboot"))
+        .doesNotContain("se cr");
+    assertThat(Files.getPosixFilePermissions(domain.resolve("config")))
+        .isEqualTo(PosixFilePermissions.fromString("rwx------"));
+  }
+
+  @Test
+  void portsComeFromTheDirectory() throws Exception {
+    assertThat(configure()).contains("console: http://127.0.0.1:" + adminPort + "\n");
+    assertThat(read("commands")).contains("listener-2.port=9442\n", "listener-1.port=8082\n");
+    assertThat(read("preboot")).contains("jmx-connector.system.port=8687\n");
+
+    int chosen = FreePorts.next();
+    addSettings("JMX_PORT=0\nMANAGEMENT_PORT=" + chosen);
+    assertThat(configure()).contains("console: http://127.0.0.1:" + chosen + "\n");
+    assertThat(domain.resolve("config/domain.xml")).content().contains("port=\"" + chosen + "\"");
+    assertThat(read("preboot")).contains("jmx-connector.system.enabled=false\n");
+  }
+
+  @Test
+  void administrationPortOfAnotherServerIsRefusedBeforeAnyChange() throws Exception {
+    try (ServerSocket other = new ServerSocket(adminPort, 1, InetAddress.getLoopbackAddress())) {
+      Tool.Outcome outcome = run();
+
+      assertThat(outcome.status()).isEqualTo(1);
+      assertThat(outcome.printed()).contains(other.getLocalPort() + " is in use; set MANAGEMENT_");
+      assertThat(domain.resolve("config/nova-kms.original")).doesNotExist();
+    }
+  }
+
+  @Test
+  void otherApplicationsAreNamedWithTheWayBack() throws Exception {
+    assertThat(configure()).contains("turned off: autodeploy").doesNotContain("other applications");
+    writeDomain(
+        """
+        <application context-root="/shop" object-type="user" name="shop">
+        <application name="kms" object-type="user">
+        <application object-type="system-admin" name="__admingui">
+        """);
+    Files.createDirectories(domain.resolve("applications/kms/WEB-INF/classes/io/novakms"));
+    Files.createFile(Files.createDirectory(domain.resolve("autodeploy")).resolve("wiki.war"));
+
+    assertThat(configure())
+        .containsSubsequence("other applications:\n  shop\n  autodeploy/wiki.war", "restore.sh");
+  }
+
+  @Test
+  void administratorWithoutAPasswordIsWarned() throws Exception {
+    assertThat(configure()).contains("has no password", "change-admin-password");
+
+    Files.createFile(directory.resolve("has-password"));
+    assertThat(configure()).doesNotContain("has no password");
+  }
+
+  @Test
+  void auditLogHasADefaultUntilTheDirectoryNamesOne() throws Exception {
+    Path logging = domain.resolve("config/logging.properties");
+    Files.writeString(logging, "io.novakms.audit.handlers=java.util.logging.FileHandler\n");
+    String log = node + "/audit/audit.log";
+
+    configure();
+    assertThat(read("commands")).contains("create-system-properties \"AUDIT_LOG=" + log + "\"");
+    assertThat(logging).content().doesNotContain("FileHandler");
+
+    writeDomain("<system-property name=\"AUDIT_LOG\" value=\"" + log + "\">");
+    addSettings("AUDIT_LOG=/var/log/nova-kms/audit.log");
+    configure();
+    assertThat(read("commands")).contains("delete-system-property AUDIT_LOG\n");
+  }
+
+  private void writeDomain(String elements) throws IOException {
+    Files.writeString(
+        domain.resolve("config/domain.xml"),
+        """
+        %s
+        <config name="server-config">
+        <network-listener port="%d" name="admin-listener">
+        </config>
+        """
+            .formatted(elements, adminPort));
+  }
+
+  private void addSettings(String lines) throws IOException {
+    Files.writeString(node.resolve("node.env"), lines + "\n", StandardOpenOption.APPEND);
+  }
+
+  private String read(String name) throws IOException {
+    return Files.readString(directory.resolve(name));
+  }
+
+  private String configure() throws Exception {
+    Tool.Outcome outcome = run();
+    assertThat(outcome.status()).as(outcome.printed()).isZero();
+    return outcome.printed();
+  }
+
+  /** Hides keytool, whose check of the key store {@link ServerEnvTest} covers. */
+  private Tool.Outcome run() throws Exception {
+    return Tool.run(
+        "env",
+        "JAVA_HOME=" + directory.resolve("none"),
+        "sh",
+        ServerConfig.ROOT.resolve("payara/configure.sh").toString(),
+        directory.resolve("payara").toString(),
+        node.toString());
+  }
+}
