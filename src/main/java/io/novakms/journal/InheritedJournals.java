@@ -25,6 +25,11 @@ import java.util.stream.Stream;
  * <p>One that is so old that members may have forgotten deletions that it never received is not
  * read where a later one had everything. Where it has what is held no more, it is set aside in the
  * place of being deleted.
+ *
+ * <p>A journal that has lost its oldest segments, and with them every incarnation, is
+ * <em>undated</em>. Its records do not date it, because they may be copies of older ones. It is
+ * always read, and may be later than every journal but that of the directory's last user. A journal
+ * is therefore marked before it is removed, so that an interruption does not leave an undated one.
  */
 final class InheritedJournals {
   private static final System.Logger LOG = LogContext.logger("io.novakms.journal");
@@ -47,12 +52,23 @@ final class InheritedJournals {
   private static final class Inherited {
     final SegmentFiles files;
     final SegmentHistory history;
+    final boolean isReplaced;
     boolean isRead;
     int absences;
 
-    Inherited(SegmentFiles files, SegmentHistory history) {
+    Inherited(SegmentFiles files) throws IOException {
       this.files = files;
-      this.history = history;
+      this.history = SegmentHistory.ofRemains(files);
+      this.isReplaced = files.isMarkedReplaced();
+    }
+
+    /** Returns whether segments are missing that no node has removed on purpose. */
+    boolean isIncomplete() {
+      return history.gap().isPresent() && !isReplaced;
+    }
+
+    boolean isUndated() {
+      return isIncomplete() && history.incarnation().isEmpty();
     }
   }
 
@@ -113,19 +129,28 @@ final class InheritedJournals {
     return evidence().flatMap(history -> history.found().stream()).toList();
   }
 
-  /** A journal with a gap only adds records, and shows that all earlier ones are out of date. */
+  /** Returns whether one that was read has lost segments. */
+  boolean isAnyIncomplete() {
+    return all.stream().anyMatch(left -> left.isRead && left.isIncomplete());
+  }
+
+  /**
+   * A journal with a gap only adds records, and shows that all that may be earlier are out of date.
+   */
   private Stream<SegmentHistory> evidence() {
+    boolean isAnyUndated = all.stream().anyMatch(Inherited::isUndated);
     return all.stream()
-        .filter(left -> left.isRead)
-        .map(left -> left.history)
-        .sorted(BY_AGE.reversed())
-        .takeWhile(history -> history.gap().isEmpty());
+        .filter(left -> left.isRead && !left.isUndated())
+        .sorted(Comparator.comparing(left -> left.history, BY_AGE.reversed()))
+        .takeWhile(left -> left.history.gap().isEmpty())
+        .filter(left -> !isAnyUndated || succession.wasLastUser().test(left.files.wallet()))
+        .map(left -> left.history);
   }
 
   private void find(SegmentFiles own) throws IOException {
     for (SegmentFiles files : own.ofOtherWallets()) {
       try {
-        all.add(new Inherited(files, SegmentHistory.ofRemains(files)));
+        all.add(new Inherited(files));
       } catch (IOException e) {
         requireMember(files.wallet(), e);
       }
@@ -150,7 +175,8 @@ final class InheritedJournals {
     for (Inherited left : all) {
       SegmentHistory mine = left.history;
       boolean isSuperseded =
-          isOld(mine)
+          !left.isUndated()
+              && isOld(mine)
               && later.stream().anyMatch(one -> one != mine && hadAllBehind(one, mine.latestMs()));
       if (!isSuperseded) {
         deliver(left, records);
@@ -165,6 +191,7 @@ final class InheritedJournals {
       left.isRead = true;
       left.history
           .gap()
+          .filter(gap -> left.isIncomplete())
           .ifPresent(
               gap ->
                   LOG.log(
@@ -222,10 +249,13 @@ final class InheritedJournals {
         LOG.log(
             Level.WARNING, "another node writes to the journal of {0}; it is left alone", wallet);
       } else if (left.isRead || isHeld(left.history, held)) {
+        markReplaced(left.files);
         left.files.deleteAll();
         LOG.log(Level.INFO, "deleted the journal of {0}: its records are in this node''s", wallet);
       } else {
+        markReplaced(left.files);
         List<String> names = left.files.setAside(setup.clock().millis());
+        left.files.deleteUnfinished();
         LOG.log(
             Level.WARNING,
             "set aside an old journal of {0}, which a later one replaced, and which has records"
@@ -237,6 +267,15 @@ final class InheritedJournals {
     } catch (IOException e) {
       left.absences = 0;
       LOG.log(Level.WARNING, "can't clean up the journal of " + wallet + " in KMS_DATA_DIR", e);
+    }
+  }
+
+  /** A disk that is too full even for the mark needs the deletion all the more. */
+  private static void markReplaced(SegmentFiles files) {
+    try {
+      files.markReplaced();
+    } catch (IOException e) {
+      LOG.log(Level.DEBUG, "the journal of " + files.wallet() + " is removed without a mark", e);
     }
   }
 

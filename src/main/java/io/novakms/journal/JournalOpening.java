@@ -125,8 +125,22 @@ final class JournalOpening {
     List<Found> all = new ArrayList<>(inherited.found());
     all.addAll(older.found());
     own.loadedPosition().ifPresent(at -> all.add(new Found(self, at, own.isRewritten())));
+    if (inherited.isAnyIncomplete()) {
+      dropDependentsOfGap(all, generation);
+    }
+    older.incompleteGenerations().forEach(incomplete -> dropDependentsOfGap(all, incomplete));
     Reading reading = isUnread(own) ? Reading.WITHOUT_OLDER : Reading.COMPLETE;
     return new FoundJournals(mode == Mode.AFRESH ? Reading.SET_ASIDE : reading, generation, all);
+  }
+
+  /**
+   * Handles an incomplete journal that no journal of the same generation makes up for. Those of
+   * older generations are then out of date, and later ones count only if they have replaced it.
+   */
+  private static void dropDependentsOfGap(List<Found> all, int generation) {
+    if (all.stream().noneMatch(found -> found.position().generation() == generation)) {
+      all.removeIf(found -> found.position().generation() < generation || !found.isRewritten());
+    }
   }
 
   /** How many records were read by now. */

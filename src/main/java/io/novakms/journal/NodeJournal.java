@@ -59,6 +59,7 @@ public final class NodeJournal {
   private volatile boolean ended;
   private volatile JournalListener listener = JournalListener.NONE;
   private volatile Optional<JournalPosition> base = Optional.empty();
+  private volatile Wallet lastUser;
   private SecretHash aside;
   private boolean isOutdated;
 
@@ -91,7 +92,10 @@ public final class NodeJournal {
       Runnable opened) {
     this.setup = setup;
     this.succession =
-        new Succession(incarnations::isOtherMember, store.limits().tombstoneRetention());
+        new Succession(
+            incarnations::isOtherMember,
+            wallet -> wallet.equals(lastUser),
+            store.limits().tombstoneRetention());
     this.self = self;
     this.store = store;
     this.log = log;
@@ -113,6 +117,14 @@ public final class NodeJournal {
   /** Reports to {@code next} from now on; to be called before the first tick. */
   public void reportTo(JournalListener next) {
     listener = next;
+  }
+
+  /**
+   * Names the wallet that last used the data directory before this process, which shows that no
+   * other wallet's journal is later. Must be called before the journal is read.
+   */
+  public void wasLastUsedBy(Wallet wallet) {
+    lastUser = wallet;
   }
 
   /** Returns how far the journal reached that this process found at its start, if it found one. */

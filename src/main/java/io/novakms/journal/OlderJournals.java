@@ -27,6 +27,8 @@ final class OlderJournals {
 
   private final List<FoundJournals.Found> found = new ArrayList<>();
 
+  private final List<Integer> incompleteGenerations = new ArrayList<>();
+
   /** How many calls of {@link #delete} in a row found that a journal's wallet is not a member. */
   private Map<SegmentFiles, Integer> absences;
 
@@ -77,6 +79,9 @@ final class OlderJournals {
                 SegmentHistory history = SegmentHistory.of(files);
                 history.deliver(records);
                 found.addAll(inherited.found());
+                if (inherited.isAnyIncomplete()) {
+                  incompleteGenerations.add(files.generation());
+                }
                 history.found().ifPresent(found::add);
                 return !history.isRewritten() && areNeeded(older, inherited);
               });
@@ -86,6 +91,11 @@ final class OlderJournals {
   /** Returns the journals that {@link #read} has read. */
   List<FoundJournals.Found> found() {
     return List.copyOf(found);
+  }
+
+  /** Returns the generations in which {@link #read} found a journal that has lost segments. */
+  List<Integer> incompleteGenerations() {
+    return List.copyOf(incompleteGenerations);
   }
 
   /** Renames them as {@link InheritedJournals#setAside} does, and returns the new names. */

@@ -50,6 +50,7 @@ record Membership(long lastMs, Phase phase, long usedMs, boolean isEmptied) {
     private final Supplier<Wallet> self;
     private final Duration mostAge;
     private Membership written;
+    private Optional<Wallet> formerWriter = Optional.empty();
     private boolean isOfOther;
     private boolean isReported;
 
@@ -120,6 +121,11 @@ record Membership(long lastMs, Phase phase, long usedMs, boolean isEmptied) {
       return isOfOther;
     }
 
+    /** Returns the wallet in the file that {@link #read} found; empty if it named none. */
+    Optional<Wallet> formerWriter() {
+      return formerWriter;
+    }
+
     private Membership parsed(String[] words) {
       long lastMs = Long.parseLong(words[0]);
       Phase phase = Phase.valueOf(words[1]);
@@ -132,7 +138,9 @@ record Membership(long lastMs, Phase phase, long usedMs, boolean isEmptied) {
               ? new Membership(lastMs, phase, lastMs, false)
               : new Membership(
                   lastMs, phase, Long.parseLong(words[2]), Boolean.parseBoolean(words[3]));
-      isOfOther = words.length > WALLET_AT && !self.get().equals(new Wallet(words[WALLET_AT]));
+      formerWriter =
+          words.length > WALLET_AT ? Optional.of(new Wallet(words[WALLET_AT])) : Optional.empty();
+      isOfOther = formerWriter.filter(wallet -> !wallet.equals(self.get())).isPresent();
       return found;
     }
 

@@ -333,6 +333,9 @@ public final class StaleData {
     if (last == null) {
       last = kept.flatMap(Membership.Store::read).orElse(null);
       hasOldJournal = last != null && isLong(last.usedMs(), startedMs);
+      // The file is about to get this node's wallet, before the journal is read.
+      kept.flatMap(Membership.Store::formerWriter)
+          .ifPresent(wallet -> parts.journal().ifPresent(journal -> journal.wasLastUsedBy(wallet)));
     }
     return last;
   }

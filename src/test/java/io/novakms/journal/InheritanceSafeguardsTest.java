@@ -220,6 +220,87 @@ class InheritanceSafeguardsTest {
   }
 
   @ParameterizedTest
+  @CsvSource({"0, false", "5, false", "6, true"})
+  void undatedJournalIsReadAndMayBeLaterThanAllButTheLastUsers(int lastUser, boolean counts)
+      throws IOException {
+    List<FoundJournals.Found> reported = reportedJournals();
+    writeIncarnation(Fixtures.wallet(7), 4, true);
+    writeIncarnation(Fixtures.wallet(6), 3, true);
+    writeIncarnation(FORMER, 2, true);
+    write(FORMER, OLD, record("restored", 30)).close();
+    disk.delete(files(FORMER).get(0));
+    if (lastUser > 0) {
+      node.journal.wasLastUsedBy(Fixtures.wallet(lastUser));
+    }
+
+    node.serve(OLD);
+
+    assertThat(node.values()).containsOnlyKeys("restored");
+    assertThat(reported)
+        .extracting(FoundJournals.Found::wallet)
+        .isEqualTo(counts ? List.of(Fixtures.wallet(6)) : List.of());
+  }
+
+  /** The journal of 30 hours is skipped and then set aside; the other one is deleted. */
+  @ParameterizedTest
+  @CsvSource({"2, delete", "30, rename"})
+  void interruptedRemovalOfAJournalDoesNotDiscreditItsSuccessor(int age, String removal) {
+    write(FORMER, OLD, record("key", age)).close();
+    writeIncarnation(Fixtures.WALLET, 1, true);
+    node.serve(OLD);
+    List<SimulatedDisk> copies = new ArrayList<>();
+    watched.before(removal + " " + files(FORMER).get(1), () -> copies.add(disk.copy()));
+    node.pass(InheritedJournals.GONE);
+    assertThat(files(FORMER)).isEmpty();
+    SimulatedDisk crashed = copies.get(0);
+    crashed.processEnds();
+    JournaledNode next = JournaledNode.started(crashed, Fixtures.wallet(9), 2);
+    List<FoundJournals.Found> reported = reportedJournals(next);
+
+    next.serve(OLD);
+    next.pass(InheritedJournals.GONE);
+
+    assertThat(reported).extracting(FoundJournals.Found::wallet).containsExactly(Fixtures.WALLET);
+    assertThat(crashed.files()).noneMatch(name -> name.startsWith(prefix(FORMER)));
+  }
+
+  @Test
+  void journalIsDeletedEvenIfTheDiskTakesNoMark() {
+    write(FORMER, OLD, record("key", 0)).close();
+    node.serve(OLD);
+    watched.fail("create .*replaced.*", new DiskFullException("full", null));
+
+    node.pass(InheritedJournals.GONE);
+
+    assertThat(files(FORMER)).isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"none, 2", "older, 0", "newer, 0"})
+  void incompleteJournalIsNotMadeUpForByAnotherGeneration(String incomplete, int counted)
+      throws IOException {
+    List<FoundJournals.Found> reported = reportedJournals();
+    writeIncarnation(FORMER, 2, true);
+    List<String> older = files(FORMER);
+    Journal newer = write(FORMER, NEW);
+    newer.append(new IncarnationMark(hoursAgo(1), true, Map.of(), hoursAgo(1)));
+    newer.close();
+    for (String name : disk.segments()) {
+      if (name.endsWith("01.segment")
+          && incomplete.equals(older.contains(name) ? "older" : "newer")) {
+        disk.delete(name);
+      }
+    }
+    node.tick(NEW);
+    node.journal.readOlderJournal();
+    reported.clear();
+
+    node.serve(NEW);
+
+    assertThat(reported).hasSize(counted);
+  }
+
+  @ParameterizedTest
   @CsvSource({"1, false", "2, true", "3, true"})
   void firstSegmentOfALaterIncarnationBelongsToAnotherJournal(int firstAge, boolean opens) {
     writeIncarnation(Fixtures.WALLET, firstAge, true);
@@ -330,8 +411,12 @@ class InheritanceSafeguardsTest {
   }
 
   private List<FoundJournals.Found> reportedJournals() {
+    return reportedJournals(node);
+  }
+
+  private static List<FoundJournals.Found> reportedJournals(JournaledNode reader) {
     List<FoundJournals.Found> reported = new ArrayList<>();
-    node.journal.reportTo(
+    reader.journal.reportTo(
         new JournalListener() {
           @Override
           public void found(SecretHash origin, FoundJournals found) {
@@ -376,7 +461,10 @@ class InheritanceSafeguardsTest {
   }
 
   private List<String> files(Wallet wallet) {
-    String prefix = new JournalIdentity(wallet, OLD.hash()).filePrefix();
-    return disk.files().stream().filter(name -> name.startsWith(prefix)).toList();
+    return disk.files().stream().filter(name -> name.startsWith(prefix(wallet))).toList();
+  }
+
+  private static String prefix(Wallet wallet) {
+    return new JournalIdentity(wallet, OLD.hash()).filePrefix();
   }
 }

@@ -74,6 +74,16 @@ final class ChangingCluster implements AutoCloseable {
     nodes.chain().leave(node.wallet());
   }
 
+  /**
+   * Replaces the registration and the keys of a node that is down, as an enclave's restart does.
+   */
+  void renewWallet(Machine node) {
+    remove(node);
+    node.renewKeys();
+    node.forgetSecrets();
+    nodes.register(node);
+  }
+
   /** Enrolls a new version, on which all later nodes are registered. */
   void enrollVersion() {
     nodes.chain().enrollVersion();

@@ -213,6 +213,46 @@ class DebtScenesTest {
   }
 
   @Test
+  void inheritedJournalWithOnlyItsSpareSegmentIsNotTakenForAnOldOne() throws IOException {
+    start(1);
+    byte[] secret = InsecureSecretAccess.bytes(first.offeredSecret().orElseThrow().secret());
+    List<String> older = first.disk().segments();
+    restartWithNewWallet(secret, disk -> {});
+    write(first, "later");
+    first.kill();
+    SimulatedDisk volume = first.disk().copy();
+    List<String> newer = volume.segments().stream().filter(name -> !older.contains(name)).toList();
+    assertThat(newer).hasSize(2);
+    first.disk().delete(newer.get(0));
+
+    for (int start = 0; start < 2; start++) {
+      restartWithNewWallet(secret, disk -> {});
+      assertThat(first.isClosedFor(Reason.JOURNAL_LOST)).isTrue();
+      assertThat(operator.backUp(first).missing()).isPresent();
+    }
+
+    restartWithNewWallet(secret, disk -> disk.addFilesOf(volume, newer.get(0)));
+    assertRecovered();
+    assertThat(read(first, "later")).isEqualTo(200);
+  }
+
+  @Test
+  void deletionOfAnOldJournalThatAnEarlierReleaseDidNotFinishIsNoLoss() throws IOException {
+    start(1);
+    byte[] secret = InsecureSecretAccess.bytes(first.offeredSecret().orElseThrow().secret());
+    String used = first.disk().segments().get(0);
+    restartWithNewWallet(secret, disk -> {});
+    first.kill();
+    // Releases up to 1.7.0 delete the oldest segment first, and leave no mark.
+    first.disk().delete(used);
+
+    for (int start = 0; start < 2; start++) {
+      restartWithNewWallet(secret, disk -> {});
+      assertRecovered();
+    }
+  }
+
+  @Test
   void journalThatIsCopiedOverATemporaryOneNeedsItsFirstSegment() throws IOException {
     start(1);
     restart(all, node -> {});
@@ -351,10 +391,7 @@ class DebtScenesTest {
     restart(
         all,
         node -> {
-          cluster.remove(node);
-          node.renewKeys();
-          node.forgetSecrets();
-          cluster.nodes().register(node);
+          cluster.renewWallet(node);
           meanwhile.accept(node.disk());
         });
     MasterSecret again = MasterSecret.of(secret.clone());

@@ -94,6 +94,21 @@ class LostJournalTest {
   }
 
   @Test
+  void soleNodeRefusesACopyThatLacksOnlyTheLastWriteBeforeAShutdown() {
+    Machine node = withValue(1);
+    SimulatedDisk old = node.disk().copy();
+    assertThat(cluster.put(node, "later", "b", false).status()).isEqualTo(200);
+
+    // No tick runs in between, so only the shutdown can note the journal's position.
+    node.stop(() -> node.disk().overwriteWith(old));
+    cluster.pass(MINUTE);
+    node.start();
+    cluster.pass(MINUTE);
+
+    assertThat(cluster.status(node).at("/node/reason_detail").asText()).contains("an old copy");
+  }
+
+  @Test
   void memberReplacesItsJournalWithTheOthersData() {
     Machine node = withValue(3);
 

@@ -25,11 +25,12 @@ import java.util.concurrent.CompletionException;
 
 /**
  * Checks the promise {@code noticed} against a tired operator. An accident hits any number of
- * members. It may follow a rotation or the removal of a member. The operator then applies the
- * manual's remedies in random order, at any node and with any saved file, and changes the registry,
- * while the nightly job makes and prunes backups and an app reads and writes. In the end, one
- * restore must recover the cluster. In a patient round, the operator consents to no loss, and
- * putting the volumes back must be enough.
+ * members. It may follow a rotation or the removal of a member, and a file may go missing among the
+ * journals of several former wallets. The operator then applies the manual's remedies in random
+ * order, at any node and with any saved file, and changes the registry, while the nightly job makes
+ * and prunes backups and an app reads and writes. In the end, one restore must recover the cluster.
+ * In a patient round, the operator consents to no loss, and putting the volumes back must be
+ * enough.
  *
  * <p>A value is excused only by the operator's consent, or by one of the losses that
  * docs/design/replication.md lists as unnoticed.
@@ -43,6 +44,8 @@ final class RecoveryRun {
   private static final int KEEP = 2;
 
   private final Chance chance;
+  private final Chance inheritance;
+  private final boolean alwaysInherits;
   private final boolean hasJournals;
   private final ChangingCluster cluster;
   private final List<Machine> machines;
@@ -88,13 +91,27 @@ final class RecoveryRun {
   }
 
   RecoveryRun(long seed) {
+    this(seed, false);
+  }
+
+  /**
+   * Returns a run of a sole node whose accidents are all a file missing from inherited journals.
+   */
+  static RecoveryRun withInheritedJournals(long seed) {
+    return new RecoveryRun(seed, true);
+  }
+
+  private RecoveryRun(long seed, boolean alwaysInherits) {
     this.chance = new Chance(seed).of("recovery");
-    this.hasJournals = chance.once(0.7);
+    this.inheritance = new Chance(seed).of("inheritance");
+    this.alwaysInherits = alwaysInherits;
+    this.hasJournals = chance.once(0.7) || alwaysInherits;
     Map<String, String> settings = new HashMap<>(Map.of("KMS_EMPTY_START", "ask"));
     if (hasJournals) {
       settings.put("KMS_DATA_DIR", "/data");
     }
-    this.cluster = new ChangingCluster(seed, chance.oneOf(List.of(1, 2, 3, 3, 3, 3, 5)), settings);
+    int size = alwaysInherits ? 1 : chance.oneOf(List.of(1, 2, 3, 3, 3, 3, 5));
+    this.cluster = new ChangingCluster(seed, size, settings);
     this.machines = new ArrayList<>(cluster.machines());
     this.remedies = new Remedies(cluster);
   }
@@ -158,13 +175,18 @@ final class RecoveryRun {
     write(hit.get(0));
     keepWriting(TWO_TICKS);
 
-    Accident accident =
-        hasJournals
-            ? chance.oneOf(List.copyOf(EnumSet.range(Accident.DATA_DELETED, Accident.OLD_MACHINE)))
-            : Accident.MEMORY_LOST;
+    Accident accident = chooseAccident();
     steps.add(
         accident + " at " + hit.stream().map(Machine::name).toList() + " of " + machines.size());
     byte[] secret = InsecureSecretAccess.bytes(hit.get(0).offeredSecret().orElseThrow().secret());
+    // New wallets at only some members are among the losses that remain unnoticed.
+    boolean inherits =
+        accident == Accident.ONE_FILE_MISSING
+            && spared.isEmpty()
+            && (alwaysInherits || inheritance.once(0.5));
+    if (inherits) {
+      leaveJournalsOfSeveralWallets(secret);
+    }
     volumes.clear();
     for (Machine node : hit) {
       damage(
@@ -172,7 +194,10 @@ final class RecoveryRun {
           accident,
           snapshots.get(accident == Accident.OLD_DATA_OF_ONE_NODE ? hit.get(0) : node));
     }
-    if (accident == Accident.ALL_BUT_KEYS_DELETED || accident == Accident.OLD_MACHINE) {
+    if (inherits) {
+      hit.forEach(cluster::renewWallet);
+    }
+    if (inherits || accident == Accident.ALL_BUT_KEYS_DELETED || accident == Accident.OLD_MACHINE) {
       // No file is left that shows the former member's data to be old.
       retired.clear();
     }
@@ -184,11 +209,37 @@ final class RecoveryRun {
     cluster.reconnect();
     hit.forEach(Machine::start);
     if (spared.isEmpty()) {
-      // The custodians' shares.
-      MasterSecret again = MasterSecret.of(secret, RepeatableCrypto.of(chance.secure()));
-      chance.oneOf(hit).node().secret().recovered(again, again.hash());
+      giveCustodiansShares(secret, hit);
     }
     keepWriting(TWO_TICKS.multipliedBy(2));
+  }
+
+  private Accident chooseAccident() {
+    if (alwaysInherits) {
+      return Accident.ONE_FILE_MISSING;
+    }
+    return hasJournals
+        ? chance.oneOf(List.copyOf(EnumSet.range(Accident.DATA_DELETED, Accident.OLD_MACHINE)))
+        : Accident.MEMORY_LOST;
+  }
+
+  /** Restarts all members with new wallets, and stops before they delete what they inherited. */
+  private void leaveJournalsOfSeveralWallets(byte[] secret) {
+    for (int i = inheritance.below(2); i >= 0; i--) {
+      steps.add("new wallets");
+      machines.forEach(Machine::kill);
+      machines.forEach(cluster::renewWallet);
+      machines.forEach(Machine::start);
+      giveCustodiansShares(secret, machines);
+      keepWriting(TWO_TICKS.multipliedBy(3));
+      // After an empty start, one member's snapshot counts, so every member needs every write.
+      cluster.pass(TWO_TICKS);
+    }
+  }
+
+  private void giveCustodiansShares(byte[] secret, List<Machine> nodes) {
+    MasterSecret again = MasterSecret.of(secret.clone(), RepeatableCrypto.of(chance.secure()));
+    chance.oneOf(nodes).node().secret().recovered(again, again.hash());
   }
 
   private void damage(Machine node, Accident accident, Machine snapshot) {

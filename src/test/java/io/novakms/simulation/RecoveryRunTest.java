@@ -18,6 +18,13 @@ class RecoveryRunTest {
     holds(7, 40);
   }
 
+  @Test
+  void missingFileAmongInheritedJournalsLosesNothingWithoutConsent() {
+    for (long seed = 5; seed <= 8; seed++) {
+      assertThat(RecoveryRun.withInheritedJournals(seed).run()).as("seed %d", seed).isEmpty();
+    }
+  }
+
   private static void holds(long first, long last) {
     for (long seed = first; seed <= last; seed++) {
       assertThat(new RecoveryRun(seed).run()).as("seed %d", seed).isEmpty();
