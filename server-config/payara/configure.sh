@@ -206,4 +206,4 @@ echo "to undo: $restore"
 other_applications | report_others "$restore"
 [ -n "$is_protected" ] ||
   echo "Warning: the administrator has no password, so every user of this machine can read the node's secrets." \
-    "Set one with: asadmin change-admin-password --domain_name $domain" >&2
+    "Before you start the domain, run: asadmin change-admin-password --domain_name $domain" >&2

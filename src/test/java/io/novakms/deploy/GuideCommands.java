@@ -70,6 +70,16 @@ final class GuideCommands {
     return result;
   }
 
+  /** Returns a Bash script that runs the commands in {@code text}, and ends at a failure. */
+  static String shellScript(String text) throws IOException {
+    return SHELL
+        + COMMANDS
+            .matcher(script("guide/reader.sh") + text)
+            .results()
+            .map(block -> block.group(1))
+            .collect(Collectors.joining("\n"));
+  }
+
   /**
    * Runs the commands in {@code text}, which must all succeed, and returns their output.
    *
@@ -85,14 +95,7 @@ final class GuideCommands {
     Path empty = Files.createDirectories(directory.resolve("empty"));
     Path script = directory.resolve("commands.sh");
     Path output = directory.resolve("commands.log");
-    Files.writeString(
-        script,
-        SHELL
-            + COMMANDS
-                .matcher(script("guide/reader.sh") + text)
-                .results()
-                .map(block -> block.group(1))
-                .collect(Collectors.joining("\n")));
+    Files.writeString(script, shellScript(text));
 
     List<String> line = new ArrayList<>(List.of("env"));
     line.addAll(List.of(wrapper));
