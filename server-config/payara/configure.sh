@@ -2,8 +2,10 @@
 # Configures a domain of Payara Server for Nova KMS. A second run changes nothing, and one with
 # other values changes those only; restore.sh takes it all back.
 #
-#   configure.sh [--target INSTANCE] PAYARA NODE_DIR [DOMAIN]
-#   configure.sh [--target INSTANCE] PAYARA ENV_FILE [DOMAIN]
+#   configure.sh PAYARA NODE_DIR [DOMAIN]
+#   configure.sh PAYARA ENV_FILE [DOMAIN]
+#   configure.sh --target INSTANCE PAYARA NODE_DIR [DOMAIN]
+#   configure.sh --target INSTANCE PAYARA ENV_FILE [DOMAIN]
 #
 # INSTANCE  an instance of the domain, such as one of a deployment group, to configure instead of the
 #           administration server. Instances that share its configuration get the same values
@@ -97,9 +99,7 @@ if [ ! -d "$original" ]; then
   mv "$original.part" "$original"
 fi
 [ "$target" = server ] || [ -f "$original/$settings.logging" ] || cp -p "$logging" "$original/$settings.logging"
-# The master password that encrypts aliases is usually the public default, and Payara creates their file anew with
-# each change, so only the directory's mode protects them.
-[ -z "$node_dir" ] || chmod go-rwx "$config"
+[ -z "$node_dir" ] || protect_aliases
 
 if [ -z "$node_dir" ]; then
   without_block "$logging" && filled logging.properties

@@ -48,6 +48,13 @@ alias_commands() {
   printf '%s\n' "create-password-alias $password_alias" "update-password-alias $password_alias"
 }
 
+# The master password that encrypts aliases is usually the public default, and Payara creates their file anew with
+# each change, so only the modes of directories protect them. Each instance gets a copy of that file.
+protect_aliases() {
+  chmod go-rwx "$config"
+  [ ! -d "$payara/glassfish/nodes" ] || chmod go-rwx "$payara/glassfish/nodes"
+}
+
 # Prints the line of asadmin's password file, a properties file, that those commands read. The shell's own printf
 # keeps the password out of the process list.
 alias_password() {

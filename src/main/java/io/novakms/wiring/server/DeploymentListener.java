@@ -61,14 +61,16 @@ public class DeploymentListener implements ServletContextListener {
   @Override
   public void contextDestroyed(ServletContextEvent event) {
     check.ifPresent(WildFlyCheck::close);
-    usualFormatters.forEach(Runnable::run);
-    if (!contexts.end()) {
-      return;
-    }
+    boolean isLast = contexts.end();
     try {
-      stopNode();
+      if (isLast) {
+        stopNode();
+      }
     } finally {
-      ports.close();
+      usualFormatters.forEach(Runnable::run);
+      if (isLast) {
+        ports.close();
+      }
     }
   }
 
