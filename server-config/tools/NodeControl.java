@@ -143,7 +143,7 @@ public final class NodeControl {
       find(passwords, "(?s:.*)^AS_ADMIN_PASSWORD=(.*)").ifPresent(it -> server.put("password", it));
     } else if (Files.isReadable(library)) {
       // WildFly recognizes its own user by a file that only this user can read.
-      Path settings = home.resolve("standalone/configuration/standalone.xml");
+      Path settings = configurationOfWildFly(home.resolve("standalone/configuration"));
       String port = "<socket-binding name=\"management-http\" .*port=\"(\\d+)\"";
       server.put("url", "remote+http://127.0.0.1:" + find(settings, port).orElse("9990"));
       server.put("library", library.toString());
@@ -160,6 +160,17 @@ public final class NodeControl {
     Path micro = directory.resolve("payara-micro.operator/password");
     boolean hasMovedToMicro = micro.toFile().lastModified() > record.toFile().lastModified();
     return hasMovedToMicro ? directory : find(record, "^(.+)").map(Path::of).orElse(directory);
+  }
+
+  /** Returns the file that {@code configure.sh} has set up, of which it keeps the original. */
+  private static Path configurationOfWildFly(Path directory) {
+    String[] kept = directory.resolve("nova-kms.original").toFile().list();
+    for (String name : kept == null ? new String[0] : kept) {
+      if (name.endsWith(".xml") && !name.equals("jboss-cli.xml")) {
+        return directory.resolve(name);
+      }
+    }
+    return directory.resolve("standalone.xml");
   }
 
   /** Returns the first group of the first match in {@code file}, if the file may be read. */

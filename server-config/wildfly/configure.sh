@@ -28,6 +28,12 @@ open_values "${2:?"usage: configure.sh WILDFLY NODE_DIR|ENV_FILE [CONFIG]"}"
 # The first releases had no HTTP_PORT.
 fill_in HTTPS_ADDRESS HTTPS_PORT HTTP_PORT=0 MANAGEMENT_PORT TLS_KEYSTORE TLS_ALIAS JAVA_MAX_HEAP AUDIT_LOG \
   ${node_dir:+NODE_DIR}
+if [ -z "$node_dir" ]; then
+  audit_bytes=$(value KMS_AUDIT_LOG_BYTES 268435456)
+  printf '%s\n' "$audit_bytes" | grep -Eqx '[1-9][0-9]{6,14}' ||
+    fail "KMS_AUDIT_LOG_BYTES must be a number of bytes, such as 268435456, in $env_file"
+  fill="s|@AUDIT_FILE_KIB@|$((audit_bytes / 10240))|g; $fill"
+fi
 check_key_store
 fill="s|@CONFIG@|$config|g; $fill"
 is_stopped || fail "stop the server first: bin/jboss-cli.sh --connect :shutdown"
@@ -39,14 +45,17 @@ work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 {
   filled server.cli
+  if [ -n "$node_dir" ]; then filled node.cli; else filled audit.cli; fi
   [ "$(value HTTP_PORT 0)" = 0 ] || filled front.cli
   echo stop-embedded-server
 } > "$work/server.cli"
 without_block "$wildfly/bin/standalone.conf" > "$work/standalone.conf"
-if [ -n "$node_dir" ]; then
-  filled standalone.conf
-else
+if [ -z "$node_dir" ]; then
   filled standalone.conf | without_node
+elif [ -n "$(node_setting AUDIT_LOG)" ]; then
+  filled standalone.conf | grep -v AUDIT_LOG
+else
+  filled standalone.conf
 fi >> "$work/standalone.conf"
 
 # A server of its own, with the configuration, and with what is deployed in it.
@@ -57,6 +66,9 @@ cp -Rp "$configuration" "$work/standalone"
 "$wildfly/bin/jboss-cli.sh" -Djboss.server.base.dir="$work/standalone" --file="$work/server.cli" \
   > "$work/output" 2>&1 || {
   cat "$work/output" >&2
+  ! grep -q WFLYCTL0367 "$work/output" ||
+    fail "another part of $config needs a service that the node's server must not have; the output above names both." \
+      "Remove that part, or use a stock standalone.xml. Nothing was changed"
   fail "jboss-cli refused a command, see above; nothing was changed"
 }
 
@@ -77,6 +89,9 @@ if [ -f "$client" ] && { [ -n "$node_dir" ] || [ -f "$original/jboss-cli.xml" ];
   sed "/<default-controller>/,/<\/default-controller>/s|<port>[^<]*<|<port>$management_port<|" "$client" > "$work/client"
   replace "$work/client" "$client"
 fi
+# "nova-kms node --dir NODE_DIR" follows this file to the server.
+[ -z "$node_dir" ] || (printf '%s\n' "$wildfly" > "$node_dir/server.home") 2> /dev/null ||
+  echo "configure.sh: $node_dir is not writable, so give nova-kms node the option --dir '$wildfly'" >&2
 
 echo "configured: $config of $wildfly"
 [ -z "$node_dir" ] || echo "node: $node_dir"

@@ -37,7 +37,9 @@ cat > "$work/prepare.cli" << END
 embed-server --server-config=$config --std-out=discard
 /subsystem=elytron/key-store=nova-kms:write-attribute(name=path, value="$work/tls.p12")
 /subsystem=elytron/key-store=nova-kms:write-attribute(name=alias-filter, value=prepare)
-/subsystem=logging/size-rotating-file-handler=NOVA-KMS-AUDIT:write-attribute(name=file, value={path="$work/audit.log"})
+if (outcome == success) of /subsystem=logging/size-rotating-file-handler=NOVA-KMS-AUDIT:read-resource
+  /subsystem=logging/size-rotating-file-handler=NOVA-KMS-AUDIT:write-attribute(name=file, value={path="$work/audit.log"})
+end-if
 /interface=public:write-attribute(name=inet-address, value=127.0.0.1)
 /socket-binding-group=standard-sockets/socket-binding=https:write-attribute(name=port, value=0)
 /socket-binding-group=standard-sockets/socket-binding=management-http:write-attribute(name=port, value=0)

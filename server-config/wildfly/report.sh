@@ -12,6 +12,7 @@ turned_off() {
   if_removed '<http-listener name="default"' "the plain HTTP listener"
   if_removed '<https-listener name="https" .*enable-http2="true"' "HTTP/2"
   if_removed '<http-connector name="http-remoting-connector"' "remote calls of EJBs"
+  if_removed '<orb ' "IIOP"
   if_removed '<http-acceptor ' "remote clients of the message broker"
 }
 

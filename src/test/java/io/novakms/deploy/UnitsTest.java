@@ -24,7 +24,7 @@ class UnitsTest {
   @ValueSource(strings = {"nova-kms-payara-micro", "nova-kms-payara-server", "nova-kms-wildfly"})
   void unitNamesFilesThatAreThere(String server) {
     assertThat(ServerConfig.namedIn(unit(server))).allMatch(Files::exists);
-    assertThat(unit(server)).contains("EnvironmentFile=/etc/nova-kms/node.env");
+    assertThat(unit(server)).containsPattern("EnvironmentFile=-?/etc/nova-kms/node.env");
   }
 
   @ParameterizedTest
