@@ -64,7 +64,9 @@ interface MaintenanceContract extends NodeContract {
     try (JmxNode jmx = asOperator()) {
       JsonNode report = OpenJson.ofResult(jmx.invoke("checkSafety"));
 
-      assertThat(report.findValuesAsText("code")).doesNotContain("server_not_set_up");
+      assertThat(report.findValuesAsText("code"))
+          .doesNotContain("server_not_set_up", "other_application");
+      assertThat(report.path("not_checked").toString()).doesNotContain("other applications");
       assertThat(report.path("not_checked").toString())
           .containsPattern("Whether (Payara|WildFly) \\d+\\.\\d+\\.\\d+");
     }

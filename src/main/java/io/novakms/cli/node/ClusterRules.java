@@ -98,10 +98,11 @@ final class ClusterRules {
             "Its settings, machine and backups are unknown.",
             "It must run release 1.6.0 or later, and have your wallet in KMS_OPERATORS.");
       } else if (member.report().path("revision").asLong() < Inspection.REVISION) {
-        found.skip(
-            "The JVM options, directories, leftover files and quotas of "
-                + member.url()
-                + ", which runs an older release.");
+        String unchecked =
+            member.report().has("revision")
+                ? "The other applications in the server of "
+                : "The JVM options, directories, leftover files, quotas and other applications of ";
+        found.skip(unchecked + member.url() + ", which runs an older release.");
       }
     }
     compareSettings();

@@ -34,7 +34,8 @@ public final class ServerRules {
         | JMException
         | JMRuntimeException
         | SecurityException e) {
-      found.skip("The application server's version and set-up, which the node can't read.");
+      found.skip(
+          "The application server's version, set-up and other applications, which the node can't read.");
     }
   }
 
@@ -45,6 +46,7 @@ public final class ServerRules {
         .ifPresent(found::add);
     Class<?> version = payara.type("com.sun.appserv.server.util.Version");
     checkVersion("Payara " + PayaraListener.get(version, "getVersionNumber", null), found);
+    checkAlone(PayaraApplications.others(payara), found);
   }
 
   private static void checkWildFly(Inspection found) throws JMException {
@@ -56,8 +58,22 @@ public final class ServerRules {
       ServerCheck.ofWildFly(server.speaksHttp2(), server.answers404(), server.redirectsConsole())
           .map(ServerRules::notSetUp)
           .ifPresent(found::add);
+      checkAlone(server.otherApplications(ServerRules.class.getClassLoader().getName()), found);
     } else {
-      found.skip("WildFly's set-up, which role-based access hides from the node.");
+      found.skip(
+          "WildFly's set-up and other applications, which role-based access hides from the node.");
+    }
+  }
+
+  /** Reports the other applications that run in the node's process. */
+  static void checkAlone(List<String> others, Inspection found) {
+    if (!others.isEmpty()) {
+      found.add(
+          Finding.critical(
+              "other_application",
+              "The node's server also runs " + String.join(", ", others) + ".",
+              "Any code in the same process can read the master secret.",
+              "Give the node a server of its own. Unless you trust that code, rotate the master secret afterwards."));
     }
   }
 

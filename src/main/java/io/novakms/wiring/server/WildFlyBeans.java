@@ -22,6 +22,7 @@ import javax.management.openmbean.CompositeData;
 record WildFlyBeans(MBeanServer server) {
   private static final String LISTENERS = "jboss.as:subsystem=undertow,server=*,*";
   private static final String HOSTS = "jboss.as:subsystem=undertow,server=*,host=*";
+  private static final String DEPLOYMENTS = "jboss.as:deployment=*";
   private static final String ELYTRON = "jboss.as:subsystem=elytron,";
   private static final String ROLE_MEMBERS =
       "jboss.as:core-service=management,access=authorization,role-mapping=*,include=*";
@@ -100,6 +101,25 @@ record WildFlyBeans(MBeanServer server) {
   /** Returns false if role-based access hides the web server's configuration from the node. */
   boolean isVisible() throws JMException {
     return !server.queryNames(new ObjectName(LISTENERS), null).isEmpty();
+  }
+
+  /**
+   * Returns the names of the enabled deployments other than the node.
+   *
+   * @param ownModule the name of the node's class loader, which WildFly derives from its deployment
+   */
+  List<String> otherApplications(String ownModule) throws JMException {
+    List<String> others = new ArrayList<>();
+    for (ObjectName deployment : server.queryNames(new ObjectName(DEPLOYMENTS), null)) {
+      boolean isOwn =
+          text(deployment, "runtimeName")
+              .filter(name -> ("deployment." + name).equals(ownModule))
+              .isPresent();
+      if (!isOwn && !Boolean.FALSE.equals(value(deployment, "enabled").orElse(true))) {
+        others.add(text(deployment, "name").orElse(deployment.getKeyProperty("deployment")));
+      }
+    }
+    return others.stream().sorted().toList();
   }
 
   /** Returns whether a role includes {@code anonymous}, as the manual of release 1.5.0 advised. */

@@ -200,6 +200,17 @@ class ClusterCheckTest {
   }
 
   @Test
+  void otherApplicationsAreUncheckedAtAMemberOfRelease170() {
+    MemberSafety older = reporting(1);
+    ((ObjectNode) older.report()).put("revision", 2);
+
+    assertThat(compare(reporting(0), older).unchecked())
+        .singleElement()
+        .asString()
+        .contains("other applications", "node-1");
+  }
+
+  @Test
   void unreportedSettingsAreUncheckedAndNotADifference() {
     MemberSafety older = reporting(1, "IN_ENCLAVE", "false");
     ((ObjectNode) older.report()).remove("revision");

@@ -2,7 +2,10 @@ package io.novakms.wiring.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.novakms.node.Finding;
 import io.novakms.safety.Inspection;
+import java.util.List;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -23,5 +26,21 @@ class ServerRulesTest {
     ServerRules.checkVersion(server, found);
 
     assertThat(found.findings()).hasSize(findings);
+  }
+
+  @Test
+  void otherApplicationsAreOneCriticalFindingThatNamesThem() {
+    Inspection found = new Inspection();
+
+    ServerRules.checkAlone(List.of(), found);
+    ServerRules.checkAlone(List.of("crm.ear", "shop.war"), found);
+
+    assertThat(found.findings())
+        .singleElement()
+        .satisfies(
+            finding -> {
+              assertThat(finding.severity()).isEqualTo(Finding.Severity.CRITICAL);
+              assertThat(finding.summary()).contains("crm.ear, shop.war");
+            });
   }
 }
