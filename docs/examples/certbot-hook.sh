@@ -3,9 +3,9 @@
 # executable, and fill in the certificate's name, the server's user and the two paths. To create the
 # first key store, run it once with RENEWED_LINEAGE set to the certificate's directory.
 #
-# The password is in tls.properties on Payara Micro, and in server.env on the other servers. A node
-# from "nova-kms init DIR" has DIR/tls.p12 and DIR/tls.properties. Under nova-kms.service, DIR is
-# /var/lib/nova-kms.
+# A node from "nova-kms init DIR" has DIR/tls.p12 and DIR/tls.properties on every server. Under
+# systemd, DIR is /var/lib/nova-kms. Without such a directory, the password is in tls.properties on
+# Payara Micro, and in server.env on the other servers.
 set -eu
 [ "$RENEWED_LINEAGE" = /etc/letsencrypt/live/kms-1.example.com ] || exit 0
 user=nova-kms

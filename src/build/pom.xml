@@ -142,6 +142,19 @@
       </properties>
     </profile>
     <profile>
+      <!-- The acceptance tests on a copy of the user's WildFly or Payara Server: mvn -Pacceptance -Dserver=DIRECTORY. -->
+      <id>acceptance</id>
+      <properties>
+        <kms.excluded>long | soak</kms.excluded>
+        <test>none</test>
+        <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
+        <it.test>UsersServerAcceptance</it.test>
+      </properties>
+      <build>
+        <defaultGoal>verify</defaultGoal>
+      </build>
+    </profile>
+    <profile>
       <!-- Fuzzes each parser of what comes from outside, one after the other, with one core:
            mvn -Pfuzz test, with -Dkms.fuzz=1h each for an hour, -Dtest=NAME one alone. -->
       <id>fuzz</id>

@@ -208,7 +208,7 @@ final class WildFly implements ServerUnderTest {
     ended();
   }
 
-  /** For some hundredths of a second it says 404 by itself: see docs/guide/deploy.md#wildfly. */
+  /** For some hundredths of a second it says 404 by itself: see docs/reference/servers.md. */
   @Override
   public boolean stopsListeningFirst() {
     return false;

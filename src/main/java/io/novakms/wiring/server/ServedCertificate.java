@@ -63,7 +63,7 @@ final class ServedCertificate {
             Level.WARNING,
             "the node does not monitor its TLS certificate, because no handshake works at "
                 + listener
-                + ". Check the key store's alias, and HTTPS_ADDRESS and HTTPS_PORT in server.env");
+                + ". Check the key store's alias, and HTTPS_ADDRESS and HTTPS_PORT in node.env or server.env");
       }
     }
   }

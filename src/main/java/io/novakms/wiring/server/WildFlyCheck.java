@@ -37,8 +37,8 @@ final class WildFlyCheck implements NotificationListener {
           + " node's own port is reliable";
   private static final String EXPOSED =
       " is a system property, so its value is in the server's configuration file and its history,"
-          + " which other users may be able to read. Change the value, and set it in the server's"
-          + " environment instead; see docs/guide/wildfly-console.md";
+          + " which other users may be able to read. Change the value, and set it in the node's"
+          + " node.env instead; see docs/guide/wildfly-console.md";
 
   private final MBeanServer beans;
   private final ObjectName state;
