@@ -23,6 +23,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
 import java.util.logging.Handler;
 import java.util.logging.Level;
 import java.util.logging.Logger;
@@ -164,29 +165,29 @@ public final class AuditLog {
   /** Writes {@code node.start} now, or at the first {@link #maintain} that knows the wallet. */
   public void start() {
     isStartDue.set(true);
-    writeStartIfDue();
+    appendStartIfDue().getAsBoolean();
   }
 
-  /** Does the log's periodic work. */
+  /** Starts the log's periodic work, and returns at once. */
   public void maintain() {
-    writeStartIfDue();
+    appendStartIfDue();
     output.maintain();
   }
 
   /** Writes {@link #STOP} as the last event of this run, and releases the files. */
   public void stop() {
     isStopped = true;
-    writeOwn(STOP);
+    appendOwn(STOP).getAsBoolean();
     output.release();
   }
 
-  private void writeStartIfDue() {
-    if (!isStopped && run.knowsWallet() && isStartDue.getAndSet(false)) {
-      writeOwn("node.start");
-    }
+  private BooleanSupplier appendStartIfDue() {
+    boolean isDue =
+        isStartDue.get() && !isStopped && run.knowsWallet() && isStartDue.getAndSet(false);
+    return isDue ? appendOwn("node.start") : () -> false;
   }
 
-  private void writeOwn(String action) {
+  private BooleanSupplier appendOwn(String action) {
     AuditEvent event =
         new AuditEvent(
             action,
@@ -195,9 +196,7 @@ public final class AuditLog {
             AuditEvent.Outcome.OK,
             Optional.empty(),
             Optional.empty());
-    if (isOn()) {
-      run.append(List.of(text(line(event)))).getAsBoolean();
-    }
+    return isOn() ? run.append(List.of(text(line(event)))) : () -> false;
   }
 
   private ObjectNode line(AuditEvent event) {

@@ -11,6 +11,21 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("ci")
 class LargeAuditLogIT {
   @Test
+  void readsAShuffledLogInASmallHeap(@TempDir Path directory) {
+    String script =
+        """
+        seq 400000 | shuf |
+          sed 's/.*/{"time":"2027-01-01T03:00:00Z","seq":&,"node":"0x1","run":"a","event":"derive"}/' |
+          NOVA_KMS_JAVA_OPTIONS=-Xmx16m nova-kms audit --app 2 -
+        """;
+
+    Launcher.Result result = new Launcher(directory).run(script);
+
+    assertThat(result.ok()).isEmpty();
+    assertThat(result.err()).contains("400000 events", "no gap");
+  }
+
+  @Test
   void readsALogThatIsLargerThanItsHeap(@TempDir Path directory) {
     String script =
         """
@@ -24,6 +39,6 @@ class LargeAuditLogIT {
     Launcher.Result result = new Launcher(directory).run(script);
 
     assertThat(result.ok()).isEqualTo("200000");
-    assertThat(result.err()).hasLineCount(21).contains("Problems: 199999");
+    assertThat(result.err()).hasLineCount(2).contains("Problems: 199999");
   }
 }

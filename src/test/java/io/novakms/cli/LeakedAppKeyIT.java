@@ -15,7 +15,6 @@ import io.novakms.devnet.DevChain;
 import io.novakms.devnet.FreePorts;
 import io.novakms.devnet.OrphanGuard;
 import io.novakms.testing.BuiltWar;
-import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -121,7 +120,7 @@ class LeakedAppKeyIT {
     shell.run("registry", "register", "--identity", node).ok();
     shell.run("registry", "fund", "all", "1").ok();
     book.set("url", "https://localhost:" + port);
-    book.set("logs", directory.resolve("node-1.log"));
+    book.set("logs", node);
     ProcessBuilder command =
         new ProcessBuilder(
             BuiltWar.path().resolveSibling("bin/nova-kms").toString(),
@@ -130,7 +129,11 @@ class LeakedAppKeyIT {
             "--heap=384m",
             "--java-option=-XX:TieredStopAtLevel=1");
     command.environment().put("JAVA_HOME", System.getProperty("java.home"));
-    server = command.redirectErrorStream(true).redirectOutput(new File(book.get("logs"))).start();
+    server =
+        command
+            .redirectErrorStream(true)
+            .redirectOutput(directory.resolve("node-1.log").toFile())
+            .start();
     OrphanGuard.ofThisJvm().add(server.toHandle());
   }
 
@@ -259,9 +262,9 @@ class LeakedAppKeyIT {
     await().atMost(ClusterOnAnvil.PATIENCE).untilAsserted(() -> run(command).ok());
   }
 
-  /** Runs a command with the page's wildcard and redirection. */
+  /** Runs a command with the page's nodes and redirection. */
   private TestShell.Result run(String line) {
-    String[] parts = line.replace("node-*.log", "$logs").split(" > ");
+    String[] parts = line.replace("node-1 node-2 node-3", "$logs").split(" > ");
     TestShell.Result result = book.run(parts[0]);
     try {
       if (parts.length > 1) {

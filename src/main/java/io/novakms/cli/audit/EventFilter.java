@@ -6,12 +6,15 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.audit.AuditLog;
 import io.novakms.crypto.Sha256;
 import io.novakms.model.AppId;
+import io.novakms.model.SecretName;
 import io.novakms.model.Wallet;
 import io.novakms.tool.ToolException;
 import java.time.Instant;
 import java.time.OffsetDateTime;
 import java.time.format.DateTimeParseException;
+import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.TypeConversionException;
@@ -38,41 +41,51 @@ final class EventFilter {
   @Option(names = "--wallet", paramLabel = "ADDRESS", description = "Of this caller.")
   private Wallet wallet;
 
-  private Map<String, String> nameFields = Map.of();
+  private List<Map.Entry<String, String>> nameFields = List.of();
 
   @Option(
       names = "--name",
       paramLabel = "NAME",
-      description = "With this whole key or path, even if the log has hashed or shortened it.")
+      description =
+          "With this whole key, path or name of a secret, even if the log has hashed or shortened"
+              + " it.")
   void setName(String name) {
-    String shown = AuditLog.shortened(name);
-    String hash = Sha256.hexOf(name.getBytes(UTF_8));
-    nameFields = Map.of("key", shown, "path", shown, "key_sha256", hash, "path_sha256", hash);
+    nameFields =
+        Stream.of(
+                forms("key", name), forms("path", name), forms("key", SecretName.KEY_PREFIX + name))
+            .flatMap(List::stream)
+            .toList();
   }
 
-  void validate() {
+  /**
+   * Returns the requested time.
+   *
+   * @throws ToolException if it is empty
+   */
+  Period period() {
     if (!since.isBefore(until)) {
       throw new ToolException("--since must be before --until");
     }
+    return new Period(since, until);
   }
 
-  boolean matches(LogReader.Event event) {
+  boolean matches(Event event) {
     JsonNode fields = event.fields();
-    return !event.time().isBefore(since)
-        && event.time().isBefore(until)
+    return period().contains(event.time())
         && (app == null || fields.path("app_id").asText().equals(app.toString()))
         && (wallet == null || fields.path("wallet").asText().equals(wallet.address()))
         && (nameFields.isEmpty() || hasName(fields));
   }
 
-  /** Returns whether the user asked for events from before {@code time}. */
-  boolean startsBefore(Instant time) {
-    return !since.equals(Instant.MIN) && since.isBefore(time);
+  private boolean hasName(JsonNode fields) {
+    return nameFields.stream()
+        .anyMatch(field -> field.getValue().equals(fields.path(field.getKey()).textValue()));
   }
 
-  private boolean hasName(JsonNode fields) {
-    return nameFields.entrySet().stream()
-        .anyMatch(field -> field.getValue().equals(fields.path(field.getKey()).textValue()));
+  private static List<Map.Entry<String, String>> forms(String field, String name) {
+    return List.of(
+        Map.entry(field, AuditLog.shortened(name)),
+        Map.entry(field + "_sha256", Sha256.hexOf(name.getBytes(UTF_8))));
   }
 
   /** Refuses a time of day without a zone, because a wrong guess would hide hours of events. */

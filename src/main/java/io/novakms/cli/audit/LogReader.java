@@ -1,131 +1,120 @@
 package io.novakms.cli.audit;
 
-import static java.nio.charset.StandardCharsets.UTF_16;
-import static java.nio.charset.StandardCharsets.UTF_8;
-
-import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.audit.AuditLog;
-import io.novakms.crypto.StrictJson;
-import io.novakms.model.Hex;
-import io.novakms.model.KmsException;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.InputStreamReader;
-import java.io.PushbackInputStream;
-import java.io.Reader;
-import java.time.Instant;
-import java.time.format.DateTimeParseException;
 import java.util.Optional;
-import java.util.function.Consumer;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.zip.GZIPInputStream;
 
 /**
- * Finds the events in one log file, in constant memory. Everything before an event on its line must
- * be a known prefix, so an event that another message quotes is never accepted.
+ * Finds the events in one file or stream, in constant memory.
+ *
+ * <p>Other messages can quote text that an app chose. Everything before an event on its line must
+ * therefore be a known prefix, and a line that may continue another message is neither unwrapped
+ * nor trusted.
  */
 final class LogReader {
-  private static final int MAX_LINE_CHARS = 1 << 16;
-  private static final Pattern COLOR = Pattern.compile("\\e\\[[\\d;]*m");
+  /** The start of an event that an unknown collector has escaped, or a tool has reformatted. */
+  private static final Pattern TRACE =
+      Pattern.compile("\\{\\\\\"time\\\\\":\\\\\"|^\\s*\"seq\": \\d");
 
-  /** The prefixes of journalctl, of --timestamps in docker and kubectl, and of the Capsule host. */
-  private static final String COLLECTOR =
-      "(?:(?:\\S{3,5} [ \\d]\\d |\\d{4}-)\\S+ \\S+ \\S+\\[\\d+]: )?"
-          + "(?: ?\\d{4}-\\S+ ){0,2}(?: ?INFO +enclave +> )?";
+  /** Receives what the reader finds, with the number of its line. */
+  interface Listener {
+    void event(Event event);
 
-  /**
-   * The prefixes of our Payara Micro and WildFly's server log, of Payara's own format, and of dev.
-   */
-  private static final Pattern SERVER =
-      Pattern.compile(
-          COLLECTOR
-              + "(?:\\d[-+:.,TZ\\d]+ INFO +\\[io\\.novakms\\.audit] (?:\\([^()]*\\) )?"
-              + "|(?:\\[[^]]*] ){4}\\[io\\.novakms\\.audit] (?:\\[[^]]*] ){3}(?:\\[\\[ +)?"
-              + "|INFO )");
+    /** An event without a prefix, as in the files of {@code AUDIT_LOG}. */
+    default void plain(Event event) {
+      event(event);
+    }
 
-  private static final Pattern MESSAGE = Pattern.compile(COLLECTOR + "\\[?\\d+[-:]\\d\\d[-:]");
-  private static final Pattern EVENT = Pattern.compile("(\\{[ -~]*})(?:]])?\\s*");
+    /** An event without a prefix that follows another message, and so may be a part of it. */
+    default void doubtful(Event event, long line) {}
 
-  private final Consumer<Event> events;
-  private final Consumer<String> problems;
+    /** An event that is cut off or garbled. */
+    default void damaged(long line) {}
+
+    /** Something like an event, in an unknown format or in another message. */
+    default void misplaced(long line) {}
+  }
+
+  private final LineReader lines;
+  private final Listener listener;
+  private final CollectorFormats collectors = new CollectorFormats(line -> accept(line, true));
   private String openHeader = "";
   private long lineNumber;
-  private boolean hasEvents;
   private boolean hasPrefixes;
+  private boolean isInMessage;
 
-  /** An event, with its JSON as the node wrote it. */
-  record Event(Instant time, long seq, JsonNode fields, String text) {}
-
-  LogReader(Consumer<Event> events, Consumer<String> problems) {
-    this.events = events;
-    this.problems = problems;
+  LogReader(InputStream file, Listener listener) throws IOException {
+    this.lines = new LineReader(file);
+    this.listener = listener;
   }
 
-  /** Reads UTF-8, or UTF-16 with a byte order mark, either of which may be in gzip. */
-  void read(InputStream file) throws IOException {
-    Reader text = decoded(file);
-    char[] buffer = new char[MAX_LINE_CHARS];
-    StringBuilder line = new StringBuilder();
-    for (int count = text.read(buffer); count >= 0; count = text.read(buffer)) {
-      for (int i = 0; i < count; i++) {
-        // A crash, or truncating an open log, leaves zeros before the next line.
-        boolean isPadding = line.isEmpty() && (buffer[i] == 0 || buffer[i] == '\ufeff');
-        if (buffer[i] == '\n') {
-          accept(line.toString());
-          line.setLength(0);
-        } else if (!isPadding && line.length() < MAX_LINE_CHARS) {
-          line.append(buffer[i]);
-        }
-      }
+  /** Reads one line, and returns false at the end of the file. */
+  boolean advance() throws IOException {
+    String line = lines.readLine();
+    if (line == null) {
+      collectors.finish();
+      return false;
     }
-    accept(line.toString());
-    if (!hasEvents) {
-      problems.accept("it has no audit events. See docs/reference/audit.md#where-the-log-goes");
-    }
-  }
-
-  private static Reader decoded(InputStream file) throws IOException {
-    PushbackInputStream bytes = new PushbackInputStream(file, 2);
-    byte[] mark = bytes.readNBytes(2);
-    bytes.unread(mark);
-    return switch (Hex.encode(mark)) {
-      case "1f8b" -> decoded(new GZIPInputStream(bytes));
-      case "feff", "fffe" -> new InputStreamReader(bytes, UTF_16);
-      default -> new InputStreamReader(bytes, UTF_8);
-    };
-  }
-
-  private void accept(String line) {
     lineNumber++;
+    if (isInMessage || !collectors.accept(line)) {
+      accept(line, false);
+    }
+    return true;
+  }
+
+  private void accept(String line, boolean wasWrapped) {
     int start = line.indexOf(AuditLog.EVENT_START);
-    String before = COLOR.matcher(start < 0 ? line : line.substring(0, start)).replaceAll("");
+    String before = LinePrefixes.withoutColors(start < 0 ? line : line.substring(0, start));
     String prefix = openHeader + before;
     // Payara's own format puts a message on the line after its header.
     openHeader = start < 0 && before.stripTrailing().endsWith("] [[") ? before.stripTrailing() : "";
-    hasPrefixes = hasPrefixes || MESSAGE.matcher(before).lookingAt();
-    if (start >= 0) {
-      boolean isInPlace = prefix.isEmpty() ? !hasPrefixes : SERVER.matcher(prefix).matches();
-      Optional<Event> event = isInPlace ? parse(line.substring(start)) : Optional.empty();
-      hasEvents |= event.isPresent();
-      event.ifPresentOrElse(
-          events,
-          () -> problems.accept("skipped line " + lineNumber + ": damaged, or an unknown prefix"));
+    if (start >= 0 && !prefix.isEmpty() && LinePrefixes.announcesEvent(prefix)) {
+      hasPrefixes = true;
+      isInMessage = false;
+      parse(line.substring(start)).ifPresent(listener::event);
+    } else if (start >= 0 && prefix.isEmpty() && !wasWrapped) {
+      acceptPlain(line.substring(start));
+    } else if (start >= 0 && !hasPrefixes && LinePrefixes.isOnlyCollector(prefix)) {
+      parse(line.substring(start)).ifPresent(listener::event);
+    } else {
+      boolean isMessage = LinePrefixes.beginsMessage(before);
+      hasPrefixes |= isMessage;
+      isInMessage |= isMessage && !wasWrapped;
+      if (start >= 0 || !isMessage && TRACE.matcher(line).find()) {
+        listener.misplaced(lineNumber);
+      }
     }
   }
 
-  private static Optional<Event> parse(String rest) {
-    Matcher json = EVENT.matcher(rest);
-    if (!json.matches()) {
-      return Optional.empty();
+  private void acceptPlain(String line) {
+    // If a file with a torn end was joined to another, the next event follows on the same line.
+    int next = line.lastIndexOf(AuditLog.EVENT_START);
+    boolean isJoined = next > 0 && !line.substring(0, next).contains("] ");
+    if (isJoined) {
+      acceptWhole(line.substring(0, next));
     }
-    try {
-      JsonNode fields = StrictJson.value(json.group(1));
-      Instant time = Instant.parse(fields.path("time").asText());
-      return Optional.of(new Event(time, fields.path("seq").longValue(), fields, json.group(1)))
-          .filter(event -> event.seq() > 0 && fields.has("event"));
-    } catch (KmsException | DateTimeParseException e) {
-      return Optional.empty();
+    acceptWhole(isJoined ? line.substring(next) : line);
+  }
+
+  private void acceptWhole(String text) {
+    parse(text)
+        .ifPresent(
+            event -> {
+              if (isInMessage || hasPrefixes && event.run().isEmpty()) {
+                listener.doubtful(event, lineNumber);
+              } else {
+                listener.plain(event);
+              }
+            });
+  }
+
+  private Optional<Event> parse(String text) {
+    Optional<Event> event = Event.parse(text);
+    if (event.isEmpty()) {
+      listener.damaged(lineNumber);
     }
+    return event;
   }
 }

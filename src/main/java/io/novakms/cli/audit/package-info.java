@@ -1,2 +1,2 @@
-/** The subcommand that reads audit events from the servers' log files. It calls no node. */
+/** The subcommand that reads audit events from files, and judges whether any are missing. */
 package io.novakms.cli.audit;

@@ -3,6 +3,7 @@ package io.novakms.wiring.server;
 import io.novakms.journal.DurableFiles;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
@@ -15,39 +16,44 @@ import java.util.logging.Level;
 import java.util.logging.LogRecord;
 
 /**
- * Appends to the audit files through a {@link FileHandler}, which rotates them. Adds what that
- * class lacks: it reports failures, keeps the files private, and begins on a new line. After a
- * failure it must be closed and replaced. Not thread-safe.
+ * Writes the newest audit file through a {@link FileHandler}, which locks and rotates the files.
+ * Adds what that class lacks: it reports failures, keeps the file private, and begins on a new
+ * line. After a failure it must be closed and replaced. Not thread-safe.
  */
 final class AuditFileWriter {
   private final AuditFiles files;
   private final FileHandler handler;
+  private final Object fileKey;
   private OutputStream stream;
-  private Object fileKey;
   private Exception failure;
-  private String lineBreak = "";
+  private String lineBreak;
+  private long size;
 
   /**
-   * Opens the newest file at its end, so that a restart rotates nothing away.
+   * Opens the newest file at its end, or rotates the files and begins a new one.
    *
    * @throws IOException if it can't be opened, or another writer has it
    */
-  AuditFileWriter(AuditFiles files, long totalBytes) throws IOException {
+  AuditFileWriter(AuditFiles files, boolean rotates) throws IOException {
     this.files = files;
     if (!Files.isDirectory(files.directory())) {
       DurableFiles.createDirectories(files.directory());
       restrict(files.directory(), "rwx------");
+    }
+    if (!Files.isWritable(files.directory())) {
+      // The handler would fail to rename the full file, and then truncate it.
+      throw new AccessDeniedException(files.directory().toString());
     }
     // If the files are locked, the handler silently takes another name.
     Path otherLock = files.withSuffix(".0.1.lck");
     Files.deleteIfExists(otherLock);
     String pattern = files.base().toString().replace("%", "%%") + ".%g";
     this.handler =
-        new FileHandler(pattern, totalBytes / AuditFiles.COUNT, AuditFiles.COUNT, true) {
+        new FileHandler(pattern, 0, AuditFiles.COUNT, !rotates) {
           @Override
           protected synchronized void setOutputStream(OutputStream out) {
             super.setOutputStream(out);
-            opened(out);
+            stream = out;
           }
         };
     try {
@@ -56,7 +62,13 @@ final class AuditFileWriter {
         deleteIfEmpty(files.withSuffix(".0.1"));
         throw new IOException("another node, or a log handler of this server, has locked the file");
       }
+      if (stream == null) {
+        throw new IOException("no new file can be created");
+      }
+      restrict(files.newest(), "rw-------");
       restrict(files.withSuffix(".0.lck"), "rw-------");
+      fileKey = keyOfNewest();
+      size = Files.size(files.newest());
       lineBreak = files.endsWithinLine() ? "\n" : "";
     } catch (IOException e) {
       close();
@@ -67,10 +79,16 @@ final class AuditFileWriter {
   /** Hands {@code text} to the operating system, where it survives the end of this process. */
   void write(String text) throws IOException {
     handler.publish(new LogRecord(Level.INFO, lineBreak + text));
+    size += lineBreak.length() + text.length();
     lineBreak = "";
     if (failure != null) {
       throw failure instanceof IOException known ? known : new IOException(failure);
     }
+  }
+
+  /** Returns the length of the file. */
+  long size() {
+    return size;
   }
 
   /** Returns false if another program has deleted or moved the open file. */
@@ -82,7 +100,9 @@ final class AuditFileWriter {
     handler.close();
     try {
       // The handler leaves the file open if it can't flush.
-      stream.close();
+      if (stream != null) {
+        stream.close();
+      }
     } catch (IOException e) {
       // The write that left these bytes behind has already failed.
     }
@@ -107,17 +127,6 @@ final class AuditFileWriter {
     handler.setLevel(Level.ALL);
     handler.setFilter(null);
     handler.setEncoding("UTF-8");
-  }
-
-  /** Runs at the start and after each rotation, before anything is written to the new file. */
-  private void opened(OutputStream out) {
-    stream = out;
-    restrict(files.newest(), "rw-------");
-    try {
-      fileKey = keyOfNewest();
-    } catch (IOException e) {
-      failure = e;
-    }
   }
 
   private Object keyOfNewest() throws IOException {

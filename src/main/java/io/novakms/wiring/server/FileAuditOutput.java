@@ -7,8 +7,6 @@ import io.novakms.journal.DiskFault;
 import io.novakms.model.Ticker;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
-import java.nio.file.AccessDeniedException;
-import java.nio.file.Files;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -112,6 +110,12 @@ final class FileAuditOutput implements AuditOutput {
           || ticker.nanos() - checkedAt > CHECK_NANOS) {
         prepare();
       }
+      // Rotating before a write keeps the newest file from being empty, which would hide the loss
+      // of the file before it.
+      if (writer.size() > 0 && writer.size() + text.length() > totalBytes / AuditFiles.COUNT) {
+        closeWriter();
+        writer = new AuditFileWriter(files, true);
+      }
       writer.write(text);
       if (isFailing) {
         isFailing = false;
@@ -129,11 +133,7 @@ final class FileAuditOutput implements AuditOutput {
       closeWriter();
     }
     if (writer == null) {
-      writer = new AuditFileWriter(files, totalBytes);
-    }
-    if (!Files.isWritable(files.directory())) {
-      // The handler would fail to rename the full file, and then truncate it.
-      throw new AccessDeniedException(files.directory().toString());
+      writer = new AuditFileWriter(files, false);
     }
     makeRoom();
     checkedAt = ticker.nanos();

@@ -26,7 +26,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Reads prepared logs. {@code AuditContract} reads those of the real servers. */
+/**
+ * Reads prepared logs of release 1.7.0 and older. {@code AuditContract} reads those of the real
+ * servers.
+ */
 class AuditCommandTest {
   private static final String MICRO = "2027-01-01T03:00:00.123+0000 INFO    [io.novakms.audit] ";
   private static final String PAYARA =
@@ -48,7 +51,22 @@ class AuditCommandTest {
         "2027-01-01 03:00:00,123 INFO  [io.novakms.audit] (nova-kms-audit) %s",
         "Jan 01 03:00:00 kms-1 nova-kms[71]: " + MICRO + "%s",
         "2027-01-01T03:00:00.123456789Z " + MICRO + "%s",
-        " INFO  enclave         > " + MICRO + "%s"
+        " INFO  enclave         > " + MICRO + "%s",
+        "2027-01-01T03:00:00.123+0100 INFORMATION [io.novakms.audit] %s",
+        "2027-01-01T03:00:00.123+0900 \u60c5\u5831      [io.novakms.audit] %s",
+        "2027-01-01T03:00:00.123456789Z stderr F " + MICRO + "%s",
+        "[pod/nova-kms-0/nova-kms] " + MICRO + "%s",
+        "[pod/nova-kms-0/nova-kms] 2027-01-01T03:00:00.123456789Z " + MICRO + "%s",
+        "node-1  | " + MICRO + "%s",
+        "Jan 01 03:00:00.123456 nova-kms[71]: " + MICRO + "%s",
+        "janv. 01 03:00:00 kms-1 nova-kms[71]: " + MICRO + "%s",
+        "Fri 2027-01-01 03:00:00 UTC kms-1 nova-kms.service[71]: " + MICRO + "%s",
+        "2027-01-01T03:00:00+00:00 kms-1 nova-kms[71]: " + MICRO + "%s",
+        "1798772400.123456 kms-1 nova-kms[71]: " + MICRO + "%s",
+        "[  812.123456] kms-1 nova-kms[71]: " + MICRO + "%s",
+        "[  812.123456 <    0.000100 >] kms-1 nova-kms[71]: " + MICRO + "%s",
+        "    MESSAGE=" + MICRO + "%s",
+        "[pod/nova-kms-0/tail] %s"
       })
   void printsEventsWithoutTheirPrefix(String format) {
     String log =
@@ -66,6 +84,8 @@ class AuditCommandTest {
         "\n",
         MICRO,
         "\r" + MICRO,
+        "x[1]: " + MICRO,
+        "| " + MICRO,
         "\u2028" + MICRO,
         "\njava.io.IOException: " + MICRO,
         PAYARA + "[[\n  "
@@ -131,6 +151,22 @@ class AuditCommandTest {
   }
 
   @Test
+  void datedFilesOfTwoNodesAreJoinedByTheirNumbers() throws IOException {
+    Path[] files = {
+      Files.writeString(directory.resolve("a.log"), events("||||5|6")),
+      Files.writeString(directory.resolve("a.log-20261231"), events("||3|4")),
+      Files.writeString(directory.resolve("a.log-20261230"), events("1|2")),
+      Files.writeString(directory.resolve("b.log"), events("|||||3")),
+      Files.writeString(directory.resolve("b.log-20261230"), events("1||||2"))
+    };
+
+    Result all = audit("", files[0], files[1], files[2], files[3], files[4], "--since=2027-01-01");
+
+    assertThat(all.ok().err()).hasLineCount(2).contains("judged only roughly");
+    assertThat(audit("", files[0], files[2]).err()).contains("seq 3 to 4 is missing");
+  }
+
+  @Test
   void fileWithoutEventsOrWithATornOneFails() throws IOException {
     Result result = audit(events("1"), Files.writeString(directory.resolve("server.log"), "ready"));
 
@@ -164,6 +200,7 @@ class AuditCommandTest {
         shell.run("derive", name).ok();
         shell.run("kv", "get", name);
         shell.run("derive", "x").ok();
+        shell.run("kv", "get", "nova-kms/secrets/openai.key");
         shell.run("derive", "\n" + MICRO + event(1, 0)).ok();
       }
       String log = String.join("\n", lines.lines());
@@ -171,6 +208,7 @@ class AuditCommandTest {
 
       assertThat(audit(log).ok().out()).hasLineCount(lines.lines().size());
       assertThat(audit(log, "--name", name).ok().out()).hasLineCount(4);
+      assertThat(audit(log, "--name=openai.key").ok().out()).hasLineCount(2);
       assertThat(audit(log, "--name=x", "--app=3").ok().out())
           .hasLineCount(1)
           .doesNotContain(wallet.address());
@@ -191,7 +229,7 @@ class AuditCommandTest {
     String[] minutes = numbers.split("\\|");
     for (int minute = 0; minute < minutes.length; minute++) {
       for (String seq : minutes[minute].split(" ")) {
-        log.append(event(Integer.parseInt(seq), minute));
+        log.append(seq.isEmpty() ? "" : event(Integer.parseInt(seq), minute));
       }
     }
     return log.toString();

@@ -57,10 +57,11 @@ class AuditFilesTest {
 
     for (int i = 0; i < 2000; i++) {
       assertThat(write(output, "x".repeat(999))).isTrue();
+      assertThat(files.newest()).isNotEmptyFile();
     }
 
     assertThat(files.existing()).hasSize(AuditFiles.COUNT);
-    assertThat(bytesIn(files.directory())).isBetween(MIB * 9L / 10, (long) MIB);
+    assertThat(bytesIn(files.directory())).isBetween(MIB * 8L / 10, (long) MIB);
     assertThat(mode(files.directory())).isEqualTo("rwx------");
     for (Path file : files.existing()) {
       assertThat(mode(file)).isEqualTo("rw-------");

@@ -1,0 +1,97 @@
+package io.novakms.cli.audit;
+
+import io.novakms.tool.ToolException;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+
+/** Collects which events were seen, in any order and with duplicates, and groups them by node. */
+final class Coverage {
+  /** About 200 million events, or this many runs, in at most 150 MB. */
+  private static final int MAX_PAGES = 200_000;
+
+  private final Period period;
+  private final Map<String, Run> runs = new HashMap<>();
+  private final FormerRuns former;
+  private long pages;
+  private long events;
+
+  Coverage(Period period) {
+    this.period = period;
+    this.former = new FormerRuns(period);
+  }
+
+  /**
+   * Adds an event of {@code file}, and returns false if it is known to be a duplicate.
+   *
+   * @throws ToolException if the logs are too large to check
+   */
+  boolean add(Event event, String file) {
+    Run run =
+        event
+            .run()
+            .map(id -> runs.computeIfAbsent(id, any -> new Run(period)))
+            .orElseGet(() -> former.runOf(event, file));
+    pages -= run.numbers().pageCount();
+    boolean isNew = run.add(event);
+    pages += run.numbers().pageCount();
+    events += isNew ? 1 : 0;
+    if (pages > MAX_PAGES) {
+      throw new ToolException(
+          "The logs have too many events or runs to check at once. Pass the files of fewer nodes"
+              + " or days");
+    }
+    return isNew;
+  }
+
+  boolean contains(Event event) {
+    return event
+        .run()
+        .map(runs::get)
+        .filter(run -> run.numbers().contains(event.seq()))
+        .isPresent();
+  }
+
+  void endFile() {
+    former.endFile();
+  }
+
+  long events() {
+    return events;
+  }
+
+  boolean hasFormerEvents() {
+    return !former.logs().isEmpty();
+  }
+
+  /** Returns the wallets of the nodes that have events. */
+  Set<String> nodes() {
+    return runs.values().stream().flatMap(run -> run.node().stream()).collect(Collectors.toSet());
+  }
+
+  /** Judges the events of each node. */
+  List<NodeReport> reports() {
+    Map<String, List<Run>> byNode = new TreeMap<>();
+    runs.forEach(
+        (id, run) -> {
+          String name =
+              run.node().map(node -> "Node " + node).orElse("Run " + id + " of an unknown node");
+          byNode.computeIfAbsent(name, any -> new ArrayList<>()).add(run);
+        });
+    List<NodeReport> reports = new ArrayList<>();
+    for (FormerRuns.Log log : former.logs()) {
+      reports.add(NodeReport.ofFormerRelease(log.file(), log.runs(), period));
+    }
+    byNode.forEach(
+        (name, own) -> {
+          own.sort(Comparator.comparing(Run::first));
+          reports.add(NodeReport.of(name, own, runs, period));
+        });
+    return reports;
+  }
+}

@@ -1,0 +1,155 @@
+package io.novakms.cluster;
+
+import static io.novakms.cluster.Clusters.awaitServing;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.novakms.cli.TestShell;
+import io.novakms.cli.TestShell.Result;
+import io.novakms.devnet.AppClient;
+import io.novakms.devnet.Devnet;
+import io.novakms.devnet.DevnetNode;
+import io.novakms.devnet.NodePlan;
+import io.novakms.testing.TestApp;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Real nodes serve a burst while one is restarted, one is killed, and their audit files rotate. */
+@Tag("ci")
+class AuditTrailIT {
+  private static final String SECRET = "openai.key";
+  private static final int BATCH = 100;
+
+  /** Leaves room for all events, in about six files for each node. */
+  private static final int BYTES_PER_OPERATION = 800;
+
+  @TempDir private Path logs;
+
+  @Test
+  @Tag("subset")
+  void everyReadAtOneNodeIsFoundAndEveryMissingFileIsNoticed() throws IOException {
+    serveAndSearch(1, 3_000);
+  }
+
+  @Test
+  @Tag("long")
+  void everyReadAtThreeNodesIsFoundAndEveryMissingFileIsNoticed() throws IOException {
+    serveAndSearch(3, 100_000);
+  }
+
+  private void serveAndSearch(int nodeCount, int operations) throws IOException {
+    Instant since = Instant.now();
+    List<Path> directories =
+        IntStream.rangeClosed(1, nodeCount).mapToObj(n -> logs.resolve("node-" + n)).toList();
+    int reads = serve(directories, operations);
+
+    List<Path> files = new ArrayList<>();
+    directories.forEach(directory -> files.addAll(filesOf(directory)));
+    Result found = whoRead("", since, directories).ok();
+    assertThat(found.out().lines().filter(event -> event.contains("data.read"))).hasSize(reads);
+    assertThat(found.err())
+        .hasLineCount(nodeCount)
+        .containsOnlyOnce("1 run ended without a stop")
+        .doesNotContain("end is unknown");
+
+    List<String> lines = new ArrayList<>();
+    for (Path file : files) {
+      lines.addAll(Files.readAllLines(file));
+    }
+    Collections.shuffle(lines, new Random(1));
+    assertThat(whoRead(String.join("\n", lines), since, List.of("-")).ok().out().lines().sorted())
+        .isEqualTo(found.out().lines().sorted().toList());
+
+    for (Path directory : directories) {
+      List<Path> own = filesOf(directory);
+      assertThat(own).hasSizeGreaterThan(3);
+      for (Path removed : own.subList(1, own.size() - 1)) {
+        List<Path> rest = files.stream().filter(file -> !file.equals(removed)).toList();
+        assertThat(whoRead("", since, rest).status()).as("without " + removed).isEqualTo(1);
+      }
+    }
+  }
+
+  /** Returns how often the secret was read. */
+  private int serve(List<Path> directories, int operations) {
+    Map<String, String> settings =
+        Map.of(
+            "KMS_AUDIT_STDOUT", "false",
+            "KMS_AUDIT_LOG_BYTES",
+                Integer.toString(operations / directories.size() * BYTES_PER_OPERATION),
+            "RATE_LIMIT_PER_MINUTE", "1000000");
+    try (Devnet devnet = Clusters.start(AuditTrailIT.class, settings)) {
+      List<DevnetNode> nodes =
+          devnet.addNodes(directories.stream().map(AuditTrailIT::plan).toList());
+      awaitServing(nodes);
+      List<AppClient> clients = Clusters.clients(devnet, devnet.addApp("reader"));
+      clients.get(0).put("nova-kms/secrets/" + SECRET, "value".getBytes(UTF_8), 0);
+      int batches = operations / BATCH;
+      for (int batch = 0; batch < batches; batch++) {
+        if (batch == batches / 3) {
+          nodes.get(0).process().stop();
+          startAgain(devnet, nodes.get(0));
+        } else if (batch == 2 * batches / 3) {
+          nodes.get(nodes.size() - 1).process().kill();
+          startAgain(devnet, nodes.get(nodes.size() - 1));
+        }
+        deriveAndReadOnce(clients.get(batch % clients.size()));
+      }
+      nodes.forEach(node -> node.process().stop());
+      nodes.forEach(node -> assertThat(node.log()).content().doesNotContain("\"seq\""));
+      return batches;
+    }
+  }
+
+  private static NodePlan plan(Path directory) {
+    return NodePlan.named(directory.getFileName().toString())
+        .with("AUDIT_LOG", directory.resolve("audit.log").toString())
+        .with("KMS_DATA_DIR", directory.resolve("data").toString())
+        .with("MASTER_SECRET_HEX", "5e".repeat(32))
+        .with("KMS_ALLOW_SEED", "true");
+  }
+
+  private static void startAgain(Devnet devnet, DevnetNode node) {
+    devnet.startAgain(node);
+    awaitServing(devnet.nodes());
+  }
+
+  private static void deriveAndReadOnce(AppClient client) {
+    ObjectNode request = TestApp.object();
+    ArrayNode operations = request.putArray("operations");
+    operations.addObject().put("op", "get").put("key", "nova-kms/secrets/" + SECRET);
+    IntStream.range(1, BATCH)
+        .forEach(row -> operations.addObject().put("op", "derive").put("path", "row/" + row));
+    JsonNode results = client.call("POST", "/kms/batch", Optional.of(request)).path("results");
+    assertThat(results).hasSize(BATCH).allMatch(result -> result.path("status").asInt() == 200);
+  }
+
+  /** Returns a node's audit files, the newest first. */
+  private static List<Path> filesOf(Path directory) {
+    return IntStream.range(0, 10)
+        .mapToObj(number -> directory.resolve("audit.log." + number))
+        .filter(Files::exists)
+        .toList();
+  }
+
+  private static Result whoRead(String input, Instant since, List<?> logs) {
+    Stream<Object> command = Stream.of("audit", "--name", SECRET, "--since", since);
+    return new TestShell().piping(input).run(Stream.concat(command, logs.stream()).toArray());
+  }
+}
