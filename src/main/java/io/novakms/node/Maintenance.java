@@ -11,12 +11,15 @@ import io.novakms.node.DrainResult.Delivered;
 import io.novakms.peer.Peer;
 import io.novakms.peer.PeerCache;
 import io.novakms.peer.PeerSet;
+import io.novakms.sync.process.Waits;
 import io.novakms.sync.push.DeltaPush;
 import io.novakms.sync.push.PeerProgress;
 import io.novakms.sync.snapshot.PullReport;
 import io.novakms.sync.snapshot.SnapshotOnDemand;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -37,6 +40,9 @@ public final class Maintenance {
    * The part of a drain's time for the requests of apps to end; the rest is for pushes to peers.
    */
   private static final double QUIET_PART = 0.75;
+
+  /** How long a drain waits to learn which peers have restarted. */
+  private static final Duration PROBE_TIME = Duration.ofSeconds(2);
 
   private static final System.Logger LOG = LogContext.logger("io.novakms.node");
 
@@ -142,9 +148,11 @@ public final class Maintenance {
     Drain begun = new Drain(before, Long.MAX_VALUE, Optional.empty());
     latestDrain.set(begun);
     gate.drain();
+    CompletableFuture<Void> probed = push.probePeers();
     boolean quiet = awaitQuiet(Duration.ofNanos((long) (time.toNanos() * QUIET_PART)));
     long last = quiet ? push.head() : Long.MAX_VALUE;
     long settled = isOnlyDrained() ? last : Long.MAX_VALUE;
+    Waits.atMost(Collections.min(List.of(PROBE_TIME, left(end).dividedBy(2))), probed, scheduler);
     push.flush(concern, last, left(end));
     DrainResult result = result(quiet, before, last);
     latestDrain.compareAndSet(begun, new Drain(before, settled, ifMembersAreKnown(result)));

@@ -7,6 +7,7 @@ import io.novakms.model.AppId;
 import io.novakms.model.Ticker;
 import io.novakms.model.Wallet;
 import io.novakms.model.WriteConcern;
+import io.novakms.peer.Peer;
 import io.novakms.peer.PeerHealthMonitor;
 import io.novakms.peer.PeerSet;
 import io.novakms.peer.Probe;
@@ -183,7 +184,8 @@ public final class DeltaPush {
 
   /**
    * How many records are known to be held by fewer members than {@code concern} demands, this node
-   * included. Changes after the position {@code last} do not count. Takes O(records).
+   * included. A debtor is not a holder. Changes after the position {@code last} do not count. Takes
+   * O(records).
    */
   public long notReplicated(WriteConcern concern, long last) {
     long held;
@@ -191,6 +193,21 @@ public final class DeltaPush {
       held = replicators.heldTo(concern);
     }
     return feed.countBetween(held, last);
+  }
+
+  /**
+   * Asks every peer for its status, so that the next flush does not count the acknowledgements of a
+   * peer that has restarted since its last probe.
+   *
+   * @return completes when the probes have ended
+   */
+  public CompletableFuture<Void> probePeers() {
+    List<Peer> peers;
+    synchronized (this) {
+      peers = replicators.all().stream().map(PeerReplicator::peer).toList();
+    }
+    return CompletableFuture.allOf(
+        peers.stream().map(health::renew).toArray(CompletableFuture<?>[]::new));
   }
 
   /** Returns the position of the latest change. */

@@ -157,10 +157,11 @@ final class PeerReplicators {
   }
 
   /**
-   * The position that as many members have as {@code concern} demands, this node included: the
-   * largest where this node is enough by itself.
+   * The position that as many members have as {@code concern} demands, this node included unless it
+   * is a debtor: the largest where this node is enough by itself.
    */
   long heldTo(WriteConcern concern) {
+    int own = concern == WriteConcern.LOCAL || tools.context().catchUp().trust().mayVouch() ? 1 : 0;
     if (members == null) {
       // Before the first push there are no replicators, however many members there are.
       boolean isEnough =
@@ -168,11 +169,11 @@ final class PeerReplicators {
               .context()
               .catchUp()
               .members()
-              .map(known -> new Majority(1 + known.all().size()).replicas(concern) == 1)
+              .map(known -> new Majority(1 + known.all().size()).replicas(concern) == own)
               .orElse(false);
       return isEnough ? Long.MAX_VALUE : ChangeFeed.START;
     }
-    int enough = new Majority(1 + byWallet.size() + unreached()).replicas(concern) - 1;
+    int enough = new Majority(1 + byWallet.size() + unreached()).replicas(concern) - own;
     if (enough == 0) {
       return Long.MAX_VALUE;
     }

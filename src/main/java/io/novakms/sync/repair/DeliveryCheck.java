@@ -24,7 +24,7 @@ public final class DeliveryCheck {
     /** The peer durably holds every record that this node held at the start, or a later version. */
     DELIVERED,
 
-    /** The two nodes cannot compare now, for example because the peer still loads its snapshot. */
+    /** The peer cannot be confirmed now, for example while it loads its snapshot or is a debtor. */
     POSTPONED,
 
     /** The peer refused records, or the difference was too large for one comparison. */

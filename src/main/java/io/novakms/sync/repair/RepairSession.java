@@ -90,10 +90,13 @@ final class RepairSession {
   enum Scope {
     ALWAYS,
 
-    /** Only if the peer serves. One that still loads its snapshot would get records twice. */
+    /**
+     * Only if the peer serves and reports no loss. One that still loads its snapshot would get
+     * records twice, and a debtor must not be confirmed as a holder.
+     */
     SERVING_PEER,
 
-    /** Only if the peer serves and at most half of the ranges differ. */
+    /** As {@link #SERVING_PEER}, and only if at most half of the ranges differ. */
     SMALL_DIFFERENCE
   }
 
@@ -192,7 +195,8 @@ final class RepairSession {
   }
 
   private CompletableFuture<Result> nextIfInScope() {
-    if (scope == Scope.ALWAYS || ranges.isEmpty()) {
+    // Only a peer that has caught up is known not to be a debtor.
+    if (scope == Scope.ALWAYS || ranges.isEmpty() && isCaughtUp) {
       return next();
     }
     if (scope == Scope.SMALL_DIFFERENCE && ranges.size() > RepairRequest.RANGES / 2) {
@@ -202,8 +206,12 @@ final class RepairSession {
     CompletableFuture<PeerStatus> status = context.transport().status(peer);
     call = status;
     return status
-        .handle((fresh, failure) -> failure != null || fresh.servesPeers())
-        .thenComposeAsync(serves -> serves ? next() : postpone(), context.scheduler());
+        .handle((fresh, failure) -> failure != null || isInScope(fresh))
+        .thenComposeAsync(goesOn -> goesOn ? next() : postpone(), context.scheduler());
+  }
+
+  private boolean isInScope(PeerStatus status) {
+    return (ranges.isEmpty() || status.servesPeers()) && !status.details().hasLostData();
   }
 
   private CompletableFuture<Result> postpone() {
