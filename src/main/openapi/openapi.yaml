@@ -3987,6 +3987,7 @@ components:
         - awaiting_bootstrap
         - awaiting_holder
         - awaiting_chain
+        - awaiting_secret
         - hash_refused
         - secret_unavailable
         - secret_refused
@@ -4972,6 +4973,14 @@ components:
           type: [integer, "null"]
           format: int64
           minimum: 0
+        starting:
+          description: >-
+            Whether this process is in an ordinary step of its start: it has yet to open or to catch
+            up for the first time, reports no fault, and has spent less than 15 minutes in this step
+          type: boolean
+        grace_cause:
+          description: Why the chain can't be read; null outside the grace period
+          type: [string, "null"]
         data_problem:
           description: What to do, while the data of a lost journal is missing
           type: [string, "null"]

@@ -8,7 +8,7 @@ export const REASONS = {
   },
   not_registered: {
     means: 'the registry doesn\'t list this node as ACTIVE and verified, on a version that is not REVOKED',
-    todo: 'compare node.tee_wallet in /status with the registry; register the instance, or enroll its version',
+    todo: 'if this node had another key store, start it with that one (KMS_NODE_DIR or KMS_KEYSTORE_FILE); if the detail names a setting, correct it; otherwise register node.tee_wallet of /status, or enroll its version; an enclave has a new wallet at every start, so remove its former record first',
   },
   tee_key_mismatch: {
     means: 'the registered teePubkey belongs to another TEE',
@@ -16,19 +16,23 @@ export const REASONS = {
   },
   awaiting_bootstrap: {
     means: 'the chain has no hash of a master secret, and this node may not set one',
-    todo: 'start the members that the detail names; in a new cluster, start one node with KMS_BOOTSTRAP=generate on an ENROLLED version',
+    todo: 'wait for another node to set it; if this stays, start the members that the detail names, and in a new cluster one node with KMS_BOOTSTRAP=generate on an ENROLLED version',
   },
   awaiting_holder: {
     means: 'another node holds a secret, and does not or can\'t set its hash',
     todo: 'the detail names that node: let it set the hash, or name its hash at this node with nova-kms node use-secret; remove it only if nobody needs its secret',
   },
   awaiting_chain: {
-    means: 'the hash was sent and isn\'t on the chain yet, or has been there for less than 2 blocks',
+    means: 'this node or another one has sent a hash, which isn\'t on the chain yet or still lacks its confirmations',
     todo: 'wait some blocks; if it stays, see whether the chain makes blocks',
   },
+  awaiting_secret: {
+    means: 'the chain has a hash, and a member that holds a secret has not yet accepted that hash or read this node\'s registration',
+    todo: 'wait for that member\'s next ticks; if this stays, look up its reason, and check its provider',
+  },
   hash_refused: {
-    means: 'the contract refused this node\'s hash',
-    todo: 'the detail names the error; usually another node was first, and the next tick asks it for the secret; otherwise check that the wallet has funds and that its version is ENROLLED',
+    means: 'the contract refused this node\'s hash, or the wallet can\'t pay for the transaction',
+    todo: 'check that the wallet has funds and that its version is ENROLLED; the detail names the error',
   },
   secret_unavailable: {
     means: 'no member supplied the secret with the chain\'s hash, but a member that is unreachable or reports a secret may have it',
@@ -84,11 +88,11 @@ export const REASONS = {
   },
   awaiting_copy: {
     means: 'this node generated the master secret, and no other member has a copy yet',
-    todo: 'make sure that another member can reach this node to fetch it; if a member responds but will never get the secret, remove it from the registry',
+    todo: 'wait for the other members\' next tick; if this stays, make sure that they can reach this node, and remove a member that responds but will never get the secret from the registry',
   },
   awaiting_snapshot: {
     means: 'this node has the secret, but no member has sent it the data yet',
-    todo: 'start another member; if no member with the data will come back, declare that with NodeControl lost: see docs/guide/recover.md',
+    todo: 'wait until another member serves; if this stays, start one, or see \'Most nodes are lost\' in docs/guide/recover.md',
   },
   snapshot_too_large: {
     means: 'the members send their data only in one piece, which is larger than this node or its TEE accepts',

@@ -1,5 +1,11 @@
 package io.novakms.model;
 
+import java.time.Duration;
+import java.util.EnumSet;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
 /** Why a node is not serving. The code is part of the node's interface: operators search for it. */
 public enum Reason {
   /** No tick has finished yet. */
@@ -16,8 +22,10 @@ public enum Reason {
   AWAITING_BOOTSTRAP("awaiting_bootstrap"),
   /** Another node holds a secret and does not, or can't, set its hash. */
   AWAITING_HOLDER("awaiting_holder"),
-  /** This node has sent its secret's hash and waits for the chain to show it. */
+  /** A hash was sent, and this node waits for the chain to show and confirm it. */
   AWAITING_CHAIN("awaiting_chain"),
+  /** The chain shows a hash, and a member that holds a secret has yet to read or accept it. */
+  AWAITING_SECRET("awaiting_secret"),
   /** The transaction that sets the hash was refused. */
   HASH_REFUSED("hash_refused"),
   /** No peer gave a secret whose hash is the chain's, though one may have it. */
@@ -72,10 +80,34 @@ public enum Reason {
   /** A fault of the node itself; its log has more. */
   INTERNAL_ERROR("internal_error");
 
+  /** The longest time for which a step of a start is ordinary: 64 blocks of Ethereum, and more. */
+  public static final Duration MAX_START_STEP = Duration.ofMinutes(15);
+
+  private static final Set<Reason> START_STEPS =
+      EnumSet.of(
+          STARTING,
+          AWAITING_BOOTSTRAP,
+          AWAITING_CHAIN,
+          AWAITING_SECRET,
+          AWAITING_COPY,
+          JOURNAL_LOADING,
+          AWAITING_SNAPSHOT,
+          WARMING_UP);
+
   private final String code;
 
   Reason(String code) {
     this.code = code;
+  }
+
+  /** Returns the reason with this code; empty if this release does not know it. */
+  public static Optional<Reason> of(String code) {
+    return Stream.of(values()).filter(reason -> reason.code.equals(code)).findFirst();
+  }
+
+  /** Returns whether a start without faults can show this reason, which then ends by itself. */
+  public boolean isStartStep() {
+    return START_STEPS.contains(this);
   }
 
   /** The code that answers and logs carry. */

@@ -82,6 +82,13 @@ public record PeerSet(
     return all;
   }
 
+  /** Returns this membership with only those peers whose wallets are in {@code wallets}. */
+  public PeerSet only(Set<Wallet> wallets) {
+    Map<Wallet, Peer> some = new LinkedHashMap<>(byWallet);
+    some.keySet().retainAll(wallets);
+    return new PeerSet(some, unknown, notAllowed, rejected, ownFault, self, block, refreshedAt);
+  }
+
   /** Whether this wallet is a peer's, or that of a member whose record is unknown. */
   public boolean mayBePeer(Wallet wallet) {
     return byWallet.containsKey(wallet) || unknown.containsKey(wallet);

@@ -73,7 +73,7 @@ final class GenerationRule {
     }
     Optional<Peer> holder = reports.holder();
     if (holder.isPresent()) {
-      return holder.map(this::waitingFor);
+      return holder.map(other -> waitingFor(other, reports.makesProgress(other)));
     }
     awaited = null;
     Optional<NotYet> earlier = choice.allowsNew() ? Optional.empty() : earlierSecret(reports);
@@ -118,7 +118,7 @@ final class GenerationRule {
   }
 
   /** Another node has a secret that the chain does not know: it may be about to set the hash. */
-  private NotYet waitingFor(Peer other) {
+  private NotYet waitingFor(Peer other, boolean makesProgress) {
     long now = ticker.nanos();
     if (!other.wallet().equals(awaited)) {
       awaited = other.wallet();
@@ -129,7 +129,7 @@ final class GenerationRule {
       return stuck(who + " and can't set its hash, since its version is not ENROLLED");
     }
     Duration waited = Duration.ofNanos(now - awaitedSince);
-    return waited.compareTo(PATIENCE) < 0
+    return waited.compareTo(makesProgress ? Reason.MAX_START_STEP : PATIENCE) < 0
         ? waiting(who + " and has to set its hash")
         : stuck(who + " and has not set its hash for " + waited.toMinutes() + " minutes");
   }
@@ -147,7 +147,7 @@ final class GenerationRule {
     return new NotYet(Reason.AWAITING_BOOTSTRAP, detail);
   }
 
-  private static String name(Peer peer) {
+  static String name(Peer peer) {
     return "peer " + peer.url() + " (" + peer.wallet() + ")";
   }
 
@@ -155,6 +155,13 @@ final class GenerationRule {
   private record Reports(PeerSet peers, Map<Wallet, PeerStatus> statuses) {
     Optional<Peer> holder() {
       return saying(SecretHolding.VERIFIED, SecretHolding.UNVERIFIED).stream().findFirst();
+    }
+
+    /** Returns whether {@code holder} waits for confirmations, or has already seen its hash. */
+    boolean makesProgress(Peer holder) {
+      PeerStatus status = statuses.get(holder.wallet());
+      return status.serviceAvailable()
+          || status.details().reason().flatMap(Reason::of).filter(Reason::isStartStep).isPresent();
     }
 
     Optional<String> name(SecretHolding holding, String predicate) {

@@ -27,6 +27,7 @@ public final class MasterSecretReconciler {
   private final Predicate<Peer> reportsSecret;
   private final SecretListener listener;
   private final PendingRotation rotation;
+  private final RefusingMembers refusing;
 
   /**
    * A reconciler.
@@ -55,6 +56,7 @@ public final class MasterSecretReconciler {
     this.reportsSecret = reportsSecret;
     this.listener = listener;
     this.rotation = rotation;
+    this.refusing = new RefusingMembers(bootstrap.search());
   }
 
   /**
@@ -137,8 +139,10 @@ public final class MasterSecretReconciler {
    */
   private SecretCheck missing(SecretHash onChain, SecretFetch.Outcome outcome, PeerSet peers) {
     String more = listener.missing(onChain);
+    RefusingMembers.Statements said = refusing.ask(onChain, outcome.refusals(), peers);
     boolean mayBeSomewhere =
-        !peers.unknown().isEmpty()
+        said.mayHoldSecret()
+            || !peers.unknown().isEmpty()
             || outcome.unanswered() > 0
             || peers.peers().stream()
                 .filter(peer -> !outcome.wrong().contains(peer.wallet()))
@@ -148,6 +152,8 @@ public final class MasterSecretReconciler {
       why = notAllowed(peers);
     } else if (outcome.unproven() > 0) {
       why = new SecretCheck.NotYet(Reason.SECRET_REFUSED, outcome.detail() + WAYS);
+    } else if (said.awaited().isPresent()) {
+      why = said.awaited().get();
     } else {
       why =
           new SecretCheck.NotYet(

@@ -32,6 +32,9 @@ public final class SecretBootstrap {
       "a rotation is prepared, and this node offers its hash once the provider has returned every"
           + " recipient's record and, after a restart, all members are back: within two minutes";
 
+  private static final String OVERTAKEN =
+      "another node has set the hash first, and this node waits until its own readings show it";
+
   /** Asks the other members what they have of a secret. */
   @FunctionalInterface
   public interface Search {
@@ -43,6 +46,7 @@ public final class SecretBootstrap {
   private final Tee tee;
   private final Chain chain;
   private final SecretContinuity continuity;
+  private final Search search;
   private final GenerationRule rule;
   private final OriginRecords origins;
   private SecretHash logged;
@@ -71,7 +75,12 @@ public final class SecretBootstrap {
     this.tee = tee;
     this.chain = chain;
     this.continuity = continuity;
+    this.search = search;
     this.rule = new GenerationRule(continuity, search, ticker);
+  }
+
+  Search search() {
+    return search;
   }
 
   /** Takes the next step; {@code offer} returns the hash to submit, given this node's own. */
@@ -124,7 +133,9 @@ public final class SecretBootstrap {
       case REVERTED, UNPAYABLE -> {
         // Other nodes must not wait for a new secret that this node can't get onto the chain.
         holder.withdraw();
-        yield new NotYet(Reason.HASH_REFUSED, submission.detail());
+        yield submission.wasOvertaken()
+            ? new NotYet(Reason.AWAITING_CHAIN, OVERTAKEN)
+            : new NotYet(Reason.HASH_REFUSED, submission.detail());
       }
     };
   }

@@ -20,9 +20,12 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.EnumSet;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
@@ -57,6 +60,7 @@ public final class SecretFetch {
    *
    * @param fetched the secret, where one was right
    * @param wrong the peers that gave a secret with another hash
+   * @param refusals the HTTP status of each peer that refused the request
    * @param unanswered how many peers did not answer, and so may have it
    * @param notAllowed how many of them this node may not connect to, by its own settings
    * @param unproven how many answered, and one of the two does not allow what the other runs
@@ -65,6 +69,7 @@ public final class SecretFetch {
   record Outcome(
       Optional<Found> fetched,
       Set<Wallet> wrong,
+      Map<Wallet, Integer> refusals,
       int unanswered,
       int notAllowed,
       int unproven,
@@ -77,9 +82,10 @@ public final class SecretFetch {
       boolean hasAnswered,
       boolean isNotAllowed,
       boolean isUnproven,
+      OptionalInt status,
       String failure) {
     static Answer without(Peer peer, boolean hasAnswered, String failure) {
-      return new Answer(peer, null, hasAnswered, false, false, failure);
+      return new Answer(peer, null, hasAnswered, false, false, OptionalInt.empty(), failure);
     }
 
     /** The message holds no text of the peer's: see PeerException. */
@@ -90,6 +96,7 @@ public final class SecretFetch {
           ANSWERS.contains(why.fault()) || why.isUnproven(),
           why.isNotAllowed(),
           why.isUnproven(),
+          why.status(),
           why.getMessage());
     }
 
@@ -131,7 +138,13 @@ public final class SecretFetch {
     List<Peer> order = new ArrayList<>(peers.peers());
     if (order.isEmpty()) {
       return new Outcome(
-          Optional.empty(), Set.of(), 0, 0, 0, "there is no peer to fetch the secret from");
+          Optional.empty(),
+          Set.of(),
+          Map.of(),
+          0,
+          0,
+          0,
+          "there is no peer to fetch the secret from");
     }
     Collections.rotate(order, -(firstPeer % order.size()));
     return new Search(wanted, order).run();
@@ -170,6 +183,7 @@ public final class SecretFetch {
     private int notAllowed;
     private int unproven;
     private final Set<Wallet> wrong = new HashSet<>();
+    private final Map<Wallet, Integer> refusals = new HashMap<>();
     private final List<Answer> without = new ArrayList<>();
     private final List<Answer> unanswered = new ArrayList<>();
 
@@ -195,6 +209,7 @@ public final class SecretFetch {
             return new Outcome(
                 found,
                 Set.copyOf(wrong),
+                Map.of(),
                 0,
                 0,
                 0,
@@ -212,6 +227,7 @@ public final class SecretFetch {
       return new Outcome(
           Optional.empty(),
           Set.copyOf(wrong),
+          Map.copyOf(refusals),
           order.size() - learned(),
           notAllowed,
           unproven,
@@ -248,7 +264,7 @@ public final class SecretFetch {
             : Answer.without(peer, false, "no valid answer");
       }
       try {
-        return new Answer(peer, call.open(inner), true, false, false, "");
+        return new Answer(peer, call.open(inner), true, false, false, OptionalInt.empty(), "");
       } catch (PeerException e) {
         return Answer.failed(peer, e);
       } catch (IllegalArgumentException | DecryptionException e) {
@@ -260,6 +276,7 @@ public final class SecretFetch {
       if (answer.candidate() == null) {
         notAllowed += answer.isNotAllowed() ? 1 : 0;
         unproven += answer.isUnproven() ? 1 : 0;
+        answer.status().ifPresent(status -> refusals.put(answer.peer().wallet(), status));
         (answer.hasAnswered() ? without : unanswered).add(answer);
         return Optional.empty();
       }

@@ -28,6 +28,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import org.web3j.crypto.Hash;
 import org.web3j.crypto.SignedRawTransaction;
 import org.web3j.crypto.TransactionDecoder;
 
@@ -236,7 +237,7 @@ final class SimulatedChain {
       case "eth_getBlockByNumber" ->
           ScriptedProvider.result(block(number(params.path(0), view), view));
       case "eth_call" -> call(params, view);
-      case "eth_estimateGas" -> canSet(head) ? ScriptedProvider.result("0xc350") : refusal();
+      case "eth_estimateGas" -> canSet(head) ? ScriptedProvider.result("0xc350") : alreadySet();
       case "eth_getBalance" ->
           ScriptedProvider.result(
               withoutEther.contains(Wallet.parse(params.path(0).asText()))
@@ -289,7 +290,7 @@ final class SimulatedChain {
   private ObjectNode call(JsonNode params, View view) {
     long head = view.head();
     if (params.path(0).has("from")) {
-      return canSet(Math.min(head, view.base())) ? ScriptedProvider.result("0x") : refusal();
+      return canSet(Math.min(head, view.base())) ? ScriptedProvider.result("0x") : alreadySet();
     }
     long block = number(params.path(1), view);
     if (block < 0 || block > head) {
@@ -312,6 +313,11 @@ final class SimulatedChain {
 
   private static ObjectNode refusal() {
     return ScriptedProvider.error(3, "execution reverted", "0x");
+  }
+
+  private static ObjectNode alreadySet() {
+    String selector = Hash.sha3String("MasterSecretHashAlreadySet()").substring(0, 10);
+    return ScriptedProvider.error(3, "execution reverted", selector);
   }
 
   private static ObjectNode quantity(long number) {

@@ -13,6 +13,9 @@ import org.web3j.crypto.Hash;
 
 /** Why a contract refused, in words for the operator. */
 public final class RevertReason {
+  /** The error with which {@code KMSRegistry} refuses a second hash. */
+  static final String ALREADY_SET = "MasterSecretHashAlreadySet";
+
   private static final int SELECTOR_CHARS = 10;
   private static final int MAX_TEXT_BYTES = 200;
   private static final Pattern HEX = Pattern.compile("0x[0-9a-fA-F]{8,}");
@@ -22,7 +25,7 @@ public final class RevertReason {
   /** What the two contracts may say, with what it means here. */
   private static final Map<String, String> KNOWN =
       Stream.of(
-              "MasterSecretHashAlreadySet(): another node has set the hash already",
+              ALREADY_SET + "(): another node has set the hash already",
               "NotAuthorizedToSetHash(): this wallet has no ACTIVE instance of the KMS on an"
                   + " ENROLLED version, or KMSRegistry's kmsAppId or novaAppRegistry is not set",
               "ZeroMasterSecretHash(): the hash must not be zero",

@@ -8,6 +8,11 @@ package io.novakms.registry.tx;
  * @param detail for the operator: the revert reason, or what is being waited for
  */
 public record Submission(State state, String transactionHash, String detail) {
+  /** Returns whether the contract refused only because it already has a hash. */
+  public boolean wasOvertaken() {
+    return state == State.REVERTED && detail.startsWith(RevertReason.ALREADY_SET);
+  }
+
   /** How far a submission has come. */
   public enum State {
     /** Sent, without a receipt yet. */
