@@ -73,12 +73,23 @@ export function renderCluster(state) {
   renderReasons('unusable', state.cluster.unusable, state.cluster.total_unusable);
 }
 
-/** What changes by itself: how long ago each was asked. */
+/** What changes by itself: how long ago each member was asked, and last accepted changes. */
 export function renderClusterClock(state, now) {
   for (const member of state.cluster.members) {
     const row = rows.get(keyOf(member));
     text(row.asked, member.probe ? ago(now - Date.parse(member.probe.checked_at)) : '');
+    text(row.pushed, lastPush(member.push, now));
   }
+}
+
+/**
+ * @param {?{last_success: ?string}} push
+ * @param {number} now the node's time in milliseconds
+ * @returns {string}
+ */
+function lastPush(push, now) {
+  if (!push) return '';
+  return push.last_success ? `last ${ago(now - Date.parse(push.last_success))}` : 'none yet';
 }
 
 /** Whether the registry was last read more than a lease ago. */
@@ -100,6 +111,7 @@ function layOut() {
     secret: make('span'),
     sees: make('span'),
     lag: make('span'),
+    pushed: make('span', { class: 'sub' }),
     trouble: make('span', { class: 'sub' }),
     block: make('span'),
     took: make('span'),
@@ -113,7 +125,7 @@ function layOut() {
     cell('Gate', 'state', row.mark, row.gate, ' ', row.why),
     cell('Secret', 'state short', row.key, row.secret),
     cell('Sees', 'num', row.sees),
-    cell('Push', 'num', row.lag, ' ', row.trouble),
+    cell('Push', 'num', row.lag, ' ', row.pushed, ' ', row.trouble),
     cell('Block', 'num', row.block),
     cell('Asked', 'num', row.took, ' ', row.asked));
   return row;

@@ -77,7 +77,9 @@ function noMajority({ majority, unreachable_members: silent, membership }) {
   const records = silent.slice(0, MAX_RECORDS).map(({ wallet, instance_id: id }) =>
     (id === null ? shortWallet(wallet) : `instance ${id} (${shortWallet(wallet)})`));
   if (silent.length > MAX_RECORDS) records.push(`${silent.length - MAX_RECORDS} more`);
-  const advice = silent.length === 0 ? '' : ` Start, or remove from the registry: ${records.join(', ')}.`;
+  // Members that respond may not count either, for example after the loss of their data.
+  const removalHelps = 2 * majority.reachable > majority.members - silent.length;
+  const advice = silent.length === 0 ? '' : ` ${removalHelps ? 'Start, or remove from the registry' : 'Start'}: ${records.join(', ')}.`;
   return ` No majority is reachable: ${majority.reachable} of ${majority.members} members take part, and ${majority.needed} are needed.${advice}`;
 }
 

@@ -63,6 +63,7 @@ final class NodeBean {
       NodeObserver observer, KmsConfig config, Custody custody) {
     OpenBean<NodeSnapshot> bean = new OpenBean<>("A node of the Nova KMS", observer::snapshot);
     addAttributes(bean, observer, config, custody);
+    addGrace(bean);
     addRotation(bean, custody);
     return bean;
   }
@@ -161,6 +162,15 @@ final class NodeBean {
             "The journal: off, not_open, open, full, no_segment or failed; its size and its lag")
         .is(JOURNAL.of(NodeSnapshot::journal));
     bean.attribute("Limits", "The limits that are set").is(LIMITS.of(now -> config));
+  }
+
+  private static void addGrace(OpenBean<NodeSnapshot> bean) {
+    bean.attribute(
+            "GraceLeftSeconds",
+            "The rest of the grace period, in which writes are refused; null at other times")
+        .is(SECONDS.maybe(now -> now.gate().graceLeft()));
+    bean.attribute("GraceCause", "Why the chain can't be read; null outside the grace period")
+        .is(STRING.maybe(now -> now.gate().graceCause()));
   }
 
   private static void addRotation(OpenBean<NodeSnapshot> bean, Custody custody) {

@@ -13,7 +13,9 @@ final class LossMessages {
   private static final String NEWER =
       "The former journal alone would not end this, because it may lack writes made since. ";
   private static final String REMEDY =
-      " or restore a complete backup at one node. To accept the loss, run 'nova-kms node lost self'";
+      " or restore a complete backup at one node, which loses later writes that no running member"
+          + " holds. To give up all writes that no running member holds, run 'nova-kms node lost"
+          + " self'";
 
   private LossMessages() {}
 

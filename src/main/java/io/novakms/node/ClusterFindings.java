@@ -2,11 +2,15 @@ package io.novakms.node;
 
 import io.novakms.model.Majority;
 import io.novakms.model.Reason;
+import io.novakms.peer.PeerDetails;
+import io.novakms.peer.PeerStatus;
+import io.novakms.trust.LossRemedies;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Finds what the members' states mean for the cluster. A node supplies the states from its probes,
@@ -14,6 +18,10 @@ import java.util.stream.Collectors;
  */
 public final class ClusterFindings {
   private static final int MAX_NAMED = 5;
+  private static final String HEALS =
+      "Start any member that is down. A member that has lost its data copies it from the others.";
+  private static final String NEED_CATCHING_UP =
+      "Consistent reads, conditional writes and budgets need a majority that has caught up.";
 
   private final List<Member> members;
   private final int needed;
@@ -24,6 +32,8 @@ public final class ClusterFindings {
     SERVING,
     /** It serves, but may still lack acknowledged writes. */
     CATCHING_UP,
+    /** It serves, but has lost its data, and so counts in no majority. */
+    WITHOUT_DATA,
     /** It says that its gate is closed. */
     CLOSED,
     /** It is known not to answer. */
@@ -37,22 +47,53 @@ public final class ClusterFindings {
    *
    * @param name its URL, or else its wallet
    * @param reason the code of the reason if it is closed
+   * @param isStarting see {@link NodeSnapshot#isStarting}
    */
-  public record Member(String name, State state, String reason) {
+  public record Member(String name, State state, String reason, boolean isStarting) {
     /** Describes a member by its own status. */
-    public static Member answering(
-        String name, boolean serves, boolean isCatchingUp, String reason) {
-      State ifOpen = isCatchingUp ? State.CATCHING_UP : State.SERVING;
-      return new Member(name, serves ? ifOpen : State.CLOSED, reason);
+    public static Member of(String name, PeerStatus status) {
+      PeerDetails details = status.details();
+      State ifOpen = ifOpen(details.isCaughtUp().orElse(true), details.hasLostData());
+      return new Member(
+          name,
+          status.serviceAvailable() ? ifOpen : State.CLOSED,
+          details.reason().orElse("unknown"),
+          details.isStarting());
+    }
+
+    /** Describes this node. */
+    public static Member of(String name, NodeSnapshot now) {
+      ReplicationSnapshot data = now.replication();
+      State ifOpen = ifOpen(data.catchUp().isCaughtUp(), data.hasLostData());
+      return new Member(
+          name,
+          now.gate().isOpen() ? ifOpen : State.CLOSED,
+          now.gate().closed().map(why -> why.reason().code()).orElse(""),
+          now.isStarting());
     }
 
     /** Describes a member that gave no status. */
     public static Member silent(String name, boolean isKnownDown) {
-      return new Member(name, isKnownDown ? State.DOWN : State.UNKNOWN, "");
+      return new Member(name, isKnownDown ? State.DOWN : State.UNKNOWN, "", false);
+    }
+
+    private static State ifOpen(boolean isCaughtUp, boolean hasLostData) {
+      if (hasLostData) {
+        return State.WITHOUT_DATA;
+      }
+      return isCaughtUp ? State.SERVING : State.CATCHING_UP;
     }
 
     private String fault() {
-      return name + (state == State.CLOSED ? " is closed (" + reason + ")" : " can't be reached");
+      return switch (state) {
+        case CLOSED -> name + " is closed (" + reason + ")";
+        case WITHOUT_DATA -> name + " has lost its data";
+        default -> name + " can't be reached";
+      };
+    }
+
+    private String step() {
+      return name + " (" + (state == State.CLOSED ? reason : "catching up") + ")";
     }
   }
 
@@ -68,11 +109,16 @@ public final class ClusterFindings {
 
   private List<Finding> all() {
     List<Finding> found = new ArrayList<>();
-    List<Member> failed = in(State.CLOSED, State.DOWN);
+    List<Member> failed = in(State.CLOSED, State.DOWN, State.WITHOUT_DATA);
     List<Member> unknown = in(State.UNKNOWN);
     List<Member> behind = in(State.CATCHING_UP);
     int spare = members.size() - failed.size() - needed;
-    if (!failed.isEmpty()) {
+    boolean isBehind = spare >= 0 && behind.size() > spare;
+    List<Member> awaited = Stream.concat(failed.stream(), behind.stream()).toList();
+    boolean areStarting = awaited.stream().allMatch(Member::isStarting);
+    if (areStarting && (!failed.isEmpty() || isBehind)) {
+      found.add(starting(awaited, isBehind ? NEED_CATCHING_UP : consequence(spare)));
+    } else if (!failed.isEmpty()) {
       found.add(failed(failed, spare));
     }
     if (!unknown.isEmpty()) {
@@ -84,20 +130,32 @@ public final class ClusterFindings {
               "Check again in a minute. If this stays, check the node, its certificate and the"
                   + " network from here."));
     }
-    if (spare >= 0 && behind.size() > spare) {
+    if (isBehind && !areStarting) {
       found.add(
           Finding.critical(
               "not_caught_up",
               "Too few members have caught up. Still waiting: " + list(behind, Member::name) + ".",
-              "Consistent reads, conditional writes and budgets need a majority that has caught up.",
+              NEED_CATCHING_UP,
               "Start every member, and restart none. If this stays, see docs/guide/recover.md."));
     }
     return found;
   }
 
+  private static Finding starting(List<Member> starting, String consequence) {
+    return Finding.warning(
+        "members_starting",
+        "Still starting: " + list(starting, Member::step) + ".",
+        consequence,
+        "Wait, and restart no node meanwhile. If a step lasts for minutes, look up its reason in"
+            + " docs/reference/errors.md.");
+  }
+
   private Finding failed(List<Member> failed, int spare) {
     List<String> steps = new ArrayList<>();
-    if (!in(State.DOWN).isEmpty()) {
+    if (!in(State.WITHOUT_DATA).isEmpty()) {
+      // The usual advice, to remove a member that is gone, would not end the loss.
+      steps.add(spare < 0 ? LossRemedies.ALL + "." : HEALS);
+    } else if (!in(State.DOWN).isEmpty()) {
       // Removing a majority can lose writes, so that needs the runbook.
       String ifGone =
           spare < 0
@@ -113,8 +171,8 @@ public final class ClusterFindings {
     }
     String summary = list(failed, Member::fault) + ".";
     String nextStep = String.join(" ", steps);
-    if (failed.size() == members.size()) {
-      return Finding.critical("no_majority", summary, "No member serves apps.", nextStep);
+    if (noneServes()) {
+      return Finding.critical("no_majority", summary, consequence(spare), nextStep);
     }
     long drained =
         failed.stream().filter(one -> one.reason().equals(Reason.DRAINED.code())).count();
@@ -123,6 +181,14 @@ public final class ClusterFindings {
     }
     String condition = drained == 0 ? "" : "Drained nodes still store writes. Once they stop: ";
     return Finding.warning("members_down", summary, condition + margin(spare), nextStep);
+  }
+
+  private boolean noneServes() {
+    return in(State.CLOSED, State.DOWN).size() == members.size();
+  }
+
+  private String consequence(int spare) {
+    return noneServes() ? "No member serves apps." : margin(spare);
   }
 
   private String margin(int spare) {

@@ -102,7 +102,7 @@ public final class Gate {
         now.effective() instanceof Serving open && open.isInGrace()
             ? Optional.of(until(open.grace().end()))
             : Optional.empty();
-    return GateSnapshot.of(now.effective(), left, graceLeft, now.isDrained());
+    return GateSnapshot.of(now.effective(), left, graceLeft, now.isDrained(), openings());
   }
 
   /**
@@ -467,17 +467,28 @@ public final class Gate {
         KmsException.Kind.UNAVAILABLE, "this node is not serving: " + reason.code());
   }
 
+  /** A grace period can begin before a tick has failed, and is then logged again with its cause. */
+  private static boolean isSameForLog(Serving before, Serving now) {
+    boolean learnsCause = now.isInGrace() && !knowsCause(before) && knowsCause(now);
+    return before.isInGrace() == now.isInGrace() && !learnsCause;
+  }
+
+  private static boolean knowsCause(Serving open) {
+    return open.doubt() != null && GateSnapshot.namesCause(open.doubt());
+  }
+
   private void logTransition(GateState from, GateState to) {
     if (to instanceof Serving open) {
-      if (from instanceof Serving before && before.isInGrace() == open.isInGrace()) {
+      if (from instanceof Serving before && isSameForLog(before, open)) {
         return;
       }
       if (open.isInGrace()) {
         LOG.log(
             Level.WARNING,
             "gate in grace: no member reads the chain; this node refuses writes, and serves keys"
-                + " and stored values for at most {0} s",
-            Long.toString(until(open.grace().end()).toSeconds()));
+                + " and stored values for at most {0} s. Cause: {1}",
+            Long.toString(until(open.grace().end()).toSeconds()),
+            GateSnapshot.graceCause(Optional.ofNullable(open.doubt())));
       } else {
         openings.increment();
         LOG.log(Level.INFO, "gate open: serving");

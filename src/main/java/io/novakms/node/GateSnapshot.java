@@ -1,5 +1,6 @@
 package io.novakms.node;
 
+import io.novakms.model.Reason;
 import io.novakms.node.GateState.Serving;
 import io.novakms.node.GateState.Unavailable;
 import java.time.Duration;
@@ -16,6 +17,7 @@ import java.util.Optional;
  * @param leaseLeft when an open gate closes unless a tick renews it; zero where it is closed
  * @param graceLeft the rest of the grace period; empty unless only that keeps the gate open
  * @param isDrained whether an operator holds the gate closed, with or without another reason
+ * @param openings how often the gate has opened in this process
  */
 public record GateSnapshot(
     Optional<Unavailable> closed,
@@ -23,9 +25,14 @@ public record GateSnapshot(
     Instant since,
     Duration leaseLeft,
     Optional<Duration> graceLeft,
-    boolean isDrained) {
+    boolean isDrained,
+    long openings) {
   static GateSnapshot of(
-      GateState state, Duration leaseLeft, Optional<Duration> graceLeft, boolean isDrained) {
+      GateState state,
+      Duration leaseLeft,
+      Optional<Duration> graceLeft,
+      boolean isDrained,
+      long openings) {
     return state instanceof Serving open
         ? new GateSnapshot(
             Optional.empty(),
@@ -33,14 +40,33 @@ public record GateSnapshot(
             open.since(),
             leaseLeft,
             graceLeft,
-            isDrained)
+            isDrained,
+            openings)
         : new GateSnapshot(
             Optional.of((Unavailable) state),
             Optional.empty(),
             state.since(),
             Duration.ZERO,
             Optional.empty(),
-            isDrained);
+            isDrained,
+            openings);
+  }
+
+  /** Returns why the chain can't be read; empty outside the grace period. */
+  public Optional<String> graceCause() {
+    return graceLeft.map(left -> graceCause(doubt));
+  }
+
+  static String graceCause(Optional<Unavailable> doubt) {
+    return doubt
+        .filter(GateSnapshot::namesCause)
+        .map(Unavailable::detail)
+        .orElse("the providers in NODE_URL have not answered the current tick yet");
+  }
+
+  /** A lease also ends while a tick is still waiting for a provider. */
+  static boolean namesCause(Unavailable doubt) {
+    return doubt.reason() != Reason.LEASE_EXPIRED;
   }
 
   /** Whether the gate is open. */

@@ -112,11 +112,15 @@ public final class NodeFindings {
                     sentence(problem)));
   }
 
-  /** Explains why writes fail although a majority of the members answers. */
+  /**
+   * Explains why writes fail although a majority of the members answers. In the grace period they
+   * fail whoever answers, and no change of the members can finish.
+   */
   private static Optional<Finding> writes(NodeSnapshot now) {
     MajoritySnapshot majority = now.majority();
     return when(
         now.gate().isOpen()
+            && now.gate().graceLeft().isEmpty()
             && now.isOperator()
             && majority.reachable() >= majority.needed()
             && !majority.allows(now.replication().concern()),
@@ -126,8 +130,19 @@ public final class NodeFindings {
                 ? "KMS_WRITE_CONCERN requires more members than the node reaches."
                 : "A change of the members has not finished.",
             "Writes at the node fail.",
-            "Start the missing members. See 'Why an open node refuses writes' in"
-                + " docs/reference/errors.md."));
+            toUnblockWrites(majority)
+                + " See 'Why an open node refuses writes' in docs/reference/errors.md."));
+  }
+
+  private static String toUnblockWrites(MajoritySnapshot majority) {
+    if (!majority.unreachable().isEmpty()) {
+      return "Start the missing members.";
+    }
+    return majority.reachable() < majority.members()
+        ? "All members run, but some are closed or have lost their data. 'nova-kms cluster status'"
+            + " names them."
+        : "All members run. Wait: the change ends once the removed nodes can no longer accept"
+            + " writes, after KMS_GATE_LEASE_SECONDS plus CHAIN_MAX_AGE_SECONDS.";
   }
 
   private static Optional<Finding> certificate(CertificateStatus status, Instant now) {

@@ -1,6 +1,7 @@
 package io.novakms.node;
 
 import io.novakms.handover.HandoverSnapshot;
+import io.novakms.model.Reason;
 import io.novakms.peer.PeerSet;
 import io.novakms.quorum.Incarnations;
 import io.novakms.registry.Member;
@@ -71,6 +72,20 @@ public record NodeSnapshot(
   /** Whether the registry vouches for this node. */
   public boolean isOperator() {
     return members().self().filter(Member::isEligible).isPresent();
+  }
+
+  /**
+   * Returns whether this process is in an ordinary step of its start: it has yet to open or to
+   * catch up for the first time, reports no fault, and has not waited unusually long.
+   */
+  public boolean isStarting() {
+    boolean isStep =
+        gate.closed()
+            .map(closed -> closed.reason().isStartStep() && gate.openings() == 0)
+            .orElse(!replication.catchUp().isCaughtUp() && gate.openings() == 1);
+    return isStep
+        && !replication.hasLostData()
+        && takenAt.isBefore(gate.since().plus(Reason.MAX_START_STEP));
   }
 
   /** Whether this node stores what apps write. */

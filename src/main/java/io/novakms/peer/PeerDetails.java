@@ -28,6 +28,7 @@ import java.util.stream.StreamSupport;
  * @param restrictsSecret whether it says that it gives the master secret only to proven keys
  * @param backupAgeMs {@code node.backup_age_ms}: the time since its last complete backup
  * @param hasLostData whether it reports a {@code node.data_problem}
+ * @param isStarting {@code node.starting}: whether it is in an ordinary step of its start
  */
 public record PeerDetails(
     Optional<String> reason,
@@ -40,7 +41,8 @@ public record PeerDetails(
     Optional<Measurement> image,
     boolean restrictsSecret,
     OptionalLong backupAgeMs,
-    boolean hasLostData) {
+    boolean hasLostData,
+    boolean isStarting) {
   /** The longest list of members that is written and read; a longer one is left out. */
   public static final int MAX_SEEN = 256;
 
@@ -57,6 +59,7 @@ public record PeerDetails(
           Optional.empty(),
           false,
           OptionalLong.empty(),
+          false,
           false);
 
   /** Takes a copy that can't change. */
@@ -79,7 +82,8 @@ public record PeerDetails(
         image(node.path("attestation").path("measurement")),
         SecretAccess.isRestrictedAt(node),
         number(node.path("backup_age_ms")),
-        node.path("data_problem").isTextual());
+        node.path("data_problem").isTextual(),
+        node.path("starting").asBoolean(false));
   }
 
   private static Optional<Measurement> image(JsonNode text) {

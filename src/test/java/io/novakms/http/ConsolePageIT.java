@@ -97,6 +97,13 @@ class ConsolePageIT {
   }
 
   @Test
+  void tableShowsWhenChangesWereLastPushedToEachPeer() {
+    visit("Open");
+
+    assertThat(browser.text("#members")).containsPattern("in step\\s+last (just now|\\d+ s ago)");
+  }
+
+  @Test
   void openNodeThatTakesNoWritesSaysSoAndWhatToDo() {
     console.journalProblem = "the disk is full: make room on it";
 

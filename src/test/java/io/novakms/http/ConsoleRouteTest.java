@@ -305,6 +305,7 @@ class ConsoleRouteTest extends ServedNode {
             Optional.empty(),
             false,
             OptionalLong.of(60_000),
+            false,
             false);
     Optional<Wallet> wallet = Optional.of(peer.wallet());
     PeerStatus closed =

@@ -10,6 +10,7 @@ import io.novakms.http.console.ConsoleResource;
 import io.novakms.http.message.Json;
 import io.novakms.node.ClusterFindings;
 import io.novakms.node.ClusterFindings.Member;
+import io.novakms.node.ClusterFindings.State;
 import io.novakms.node.Finding;
 import io.novakms.testing.LocalServer;
 import io.novakms.testing.Members;
@@ -183,7 +184,7 @@ final class ScriptedConsole implements AutoCloseable {
       members.add(
           lastNodeIsUnreachable && i == nodes - 1
               ? Member.silent(url(i), true)
-              : Member.answering(url(i), open || i > 0, false, reason));
+              : new Member(url(i), open || i > 0 ? State.SERVING : State.CLOSED, reason, false));
     }
     List<Finding> all = new ArrayList<>(ownFindings);
     all.addAll(ClusterFindings.of(members));

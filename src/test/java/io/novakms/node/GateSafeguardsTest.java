@@ -4,6 +4,7 @@ import static io.novakms.node.Gates.assertClosed;
 import static io.novakms.node.Gates.assertOpen;
 import static io.novakms.testing.Refusals.assertRefusedAs;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.InstanceOfAssertFactories.STRING;
 
 import io.novakms.model.KmsException.Kind;
 import io.novakms.model.Reason;
@@ -11,6 +12,7 @@ import io.novakms.node.GateState.Serving;
 import io.novakms.secret.TestSecrets;
 import io.novakms.secret.VerifiedSecret;
 import io.novakms.sync.SkewedClock;
+import io.novakms.testing.LogLines;
 import io.novakms.testing.ManualTime;
 import io.novakms.testing.UtcClock;
 import java.time.Duration;
@@ -177,6 +179,23 @@ class GateSafeguardsTest {
     }
 
     assertOpen(gate);
+  }
+
+  @Test
+  void logNamesTheCauseOfTheGracePeriodOnceItIsKnown() {
+    try (LogLines log = new LogLines("io.novakms.gate")) {
+      advanceTo(50);
+      confirmUntil(60);
+      tick.doubt(Reason.CHAIN_UNREACHABLE, "out of sync: 61 seconds behind");
+      tick.doubt(Reason.CHAIN_UNREACHABLE, "out of sync: 66 seconds behind");
+
+      assertThat(log.lines())
+          .filteredOn(line -> line.contains("gate in grace"))
+          .hasSize(2)
+          .last(STRING)
+          .endsWith("Cause: out of sync: 61 seconds behind");
+      assertThat(gate.snapshot().graceCause()).contains("out of sync: 66 seconds behind");
+    }
   }
 
   private void confirmUntil(long second) {

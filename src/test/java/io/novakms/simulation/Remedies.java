@@ -28,8 +28,10 @@ final class Remedies {
         && result.path("data_problem").isNull();
   }
 
-  void drain(Machine node) {
-    run(node, AdminOperation.DRAIN, request().put("seconds", 5));
+  /** Drains the node, and returns the number of records that too few members hold. */
+  long drain(Machine node) {
+    JsonNode result = run(node, AdminOperation.DRAIN, request().put("seconds", 5));
+    return result.findValue("not_replicated").asLong();
   }
 
   /** Ends a drain, and returns whether the node serves. */

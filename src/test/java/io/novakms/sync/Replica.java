@@ -338,6 +338,7 @@ public final class Replica implements FakeNetwork.Host {
         Optional.empty(),
         false,
         OptionalLong.empty(),
+        false,
         false);
   }
 

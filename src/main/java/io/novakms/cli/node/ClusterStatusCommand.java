@@ -127,6 +127,7 @@ final class ClusterStatusCommand extends Subcommand {
             .put("problem", member.trouble().orElse(null));
     json.put("consent_command", member.consentCommand().orElse(null));
     json.put("grace_left_ms", member.graceLeft().map(Duration::toMillis).orElse(null));
+    json.put("grace_cause", member.graceCause().orElse(null));
     json.set("version", status.path("node").get("version"));
     json.set("trust", status.at("/node/attestation").get("trust"));
     json.put("generation", RotationView.generationOf(member).orElse(null));
@@ -183,6 +184,9 @@ final class ClusterStatusCommand extends Subcommand {
     output().line(json.path("serving") + " of " + members.size() + needed);
     if (hasGrace(json)) {
       output().line("Nodes in grace can't read the chain and refuse writes. Do not restart them.");
+      for (MemberReport member : view.members()) {
+        member.graceCause().ifPresent(cause -> output().line("  " + member.url() + ": " + cause));
+      }
     }
     output().line("Who can obtain the master secret: " + json.path("secret_access").asText() + ".");
     for (MemberReport member : view.members()) {

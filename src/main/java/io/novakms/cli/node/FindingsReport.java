@@ -7,6 +7,7 @@ import io.novakms.cli.Output;
 import io.novakms.node.ClusterFindings;
 import io.novakms.node.ClusterFindings.Member;
 import io.novakms.node.Finding;
+import io.novakms.peer.PeerStatus;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -94,9 +95,8 @@ final class FindingsReport {
   }
 
   private Member seen(MemberReport member) {
-    String reason = member.status().at("/node/reason").asText("unknown");
     return member.isRunning()
-        ? Member.answering(member.url(), member.serves(), member.isCatchingUp(), reason)
+        ? Member.of(member.url(), PeerStatus.of(member.status()))
         : Member.silent(member.url(), view.isDown(member));
   }
 }

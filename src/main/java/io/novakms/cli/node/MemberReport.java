@@ -106,6 +106,11 @@ record MemberReport(Wallet wallet, String url, JsonNode status, String problem) 
         : Optional.empty();
   }
 
+  /** Returns why it can't read the chain; empty outside the grace period, and before 1.8.0. */
+  Optional<String> graceCause() {
+    return Optional.of(reported("grace_cause")).filter(cause -> !cause.isEmpty());
+  }
+
   /** Returns whether it serves, has all data, and counts exactly {@code members} as members. */
   boolean isSettledWith(Set<Wallet> members) {
     JsonNode membership = status.at("/cluster/membership");

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.admin.AdminOperation;
 import io.novakms.cli.ExitCode;
 import io.novakms.cli.Output;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Matcher;
@@ -49,10 +50,25 @@ final class StatusCommand extends NodeSubcommand {
     return texts.valueStream().map(JsonNode::asText).collect(Collectors.joining(", "));
   }
 
-  private static List<List<String>> rows(JsonNode status) {
+  private static String gate(JsonNode status) {
+    if (!status.path("serving").asBoolean()) {
+      return fill("closed: {reason} ({reason_detail})", status);
+    }
+    JsonNode left = status.path("grace_left_seconds");
+    return left.isNumber()
+        ? "open in the grace period, "
+            + Duration.ofSeconds(left.asLong()).toMinutes()
+            + " min left: the node can't read the chain, and refuses writes"
+        : "open";
+  }
+
+  /** Returns the label and the text of each line. */
+  static List<List<String>> rows(JsonNode status) {
     List<List<String>> rows = new ArrayList<>();
-    boolean serves = status.path("serving").asBoolean();
-    rows.add(List.of("gate", serves ? "open" : fill("closed: {reason} ({reason_detail})", status)));
+    rows.add(List.of("gate", gate(status)));
+    if (status.hasNonNull("grace_cause")) {
+      rows.add(List.of("cause", fill("{grace_cause}", status)));
+    }
     LINES.forEach(line -> rows.add(List.of(line.get(0), fill(line.get(1), status))));
     if (status.path("journal").hasNonNull("problem")) {
       rows.add(List.of("", fill("{journal/problem}", status)));
@@ -69,7 +85,9 @@ final class StatusCommand extends NodeSubcommand {
     }
     for (JsonNode peer : status.path("peers")) {
       String failure = peer.hasNonNull("failure") ? ", {failure}" : "";
-      rows.add(List.of("peer", fill("{wallet} {url}: {connection}, lag {lag}" + failure, peer)));
+      String push = peer.hasNonNull("last_success") ? "last push {last_success}" : "no push yet";
+      String text = "{wallet} {url}: {connection}, lag {lag}" + failure + ", " + push;
+      rows.add(List.of("peer", fill(text, peer)));
     }
     status.path("rejected_instances").forEach(one -> rows.add(List.of("ignored", one.asText())));
     return rows;

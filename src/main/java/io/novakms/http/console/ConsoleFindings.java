@@ -34,12 +34,7 @@ final class ConsoleFindings {
 
   private static List<Member> members(NodeSnapshot now, KmsConfig config) {
     List<Member> members = new ArrayList<>();
-    members.add(
-        Member.answering(
-            now.url().map(DisplayText::text).orElse("this node"),
-            now.gate().isOpen(),
-            !now.replication().catchUp().isCaughtUp(),
-            now.gate().closed().map(why -> why.reason().code()).orElse("")));
+    members.add(Member.of(now.url().map(DisplayText::text).orElse("this node"), now));
     Set<Wallet> unreachable = now.majority().unreachable();
     for (PeerSnapshot peer : ConsoleCluster.currentPeers(now, config)) {
       members.add(member(peer, unreachable.contains(peer.peer().wallet())));
@@ -56,10 +51,6 @@ final class ConsoleFindings {
     if (isUnreachable || status.isEmpty()) {
       return Member.silent(name, isUnreachable && peer.state() != PeerSnapshot.State.UNKNOWN);
     }
-    return Member.answering(
-        name,
-        status.get().serviceAvailable(),
-        !status.get().details().isCaughtUp().orElse(true),
-        status.get().details().reason().orElse("unknown"));
+    return Member.of(name, status.get());
   }
 }

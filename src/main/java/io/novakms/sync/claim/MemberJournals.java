@@ -9,6 +9,7 @@ import io.novakms.peer.PeerDetails;
 import io.novakms.peer.PeerSet;
 import io.novakms.peer.PeerStatus;
 import io.novakms.peer.Probe;
+import io.novakms.trust.LossRemedies;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -24,8 +25,9 @@ import java.util.stream.Collectors;
  */
 public final class MemberJournals {
   private static final String LOST =
-      ". A member has lost its data and does not count ('nova-kms cluster status' names it): start"
-          + " all members, and if this lasts, an operator must mount its volume or restore a backup";
+      ". A member has lost its data and does not count ('nova-kms cluster status' names it). If"
+          + " this lasts, an operator must act. "
+          + LossRemedies.ALL;
 
   private final Supplier<PeerSet> peers;
   private final Function<Wallet, Optional<Probe>> lastProbe;

@@ -21,6 +21,16 @@ class MemberReportTest {
   }
 
   @Test
+  void causeOfTheGracePeriodIsKnownOnlyIfTheMemberStatesIt() {
+    MemberReport member = servingWith(1_830_000L);
+    assertThat(member.graceCause()).isEmpty();
+
+    member.status().withObjectProperty("node").put("grace_cause", "out of sync");
+
+    assertThat(member.graceCause()).contains("out of sync");
+  }
+
+  @Test
   void memberThatReadsTheChainServes() {
     MemberReport member = servingWith(null);
 
