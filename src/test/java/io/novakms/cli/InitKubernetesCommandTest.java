@@ -70,7 +70,8 @@ class InitKubernetesCommandTest {
     assertThat(kms.resolve("kustomization.yaml"))
         .content()
         .contains("example.com:5000/kms/nova-kms-command", "port: 8545")
-        .doesNotContain("permanent");
+        .containsOnlyOnce("permanent")
+        .contains("path: permanent/volume-claim.yaml");
     assertThat(kms.resolve("manifests/update.sh")).isExecutable();
     try (Stream<Path> files = Files.walk(kms)) {
       assertThat(files.filter(file -> Files.isRegularFile(file) && !file.endsWith("secrets.yaml")))

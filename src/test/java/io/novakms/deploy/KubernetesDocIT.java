@@ -25,8 +25,9 @@ import org.web3j.crypto.WalletUtils;
 /** Runs the guide's Kubernetes page on the cluster of {@code src/test/kubernetes}. */
 @Tag("long")
 class KubernetesDocIT {
-  private static final List<String> TOOLS =
-      List.of("podman", "buildah", "runc", "debootstrap", "nft", "micromamba");
+  private static final List<String> TOOLS = List.of("nft", "micromamba");
+  private static final List<String> TOOLS_FOR_PODS =
+      List.of("podman", "buildah", "runc", "debootstrap");
   private static final Path CLUSTER = Path.of("src/test/kubernetes").toAbsolutePath();
   private static final String V1_5_0 = "1bfa20cb";
   private static final String REMOVE = "nova-kms registry remove WALLET --yes\n";
@@ -60,8 +61,20 @@ class KubernetesDocIT {
   }
 
   @Test
+  void gitopsKeepsTheClassAndSizeThatTheOperatorChoseForTheBackups() throws Exception {
+    String script = GuideCommands.script("guide/kubernetes-gitops.sh");
+
+    assertThat(onCluster("kubernetes-gitops", script, "CLUSTER_MACHINES="))
+        .containsSubsequence(
+            "without gitops, 0 claims",
+            "with gitops, 1 claim",
+            "the claim is unchanged: offsite 50Gi");
+  }
+
+  @Test
   void pageLeadsToABackupAndRecoversFromItAfterTheLossOfAllVolumes(@TempDir Path directory)
       throws Exception {
+    assumeTrue(TOOLS_FOR_PODS.stream().allMatch(Tool::isThere), "pods need " + TOOLS_FOR_PODS);
     Tool.output(CLUSTER.resolve("images.sh").toString(), BuildVersion.VERSION);
     ECKeyPair geth = Keys.createEcKeyPair();
     String wallet =

@@ -96,6 +96,15 @@ class KubernetesTest {
   }
 
   @Test
+  void toolsAreToldNeverToReplaceTheBackupsClaim() throws IOException {
+    JsonNode notes =
+        Overlay.objects("components/backup/volume-claim.yaml").get(0).at("/metadata/annotations");
+
+    assertThat(notes.path("kustomize.toolkit.fluxcd.io/ssa").asText()).isEqualTo("IfNotPresent");
+    assertThat(notes.path("argocd.argoproj.io/sync-options").asText()).contains("Replace=false");
+  }
+
+  @Test
   void everyPodRunsOnAmd64AndFindsMembersWithoutTheUpstreamDns() {
     for (String file :
         List.of(

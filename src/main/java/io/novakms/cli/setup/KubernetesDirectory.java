@@ -40,6 +40,11 @@ final class KubernetesDirectory {
           newName: %1$s/nova-kms-command
           newTag: "%2$s"
       patches:
+        # If components/gitops lists the backups' claim, it has the class and size that you chose.
+        - target:
+            kind: PersistentVolumeClaim
+            name: nova-kms-backups
+          path: permanent/volume-claim.yaml
         # The ports of the chain's providers and of the proxies.
         - target:
             kind: NetworkPolicy
