@@ -16,24 +16,10 @@ import java.util.Map;
 final class Caddy implements AutoCloseable {
   private static final Duration DEADLINE = Duration.ofMinutes(5);
 
-  /** Replaces the site's name, so that Caddy uses the test's certificate and calls no authority. */
-  private static final String SITE =
-      """
-      {
-        admin off
-        auto_https off
-        ocsp_stapling off
-        # A burst's first connections must stay open until a slow machine has opened the last ones.
-        servers {
-          timeouts {
-            read_header 5m
-          }
-        }
-      }
-      https://:%s {
-        bind 127.0.0.1
-        tls front.pem front.key
-      """;
+  /** With these options and this site, Caddy uses the test's certificate and calls no authority. */
+  private static final String OPTIONS = "admin off\nauto_https off\nocsp_stapling off\n";
+
+  private static final String SITE = "https://:%s {\nbind 127.0.0.1\ntls front.pem front.key";
 
   private final int port = FreePorts.next();
   private final CertificateAuthority authority;
@@ -50,12 +36,15 @@ final class Caddy implements AutoCloseable {
     this.authority = authority;
     authority.issueToFront(directory, name, "localhost");
     String shipped = Files.readString(Path.of("server-config", "enclave", "Caddyfile"));
-    assertThat(shipped).contains("kms-1.example.com {", ":8000 ", ":18001 ");
+    assertThat(shipped).contains("kms-1.example.com {", ":8000 ", ":18001 ", "\tservers {");
     Files.writeString(
         directory.resolve("Caddyfile"),
         shipped
             .replace(":18001 ", ":" + auxiliary + " ")
             .replace(":8000 ", ":" + node + " ")
+            .replace("\tservers {", OPTIONS + "servers {")
+            // A burst's first connections must stay open until a slow machine has opened the last.
+            .replace("read_header 10s", "read_header 5m")
             .replace("kms-1.example.com {", SITE.formatted(port)));
     Path log = directory.resolve("caddy.log");
     ProcessBuilder builder = new ProcessBuilder("caddy", "run").directory(directory.toFile());
