@@ -27,4 +27,10 @@ class NginxSlowClientsTest extends SlowClientsContract {
     nginx = Nginx.start(files, issuer, port, NODE_NAME);
     return nginx.url();
   }
+
+  /** A smaller response would fit the kernel's buffers between the server and nginx. */
+  @Override
+  protected int stalledResponseBytes() {
+    return 12 << 20;
+  }
 }

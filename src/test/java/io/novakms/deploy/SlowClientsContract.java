@@ -35,7 +35,7 @@ public abstract class SlowClientsContract {
   protected static final int CAPACITY = 4;
 
   /** A chunk of a backup is encoded in Base64, and then in hex. */
-  private static final int CHUNK_BYTES = BackupTransfers.CHUNK_BYTES * 8 / 3 + 4096;
+  protected static final int CHUNK_BYTES = BackupTransfers.CHUNK_BYTES * 8 / 3 + 4096;
 
   /** The command waits 90 seconds for a chunk. */
   private static final Duration SLOW_TRANSFER = Duration.ofSeconds(70);
@@ -61,6 +61,9 @@ public abstract class SlowClientsContract {
   protected abstract URI startFront(Path files, CertificateAuthority issuer, int port)
       throws Exception;
 
+  /** Returns the size of the responses that stalled clients do not read. */
+  protected abstract int stalledResponseBytes();
+
   @BeforeEach
   void start() throws Exception {
     authority = CertificateAuthority.create(directory.resolve("ca.pem"));
@@ -68,7 +71,8 @@ public abstract class SlowClientsContract {
         newServer(authority)
             .withThreads(CAPACITY)
             .route("/status", 200, "{}")
-            .route("/", this::sendChunk)
+            .route("/openapi.json", exchange -> respond(exchange, stalledResponseBytes()))
+            .route("/", exchange -> respond(exchange, CHUNK_BYTES))
             .start();
     front = startFront(directory, authority, server.port());
   }
@@ -136,10 +140,10 @@ public abstract class SlowClientsContract {
     }
   }
 
-  private void sendChunk(HttpExchange exchange) throws IOException {
+  private void respond(HttpExchange exchange, int bytes) throws IOException {
     requests.incrementAndGet();
     exchange.getRequestBody().readAllBytes();
-    LocalServer.send(exchange, 200, new byte[CHUNK_BYTES]);
+    LocalServer.send(exchange, 200, new byte[bytes]);
   }
 
   /** Waits until the stalled clients cause no further requests, and then asks as another client. */

@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.function.UnaryOperator;
 
 /** The real Caddy with {@code server-config/enclave/Caddyfile}, on ports of 127.0.0.1. */
 final class Caddy implements AutoCloseable {
@@ -33,13 +34,26 @@ final class Caddy implements AutoCloseable {
    */
   Caddy(Path directory, CertificateAuthority authority, String name, int node, int auxiliary)
       throws IOException {
+    this(directory, authority, name, node, auxiliary, UnaryOperator.identity());
+  }
+
+  /** Starts it in the same way, after {@code change} has edited the shipped file's text. */
+  Caddy(
+      Path directory,
+      CertificateAuthority authority,
+      String name,
+      int node,
+      int auxiliary,
+      UnaryOperator<String> change)
+      throws IOException {
     this.authority = authority;
     authority.issueToFront(directory, name, "localhost");
     String shipped = Files.readString(Path.of("server-config", "enclave", "Caddyfile"));
     assertThat(shipped).contains("kms-1.example.com {", ":8000 ", ":18001 ", "\tservers {");
     Files.writeString(
         directory.resolve("Caddyfile"),
-        shipped
+        change
+            .apply(shipped)
             .replace(":18001 ", ":" + auxiliary + " ")
             .replace(":8000 ", ":" + node + " ")
             .replace("\tservers {", OPTIONS + "servers {")

@@ -12,6 +12,7 @@ import java.net.URI;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.UnaryOperator;
 import javax.net.ssl.SSLContext;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
@@ -34,10 +35,18 @@ class CaddySlowClientsTest extends SlowClientsContract {
   @Override
   protected URI startFront(Path files, CertificateAuthority issuer, int port) throws Exception {
     Caddy.assumeInstalled();
-    caddy = new Caddy(files, issuer, "kms.test", port, port);
+    // A few stalled clients then take the place of hundreds.
+    UnaryOperator<String> fewConnections =
+        text -> text.replaceAll("(max_conns_per_host) \\d+", "$1 " + CAPACITY);
+    caddy = new Caddy(files, issuer, "kms.test", port, port, fewConnections);
     tls = issuer.trustingContext();
     url = URI.create("https://localhost:" + caddy.port());
     return url;
+  }
+
+  @Override
+  protected int stalledResponseBytes() {
+    return CHUNK_BYTES;
   }
 
   @Test
