@@ -15,6 +15,7 @@ import { isObject, type Json } from './json.js';
 import { NonceTurns } from './nonces.js';
 import type { Content } from './operations.js';
 import type { Policy } from './policy.js';
+import { snapshot } from './snapshot.js';
 import { sweep, type SweepOptions, type Swept } from './sweep.js';
 import { libraryFields } from './transactions.js';
 import type { Signature, SignedAuthorization } from './values.js';
@@ -98,6 +99,7 @@ async function signTransaction(
   if (from != null && readAddress('from', prefixed(from)) !== address.toLowerCase()) {
     throw new Refused(`'from' must be this account's address, ${address}`);
   }
+  const given = typeof serializer === 'function' ? snapshot(transaction) : transaction;
   const signed = await sign({ transaction: fields });
   const raw = signed.rawTransaction as Hex;
   if (typeof serializer === 'function') {
@@ -109,7 +111,7 @@ async function signTransaction(
       v: BigInt(27 + yParity),
       yParity,
     };
-    if ((await (serializer as Serializer)(transaction, signature)).toLowerCase() !== raw) {
+    if ((await (serializer as Serializer)(given, signature)).toLowerCase() !== raw) {
       throw new Refused(
         'only Ethereum transactions of types 0, 1, 2 and 4 can be signed',
         'unsupported',

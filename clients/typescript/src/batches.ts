@@ -45,7 +45,7 @@ export class Batches {
     deadline: Deadline,
     atOnce = 1,
   ): Promise<unknown[]> {
-    const entries = operations.map((operation): Entry & { operation: Operation<unknown> } => ({
+    const entries = [...operations].map((operation): Entry & { operation: Operation<unknown> } => ({
       operation,
       request: operation.request(),
     }));

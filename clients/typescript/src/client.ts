@@ -30,7 +30,7 @@ import {
 import { checkOptions, milliseconds } from './options.js';
 import { asPolicy, type PolicyLike } from './policy.js';
 import { PROBE_PATH, type Way } from './request.js';
-import { mapRows, only, type Row, type RowResults } from './rows.js';
+import { mapRows, only, rowOf, type Row, type RowResults, type WithNulls } from './rows.js';
 import { ADMINS, awaitSecret, openSecret, secretKey } from './secrets.js';
 import {
   capsuleWay,
@@ -132,6 +132,7 @@ export type BatchResults<T extends readonly Operation<unknown>[]> = {
 /**
  * A client of Nova KMS. Share one in the whole app: it sends eight requests at once and queues the
  * rest. A call tries all nodes repeatedly until its time limit, and rejects with a `NovaKmsError`.
+ * It copies its arguments before it returns its promise, so the caller may reuse them at once.
  */
 export class NovaKms {
   readonly #way: Way;
@@ -209,11 +210,11 @@ export class NovaKms {
    * `InvalidCiphertext` if the ciphertext is not authentic, or its generation is too old, and with
    * `KeyErased` or `KeyMissing` if its erasable key is gone.
    */
-  async decrypt(ciphertext: Uint8Array, options: DecryptOptions = {}): Promise<Secret> {
+  async decrypt(ciphertext: Uint8Array, options: WithNulls<DecryptOptions> = {}): Promise<Secret> {
     checkOptions(options, 'associatedData', 'policy', 'minGeneration', 'erasableKey');
-    const { associatedData, minGeneration = 0, erasableKey } = options;
+    const { minGeneration = 0 } = options;
     const oldest = readGeneration('minGeneration', minGeneration);
-    const message = toDecrypt(oldest, { data: ciphertext, associatedData, erasableKey });
+    const message = toDecrypt(oldest, rowOf(ciphertext, options));
     return only(await this.#cipher(options).decrypt([message]));
   }
 
@@ -222,7 +223,7 @@ export class NovaKms {
    * erasable key once, and rejects with the error of the first bad row, which has its `index`.
    */
   async encryptMany<E extends boolean = false>(
-    rows: Iterable<Uint8Array | string | Row<Uint8Array | string>>,
+    rows: Iterable<Uint8Array | string | WithNulls<Row<Uint8Array | string>>>,
     options: RowsOptions<E> & Pick<EncryptOptions, 'generation'> = {},
   ): Promise<RowResults<Bytes, E>> {
     checkOptions(options, 'policy', 'generation', 'returnErrors');
@@ -238,7 +239,7 @@ export class NovaKms {
    * gets the checks of `decrypt`. Errors are reported as by `encryptMany`.
    */
   async decryptMany<E extends boolean = false>(
-    rows: Iterable<Uint8Array | Row>,
+    rows: Iterable<Uint8Array | WithNulls<Row>>,
     options: RowsOptions<E> & Pick<DecryptOptions, 'minGeneration'> = {},
   ): Promise<RowResults<Secret, E>> {
     checkOptions(options, 'policy', 'minGeneration', 'returnErrors');
@@ -306,8 +307,9 @@ export class NovaKms {
   /** Iterates over the keys with `prefix`. The time limit applies to each page. See `includeReserved`. */
   iterKeys(prefix = '', options?: { pageSize?: number } & ListOptions & CallOptions): KeyIterator {
     checkOptions(options, 'pageSize', 'includeReserved');
+    const limits = limitsOf(options);
     return keyIterator(
-      (request) => this.#way.ask(request, this.#deadline(options)),
+      (request) => this.#way.ask(request, this.#deadline(limits)),
       prefix,
       options?.pageSize ?? 1000,
       options,
@@ -340,11 +342,10 @@ export class NovaKms {
       ReadonlyMap<string, Uint8Array | string> | Readonly<Record<string, Uint8Array | string>>,
     options?: { ttlMs?: number } & CallOptions,
   ): Promise<Map<string, Written>> {
-    const entries = Symbol.iterator in values ? [...values] : Object.entries(values);
-    return this.#byKey(
-      new Map(entries.map(([key, value]) => [key, op.put(key, value, options)])),
-      options,
-    );
+    const entries = Symbol.iterator in values ? values : Object.entries(values);
+    const puts = new Map<string, Operation<Written>>();
+    for (const [key, value] of entries) puts.set(key, op.put(key, value, options));
+    return this.#byKey(puts, options);
   }
 
   /**
@@ -358,10 +359,11 @@ export class NovaKms {
     const get = op.get(secretKey(name));
     const policy = asPolicy(options?.policy);
     const waitMs = milliseconds('waitMs', options?.waitMs ?? 0);
+    const limits = limitsOf(options);
     return awaitSecret(
       name,
       waitMs,
-      () => this.#deadline(options),
+      () => this.#deadline(limits),
       async (deadline) => {
         const stored = await this.#perform(get, deadline);
         if (!stored || !policy) return stored;
@@ -455,8 +457,8 @@ export class NovaKms {
 
   /** Starts a call that has a deadline for each page of rows. `close` also ends its later pages. */
   #cipher(options: CallOptions & { policy?: PolicyLike }): MessageCipher {
-    const session = this.#session;
-    const newDeadline = () => this.#deadline(options, session);
+    const [limits, session] = [limitsOf(options), this.#session];
+    const newDeadline = () => this.#deadline(limits, session);
     return new MessageCipher(this.#batches, this.#erasable, asPolicy(options.policy), newDeadline);
   }
 
@@ -473,4 +475,9 @@ export class NovaKms {
     if (error) throw error;
     return new Map([...operations.keys()].map((key, i) => [key, results[i] as T]));
   }
+}
+
+/** Copies the options that a call with several requests reads again for each of them. */
+function limitsOf(options?: CallOptions): CallOptions {
+  return { timeoutMs: options?.timeoutMs, signal: options?.signal };
 }

@@ -15,6 +15,7 @@ import {
   type TypedDataDomain,
   type TypedDataField,
 } from 'ethers';
+import { snapshot } from './snapshot.js';
 import { libraryFields } from './transactions.js';
 import { inTurn } from './turns.js';
 import type { KmsAccount } from './viem.js';
@@ -44,8 +45,8 @@ export class KmsSigner extends AbstractSigner {
    * ethers' `NonceManager`, which leaves a gap after each denial.
    */
   override async sendTransaction(request: TransactionRequest): Promise<TransactionResponse> {
-    if (request.nonce != null || !this.provider) return super.sendTransaction(request);
-    const copy = copyRequest(request);
+    const copy = snapshot(copyRequest(request));
+    if (copy.nonce != null || !this.provider) return super.sendTransaction(copy);
     const { chainId } = await this.provider.getNetwork();
     return inTurn(
       this.address,
@@ -58,8 +59,8 @@ export class KmsSigner extends AbstractSigner {
   override async signTransaction(request: TransactionRequest): Promise<string> {
     const resolve = (name: TransactionRequest['to']) =>
       name ? resolveAddress(name, this.provider) : null;
-    const copy = { ...copyRequest(request), to: await resolve(request.to), from: null };
-    const transaction = Transaction.from(copy);
+    const copy = snapshot(copyRequest(request));
+    const transaction = Transaction.from({ ...copy, to: await resolve(copy.to), from: null });
     const type = transaction.inferType();
     const fees =
       type < 2
@@ -72,7 +73,7 @@ export class KmsSigner extends AbstractSigner {
       ...libraryFields(transaction),
       ...fees,
       type,
-      from: await resolve(request.from),
+      from: await resolve(copy.from),
     });
   }
 
@@ -87,20 +88,24 @@ export class KmsSigner extends AbstractSigner {
     types: Record<string, TypedDataField[]>,
     value: Record<string, unknown>,
   ): Promise<string> {
-    const resolved = await TypedDataEncoder.resolveNames(domain, types, value, (name) =>
-      Promise.resolve(resolveAddress(name, this.provider)),
+    const copy = snapshot({ domain, types, value });
+    const resolved = await TypedDataEncoder.resolveNames(
+      copy.domain,
+      copy.types,
+      copy.value,
+      (name) => Promise.resolve(resolveAddress(name, this.provider)),
     );
     const payload: unknown = TypedDataEncoder.getPayload(
       resolved.domain,
-      types,
+      copy.types,
       resolved.value as Record<string, unknown>,
     );
     return this.#account.signTypedData(payload as object);
   }
 
   override async authorize(request: AuthorizationRequest): Promise<Authorization> {
-    const { chainId, nonce } = await this.populateAuthorization(request);
-    const address = await resolveAddress(request.address, this.provider);
+    const { address: delegate, chainId, nonce } = await this.populateAuthorization({ ...request });
+    const address = await resolveAddress(delegate, this.provider);
     const signed = await this.#account.signAuthorization({ address, chainId, nonce });
     const signature = Signature.from({ r: signed.r, s: signed.s, yParity: signed.yParity ? 1 : 0 });
     return {

@@ -27,7 +27,7 @@ export { Policy, type PolicyLike } from './policy.js';
 export { verifyKeyProof, type VerifiedKey, type VerifyOptions } from './proofs.js';
 export { eip1193Provider, type Eip1193Provider } from './provider.js';
 export { Registry, type ClusterState, type RegistryOptions } from './registry.js';
-export type { Row, RowResults } from './rows.js';
+export type { Row, RowResults, WithNulls } from './rows.js';
 export { ProviderRpcError, type Rpc } from './rpc.js';
 export type { SweepOptions, Swept } from './sweep.js';
 export type { TypedData } from './typed-data.js';

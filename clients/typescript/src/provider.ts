@@ -5,6 +5,7 @@ import { fromHex, type Hex } from './ethereum.js';
 import { isObject, optionalText, parseObject } from './json.js';
 import { chainOf, INTERNAL_ERROR, ProviderRpcError, type Chain, type Rpc } from './rpc.js';
 import { countOf, withSigned } from './sending.js';
+import { snapshot } from './snapshot.js';
 import type { KmsAccount } from './viem.js';
 
 const UNAUTHORIZED = 4100;
@@ -52,8 +53,9 @@ async function perform(
   account: KmsAccount,
   chain: Chain,
   method: string,
-  params: unknown,
+  given: unknown,
 ): Promise<unknown> {
+  const params = snapshot(given);
   const [first, second] = Array.isArray(params) ? (params as unknown[]) : [];
   switch (method) {
     case 'eth_accounts':

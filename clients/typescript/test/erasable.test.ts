@@ -105,7 +105,7 @@ test('generations and the policy apply to every row', async () => {
 
 test('a wrong row or a misplaced erasable key is a TypeError', async () => {
   const kms = new FakeKms();
-  for (const row of [null, { data: '', erasable_key: 'k' }, { data: '', erasableKey: null }]) {
+  for (const row of [null, { data: '', erasable_key: 'k' }, { data: null }]) {
     await assert.rejects(kms.encryptMany(['', row as never]), /TypeError: row 1: /);
   }
   await assert.rejects(kms.encryptMany([''], { erasableKey: 'k' } as never), TypeError);

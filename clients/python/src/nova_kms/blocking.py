@@ -21,6 +21,7 @@ from .request import Node
 from .rows import Row, RowResult
 from .runtime import PerProcess, Session
 from .signing_keys import Ed25519Key, P256Key
+from .snapshots import lend
 from .values import BudgetUsage, KeyList, PublicKey, Signature, Value, Written
 
 if TYPE_CHECKING:
@@ -199,7 +200,7 @@ class NovaKms:
         """
         return self._run(
             self._client.encrypt(
-                plaintext,
+                lend(plaintext),
                 associated_data,
                 policy=policy,
                 generation=generation,
@@ -237,7 +238,7 @@ class NovaKms:
         """
         return self._run(
             self._client.decrypt(
-                ciphertext,
+                lend(ciphertext),
                 associated_data,
                 policy=policy,
                 min_generation=min_generation,

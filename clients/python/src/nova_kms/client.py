@@ -53,6 +53,7 @@ from .rows import Row, RowResult, map_rows, only
 from .runtime import PerProcess, Session, sleep
 from .settings import Settings
 from .signing_keys import Ed25519Key, P256Key, base58
+from .snapshots import methods_snapshot_arguments
 from .transport import Http
 from .values import BudgetUsage, KeyList, PublicKey, Signature, Value, Written
 
@@ -69,11 +70,13 @@ _LONGEST_POLL = 2.0
 
 
 @stays_in_process
+@methods_snapshot_arguments
 @methods_hide_frames
 class AsyncNovaKms:
     """The client for asyncio: the methods of :class:`nova_kms.NovaKms`, to be awaited.
 
-    It may be used by many tasks of one event loop at once.
+    It may be used by many tasks of one event loop at once. A method copies its mutable arguments
+    when it is called, so the caller may reuse them before it awaits the result.
     """
 
     def __init__(self, way: Way, timeout: float = DEFAULT_TIMEOUT) -> None:

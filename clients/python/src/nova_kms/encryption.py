@@ -22,6 +22,7 @@ from cryptography.hazmat.primitives.kdf.hkdf import HKDF
 
 from .errors import InvalidCiphertext
 from .generations import MAX_GENERATION
+from .snapshots import Lent
 from .values import Secret
 
 ROOT_KEY_PATH = "nova-kms/encrypt/v1"
@@ -160,6 +161,8 @@ def unseal(key: bytes, fields: Header, ciphertext: memoryview, associated_data: 
 
 def view_of(name: str, value: object) -> memoryview:
     """Returns an argument that must be bytes, without copying it."""
+    if isinstance(value, Lent):
+        value = value.buffer
     if not isinstance(value, (bytes, bytearray, memoryview)):
         raise TypeError(f"{name} must be bytes, not {type(value).__name__}")
     view = memoryview(value)
@@ -184,8 +187,10 @@ def plaintext_view(plaintext: object) -> memoryview:
     return view
 
 
-def associated_bytes(value: bytes | str) -> bytes:
-    """Returns associated data as bytes. Text is encoded as UTF-8."""
+def associated_bytes(value: bytes | str | None) -> bytes:
+    """Returns associated data as bytes. Text is encoded as UTF-8, and None is empty."""
+    if value is None:
+        return b""
     return value.encode() if isinstance(value, str) else bytes(view_of("associated_data", value))
 
 

@@ -1,7 +1,7 @@
 """The operations that a client performs, alone or in a batch.
 
-Each has the arguments of the client method of the same name, builds its request, and reads its
-result from the response.
+Each keeps a snapshot of the arguments of the client method of the same name, builds its request,
+and reads its result from the response.
 """
 
 from __future__ import annotations
@@ -20,6 +20,7 @@ from .generations import check_generation, generations_of
 from .once import Once
 from .policy import PolicyLike, as_policy
 from .request import DATA, Request
+from .snapshots import SnapshotFields
 from .transactions import authorization_fields, transaction_fields
 from .typed_data import typed_data_fields
 from .values import PublicKey, Secret, Signature, Value, Written
@@ -34,7 +35,7 @@ Response = Mapping[str, Any] | None
 
 
 @dataclass(frozen=True)
-class Derive:
+class Derive(SnapshotFields):
     """The operation of :meth:`nova_kms.NovaKms.derive`. Its result is ``bytes``."""
 
     op: ClassVar[str] = "derive"
@@ -76,7 +77,7 @@ class Get:
 
 
 @dataclass(frozen=True)
-class Put:
+class Put(SnapshotFields):
     """The operation of :meth:`nova_kms.NovaKms.put`. Its result is a ``Written``."""
 
     op: ClassVar[str] = "put"
@@ -126,7 +127,7 @@ class Delete:
 
 
 @dataclass(frozen=True)
-class GetPublicKey:
+class GetPublicKey(SnapshotFields):
     """The operation of :meth:`nova_kms.NovaKms.public_key`. Its result is a ``PublicKey``."""
 
     op: ClassVar[str] = "public_key"
@@ -152,7 +153,7 @@ class GetPublicKey:
 
 
 @dataclass(frozen=True)
-class Sign:
+class Sign(SnapshotFields):
     """The operation of :meth:`nova_kms.NovaKms.sign`. Its result is a ``Signature``."""
 
     op: ClassVar[str] = "sign"

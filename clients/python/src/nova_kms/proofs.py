@@ -26,6 +26,7 @@ from .policy import Policy
 from .registry import ClusterState, Registry
 from .request import Deadline, Node
 from .runtime import Session, TimeUp, gather, within
+from .snapshots import snapshots_arguments
 from .transport import Http, NoAnswer, parse_object
 from .typed_data import typed_data_digest, typed_data_fields
 
@@ -116,6 +117,7 @@ def verify_key_proof(
     )
 
 
+@snapshots_arguments
 async def verify_key_proof_async(
     proof: Mapping[str, Any] | str,
     registry: Registry | None = None,

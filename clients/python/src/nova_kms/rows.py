@@ -7,6 +7,7 @@ from dataclasses import dataclass, field
 from typing import TypeVar
 
 from .errors import NovaKmsError, Refused
+from .snapshots import SnapshotFields
 
 T = TypeVar("T")
 
@@ -17,11 +18,14 @@ _PAGE_ROWS = 1000
 
 
 @dataclass(frozen=True, slots=True)
-class Row:
-    """A plaintext or a ciphertext, with the arguments that ``encrypt`` or ``decrypt`` would get."""
+class Row(SnapshotFields):
+    """A plaintext or a ciphertext, with the arguments that ``encrypt`` or ``decrypt`` would get.
+
+    It keeps a copy of a mutable buffer. An optional field that is None is absent.
+    """
 
     data: bytes = field(repr=False)
-    associated_data: bytes | str = b""
+    associated_data: bytes | str | None = b""
     erasable_key: str | None = None
 
 

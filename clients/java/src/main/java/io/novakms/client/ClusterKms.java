@@ -106,20 +106,20 @@ sealed class ClusterKms implements NovaKms permits FakeKms {
   }
 
   private byte[] encrypt(byte[] plaintext, byte[] associatedData, Optional<Policy> policy) {
-    List<Row> row = List.of(Row.of(plaintext, associatedData));
+    List<Row> row = List.of(Row.borrowing(plaintext, associatedData));
     return cipher(policy).encrypt(row, format, generation, latest).get(0).get();
   }
 
   @Override
   public byte[] decrypt(byte[] ciphertext, byte[] associatedData, int minGeneration) {
-    List<Row> row = List.of(Row.of(ciphertext, associatedData));
+    List<Row> row = List.of(Row.borrowing(ciphertext, associatedData));
     return cipher(Optional.empty()).decrypt(row, minGeneration).get(0).get();
   }
 
   @Override
   public byte[] decrypt(
       byte[] ciphertext, byte[] associatedData, Policy policy, int minGeneration) {
-    List<Row> row = List.of(Row.of(ciphertext, associatedData));
+    List<Row> row = List.of(Row.borrowing(ciphertext, associatedData));
     return cipher(Optional.of(policy)).decrypt(row, minGeneration).get(0).get();
   }
 

@@ -5,7 +5,7 @@ import java.util.Optional;
 
 /**
  * A plaintext for {@link NovaKms#encryptMany}, or a ciphertext for {@link NovaKms#decryptMany}. It
- * does not copy its arrays, so do not change them until the call returns.
+ * keeps copies of its arrays, so the caller may reuse them for the next row. Immutable.
  */
 public final class Row {
   private final byte[] data;
@@ -13,24 +13,42 @@ public final class Row {
   private final Optional<String> erasableKey;
 
   private Row(byte[] data, byte[] associatedData, Optional<String> erasableKey) {
-    this.data = Objects.requireNonNull(data, "data");
+    this.data = data;
     this.associatedData = associatedData;
     this.erasableKey = erasableKey;
   }
 
   /** Returns a row without associated data. */
   public static Row of(byte[] data) {
-    return of(data, new byte[0]);
+    return of(data, null);
   }
 
-  /** Returns a row with context that is authenticated but not stored, such as its id. */
+  /**
+   * Returns a row with context that is authenticated but not stored, such as its id.
+   *
+   * @param associatedData {@code null} if there is none, as JDBC returns for NULL
+   */
   public static Row of(byte[] data, byte[] associatedData) {
-    return new Row(data, associatedData, Optional.empty());
+    return borrowing(
+        Objects.requireNonNull(data, "data").clone(),
+        associatedData == null ? null : associatedData.clone());
   }
 
-  /** Returns this row with an erasable key, which replaces any key that the client names. */
+  /** Returns the row of a single call, which needs no copy because its caller waits for it. */
+  static Row borrowing(byte[] data, byte[] associatedData) {
+    return new Row(
+        Objects.requireNonNull(data, "data"),
+        associatedData == null ? new byte[0] : associatedData,
+        Optional.empty());
+  }
+
+  /**
+   * Returns this row with an erasable key, which replaces any key that the client names.
+   *
+   * @param name {@code null} if the row has no key of its own, as JDBC returns for NULL
+   */
   public Row withErasableKey(String name) {
-    return new Row(data, associatedData, Optional.of(ErasableKeys.checked(name)));
+    return new Row(data, associatedData, Optional.ofNullable(name).map(ErasableKeys::checked));
   }
 
   byte[] data() {

@@ -161,6 +161,22 @@ interface GenerationContract {
   }
 
   @Test
+  default void minimumGenerationAppliesToCiphertextsWithAPolicy() {
+    NovaKms kms = rotatedTwice();
+    Policy policy = Policy.of(Map.of("policy", 1, "callers", Map.of("min_version", 1)));
+    byte[] ciphertext = kms.inGeneration(1).encrypt(PLAINTEXT, ROW, policy);
+    List<Row> rows = List.of(Row.of(ciphertext, ROW));
+
+    assertThat(kms.decrypt(ciphertext, ROW, policy, 1)).isEqualTo(PLAINTEXT);
+    assertThatThrownBy(() -> kms.decrypt(ciphertext, ROW, policy, 2))
+        .isInstanceOf(InvalidCiphertext.class)
+        .hasMessageContaining("below the minimum 2");
+    assertThat(kms.decryptMany(rows, policy, 1).get(0)).isEqualTo(PLAINTEXT);
+    assertThat(kms.decryptMany(rows, policy, 2).failure(0))
+        .containsInstanceOf(InvalidCiphertext.class);
+  }
+
+  @Test
   default void ciphertextWithAPolicyNeedsThatPolicy() {
     NovaKms kms = rotatedTwice();
     Policy present = Policy.of(Map.of("policy", 1, "callers", Map.of("min_version", 1)));

@@ -40,6 +40,43 @@ class RowsTest {
   }
 
   @Test
+  void rowKeepsItsArraysAsTheyWereWhenItWasMade() {
+    byte[] buffer = new byte[3];
+    List<Row> plain = new ArrayList<>();
+    for (String name : List.of("ada", "bob", "eve")) {
+      System.arraycopy(name.getBytes(UTF_8), 0, buffer, 0, buffer.length);
+      plain.add(Row.of(buffer, buffer));
+    }
+
+    RowResults sealed = kms.encryptMany(plain);
+
+    assertThat(kms.decrypt(sealed.get(0), "ada".getBytes(UTF_8))).asString().isEqualTo("ada");
+    assertThat(kms.decrypt(sealed.get(1), "bob".getBytes(UTF_8))).asString().isEqualTo("bob");
+  }
+
+  @Test
+  void operationKeepsItsArgumentsAsTheyWereWhenItWasMade() {
+    byte[] buffer = DATA.clone();
+    Operation<Written> put = Operation.put("k", buffer);
+    Operation<Signature> sign = Operation.sign("k", ToSign.message(buffer));
+    Arrays.fill(buffer, (byte) 0);
+
+    Results results = kms.batch(List.of(put, sign));
+
+    assertThat(kms.get("k").orElseThrow().bytes()).isEqualTo(DATA);
+    assertThat(results.get(sign).bytes()).isEqualTo(kms.sign("k", ToSign.message(DATA)).bytes());
+  }
+
+  @Test
+  void nullInAnOptionalFieldOfARowIsAbsent() {
+    byte[] sealed = kms.encryptMany(List.of(Row.of(DATA, null).withErasableKey(null))).get(0);
+
+    assertThat(kms.decrypt(sealed)).isEqualTo(DATA);
+    assertThat(kms.decryptMany(List.of(Row.of(sealed, null).withErasableKey(null))).get(0))
+        .isEqualTo(DATA);
+  }
+
+  @Test
   void pagesUseBatchesAndReadASeedOnce() {
     List<JsonNode> batches = new ArrayList<>();
     Requests node =
