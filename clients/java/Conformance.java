@@ -164,10 +164,20 @@ public final class Conformance {
     byte[] value = Base64.getDecoder().decode(text(ask, "value"));
     byte[] associated = text(ask, "associated_data").getBytes(StandardCharsets.UTF_8);
     switch (text(ask, "do")) {
-      case "encrypt" ->
+      case "encrypt" -> {
+        NovaKms writer = cipher.inFormat(ask.path("format").asInt());
+        answer.put(
+            "value",
+            policy(ask, answer)
+                .map(policy -> writer.encrypt(value, associated, policy))
+                .orElseGet(() -> writer.encrypt(value, associated)));
+      }
+      case "decrypt" ->
           answer.put(
-              "value", cipher.inFormat(ask.path("format").asInt()).encrypt(value, associated));
-      case "decrypt" -> answer.put("value", cipher.decrypt(value, associated));
+              "value",
+              policy(ask, answer)
+                  .map(policy -> cipher.decrypt(value, associated, policy))
+                  .orElseGet(() -> cipher.decrypt(value, associated)));
       case "create_erasable_key" -> kms.createErasableKey(text(ask, "name"));
       case "erase_key" -> kms.eraseKey(text(ask, "name"));
       default -> fail(answer, "unsupported", "this client has no such call");

@@ -132,14 +132,17 @@ def carry_out_extension(kms: NovaKms, ask: dict[str, Any], timeout: float) -> di
 def carry_out_encryption(kms: NovaKms, ask: dict[str, Any], timeout: float) -> dict[str, Any]:
     """Performs the calls for ciphertexts and erasable keys."""
     data = base64.b64decode(ask.get("value", "")), ask.get("associated_data", "")
+    policy = Policy(ask["policy"]) if "policy" in ask else None
+    echo = {} if policy is None else {"policy_hash": policy.hash}
     name = ask.get("erasable_key")
+    options: dict[str, Any] = {"erasable_key": name, "policy": policy, "timeout": timeout}
     match ask["do"]:
         case "encrypt":
-            sealed = kms.encrypt(*data, format=ask["format"], erasable_key=name, timeout=timeout)
-            return {"value": base64.b64encode(sealed).decode()}
+            sealed = kms.encrypt(*data, format=ask["format"], **options)
+            return {"value": base64.b64encode(sealed).decode(), **echo}
         case "decrypt":
-            opened = kms.decrypt(*data, erasable_key=name, timeout=timeout)
-            return {"value": base64.b64encode(opened).decode()}
+            opened = kms.decrypt(*data, **options)
+            return {"value": base64.b64encode(opened).decode(), **echo}
         case "create_erasable_key":
             kms.create_erasable_key(ask["name"], timeout=timeout)
             return {}

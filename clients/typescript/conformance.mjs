@@ -107,9 +107,11 @@ async function perform(kms, ask) {
       );
       return {};
     case 'encrypt':
-      return { value: encode(await kms.encrypt(decode(ask.value), options)) };
     case 'decrypt':
-      return { value: encode(await kms.decrypt(decode(ask.value), options)) };
+      return {
+        value: encode(await kms[ask.do](decode(ask.value), options)),
+        policy_hash: policy?.hash,
+      };
     case 'create_erasable_key':
       await kms.createErasableKey(ask.name, options);
       return {};

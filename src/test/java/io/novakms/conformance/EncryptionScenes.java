@@ -3,6 +3,7 @@ package io.novakms.conformance;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.novakms.crypto.StrictJson;
 import io.novakms.testing.TlsEnd.Told;
 import java.util.Arrays;
 import java.util.Base64;
@@ -22,6 +23,7 @@ final class EncryptionScenes {
   private static final String ROW = "cards/17";
   private static final String NAME = "kunden/müller +1";
   private static final String STORED = "nova-kms/erasable/" + NAME;
+  private static final String POLICY = "{\"policy\": 1, \"callers\": {\"min_version\": 1}}";
   private static final String NONE = "";
   private static final int LATEST = 1;
   private static final int FLAG_AT = 5;
@@ -31,9 +33,21 @@ final class EncryptionScenes {
   static List<Scene> all() {
     return List.of(
         must(
-            "both ciphertext formats are written and read",
+            "format 2 is written, and both formats are read",
             "Encrypt with the latest generation and a new salt. Decrypt as the header says.",
             EncryptionScenes::usesBothFormats),
+        must(
+            "format 1 is written",
+            "Clients before 1.6.0 read only that. It also has the latest generation and a new salt.",
+            stage -> encryptsWithRandomSalts(stage, 1)),
+        must(
+            "an older node ignores a ciphertext's policy",
+            "Every instance could decrypt. Discard a derived key without your policy_hash.",
+            EncryptionScenes::ignoresThePolicy),
+        must(
+            "a node ignores a ciphertext's generation",
+            "Nobody could decrypt. Discard a derived key that does not echo your generation.",
+            EncryptionScenes::ignoresTheGeneration),
         must(
             "a message's key is not cached",
             "Ask a node at each call, so that access ends with the instance's removal.",
@@ -84,12 +98,42 @@ final class EncryptionScenes {
   }
 
   private static void usesBothFormats(Stage stage) {
+    encrypts(stage, new ReferenceCiphertext(2, LATEST));
     for (int format : List.of(1, 2)) {
-      encrypts(stage, new ReferenceCiphertext(format, LATEST));
       ObjectNode call = decrypt(known(stage, new ReferenceCiphertext(format, 0)), NONE);
       stage.ask(call).isValue(TEXT);
       stage.ask(call.put("associated_data", "cards/18")).isError("invalid_ciphertext");
     }
+  }
+
+  private static void ignoresThePolicy(Stage stage) {
+    stage.knowsNodes(0);
+    ObjectNode policy = StrictJson.object(POLICY);
+    ObjectNode call = encrypt(2, NONE).set("policy", policy);
+    Reply sealed = stage.ask(call).done();
+    if (!sealed.answer().has("policy_hash")) {
+      throw new UnsupportedException();
+    }
+    ObjectNode opening = decrypt(sealed.bytes("value"), NONE);
+    stage.ask(opening).isError("invalid_ciphertext");
+    stage.ask(opening.<ObjectNode>set("policy", policy)).isValue(TEXT);
+    drops(stage, "policy");
+    stage.askInVain(call).isError("refused", "unavailable");
+  }
+
+  private static void ignoresTheGeneration(Stage stage) {
+    stage.knowsNodes(0);
+    encrypts(stage, new ReferenceCiphertext(2, LATEST));
+    drops(stage, "generation");
+    stage.askInVain(encrypt(2, NONE)).isError("refused", "unavailable");
+  }
+
+  /** Makes node 0 answer each request as if it did not know {@code field}. */
+  private static void drops(Stage stage, String field) {
+    stage.lies(
+        0,
+        (node, asked) ->
+            node.ask(asked.withBody(stage.resealed(0, asked, body -> body.remove(field)))));
   }
 
   private static void asksEachTime(Stage stage) {
@@ -120,10 +164,12 @@ final class EncryptionScenes {
           stage.ask("delete", "key", STORED).done();
           return seed;
         });
-    for (int format : List.of(1, 2)) {
-      ReferenceCiphertext reference = new ReferenceCiphertext(format, LATEST);
-      requireRandom("salt", reference.start().length, () -> encrypts(stage, reference));
-    }
+    encryptsWithRandomSalts(stage, 2);
+  }
+
+  private static void encryptsWithRandomSalts(Stage stage, int format) {
+    ReferenceCiphertext reference = new ReferenceCiphertext(format, LATEST);
+    requireRandom("salt", reference.start().length, () -> encrypts(stage, reference));
   }
 
   /** Six random draws agree in one of their 32 bytes with a probability of 2^-35. */

@@ -1,6 +1,7 @@
 package io.novakms.safety;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.novakms.node.Finding;
 import java.io.IOException;
@@ -81,6 +82,32 @@ class MachineRulesTest {
     KeyFileRules.checkDirectory(root, found);
 
     assertThat(found.findings()).hasSize(findings);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"rwxrwx---, 1", "rwxr-x---, 0"})
+  void groupMustNotWriteToADirectory(String mode, int findings) throws IOException {
+    // Root may give a directory to any group. Another user's directory has that user's group.
+    if (Files.getAttribute(root, "unix:gid").equals(0)) {
+      Files.setAttribute(root, "unix:gid", 12_345);
+    }
+    Files.setPosixFilePermissions(root, PosixFilePermissions.fromString(mode));
+
+    KeyFileRules.checkDirectory(root, found);
+
+    assertThat(found.findings())
+        .hasSize(findings)
+        .allMatch(one -> one.code().equals("directory_writable"));
+  }
+
+  @Test
+  void groupRootMayWriteToADirectoryAsInTheImages() throws IOException {
+    assumeTrue(Files.getAttribute(root, "unix:gid").equals(0), "the test must run as root");
+    Files.setPosixFilePermissions(root, PosixFilePermissions.fromString("rwxrwx---"));
+
+    KeyFileRules.checkDirectory(root, found);
+
+    assertThat(found.findings()).isEmpty();
   }
 
   @Test
