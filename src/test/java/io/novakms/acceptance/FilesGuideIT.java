@@ -10,6 +10,8 @@ import io.novakms.dev.DevSetup;
 import io.novakms.devnet.FreePorts;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterAll;
@@ -18,7 +20,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Follows the guide to files with the real age and SOPS, and the packaged plugin. */
+/** Follows the guide to files with the real age, rage and SOPS, and the packaged plugin. */
 @Tag("ci")
 class FilesGuideIT {
   private static final String SEED = "nova-kms/erasable/models/müller";
@@ -30,13 +32,13 @@ class FilesGuideIT {
   static void encryptADump() {
     assumeTrue(
         "required".equals(System.getProperty("kms.age"))
-            || new Launcher(directory).run("command -v age; command -v sops").status() == 0,
-        "age and sops must be on the PATH");
+            || new Launcher(directory)
+                    .run("command -v age; command -v rage; command -v sops")
+                    .status()
+                == 0,
+        "age, rage and sops must be on the PATH");
     cluster = new DevSetup().withApps(2).start();
-    asApp(0)
-        .run(
-            "head -c 3000000 /dev/urandom > model; age-keygen -o offline.key; age-keygen -y offline.key > offline.pub")
-        .ok();
+    asApp(0).run("head -c 3000000 /dev/urandom > model\n" + block("Add an offline key")).ok();
     Result dumped = dump(asApp(0), "cat model");
     dumped.ok();
     assertThat(dumped.err()).contains("this is a development node");
@@ -59,9 +61,11 @@ class FilesGuideIT {
         export PATH="$PWD/my bin:$PATH" NOVA_KMS_APP_KEYS=shop
         """;
 
-    asApp(0).run(setup + block("Encrypt files") + "mv model away").ok();
+    asApp(0).run(setup + block("Encrypt and decrypt a file") + "mv model away").ok();
     asApp(0)
-        .run(block("Encrypt files").lines().findFirst().orElseThrow() + " && exit 1; mv away model")
+        .run(
+            block("Encrypt and decrypt a file").lines().findFirst().orElseThrow()
+                + " && exit 1; mv away model")
         .ok();
 
     assertThat(directory.resolve("model.copy")).hasSameBinaryContentAs(directory.resolve("model"));
@@ -109,21 +113,43 @@ class FilesGuideIT {
 
   @Test
   void causeOfAnOutageReachesTheUserAndLeavesTheLastDump() {
-    String closed = "127.0.0.1:" + FreePorts.next();
-    asApp(0)
-        .run(
-            "sed 's|^NODE_URL=.*|NODE_URL=http://"
-                + closed
-                + "|' \"$NOVA_KMS_SETTINGS\" > down.env")
-        .ok();
-    Launcher down =
-        asApp(0)
-            .with("NOVA_KMS_SETTINGS", "down.env")
-            .with("XDG_CACHE_HOME", directory.resolve("empty"));
+    Launcher down = duringAnOutage();
 
     assertThat(dump(down, "echo new").err()).contains("can't be reached");
     assertThat(down.run("age -d -j nova-kms dump.age").err()).contains("can't be reached");
     assertDumpIsIntact();
+  }
+
+  /** Unlike age 1.3, rage tries the identities in the order given. */
+  @Test
+  void outageDoesNotHideALaterOfflineIdentity() {
+    String script =
+        """
+        echo AGE-PLUGIN-NOVA-KMS-1HJ7MET > cluster.key
+        rage -d -i cluster.key -i offline.key dump.age | cmp - model
+        """;
+
+    Result result = duringAnOutage().run(script);
+
+    result.ok();
+    assertThat(result.err()).contains("can't be reached");
+  }
+
+  @Test
+  void javaOptionsDoNotDisturbThePlugin() throws IOException {
+    // The debugger's port belongs to the app that starts age.
+    try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+      String debugger = "-agentlib:jdwp=transport=dt_socket,server=y,suspend=n,address=127.0.0.1:";
+      Launcher shell =
+          asApp(0)
+              .with("JAVA_TOOL_OPTIONS", "-Xlog:gc " + debugger + taken.getLocalPort())
+              .with("NOVA_KMS_JAVA_OPTIONS", "-Xlog:gc");
+
+      String script =
+          "echo hi | rage -e -r age1nova-kms1egds7n > hi.age; age -d -j nova-kms hi.age";
+
+      assertThat(shell.run(script).ok()).isEqualTo("hi");
+    }
   }
 
   /** One of these messages fills its last line of Base64, which the protocol treats specially. */
@@ -138,10 +164,13 @@ class FilesGuideIT {
   }
 
   @Test
-  void sopsRoundTrips() {
+  void sopsFileOpensWithTheClusterAndWithTheOfflineKey() {
     assertThat(asApp(0).run("echo 'password: hunter2' > config.yaml\n" + block("SOPS")).ok())
         .isEqualTo("password: hunter2");
     assertThat(directory.resolve("config.yaml")).content().doesNotContain("hunter2");
+    Launcher down = duringAnOutage().with("SOPS_AGE_KEY", "AGE-PLUGIN-NOVA-KMS-1HJ7MET");
+    assertThat(down.run("sops decrypt config.yaml").err()).contains("(NODE_URL)");
+    assertThat(down.run(block("SOPS without the cluster")).ok()).isEqualTo("password: hunter2");
   }
 
   @Test
@@ -155,6 +184,16 @@ class FilesGuideIT {
                 .run("age -d -i offline.key dump.age | cmp - model; ls dump.*")
                 .ok())
         .isEqualTo("dump.age");
+  }
+
+  private static Launcher duringAnOutage() {
+    String closed = "http://127.0.0.1:" + FreePorts.next();
+    asApp(0)
+        .run("sed 's|^NODE_URL=.*|NODE_URL=" + closed + "|' \"$NOVA_KMS_SETTINGS\" > down.env")
+        .ok();
+    return asApp(0)
+        .with("NOVA_KMS_SETTINGS", "down.env")
+        .with("XDG_CACHE_HOME", directory.resolve("empty"));
   }
 
   private static Result dump(Launcher shell, String source) {

@@ -1,26 +1,29 @@
 package io.novakms.cli.app;
 
-import io.novakms.cli.Shell;
 import io.novakms.tool.ToolException;
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.PrintStream;
 import java.util.Base64;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Exchanges stanzas with age on the standard streams (c2sp.org/age-plugin, "IPC protocol"). */
+/** Exchanges stanzas with age (c2sp.org/age-plugin, "IPC protocol"). */
 final class AgeConnection {
   private static final int COLUMNS = 64;
   private static final int MAX_BYTES = 4 << 20;
   private static final String ARROW = "-> ";
 
-  private final Shell shell;
+  private final InputStream in;
+  private final PrintStream out;
   private int bytesRead;
 
   /** A command or a response. */
   record Stanza(String type, List<String> arguments, byte[] body) {}
 
-  AgeConnection(Shell shell) {
-    this.shell = shell;
+  AgeConnection(InputStream in, PrintStream out) {
+    this.in = in;
+    this.out = out;
   }
 
   /** Reads age's commands up to {@code done}. */
@@ -58,8 +61,8 @@ final class AgeConnection {
   private void write(String command, byte[] body) {
     // The last line is shorter than the others, even if that leaves it empty.
     String lines = encode(body).replaceAll(".{" + COLUMNS + "}", "$0\n");
-    shell.out().print(ARROW + command + "\n" + lines + "\n");
-    shell.out().flush();
+    out.print(ARROW + command + "\n" + lines + "\n");
+    out.flush();
   }
 
   private Stanza receive() {
@@ -77,7 +80,7 @@ final class AgeConnection {
   private String line() {
     StringBuilder line = new StringBuilder();
     try {
-      for (int next = shell.in().read(); next != '\n'; next = shell.in().read()) {
+      for (int next = in.read(); next != '\n'; next = in.read()) {
         require(next >= 0, "it ends early");
         require(++bytesRead <= MAX_BYTES, "it exceeds " + MAX_BYTES + " bytes");
         line.append((char) next);

@@ -8,6 +8,12 @@ import io.novakms.cli.CommandException;
 import io.novakms.cli.ExitCode;
 import io.novakms.cli.app.AgeConnection.Stanza;
 import io.novakms.crypto.CiphertextHeader;
+import io.novakms.tool.Terminal;
+import io.novakms.tool.ToolException;
+import java.io.FileNotFoundException;
+import java.io.FileOutputStream;
+import java.io.PrintStream;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -16,6 +22,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /**
@@ -31,16 +38,23 @@ final class AgePluginCommand extends AppCommand {
   @Parameters(paramLabel = "STATE_MACHINE")
   private String stateMachine;
 
+  @Option(
+      names = "--pipe",
+      paramLabel = "FILE",
+      description = "Write to this pipe, because Java itself may log to standard output.")
+  private Optional<Path> pipe = Optional.empty();
+
   private final Set<Optional<ErasableKey>> recipients = new LinkedHashSet<>();
   private final List<byte[]> fileKeys = new ArrayList<>();
   private final Map<String, List<WrappedKey>> files = new LinkedHashMap<>();
   private AgeConnection age;
+  private boolean hasOtherRecipients;
 
   private record WrappedKey(Optional<ErasableKey> erasable, byte[] ciphertext) {}
 
   @Override
   protected ExitCode run() {
-    age = new AgeConnection(shell());
+    age = new AgeConnection(shell().in(), pipe.map(AgePluginCommand::open).orElse(shell().out()));
     for (Stanza command : age.receiveAll()) {
       String argument = String.join(" ", command.arguments());
       switch (stateMachine + " " + command.type()) {
@@ -57,10 +71,26 @@ final class AgePluginCommand extends AppCommand {
     }
     // A file for other recipients must open without a cluster.
     if (!fileKeys.isEmpty() || !files.isEmpty()) {
-      callCluster();
+      callClusterOrYield();
     }
     age.finish();
     return ExitCode.OK;
+  }
+
+  /**
+   * Sends a failure as a message if another identity might open the file, because an error stops
+   * rage and older releases of age before they try it. Otherwise the failure stays an error, which
+   * SOPS shows although it hides messages. SOPS makes a separate file for each recipient.
+   */
+  private void callClusterOrYield() {
+    try {
+      callCluster();
+    } catch (RuntimeException e) {
+      if (!hasOtherRecipients || ExitCode.of(e) == ExitCode.INTERNAL) {
+        throw e;
+      }
+      age.send("msg", Terminal.shown(e.getMessage()).getBytes(UTF_8));
+    }
   }
 
   @Override
@@ -73,9 +103,20 @@ final class AgePluginCommand extends AppCommand {
     }
   }
 
+  private static PrintStream open(Path pipe) {
+    try {
+      return new PrintStream(new FileOutputStream(pipe.toFile()), false, UTF_8);
+    } catch (FileNotFoundException e) {
+      throw new ToolException(
+          "Java did not inherit the pipe to age. Set JAVA_HOME to a Java installation, so that no"
+              + " wrapper starts it");
+    }
+  }
+
   /** The arguments are the file's index, the stanza's type, and any erasable key's name. */
   private void addIfOurs(List<String> arguments, byte[] body) {
     if (arguments.indexOf(TYPE) != 1) {
+      hasOtherRecipients = true;
       return;
     }
     boolean isValid =

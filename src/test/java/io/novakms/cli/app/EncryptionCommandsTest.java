@@ -152,14 +152,17 @@ class EncryptionCommandsTest {
   }
 
   @Test
-  void nodeThatIsDownIsAnErrorAndNotAMismatch() {
+  void nodeThatIsDownIsAnErrorUnlessAnotherRecipientMayOpenTheFile() {
     URI closed = URI.create("http://127.0.0.1:" + FreePorts.next());
     NodeAddress down = new NodeAddress(closed, cluster.node().wallet(), cluster.node().publicKey());
 
-    assertFails(
-        unwrap(DevApps.appShellFor(cluster, List.of(down), directory), wrap(IDENTITY)),
-        3,
-        closed.toString());
+    TestShell shell = DevApps.appShellFor(cluster, List.of(down), directory);
+    String ours = wrap(IDENTITY);
+
+    assertFails(unwrap(shell, ours), 3, closed.toString());
+    assertThat(unwrap(shell, ours + "-> recipient-stanza 0 X25519 AA\n\n").ok().out())
+        .startsWith("-> msg\n")
+        .endsWith(DONE);
   }
 
   @Test
