@@ -846,9 +846,15 @@
               <forkCount>${kms.forks}</forkCount>
               <!-- What nodes log in tests: tens of thousands of lines. -->
               <redirectTestOutputToFile>true</redirectTestOutputToFile>
+              <!-- Without a UTF-8 locale, Java can't pass other characters than ASCII in arguments or file names. -->
+              <environmentVariables>
+                <LANG>C.UTF-8</LANG>
+              </environmentVariables>
+              <excludedEnvironmentVariables>LC_ALL,LC_CTYPE</excludedEnvironmentVariables>
               <!-- Classes that take long are then not the last. -->
               <runOrder>reversealphabetical</runOrder>
-              <argLine>${kms.unit.jvm} --enable-native-access=ALL-UNNAMED ${argLine}</argLine>
+              <!-- Java would warn on the console that the fuzzer's agent extends the boot class path. -->
+              <argLine>${kms.unit.jvm} -XX:-PrintWarnings --enable-native-access=ALL-UNNAMED ${argLine}</argLine>
               <excludedGroups>${kms.excluded}</excludedGroups>
               <classpathDependencyExcludes>
                 <classpathDependencyExclude>io.reactivex.rxjava2:rxjava</classpathDependencyExclude>
@@ -1043,6 +1049,14 @@
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-failsafe-plugin</artifactId>
             <version>3.5.4</version>
+            <configuration>
+              <!-- The same output and locale as for the unit tests. -->
+              <redirectTestOutputToFile>true</redirectTestOutputToFile>
+              <environmentVariables>
+                <LANG>C.UTF-8</LANG>
+              </environmentVariables>
+              <excludedEnvironmentVariables>LC_ALL,LC_CTYPE</excludedEnvironmentVariables>
+            </configuration>
             <executions>
               <execution>
                 <goals>

@@ -148,6 +148,11 @@
           <forkCount>3</forkCount>
           <argLine>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Dsun.net.httpserver.nodelay=true</argLine>
           <redirectTestOutputToFile>true</redirectTestOutputToFile>
+          <!-- Without a UTF-8 locale, Java can't pass other characters than ASCII in arguments or file names. -->
+          <environmentVariables>
+            <LANG>C.UTF-8</LANG>
+          </environmentVariables>
+          <excludedEnvironmentVariables>LC_ALL,LC_CTYPE</excludedEnvironmentVariables>
           <useModulePath>false</useModulePath>
         </configuration>
       </plugin>
@@ -262,6 +267,11 @@
             <configuration>
               <forkCount>3</forkCount>
               <argLine>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</argLine>
+              <redirectTestOutputToFile>true</redirectTestOutputToFile>
+              <environmentVariables>
+                <LANG>C.UTF-8</LANG>
+              </environmentVariables>
+              <excludedEnvironmentVariables>LC_ALL,LC_CTYPE</excludedEnvironmentVariables>
               <useModulePath>false</useModulePath>
               <systemPropertyVariables>
                 <kms.root>${kms.root}</kms.root>

@@ -101,6 +101,49 @@
       </properties>
     </profile>
     <profile>
+      <!-- One unit test after a small edit: mvn -Pquick test -Dtest=NAME. It compiles only the changed
+           files, and reuses the downloads of an earlier ordinary build. -->
+      <id>quick</id>
+      <properties>
+        <maven.compiler.useIncrementalCompilation>false</maven.compiler.useIncrementalCompilation>
+        <mdep.skip>true</mdep.skip>
+        <enforcer.skip>true</enforcer.skip>
+        <kms.excluded>long | soak</kms.excluded>
+        <kms.forks>1</kms.forks>
+        <kms.unit.jvm>-XX:+UseSerialGC -XX:TieredStopAtLevel=1</kms.unit.jvm>
+      </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-clean-plugin</artifactId>
+            <version>3.4.1</version>
+            <executions>
+              <execution>
+                <!-- Otherwise the next ordinary build would find no changed file, and would not compile their users. -->
+                <id>compile-everything-next-time</id>
+                <goals>
+                  <goal>clean</goal>
+                </goals>
+                <phase>initialize</phase>
+                <configuration>
+                  <excludeDefaultDirectories>true</excludeDefaultDirectories>
+                  <filesets>
+                    <fileset>
+                      <directory>${project.build.directory}/maven-status</directory>
+                      <includes>
+                        <include>**/inputFiles.lst</include>
+                      </includes>
+                    </fileset>
+                  </filesets>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
       <!-- What CI runs for each change, on Payara Micro, Payara Server and WildFly: mvn -Pci verify. -->
       <id>ci</id>
       <properties>
