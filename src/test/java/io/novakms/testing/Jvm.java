@@ -31,14 +31,19 @@ public final class Jvm {
     return line;
   }
 
-  /** The process of {@code main}, on the tests' class path; its errors go where theirs do. */
+  /**
+   * Returns the process of {@code main}, on the tests' class path. Its standard error is appended
+   * to {@code target/child-jvms.log}, because Maven would print it on the console.
+   */
   public static ProcessBuilder of(List<String> options, Class<?> main, Object... arguments) {
     List<String> line = line(options);
     line.addAll(List.of("-cp", System.getProperty("java.class.path"), main.getName()));
     for (Object argument : arguments) {
       line.add(argument.toString());
     }
-    return new ProcessBuilder(line).redirectError(ProcessBuilder.Redirect.INHERIT);
+    return new ProcessBuilder(line)
+        .redirectError(
+            ProcessBuilder.Redirect.appendTo(Path.of("target", "child-jvms.log").toFile()));
   }
 
   /**
