@@ -4,7 +4,7 @@ import static io.novakms.admin.Shown.BOOLEAN;
 import static io.novakms.admin.Shown.LONG;
 import static io.novakms.admin.Shown.STRING;
 
-import io.novakms.config.KmsConfig;
+import io.novakms.config.LiveSettings;
 import io.novakms.config.TypedText;
 import io.novakms.metrics.NodeMetrics;
 import io.novakms.model.AppId;
@@ -56,7 +56,7 @@ final class AppDataOperations {
   private final Repair repair;
   private final AppStatuses registry;
   private final NodeMetrics metrics;
-  private final KmsConfig config;
+  private final LiveSettings settings;
 
   /**
    * The result of a deletion or of its dry run.
@@ -73,14 +73,14 @@ final class AppDataOperations {
       Repair repair,
       AppStatuses registry,
       NodeMetrics metrics,
-      KmsConfig config) {
+      LiveSettings settings) {
     this.gate = gate;
     this.store = store;
     this.writes = writes;
     this.repair = repair;
     this.registry = registry;
     this.metrics = metrics;
-    this.config = config;
+    this.settings = settings;
   }
 
   UsageReport usage() {
@@ -88,7 +88,7 @@ final class AppDataOperations {
         withRecords(RecordsUnderSecret::storage),
         metrics.appLoads().totals(),
         store.limits(),
-        config.apps(),
+        settings.current().apps(),
         registry);
   }
 

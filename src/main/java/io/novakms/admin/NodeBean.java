@@ -161,7 +161,10 @@ final class NodeBean {
             "Journal",
             "The journal: off, not_open, open, full, no_segment or failed; its size and its lag")
         .is(JOURNAL.of(NodeSnapshot::journal));
-    bean.attribute("Limits", "The limits that are set").is(LIMITS.of(now -> config));
+    bean.attribute("Limits", "The limits that are set")
+        .is(LIMITS.of(now -> observer.settings().current()));
+    bean.attribute("Settings", "The settings that are set, but not in effect")
+        .is(NodeFields.SETTINGS.of(now -> observer.settings().status()));
   }
 
   private static void addGrace(OpenBean<NodeSnapshot> bean) {

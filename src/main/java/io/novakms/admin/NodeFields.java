@@ -10,6 +10,8 @@ import static io.novakms.admin.Shown.WALLET;
 import static io.novakms.admin.Shown.WORD;
 
 import io.novakms.config.KmsConfig;
+import io.novakms.config.SettingsProblem;
+import io.novakms.config.SettingsStatus;
 import io.novakms.journal.JournalStatus;
 import io.novakms.model.Wallet;
 import io.novakms.node.DrainResult;
@@ -100,6 +102,13 @@ final class NodeFields {
           .with("leaseSeconds", LONG.of(set -> set.tick().lease().toSeconds()))
           .with("syncIntervalSeconds", LONG.of(set -> set.sync().interval().toSeconds()))
           .as("LimitsData");
+
+  static final Shown<SettingsStatus> SETTINGS =
+      new Fields<SettingsStatus>()
+          .with("problem", STRING.maybe(status -> status.problem().map(SettingsProblem::summary)))
+          .with("pendingRestart", Shown.all(STRING).of(SettingsStatus::pendingRestart))
+          .with("overridden", Shown.all(STRING).of(SettingsStatus::overridden))
+          .as("SettingsData");
 
   static final Shown<DrainResult> DELIVERY =
       new Fields<DrainResult>()

@@ -86,9 +86,10 @@ final class SafetyCheck {
   Report run() {
     NodeSnapshot now = node.snapshot();
     Inspection found = new Inspection();
-    NodeFindings.of(node, now, config).forEach(found::add);
-    SettingRules.check(config, node.vitals().isDevelopment()).forEach(found::add);
-    SettingRules.checkQuotas(config).ifPresent(found::add);
+    KmsConfig live = node.settings().current();
+    NodeFindings.of(node, now, live).forEach(found::add);
+    SettingRules.check(live, node.vitals().isDevelopment()).forEach(found::add);
+    SettingRules.checkQuotas(live).ifPresent(found::add);
     ServerRules.check(found);
     JvmRules.check(found);
     dataDir()
@@ -102,7 +103,7 @@ final class SafetyCheck {
     return new Report(
         found.findings(),
         found.unchecked(),
-        SharedSettings.of(config),
+        SharedSettings.of(live),
         node.vitals().lastBackup().get().map(saved -> Duration.between(saved, now.takenAt())));
   }
 

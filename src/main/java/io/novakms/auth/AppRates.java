@@ -3,25 +3,19 @@ package io.novakms.auth;
 import io.novakms.config.AppLimits;
 import io.novakms.model.AppId;
 import io.novakms.model.Ticker;
-import java.util.Map;
-import java.util.function.Function;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
+import java.util.Optional;
 
 /** The rate limits that all instances of an app share. Bounded and thread-safe. */
 public final class AppRates {
-  private final AppLimits limits;
-  private final Map<Integer, RateLimiter> limitersByRate;
+  private final RateLimiter limiter;
 
-  AppRates(AppLimits limits, Ticker ticker) {
-    this.limits = limits;
-    this.limitersByRate =
-        Stream.concat(
-                limits.requestsPerMinute().stream(), limits.rateExceptions().values().stream())
-            .distinct()
-            .collect(
-                Collectors.toUnmodifiableMap(
-                    Function.identity(), rate -> new RateLimiter(rate, ticker)));
+  AppRates(Ticker ticker) {
+    this.limiter = new RateLimiter(app -> Optional.empty(), ticker);
+  }
+
+  /** Changes the limits, without refilling a bucket. */
+  void setLimits(AppLimits limits) {
+    limiter.setRates(app -> limits.rateOf((AppId) app));
   }
 
   /**
@@ -30,11 +24,11 @@ public final class AppRates {
    * @throws RateLimitedException if the app has a limit and is over it
    */
   public void check(AppId app, int requests, int total) {
-    limits.rateOf(app).ifPresent(rate -> limitersByRate.get(rate).checkApp(app, requests, total));
+    limiter.checkApp(app, requests, total);
   }
 
   /** Returns how many requests were refused. */
   long refused() {
-    return limitersByRate.values().stream().mapToLong(RateLimiter::refused).sum();
+    return limiter.refused();
   }
 }

@@ -17,12 +17,11 @@ public final class KnownCallers {
   private static final int MOST = 16_384;
   private static final Duration KNOWN = Duration.ofDays(1);
 
-  private final Set<Wallet> operators;
+  private volatile Set<Wallet> operators = Set.of();
   private final Cache<Wallet, Boolean> wallets;
 
-  /** Knows only the {@code operators} so far; {@code ticker} measures the day. */
-  public KnownCallers(Collection<Wallet> operators, Ticker ticker) {
-    this.operators = Set.copyOf(operators);
+  /** Creates an empty set; {@code ticker} measures the day. */
+  KnownCallers(Ticker ticker) {
     this.wallets =
         Caffeine.newBuilder()
             .maximumSize(MOST)
@@ -31,6 +30,11 @@ public final class KnownCallers {
             // Evicting here, not on a pool of the JVM that belongs to the server.
             .executor(Runnable::run)
             .build();
+  }
+
+  /** Replaces the operators. */
+  void setOperators(Collection<Wallet> changed) {
+    operators = Set.copyOf(changed);
   }
 
   /** The registry knows {@code wallet}, which has just proven itself. */

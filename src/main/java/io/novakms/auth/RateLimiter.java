@@ -4,11 +4,15 @@ import com.github.benmanes.caffeine.cache.Caffeine;
 import com.github.benmanes.caffeine.cache.LoadingCache;
 import io.github.bucket4j.Bandwidth;
 import io.github.bucket4j.Bucket;
+import io.github.bucket4j.BucketConfiguration;
+import io.github.bucket4j.TokensInheritanceStrategy;
 import io.novakms.model.AppId;
 import io.novakms.model.Ticker;
 import io.novakms.model.Wallet;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Function;
 
 /**
  * Limits the requests of each client to so many a minute, by a token bucket that is full at first:
@@ -26,15 +30,46 @@ public final class RateLimiter {
   private static final Duration MINUTE = Duration.ofMinutes(1);
   private static final long NANOS_PER_SECOND = 1_000_000_000L;
 
-  private final LoadingCache<Object, Bucket> buckets;
-  private final int perMinute;
+  private final LoadingCache<Object, Allowance> buckets;
   private final LongAdder refused = new LongAdder();
+  private volatile Function<Object, Optional<Integer>> rates;
+
+  /** A client's bucket, and the rate that it has been given. */
+  private static final class Allowance {
+    private final Bucket bucket;
+    private volatile int perMinute;
+
+    Allowance(int perMinute, TickerMeter meter) {
+      this.perMinute = perMinute;
+      this.bucket =
+          Bucket.builder().addLimit(limit(perMinute)).withCustomTimePrecision(meter).build();
+    }
+
+    /** Keeps the tokens that are left, as far as they fit into the new capacity. */
+    void follow(int rate) {
+      if (rate != perMinute) {
+        synchronized (this) {
+          bucket.replaceConfiguration(
+              BucketConfiguration.builder().addLimit(limit(rate)).build(),
+              TokensInheritanceStrategy.AS_IS);
+          perMinute = rate;
+        }
+      }
+    }
+
+    private static Bandwidth limit(int perMinute) {
+      return Bandwidth.builder().capacity(perMinute).refillGreedy(perMinute, MINUTE).build();
+    }
+  }
 
   /** Lets {@code perMinute} requests of each client through. */
   public RateLimiter(int perMinute, Ticker ticker) {
-    Bandwidth limit =
-        Bandwidth.builder().capacity(perMinute).refillGreedy(perMinute, MINUTE).build();
-    this.perMinute = perMinute;
+    this(always(perMinute), ticker);
+  }
+
+  /** Creates a limiter with a rate for each client; a client without one is not limited. */
+  RateLimiter(Function<Object, Optional<Integer>> rates, Ticker ticker) {
+    this.rates = rates;
     TickerMeter meter = new TickerMeter(ticker);
     this.buckets =
         Caffeine.newBuilder()
@@ -45,7 +80,30 @@ public final class RateLimiter {
             // Evicting here, not on a pool of the JVM that belongs to the server.
             .executor(Runnable::run)
             .build(
-                client -> Bucket.builder().addLimit(limit).withCustomTimePrecision(meter).build());
+                client -> new Allowance(this.rates.apply(client).orElse(Integer.MAX_VALUE), meter));
+  }
+
+  private static Function<Object, Optional<Integer>> always(int perMinute) {
+    Optional<Integer> rate = Optional.of(perMinute);
+    return client -> rate;
+  }
+
+  /** Changes the rate of all clients. No bucket is refilled by that. */
+  void setRate(int perMinute) {
+    setRates(always(perMinute));
+  }
+
+  /** Like {@link #setRate}, with a rate for each client. */
+  void setRates(Function<Object, Optional<Integer>> changed) {
+    rates = changed;
+    buckets.asMap().forEach((client, own) -> changed.apply(client).ifPresent(own::follow));
+  }
+
+  /** Also corrects a bucket that was created while the rates changed. */
+  private Allowance allowanceOf(Object client) {
+    Allowance allowance = buckets.get(client);
+    rates.apply(client).ifPresent(allowance::follow);
+    return allowance;
   }
 
   /**
@@ -107,7 +165,7 @@ public final class RateLimiter {
    * limit. Shared addresses count too.
    */
   public boolean admits(ClientAddress client) {
-    boolean isAdmitted = buckets.get(client.network()).tryConsume(1);
+    boolean isAdmitted = allowanceOf(client.network()).bucket.tryConsume(1);
     if (!isAdmitted) {
       refused.increment();
     }
@@ -116,14 +174,18 @@ public final class RateLimiter {
 
   /** Returns tokens to the address of {@code client}. A bucket never exceeds its capacity. */
   void refund(ClientAddress client, int tokens) {
-    buckets.get(client.network()).addTokens(tokens);
+    allowanceOf(client.network()).bucket.addTokens(tokens);
   }
 
   /** Like {@link #checkWallet}, for any client. {@code why} is the message of a refusal. */
   void count(Object client, int tokens, int total, String why) {
+    if (rates.apply(client).isEmpty()) {
+      return;
+    }
+    Allowance allowance = allowanceOf(client);
     // A request that costs more than the capacity takes a full bucket, or it could never pass.
-    int excess = Math.max(0, total - perMinute);
-    Bucket bucket = buckets.get(client);
+    int excess = Math.max(0, total - allowance.perMinute);
+    Bucket bucket = allowance.bucket;
     if (tokens > excess && !bucket.tryConsume(tokens - excess)) {
       refused.increment();
       long nanos = bucket.estimateAbilityToConsume(total - excess).getNanosToWaitForRefill();

@@ -1,70 +1,92 @@
 package io.novakms.auth;
 
-import io.novakms.config.AppLimits;
 import io.novakms.config.KmsConfig;
 import io.novakms.model.Ticker;
 import io.novakms.model.Wallet;
-import java.util.List;
-import java.util.Map;
-import java.util.Optional;
 import java.util.stream.Stream;
 
-/**
- * The limits of a client.
- *
- * @param requests of the routes of apps: {@code RATE_LIMIT_PER_MINUTE}
- * @param nonces of {@code GET /nonce}: {@code NONCE_RATE_LIMIT_PER_MINUTE}
- * @param looks of what anyone may see: {@code PUBLIC_RATE_LIMIT_PER_MINUTE}
- * @param pace of all unauthenticated requests together; responses beyond it are delayed
- * @param known the callers that are limited each by itself where they share an address
- * @param wallets the limits that replace {@code requests} for registered wallets; empty if the
- *     operator has set {@code RATE_LIMIT_PER_MINUTE}
- * @param apps the limits of all instances of an app together
- */
-public record RateLimits(
-    RateLimiter requests,
-    RateLimiter nonces,
-    RateLimiter looks,
-    RateLimiter pace,
-    KnownCallers known,
-    Optional<WalletRates> wallets,
-    AppRates apps) {
+/** The limits of a node's clients. Thread-safe. */
+public final class RateLimits {
   /** An address is never slowed down below the default of {@code PUBLIC_RATE_LIMIT_PER_MINUTE}. */
   private static final int MIN_PACE_PER_MINUTE = 600;
 
   /** The request's own nonce, and one that its process may have fetched just before it ended. */
   private static final int NONCES_PER_PROOF = 2;
 
-  /** Returns the limits of a node with this {@code config}, with no request counted yet. */
-  public static RateLimits of(KmsConfig config, Ticker ticker) {
-    KmsConfig.Auth settings = config.auth();
-    int publicPerMinute = settings.publicRateLimitPerMinute();
-    return new RateLimits(
-        new RateLimiter(settings.rateLimitPerMinute(), ticker),
-        new RateLimiter(settings.nonceRateLimitPerMinute(), ticker),
-        new RateLimiter(publicPerMinute, ticker),
-        new RateLimiter(Math.max(MIN_PACE_PER_MINUTE, publicPerMinute), ticker),
-        new KnownCallers(
-            Stream.concat(settings.operators().stream(), settings.backupOperators().stream())
-                .toList(),
-            ticker),
-        settings.limitsPerWallet()
-            ? Optional.of(WalletRates.standard(config, ticker))
-            : Optional.empty(),
-        new AppRates(config.apps(), ticker));
+  private final RateLimiter requests;
+  private final RateLimiter nonces;
+  private final RateLimiter looks;
+  private final RateLimiter pace;
+  private final KnownCallers known;
+  private final WalletRates wallets;
+  private final AppRates apps;
+
+  /** Whether {@link #wallets} replaces {@link #requests} for registered wallets. */
+  private volatile boolean limitsPerWallet;
+
+  private RateLimits(KmsConfig config, Ticker ticker) {
+    this.requests = new RateLimiter(Integer.MAX_VALUE, ticker);
+    this.nonces = new RateLimiter(Integer.MAX_VALUE, ticker);
+    this.looks = new RateLimiter(Integer.MAX_VALUE, ticker);
+    this.pace = new RateLimiter(Integer.MAX_VALUE, ticker);
+    this.known = new KnownCallers(ticker);
+    this.wallets = WalletRates.standard(config, ticker);
+    this.apps = new AppRates(ticker);
   }
 
-  /** Returns limits that no caller reaches. */
-  public static RateLimits unlimited(Ticker ticker) {
-    RateLimiter none = new RateLimiter(Integer.MAX_VALUE, ticker);
-    return new RateLimits(
-        none,
-        none,
-        none,
-        none,
-        new KnownCallers(List.of(), ticker),
-        Optional.empty(),
-        new AppRates(new AppLimits(Optional.empty(), Map.of(), Map.of()), ticker));
+  /** Returns the limits of a node with this {@code config}, with no request counted yet. */
+  public static RateLimits of(KmsConfig config, Ticker ticker) {
+    RateLimits limits = new RateLimits(config, ticker);
+    limits.follow(config);
+    return limits;
+  }
+
+  /** Returns limits that no caller reaches, whatever {@code config} says about rates. */
+  public static RateLimits unlimited(KmsConfig config, Ticker ticker) {
+    return new RateLimits(config, ticker);
+  }
+
+  /** Adopts the rates and the operators of {@code config}. No bucket is refilled by that. */
+  public void follow(KmsConfig config) {
+    KmsConfig.Auth settings = config.auth();
+    requests.setRate(settings.rateLimitPerMinute());
+    nonces.setRate(settings.nonceRateLimitPerMinute());
+    looks.setRate(settings.publicRateLimitPerMinute());
+    pace.setRate(Math.max(MIN_PACE_PER_MINUTE, settings.publicRateLimitPerMinute()));
+    known.setOperators(
+        Stream.concat(settings.operators().stream(), settings.backupOperators().stream()).toList());
+    limitsPerWallet = settings.limitsPerWallet();
+    apps.setLimits(config.apps());
+  }
+
+  /** Returns the limit of the routes of apps: {@code RATE_LIMIT_PER_MINUTE}. */
+  public RateLimiter requests() {
+    return requests;
+  }
+
+  /** Returns the limit of {@code GET /nonce}: {@code NONCE_RATE_LIMIT_PER_MINUTE}. */
+  public RateLimiter nonces() {
+    return nonces;
+  }
+
+  /** Returns the limit of the public routes: {@code PUBLIC_RATE_LIMIT_PER_MINUTE}. */
+  public RateLimiter looks() {
+    return looks;
+  }
+
+  /** Returns the limit of all unauthenticated requests together; responses beyond it wait. */
+  public RateLimiter pace() {
+    return pace;
+  }
+
+  /** Returns the callers that each have their own limit at a shared address. */
+  public KnownCallers known() {
+    return known;
+  }
+
+  /** Returns the limits of all instances of an app together. */
+  public AppRates apps() {
+    return apps;
   }
 
   /**
@@ -78,13 +100,13 @@ public record RateLimits(
    * @throws RateLimitedException where it is one too many
    */
   public void checkProven(ClientAddress client, Wallet wallet) {
-    if (wallets.isPresent() && !client.isShared()) {
+    if (limitsPerWallet && !client.isShared()) {
       nonces.refund(client, NONCES_PER_PROOF);
     }
     if (!known.contains(wallet)) {
       requests.checkNewcomer(client);
-    } else if (wallets.isPresent()) {
-      wallets.get().answered().checkWallet(wallet, 1, 1);
+    } else if (limitsPerWallet) {
+      wallets.answered().checkWallet(wallet, 1, 1);
     } else {
       requests.checkCaller(client, wallet);
     }
@@ -97,11 +119,11 @@ public record RateLimits(
    * @throws RateLimitedException if the wallet is over its limit
    */
   public void checkRegistered(ClientAddress client, Wallet wallet) {
-    if (wallets.isPresent()) {
+    if (limitsPerWallet) {
       if (!client.isShared()) {
         requests.refund(client, 1);
       }
-      wallets.get().admitted().checkWallet(wallet, 1, 1);
+      wallets.admitted().checkWallet(wallet, 1, 1);
     }
   }
 
@@ -112,8 +134,8 @@ public record RateLimits(
    * @throws RateLimitedException if the wallet is over its limit
    */
   public void checkUnregistered(ClientAddress client, Wallet wallet) {
-    if (wallets.isPresent()) {
-      RefusedWallets unregistered = wallets.get().unregistered();
+    if (limitsPerWallet) {
+      RefusedWallets unregistered = wallets.unregistered();
       boolean wasCharged = !client.isShared() || !known.contains(wallet);
       if (unregistered.isRepeated(wallet) && wasCharged) {
         requests.refund(client, 1);
@@ -128,8 +150,8 @@ public record RateLimits(
    * @throws RateLimitedException if that is over the limit
    */
   public void checkCost(ClientAddress client, Wallet wallet, int cost) {
-    if (wallets.isPresent()) {
-      wallets.get().admitted().checkWallet(wallet, cost - 1, cost);
+    if (limitsPerWallet) {
+      wallets.admitted().checkWallet(wallet, cost - 1, cost);
     } else if (client.isShared()) {
       requests.checkWallet(wallet, cost - 1, cost);
     } else {
@@ -139,6 +161,6 @@ public record RateLimits(
 
   /** Returns how many requests of apps were refused, by address, wallet or app. */
   public long refusedRequests() {
-    return requests.refused() + wallets.map(WalletRates::refused).orElse(0L) + apps.refused();
+    return requests.refused() + wallets.refused() + apps.refused();
   }
 }

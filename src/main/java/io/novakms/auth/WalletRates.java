@@ -16,13 +16,15 @@ public record WalletRates(RateLimiter admitted, RateLimiter answered, RefusedWal
   /** 100 requests a second. */
   private static final int PER_MINUTE = 6_000;
 
+  /** The default of {@code RATE_LIMIT_PER_MINUTE}. */
+  private static final int UNREGISTERED_PER_MINUTE = 120;
+
   /** Returns the default limits, with no request counted yet. */
   public static WalletRates standard(KmsConfig config, Ticker ticker) {
     return new WalletRates(
         new RateLimiter(PER_MINUTE, ticker),
         new RateLimiter(2 * PER_MINUTE, ticker),
-        new RefusedWallets(
-            config.auth().rateLimitPerMinute(), config.chain().registryCacheTtl(), ticker));
+        new RefusedWallets(UNREGISTERED_PER_MINUTE, config.chain().registryCacheTtl(), ticker));
   }
 
   /** Returns how many requests were refused. */

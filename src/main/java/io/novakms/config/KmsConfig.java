@@ -17,7 +17,8 @@ import java.util.Optional;
 
 /**
  * Every setting of a node, checked. Values that are secret print as {@code (hidden)}. The defaults
- * are in {@link Settings}.
+ * are in {@link Settings}. An injected instance has the values of the start; {@link LiveSettings}
+ * has the current values of the live settings.
  *
  * @param inEnclave {@code IN_ENCLAVE}: whether this is production, inside a TEE
  * @param instanceUrl {@code NODE_INSTANCE_URL}: this node's own URL, else the registry's

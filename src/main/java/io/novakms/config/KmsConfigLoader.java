@@ -23,21 +23,13 @@ public final class KmsConfigLoader {
    */
   public static LoadedConfig load(Config server) {
     Sources config = NodeFileChoice.addTo(Sources.of(server));
-    Profiles profiles = new Profiles(config);
-    SettingReader reader = new SettingReader(config, profiles);
-    SettingValues values = reader.read(Settings.ALL);
-    List<ConfigError> faults = new ArrayList<>(reader.faults());
+    Reading reading = Reading.of(config);
+    SettingValues values = reading.values();
+    List<ConfigError> faults = new ArrayList<>(reading.faults());
     faults.addAll(CrossChecks.of(values));
     Optional<String> ignoredFile = ignoredFile(config, values);
     if (!faults.isEmpty()) {
-      ignoredFile.ifPresent(
-          why ->
-              faults.add(
-                  0,
-                  Settings.NODE_DIR.fault(
-                      NodeFile.DIRECTORY,
-                      values.raw(Settings.NODE_DIR).orElseThrow().text(),
-                      new InvalidValueException(why))));
+      ignoredFile.ifPresent(why -> faults.add(0, NodeFileChoice.fault(values, why)));
       throw new ConfigException(faults);
     }
     List<String> effective = new ArrayList<>(effective(values));
@@ -56,7 +48,7 @@ public final class KmsConfigLoader {
     loopbackInEnclave(loaded, values)
         .ifPresent((isChosen(values, Settings.METRICS_ALLOW) ? warnings : effective)::add);
     warnings.addAll(SmallSizes.warnings(values));
-    warnings.addAll(profiles.warnings());
+    warnings.addAll(new Profiles(config).warnings());
     warnings.addAll(new UnusedSettings(config).warnings());
     if (!loaded.inEnclave() && isChosen(values, Settings.CAPSULE_API_URL)) {
       warnings.add("CAPSULE_API_URL has no effect, because IN_ENCLAVE is false");
@@ -64,7 +56,7 @@ public final class KmsConfigLoader {
     new StrictTrust(values).warning().ifPresent(warnings::add);
     mistypedAddresses(values).forEach(warnings::add);
     new RelativePaths(config, values).describe(effective, warnings);
-    return new LoadedConfig(loaded, effective, warnings);
+    return new LoadedConfig(loaded, effective, warnings, LiveSettings.following(loaded, reading));
   }
 
   private static Optional<String> ignoredFile(Sources sources, SettingValues values) {
@@ -82,7 +74,7 @@ public final class KmsConfigLoader {
   }
 
   /** The configuration that {@code values}, which have no faults, amount to. */
-  private static KmsConfig config(SettingValues values) {
+  static KmsConfig config(SettingValues values) {
     return new KmsConfig(
         values.get(Settings.IN_ENCLAVE),
         values.find(Settings.INSTANCE_URL),
@@ -166,7 +158,7 @@ public final class KmsConfigLoader {
             values.find(Settings.TRUSTED_PROXIES).orElse(List.of()),
             values.get(Settings.DEV_IDENTITY),
             values.get(Settings.AUDIT_NAMES),
-            values.raw(Settings.RATE_LIMIT).filter(value -> value.origin().isSet()).isEmpty(),
+            !values.isSet(Settings.RATE_LIMIT),
             values.find(Settings.OPERATORS).orElse(List.of()),
             values.find(Settings.BACKUP_OPERATORS).orElse(List.of()),
             values.get(Settings.AUDIT_REQUIRED),

@@ -10,8 +10,10 @@ import java.util.List;
  *     (default)} where it is; secrets are left out; then what follows from them and is not seen at
  *     once
  * @param warnings what may be a mistake although the node can run with it
+ * @param live follows later changes of the settings
  */
-public record LoadedConfig(KmsConfig config, List<String> effective, List<String> warnings) {
+public record LoadedConfig(
+    KmsConfig config, List<String> effective, List<String> warnings, LiveSettings live) {
   /** Copies the lists. */
   public LoadedConfig {
     effective = List.copyOf(effective);

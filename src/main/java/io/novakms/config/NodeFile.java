@@ -10,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
+import java.nio.file.attribute.FileTime;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -41,17 +42,22 @@ public final class NodeFile implements ConfigSource {
 
   private static final int BELOW_ENVIRONMENT = 250;
   private static final int ABOVE_ENVIRONMENT = 350;
+  private static final Pattern PROFILE = Pattern.compile("^(%[^.]+\\.|_[A-Z0-9]+_)");
   private static final Pattern NOT_IN_VARIABLES = Pattern.compile("\\W");
 
   private final Path directory;
   private final boolean overridesEnvironment;
   private final Map<String, String> values;
-  private final List<String> warnings = new ArrayList<>();
+  private final List<SettingsText.Malformed> malformed = new ArrayList<>();
+  private final String text;
+  private final FileTime written;
 
-  private NodeFile(Path directory, boolean overridesEnvironment, String text) {
+  private NodeFile(Path directory, boolean overridesEnvironment, String text, FileTime written) {
     this.directory = directory;
     this.overridesEnvironment = overridesEnvironment;
-    this.values = Collections.unmodifiableMap(SettingsText.parse(text, getName(), warnings::add));
+    this.text = text;
+    this.written = written;
+    this.values = Collections.unmodifiableMap(SettingsText.parse(text, malformed::add));
   }
 
   /**
@@ -67,17 +73,37 @@ public final class NodeFile implements ConfigSource {
       try (InputStream in = Files.newInputStream(path)) {
         byte[] content = in.readNBytes(SettingsText.MAX_BYTES + 1);
         require(content.length <= SettingsText.MAX_BYTES, path + " is larger than 1 MiB");
-        return new NodeFile(directory, overridesEnvironment, TypedText.of(content));
+        return new NodeFile(
+            directory, overridesEnvironment, TypedText.of(content), attributes.lastModifiedTime());
       }
     } catch (IOException e) {
       throw new InvalidValueException(cause(path, e));
     }
   }
 
+  /** Reads the same file as it is now. It fails as {@link #read} does. */
+  NodeFile readAgain() {
+    return read(directory, overridesEnvironment);
+  }
+
+  /**
+   * Returns the {@code cause} of a failed reading in a form that reveals nothing of the machine.
+   */
+  String withoutPaths(String cause) {
+    return cause
+        .replace(getName(), NAME)
+        .replace(directory.toString(), DIRECTORY)
+        .replace(user(), "the server's user");
+  }
+
+  private static String user() {
+    return "the user " + System.getProperty("user.name");
+  }
+
   private static String cause(Path path, IOException failure) {
     Path directory = path.getParent();
     if (failure instanceof AccessDeniedException) {
-      return "the user " + System.getProperty("user.name") + " may not read " + path;
+      return user() + " may not read " + path;
     }
     if (Files.isRegularFile(directory)) {
       return directory + " is a file, not a directory";
@@ -95,8 +121,9 @@ public final class NodeFile implements ConfigSource {
    * scripts that start a server, or for Java.
    */
   public static boolean isForNode(String name) {
+    String bare = PROFILE.matcher(name).replaceFirst("");
     return name.equals(Profiles.VARIABLE)
-        || Settings.ALL.stream().flatMap(Setting::names).anyMatch(name::equals);
+        || Settings.ALL.stream().flatMap(Setting::names).anyMatch(bare::equals);
   }
 
   /** Returns the directory from which the file's relative paths start. */
@@ -106,7 +133,22 @@ public final class NodeFile implements ConfigSource {
 
   /** Returns a warning for each malformed line. */
   List<String> warnings() {
-    return List.copyOf(warnings);
+    return malformed.stream().map(line -> line.warning(getName())).toList();
+  }
+
+  /** Returns the numbers of the malformed lines. */
+  List<String> malformedLines() {
+    return malformed.stream().map(line -> Integer.toString(line.line())).toList();
+  }
+
+  /** Returns what follows the last line break. It may contain a secret. */
+  String unendedLine() {
+    return text.substring(Math.max(text.lastIndexOf('\n'), text.lastIndexOf('\r')) + 1);
+  }
+
+  /** Returns a value that changes whenever the file is written. It contains the file's secrets. */
+  Object version() {
+    return List.of(written, text);
   }
 
   @Override

@@ -28,7 +28,7 @@ final class NodeFileChoice {
     if (!reader.faults().isEmpty()) {
       throw new ConfigException(reader.faults());
     }
-    Optional<Path> directory = values.find(Settings.NODE_DIR).map(Path::toAbsolutePath);
+    Optional<Path> directory = values.find(Settings.NODE_DIR).map(NodeFileChoice::absolute);
     if (directory.isEmpty()) {
       return server;
     }
@@ -39,9 +39,20 @@ final class NodeFileChoice {
       require(overrides || !file.getPropertyNames().isEmpty(), file.getName() + " is empty");
       return overrides || !isEnclave(all) ? all : server;
     } catch (InvalidValueException e) {
-      String text = values.raw(Settings.NODE_DIR).orElseThrow().text();
-      throw new ConfigException(List.of(Settings.NODE_DIR.fault(NodeFile.DIRECTORY, text, e)));
+      throw new ConfigException(List.of(fault(values, e.getMessage())));
     }
+  }
+
+  /** Returns the fault that the directory named in {@code values} can't be used. */
+  static ConfigError fault(SettingValues values, String cause) {
+    String text = values.raw(Settings.NODE_DIR).orElseThrow().text();
+    return Settings.NODE_DIR.fault(NodeFile.DIRECTORY, text, new InvalidValueException(cause));
+  }
+
+  /** Drops each {@code .}, but keeps {@code ..}, whose meaning depends on symbolic links. */
+  private static Path absolute(Path directory) {
+    Path path = directory.toAbsolutePath();
+    return path.toString().contains("..") ? path : path.normalize();
   }
 
   /** Returns whether the operator, and not merely the default, says that this is an enclave. */

@@ -14,6 +14,7 @@ import java.util.stream.Stream;
  * @param fallback what holds where it is not set
  * @param sensitivity how much of its value may be shown
  * @param isLocal whether each member may have its own value
+ * @param isLive whether a running node applies a new value
  */
 record Setting<T>(
     String name,
@@ -21,11 +22,18 @@ record Setting<T>(
     ValueType<T> type,
     DefaultValue fallback,
     Sensitivity sensitivity,
-    boolean isLocal) {
+    boolean isLocal,
+    boolean isLive) {
   /** A setting that has to be set. */
   static <T> Setting<T> of(String name, ValueType<T> type) {
     return new Setting<>(
-        name, Optional.empty(), type, new DefaultValue.Required(), Sensitivity.PUBLIC, false);
+        name,
+        Optional.empty(),
+        type,
+        new DefaultValue.Required(),
+        Sensitivity.PUBLIC,
+        false,
+        false);
   }
 
   /** The same with {@code text} as its default. */
@@ -50,17 +58,25 @@ record Setting<T>(
 
   /** The same with a second name. */
   Setting<T> alsoNamed(String other) {
-    return new Setting<>(name, Optional.of(other), type, fallback, sensitivity, isLocal);
+    return new Setting<>(name, Optional.of(other), type, fallback, sensitivity, isLocal, isLive);
   }
 
   /** The same, shown as {@code shown} says. */
   Setting<T> shownAs(Sensitivity shown) {
-    return new Setting<>(name, alias, type, fallback, shown, isLocal);
+    return new Setting<>(name, alias, type, fallback, shown, isLocal, isLive);
   }
 
   /** Returns a copy that {@code nova-kms cluster check} does not compare between members. */
   Setting<T> local() {
-    return new Setting<>(name, alias, type, fallback, sensitivity, true);
+    return new Setting<>(name, alias, type, fallback, sensitivity, true, isLive);
+  }
+
+  /**
+   * Returns a copy that a running node reads again at each tick. Its users must follow {@link
+   * LiveSettings}. It must not be secret, because the audit log records its values.
+   */
+  Setting<T> live() {
+    return new Setting<>(name, alias, type, fallback, sensitivity, isLocal, true);
   }
 
   /** Returns the name, and then the alias if there is one. */
@@ -84,6 +100,6 @@ record Setting<T>(
   }
 
   private Setting<T> withFallback(DefaultValue other) {
-    return new Setting<>(name, alias, type, other, sensitivity, isLocal);
+    return new Setting<>(name, alias, type, other, sensitivity, isLocal, isLive);
   }
 }

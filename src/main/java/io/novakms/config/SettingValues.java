@@ -67,6 +67,36 @@ final class SettingValues {
     return Optional.ofNullable(values.get(setting));
   }
 
+  /** Returns whether {@code setting} was set, if only to its default. */
+  boolean isSet(Setting<?> setting) {
+    return raw(setting).filter(value -> value.origin().isSet()).isPresent();
+  }
+
+  /** Returns whether {@code setting} has the same effect here as in {@code other}. */
+  boolean agreesWith(SettingValues other, Setting<?> setting) {
+    return find(setting).equals(other.find(setting))
+        && isUnsetRateLimit(setting) == other.isUnsetRateLimit(setting);
+  }
+
+  /** Returns the value of a setting that is not secret, without its unit, order or spelling. */
+  String shown(Setting<?> setting) {
+    return isUnsetRateLimit(setting) ? "not set" : canonical(setting);
+  }
+
+  /** Setting this limit, even to its default, lowers the limit of registered wallets. */
+  private boolean isUnsetRateLimit(Setting<?> setting) {
+    return setting == Settings.RATE_LIMIT && !isSet(setting);
+  }
+
+  /** Returns a copy in which the live settings are those of {@code other}. */
+  SettingValues withLiveValuesOf(SettingValues other) {
+    SettingValues merged = new SettingValues();
+    for (Setting<?> setting : Settings.ALL) {
+      (setting.isLive() ? other : this).raw(setting).ifPresent(v -> merged.values.put(setting, v));
+    }
+    return merged;
+  }
+
   /** Returns {@link KmsConfig#shared}. */
   Map<String, String> shared() {
     return Settings.ALL.stream()

@@ -5,6 +5,7 @@ import static io.novakms.config.ValueType.millis;
 import static io.novakms.config.ValueType.number;
 import static io.novakms.config.ValueType.seconds;
 
+import io.novakms.diagnostics.LogLevels;
 import io.novakms.model.AddressBlock;
 import io.novakms.model.AppId;
 import io.novakms.model.Custodian;
@@ -50,9 +51,12 @@ final class Settings {
   static final Setting<Path> DATA_DIR =
       Setting.of("KMS_DATA_DIR", ValueType.DIRECTORY).orNothing().local();
 
-  /** Only checked here: {@code DrainSwitch} reads it at each tick. */
+  /** {@code DrainSwitch} acts on it, through {@link LiveSettings#drainText}. */
   static final Setting<Boolean> DRAIN =
-      Setting.of("KMS_DRAIN", ValueType.BOOLEAN).orNothing().local();
+      Setting.of("KMS_DRAIN", ValueType.BOOLEAN).orNothing().local().live();
+
+  static final Setting<LogLevels> LOG_LEVELS =
+      Setting.of("KMS_LOG_LEVELS", TypedLogLevels.TYPE).orNothing().local().live();
 
   // The chain.
 
@@ -200,7 +204,7 @@ final class Settings {
   // The other nodes.
 
   static final Setting<Duration> PEER_CACHE_TTL =
-      Setting.of("PEER_CACHE_TTL_SECONDS", seconds(1, HOUR)).orPackagedDefault();
+      Setting.of("PEER_CACHE_TTL_SECONDS", seconds(1, HOUR)).orPackagedDefault().live();
 
   static final Setting<Boolean> ALLOW_PRIVATE_PEERS =
       Setting.of("KMS_ALLOW_PRIVATE_PEERS", ValueType.BOOLEAN).orPackagedDefault();
@@ -225,7 +229,8 @@ final class Settings {
   static final Setting<Duration> SYNC_INTERVAL =
       Setting.of("SYNC_INTERVAL_SECONDS", seconds(1, DAY))
           .alsoNamed("DATA_SYNC_INTERVAL_SECONDS")
-          .orElse("60");
+          .orElse("60")
+          .live();
 
   static final Setting<Integer> SYNC_BATCH_SIZE =
       Setting.of("SYNC_BATCH_SIZE", number(1, 100_000)).orPackagedDefault();
@@ -239,10 +244,12 @@ final class Settings {
   // The key-value store.
 
   static final Setting<Long> MAX_APP_BYTES =
-      Setting.of("MAX_APP_STORAGE_BYTES", bytes(1L, 1024L * 1024 * MIB)).orPackagedDefault();
+      Setting.of("MAX_APP_STORAGE_BYTES", bytes(1L, 1024L * 1024 * MIB)).orPackagedDefault().live();
 
   static final Setting<Map<AppId, Long>> APP_STORAGE_EXCEPTIONS =
-      Setting.of("KMS_APP_STORAGE_EXCEPTIONS", ValuesByApp.of(MAX_APP_BYTES.type())).orNothing();
+      Setting.of("KMS_APP_STORAGE_EXCEPTIONS", ValuesByApp.of(MAX_APP_BYTES.type()))
+          .orNothing()
+          .live();
 
   static final Setting<Long> MAX_STORE_BYTES =
       Setting.of("KMS_MAX_STORE_BYTES", bytes(1L, 1024L * 1024 * MIB))
@@ -274,27 +281,27 @@ final class Settings {
       Setting.of("MAX_NONCES", number(1, 1_000_000)).orPackagedDefault();
 
   static final Setting<Integer> RATE_LIMIT =
-      Setting.of("RATE_LIMIT_PER_MINUTE", number(1, 10_000_000)).orElse("120");
+      Setting.of("RATE_LIMIT_PER_MINUTE", number(1, 10_000_000)).orElse("120").live();
 
   static final Setting<Integer> APP_RATE_LIMIT =
-      Setting.of("KMS_APP_RATE_LIMIT_PER_MINUTE", RATE_LIMIT.type()).orNothing();
+      Setting.of("KMS_APP_RATE_LIMIT_PER_MINUTE", RATE_LIMIT.type()).orNothing().live();
 
   static final Setting<Map<AppId, Integer>> APP_RATE_EXCEPTIONS =
-      Setting.of("KMS_APP_RATE_EXCEPTIONS", ValuesByApp.of(RATE_LIMIT.type())).orNothing();
+      Setting.of("KMS_APP_RATE_EXCEPTIONS", ValuesByApp.of(RATE_LIMIT.type())).orNothing().live();
 
   static final Setting<Integer> NONCE_RATE_LIMIT =
-      Setting.of("NONCE_RATE_LIMIT_PER_MINUTE", number(1, 10_000_000)).orPackagedDefault();
+      Setting.of("NONCE_RATE_LIMIT_PER_MINUTE", number(1, 10_000_000)).orPackagedDefault().live();
 
   static final Setting<Integer> PUBLIC_RATE_LIMIT =
-      Setting.of("PUBLIC_RATE_LIMIT_PER_MINUTE", number(1, 10_000_000)).orPackagedDefault();
+      Setting.of("PUBLIC_RATE_LIMIT_PER_MINUTE", number(1, 10_000_000)).orPackagedDefault().live();
 
   static final Setting<List<AddressBlock>> TRUSTED_PROXIES =
       Setting.of("KMS_TRUSTED_PROXIES", ValueType.ADDRESS_BLOCKS).orNothing().local();
 
   static final Setting<List<Wallet>> OPERATORS =
-      Setting.of("KMS_OPERATORS", ValueType.WALLETS).orNothing();
+      Setting.of("KMS_OPERATORS", ValueType.WALLETS).orNothing().live();
   static final Setting<List<Wallet>> BACKUP_OPERATORS =
-      Setting.of("KMS_BACKUP_OPERATORS", ValueType.WALLETS).orNothing();
+      Setting.of("KMS_BACKUP_OPERATORS", ValueType.WALLETS).orNothing().live();
 
   static final Setting<Boolean> DEV_IDENTITY =
       Setting.of("KMS_DEV_IDENTITY", ValueType.BOOLEAN).orPackagedDefault();

@@ -19,16 +19,23 @@ public final class SettingsText {
   /** A name with a stray character. It is kept, so that a misspelled pin is refused. */
   private static final Pattern MISTYPED_NAME = Pattern.compile("[^a-z0-9:#;]*KMS[^a-z0-9:]*");
 
+  /** The number of a malformed line and its effect, but not its text, which may be a secret. */
+  public record Malformed(int line, String effect) {
+    /** Returns the warning for this line of {@code file}. */
+    public String warning(String file) {
+      String advice = "Write NAME=value, with the whole value on one line.";
+      return "line " + line + " of " + file + " " + effect + ". " + advice;
+    }
+  }
+
   private SettingsText() {}
 
   /**
    * Returns the settings in {@code text}, in their order, without quotes and comments.
    *
-   * @param file the name of the file, for warnings
-   * @param warnings receives the number of each malformed line, but not its text, which may be a
-   *     secret
+   * @param warnings receives each malformed line
    */
-  public static Map<String, String> parse(String text, String file, Consumer<String> warnings) {
+  public static Map<String, String> parse(String text, Consumer<Malformed> warnings) {
     Map<String, String> values = new LinkedHashMap<>();
     List<String> lines = text.lines().map(TypedText::stripped).toList();
     for (int i = 0; i < lines.size(); i++) {
@@ -40,20 +47,15 @@ public final class SettingsText {
         if (i > 0
             && lines.get(i - 1).matches("[^#;].*[,\\\\]")
             && !USUAL_NAME.matcher(name).matches()) {
-          warnings.accept(warning(file, i + 1, "is not read as part of the list before it"));
+          warnings.accept(new Malformed(i + 1, "is not read as part of the list before it"));
         }
       } else if (!line.isEmpty() && !line.startsWith("#") && !line.startsWith(";")) {
-        warnings.accept(warning(file, i + 1, "is ignored"));
+        warnings.accept(new Malformed(i + 1, "is ignored"));
         if (parts.length == 2 && MISTYPED_NAME.matcher(name).matches()) {
           values.put(name, TypedText.unquoted(parts[1]));
         }
       }
     }
     return values;
-  }
-
-  private static String warning(String file, int line, String effect) {
-    String advice = "Write NAME=value, with the whole value on one line.";
-    return "line " + line + " of " + file + " " + effect + ". " + advice;
   }
 }

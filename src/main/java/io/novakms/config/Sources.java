@@ -22,16 +22,26 @@ record Sources(List<ConfigSource> ofServer, Optional<NodeFile> file) {
 
   static final int ENVIRONMENT = 300;
 
-  /** Returns the sources of {@code server}, without a file. */
+  /** Returns the sources of {@code server}, of which only the system properties can change. */
   static Sources of(Config server) {
     return new Sources(
-        StreamSupport.stream(server.getConfigSources().spliterator(), false).toList(),
+        StreamSupport.stream(server.getConfigSources().spliterator(), false)
+            .map(
+                source ->
+                    source.getOrdinal() == SYSTEM_PROPERTIES ? source : new FrozenSource(source))
+            .toList(),
         Optional.empty());
   }
 
   /** Returns the server's sources with {@code other} as the node's file. */
   Sources with(NodeFile other) {
     return new Sources(ofServer, Optional.of(other));
+  }
+
+  /** Returns whether {@code source} is the system properties, the environment or the file. */
+  static boolean isStandard(ConfigSource source) {
+    int ordinal = source.getOrdinal();
+    return ordinal == SYSTEM_PROPERTIES || ordinal == ENVIRONMENT || source instanceof NodeFile;
   }
 
   /** Returns all sources, the strongest first. */

@@ -17,7 +17,7 @@ final class UnusedSettings {
   /**
    * The variables of {@code node.env} and {@code server.env} that only scripts and servers read.
    */
-  private static final List<String> OF_SERVERS =
+  static final List<String> OF_SERVERS =
       List.of(
           "HTTPS_ADDRESS",
           "HTTPS_PORT",
@@ -69,7 +69,7 @@ final class UnusedSettings {
   private List<String> unreadDrains() {
     String name = Settings.DRAIN.name();
     return sources.stream()
-        .filter(source -> !isStandard(source) && !text(source, name).isEmpty())
+        .filter(source -> !Sources.isStandard(source) && !text(source, name).isEmpty())
         .map(source -> name + " in " + place(source) + " has no effect; make it a system property")
         .toList();
   }
@@ -126,12 +126,6 @@ final class UnusedSettings {
 
   private static String text(ConfigSource source, String name) {
     return Optional.ofNullable(source.getValue(name)).map(TypedText::unquoted).orElse("");
-  }
-
-  private static boolean isStandard(ConfigSource source) {
-    return source.getOrdinal() == SYSTEM_PROPERTIES
-        || source.getOrdinal() == ENVIRONMENT
-        || source instanceof NodeFile;
   }
 
   private static String place(ConfigSource source) {

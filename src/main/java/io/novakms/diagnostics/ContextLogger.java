@@ -7,6 +7,10 @@ import java.util.stream.Stream;
  * Puts the context of the current thread before each line. The name of a context has nothing in it
  * that {@link java.text.MessageFormat} would take for its own.
  *
+ * <p>It also applies {@link LogLevels}, without changing the server's logging. Each server filters
+ * by level in its loggers and again in its handlers, and resets those levels at times of its own. A
+ * debug line that the server would drop is therefore passed on at INFO, marked with {@code DEBUG}.
+ *
  * @param target writes the lines
  */
 record ContextLogger(System.Logger target) implements System.Logger {
@@ -17,15 +21,19 @@ record ContextLogger(System.Logger target) implements System.Logger {
 
   @Override
   public boolean isLoggable(Level level) {
-    return target.isLoggable(level);
+    return LogContext.levels()
+        .of(getName())
+        .map(least -> level.getSeverity() >= least.getSeverity())
+        .orElseGet(() -> target.isLoggable(level));
   }
 
   @Override
   public void log(Level level, ResourceBundle bundle, String message, Throwable thrown) {
     Level actual = LogContext.level(level, message, thrown);
     if (isLoggable(actual)) {
-      String text = inContext(message);
-      LogContext.output().write(() -> target.log(actual, bundle, text, thrown));
+      Level passed = passedOn(actual);
+      String text = mark(actual, passed) + inContext(message);
+      LogContext.output().write(() -> target.log(passed, bundle, text, thrown));
     }
   }
 
@@ -33,11 +41,20 @@ record ContextLogger(System.Logger target) implements System.Logger {
   public void log(Level level, ResourceBundle bundle, String format, Object... parameters) {
     Level actual = LogContext.level(level, format, null);
     if (isLoggable(actual)) {
-      String text = inContext(format);
+      Level passed = passedOn(actual);
+      String text = mark(actual, passed) + inContext(format);
       Object[] fixed =
           parameters == null ? null : Stream.of(parameters).map(ContextLogger::fixed).toArray();
-      LogContext.output().write(() -> target.log(actual, bundle, text, fixed));
+      LogContext.output().write(() -> target.log(passed, bundle, text, fixed));
     }
+  }
+
+  private Level passedOn(Level level) {
+    return level == Level.DEBUG && !target.isLoggable(level) ? Level.INFO : level;
+  }
+
+  private static String mark(Level level, Level passed) {
+    return level == passed ? "" : level + " ";
   }
 
   /** Another thread formats the line, and must not need a lock that the caller holds. */

@@ -20,6 +20,8 @@ public final class LogContext {
   /** Loggers are static and belong to the whole application, so their output is static too. */
   private static final AtomicReference<LogOutput> OUTPUT = new AtomicReference<>(LogOutput.DIRECT);
 
+  private static final AtomicReference<LogLevels> LEVELS = new AtomicReference<>(LogLevels.NONE);
+
   private final String text;
   private final Optional<RepeatedLines> repeated;
 
@@ -68,6 +70,15 @@ public final class LogContext {
   /** Sends the lines of every {@link #logger} through {@code output} from now on. */
   public static void writeThrough(LogOutput output) {
     OUTPUT.set(output);
+  }
+
+  /** Gives every {@link #logger} these levels from now on. Audit events do not pass through one. */
+  public static void setLevels(LogLevels levels) {
+    LEVELS.set(levels);
+  }
+
+  static LogLevels levels() {
+    return LEVELS.get();
   }
 
   /** Returns the output of every {@link #logger}. */

@@ -10,10 +10,11 @@ import io.prometheus.metrics.model.registry.MultiCollector;
 import io.prometheus.metrics.model.snapshots.MetricSnapshots;
 
 /** The state of the node at each scrape, all of it from one {@link NodeSnapshot}. */
-record NodeCollector(NodeObserver observer, Gate gate, KmsConfig config) implements MultiCollector {
+record NodeCollector(NodeObserver observer, Gate gate) implements MultiCollector {
   @Override
   public MetricSnapshots collect() {
     NodeSnapshot now = observer.snapshot();
+    KmsConfig config = observer.settings().current();
     Samples samples = new Samples();
     GateSamples.add(now.gate(), gate, config.tick().lease(), samples);
     StoreSamples.add(now.store(), config.store().maxAppBytes(), samples);

@@ -10,7 +10,6 @@ import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.novakms.auth.NonceStore;
 import io.novakms.auth.RateLimits;
-import io.novakms.config.KmsConfig;
 import io.novakms.crypto.CryptoProviders;
 import io.novakms.diagnostics.CacheCounts;
 import io.novakms.diagnostics.Counts;
@@ -178,8 +177,8 @@ public final class NodeMetrics implements AutoCloseable {
   }
 
   /** Shows the state of the node, from one snapshot for each scrape. */
-  public NodeMetrics watch(NodeObserver observer, Gate gate, KmsConfig config) {
-    registry.getPrometheusRegistry().register(new NodeCollector(observer, gate, config));
+  public NodeMetrics watch(NodeObserver observer, Gate gate) {
+    registry.getPrometheusRegistry().register(new NodeCollector(observer, gate));
     meters.gauge(
         "tls.certificate.expiry.timestamp.seconds",
         "When the server's TLS chain expires, in Unix seconds; NaN if it has none",

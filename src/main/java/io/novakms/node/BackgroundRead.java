@@ -7,7 +7,10 @@ import java.lang.System.Logger.Level;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/** A read of the chain that nobody waits for, and that the next tick repeats. Thread-safe. */
+/**
+ * A read of the chain or the settings that nobody waits for, and that the next tick repeats.
+ * Thread-safe.
+ */
 final class BackgroundRead {
   private static final System.Logger LOG = LogContext.logger("io.novakms.registry");
 

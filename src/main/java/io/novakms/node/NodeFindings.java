@@ -1,6 +1,7 @@
 package io.novakms.node;
 
 import io.novakms.config.KmsConfig;
+import io.novakms.config.SettingsStatus;
 import io.novakms.journal.JournalStatus;
 import java.time.Duration;
 import java.time.Instant;
@@ -58,6 +59,7 @@ public final class NodeFindings {
 
   /** Returns the findings at the time of {@code now}, critical ones first. Reads only memory. */
   public static List<Finding> of(NodeObserver node, NodeSnapshot now, KmsConfig config) {
+    SettingsStatus settings = node.settings().status();
     boolean isProduction = !node.vitals().isDevelopment();
     boolean needsCustodians = isProduction && !config.secret().custody().isOn();
     // These findings are public. Only the node's page tells outsiders about this setting anyway.
@@ -72,6 +74,9 @@ public final class NodeFindings {
             certificate(node.certificates(), now.takenAt()),
             when(node.certificates().reloadFailed(), NOT_LOADED),
             when(node.certificates().unmonitored(), NOT_MONITORED),
+            SettingsFindings.refused(settings),
+            SettingsFindings.pendingRestart(settings),
+            SettingsFindings.overridden(settings),
             store(now.store()),
             when(showsDevIdentity, DEV_IDENTITY),
             when(needsCustodians, NO_CUSTODIANS))

@@ -1,6 +1,7 @@
 package io.novakms.node;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.novakms.config.LiveSettings;
 import io.novakms.debt.StoreTrust;
 import io.novakms.handover.Handovers;
 import io.novakms.journal.NodeJournal;
@@ -25,13 +26,9 @@ import java.util.function.Supplier;
  * takes a look at each member, so probes ask for single facts. Safe for use by many threads.
  */
 public final class NodeObserver {
-  /**
-   * This node and its process.
-   *
-   * @param configuredUrl {@code NODE_INSTANCE_URL}, if it is set
-   */
+  /** This node and its process. */
   public record Self(
-      Optional<URI> configuredUrl, Tee tee, Gate gate, Heartbeat heartbeat, OwnProcess process) {}
+      LiveSettings settings, Tee tee, Gate gate, Heartbeat heartbeat, OwnProcess process) {}
 
   /** The sources of the public facts about the master secret. */
   public record Secret(
@@ -76,6 +73,11 @@ public final class NodeObserver {
   /** Returns the state of the gate, without the secret that an open gate holds. */
   public GateSnapshot gate() {
     return node.gate().snapshot();
+  }
+
+  /** Returns the settings that are in effect, and those that are not. */
+  public LiveSettings settings() {
+    return node.settings();
   }
 
   /** See {@link OwnProcess#prove}. */
@@ -166,7 +168,9 @@ public final class NodeObserver {
   }
 
   private Optional<String> url(PeerSet members) {
-    return node.configuredUrl()
+    return settings()
+        .current()
+        .instanceUrl()
         .map(URI::toString)
         .or(() -> members.self().map(self -> self.instance().url()));
   }

@@ -33,7 +33,7 @@ public final class PeerHealthMonitor {
   private final Executor executor;
   private final Ticker ticker;
   private final Clock clock;
-  private final Duration ttl;
+  private volatile Duration ttl;
   private final int parallel;
 
   /** How long a check of all peers counts, where the membership is the same. */
@@ -76,6 +76,11 @@ public final class PeerHealthMonitor {
     this.clock = clock;
     this.ttl = ttl;
     this.parallel = parallel;
+  }
+
+  /** Changes the age at which a result is refreshed, also for the results that it has. */
+  public void setTtl(Duration changed) {
+    ttl = changed;
   }
 
   /**

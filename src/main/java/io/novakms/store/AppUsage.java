@@ -5,6 +5,7 @@ import io.novakms.model.AppId;
 import io.novakms.store.StoreTotals.Fullness;
 import java.util.List;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 
 /**
  * Counts the memory of one app's records. Only live values count against the quota. History uses
@@ -19,13 +20,14 @@ final class AppUsage {
   /** Ledgers have a limit of their own, so that a full store never blocks a payment. */
   private final boolean isExempt;
 
-  private final long maxBytes;
-  private final String quotaSetting;
-  private final long maxReplicatedBytes;
+  private final Supplier<StoreLimits> limits;
   private final StoreBudget budget;
   private final StoreTotals totals;
   private final BooleanSupplier hasOlderMember;
   Charge held = Charge.NONE;
+
+  /** The quota by which the budget counts this app; see {@link #followQuota}. */
+  private long maxBytes;
 
   /** What the budget counts for this app: {@link #held}, and a reservation if there is one. */
   private Charge booked = Charge.NONE;
@@ -33,6 +35,7 @@ final class AppUsage {
   private long values;
   private boolean hasRecords;
   private boolean isOverReported;
+  private boolean hasEnded;
 
   /** Null until the app has had a record. */
   private Fullness fullness;
@@ -40,24 +43,40 @@ final class AppUsage {
   /** No records. */
   AppUsage(
       AppId app,
-      StoreLimits limits,
+      Supplier<StoreLimits> limits,
       StoreBudget budget,
       StoreTotals totals,
       BooleanSupplier hasOlderMember) {
     this.app = app;
     this.isExempt = LedgerKeys.isNamespace(app);
-    this.maxBytes = limits.quotaOf(app);
-    this.quotaSetting =
-        limits.exceptions().containsKey(app)
-            ? "KMS_APP_STORAGE_EXCEPTIONS"
-            : "MAX_APP_STORAGE_BYTES";
-    this.maxReplicatedBytes = limits.maxReplicatedBytesOf(app);
+    this.limits = limits;
+    this.maxBytes = limits.get().quotaOf(app);
     this.budget = budget;
     this.totals = totals;
     this.hasOlderMember = hasOlderMember;
   }
 
+  /**
+   * Adopts a changed quota. That moves history between the parts of the budget, and deletes
+   * nothing.
+   */
+  private void followQuota() {
+    long quota = limits.get().quotaOf(app);
+    if (quota == maxBytes || isExempt || hasEnded) {
+      return;
+    }
+    long formerExcess = excess(booked);
+    maxBytes = quota;
+    long moved = excess(booked) - formerExcess;
+    budget.add(-moved, moved);
+    isOverReported = false;
+    if (fullness != null) {
+      updateFullness();
+    }
+  }
+
   AppStorage storage() {
+    followQuota();
     long share = hasOlderMember.getAsBoolean() ? 0 : budget.historyShare(excess(booked));
     long maxHistory = DataRecord.saturatedSum(Math.max(0, maxBytes - held.live()), share);
     return new AppStorage(app, values, held.live(), held.history(), maxHistory);
@@ -65,6 +84,7 @@ final class AppUsage {
 
   /** Returns whether values and history together would exceed the quota after {@code growth}. */
   boolean outgrowsQuota(Charge growth) {
+    followQuota();
     return isOver(held.ofApp(), growth.ofApp(), maxBytes);
   }
 
@@ -74,6 +94,7 @@ final class AppUsage {
    * @throws StoreFullException if there is none
    */
   void reserve(Charge growth) {
+    followQuota();
     if (isFull(growth.live())) {
       throw StoreFullException.ofApp(maxBytes);
     }
@@ -96,7 +117,7 @@ final class AppUsage {
     if (isExempt || growth.memory() <= 0) {
       return;
     }
-    if (isOver(held.ofApp(), growth.ofApp(), maxReplicatedBytes)) {
+    if (isOver(held.ofApp(), growth.ofApp(), limits.get().maxReplicatedBytesOf(app))) {
       throw StoreFullException.ofAppForMembers();
     }
     Charge next = held.plus(growth);
@@ -139,6 +160,10 @@ final class AppUsage {
       hasRecords = !isEmpty;
       totals.namespaces(isEmpty ? -1 : 1);
     }
+    updateFullness();
+  }
+
+  private void updateFullness() {
     Fullness now = Fullness.of(held.live(), maxBytes);
     if (now != fullness) {
       totals.moved(fullness, now);
@@ -148,14 +173,17 @@ final class AppUsage {
 
   /** Warns once if the live values exceed the quota. Expired values must have been settled. */
   void warnIfOverQuota() {
+    followQuota();
     if (!isExempt && held.live() > maxBytes && !isOverReported) {
       isOverReported = true;
       LOG.log(
           System.Logger.Level.WARNING,
           "app {0} exceeds {1}, {2}, with records from other nodes or "
-              + "the journal: it can replace and delete values, but not add any",
+              + "the journal, or from before the quota was lowered: it can replace and delete values, but not add any",
           app,
-          quotaSetting,
+          limits.get().exceptions().containsKey(app)
+              ? "KMS_APP_STORAGE_EXCEPTIONS"
+              : "MAX_APP_STORAGE_BYTES",
           Long.toString(maxBytes));
     }
   }
@@ -173,6 +201,7 @@ final class AppUsage {
    * have expired; their memory stays taken, in the main part of the budget.
    */
   void end(List<Entry> records, int expired) {
+    hasEnded = true;
     budget.add(excess(booked) + booked.overdue(), -excess(booked));
     countOverdue(-held.overdue());
     records.forEach(totals::removed);

@@ -1,11 +1,13 @@
 package io.novakms.store;
 
+import io.novakms.model.AppId;
 import io.novakms.model.KmsException;
 import io.novakms.model.KmsException.Kind;
 import io.novakms.model.SecretHash;
 import io.novakms.model.Wallet;
 import java.time.Clock;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -44,7 +46,7 @@ import java.util.random.RandomGenerator;
  */
 public final class DataStore {
   private final Supplier<Wallet> self;
-  private final StoreLimits limits;
+  private volatile StoreLimits limits;
   private final Clock clock;
   private final Clock forgetting;
   private final ChangeFeed feed;
@@ -93,6 +95,14 @@ public final class DataStore {
   /** Its limits. */
   public StoreLimits limits() {
     return limits;
+  }
+
+  /**
+   * Changes the apps' quotas, in bytes. An app that exceeds its new quota keeps all its values, and
+   * can replace and delete them.
+   */
+  public void setQuotas(long usual, Map<AppId, Long> exceptions) {
+    limits = limits.withQuotas(usual, exceptions);
   }
 
   /**
@@ -240,7 +250,7 @@ public final class DataStore {
                 log,
                 pool,
                 replaced,
-                new AppUsage(app, limits, budget, totals, feed::hasOlderMember),
+                new AppUsage(app, this::limits, budget, totals, feed::hasOlderMember),
                 digest,
                 closed));
   }

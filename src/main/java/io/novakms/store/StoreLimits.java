@@ -49,8 +49,12 @@ public record StoreLimits(
 
   /** Returns these limits with other quotas, in bytes, for the apps in {@code quotas}. */
   public StoreLimits except(Map<AppId, Long> quotas) {
+    return withQuotas(maxAppBytes, quotas);
+  }
+
+  StoreLimits withQuotas(long usual, Map<AppId, Long> quotas) {
     return new StoreLimits(
-        maxAppBytes, maxStoreBytes, maxHistoryBytes, reserveBytes, tombstoneRetention, quotas);
+        usual, maxStoreBytes, maxHistoryBytes, reserveBytes, tombstoneRetention, quotas);
   }
 
   /** Returns how many bytes the live values of {@code app} may take together. */
@@ -59,15 +63,16 @@ public record StoreLimits(
   }
 
   /**
-   * How much memory the records of one app may take when members send some of them: twice its
-   * quota, since nodes that were cut off from each other took writes each, and no less than a
-   * quarter of the whole, since members that count in another way may have accepted more. The
-   * memory for history and the reserve come on top.
+   * Returns how much memory the records of one app may take if members send some of them. A member
+   * may have any quota for the app, so this is at least all that it could have accepted with a
+   * store of the same size. The reserve then remains for other apps. Members that were cut off from
+   * each other may each have filled a quota, so it is also at least twice the quota, plus the
+   * history part and the reserve.
    */
   long maxReplicatedBytesOf(AppId app) {
-    // A lower exception must not refuse what members without that exception have acknowledged.
     long quota = Math.max(maxAppBytes, quotaOf(app));
-    return plusRoom(Math.max(DataRecord.saturatedSum(quota, quota), maxStoreBytes / 4));
+    long ofSeparated = plusRoom(Math.max(DataRecord.saturatedSum(quota, quota), maxStoreBytes / 4));
+    return Math.max(ofSeparated, DataRecord.saturatedSum(maxStoreBytes, maxHistoryBytes));
   }
 
   /** Returns how much memory all records may take, including those from other members. */

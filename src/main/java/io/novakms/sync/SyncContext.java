@@ -20,7 +20,7 @@ import java.util.function.Supplier;
  *
  * @param self this node's wallet
  * @param transport asks a peer
- * @param settings interval and limits
+ * @param current returns the interval and the limits; the interval may change
  * @param requestTime how long one request may take: {@code PEER_REQUEST_TIMEOUT_SECONDS}
  * @param scheduler does the work, and waits for answers
  * @param ticker measures time
@@ -29,11 +29,16 @@ import java.util.function.Supplier;
 public record SyncContext(
     Supplier<Wallet> self,
     PeerTransport transport,
-    KmsConfig.Sync settings,
+    Supplier<KmsConfig.Sync> current,
     Duration requestTime,
     Scheduler scheduler,
     Ticker ticker,
     CatchUp catchUp) {
+  /** Returns the interval and the limits that are in effect now. */
+  public KmsConfig.Sync settings() {
+    return current.get();
+  }
+
   /**
    * Sends a request that {@code secret} authenticates; the answer comes in {@link #requestTime}.
    */

@@ -30,10 +30,9 @@ public final class SettingsFile {
     if (Files.notExists(path)) {
       throw new ToolException(path + " does not exist; registry deploy creates the settings file");
     }
+    String file = Terminal.shown(path.toString());
     return SettingsText.parse(
-        textOf(path),
-        Terminal.shown(path.toString()),
-        warning -> warnings.accept("Warning: " + warning));
+        textOf(path), line -> warnings.accept("Warning: " + line.warning(file)));
   }
 
   private static String textOf(Path path) {

@@ -41,6 +41,7 @@ final class CallerGraph {
             auth.devIdentity());
     this.signer = new ResponseSigner(node.tee);
     this.limits = RateLimits.of(config, ticker);
+    node.settings.onChange(limits::follow);
     this.clients = new ClientAddressResolver(auth.trustedProxies(), config.inEnclave());
     AuditRun run =
         new AuditRun(

@@ -1,6 +1,7 @@
 package io.novakms.wiring;
 
 import io.novakms.config.KmsConfig;
+import io.novakms.config.LiveSettings;
 import io.novakms.crypto.CryptoProviders;
 import io.novakms.journal.Disk;
 import io.novakms.metrics.NodeMetrics;
@@ -34,6 +35,7 @@ public final class LocalGraph {
   final Tee tee;
   final Optional<Disk> disk;
   final UrlPolicy urls;
+  @Produces @Singleton final LiveSettings settings;
   @Produces @Singleton final Clock clock;
   @Produces @Singleton final Ticker ticker;
   @Produces @Singleton final NodeMetrics metrics;
@@ -46,6 +48,7 @@ public final class LocalGraph {
   LocalGraph(KmsConfig config, World world, NodeShutdown shutdown) {
     this.config = config;
     this.world = world;
+    this.settings = world.settings(config);
     this.shutdown = shutdown;
     this.clock = world.clock();
     this.ticker = world.ticker();

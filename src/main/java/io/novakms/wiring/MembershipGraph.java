@@ -46,7 +46,7 @@ final class MembershipGraph {
         new SyncContext(
             node.tee::wallet,
             gossip,
-            config.sync(),
+            () -> node.settings.current().sync(),
             node.requestTime(),
             node.scheduler,
             node.ticker,

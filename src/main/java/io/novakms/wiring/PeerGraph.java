@@ -55,6 +55,7 @@ final class PeerGraph {
             node.clock,
             settings.cacheTtl(),
             PROBES_AT_ONCE);
+    node.settings.onChange(now -> health.setTtl(now.peers().cacheTtl()));
     node.shutdown.register(NodeShutdown.Part.PEER_CONNECTIONS, http::close);
   }
 

@@ -82,7 +82,7 @@ public record ScratchParts(
         nonces,
         new CallerAuthentication(
             new ProofOfPossession(self, new Eip191(world.crypto()), nonces, clock, window), false),
-        RateLimits.unlimited(ticker),
+        RateLimits.unlimited(config, ticker),
         new AppAuthorizer(
             directory, Duration.ofSeconds(1), config.chain().timeout(), ticker, world.scheduler()),
         store,

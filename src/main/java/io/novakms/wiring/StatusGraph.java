@@ -30,16 +30,14 @@ public final class StatusGraph {
     this.observer =
         new NodeObserver(
             new NodeObserver.Self(
-                node.config.instanceUrl(), node.tee, node.gate, tick.heartbeat, processes.own),
+                node.settings, node.tee, node.gate, tick.heartbeat, processes.own),
             secret.facts,
             new NodeObserver.Data(
                 storage.store, storage.journal, storage.incarnations, opening.trust),
             new NodeObserver.Cluster(node.members, peers.health, replication.push, sync::snapshot),
             vitals(node, registry, files.backups),
             node.clock);
-    node.metrics
-        .watch(observer, node.gate, node.config)
-        .watchLog("general", () -> LogContext.output().status());
+    node.metrics.watch(observer, node.gate).watchLog("general", () -> LogContext.output().status());
     if (node.world.hasOwnJvm()) {
       node.metrics.watchJvm();
     }

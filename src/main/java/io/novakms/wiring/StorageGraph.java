@@ -52,6 +52,8 @@ final class StorageGraph {
         node.disk.isPresent() ? DurableLog.closed(node.scheduler) : DurableLog.none(node.scheduler);
     this.store =
         new DataStore(node.tee::wallet, limits, agreed, forgetting, node.world.random(), log);
+    node.settings.onChange(
+        now -> store.setQuotas(now.store().maxAppBytes(), now.apps().storageExceptions()));
     this.incarnations =
         new KnownIncarnations(
             node.tee::wallet,

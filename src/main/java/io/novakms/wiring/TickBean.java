@@ -1,10 +1,12 @@
 package io.novakms.wiring;
 
+import io.novakms.audit.AuditLog;
 import io.novakms.node.DrainSwitch;
 import io.novakms.node.Heartbeat;
 import io.novakms.node.Maintenance;
 import io.novakms.node.NodeTick;
 import io.novakms.node.OperatorSteps;
+import io.novakms.node.SettingsReload;
 import jakarta.enterprise.inject.Produces;
 import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
@@ -21,6 +23,8 @@ public class TickBean implements OperatorSteps {
   private final SecretBean secret;
   private final SyncBean sync;
   private final DrainSwitch drain;
+  private final SettingsReload reload;
+  private final AuditLog audit;
 
   @Inject
   TickBean(
@@ -34,7 +38,10 @@ public class TickBean implements OperatorSteps {
       ReplicationGraph replication) {
     this.secret = secret;
     this.sync = sync;
-    this.drain = new DrainSwitch(node.world::drainSetting, access.audit::write);
+    this.audit = access.audit;
+    this.drain = new DrainSwitch(node.settings::drainText, access.audit::write);
+    this.reload =
+        new SettingsReload(node.settings, access.audit::write, node.scheduler, node.ticker);
     NodeTick.Parts parts =
         new NodeTick.Parts(
             registry, node.tee, node.members, secret, clocks.check, sync, grace, this);
@@ -63,6 +70,7 @@ public class TickBean implements OperatorSteps {
 
   @Override
   public void followSettings() {
+    reload.start();
     drain.obey(maintenance);
     maintenance.followDrain();
   }
@@ -81,6 +89,7 @@ public class TickBean implements OperatorSteps {
     secret.paceRotation();
     sync.reportWriteOnceKeys();
     secret.learnImage();
+    audit.maintain();
   }
 
   private Heartbeat newHeartbeat(LocalGraph node, NodeTick tick) {

@@ -3,6 +3,7 @@ package io.novakms.wiring;
 import io.novakms.audit.AuditOutput;
 import io.novakms.audit.LoggerOutput;
 import io.novakms.config.KmsConfig;
+import io.novakms.config.LiveSettings;
 import io.novakms.crypto.CryptoProviders;
 import io.novakms.diagnostics.LogOutput;
 import io.novakms.journal.Disk;
@@ -83,9 +84,9 @@ public interface World {
     return false;
   }
 
-  /** Returns the current text of {@code KMS_DRAIN}, which is empty if it is not set. */
-  default String drainSetting() {
-    return "";
+  /** Returns the settings of a node that has started with {@code config}, as they change. */
+  default LiveSettings settings(KmsConfig config) {
+    return LiveSettings.fixed(config);
   }
 
   /** Whether the node's keys and chain are those of {@code nova-kms dev}. */

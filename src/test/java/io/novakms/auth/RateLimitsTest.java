@@ -6,11 +6,12 @@ import static io.novakms.auth.Clients.shared;
 import static io.novakms.testing.Members.wallet;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.novakms.model.AppId;
 import io.novakms.model.Wallet;
 import io.novakms.testing.ManualTicker;
+import io.novakms.testing.TestSettings;
 import java.time.Duration;
-import java.util.List;
-import java.util.Optional;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 class RateLimitsTest {
@@ -18,14 +19,7 @@ class RateLimitsTest {
 
   private final ManualTicker ticker = new ManualTicker();
   private final RateLimits limits =
-      new RateLimits(
-          new RateLimiter(5, ticker),
-          new RateLimiter(5, ticker),
-          new RateLimiter(5, ticker),
-          new RateLimiter(5, ticker),
-          new KnownCallers(List.of(), ticker),
-          Optional.empty(),
-          RateLimits.unlimited(ticker).apps());
+      RateLimits.of(TestSettings.with(Map.of("RATE_LIMIT_PER_MINUTE", "5")), ticker);
 
   @Test
   void addressThatIsSharedHasNoLimitOfItsOwn() {
@@ -60,6 +54,41 @@ class RateLimitsTest {
     assertThat(passed(20, () -> limits.checkProven(client("192.0.2.1"), wallet(1)))).isEqualTo(20);
     assertThat(passed(20, () -> limits.requests().checkCaller(client("192.0.2.1"), "a key")))
         .isEqualTo(20);
+  }
+
+  @Test
+  void changedRateRefillsNoBucketAndAppliesFromThenOn() {
+    Runnable request = () -> limits.requests().check(client("192.0.2.1"));
+    assertThat(passed(4, request)).isEqualTo(4);
+
+    limits.follow(TestSettings.with(Map.of("RATE_LIMIT_PER_MINUTE", "600")));
+    assertThat(passed(20, request)).isOne();
+    limits.follow(TestSettings.with(Map.of("RATE_LIMIT_PER_MINUTE", "60")));
+    ticker.advance(Duration.ofSeconds(10));
+
+    assertThat(passed(20, request)).isEqualTo(10);
+  }
+
+  @Test
+  void appKeepsItsEmptyBucketAcrossAnExceptionAndATimeWithoutLimit() {
+    Runnable request = () -> limits.apps().check(AppId.of(7), 1, 1);
+    limits.follow(TestSettings.with(Map.of("KMS_APP_RATE_LIMIT_PER_MINUTE", "3")));
+    assertThat(passed(20, request)).isEqualTo(3);
+
+    limits.follow(TestSettings.with(Map.of()));
+    assertThat(passed(20, request)).isEqualTo(20);
+    limits.follow(TestSettings.with(Map.of("KMS_APP_RATE_EXCEPTIONS", "7=9")));
+
+    assertThat(passed(20, request)).isZero();
+  }
+
+  @Test
+  void removedOperatorIsNoLongerKnown() {
+    limits.follow(TestSettings.with(Map.of("KMS_OPERATORS", wallet(1).address())));
+    assertThat(limits.known().contains(wallet(1))).isTrue();
+
+    limits.follow(TestSettings.with(Map.of()));
+    assertThat(limits.known().contains(wallet(1))).isFalse();
   }
 
   @Test

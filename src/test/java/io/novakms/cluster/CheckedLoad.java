@@ -37,6 +37,7 @@ final class CheckedLoad {
   private final Map<String, Long> written = new ConcurrentHashMap<>();
   private final Set<String> deleted = ConcurrentHashMap.newKeySet();
   private final Set<String> lies = ConcurrentHashMap.newKeySet();
+  private final Set<String> failures = ConcurrentHashMap.newKeySet();
   private final AtomicInteger names = new AtomicInteger();
   private final AtomicInteger answers = new AtomicInteger();
   private final ExecutorService threads = Executors.newFixedThreadPool(WORKERS);
@@ -80,6 +81,11 @@ final class CheckedLoad {
     return answers.get();
   }
 
+  /** Returns the requests that were refused or got no response, each with its node. */
+  Set<String> failures() {
+    return failures;
+  }
+
   /** Answers that were wrong: with the node, and with what was asked. */
   Set<String> lies() {
     return lies;
@@ -112,6 +118,7 @@ final class CheckedLoad {
         request(node);
         answers.incrementAndGet();
       } catch (AppCallException e) {
+        failures.add(node.name() + ": " + e.getMessage());
         if (e.status() == 404 || e.code().equals(AppCallException.NOT_BELIEVED)) {
           lies.add(node.name() + ": " + e.getMessage());
         }

@@ -10,9 +10,12 @@ import io.novakms.devnet.Devnet;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 
 /** {@link OperatedNode}s on a chain of their own, and one app. */
 final class OperatedCluster implements AutoCloseable {
@@ -25,19 +28,41 @@ final class OperatedCluster implements AutoCloseable {
 
   /** Starts and registers a node of each release, and returns when all are healthy. */
   void start(Class<?> test, Map<String, String> more, List<Release> releases) {
+    start(
+        test,
+        more,
+        releases.stream()
+            .<Consumer<OperatedNode>>map(
+                release ->
+                    node -> {
+                      node.install(release);
+                      node.start();
+                    })
+            .iterator());
+  }
+
+  /** Like {@link #start}, with {@code count} nodes under this build's {@code nova-kms server}. */
+  void serve(Class<?> test, Map<String, String> more, int count) {
+    start(
+        test,
+        more,
+        Collections.<Consumer<OperatedNode>>nCopies(count, OperatedNode::serve).iterator());
+  }
+
+  private void start(
+      Class<?> test, Map<String, String> more, Iterator<Consumer<OperatedNode>> starts) {
     devnet = Clusters.start(test);
     // From now on there is a block each second.
     devnet.addNodes(List.of());
     app = AppKeys.of(devnet.addApp("wallets").identity());
     http = AppHttp.trusting(devnet.certificateAuthority(), CALL);
-    for (Release release : releases) {
+    while (starts.hasNext()) {
       Path directory = devnet.file().resolveSibling("node-" + nodes.size());
       Map<String, String> settings = new HashMap<>(OperatedNode.settings(devnet, directory));
       settings.putAll(more);
       OperatedNode node = new OperatedNode(directory, devnet, settings);
       nodes.add(node);
-      node.install(release);
-      node.start();
+      starts.next().accept(node);
     }
     nodes.forEach(node -> node.register(DevChain.FIRST_VERSION));
     nodes.forEach(node -> await().atMost(Clusters.DEADLINE).until(node::isHealthy));

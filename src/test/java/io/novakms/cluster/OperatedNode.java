@@ -14,15 +14,20 @@ import io.novakms.devnet.OrphanGuard;
 import io.novakms.model.TeePublicKey;
 import io.novakms.model.Wallet;
 import io.novakms.registry.InstanceStatus;
+import io.novakms.testing.BuiltWar;
 import io.novakms.testing.ControlTool;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.math.BigInteger;
 import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.security.GeneralSecurityException;
+import java.security.KeyStore;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -134,12 +139,76 @@ final class OperatedNode implements AutoCloseable {
             .replace("443", Integer.toString(port))
             .replace("-jar payara-micro.jar", "-jar " + release.server())
             .replace("-Xmx1g", "-Xmx512m -XX:+UseSerialGC -XX:TieredStopAtLevel=1");
+    launch(commands, release.javaHome().toString());
+  }
+
+  /** Starts it with this build's {@code nova-kms server}; returns before it listens. */
+  void serve() {
+    renameTlsKey("nova-kms");
+    launch(
+        "echo HTTPS_PORT=%d >> node.env; cd ..; exec '%s' server '%s' --heap 384m %s"
+            .formatted(
+                port, command(), directory.getFileName(), "--java-option=-XX:TieredStopAtLevel=1"),
+        System.getProperty("java.home"));
+  }
+
+  /** Returns what {@code nova-kms node status} prints for the wallet in the file {@code key}. */
+  String statusFor(Path key) throws IOException {
+    ProcessBuilder status =
+        new ProcessBuilder(
+                command(),
+                "node",
+                "status",
+                "--unregistered",
+                "--node",
+                url().toString(),
+                "--key",
+                key.toString())
+            .redirectErrorStream(true);
+    status.environment().put("JAVA_HOME", System.getProperty("java.home"));
+    status.environment().put("KMS_CA_FILE", devnet.certificateAuthority().file().toString());
+    return new String(status.start().getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+  }
+
+  /** Returns the number of its latest tick that has ended. */
+  long ticks() {
+    return probe.json(url(), "/console/state").orElseThrow().at("/ticks/last/number").asLong();
+  }
+
+  /** Returns its log so far. */
+  String log() {
+    try {
+      return new String(Files.readAllBytes(file("node.log")), StandardCharsets.UTF_8);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  private void renameTlsKey(String alias) {
+    char[] password = CertificateAuthority.PASSWORD.toCharArray();
+    KeyStore.PasswordProtection protection = new KeyStore.PasswordProtection(password);
+    try {
+      KeyStore store = KeyStore.getInstance(file("tls.p12").toFile(), password);
+      store.setEntry(alias, store.getEntry(CertificateAuthority.ALIAS, protection), protection);
+      store.deleteEntry(CertificateAuthority.ALIAS);
+      try (OutputStream out = Files.newOutputStream(file("tls.p12"))) {
+        store.store(out, password);
+      }
+    } catch (IOException | GeneralSecurityException e) {
+      throw new IllegalStateException(e);
+    }
+  }
+
+  private static String command() {
+    return BuiltWar.path().resolveSibling("bin/nova-kms").toAbsolutePath().toString();
+  }
+
+  private void launch(String commands, String java) {
     ProcessBuilder builder =
         new ProcessBuilder("sh", "-ec", commands)
             .directory(directory.toFile())
             .redirectErrorStream(true)
             .redirectOutput(ProcessBuilder.Redirect.appendTo(file("node.log").toFile()));
-    String java = release.javaHome().toString();
     Map<String, String> environment = builder.environment();
     environment.keySet().retainAll(Arrays.asList("PATH", "HOME", "LANG", "LC_ALL", "TMPDIR"));
     environment.merge("PATH", "", (path, none) -> Path.of(java, "bin") + ":" + path);
@@ -250,7 +319,7 @@ final class OperatedNode implements AutoCloseable {
   /** What it is called. */
   @Override
   public String toString() {
-    return directory.getFileName() + " (" + release.name() + ")";
+    return directory.getFileName() + (release == null ? "" : " (" + release.name() + ")");
   }
 
   @Override

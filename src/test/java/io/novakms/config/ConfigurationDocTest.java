@@ -79,6 +79,7 @@ class ConfigurationDocTest {
         + defaultOf(setting)
         + Pattern.quote(" | " + setting.type().allowed() + " | ")
         + (isShared ? "(?!(Secret|Local)\\. )" : mark)
+        + (setting.isLive() ? "Live\\. " : "(?!Live\\. )")
         + "\\S.* \\|";
   }
 

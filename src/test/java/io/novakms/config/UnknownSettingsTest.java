@@ -62,7 +62,7 @@ class UnknownSettingsTest {
         Pattern.compile("(?m)^#?([A-Z_]+)=").matcher(file).results().map(m -> m.group(1)).toList();
 
     assertThat(names).contains("HTTPS_PORT", "TLS_KEYSTORE_PASSWORD");
-    assertThat(names).allSatisfy(name -> assertThat(warnings(name, "1")).isEmpty());
+    assertThat(names).allSatisfy(name -> assertThat(warnings(name, "1048576")).isEmpty());
   }
 
   @ParameterizedTest

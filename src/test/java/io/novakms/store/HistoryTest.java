@@ -12,6 +12,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.novakms.model.AppId;
 import io.novakms.testing.SettableClock;
 import java.time.Duration;
+import java.util.Map;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -136,6 +137,24 @@ class HistoryTest {
     store.switchTo(Samples.hash(1));
     assertThat(store.totals().historyBytes()).isEqualTo(2 * QUOTA);
     fill(OTHER, 10);
+  }
+
+  @Test
+  void changedQuotaMovesHistoryBetweenThePartsAndDeletesNothing() {
+    fill(APP, 4);
+    churn(APP, 6);
+
+    store.setQuotas(QUOTA / 5, Map.of());
+    sweep();
+    assertThat(storage().values()).isEqualTo(4);
+    assertThat(store.totals().historyBytes()).isEqualTo(6 * TOMBSTONE);
+    assertThatThrownBy(() -> fill(APP, 1)).hasMessageContaining("storage of this app is full");
+    TestStores.put(store, APP, key(0), new byte[0], 0);
+    TestStores.delete(store, APP, key(1));
+
+    store.setQuotas(QUOTA / 5, Map.of(APP, 2 * QUOTA));
+    fill(APP, 10);
+    assertThat(store.totals().historyBytes()).isZero();
   }
 
   private DataStore store(long quota, long all, long history) {

@@ -72,19 +72,15 @@ class StoreLimitTest {
   }
 
   @Test
-  void membersMayFillAnAppToTwiceItsQuota() {
-    DataStore store = store(2L * EACH, 16L * EACH);
-    IntStream.range(0, 4).forEach(i -> merge(store, 1, Integer.toString(i)));
+  void takesAllThatAMemberWithAnyQuotaCouldAcceptAndKeepsTheReserveForOtherApps() {
+    StoreLimits limits = new StoreLimits(EACH, 8L * EACH, Duration.ofDays(1)).withRoom(EACH, EACH);
+    DataStore store = Samples.store(limits, time);
+
+    IntStream.range(0, 9).forEach(i -> merge(store, 1, Integer.toString(i)));
+
     assertThat(full(() -> merge(store, 1, "x")).isOfApp()).isTrue();
     assertThat(full(() -> put(store, 1)).isOfApp()).isTrue();
     merge(store, 2, "x");
-  }
-
-  @Test
-  void membersMayFillAnAppToAQuarterOfTheStore() {
-    DataStore store = store(EACH, 16L * EACH);
-    IntStream.range(0, 4).forEach(i -> merge(store, 1, Integer.toString(i)));
-    assertThat(full(() -> merge(store, 1, "x")).isOfApp()).isTrue();
   }
 
   @Test

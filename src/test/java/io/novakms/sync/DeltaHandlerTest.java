@@ -120,9 +120,9 @@ class DeltaHandlerTest {
     assertThat(recordsOf(store).keys(APP)).containsExactly("good", "last");
   }
 
-  /** An app has room for 2 MiB from members here, and all together for 8 MiB. */
+  /** The store has 8 MiB and no reserve, so one app can fill it alone. */
   @ParameterizedTest
-  @CsvSource({"1, 2500, app_full", "6, 1500, store_full"})
+  @CsvSource({"1, 9000, app_full", "6, 1500, store_full"})
   void recordsWithoutRoomAreRejectedByThatName(int apps, int each, String reason) {
     JsonNode last = null;
     for (int i = 1; i <= apps; i++) {

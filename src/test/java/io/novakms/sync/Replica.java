@@ -203,7 +203,7 @@ public final class Replica implements FakeNetwork.Host {
     return new SyncContext(
         () -> wallet,
         setup.network().from(wallet),
-        setup.settings(),
+        setup::settings,
         REQUEST_TIME,
         scheduler,
         setup.time(),

@@ -25,7 +25,7 @@ class SyncContextTest {
         new SyncContext(
             () -> self.wallet,
             broken,
-            Replica.SETTINGS,
+            () -> Replica.SETTINGS,
             Replica.REQUEST_TIME,
             TestParts.scheduler(Runnable::run),
             cluster.time,

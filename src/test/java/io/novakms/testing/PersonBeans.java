@@ -1,6 +1,7 @@
 package io.novakms.testing;
 
 import io.novakms.admin.RemoteAdmin;
+import io.novakms.config.LiveSettings;
 import io.novakms.http.api.AppAdmins;
 import io.novakms.http.api.AppData;
 import io.novakms.http.api.AppSecrets;
@@ -23,7 +24,7 @@ public record PersonBeans(NodeGraph node) {
         node.nonces(),
         node.audit(),
         node.metrics(),
-        node.config());
+        node.bean(LiveSettings.class));
   }
 
   /** Returns the check of an app's admins. */

@@ -7,9 +7,11 @@ import io.novakms.cli.Output;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 
 /** {@code nova-kms node status}. */
@@ -90,7 +92,18 @@ final class StatusCommand extends NodeSubcommand {
       rows.add(List.of("peer", fill(text, peer)));
     }
     status.path("rejected_instances").forEach(one -> rows.add(List.of("ignored", one.asText())));
+    rows.addAll(settingRows(status.path("settings")));
     return rows;
+  }
+
+  private static List<List<String>> settingRows(JsonNode settings) {
+    return Stream.of(
+            Map.entry("the former ones are kept", settings.path("problem").asText("")),
+            Map.entry("these need a restart", joined(settings.path("pending_restart"))),
+            Map.entry("node.env is overridden for", joined(settings.path("overridden"))))
+        .filter(row -> !row.getValue().isEmpty())
+        .map(row -> List.of("settings", row.getKey() + ": " + row.getValue()))
+        .toList();
   }
 
   /** A field that is null, or that the node's release lacks, is shown as unknown. */

@@ -5,6 +5,7 @@ import io.novakms.cli.CommandException;
 import io.novakms.cli.ExitCode;
 import io.novakms.cli.RunnableJar;
 import io.novakms.cli.Subcommand;
+import io.novakms.config.NodeFile;
 import io.novakms.tool.SettingsFile;
 import io.novakms.tool.ToolException;
 import java.io.IOException;
@@ -69,8 +70,15 @@ public final class ServerCommand extends Subcommand {
     if (!heap.matches("[1-9][0-9]{0,6}[mMgG]")) {
       throw new ToolException("--heap must be a size such as 512m or 2g");
     }
-    Map<String, String> environment = environment();
+    Path file = directory.resolve(NodeDirectory.SETTINGS);
+    // A pipe, as from a password manager, can be read only once.
+    boolean nodeReadsFile = Files.isRegularFile(file);
+    Map<String, String> environment = environment(file, nodeReadsFile);
     List<String> options = new ArrayList<>(List.of("-Xmx" + heap, "-XX:+ExitOnOutOfMemoryError"));
+    if (nodeReadsFile) {
+      options.add("-D" + NodeFile.DIRECTORY + "=.");
+      options.add("-D" + NodeFile.OVERRIDES_ENVIRONMENT + "=true");
+    }
     options.addAll(javaOptions);
     ProcessBuilder node =
         new ProcessBuilder(Installation.nodeCommand(options, Optional.ofNullable(payara)))
@@ -86,9 +94,11 @@ public final class ServerCommand extends Subcommand {
     return ExitCode.OK;
   }
 
-  /** Returns this process's environment, overridden by the directory's settings. */
-  private Map<String, String> environment() {
-    Path file = directory.resolve(NodeDirectory.SETTINGS);
+  /**
+   * Returns this process's environment, overridden by {@code file}. It lacks the settings that the
+   * node reads from the file by itself, because a copy would outlive the removal of their lines.
+   */
+  private Map<String, String> environment(Path file, boolean nodeReadsFile) {
     if (Files.notExists(file)) {
       throw new ToolException(file + " does not exist. Create the directory with nova-kms init");
     }
@@ -97,7 +107,10 @@ public final class ServerCommand extends Subcommand {
     environment
         .keySet()
         .removeAll(List.of("KMS_OWNER_PASSWORD", "KMS_CUSTODIAN_PASSWORD", "KMS_JMX_PASSWORD"));
-    environment.putAll(SettingsFile.read(file));
+    environment.remove(NodeFile.DIRECTORY);
+    Map<String, String> settings = new HashMap<>(SettingsFile.read(file));
+    settings.keySet().removeIf(name -> nodeReadsFile && NodeFile.isForNode(name));
+    environment.putAll(settings);
     environment.put("JAVA_HOME", System.getProperty("java.home"));
     return environment;
   }

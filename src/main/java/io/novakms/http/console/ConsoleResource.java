@@ -114,8 +114,9 @@ public class ConsoleResource {
     Optional<Totals> requests =
         showsTraffic ? Optional.of(metrics.requests().recent()) : Optional.empty();
     NodeSnapshot now = observer.snapshot();
-    return ConsoleResponse.of(now, config, metrics)
-        .with("findings", ConsoleFindings.of(observer, now, config))
+    KmsConfig live = observer.settings().current();
+    return ConsoleResponse.of(now, live, metrics)
+        .with("findings", ConsoleFindings.of(observer, now, live))
         .with(
             "problems",
             Stream.concat(observer.urlProblem().stream(), observer.dataProblem().stream()).toList())

@@ -13,6 +13,7 @@ import io.novakms.auth.Proof;
 import io.novakms.auth.RateLimits;
 import io.novakms.auth.ResponseSigner;
 import io.novakms.config.KmsConfig;
+import io.novakms.config.LiveSettings;
 import io.novakms.http.message.Errors;
 import io.novakms.metrics.NodeMetrics;
 import io.novakms.metrics.RefusalMeters;
@@ -63,8 +64,7 @@ public class PersonGuard {
   private final AuditLog log;
   private final RefusalMeters refusals;
   private final BodyLimit bodyLimit;
-  private final List<Wallet> operators;
-  private final List<Wallet> backupOperators;
+  private final LiveSettings settings;
 
   /**
    * An operator's request that has passed every check.
@@ -111,7 +111,7 @@ public class PersonGuard {
       NonceStore nonces,
       AuditLog log,
       NodeMetrics metrics,
-      KmsConfig config) {
+      LiveSettings settings) {
     this.gate = gate;
     this.authentication = authentication;
     this.limits = limits;
@@ -121,9 +121,8 @@ public class PersonGuard {
     this.nonces = nonces;
     this.log = log;
     this.refusals = metrics.refusals();
-    this.bodyLimit = BodyLimit.ofApps(config);
-    this.operators = config.auth().operators();
-    this.backupOperators = config.auth().backupOperators();
+    this.bodyLimit = BodyLimit.ofApps(settings.current());
+    this.settings = settings;
   }
 
   /**
@@ -215,6 +214,9 @@ public class PersonGuard {
   }
 
   private void requireOperator(Wallet wallet, boolean admitsBackupOperators) {
+    KmsConfig.Auth now = settings.current().auth();
+    List<Wallet> operators = now.operators();
+    List<Wallet> backupOperators = now.backupOperators();
     boolean isBackupOperator = backupOperators.contains(wallet);
     if (operators.contains(wallet) || isBackupOperator && admitsBackupOperators) {
       return;

@@ -41,6 +41,13 @@ final class PeerRepair {
     return session == null && due - now <= 0;
   }
 
+  /** Brings the next comparison forward to {@code latest}, unless it is due before. */
+  void dueBy(long latest) {
+    if (due - latest > 0) {
+      due = latest;
+    }
+  }
+
   /** Due at once, whatever happened before. */
   void demand(long now) {
     due = now;

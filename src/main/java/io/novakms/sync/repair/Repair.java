@@ -50,11 +50,11 @@ public final class Repair {
   private final Function<Wallet, Optional<Probe>> lastProbe;
   private final LongSupplier openings;
   private final CatchUp catchUp;
-  private final Duration interval;
   private final Ticker ticker;
 
   // All guarded by the lock of this object.
   private final Map<Wallet, PeerRepair> peers = new TreeMap<>();
+  private Duration interval;
   private long seenOpenings;
   private long seenIncarnation;
   private boolean stopped;
@@ -86,6 +86,7 @@ public final class Repair {
   /** Starts the comparisons that are due; returns at once. For each tick. */
   public synchronized void run(VerifiedSecret secret, PeerSet members) {
     long now = ticker.nanos();
+    followInterval(now);
     look(members, now);
     long running = peers.values().stream().filter(peer -> peer.session != null).count();
     for (Peer peer : members.peers()) {
@@ -182,6 +183,15 @@ public final class Repair {
     peers.values().stream()
         .filter(peer -> peer.session != null)
         .forEach(peer -> peer.session.cancel());
+  }
+
+  /** A shorter interval must not wait for the end of the former one. */
+  private void followInterval(long now) {
+    Duration former = interval;
+    interval = context.settings().interval();
+    if (interval.compareTo(former) < 0) {
+      peers.values().forEach(peer -> peer.dueBy(now + interval.toNanos()));
+    }
   }
 
   private void look(PeerSet members, long now) {

@@ -1,9 +1,9 @@
 package io.novakms.wiring.server;
 
 import io.novakms.config.KmsConfig;
+import io.novakms.config.LiveSettings;
 import io.novakms.config.LoadedConfig;
 import io.novakms.diagnostics.LogContext;
-import io.novakms.node.DrainSwitch;
 import io.novakms.safety.SettingRules;
 import io.novakms.transport.TrustedAuthorities;
 import io.novakms.wiring.World;
@@ -47,8 +47,11 @@ public class ServerProducers {
     loaded.warnings().forEach(warning -> LOG.log(Level.WARNING, warning));
     loaded.effective().forEach(line -> LOG.log(Level.INFO, line));
     config = loaded.config();
-    SettingRules.checkQuotas(config)
-        .ifPresent(found -> LOG.log(Level.WARNING, found.summary() + " " + found.nextStep()));
+    warnAboutQuotas(config);
+    LiveSettings live = loaded.live();
+    LogContext.setLevels(live.logLevels());
+    live.onChange(changed -> LogContext.setLevels(live.logLevels()));
+    live.onChange(ServerProducers::warnAboutQuotas);
     workers = Executors.newFixedThreadPool(WORKERS, threads);
     // Ticks must not wait for a worker.
     world =
@@ -57,15 +60,16 @@ public class ServerProducers {
             config.peers().caCertificates(),
             workers,
             tick -> threads.newThread(tick).start()) {
-          /** Not through MicroProfile Config, whose values Payara caches for a minute. */
           @Override
-          public String drainSetting() {
-            String property = System.getProperty(DrainSwitch.NAME, "");
-            return property.isBlank()
-                ? System.getenv().getOrDefault(DrainSwitch.NAME, "")
-                : property;
+          public LiveSettings settings(KmsConfig atStart) {
+            return live;
           }
         };
+  }
+
+  private static void warnAboutQuotas(KmsConfig settings) {
+    SettingRules.checkQuotas(settings)
+        .ifPresent(found -> LOG.log(Level.WARNING, found.summary() + " " + found.nextStep()));
   }
 
   /** Lets the workers end once they have done what they were given. */

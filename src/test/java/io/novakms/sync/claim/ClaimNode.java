@@ -140,7 +140,7 @@ public final class ClaimNode {
     PeerTransport transport = cluster.transport(wallet);
     context =
         new SyncContext(
-            () -> wallet, transport, Replica.SETTINGS, TIMEOUT, loop, this::nanos, records);
+            () -> wallet, transport, () -> Replica.SETTINGS, TIMEOUT, loop, this::nanos, records);
     PeerHealthMonitor health =
         new PeerHealthMonitor(transport, loop, loop.time, clock, Replica.PROBE_TTL, 8);
     push = new DeltaPush(context, store.feed(), health, clock, random, Optional.empty());

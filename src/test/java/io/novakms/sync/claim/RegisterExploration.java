@@ -424,7 +424,7 @@ public final class RegisterExploration {
           new SyncContext(
               () -> wallet,
               ScriptedPeers.answering((peer, body, mac, deadline) -> sync(peer, body)),
-              Replica.SETTINGS,
+              () -> Replica.SETTINGS,
               Replica.REQUEST_TIME,
               this,
               this::nanos,

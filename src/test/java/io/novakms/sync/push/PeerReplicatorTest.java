@@ -63,7 +63,7 @@ class PeerReplicatorTest {
                 underWay = new CompletableFuture<>();
                 return underWay;
               }),
-          Replica.SETTINGS,
+          () -> Replica.SETTINGS,
           REQUEST_TIME,
           TestParts.scheduler(tasks),
           time,

@@ -5,6 +5,7 @@ import static io.novakms.sync.Replica.APP;
 import static io.novakms.sync.Replica.INTERVAL;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.novakms.config.KmsConfig;
 import io.novakms.model.KmsException;
 import io.novakms.model.Wallet;
 import io.novakms.store.DataRecord;
@@ -15,8 +16,10 @@ import io.novakms.sync.FakeNetwork;
 import io.novakms.sync.FakeNetwork.Sent;
 import io.novakms.sync.FakeNetwork.Weather;
 import io.novakms.sync.Replica;
+import io.novakms.sync.SyncContext;
 import io.novakms.sync.TestCluster;
 import io.novakms.testing.LogLines;
+import io.novakms.testing.ManualTicker;
 import io.novakms.testing.Members;
 import io.novakms.testing.TestParts;
 import java.nio.charset.StandardCharsets;
@@ -26,6 +29,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
@@ -54,6 +58,43 @@ class RepairTest {
     assertThat(sent).hasSizeBetween(19, 21).allMatch(one -> one.type().equals("repair"));
     assertThat(sent).allMatch(one -> FakeNetwork.envelopeBytes(one.body().toString()) < 576);
     assertThat(a.repair.differingPeers()).isZero();
+  }
+
+  @Test
+  void shorterIntervalDoesNotWaitForTheEndOfTheFormerOne() {
+    cluster.settle();
+    KmsConfig.Sync usual = Replica.SETTINGS;
+    AtomicReference<KmsConfig.Sync> settings =
+        new AtomicReference<>(
+            new KmsConfig.Sync(
+                Duration.ofDays(1), usual.batchSize(), usual.maxPayloadBytes(), false));
+    SyncContext fixed = a.context(TestParts.scheduler(Runnable::run));
+    ManualTicker ticker = new ManualTicker();
+    Repair repair =
+        new Repair(
+            new SyncContext(
+                fixed.self(),
+                fixed.transport(),
+                settings::get,
+                fixed.requestTime(),
+                fixed.scheduler(),
+                ticker,
+                fixed.catchUp()),
+            a.graph.replication().repaired,
+            a.store.feed(),
+            a.graph.health()::of,
+            a.graph.gate()::openings);
+    Runnable tick = () -> repair.run(a.secret, cluster.peersOf(a));
+    tick.run();
+    cluster.settle();
+    settings.set(usual);
+    tick.run();
+    cluster.network.sent.clear();
+
+    ticker.advance(INTERVAL);
+    tick.run();
+
+    assertThat(cluster.network.sent).extracting(Sent::type).containsExactly("repair");
   }
 
   @Test

@@ -49,7 +49,7 @@ class SnapshotFailureLogTest {
         new SyncContext(
             () -> node.wallet,
             failing,
-            SETTINGS,
+            () -> SETTINGS,
             TIME,
             TestParts.scheduler(Runnable::run),
             () -> 0,

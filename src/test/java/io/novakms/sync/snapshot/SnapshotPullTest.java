@@ -519,7 +519,7 @@ class SnapshotPullTest {
             new SyncContext(
                 () -> one.wallet,
                 large.network.from(one.wallet),
-                SMALL_PAGES,
+                () -> SMALL_PAGES,
                 Duration.ofMillis(50),
                 TestParts.scheduler(Runnable::run),
                 System::nanoTime,
@@ -649,7 +649,7 @@ class SnapshotPullTest {
         new SyncContext(
             () -> joining.wallet,
             transport,
-            SMALL_PAGES,
+            () -> SMALL_PAGES,
             Duration.ofSeconds(10),
             TestParts.scheduler(Runnable::run),
             ticker,

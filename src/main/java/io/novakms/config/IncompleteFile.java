@@ -1,0 +1,63 @@
+package io.novakms.config;
+
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Recognizes a {@code node.env} whose writer stopped halfway, as it does on a full disk. A file
+ * that lacks only live settings at its end can't be told from one whose last lines were deleted.
+ */
+final class IncompleteFile {
+  private IncompleteFile() {}
+
+  /**
+   * Returns why {@code now} must not take effect.
+   *
+   * @param accepted the file that last took effect
+   * @param started the file with which the node started
+   */
+  static Optional<String> check(NodeFile now, NodeFile accepted, NodeFile started) {
+    if (now.getPropertyNames().isEmpty() && !started.getPropertyNames().isEmpty()) {
+      return Optional.of("node.env is empty");
+    }
+    if (!now.unendedLine().isBlank() && !now.unendedLine().equals(accepted.unendedLine())) {
+      return Optional.of(
+          "the last line of node.env may be incomplete, because no line break follows it");
+    }
+    if (now.malformedLines().size() > accepted.malformedLines().size()) {
+      return Optional.of(
+          "node.env has a line that is not NAME=value (see line "
+              + String.join(", ", now.malformedLines())
+              + ")");
+    }
+    return Optional.empty();
+  }
+
+  /**
+   * Returns why the live settings of {@code now} must not take effect: it has lost its end, with a
+   * setting that the node started with and can't drop while it runs.
+   */
+  static Optional<String> checkEnd(NodeFile now, NodeFile accepted, NodeFile started) {
+    List<String> backwards = new ArrayList<>(accepted.getPropertyNames());
+    Collections.reverse(backwards);
+    return backwards.stream()
+        .takeWhile(name -> !now.getPropertyNames().contains(name))
+        .filter(started.getPropertyNames()::contains)
+        .filter(IncompleteFile::needsRestart)
+        .findFirst()
+        .map(
+            name ->
+                "node.env may be cut off, because "
+                    + name
+                    + " is missing from its end. To remove that line, make no other change in the"
+                    + " same edit");
+  }
+
+  private static boolean needsRestart(String name) {
+    return UnusedSettings.OF_SERVERS.contains(name)
+        || Settings.ALL.stream()
+            .anyMatch(setting -> !setting.isLive() && setting.names().anyMatch(name::equals));
+  }
+}

@@ -1,0 +1,69 @@
+package io.novakms.config;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * All settings as their sources had them at one moment, before the checks that tie them together.
+ *
+ * @param faults the settings that could not be read
+ * @param overridden the names whose value in the node's file has no effect, because a stronger
+ *     source has another
+ */
+record Reading(
+    Sources sources, SettingValues values, List<ConfigError> faults, List<String> overridden) {
+  /** Reads every setting. Only the system properties can have changed in {@code sources}. */
+  static Reading of(Sources sources) {
+    Profiles profiles = new Profiles(sources);
+    SettingReader reader = new SettingReader(sources, profiles);
+    SettingValues values = reader.read(Settings.ALL);
+    List<String> overridden =
+        Settings.ALL.stream()
+            // A system property is how a console resumes a node that the file has drained.
+            .filter(setting -> setting != Settings.DRAIN)
+            .flatMap(Setting::names)
+            .filter(name -> isOverridden(sources, name, profiles.names()))
+            .toList();
+    return new Reading(sources, values, List.copyOf(reader.faults()), overridden);
+  }
+
+  private static boolean isOverridden(Sources sources, String name, List<String> profiles) {
+    Optional<String> inFile =
+        new Sources(List.of(), sources.file()).raw(name, profiles).filter(text -> !text.isEmpty());
+    return inFile.isPresent()
+        && !inFile
+            .map(TypedText::unquoted)
+            .equals(sources.raw(name, profiles).map(TypedText::unquoted));
+  }
+
+  /** Returns whether {@code other} found the same, in a file that was not written in between. */
+  boolean isSameAs(Reading other) {
+    return sources.file().map(NodeFile::version).equals(other.sources.file().map(NodeFile::version))
+        && faults.equals(other.faults)
+        && overridden.equals(other.overridden)
+        && Settings.ALL.stream().allMatch(setting -> values.agreesWith(other.values, setting));
+  }
+
+  /** Returns the settings whose values differ in {@code running} and change only at a start. */
+  List<String> pendingRestart(Reading running) {
+    Stream<String> ofNode =
+        Settings.ALL.stream()
+            .filter(setting -> !setting.isLive() && !values.agreesWith(running.values, setting))
+            .filter(setting -> !followsOthers(setting) || !running.followsOthers(setting))
+            .map(Setting::name);
+    Stream<String> ofServer =
+        UnusedSettings.OF_SERVERS.stream()
+            .filter(name -> !inFile(name).equals(running.inFile(name)));
+    return Stream.concat(ofNode, ofServer).toList();
+  }
+
+  private boolean followsOthers(Setting<?> setting) {
+    return setting.fallback() instanceof DefaultValue.Derived && !values.isSet(setting);
+  }
+
+  /** Returns the text of {@code name} in the node's file, which is empty if it has none. */
+  String inFile(String name) {
+    return sources.file().map(file -> file.getValue(name)).orElse("");
+  }
+}

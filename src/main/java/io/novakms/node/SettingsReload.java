@@ -1,0 +1,84 @@
+package io.novakms.node;
+
+import io.novakms.audit.Actor;
+import io.novakms.audit.AuditEvent;
+import io.novakms.audit.AuditEvent.Outcome;
+import io.novakms.config.LiveSettings;
+import io.novakms.config.SettingsStatus;
+import io.novakms.config.SettingsUpdate;
+import io.novakms.diagnostics.LogContext;
+import io.novakms.model.Scheduler;
+import io.novakms.model.Ticker;
+import java.lang.System.Logger.Level;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/**
+ * Reads the settings again at each tick, and reports the result in the log and the audit log. The
+ * tick does not wait for it, so a volume that hangs can't close the gate.
+ */
+public final class SettingsReload {
+  private static final System.Logger LOG = LogContext.logger("io.novakms.config");
+
+  private final LiveSettings settings;
+  private final Consumer<AuditEvent> audit;
+  private final Ticker ticker;
+  private final BackgroundRead read;
+
+  /** Creates the duty; {@code audit} records each applied change. */
+  public SettingsReload(
+      LiveSettings settings, Consumer<AuditEvent> audit, Scheduler scheduler, Ticker ticker) {
+    this.settings = settings;
+    this.audit = audit;
+    this.ticker = ticker;
+    this.read = new BackgroundRead("the settings", this::reload, scheduler);
+  }
+
+  /** Starts a reading unless one is under way. Returns at once. */
+  public void start() {
+    if (settings.canChange()) {
+      read.start();
+    }
+  }
+
+  private void reload() {
+    SettingsStatus before = settings.status();
+    settings.reread(ticker.nanos()).ifPresent(update -> report(update, before));
+  }
+
+  private void report(SettingsUpdate update, SettingsStatus before) {
+    update.applied().forEach(this::record);
+    update.warnings().forEach(warning -> LOG.log(Level.WARNING, warning));
+    SettingsStatus now = settings.status();
+    if (!now.problem().equals(before.problem())) {
+      now.problem()
+          .ifPresentOrElse(
+              problem ->
+                  LOG.log(
+                      Level.WARNING, "the node keeps its former settings: {0}", problem.detail()),
+              () -> LOG.log(Level.INFO, "the settings are valid again"));
+    }
+    if (!now.pendingRestart().equals(before.pendingRestart())) {
+      SettingsFindings.pendingRestart(now).ifPresent(SettingsReload::warn);
+    }
+    if (!now.overridden().equals(before.overridden())) {
+      SettingsFindings.overridden(now).ifPresent(SettingsReload::warn);
+    }
+  }
+
+  private static void warn(Finding finding) {
+    LOG.log(Level.WARNING, finding.summary() + " " + finding.nextStep());
+  }
+
+  private void record(SettingsUpdate.Change change) {
+    LOG.log(Level.INFO, change.toString());
+    audit.accept(
+        new AuditEvent(
+            "settings.change",
+            Actor.operator(Optional.empty(), Optional.empty()),
+            Optional.empty(),
+            Outcome.OK,
+            Optional.of(change.toString()),
+            Optional.empty()));
+  }
+}
