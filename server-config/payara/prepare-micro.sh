@@ -4,6 +4,7 @@
 # while a node starts.
 #
 #   prepare-micro.sh JAR WAR
+#   prepare-micro.sh --unpack-only JAR    # for the devnet; start-micro.sh does not use the result
 #
 # JAR  payara-micro.jar. What is prepared goes beside it, into a directory of its name without .jar
 # WAR  nova-kms.war
@@ -35,10 +36,15 @@ file_uri() {
 }
 
 [ $# = 2 ] || fail "usage: prepare-micro.sh JAR WAR"
+war=
+if [ "$1" = --unpack-only ]; then
+  shift
+else
+  [ -r "$2" ] || fail "there is no $2"
+  war=$(absolute "$2")
+fi
 [ -r "$1" ] || fail "there is no $1"
-[ -r "$2" ] || fail "there is no $2"
 jar=$(absolute "$1")
-war=$(absolute "$2")
 here=$(cd "$(dirname "$0")" && pwd)
 home=${jar%.jar}
 [ "$home" != "$jar" ] || fail "$jar has to end in .jar"
@@ -93,6 +99,7 @@ mv "$work/default-web.xml" "$home/config"
   fail "the server's certificates could not be unpacked"
 }
 mv "$work/cacerts.p12" "$home/config"
+[ -n "$war" ] || exit 0
 
 # Nothing listens on port 9, the discard port. The heap begins in a size with which Payara does not lose the
 # application, as in start-micro.sh.

@@ -3,6 +3,7 @@ package io.novakms.devnet;
 import io.novakms.caller.NodeAddress;
 import io.novakms.dev.capsule.AttestationAuthority;
 import io.novakms.dev.capsule.CapsuleEmulator;
+import io.novakms.dev.capsule.CapsuleIdentity;
 import io.novakms.dev.capsule.EnclaveImage;
 import io.novakms.model.AppId;
 import io.novakms.model.TeePublicKey;
@@ -18,10 +19,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
  * A whole platform on one machine: a chain with the contracts, a TEE for every identity, nodes as
@@ -34,7 +38,7 @@ import java.util.concurrent.atomic.AtomicReference;
 public final class Devnet implements AutoCloseable {
   private final Options options;
   private final DirectoryLock lock;
-  private final PayaraMicro server;
+  private final CompletableFuture<PayaraMicro> server;
   private final CertificateAuthority authority;
   private final AttestationAuthority images = AttestationAuthority.create();
   private final NodeProbe probe;
@@ -47,7 +51,7 @@ public final class Devnet implements AutoCloseable {
   private Devnet(
       Options options,
       DirectoryLock lock,
-      PayaraMicro server,
+      CompletableFuture<PayaraMicro> server,
       LocalChain chain,
       Optional<Namespaces> namespaces) {
     this.options = options;
@@ -102,6 +106,11 @@ public final class Devnet implements AutoCloseable {
    * @throws DevnetException where something is missing or in the way
    */
   public static Devnet start(Options options, Progress progress) {
+    return start(options, progress, () -> PayaraMicroSetup.prepare(options.war()));
+  }
+
+  /** Starts the chain while {@code micro} prepares the server of the nodes. */
+  static Devnet start(Options options, Progress progress, Supplier<PayaraMicro> micro) {
     if (!Files.isRegularFile(options.war())) {
       throw new DevnetException("there is no " + options.war() + "; 'mvn package' makes it");
     }
@@ -113,7 +122,8 @@ public final class Devnet implements AutoCloseable {
           options.inEnclaves()
               ? Optional.of(EnclaveHost.check(options.directory().resolve("enclave-check")))
               : Optional.empty();
-      PayaraMicro server = PayaraMicroSetup.prepare(options.war(), progress);
+      CompletableFuture<PayaraMicro> server =
+          CompletableFuture.supplyAsync(micro, task -> daemon(task).start());
       progress.say("starting a chain (anvil), and deploying the contracts");
       LocalChain chain = LocalChain.start(options.directory().resolve("anvil.log"));
       return new Devnet(options, lock, server, chain, namespaces);
@@ -125,9 +135,20 @@ public final class Devnet implements AutoCloseable {
 
   /** Starts nodes, all at the same time; returns before they listen. */
   public List<DevnetNode> addNodes(List<NodePlan> plans) {
-    List<DevnetNode> added = plans.stream().map(this::prepare).toList();
+    return addNodes(plans, Map.of());
+  }
+
+  /**
+   * Starts nodes, all at the same time. Those that {@code servers} names get a directory from
+   * {@code nova-kms init} and that server, and this method waits for their deployment.
+   */
+  public List<DevnetNode> addNodes(List<NodePlan> plans, Map<String, ServerKind> servers) {
+    List<DevnetNode> added =
+        plans.stream()
+            .map(plan -> prepare(plan, Optional.ofNullable(servers.get(plan.name()))))
+            .toList();
     chain.mineEachSecond();
-    added.forEach(node -> node.process().start());
+    await(forAll(added, node -> node.process().start()));
     writeFile();
     return added;
   }
@@ -230,11 +251,7 @@ public final class Devnet implements AutoCloseable {
   /** Stops everything; the nodes at the same time. */
   @Override
   public void close() {
-    CompletableFuture.allOf(
-            nodes.stream()
-                .map(node -> CompletableFuture.runAsync(node::close, threads))
-                .toArray(CompletableFuture<?>[]::new))
-        .join();
+    forAll(nodes, DevnetNode::close).join();
     enclaves.ifPresent(EnclaveHost::close);
     apps.forEach(app -> app.capsule().close());
     chain.close();
@@ -242,30 +259,24 @@ public final class Devnet implements AutoCloseable {
     lock.close();
   }
 
-  private DevnetNode prepare(NodePlan plan) {
-    AtomicReference<CapsuleEmulator> tee = new AtomicReference<>(newTee(plan.image()));
-    Map<String, String> settings = new HashMap<>(usualSettings());
-    if (enclaves.isEmpty()) {
-      // In an enclave all three are as the node expects them.
-      settings.put("NODE_URL", chain().rpc().url().toString());
-      settings.put("CAPSULE_API_URL", tee.get().url().toString());
-      settings.put("KMS_ALLOW_PRIVATE_PEERS", "true");
+  private CompletableFuture<Void> forAll(List<DevnetNode> some, Consumer<DevnetNode> action) {
+    return CompletableFuture.allOf(
+        some.stream()
+            .map(node -> CompletableFuture.runAsync(() -> action.accept(node), threads))
+            .toArray(CompletableFuture<?>[]::new));
+  }
+
+  /** Waits for work that has a deadline of its own, and throws what it has thrown. */
+  private static <T> T await(CompletableFuture<T> work) {
+    try {
+      return work.join();
+    } catch (CompletionException e) {
+      throw e.getCause() instanceof RuntimeException cause ? cause : e;
     }
-    settings.putAll(options.settings());
-    settings.putAll(plan.settings());
-    NodeLaunch launch =
-        new NodeLaunch(
-            plan.name(),
-            options.directory().resolve(plan.name()),
-            options.war(),
-            plan.javaOptions(),
-            settings);
-    NodePlace place =
-        enclaves
-            .<NodePlace>map(host -> host.build(launch, () -> tee.get().url().getPort()))
-            .orElseGet(
-                () -> new LocalPlace(server, authority, launch, FreePorts.next(), plan.tls()));
-    DevnetNode node = new DevnetNode(plan, chain(), tee, new NodeProcess(launch, place), probe);
+  }
+
+  private DevnetNode prepare(NodePlan plan, Optional<ServerKind> kind) {
+    DevnetNode node = kind.map(own -> inDirectory(plan, own)).orElseGet(() -> withCapsule(plan));
     nodes.add(node);
     if (plan.registered()) {
       node.register();
@@ -273,9 +284,48 @@ public final class Devnet implements AutoCloseable {
     return node;
   }
 
+  private DevnetNode withCapsule(NodePlan plan) {
+    AtomicReference<CapsuleEmulator> tee = new AtomicReference<>(newTee(plan.image()));
+    Map<String, String> own = new HashMap<>(Map.of("IN_ENCLAVE", "true"));
+    if (enclaves.isEmpty()) {
+      // In an enclave all three are as the node expects them.
+      own.putAll(onThisMachine());
+      own.put("CAPSULE_API_URL", tee.get().url().toString());
+    }
+    NodeLaunch launch = launch(plan, own);
+    NodePlace place =
+        enclaves
+            .<NodePlace>map(host -> host.build(launch, () -> tee.get().url().getPort()))
+            .orElseGet(
+                () ->
+                    new LocalPlace(await(server), authority, launch, FreePorts.next(), plan.tls()));
+    return new DevnetNode(plan, chain(), tee, new NodeProcess(launch, place), probe);
+  }
+
+  private DevnetNode inDirectory(NodePlan plan, ServerKind kind) {
+    NodeLaunch launch = launch(plan, onThisMachine());
+    InitializedNode directory = InitializedNode.create(launch, authority);
+    NodeProcess process = new NodeProcess(launch, new DirectoryPlace(directory, kind));
+    // The node uses its key store. The emulator only offers the same identity to the devnet.
+    CapsuleEmulator tee = newTee(directory.identity(), plan.image());
+    return new DevnetNode(plan, chain(), new AtomicReference<>(tee), process, probe);
+  }
+
+  private Map<String, String> onThisMachine() {
+    return Map.of("NODE_URL", chain().rpc().url().toString(), "KMS_ALLOW_PRIVATE_PEERS", "true");
+  }
+
+  private NodeLaunch launch(NodePlan plan, Map<String, String> ofPlace) {
+    Map<String, String> settings = new HashMap<>(usualSettings());
+    settings.putAll(ofPlace);
+    settings.putAll(options.settings());
+    settings.putAll(plan.settings());
+    Path directory = options.directory().resolve(plan.name());
+    return new NodeLaunch(plan.name(), directory, options.war(), plan.javaOptions(), settings);
+  }
+
   private Map<String, String> usualSettings() {
     return Map.ofEntries(
-        Map.entry("IN_ENCLAVE", "true"),
         Map.entry("NOVA_APP_REGISTRY_ADDRESS", chain().appRegistry().address().address()),
         Map.entry("KMS_REGISTRY_ADDRESS", chain().kmsRegistry().address().address()),
         Map.entry("KMS_APP_ID", chain().kmsAppId().toString()),
@@ -300,8 +350,12 @@ public final class Devnet implements AutoCloseable {
   }
 
   private CapsuleEmulator newTee(EnclaveImage image) {
+    return newTee(Capsules.newIdentity(), image);
+  }
+
+  private CapsuleEmulator newTee(CapsuleIdentity identity, EnclaveImage image) {
     try {
-      return Capsules.start(Capsules.newIdentity(), images, image);
+      return Capsules.start(identity, images, image);
     } catch (IOException e) {
       throw new UncheckedIOException("no port for a Capsule API emulator", e);
     }

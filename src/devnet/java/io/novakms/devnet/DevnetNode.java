@@ -55,6 +55,24 @@ public final class DevnetNode implements AutoCloseable {
     return URI.create(url() + "/console/");
   }
 
+  /** Returns the administration console of its server, if that has one. */
+  public Optional<AdminConsole> adminConsole() {
+    return process.place() instanceof DirectoryPlace place ? place.console() : Optional.empty();
+  }
+
+  /**
+   * Stops a node that runs from a directory, and installs another server for its next start.
+   *
+   * @throws IllegalStateException if the node has no such directory
+   */
+  public void moveTo(ServerKind kind) {
+    if (!(process.place() instanceof DirectoryPlace place)) {
+      throw new IllegalStateException(name() + " does not run from a directory of nova-kms init");
+    }
+    process.stop();
+    place.moveTo(kind);
+  }
+
   /** Its wallet. */
   public Wallet wallet() {
     return Wallet.parse(capsule().identity().address());

@@ -15,6 +15,14 @@ interface NodePlace extends AutoCloseable {
   /** The process, ready to be started; what an earlier one left is cleared away. */
   ProcessBuilder prepare();
 
+  /** Does what is left to do once {@code process} runs, such as a deployment. It may take long. */
+  default void started(Process process) {}
+
+  /** Returns the process that runs the node: {@code process}, or one that it has started. */
+  default ProcessHandle nodeOf(Process process) {
+    return process.toHandle();
+  }
+
   /** Whether the node can be asked to end. Else it can only be killed. */
   default boolean hearsSignals() {
     return true;

@@ -4,11 +4,12 @@ import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.TimeUnit;
 
 /**
- * One node: a Payara Micro process that serves the WAR at its {@link NodePlace}. It can be stopped,
+ * One node: a server process that serves the WAR at its {@link NodePlace}. It can be stopped,
  * killed and started again; the end of this JVM, in whatever way, ends it, too.
  *
  * <p>Of this JVM's environment it sees nothing but what finds programs and files; its settings are
@@ -52,7 +53,7 @@ public final class NodeProcess implements AutoCloseable {
 
   /** The number of the process that runs, or ran last. */
   public synchronized long pid() {
-    return process.pid();
+    return place.nodeOf(process).pid();
   }
 
   /** How the process ended; empty while it runs. */
@@ -60,10 +61,20 @@ public final class NodeProcess implements AutoCloseable {
     return process.isAlive() ? OptionalInt.empty() : OptionalInt.of(process.exitValue());
   }
 
-  /** Starts the process; returns before it listens. Does nothing where it runs. */
-  public synchronized void start() {
+  /** Starts the process, and may return before it listens. Does nothing if it is running. */
+  public void start() {
+    // Without the lock, so that a slow deployment does not delay the end of this JVM.
+    launch().ifPresent(place::started);
+  }
+
+  /** Returns where the node runs. */
+  NodePlace place() {
+    return place;
+  }
+
+  private synchronized Optional<Process> launch() {
     if (process != null && process.isAlive()) {
-      return;
+      return Optional.empty();
     }
     try {
       process = place.prepare().start();
@@ -71,6 +82,7 @@ public final class NodeProcess implements AutoCloseable {
       throw new DevnetException("java could not be started: " + PayaraMicro.java(), e);
     }
     OrphanGuard.ofThisJvm().add(process.toHandle());
+    return Optional.of(process);
   }
 
   /** Asks the process to end, and waits; kills it where it takes too long, or can't be asked. */
@@ -79,7 +91,7 @@ public final class NodeProcess implements AutoCloseable {
       kill();
       return;
     }
-    process.destroy();
+    place.nodeOf(process).destroy();
     try {
       if (!process.waitFor(STOP_DEADLINE.toSeconds(), TimeUnit.SECONDS)) {
         place.kill(process);

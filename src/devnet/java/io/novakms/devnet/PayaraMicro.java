@@ -31,8 +31,6 @@ final class PayaraMicro {
           // Side by side the server's services may trip over each other, and end it.
           "-Dorg.glassfish.startupThreadPolicy=USE_NO_THREADS");
 
-  private static final List<String> PASSED_ON = List.of("PATH", "HOME", "LANG", "LC_ALL", "TMPDIR");
-
   // Payara measures each request, too, unless it is told not to; as for operators, it is.
   private static final String SERVERS_METRICS =
       "configs.config.server-config.microprofile-metrics-configuration.enabled";
@@ -130,7 +128,7 @@ final class PayaraMicro {
       List<String> arguments,
       Path log) {
     ProcessBuilder builder = new ProcessBuilder(command(root, war, options, arguments));
-    builder.environment().keySet().retainAll(PASSED_ON);
+    builder.environment().keySet().retainAll(Programs.PASSED_ON);
     builder.environment().putAll(settings);
     builder.directory(root.toFile());
     builder.redirectErrorStream(true);
@@ -147,7 +145,9 @@ final class PayaraMicro {
     List<String> command = new ArrayList<>();
     command.add(java());
     command.addAll(JVM_OPTIONS);
-    command.addAll(List.of("-XX:SharedArchiveFile=" + archive(), "-Xshare:auto"));
+    if (Files.exists(archive())) {
+      command.addAll(List.of("-XX:SharedArchiveFile=" + archive(), "-Xshare:auto"));
+    }
     // Last, so that they win: a profiler may not bear an archive, for instance.
     command.addAll(options);
     command.add("@" + home.resolve("java.options"));

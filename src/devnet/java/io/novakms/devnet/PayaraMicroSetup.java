@@ -7,8 +7,6 @@ import java.nio.channels.FileLock;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.time.Duration;
-import java.util.concurrent.TimeUnit;
 
 /**
  * Unpacks the server that the build fetched, and warms it up, once after each clean build. Of
@@ -18,21 +16,17 @@ public final class PayaraMicroSetup {
   private static final Path SCRIPT =
       Path.of("server-config", "payara", "prepare-micro.sh").toAbsolutePath();
 
-  private static final Duration DEADLINE = Duration.ofMinutes(10);
-
   private final Path jar;
   private final Path directory;
 
-  private PayaraMicroSetup(Path jar) {
+  private PayaraMicroSetup(Path jar, Path directory) {
     this.jar = jar;
-    // An archive of classes is for one build of Java only, and for one server.
-    String java = Runtime.version().toString().replaceAll("[^0-9.]", "-");
-    this.directory = jar.resolveSibling("java-" + java + "-" + jar.toFile().length());
+    this.directory = directory;
   }
 
   /** The jar beside which {@code prepare-micro.sh} has prepared the server for this JVM's Java. */
   public static Path preparedJar(Path war) {
-    prepare(war, Progress.SILENT);
+    prepare(war);
     return unprepared().link();
   }
 
@@ -43,8 +37,22 @@ public final class PayaraMicroSetup {
    * @param war the application that it is to serve
    * @throws DevnetException where the jar isn't there, or doesn't run
    */
-  static synchronized PayaraMicro prepare(Path war, Progress progress) {
-    return unprepared().prepared(war, progress);
+  static synchronized PayaraMicro prepare(Path war) {
+    return unprepared().prepared(war);
+  }
+
+  /**
+   * Returns the prepared server if there is one, and otherwise one that is only unpacked below
+   * {@code directory}. Creating the archive of classes takes longer than it saves in three starts.
+   */
+  static PayaraMicro forFewStarts(Path directory) {
+    PayaraMicroSetup setup = unprepared();
+    if (Files.exists(setup.server().archive())) {
+      return setup.server();
+    }
+    PayaraMicroSetup own = new PayaraMicroSetup(setup.jar, Directories.make(directory));
+    own.run("--unpack-only", own.linked());
+    return own.server();
   }
 
   /** The jar as the build fetched it. */
@@ -60,15 +68,30 @@ public final class PayaraMicroSetup {
       throw new DevnetException(
           "there is no Payara Micro at " + jar + "; 'mvn process-test-resources' puts it there");
     }
-    return new PayaraMicroSetup(jar);
+    // An archive of classes is for one build of Java only, and for one server.
+    String java = Runtime.version().toString().replaceAll("[^0-9.]", "-");
+    return new PayaraMicroSetup(
+        jar, jar.resolveSibling("java-" + java + "-" + jar.toFile().length()));
   }
 
   private Path link() {
     return directory.resolve("payara-micro.jar");
   }
 
-  private PayaraMicro prepared(Path war, Progress progress) {
-    PayaraMicro server = new PayaraMicro(directory.resolve("payara-micro"));
+  private Path linked() {
+    try {
+      return Files.exists(link()) ? link() : Files.createSymbolicLink(link(), jar);
+    } catch (IOException e) {
+      throw new UncheckedIOException("cannot write in " + directory, e);
+    }
+  }
+
+  private PayaraMicro server() {
+    return new PayaraMicro(directory.resolve("payara-micro"));
+  }
+
+  private PayaraMicro prepared(Path war) {
+    PayaraMicro server = server();
     if (!Files.exists(server.archive())) {
       Directories.make(directory);
       Path lock = directory.resolve("lock");
@@ -76,12 +99,7 @@ public final class PayaraMicroSetup {
               FileChannel.open(lock, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
           FileLock ours = channel.lock()) {
         if (ours.isValid() && !Files.exists(server.archive())) {
-          progress.say("unpacking and warming up the server (Payara Micro): once after each clean");
-          Path link = link();
-          if (!Files.exists(link)) {
-            Files.createSymbolicLink(link, jar);
-          }
-          run(link, war);
+          run(linked(), war.toAbsolutePath());
         }
       } catch (IOException e) {
         throw new UncheckedIOException("cannot write in " + directory, e);
@@ -90,29 +108,10 @@ public final class PayaraMicroSetup {
     return server;
   }
 
-  private void run(Path link, Path war) {
-    Path log = directory.resolve("preparation.log");
-    ProcessBuilder builder =
-        new ProcessBuilder(SCRIPT.toString(), link.toString(), war.toAbsolutePath().toString())
-            .redirectErrorStream(true)
-            .redirectOutput(log.toFile());
-    builder.environment().put("JAVA_HOME", System.getProperty("java.home"));
-    try {
-      Process process = builder.start();
-      OrphanGuard.ofThisJvm().add(process.toHandle());
-      if (!process.waitFor(DEADLINE.toSeconds(), TimeUnit.SECONDS)) {
-        process.descendants().forEach(ProcessHandle::destroyForcibly);
-        process.destroyForcibly().waitFor();
-      }
-      OrphanGuard.ofThisJvm().drop(process.toHandle());
-      if (process.exitValue() != 0) {
-        throw new DevnetException("Payara Micro could not be prepared; see " + log);
-      }
-    } catch (IOException e) {
-      throw new DevnetException("this could not be started: " + SCRIPT, e);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new DevnetException("interrupted while Payara Micro was prepared", e);
-    }
+  private void run(Object first, Object second) {
+    ProcessBuilder script =
+        Programs.of(directory.resolve("preparation.log"), SCRIPT, first, second);
+    script.environment().remove("JAVA_TOOL_OPTIONS");
+    Programs.run(script);
   }
 }
