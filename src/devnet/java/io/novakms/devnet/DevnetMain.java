@@ -12,11 +12,10 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
-import java.util.Optional;
+import java.util.Map;
 import java.util.Properties;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
@@ -29,11 +28,13 @@ import java.util.stream.IntStream;
  * devnet.scene=rotation} the {@link RotationScene}, {@code devnet.scene=outage} the {@link
  * OutageScene}, and {@code devnet.scene=false} none; {@code devnet.nodes} is the number of nodes
  * (3); {@code devnet.directory} is where it writes ({@code target/devnet}); {@code
- * devnet.enclave=true} has each node run in a world like that of an enclave.
+ * devnet.enclave=true} has each node run in a world like that of an enclave; {@code devnet.server}
+ * is {@code wildfly} or {@code payara-server} to run the first node on that server.
  */
 public final class DevnetMain {
   private static final Duration LOOK_EVERY = Duration.ofMillis(500);
   private static final Duration SPREADING = Duration.ofSeconds(60);
+  private static final Duration USUAL_START = Duration.ofSeconds(90);
   private static final int APPS = 2;
 
   private final Settings settings;
@@ -43,7 +44,6 @@ public final class DevnetMain {
   private volatile boolean interrupted;
   private Devnet devnet;
   private Custodians custodians;
-  private Optional<Duration> allServedAfter = Optional.empty();
 
   DevnetMain(Settings settings, PrintStream out) {
     this(settings, out, System::nanoTime);
@@ -65,8 +65,15 @@ public final class DevnetMain {
    * @param scene what to play once all of them serve
    * @param exit whether to end after that
    * @param timeout how long nodes may take until they serve
+   * @param server the server of the first node
    */
-  record Settings(Devnet.Options network, int nodes, Play scene, boolean exit, Duration timeout) {
+  record Settings(
+      Devnet.Options network,
+      int nodes,
+      Play scene,
+      boolean exit,
+      Duration timeout,
+      ServerKind server) {
     /** A scene, or none. */
     enum Play {
       DAILY,
@@ -93,6 +100,12 @@ public final class DevnetMain {
     }
 
     Settings {
+      boolean isOrdinary = !network.inEnclaves() && (scene == Play.DAILY || scene == Play.NONE);
+      if (server != ServerKind.PAYARA_MICRO && !isOrdinary) {
+        throw new DevnetException(
+            "devnet.server can't be combined with devnet.enclave, or with the scenes disaster,"
+                + " rotation and outage; leave one of them out");
+      }
       if (scene == Play.ROTATION && nodes < RotationScene.MIN_NODES) {
         throw new DevnetException(
             "the rotation scene removes a node, so devnet.nodes must be at least "
@@ -117,7 +130,12 @@ public final class DevnetMain {
           number(properties, "devnet.nodes", 3, 20),
           Play.of(properties.getProperty("devnet.scene", "true")),
           isOn(properties, "devnet.exit"),
-          Duration.ofSeconds(number(properties, "devnet.timeout", 180, 86_400)));
+          Duration.ofSeconds(number(properties, "devnet.timeout", 180, 86_400)),
+          read(
+              "devnet.server",
+              properties.getProperty("devnet.server", "payara-micro"),
+              "wildfly, payara-server or payara-micro",
+              text -> ServerKind.named(text).orElseThrow(IllegalArgumentException::new)));
     }
 
     private static <T> T read(
@@ -167,7 +185,6 @@ public final class DevnetMain {
     int status = 1;
     try {
       startAll();
-      explain();
       status = watch();
     } catch (DevnetException | IllegalStateException | UncheckedIOException e) {
       awaitEndIfInterrupted();
@@ -178,13 +195,26 @@ public final class DevnetMain {
   }
 
   private void startAll() {
-    Devnet started = Devnet.start(settings.network(), this::say);
+    Devnet started = Devnet.start(settings.network(), this::say, this::prepareMicro);
     synchronized (this) {
       devnet = started;
     }
     IntStream.rangeClosed(1, APPS).forEach(i -> started.addApp("app-" + i));
-    say("starting " + settings.nodes() + " nodes");
-    started.addNodes(plans(started));
+    String logs = Directions.shown(settings.network().directory());
+    say("starting " + settings.nodes() + " nodes; their logs are in " + logs);
+    Map<String, ServerKind> servers = Map.of();
+    if (settings.server() != ServerKind.PAYARA_MICRO) {
+      say("configuring " + settings.server().title() + " for node-1, and deploying the WAR");
+      servers = Map.of("node-1", settings.server());
+    }
+    started.addNodes(plans(started), servers);
+  }
+
+  private PayaraMicro prepareMicro() {
+    Devnet.Options network = settings.network();
+    return network.inEnclaves()
+        ? PayaraMicroSetup.prepare(network.war())
+        : PayaraMicroSetup.forFewStarts(network.directory().resolve("server"));
   }
 
   private List<NodePlan> plans(Devnet started) {
@@ -204,51 +234,18 @@ public final class DevnetMain {
     return DevnetDisasterStage.plans(settings.nodes(), directory, custodians.makeKeys());
   }
 
+  /** Prints the addresses last, so that the scene's lines do not push them off the screen. */
   private synchronized void explain() {
-    if (interrupted) {
-      return;
+    if (!interrupted) {
+      Directions.of(devnet).forEach(out::println);
+      out.println();
     }
-    String logs = shown(settings.network().directory().resolve("node-1").resolve("node.log"));
-    out.println();
-    out.println("  all addresses and keys   " + shown(devnet.file()));
-    out.println("  chain (JSON-RPC)         " + devnet.chain().rpc().url());
-    out.println("  logs                     " + logs.replace("node-1", "node-*"));
-    out.println(
-        "  try                      curl --cacert "
-            + shown(devnet.certificateAuthority().file())
-            + " "
-            + devnet.nodes().get(0).url()
-            + "/status");
-    String label = "  consoles, in a browser   ";
-    for (DevnetNode node : devnet.nodes()) {
-      out.println(label + node.consoleUrl() + "  " + node.name());
-      label = " ".repeat(label.length());
-    }
-    out.println(
-        label
-            + "a browser warns of the certificate, unless it trusts "
-            + shown(devnet.certificateAuthority().file()));
-    if (settings.network().inEnclaves()) {
-      out.println(
-          "  in the registry          "
-              + devnet.nodes().stream()
-                  .map(node -> node.process().registeredUrl().toString())
-                  .collect(Collectors.joining(", "))
-              + ", which the nodes' egress proxy knows");
-    }
-    out.println("  stop everything          Ctrl-C");
-    out.println();
   }
 
-  /** As a user would type it here. */
-  private static String shown(Path file) {
-    Path here = Path.of("").toAbsolutePath();
-    return (file.startsWith(here) ? here.relativize(file) : file).toString();
-  }
-
-  /** Shows the nodes, plays the scene, and shows the nodes again; returns the exit status. */
+  /** Waits for the nodes, plays the scene, and shows the nodes; returns the exit status. */
   private int watch() {
-    Board before = newBoard();
+    Duration late = elapsed().plus(USUAL_START);
+    Board before = new StartBoard(this::say, () -> elapsed().compareTo(late) > 0);
     List<NodeView> nodes = look(before);
     while (!nodes.stream().allMatch(NodeView::isServing)) {
       if (settings.exit() && isHopeless(nodes)) {
@@ -257,11 +254,13 @@ public final class DevnetMain {
       }
       nodes = look(before);
     }
+    out.println();
     boolean good = settings.scene() == Settings.Play.NONE || play();
+    explain();
     if (settings.exit()) {
       return good ? 0 : 1;
     }
-    Board after = newBoard();
+    Board after = newBoard(nodes);
     while (true) {
       look(after);
     }
@@ -281,24 +280,21 @@ public final class DevnetMain {
     return nodes;
   }
 
-  private String summary(List<NodeView> nodes) {
-    long serving = nodes.stream().filter(NodeView::isServing).count();
-    if (serving == nodes.size() && allServedAfter.isEmpty()) {
-      allServedAfter = Optional.of(elapsed());
-    }
-    return serving
+  private static String summary(List<NodeView> nodes) {
+    return nodes.stream().filter(NodeView::isServing).count()
         + " of "
         + nodes.size()
-        + " nodes serve"
-        + allServedAfter
-            .map(time -> ", for the first time " + time.toSeconds() + " s after the start")
-            .orElse("");
+        + " nodes serve";
   }
 
-  private Board newBoard() {
-    return Terminal.isWatched()
-        ? new TableBoard(out, Terminal.isColourful())
-        : new NewsBoard(this::say);
+  /**
+   * Returns a board that adds no lines below the addresses while {@code nodes} stay as they are.
+   */
+  private Board newBoard(List<NodeView> nodes) {
+    if (Terminal.isWatched()) {
+      return new TableBoard(out, Terminal.isColourful());
+    }
+    return new NewsBoard(this::say, nodes, summary(nodes));
   }
 
   /** Plays the scene; false where it failed, once that is said. */
@@ -308,7 +304,6 @@ public final class DevnetMain {
       stage = devnet;
     }
     awaitEndIfInterrupted();
-    out.println();
     try {
       if (settings.scene() == Settings.Play.DISASTER) {
         DisasterStage disaster = new DevnetDisasterStage(stage, custodians);
@@ -340,7 +335,7 @@ public final class DevnetMain {
 
   private void blame(NodeView node) {
     Path log = settings.network().directory().resolve(node.name()).resolve("node.log");
-    say(node.name() + " does not serve: " + node.essence() + "; its log: " + shown(log));
+    say(node.name() + " does not serve: " + node.essence() + "; its log: " + Directions.shown(log));
   }
 
   /** The JVM is told to end. Every process has a hook of its own; this one waits for all. */

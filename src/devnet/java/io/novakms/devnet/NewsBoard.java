@@ -14,6 +14,13 @@ final class NewsBoard implements Board {
     this.out = out;
   }
 
+  /** Creates a board that takes {@code nodes} and {@code summary} as already shown. */
+  NewsBoard(Progress out, List<NodeView> nodes, String summary) {
+    this(out);
+    nodes.forEach(node -> known.put(node.name(), node.essence()));
+    lastSummary = summary;
+  }
+
   @Override
   public void show(List<NodeView> nodes, String summary) {
     for (NodeView node : nodes) {

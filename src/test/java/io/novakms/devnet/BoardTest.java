@@ -42,6 +42,45 @@ class BoardTest {
   }
 
   @Test
+  void healthyStartShowsItsStagesWithoutTheNodesStates() {
+    Board board = new StartBoard(news::add, () -> false);
+
+    board.show(List.of(SILENT, ANOTHER), "1 of 2");
+    board.show(List.of(CLOSED, ANOTHER), "1 of 2");
+    board.show(List.of(CLOSED, ANOTHER), "1 of 2");
+    board.show(List.of(SERVING, ANOTHER), "2 of 2");
+
+    assertThat(news)
+        .containsExactly("the nodes are running, and agreeing on a master secret", "2 of 2");
+  }
+
+  @Test
+  void lateStartShowsWhyEachNodeDoesNotServe() {
+    new StartBoard(news::add, () -> true).show(List.of(CLOSED), "0 of 1");
+
+    assertThat(news)
+        .containsExactly(
+            "the start takes longer than usual:", "node-1: 503, awaiting_chain: sent", "0 of 1");
+  }
+
+  @Test
+  void nodeThatEndsDuringTheStartIsShownAtOnce() {
+    new StartBoard(news::add, () -> false)
+        .show(List.of(NodeView.ended("node-1", URL, 1)), "0 of 1");
+
+    assertThat(news).contains("node-1: ended with code 1");
+  }
+
+  @Test
+  void nodesThatWereAlreadyShownAreNoNews() {
+    Board board = new NewsBoard(news::add, List.of(SERVING), "1 of 1");
+
+    board.show(List.of(SERVING), "1 of 1");
+
+    assertThat(news).isEmpty();
+  }
+
+  @Test
   void tableShowsEveryNodeInALineWithItsReason() {
     new TableBoard(out, false).show(List.of(CLOSED, ANOTHER), "1 of 2");
 

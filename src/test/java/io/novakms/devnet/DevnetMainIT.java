@@ -19,13 +19,21 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The command that a developer runs. */
 @Tag("ci")
 class DevnetMainIT {
   private static final Path DIRECTORY = Path.of("target", "clusters").toAbsolutePath();
   private static final List<String> PASSED_ON =
-      List.of("kms.npm", "kms.solidity", "kms.war", "payara.micro.jar");
+      List.of(
+          "kms.npm",
+          "kms.solidity",
+          "kms.war",
+          "payara.micro.jar",
+          "wildfly.home",
+          "payara.server.home");
 
   @Test
   void endsWithZeroAndLeavesNothingRunningOnceAllNodesServe() throws Exception {
@@ -38,12 +46,10 @@ class DevnetMainIT {
     String output = Files.readString(log);
     assertThat(process.exitValue()).as(output).isZero();
     assertThat(output)
-        .contains("node-1: 200, serving (secret generated)")
         .contains("1 of 1 nodes serve")
-        .containsPattern("consoles, in a browser   https://localhost:[0-9]+/console/  node-1")
+        .containsPattern("nodes' pages +https://localhost:[0-9]+/console/  node-1")
         .contains("a browser warns of the certificate, unless it trusts ")
-        .contains("reads the secret through its Capsule runtime")
-        .contains("Ctrl-C")
+        .containsSubsequence("reads the secret through its Capsule runtime", "curl", "Ctrl-C")
         .contains("target/clusters/devnet-exit/devnet.json")
         .contains("nothing is left running");
     JsonNode file = new ObjectMapper().readTree(directory.resolve("devnet.json").toFile());
@@ -75,6 +81,26 @@ class DevnetMainIT {
   }
 
   @Tag("long")
+  @ParameterizedTest
+  @ValueSource(strings = {"wildfly", "payara-server"})
+  void playsTheSceneOnAFullServerAndPrintsItsConsole(String server) throws Exception {
+    Path directory = DIRECTORY.resolve("devnet-" + server);
+    Path log = DIRECTORY.resolve("devnet-" + server + ".log");
+    Process process = start(directory, log, "-Ddevnet.server=" + server);
+
+    assertThat(process.waitFor(15, TimeUnit.MINUTES)).as("ended by itself").isTrue();
+
+    String output = Files.readString(log);
+    assertThat(process.exitValue()).as(output).isZero();
+    assertThat(output)
+        .containsPattern("server's console +http://127.0.0.1:[0-9]+  node-1")
+        .containsPattern("user admin, password [0-9a-f]{24}");
+    assertThat(nodesIn(directory.resolve("devnet.json")))
+        .singleElement()
+        .satisfies(pid -> assertThat(ProcessHandle.of(pid)).isEmpty());
+  }
+
+  @Tag("long")
   @Test
   void killedLauncherLeavesNoNodeBehind() throws Exception {
     Path directory = DIRECTORY.resolve("devnet-killed");
@@ -95,15 +121,17 @@ class DevnetMainIT {
   @Tag("long")
   @Test
   void endsWithOneAndSaysWhichNodeDoesNotServeAndWhyAndWhereItsLogIs() {
-    // The time that nodes are given is over once the node has said why it does not serve.
+    // The start is late once the node answers, and its time is over once the node has said why.
     Duration timeout = Duration.ofMinutes(10);
     Path directory = DIRECTORY.resolve("devnet-refused");
     ByteArrayOutputStream output = new ByteArrayOutputStream();
     Ticker impatient =
-        () ->
-            output.toString(StandardCharsets.UTF_8).contains("awaiting_bootstrap")
-                ? System.nanoTime() + timeout.toNanos()
-                : System.nanoTime();
+        () -> {
+          String shown = output.toString(StandardCharsets.UTF_8);
+          Duration late = shown.contains("are running") ? Duration.ofMinutes(2) : Duration.ZERO;
+          return System.nanoTime()
+              + (shown.contains("awaiting_bootstrap") ? timeout : late).toNanos();
+        };
     DevnetMain main =
         new DevnetMain(
             new DevnetMain.Settings(
@@ -111,7 +139,8 @@ class DevnetMainIT {
                 1,
                 DevnetMain.Settings.Play.DAILY,
                 true,
-                timeout),
+                timeout,
+                ServerKind.PAYARA_MICRO),
             new PrintStream(output, true, StandardCharsets.UTF_8),
             impatient);
 
@@ -125,9 +154,9 @@ class DevnetMainIT {
         .contains("nothing is left running");
   }
 
-  private static Process start(Path directory, Path log) throws IOException {
+  private static Process start(Path directory, Path log, String... more) throws IOException {
     Files.createDirectories(DIRECTORY);
-    List<String> options = new ArrayList<>();
+    List<String> options = new ArrayList<>(List.of(more));
     for (String name : PASSED_ON) {
       if (System.getProperty(name) != null) {
         options.add("-D" + name + "=" + System.getProperty(name));

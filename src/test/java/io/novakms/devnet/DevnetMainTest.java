@@ -27,7 +27,8 @@ class DevnetMainTest {
                 1,
                 DevnetMain.Settings.Play.DAILY,
                 true,
-                Duration.ofSeconds(1)),
+                Duration.ofSeconds(1),
+                ServerKind.PAYARA_MICRO),
             new PrintStream(output, true, StandardCharsets.UTF_8));
 
     assertThat(main.run()).isEqualTo(1);
@@ -59,6 +60,27 @@ class DevnetMainTest {
 
     assertThatThrownBy(() -> DevnetMain.Settings.of(properties))
         .hasMessageContaining("devnet.nodes must be at least 2");
+  }
+
+  @Test
+  void unknownServerIsRefusedWithTheNamesOfTheKnownOnes() {
+    Properties properties = new Properties();
+    properties.setProperty("devnet.server", "tomcat");
+
+    assertThatThrownBy(() -> DevnetMain.Settings.of(properties))
+        .hasMessage("devnet.server is wildfly, payara-server or payara-micro, not 'tomcat'");
+  }
+
+  @Test
+  void fullServerIsRefusedInAnEnclave() {
+    Properties properties = new Properties();
+    properties.setProperty("devnet.server", "wildfly");
+    assertThat(DevnetMain.Settings.of(properties).server()).isEqualTo(ServerKind.WILDFLY);
+
+    properties.setProperty("devnet.enclave", "true");
+
+    assertThatThrownBy(() -> DevnetMain.Settings.of(properties))
+        .hasMessageContaining("devnet.server can't be combined with devnet.enclave");
   }
 
   @Test
