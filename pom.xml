@@ -1282,6 +1282,14 @@
                       <key>payara.micro.jar</key>
                       <value>${payara.micro.jar}</value>
                     </systemProperty>
+                    <systemProperty>
+                      <key>payara.server.home</key>
+                      <value>${payara.server.home}</value>
+                    </systemProperty>
+                    <systemProperty>
+                      <key>wildfly.home</key>
+                      <value>${wildfly.home}</value>
+                    </systemProperty>
                   </systemProperties>
                 </configuration>
               </execution>
