@@ -33,13 +33,13 @@ final class CertificateChain {
    */
   CertificateChain(byte[] leaf, List<byte[]> authorities) throws AttestationException {
     try {
-      CertificateFactory x509 = CertificateFactory.getInstance("X.509");
+      CertificateFactory x509 = CertificateFactory.getInstance("X.509", "SUN");
       this.root = certificate(x509, authorities.get(0));
       path.add(certificate(x509, leaf));
       for (int i = authorities.size() - 1; i > 0; i--) {
         path.add(certificate(x509, authorities.get(i)));
       }
-    } catch (CertificateException e) {
+    } catch (GeneralSecurityException e) {
       throw new AttestationException(
           "the certificates of the attestation document can't be read", e);
     }
@@ -66,8 +66,9 @@ final class CertificateChain {
                 + hash);
       }
       root.checkValidity(Date.from(at));
-      CertPathValidator.getInstance("PKIX")
-          .validate(CertificateFactory.getInstance("X.509").generateCertPath(path), rules(at));
+      CertPathValidator.getInstance("PKIX", "SUN")
+          .validate(
+              CertificateFactory.getInstance("X.509", "SUN").generateCertPath(path), rules(at));
     } catch (GeneralSecurityException e) {
       throw new AttestationException(
           "the certificates of the attestation document don't lead to its root, or were not valid "

@@ -45,7 +45,7 @@ record CoseSign1(byte[] payload, byte[] signature) {
   /** Whether {@code key} signed it. */
   boolean isSignedBy(PublicKey key) {
     try {
-      Signature verifier = Signature.getInstance("SHA384withECDSAinP1363Format");
+      Signature verifier = Signature.getInstance("SHA384withECDSAinP1363Format", "SunEC");
       verifier.initVerify(key);
       verifier.update(toBeSigned());
       return verifier.verify(signature);

@@ -7,7 +7,7 @@ import io.novakms.model.Pcr;
 import java.io.ByteArrayInputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.security.cert.CertificateException;
+import java.security.GeneralSecurityException;
 import java.security.cert.CertificateFactory;
 import java.util.ArrayList;
 import java.util.List;
@@ -108,11 +108,11 @@ public final class ImageMeasurements {
   private static Pcr ofCertificate(byte[] der) {
     try {
       byte[] certificate =
-          CertificateFactory.getInstance("X.509")
+          CertificateFactory.getInstance("X.509", "SUN")
               .generateCertificate(new ByteArrayInputStream(der))
               .getEncoded();
       return Pcr.measuring(ByteBuffer.wrap(certificate));
-    } catch (CertificateException | IllegalArgumentException e) {
+    } catch (GeneralSecurityException | IllegalArgumentException e) {
       throw new InvalidValueException("the certificate can't be read");
     }
   }

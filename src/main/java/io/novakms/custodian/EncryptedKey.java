@@ -26,6 +26,9 @@ import org.bouncycastle.asn1.x509.AlgorithmIdentifier;
  * hash and cipher, which Java by itself reads in part, and the older schemes that Java knows.
  */
 final class EncryptedKey {
+  /** Providers encode a password differently, so the result must not depend on their order. */
+  static final String PROVIDER = "SunJCE";
+
   private static final int DES3_BYTES = 24;
 
   private static final Map<ASN1ObjectIdentifier, Integer> AES_BYTES =
@@ -75,7 +78,7 @@ final class EncryptedKey {
             PBKDF2Params.getInstance(how.getKeyDerivationFunc().getParameters()), password, length);
     try {
       String name = isDes ? "DESede" : "AES";
-      Cipher cipher = Cipher.getInstance(name + "/CBC/PKCS5Padding");
+      Cipher cipher = Cipher.getInstance(name + "/CBC/PKCS5Padding", PROVIDER);
       byte[] iv = ASN1OctetString.getInstance(scheme.getParameters()).getOctets();
       cipher.init(Cipher.DECRYPT_MODE, new SecretKeySpec(key, name), new IvParameterSpec(iv));
       return cipher;
@@ -94,7 +97,7 @@ final class EncryptedKey {
         new PBEKeySpec(
             password, how.getSalt(), how.getIterationCount().intValueExact(), length * Byte.SIZE);
     try {
-      return SecretKeyFactory.getInstance("PBKDF2WithHmac" + hash)
+      return SecretKeyFactory.getInstance("PBKDF2WithHmac" + hash, PROVIDER)
           .generateSecret(spec)
           .getEncoded();
     } finally {
@@ -105,13 +108,15 @@ final class EncryptedKey {
   private static Cipher older(AlgorithmIdentifier how, char[] password)
       throws GeneralSecurityException, IOException {
     String name = how.getAlgorithm().getId();
-    AlgorithmParameters parameters = AlgorithmParameters.getInstance(name);
+    AlgorithmParameters parameters = AlgorithmParameters.getInstance(name, PROVIDER);
     parameters.init(how.getParameters().toASN1Primitive().getEncoded());
     PBEKeySpec spec = new PBEKeySpec(password);
     try {
-      Cipher cipher = Cipher.getInstance(name);
+      Cipher cipher = Cipher.getInstance(name, PROVIDER);
       cipher.init(
-          Cipher.DECRYPT_MODE, SecretKeyFactory.getInstance(name).generateSecret(spec), parameters);
+          Cipher.DECRYPT_MODE,
+          SecretKeyFactory.getInstance(name, PROVIDER).generateSecret(spec),
+          parameters);
       return cipher;
     } finally {
       spec.clearPassword();

@@ -155,7 +155,7 @@ final class KeyFile {
     SecureRandom random = new SecureRandom();
     random.nextBytes(salt);
     random.nextBytes(iv);
-    Cipher cipher = Cipher.getInstance(ALGORITHM);
+    Cipher cipher = Cipher.getInstance(ALGORITHM, EncryptedKey.PROVIDER);
     PBEParameterSpec how = new PBEParameterSpec(salt, ITERATIONS, new IvParameterSpec(iv));
     cipher.init(Cipher.ENCRYPT_MODE, secretKey(password), how);
     ASN1Primitive parameters = ASN1Primitive.fromByteArray(cipher.getParameters().getEncoded());
@@ -168,7 +168,7 @@ final class KeyFile {
   private static SecretKey secretKey(char[] password) throws GeneralSecurityException {
     PBEKeySpec spec = new PBEKeySpec(password);
     try {
-      return SecretKeyFactory.getInstance(ALGORITHM).generateSecret(spec);
+      return SecretKeyFactory.getInstance(ALGORITHM, EncryptedKey.PROVIDER).generateSecret(spec);
     } finally {
       spec.clearPassword();
     }

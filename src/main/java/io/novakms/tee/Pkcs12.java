@@ -2,10 +2,10 @@ package io.novakms.tee;
 
 import io.novakms.config.TypedText;
 import io.novakms.crypto.KeyStores;
+import io.novakms.crypto.Pkcs12Format;
 import io.novakms.diagnostics.LogContext;
 import io.novakms.journal.DiskFault;
 import io.novakms.journal.DurableFiles;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
@@ -24,7 +24,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import javax.crypto.spec.SecretKeySpec;
 
 /**
  * A PKCS#12 file (RFC 7292) of secret keys by name. Only its owner may read it. It is written as a
@@ -32,9 +31,6 @@ import javax.crypto.spec.SecretKeySpec;
  */
 final class Pkcs12 {
   private static final System.Logger LOG = LogContext.logger("io.novakms.tee");
-
-  /** PKCS#12 requires the name of an algorithm; the bytes don't depend on it. */
-  private static final String ALGORITHM = "AES";
 
   private static final Set<PosixFilePermission> OWNER_ONLY =
       PosixFilePermissions.fromString("rw-------");
@@ -87,6 +83,10 @@ final class Pkcs12 {
 
   private static Map<String, byte[]> open(byte[] file, char[] password)
       throws GeneralSecurityException, IOException {
+    Optional<Map<String, byte[]>> usual = Pkcs12Format.secretKeys(file, password);
+    if (usual.isPresent()) {
+      return usual.get();
+    }
     KeyStore keystore = KeyStores.read(file, password);
     Map<String, byte[]> keys = new TreeMap<>();
     for (String alias : Collections.list(keystore.aliases())) {
@@ -191,18 +191,7 @@ final class Pkcs12 {
 
   private byte[] encode(Map<String, byte[]> keys) throws IOException {
     try {
-      KeyStore keystore = KeyStores.empty();
-      for (Map.Entry<String, byte[]> key : keys.entrySet()) {
-        keystore.setEntry(
-            key.getKey(),
-            new KeyStore.SecretKeyEntry(new SecretKeySpec(key.getValue(), ALGORITHM)),
-            new KeyStore.PasswordProtection(password));
-      }
-      ByteArrayOutputStream file = new ByteArrayOutputStream();
-      keystore.store(file, password);
-      return file.toByteArray();
-    } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("this Java can't write PKCS#12", e);
+      return Pkcs12Format.ofSecretKeys(keys, password);
     } finally {
       keys.values().forEach(key -> Arrays.fill(key, (byte) 0));
     }

@@ -34,7 +34,7 @@ final class CertificateFile {
     List<X509Certificate> found = new ArrayList<>();
     try {
       byte[] bytes = Files.readAllBytes(file);
-      CertificateFactory factory = CertificateFactory.getInstance("X.509");
+      CertificateFactory factory = CertificateFactory.getInstance("X.509", "SUN");
       for (Pem block : Pem.blocks(bytes)) {
         if (LABELS.contains(block.label())) {
           found.add(

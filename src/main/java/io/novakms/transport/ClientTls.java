@@ -15,6 +15,7 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
@@ -37,6 +38,9 @@ import javax.net.ssl.X509TrustManager;
 record ClientTls(SSLSocketFactory sockets, X509TrustManager trust) {
   private static final System.Logger LOG = LogContext.logger("io.novakms.transport");
 
+  private static final String TRUST_STORE = "javax.net.ssl.trustStore";
+  private static final Set<String> FILE_TYPES = Set.of("PKCS12", "JKS");
+
   /** Java reads the first of them that is there. */
   private static final List<String> JAVAS_OWN = List.of("jssecacerts", "cacerts");
 
@@ -55,7 +59,7 @@ record ClientTls(SSLSocketFactory sockets, X509TrustManager trust) {
     Collection<X509Certificate> own = caCertificates.map(CertificateFile::read).orElse(List.of());
     try {
       Set<X509Certificate> all = new LinkedHashSet<>(ofJava());
-      for (X509TrustManager usual : trusting(null)) {
+      for (X509TrustManager usual : trustingNamedStore()) {
         Stream.of(usual.getAcceptedIssuers()).filter(isBundled.negate()).forEach(all::add);
       }
       all.addAll(own);
@@ -64,7 +68,7 @@ record ClientTls(SSLSocketFactory sockets, X509TrustManager trust) {
         authorities.setCertificateEntry(Integer.toString(authorities.size()), authority);
       }
       X509TrustManager trust = trusting(authorities).get(0);
-      SSLContext context = SSLContext.getInstance("TLS");
+      SSLContext context = SSLContext.getInstance("TLS", "SunJSSE");
       context.init(null, new TrustManager[] {trust}, null);
       return new ClientTls(context.getSocketFactory(), trust);
     } catch (GeneralSecurityException | IOException e) {
@@ -74,13 +78,33 @@ record ClientTls(SSLSocketFactory sockets, X509TrustManager trust) {
 
   private static List<X509TrustManager> trusting(KeyStore authorities)
       throws GeneralSecurityException {
-    TrustManagerFactory factory =
-        TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
+    TrustManagerFactory factory = TrustManagerFactory.getInstance("PKIX", "SunJSSE");
     factory.init(authorities);
     return Stream.of(factory.getTrustManagers())
         .filter(X509TrustManager.class::isInstance)
         .map(X509TrustManager.class::cast)
         .toList();
+  }
+
+  /**
+   * Opens {@code javax.net.ssl.trustStore} as the JDK does. The JDK would leave a file to the first
+   * provider of its type, so it gets only the other kinds of store, such as a hardware token.
+   */
+  private static List<X509TrustManager> trustingNamedStore()
+      throws GeneralSecurityException, IOException {
+    String type = System.getProperty(TRUST_STORE + "Type", KeyStore.getDefaultType());
+    if (!FILE_TYPES.contains(type.toUpperCase(Locale.ROOT))
+        || !System.getProperty(TRUST_STORE + "Provider", "").isEmpty()) {
+      return trusting(null);
+    }
+    File file = new File(System.getProperty(TRUST_STORE, ""));
+    if (!file.isFile() || !file.canRead()) {
+      return List.of();
+    }
+    String password = System.getProperty(TRUST_STORE + "Password", "");
+    return trusting(
+        KeyStores.read(
+            Files.readAllBytes(file.toPath()), password.isEmpty() ? null : password.toCharArray()));
   }
 
   /** The authorities of the JDK that runs this node, those included that its operator imported. */
@@ -96,10 +120,10 @@ record ClientTls(SSLSocketFactory sockets, X509TrustManager trust) {
       return List.of();
     }
     try {
-      Collection<X509Certificate> found =
-          certificates(KeyStore.getInstance(file.get(), (char[]) null));
+      byte[] content = Files.readAllBytes(file.get().toPath());
+      Collection<X509Certificate> found = certificates(KeyStores.read(content, null));
       return found.isEmpty()
-          ? certificates(KeyStore.getInstance(file.get(), USUAL_PASSWORD.toCharArray()))
+          ? certificates(KeyStores.read(content, USUAL_PASSWORD.toCharArray()))
           : found;
     } catch (GeneralSecurityException | IOException e) {
       LOG.log(

@@ -16,6 +16,7 @@ import io.novakms.devnet.Capsules;
 import io.novakms.model.Pcr;
 import io.novakms.model.TeePublicKey;
 import io.novakms.model.Wallet;
+import io.novakms.testing.ProviderOrder;
 import io.novakms.testing.TestParts;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -53,6 +54,14 @@ class AttestationVerifierTest {
     assertThat(attestation.nonce()).hasValueSatisfying(n -> assertThat(n).containsExactly(1, 2, 3));
     assertThat(attestation.publicKey()).contains(key);
     assertThat(attestation.wallet()).contains(wallet);
+  }
+
+  @Test
+  void documentIsVerifiedIfBouncyCastleIsTheFirstProvider() throws Throwable {
+    byte[] document = AUTHORITY.document(fields());
+
+    ProviderOrder.BOUNCY_CASTLE_FIRST.during(
+        () -> assertThat(verifier.verify(document).at()).isEqualTo(AT));
   }
 
   @Test

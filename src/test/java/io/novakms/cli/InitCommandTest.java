@@ -10,6 +10,7 @@ import io.novakms.crypto.CryptoProviders;
 import io.novakms.registry.MemoryRegistry;
 import io.novakms.registry.ScriptedProvider;
 import io.novakms.tee.KeystoreFile;
+import io.novakms.testing.ProviderOrder;
 import io.novakms.tool.SettingsFile;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -19,6 +20,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.cert.Certificate;
+import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
@@ -27,6 +29,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** The directories that {@code nova-kms init} writes. {@code CommandIT} runs a node from one. */
 class InitCommandTest {
@@ -132,6 +135,31 @@ class InitCommandTest {
 
     String verify = "verify -x509_strict -purpose sslserver -CAfile first/ca.pem ";
     assertThat(openssl(verify + check + " " + host + " node.pem")).isEqualTo("node.pem: OK");
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void tlsKeyStoreIsStandardInEveryOrderOfProviders(ProviderOrder order) throws Throwable {
+    order.during(() -> shell.run("init", node, "--dev-ca", ca).ok());
+
+    String password =
+        Files.readString(node.resolve("tls.properties")).replaceAll("(?s).*Password=", "").strip();
+    assertThat(chainOf(node)).hasSize(2);
+    assertThat(
+            openssl("pkcs12 -nodes -in " + node.resolve("tls.p12") + " -passin pass:" + password))
+        .contains("BEGIN PRIVATE KEY", "friendlyName: nova-kms");
+  }
+
+  @Test
+  void refusesCertificatesThatFormNoChain() throws Exception {
+    openssl("req -x509 -newkey rsa:2048 -nodes -subj /CN=kms -keyout rsa.key -out rsa.pem");
+    openssl("req -x509 -key rsa.key -subj /CN=other -out other.pem");
+    String own = Files.readString(directory.resolve("rsa.pem"));
+
+    for (String next : List.of(own, Files.readString(directory.resolve("other.pem")))) {
+      Files.writeString(directory.resolve("chain.pem"), own + next);
+      assertThat(initWith("chain.pem", "rsa.key").err()).contains("must form a chain");
+    }
   }
 
   @Test

@@ -97,11 +97,11 @@ final class DiscardedCopies {
         "shares of a custody file",
         destroy(custodians.key(1).open(custodyFile())),
         destroy(split(newSecret()).get(0)));
-    run("superseded secret", this::supersede, pkcs12(2, 3));
-    run("oldest secret", this::pushOut, pkcs12(4, 4));
-    run("secret under a wrong name", hex -> readRefused(hex, "!format-1"), pkcs12(1, 1));
-    run("file of a later release", hex -> readRefused(hex, "!format-9"), pkcs12(1, 1));
-    run("deleted candidate", this::keepAndDeleteCandidate, pkcs12(1, 1));
+    run("superseded secret", this::supersede, NO_COPY);
+    run("oldest secret", this::pushOut, NO_COPY);
+    run("secret under a wrong name", hex -> readRefused(hex, "!format-1"), writtenByJdk());
+    run("file of a later release", hex -> readRefused(hex, "!format-9"), writtenByJdk());
+    run("deleted candidate", this::keepAndDeleteCandidate, NO_COPY);
     run("candidate that is not written", this::failToKeepCandidate, NO_COPY);
     run("owner's key", this::readOwnerKey, hex -> withBytes(hex, key -> WalletKey.of(key, CRYPTO)));
   }
@@ -280,19 +280,9 @@ final class DiscardedCopies {
         .read(PASSWORD::toCharArray);
   }
 
-  /** Returns the baseline in which the JDK writes and reads a secret this many times. */
-  private Scenario pkcs12(int writes, int reads) {
-    return hex -> {
-      char[] password = PASSWORD.toCharArray();
-      for (int i = 0; i < writes; i++) {
-        writePkcs12(hex, "!format-1");
-      }
-      byte[] file = Files.readAllBytes(directory.resolve(hex + ".secrets"));
-      for (int i = 0; i < reads; i++) {
-        Arrays.fill(
-            KeyStores.read(file, password).getKey("secret", password).getEncoded(), (byte) 0);
-      }
-    };
+  /** Returns the baseline in which the JDK writes a secret, as it did for earlier releases. */
+  private Scenario writtenByJdk() {
+    return hex -> writePkcs12(hex, "!format-1");
   }
 
   private void writePkcs12(String hex, String format) throws GeneralSecurityException, IOException {

@@ -14,6 +14,7 @@ import io.novakms.peer.PeerHttp;
 import io.novakms.peer.PeerServer;
 import io.novakms.peer.UrlPolicy;
 import io.novakms.secret.TestSecrets;
+import io.novakms.testing.ProviderOrder;
 import io.novakms.testing.TestParts;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -41,6 +42,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 class ClientTlsTest {
@@ -64,6 +66,18 @@ class ClientTlsTest {
 
     assertThat(ask(tls, Optional.of(authority.file())).get(60, TimeUnit.SECONDS).status())
         .isEqualTo(200);
+  }
+
+  @Test
+  void handshakeWorksIfBouncyCastleIsTheFirstProvider() throws Throwable {
+    SSLContext tls = authority.servingContext("127.0.0.1", TOMORROW);
+
+    ProviderOrder.BOUNCY_CASTLE_FIRST.during(
+        () -> {
+          assertThat(ask(tls, Optional.of(authority.file())).get(60, TimeUnit.SECONDS).status())
+              .isEqualTo(200);
+          assertUntrusted(ask(tls, Optional.empty()));
+        });
   }
 
   @Test
@@ -118,8 +132,10 @@ class ClientTlsTest {
   }
 
   /** As Payara does, whose own list lacks many of them. */
-  @Test
-  void javasOwnAuthoritiesStayTrustedWhereTheServerNamesOthers() throws Exception {
+  @ParameterizedTest
+  @EnumSource
+  void javasOwnAuthoritiesStayTrustedWhereTheServerNamesOthers(ProviderOrder order)
+      throws Throwable {
     Set<X509Certificate> javas = trusted(Optional.empty());
     KeyStore store = KeyStore.getInstance("PKCS12");
     store.load(null, null);
@@ -131,7 +147,11 @@ class ClientTlsTest {
     System.setProperty("javax.net.ssl.trustStore", file.toString());
     System.setProperty("javax.net.ssl.trustStorePassword", "changeit");
     try {
-      assertThat(trusted(Optional.empty())).containsAll(javas).contains(authority.certificate());
+      order.during(
+          () ->
+              assertThat(List.copyOf(trusted(Optional.empty())))
+                  .containsAll(javas)
+                  .contains(authority.certificate()));
       assertThat(ClientTls.open(Optional.empty(), bundled -> true).trust().getAcceptedIssuers())
           .containsExactlyInAnyOrderElementsOf(javas);
       assertThat(

@@ -7,6 +7,7 @@ import java.math.BigInteger;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
+import java.security.KeyFactory;
 import java.security.KeyPair;
 import java.security.KeyPairGenerator;
 import java.security.KeyStore;
@@ -173,14 +174,22 @@ public final class DevelopmentCa {
 
   private static X509Certificate sign(X509v3CertificateBuilder builder, PrivateKey key)
       throws GeneralSecurityException, OperatorCreationException {
-    String algorithm = key.getAlgorithm().equals("RSA") ? "SHA256withRSA" : "SHA256withECDSA";
+    JcaContentSignerBuilder signer =
+        new JcaContentSignerBuilder(TlsIdentity.signatureAlgorithm(key))
+            .setProvider(TlsIdentity.provider(key.getAlgorithm()));
     return new JcaX509CertificateConverter()
-        .getCertificate(builder.build(new JcaContentSignerBuilder(algorithm).build(key)));
+        .setProvider("SUN")
+        .getCertificate(builder.build(signer.build(key)));
   }
 
   private static KeyPair newKeys() throws GeneralSecurityException {
+    // SunEC's generator fails behind Bouncy Castle, so any provider makes the keys.
     KeyPairGenerator generator = KeyPairGenerator.getInstance("EC");
     generator.initialize(new ECGenParameterSpec("secp256r1"));
-    return generator.generateKeyPair();
+    KeyPair made = generator.generateKeyPair();
+    KeyFactory jdk = KeyFactory.getInstance("EC", "SunEC");
+    return new KeyPair(
+        (PublicKey) jdk.translateKey(made.getPublic()),
+        (PrivateKey) jdk.translateKey(made.getPrivate()));
   }
 }

@@ -2,26 +2,28 @@ package io.novakms.cli.setup;
 
 import io.novakms.config.Pem;
 import io.novakms.config.TypedText;
+import io.novakms.crypto.Pkcs12Format;
 import io.novakms.tool.ToolException;
 import io.novakms.tool.ToolFiles;
 import java.io.ByteArrayInputStream;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.StringReader;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
-import java.security.KeyStore;
+import java.security.KeyFactory;
 import java.security.PrivateKey;
 import java.security.Signature;
 import java.security.cert.CertificateEncodingException;
 import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
+import java.security.spec.PKCS8EncodedKeySpec;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import org.bouncycastle.asn1.pkcs.PKCSObjectIdentifiers;
 import org.bouncycastle.asn1.pkcs.PrivateKeyInfo;
 import org.bouncycastle.openssl.PEMKeyPair;
 import org.bouncycastle.openssl.PEMParser;
-import org.bouncycastle.openssl.jcajce.JcaPEMKeyConverter;
 
 /** A private key and its certificate chain, the key's own certificate first. */
 final class TlsIdentity {
@@ -79,22 +81,42 @@ final class TlsIdentity {
 
   /** Returns a PKCS#12 key store with the key under {@link #ALIAS}. */
   byte[] keyStore(char[] password) {
-    try {
-      KeyStore store = KeyStore.getInstance("PKCS12");
-      store.load(null, null);
-      store.setKeyEntry(ALIAS, key, password, chain.toArray(X509Certificate[]::new));
-      ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-      store.store(bytes, password);
-      return bytes.toByteArray();
-    } catch (GeneralSecurityException | IOException e) {
+    if (!isChain()) {
       throw new ToolException("The certificates must form a chain, with the node's own first");
     }
+    try {
+      return Pkcs12Format.ofPrivateKey(ALIAS, key, chain, password);
+    } catch (CertificateEncodingException | IOException e) {
+      throw new IllegalStateException("a parsed key or certificate can't be encoded", e);
+    }
+  }
+
+  private boolean isChain() {
+    for (int i = 1; i < chain.size(); i++) {
+      if (!chain
+          .get(i - 1)
+          .getIssuerX500Principal()
+          .equals(chain.get(i).getSubjectX500Principal())) {
+        return false;
+      }
+    }
+    return Set.copyOf(chain).size() == chain.size();
+  }
+
+  /** Returns the signature algorithm for an RSA or EC key. */
+  static String signatureAlgorithm(PrivateKey key) {
+    return key.getAlgorithm().equals("RSA") ? "SHA256withRSA" : "SHA256withECDSA";
+  }
+
+  /** Returns the JDK's provider for keys of that algorithm, which the server must support too. */
+  static String provider(String keyAlgorithm) {
+    return keyAlgorithm.equals("RSA") ? "SunRsaSign" : "SunEC";
   }
 
   private boolean isPair() {
     try {
-      String algorithm = key.getAlgorithm().equals("RSA") ? "SHA256withRSA" : "SHA256withECDSA";
-      Signature signature = Signature.getInstance(algorithm);
+      Signature signature =
+          Signature.getInstance(signatureAlgorithm(key), provider(key.getAlgorithm()));
       signature.initSign(key);
       byte[] signed = signature.sign();
       signature.initVerify(certificate().getPublicKey());
@@ -108,7 +130,7 @@ final class TlsIdentity {
     byte[] content = ToolFiles.read(file, MAX_FILE_BYTES, "certificates");
     List<X509Certificate> chain = new ArrayList<>();
     try {
-      CertificateFactory factory = CertificateFactory.getInstance("X.509");
+      CertificateFactory factory = CertificateFactory.getInstance("X.509", "SUN");
       for (Pem block : Pem.blocks(content)) {
         if (block.label().equals("CERTIFICATE")) {
           chain.add(
@@ -131,13 +153,25 @@ final class TlsIdentity {
       for (Object block = parser.readObject(); block != null; block = parser.readObject()) {
         Object found = block instanceof PEMKeyPair pair ? pair.getPrivateKeyInfo() : block;
         if (found instanceof PrivateKeyInfo info) {
-          return new JcaPEMKeyConverter().getPrivateKey(info);
+          return privateKey(info);
         }
       }
-    } catch (IOException | IllegalArgumentException | IllegalStateException e) {
+    } catch (IOException
+        | GeneralSecurityException
+        | IllegalArgumentException
+        | IllegalStateException e) {
       // The cause may quote the key.
       throw new ToolException(invalid);
     }
     throw new ToolException(invalid);
+  }
+
+  private static PrivateKey privateKey(PrivateKeyInfo info)
+      throws GeneralSecurityException, IOException {
+    boolean isRsa =
+        info.getPrivateKeyAlgorithm().getAlgorithm().equals(PKCSObjectIdentifiers.rsaEncryption);
+    String algorithm = isRsa ? "RSA" : "EC";
+    return KeyFactory.getInstance(algorithm, provider(algorithm))
+        .generatePrivate(new PKCS8EncodedKeySpec(info.getEncoded()));
   }
 }

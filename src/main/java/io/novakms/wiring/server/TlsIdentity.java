@@ -70,7 +70,7 @@ final class TlsIdentity {
 
   /** Returns a new server context that presents this identity and trusts no client certificate. */
   SSLContext newContext() throws GeneralSecurityException {
-    SSLContext context = SSLContext.getInstance("TLS");
+    SSLContext context = SSLContext.getInstance("TLS", "SunJSSE");
     context.init(keys, new TrustManager[0], null);
     return context;
   }

@@ -26,9 +26,21 @@ import javax.net.ssl.KeyManagerFactory;
 final class TlsKeyStore {
   private static final int MAX_BYTES = 8 << 20;
 
-  /** A signature algorithm for each type of key. */
+  /** A signature algorithm for each type of key, whose name depends on its provider. */
   private static final Map<String, String> SIGNATURES =
-      Map.of("RSA", "SHA256withRSA", "EC", "SHA256withECDSA", "EdDSA", "EdDSA");
+      Map.of(
+          "RSA",
+          "SHA256withRSA",
+          "EC",
+          "SHA256withECDSA",
+          "ECDSA",
+          "SHA256withECDSA",
+          "EdDSA",
+          "EdDSA",
+          "Ed25519",
+          "Ed25519",
+          "Ed448",
+          "Ed448");
 
   private final Path path;
   private final char[] password;
@@ -93,7 +105,7 @@ final class TlsKeyStore {
             Stream.of(store.getCertificateChain(name)).map(X509Certificate.class::cast).toList();
         chains.add(ServedChain.needed(chain, trusted));
       }
-      KeyManagerFactory keys = KeyManagerFactory.getInstance("SunX509");
+      KeyManagerFactory keys = KeyManagerFactory.getInstance("SunX509", "SunJSSE");
       keys.init(chosen, password);
       return new TlsIdentity(chains, keys.getKeyManagers());
     } catch (IOException | GeneralSecurityException | RuntimeException e) {

@@ -37,7 +37,7 @@ final class TlsProbe implements X509TrustManager {
             ? new InetSocketAddress(InetAddress.getLoopbackAddress(), listener.getPort())
             : listener;
     TlsProbe probe = new TlsProbe();
-    SSLContext context = SSLContext.getInstance("TLS");
+    SSLContext context = SSLContext.getInstance("TLS", "SunJSSE");
     context.init(new KeyManager[0], new TrustManager[] {probe}, null);
     try (Socket plain = new Socket(Proxy.NO_PROXY)) {
       plain.connect(target, TIMEOUT_MILLIS);

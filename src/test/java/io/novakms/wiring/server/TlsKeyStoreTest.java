@@ -3,6 +3,7 @@ package io.novakms.wiring.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.novakms.devnet.CertificateAuthority;
+import io.novakms.testing.ProviderOrder;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
@@ -14,6 +15,8 @@ import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 class TlsKeyStoreTest {
   private static final String PASSWORD = CertificateAuthority.PASSWORD;
@@ -32,6 +35,23 @@ class TlsKeyStoreTest {
   void keyStoreThatFitsHasNoFault() {
     assertThat(fault(file, PASSWORD, ALIAS)).isEmpty();
     assertThat(fault(file, PASSWORD, null)).isEmpty();
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void resultDoesNotDependOnTheOrderOfProviders(ProviderOrder order) throws Throwable {
+    order.during(
+        () -> {
+          assertThat(fault(file, PASSWORD, ALIAS)).isEmpty();
+          assertThat(fault(file, "another", ALIAS).orElseThrow()).contains("does not open");
+        });
+  }
+
+  @Test
+  void keyStoreThatAReleaseWroteWithBouncyCastleOpensWithoutIt() {
+    Path released = Path.of("src/test/resources/released/keystore-bouncy-castle-first/tls.p12");
+
+    assertThat(fault(released, "e8bdf80bbcc03b74377b08ccc0d345d5", "nova-kms")).isEmpty();
   }
 
   /** cert-manager can choose the alias only in this format. */
