@@ -71,6 +71,7 @@ public final class NodeTick {
   private final Duration lease;
   private final Clock clock;
   private final Ticker ticker;
+  private volatile boolean wasRegistered;
 
   /**
    * Creates the tick of a node.
@@ -161,6 +162,7 @@ public final class NodeTick {
         return closed;
       }
       self = record.get();
+      wasRegistered = true;
       node.sync().readJournalNote();
       node.outage().end(members);
       node.sync().probePeers(members);
@@ -288,17 +290,16 @@ public final class NodeTick {
     }
 
     private String whyNotRegistered(Wallet wallet, Optional<Member> record) {
-      String listed =
-          record
-              .map(
-                  m ->
-                      "it is registered, but "
-                          + m.instance().status()
-                          + (m.instance().zkVerified() ? "" : ", not zkVerified")
-                          + ", on a version that is "
-                          + m.versionStatus())
-              .orElse("the registry does not list it");
-      return "wallet " + wallet + ": " + listed;
+      String finding = RegistrationAdvice.finding(wallet, record);
+      // A former member has the right keys and settings, and its gate must close without a delay.
+      if (wasRegistered) {
+        return finding;
+      }
+      Optional<String> advice = node.registry().wrongSettings();
+      if (advice.isEmpty() && record.isEmpty()) {
+        advice = Optional.of(RegistrationAdvice.forUnknownWallet(tee.keyOrigin()));
+      }
+      return finding + advice.map(text -> ". " + text).orElse("");
     }
   }
 }

@@ -3,6 +3,7 @@ package io.novakms.registry;
 import io.novakms.model.SecretHash;
 import io.novakms.registry.rpc.ChainException;
 import io.novakms.registry.tx.Submission;
+import java.util.Optional;
 
 /** The boundary to the two contracts, as the tick needs them. */
 public interface Chain {
@@ -14,6 +15,15 @@ public interface Chain {
    *     below one that was read before; nothing of a half-read state is kept
    */
   ChainSnapshot read();
+
+  /**
+   * Returns which of the node's settings {@code KMSRegistry} contradicts, with both values and what
+   * to do. The result is empty if it contradicts none, or if that is unknown. This may send a
+   * request, so only a node that is not registered should call it.
+   */
+  default Optional<String> wrongSettings() {
+    return Optional.empty();
+  }
 
   /**
    * Brings {@code setMasterSecretHash(hash)} onto the chain: sends the transaction where none is

@@ -154,8 +154,7 @@ public final class OwnedContracts {
 
   /** Returns the app that {@code KMSRegistry} is bound to; empty if it is not bound yet. */
   public Optional<AppId> kmsApp() {
-    BigInteger id =
-        ask(ContractRead.of(kms.address(), "kmsAppId"), hex -> AbiReader.of(hex).number(0));
+    BigInteger id = ask(kms.kmsAppId(), hex -> AbiReader.of(hex).number(0));
     return id.signum() == 0 ? Optional.empty() : Optional.of(new AppId(id));
   }
 

@@ -73,6 +73,16 @@ final class SnapshotAssembler {
     }
   }
 
+  /** Returns whether {@code KMSRegistry} has answered with a hash, which may be zero. */
+  boolean isHashKnown(CallResults answers) {
+    try {
+      decoded(answers);
+      return true;
+    } catch (UnreadableException e) {
+      return false;
+    }
+  }
+
   private Optional<SecretHash> decoded(CallResults answers) {
     byte[] bytes = answers.decode(plan.hash(), hex -> AbiReader.of(hex).word(0));
     return Arrays.equals(bytes, new byte[SecretHash.BYTES])

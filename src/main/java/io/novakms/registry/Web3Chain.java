@@ -65,6 +65,7 @@ public final class Web3Chain
   private final AppRegistryContract apps;
   private final MembershipPlan membership;
   private final SnapshotAssembler assembler;
+  private final RegistryBinding binding;
   private final HashConfirmation confirmation;
   private final HashSubmitter submitter;
   private final Permits submitting;
@@ -115,6 +116,7 @@ public final class Web3Chain
     this.apps = new AppRegistryContract(config.appRegistry());
     this.membership = new MembershipPlan(kms, apps, config.kmsAppId());
     this.assembler = new SnapshotAssembler(membership, config.kmsAppId());
+    this.binding = new RegistryBinding(config, reads, ticker);
     this.confirmation = new HashConfirmation(config.confirmations(), ticker);
     this.submitter = new HashSubmitter(rpcs, kms, tee, config.resubmitAfter(), ticker);
     this.submitting = new Permits(1, scheduler);
@@ -148,8 +150,24 @@ public final class Web3Chain
     try {
       return assembler.assemble(reading, former, start);
     } catch (ChainException e) {
-      throw known == null ? MissingContract.explain(e, reading.answers(), membership, rpcs) : e;
+      throw known == null ? explainFirstFailure(e, reading.answers()) : e;
     }
+  }
+
+  /**
+   * A node that has never read the members may be asking the wrong contract, or for a wrong app.
+   */
+  private ChainException explainFirstFailure(ChainException failure, CallResults answers) {
+    ChainException explained = MissingContract.explain(failure, answers, membership, rpcs);
+    boolean hasKmsRegistry = assembler.isHashKnown(answers);
+    return (hasKmsRegistry ? wrongSettings() : Optional.<String>empty())
+        .map(wrong -> new ChainException(explained.getMessage() + ". " + wrong, explained))
+        .orElse(explained);
+  }
+
+  @Override
+  public Optional<String> wrongSettings() {
+    return binding.mismatch();
   }
 
   /** {@code snapshot}, with what its hash still waits for. */

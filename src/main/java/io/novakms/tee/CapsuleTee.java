@@ -56,6 +56,11 @@ public final class CapsuleTee implements Tee {
   }
 
   @Override
+  public KeyOrigin keyOrigin() {
+    return KeyOrigin.ENCLAVE;
+  }
+
+  @Override
   public Wallet wallet() {
     return once(wallet, this::askWallet);
   }

@@ -48,14 +48,40 @@ public final class KeystoreFile {
    *     message says what to do
    */
   public TeeKeys loadOrCreate() {
+    createIfAbsent();
     try {
-      if (file.isAbsent()) {
-        create(TeeKeys.generate(providers));
-      }
       return load();
     } catch (IOException e) {
       throw file.unreachable(e);
     }
+  }
+
+  /**
+   * Creates the file if a starting node finds none, and warns: the usual causes are a wrong path,
+   * another working directory and a volume that is not mounted.
+   *
+   * @throws TeeException as {@link #loadOrCreate}
+   */
+  KeyOrigin createForNode() {
+    if (!createIfAbsent()) {
+      return KeyOrigin.EXISTING_KEY_STORE;
+    }
+    LOG.log(
+        System.Logger.Level.WARNING,
+        "This node found no key store, and created {0} with new keys. If it had another one, stop"
+            + " the node, and name that one with KMS_NODE_DIR or KMS_KEYSTORE_FILE. If it is a new"
+            + " node, keep a copy of this file, and register the node.",
+        file.path());
+    if (Files.exists(secrets)) {
+      LOG.log(
+          System.Logger.Level.WARNING,
+          "{0} exists, so a node with other keys served here before. This node has a"
+              + " new wallet, which must be registered. To keep the former wallet, stop the"
+              + " node and restore its key store as {1}.",
+          secrets.toAbsolutePath(),
+          file.path());
+    }
+    return KeyOrigin.NEW_KEY_STORE;
   }
 
   private TeeKeys load() throws IOException {
@@ -83,26 +109,24 @@ public final class KeystoreFile {
     return key;
   }
 
-  private void create(TeeKeys made) throws IOException {
+  /** Returns whether this call has created the file. */
+  private boolean createIfAbsent() {
+    if (!file.isAbsent()) {
+      return false;
+    }
+    TeeKeys made = TeeKeys.generate(providers);
     Map<String, byte[]> keys = new HashMap<>();
     keys.put(WALLET, InsecureSecretAccess.bytes(made.walletKey()));
     keys.put(ENVELOPE, InsecureSecretAccess.pkcs8(made.envelopeKeys()));
     try {
       file.create(keys);
-      LOG.log(
-          System.Logger.Level.INFO, "Made new keys in {0}; keep a copy of that file.", file.path());
-      if (Files.exists(secrets)) {
-        LOG.log(
-            System.Logger.Level.WARNING,
-            "{0} exists, so a node with other keys served here before. This node has a"
-                + " new wallet, which must be registered. To keep the former wallet, stop the"
-                + " node and restore its key store as {1}.",
-            secrets,
-            file.path());
-      }
+      return true;
     } catch (FileAlreadyExistsException e) {
       LOG.log(
           System.Logger.Level.INFO, "Another process has just made {0}; using it.", file.path());
+      return false;
+    } catch (IOException e) {
+      throw file.unreachable(e);
     }
   }
 }

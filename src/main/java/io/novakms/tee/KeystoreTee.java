@@ -29,14 +29,17 @@ public final class KeystoreTee implements Tee {
   private final ReplayGuard guard;
   private final SecureRandom random;
   private final Optional<SealedSecrets> secrets;
+  private final KeyOrigin origin;
 
   /** A TEE with the given keys, which keeps no master secret over a restart. */
   public KeystoreTee(TeeKeys keys, CryptoProviders providers) {
-    this(keys, providers, Optional.empty());
+    this(keys, providers, Optional.empty(), KeyOrigin.EXISTING_KEY_STORE);
   }
 
   /** As above; {@code secrets}, where there are any, keep master secrets over a restart. */
-  KeystoreTee(TeeKeys keys, CryptoProviders providers, Optional<SealedSecrets> secrets) {
+  KeystoreTee(
+      TeeKeys keys, CryptoProviders providers, Optional<SealedSecrets> secrets, KeyOrigin origin) {
+    this.origin = origin;
     this.secrets = secrets;
     this.keys = keys;
     this.wallet = keys.walletKey().wallet();
@@ -49,6 +52,11 @@ public final class KeystoreTee implements Tee {
   @Override
   public Optional<SealedSecrets> sealedSecrets() {
     return secrets;
+  }
+
+  @Override
+  public KeyOrigin keyOrigin() {
+    return origin;
   }
 
   @Override

@@ -38,6 +38,11 @@ public interface Tee {
     return Optional.of(identityNow());
   }
 
+  /** Returns where the keys come from. */
+  default KeyOrigin keyOrigin() {
+    return KeyOrigin.EXISTING_KEY_STORE;
+  }
+
   /**
    * The hits and misses of the cache of key agreements. Empty, as by default, for a TEE outside
    * this process.

@@ -31,7 +31,9 @@ public final class TeeFactory {
 
   private static KeystoreTee keystore(KmsConfig.Tee settings, CryptoProviders providers) {
     String password = settings.keystorePassword().map(SensitiveText::reveal).orElse("");
-    TeeKeys stored = new KeystoreFile(settings.keystore(), password, providers).loadOrCreate();
+    KeystoreFile file = new KeystoreFile(settings.keystore(), password, providers);
+    KeyOrigin origin = file.createForNode();
+    TeeKeys stored = file.loadOrCreate();
     WalletKey wallet =
         settings
             .privateKey()
@@ -40,6 +42,7 @@ public final class TeeFactory {
     return new KeystoreTee(
         new TeeKeys(wallet, stored.envelopeKeys()),
         providers,
-        Optional.of(new SealedSecretFile(settings.keystore(), password)));
+        Optional.of(new SealedSecretFile(settings.keystore(), password)),
+        origin);
   }
 }

@@ -14,6 +14,7 @@ import io.novakms.registry.Web3Chain;
 import io.novakms.registry.tx.Submission;
 import jakarta.inject.Inject;
 import java.time.Duration;
+import java.util.Optional;
 
 /**
  * The registry bean, which reads the two contracts on the chain. The tick learns from it who the
@@ -61,6 +62,11 @@ public class RegistryBean implements Chain {
   @Override
   public ChainSnapshot read() {
     return chain.read();
+  }
+
+  @Override
+  public Optional<String> wrongSettings() {
+    return chain.wrongSettings();
   }
 
   @Override

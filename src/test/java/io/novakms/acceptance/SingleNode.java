@@ -58,6 +58,8 @@ public final class SingleNode implements AutoCloseable {
   private static final List<String> EXPECTED =
       List.of(
           "this node made the master secret and is the only one that has it",
+          // A node without a directory from init creates its keys.
+          "This node found no key store",
           // What CertificateContract provokes.
           "keeps its current TLS certificate",
           "; write a valid key store to ");

@@ -40,6 +40,7 @@ import io.novakms.secret.SecretFetch;
 import io.novakms.secret.SecretStatus.Origin;
 import io.novakms.secret.TestSecrets;
 import io.novakms.secret.VerifiedSecret;
+import io.novakms.tee.KeyOrigin;
 import io.novakms.tee.SealedSecretFile;
 import io.novakms.tee.TeeIdentity;
 import io.novakms.testing.FakeChain;
@@ -62,6 +63,8 @@ import java.util.function.Predicate;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Every branch of the tick, over doubles of the chain, the TEE and the peers. */
 class NodeTickTest {
@@ -163,6 +166,38 @@ class NodeTickTest {
     run();
     assertThat(gate.state().toString())
         .contains("it is registered, but ACTIVE, not zkVerified, on a version that is REVOKED");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "EXISTING_KEY_STORE, Did this node have another key store? If so",
+    "NEW_KEY_STORE, Did this node have another key store? It created a new one",
+    "ENCLAVE, Did this enclave run before? It has a new wallet at every start"
+  })
+  void unknownWalletFirstRaisesTheQuestionOfAFormerOne(KeyOrigin origin, String question) {
+    tee.keyOrigin = origin;
+    chain.shows(Optional.empty(), PEER);
+
+    String detail = run().steps().get(0).detail();
+
+    assertThat(detail).contains("does not list it. " + question).hasSizeLessThan(300);
+  }
+
+  @Test
+  void wrongSettingReplacesTheAdviceToRegister() {
+    chain.wrongSettings = Optional.of("KMS_APP_ID is 7");
+    chain.shows(Optional.empty(), PEER);
+
+    assertThat(run().steps().get(0).detail()).endsWith("does not list it. KMS_APP_ID is 7");
+  }
+
+  @Test
+  void presentOrFormerMemberDoesNotCheckItsSettings() {
+    serveWith(1);
+    chain.shows(chain.hash, PEER);
+
+    assertThat(run().steps().get(0).detail()).endsWith("the registry does not list it");
+    assertThat(chain.settingsChecks).isZero();
   }
 
   @Test

@@ -157,12 +157,12 @@ class KeystoreFileTest {
     keystore(PASSWORD).loadOrCreate();
     Files.delete(file);
     try (LogLines log = new LogLines("io.novakms.tee")) {
-      keystore(PASSWORD).loadOrCreate();
+      keystore(PASSWORD).createForNode();
       assertThat(log.lines()).noneMatch(line -> line.contains("a new wallet"));
 
       Files.delete(file);
       Files.createFile(SealedSecretFile.beside(file));
-      keystore(PASSWORD).loadOrCreate();
+      keystore(PASSWORD).createForNode();
       assertThat(log.lines())
           .anyMatch(line -> line.contains("a new wallet") && line.contains(file.toString()));
     }

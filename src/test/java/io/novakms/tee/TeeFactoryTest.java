@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.novakms.config.KmsConfig;
 import io.novakms.crypto.CryptoProviders;
+import io.novakms.testing.LogLines;
 import io.novakms.testing.TestParts;
 import io.novakms.testing.TestSettings;
 import java.nio.file.Path;
@@ -26,7 +27,8 @@ class TeeFactoryTest {
     KmsConfig config = TestSettings.with(Map.of("IN_ENCLAVE", "true"));
 
     assertThat(TeeFactory.create(config, PROVIDERS, TestParts::capsuleHttp))
-        .isInstanceOf(CapsuleTee.class);
+        .isInstanceOf(CapsuleTee.class)
+        .returns(KeyOrigin.ENCLAVE, Tee::keyOrigin);
     assertThat(config.tee().keystore()).doesNotExist();
   }
 
@@ -37,6 +39,24 @@ class TeeFactoryTest {
     assertThat(first).isInstanceOf(KeystoreTee.class);
     assertThat(outside(Map.of()).wallet()).isEqualTo(first.wallet());
     assertThat(outside(Map.of()).publicKey()).isEqualTo(first.publicKey());
+  }
+
+  @Test
+  void nodeWarnsWithTheAbsolutePathOnlyWhenItCreatesItsKeyStore() {
+    Path relative = Path.of("").toAbsolutePath().relativize(directory.resolve("keys.p12"));
+    KmsConfig config = TestSettings.with(Map.of("KMS_KEYSTORE_FILE", relative.toString()));
+
+    try (LogLines log = new LogLines("io.novakms.tee")) {
+      Tee first = TeeFactory.create(config, PROVIDERS, TestParts::capsuleHttp);
+      Tee second = TeeFactory.create(config, PROVIDERS, TestParts::capsuleHttp);
+
+      assertThat(first.keyOrigin()).isEqualTo(KeyOrigin.NEW_KEY_STORE);
+      assertThat(second.keyOrigin()).isEqualTo(KeyOrigin.EXISTING_KEY_STORE);
+      assertThat(log.lines())
+          .singleElement()
+          .asString()
+          .contains("found no key store", "created " + relative.toAbsolutePath());
+    }
   }
 
   @Test

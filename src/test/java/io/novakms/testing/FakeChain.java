@@ -26,6 +26,8 @@ public final class FakeChain implements Chain {
   public RuntimeException fault;
   public RuntimeException submitFault;
   public Runnable whileReading = () -> {};
+  public Optional<String> wrongSettings = Optional.empty();
+  public int settingsChecks;
   private long block;
 
   public void shows(Optional<SecretHash> newHash, Member... listed) {
@@ -51,6 +53,12 @@ public final class FakeChain implements Chain {
         read.unknown(),
         read.contradicted(),
         read.roundTrips());
+  }
+
+  @Override
+  public Optional<String> wrongSettings() {
+    settingsChecks++;
+    return wrongSettings;
   }
 
   @Override

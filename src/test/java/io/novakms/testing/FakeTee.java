@@ -3,6 +3,7 @@ package io.novakms.testing;
 import io.novakms.model.TeePublicKey;
 import io.novakms.model.Wallet;
 import io.novakms.tee.EncryptedPayload;
+import io.novakms.tee.KeyOrigin;
 import io.novakms.tee.SealedSecrets;
 import io.novakms.tee.SignedTransaction;
 import io.novakms.tee.Tee;
@@ -27,10 +28,17 @@ public class FakeTee implements Tee {
   /** What it keeps over a restart. */
   public Optional<SealedSecrets> sealedSecrets = Optional.empty();
 
+  public KeyOrigin keyOrigin = KeyOrigin.EXISTING_KEY_STORE;
+
   /** An identity. */
   public FakeTee(Wallet wallet, TeePublicKey key) {
     this.wallet = wallet;
     this.key = key;
+  }
+
+  @Override
+  public KeyOrigin keyOrigin() {
+    return keyOrigin;
   }
 
   @Override

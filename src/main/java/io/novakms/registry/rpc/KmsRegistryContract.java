@@ -15,6 +15,16 @@ public record KmsRegistryContract(Wallet address) {
     return ContractRead.of(address, "masterSecretHash");
   }
 
+  /** Reads the id of the app whose instances are the nodes, which is 0 until it is set. */
+  public ContractRead kmsAppId() {
+    return ContractRead.of(address, "kmsAppId");
+  }
+
+  /** Reads the address of the app registry, which is zero until it is set. */
+  public ContractRead novaAppRegistry() {
+    return ContractRead.of(address, "novaAppRegistry");
+  }
+
   /** The call data of the transaction that sets {@code hash}: {@code 0x} and hex. */
   public String setMasterSecretHash(SecretHash hash) {
     return ContractRead.callData("setMasterSecretHash", new Bytes32(hash.bytes()));

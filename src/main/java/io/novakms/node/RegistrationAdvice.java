@@ -1,0 +1,46 @@
+package io.novakms.node;
+
+import io.novakms.model.Wallet;
+import io.novakms.registry.Member;
+import io.novakms.tee.KeyOrigin;
+import java.util.Optional;
+
+/**
+ * Words the detail of {@code not_registered}. Anyone can read the detail, so it names no path. The
+ * node's page shows its first 300 characters.
+ */
+final class RegistrationAdvice {
+  private static final String QUESTION = "Did this node have another key store? ";
+  private static final String REMEDY =
+      "If so, start it with that one (KMS_NODE_DIR or KMS_KEYSTORE_FILE). If it is a new node,"
+          + " register it";
+
+  private RegistrationAdvice() {}
+
+  /** Returns what the registry says about {@code wallet}. */
+  static String finding(Wallet wallet, Optional<Member> record) {
+    String listed =
+        record
+            .map(
+                member ->
+                    "it is registered, but "
+                        + member.instance().status()
+                        + (member.instance().zkVerified() ? "" : ", not zkVerified")
+                        + ", on a version that is "
+                        + member.versionStatus())
+            .orElse("the registry does not list it");
+    return "wallet " + wallet + ": " + listed;
+  }
+
+  /** Returns what to do about a wallet that the registry has not listed since the node started. */
+  static String forUnknownWallet(KeyOrigin origin) {
+    return switch (origin) {
+      case EXISTING_KEY_STORE -> QUESTION + REMEDY;
+      case NEW_KEY_STORE ->
+          QUESTION + "It created a new one at this start, and logged the path. " + REMEDY;
+      case ENCLAVE ->
+          "Did this enclave run before? It has a new wallet at every start, so remove its former"
+              + " wallet from the registry, and then register this one";
+    };
+  }
+}
