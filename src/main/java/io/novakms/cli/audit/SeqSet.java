@@ -1,7 +1,9 @@
 package io.novakms.cli.audit;
 
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.BitSet;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -10,10 +12,19 @@ import java.util.function.Consumer;
 final class SeqSet {
   private static final int PAGE_SIZE = 1024;
 
+  private static final int MAX_JUMPS = 8;
+
   private final TreeMap<Long, Page> pages = new TreeMap<>();
 
+  /** The first jumps in the input. If one is never filled, it has a gap's exact times. */
+  private final List<Gap> jumps = new ArrayList<>();
+
   /** Missing numbers, whose events lie between two times. */
-  record Gap(long first, long last, Instant after, Instant before) {}
+  record Gap(long first, long last, Instant after, Instant before) {
+    boolean hasNumbersOf(Gap other) {
+      return first == other.first && last == other.last;
+    }
+  }
 
   /** Keeps the times of only its lowest and its highest number. */
   private static final class Page {
@@ -24,6 +35,9 @@ final class SeqSet {
 
   /** Adds a number, and returns false if it was already there. */
   boolean add(long seq, Instant time) {
+    if (!pages.isEmpty() && jumps.size() < MAX_JUMPS && seq - 1 > highest()) {
+      jumps.add(new Gap(highest() + 1, seq - 1, pages.lastEntry().getValue().ofHighest, time));
+    }
     Page page = pages.computeIfAbsent(seq / PAGE_SIZE, any -> new Page());
     int bit = (int) (seq % PAGE_SIZE);
     if (page.seen.get(bit)) {
@@ -67,10 +81,11 @@ final class SeqSet {
       for (int bit = lowestBit; bit >= 0; bit = page.seen.nextSetBit(bit + 1)) {
         long seq = entry.getKey() * PAGE_SIZE + bit;
         if (seq > previous + 1) {
-          action.accept(
+          Gap gap =
               bit == lowestBit
                   ? new Gap(previous + 1, seq - 1, after, page.ofLowest)
-                  : new Gap(previous + 1, seq - 1, page.ofLowest, page.ofHighest));
+                  : new Gap(previous + 1, seq - 1, page.ofLowest, page.ofHighest);
+          action.accept(jumps.stream().filter(gap::hasNumbersOf).findFirst().orElse(gap));
         }
         previous = seq;
       }

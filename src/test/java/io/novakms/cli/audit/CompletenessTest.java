@@ -91,6 +91,12 @@ class CompletenessTest {
   }
 
   @Test
+  void gapIsNamedWithTheTimesOfItsNeighbors() {
+    assertThat(audit(without(1, 2)).err())
+        .contains("seq 2 to 2 is missing between " + minute(0) + " and " + minute(2));
+  }
+
+  @Test
   void gapBeforeAStepOfTheClockStillCounts() {
     List<String> log = List.of(event("a", 1, 10, ""), event("a", 3, 12, ""), event("a", 4, 0, ""));
 
