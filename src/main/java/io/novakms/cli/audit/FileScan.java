@@ -17,7 +17,7 @@ final class FileScan implements LogReader.Listener {
   private final Consumer<Event> newEvents;
   private final Set<String> plainRuns = new HashSet<>();
   private final List<Doubtful> doubtful = new ArrayList<>();
-  private final Skipped damaged = new Skipped();
+  private final Skipped torn = new Skipped();
   private final Skipped misplaced = new Skipped();
   private long doubtfulChars;
   private boolean hasLines;
@@ -71,12 +71,12 @@ final class FileScan implements LogReader.Listener {
           name
               + ": "
               + misplaced
-              + ": an unknown format, or text within another message. Pass logs of different"
-              + " formats as separate files");
+              + ": damaged, reformatted, in an unknown format, or within another message. See"
+              + " docs/reference/audit.md#other-logs");
     }
-    if (damaged.count > 0) {
+    if (torn.count > 0) {
       boolean isJudgedByRuns = hasRuns || !hasEvents && !coverage.hasFormerEvents();
-      (isJudgedByRuns ? remark : problem).accept(name + ": " + damaged + ": cut off or damaged");
+      (isJudgedByRuns ? remark : problem).accept(name + ": " + torn + ": cut off");
     }
     if (hasLines && !hasEvents) {
       (coverage.hasFormerEvents() ? problem : remark).accept(name + ": it has no audit events");
@@ -112,8 +112,8 @@ final class FileScan implements LogReader.Listener {
   }
 
   @Override
-  public void damaged(long line) {
-    damaged.add(line);
+  public void torn(long line) {
+    torn.add(line);
   }
 
   @Override

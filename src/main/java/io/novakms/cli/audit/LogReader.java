@@ -14,9 +14,10 @@ import java.util.regex.Pattern;
  * nor trusted.
  */
 final class LogReader {
-  /** The start of an event that an unknown collector has escaped, or a tool has reformatted. */
-  private static final Pattern TRACE =
-      Pattern.compile("\\{\\\\\"time\\\\\":\\\\\"|^\\s*\"seq\": \\d");
+  /** Part of an event that an unknown collector has escaped, or a tool has reformatted. */
+  private static final Pattern TRACE = Pattern.compile("\"seq\\\\*\": ?\\d");
+
+  private static final Pattern CLOSED = Pattern.compile("}[\\s,\\]]{0,9}$");
 
   /** Receives what the reader finds, with the number of its line. */
   interface Listener {
@@ -30,10 +31,10 @@ final class LogReader {
     /** An event without a prefix that follows another message, and so may be a part of it. */
     default void doubtful(Event event, long line) {}
 
-    /** An event that is cut off or garbled. */
-    default void damaged(long line) {}
+    /** An event that a crash or a full disk has cut off. */
+    default void torn(long line) {}
 
-    /** Something like an event, in an unknown format or in another message. */
+    /** Something like an event, but garbled, in an unknown format, or in another message. */
     default void misplaced(long line) {}
   }
 
@@ -82,7 +83,7 @@ final class LogReader {
       boolean isMessage = LinePrefixes.beginsMessage(before);
       hasPrefixes |= isMessage;
       isInMessage |= isMessage && !wasWrapped;
-      if (start >= 0 || !isMessage && TRACE.matcher(line).find()) {
+      if (start >= 0 || !isMessage && !isInMessage && TRACE.matcher(line).find()) {
         listener.misplaced(lineNumber);
       }
     }
@@ -112,8 +113,10 @@ final class LogReader {
 
   private Optional<Event> parse(String text) {
     Optional<Event> event = Event.parse(text);
-    if (event.isEmpty()) {
-      listener.damaged(lineNumber);
+    if (event.isEmpty() && CLOSED.matcher(text).find()) {
+      listener.misplaced(lineNumber);
+    } else if (event.isEmpty()) {
+      listener.torn(lineNumber);
     }
     return event;
   }

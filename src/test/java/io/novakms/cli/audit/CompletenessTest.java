@@ -197,6 +197,17 @@ class CompletenessTest {
   }
 
   @Test
+  void garbledOrReformattedEventFailsEvenAtAnEndOfTheLog() {
+    String first = history.get(0);
+    for (String changed :
+        List.of(first.replace("}", ",}"), first.replace("{", "{\"a\":1,"), first + "\r" + first)) {
+      history.set(0, changed);
+
+      assertThat(audit(history).status()).as(changed).isEqualTo(1);
+    }
+  }
+
+  @Test
   void kubeletsPartialLinesAreJoinedForEachStream() {
     String line = MICRO + history.get(0);
     List<String> log =
