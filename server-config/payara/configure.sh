@@ -47,10 +47,7 @@ fill="s|@PASSWORD_ALIAS@|$password_alias|g; $fill"
 if [ -n "$node_dir" ]; then
   case $node_dir in *[:=]*) fail "Payara can't use the path $node_dir, which contains : or =; rename it" ;; esac
 else
-  audit_bytes=$(value KMS_AUDIT_LOG_BYTES 268435456)
-  printf '%s\n' "$audit_bytes" | grep -Eqx '[1-9][0-9]{6,14}' ||
-    fail "KMS_AUDIT_LOG_BYTES must be a number of bytes, such as 268435456, in $env_file"
-  fill="s|@AUDIT_FILE_BYTES@|$((audit_bytes / 10))|g; $fill"
+  fill_in_audit_size
 fi
 check_port HEALTH_PORT 8081
 

@@ -164,6 +164,14 @@ fill_in() {
   done
 }
 
+# Adds the size of each of the audit log's ten files to fill.
+fill_in_audit_size() {
+  audit_bytes=$(value KMS_AUDIT_LOG_BYTES 268435456)
+  printf '%s\n' "$audit_bytes" | grep -Eqx '[1-9][0-9]{6,14}' ||
+    fail "KMS_AUDIT_LOG_BYTES must be a number of bytes, such as 268435456, in $env_file"
+  fill="s|@AUDIT_FILE_BYTES@|$((audit_bytes / 10))|g; s|@AUDIT_FILE_KIB@|$((audit_bytes / 10240))|g; $fill"
+}
+
 # The file $1 beside the script with the values in it, and without what editors on Windows save with it: the
 # ends of their lines, a byte order mark, and the zeros of UTF-16. Its last line has an end, for what follows.
 filled() {

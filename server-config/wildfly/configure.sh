@@ -28,12 +28,7 @@ open_values "${2:?"usage: configure.sh WILDFLY NODE_DIR|ENV_FILE [CONFIG]"}"
 # The first releases had no HTTP_PORT.
 fill_in HTTPS_ADDRESS HTTPS_PORT HTTP_PORT=0 MANAGEMENT_PORT TLS_KEYSTORE TLS_ALIAS JAVA_MAX_HEAP AUDIT_LOG \
   ${node_dir:+NODE_DIR}
-if [ -z "$node_dir" ]; then
-  audit_bytes=$(value KMS_AUDIT_LOG_BYTES 268435456)
-  printf '%s\n' "$audit_bytes" | grep -Eqx '[1-9][0-9]{6,14}' ||
-    fail "KMS_AUDIT_LOG_BYTES must be a number of bytes, such as 268435456, in $env_file"
-  fill="s|@AUDIT_FILE_KIB@|$((audit_bytes / 10240))|g; $fill"
-fi
+[ -n "$node_dir" ] || fill_in_audit_size
 check_key_store
 fill="s|@CONFIG@|$config|g; $fill"
 is_stopped || fail "stop the server first: bin/jboss-cli.sh --connect :shutdown"
