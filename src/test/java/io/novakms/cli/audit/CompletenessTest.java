@@ -200,7 +200,8 @@ class CompletenessTest {
   void garbledOrReformattedEventFailsEvenAtAnEndOfTheLog() {
     String first = history.get(0);
     for (String changed :
-        List.of(first.replace("}", ",}"), first.replace("{", "{\"a\":1,"), first + "\r" + first)) {
+        List.of(
+            first.replace("}", ",}"), first.replace("{", "{\"a\":1,"), (first + "\r").repeat(3))) {
       history.set(0, changed);
 
       assertThat(audit(history).status()).as(changed).isEqualTo(1);
