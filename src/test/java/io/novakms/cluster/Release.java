@@ -45,6 +45,9 @@ record Release(String name, Path war, Path files) {
   /** The commit of release 1.6.0. */
   static final String V1_6_0 = "fa96d65a";
 
+  /** The commit of release 1.7.0. */
+  static final String V1_7_0 = "87815307";
+
   private static final Duration BUILD = Duration.ofMinutes(15);
 
   /** This one, as the build made it. */
@@ -96,7 +99,8 @@ record Release(String name, Path war, Path files) {
 
   /** Returns whether its nodes keep budgets. */
   boolean hasBudgets() {
-    return equals(present()) || List.of(V1_2_0, V1_3_0, V1_4_0, V1_5_0, V1_6_0).contains(name);
+    return equals(present())
+        || List.of(V1_2_0, V1_3_0, V1_4_0, V1_5_0, V1_6_0, V1_7_0).contains(name);
   }
 
   private static Path cache() {
