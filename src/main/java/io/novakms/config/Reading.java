@@ -30,7 +30,10 @@ record Reading(
 
   private static boolean isOverridden(Sources sources, String name, List<String> profiles) {
     Optional<String> inFile =
-        new Sources(List.of(), sources.file()).raw(name, profiles).filter(text -> !text.isEmpty());
+        sources
+            .file()
+            .flatMap(file -> Sources.textIn(file, name, profiles))
+            .filter(text -> !text.isEmpty());
     return inFile.isPresent()
         && !inFile
             .map(TypedText::unquoted)

@@ -13,10 +13,10 @@ import org.eclipse.microprofile.config.spi.ConfigSource;
  * The places where settings can be set. They are asked directly, because the server's {@link
  * Config} does not know the node's file, and because Payara caches its values for a minute.
  *
- * @param ofServer the server's sources, the strongest first
- * @param file the node's file, if it has one
+ * @param ordered all sources, the strongest first
+ * @param file the node's file among them, if it has one
  */
-record Sources(List<ConfigSource> ofServer, Optional<NodeFile> file) {
+record Sources(List<ConfigSource> ordered, Optional<NodeFile> file) {
   /** The ordinals of the standard sources (MicroProfile Config 3.0, "Default ConfigSources"). */
   static final int SYSTEM_PROPERTIES = 400;
 
@@ -35,7 +35,11 @@ record Sources(List<ConfigSource> ofServer, Optional<NodeFile> file) {
 
   /** Returns the server's sources with {@code other} as the node's file. */
   Sources with(NodeFile other) {
-    return new Sources(ofServer, Optional.of(other));
+    return new Sources(
+        Stream.concat(all().filter(source -> !(source instanceof NodeFile)), Stream.of(other))
+            .sorted(Comparator.comparingInt(ConfigSource::getOrdinal).reversed())
+            .toList(),
+        Optional.of(other));
   }
 
   /** Returns whether {@code source} is the system properties, the environment or the file. */
@@ -46,8 +50,7 @@ record Sources(List<ConfigSource> ofServer, Optional<NodeFile> file) {
 
   /** Returns all sources, the strongest first. */
   Stream<ConfigSource> all() {
-    return Stream.concat(ofServer.stream(), file.stream())
-        .sorted(Comparator.comparingInt(ConfigSource::getOrdinal).reversed());
+    return ordered.stream();
   }
 
   /** Returns the text of a property with its references unresolved, or empty if it is not set. */
@@ -61,7 +64,7 @@ record Sources(List<ConfigSource> ofServer, Optional<NodeFile> file) {
   }
 
   /** Within a source, a value under a profile wins, and the last profile before the first. */
-  private static Optional<String> textIn(ConfigSource source, String name, List<String> profiles) {
+  static Optional<String> textIn(ConfigSource source, String name, List<String> profiles) {
     List<String> keys = new ArrayList<>(List.of(name));
     profiles.forEach(profile -> keys.add(0, "%" + profile + "." + name));
     return keys.stream().flatMap(key -> Stream.ofNullable(source.getValue(key))).findFirst();
