@@ -16,7 +16,7 @@ export const REASONS = {
   },
   awaiting_bootstrap: {
     means: 'the chain has no hash of a master secret, and this node may not set one',
-    todo: 'wait for another node to set it; if this stays, start the members that the detail names, and in a new cluster one node with KMS_BOOTSTRAP=generate on an ENROLLED version',
+    todo: 'wait for another node to set it; if this stays, start the members that the detail names; in a new cluster, start one node with KMS_BOOTSTRAP=generate on an ENROLLED version',
   },
   awaiting_holder: {
     means: 'another node holds a secret, and does not or can\'t set its hash',

@@ -79,7 +79,8 @@ final class ClusterRules {
         found.add(
             Finding.critical(
                 "in_grace",
-                member.url() + " can't read the chain.",
+                member.url()
+ + " can't read the chain" + member.graceCause().map(cause -> ": " + cause).orElse("") + ".",
                 "It refuses writes, and closes when its grace period ends.",
                 "Do not restart it. See docs/guide/outage.md."));
       }
