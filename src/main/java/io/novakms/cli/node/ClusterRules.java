@@ -80,7 +80,9 @@ final class ClusterRules {
             Finding.critical(
                 "in_grace",
                 member.url()
- + " can't read the chain" + member.graceCause().map(cause -> ": " + cause).orElse("") + ".",
+                    + " can't read the chain"
+                    + member.graceCause().map(cause -> ": " + cause).orElse("")
+                    + ".",
                 "It refuses writes, and closes when its grace period ends.",
                 "Do not restart it. See docs/guide/outage.md."));
       }
