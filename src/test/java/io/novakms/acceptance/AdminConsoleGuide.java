@@ -3,7 +3,6 @@ package io.novakms.acceptance;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.devnet.DevChain;
 import io.novakms.model.TeePublicKey;
 import io.novakms.model.Wallet;
@@ -37,13 +36,8 @@ abstract class AdminConsoleGuide {
   static final String PASSWORD_SETTING = "KMS_KEYSTORE_PASSWORD";
   static final String PASSWORD = "opens-the-node-keys";
 
-  private static final List<String> SET_IN_CONSOLE =
-      List.of(
-          "IN_ENCLAVE",
-          "NODE_URL",
-          "NOVA_APP_REGISTRY_ADDRESS",
-          "KMS_REGISTRY_ADDRESS",
-          "KMS_APP_ID");
+  /** A setting without which the deployment fails. */
+  private static final String SET_IN_CONSOLE = "KMS_APP_ID";
 
   @AutoClose final Browser browser = Browser.start();
   final ConsoleUser user = new ConsoleUser(browser);
@@ -69,9 +63,6 @@ abstract class AdminConsoleGuide {
   /** Returns the text of the gate's health check, as the operator sees it now. */
   abstract String gateCheck();
 
-  /** Lowers the level of the log, and returns the file that then shows each tick. */
-  abstract Path logEachTick();
-
   abstract void replace(Path war);
 
   abstract void setEnabled(boolean isEnabled);
@@ -94,7 +85,6 @@ abstract class AdminConsoleGuide {
     node = SingleNode.prepare(getClass().getSimpleName(), Jdks.oldest(), this::withoutSettings);
     signIn();
     setProperties(settings);
-    screenshot("settings");
     setPassword();
 
     deploy(plan.war());
@@ -103,14 +93,11 @@ abstract class AdminConsoleGuide {
     soon(() -> assertThat(gateCheck()).contains("UP", "succeeded"));
     assertPasswordIsUsedAndNotStored();
 
+    new LiveChanges(node, plan, this::setProperties)
+        .perform(() -> node.newApp("shop", wallet(), publicKey()));
+    screenshot("settings");
     drain();
     resume();
-    Path log = logEachTick();
-    soon(
-        () ->
-            assertThat(log)
-                .content(StandardCharsets.ISO_8859_1)
-                .containsPattern("tick [0-9,]+ finished"));
     ownSteps();
 
     drain();
@@ -136,16 +123,24 @@ abstract class AdminConsoleGuide {
     Map<String, String> environment = new HashMap<>(usual.settings());
     environment.put("IN_ENCLAVE", "false");
     environment.put("KMS_KEYSTORE_FILE", usual.file("node.p12").toString());
-    SET_IN_CONSOLE.forEach(name -> settings.put(name, environment.remove(name)));
+    environment.putAll(LiveChanges.initialSettings());
+    settings.put(SET_IN_CONSOLE, environment.remove(SET_IN_CONSOLE));
     plan =
         new ServerPlan(usual.javaHome(), usual.directory(), usual.war(), usual.tls(), environment);
     return install(plan);
   }
 
+  private Wallet wallet() {
+    return Wallet.parse(node.json("/status").at("/node/tee_wallet").asText());
+  }
+
+  private TeePublicKey publicKey() {
+    return TeePublicKey.parse(node.json("/status").at("/node/tee_pubkey").asText());
+  }
+
   private void register() {
-    JsonNode identity = node.json("/status").path("node");
-    Wallet wallet = Wallet.parse(identity.path("tee_wallet").asText());
-    byte[] key = TeePublicKey.parse(identity.path("tee_pubkey").asText()).spki();
+    Wallet wallet = wallet();
+    byte[] key = publicKey().spki();
     DevChain chain = node.chain();
     chain.fund(wallet, DevChain.ONE_ETHER);
     chain.registerInstance(

@@ -82,14 +82,6 @@ class PayaraConsoleGuideIT extends AdminConsoleGuide {
   }
 
   @Override
-  Path logEachTick() {
-    open("//a[contains(@id, ':server-config_turner')]", tree("loggerSetting"), tab("Log Levels"));
-    user.click(row("io.novakms") + "//option[.='FINE']");
-    save();
-    return server.log();
-  }
-
-  @Override
   void replace(Path war) {
     open(tree("applications"), "//a[.='Redeploy']");
     upload(war);

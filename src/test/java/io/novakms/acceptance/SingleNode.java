@@ -381,8 +381,13 @@ public final class SingleNode implements AutoCloseable {
 
   /** A new app with one instance, which may call. */
   public TestApp newApp(String name) {
+    return newApp(name, wallet(), publicKey());
+  }
+
+  /** Returns a new app for a node that has these keys in a key store, instead of in its TEE. */
+  TestApp newApp(String name, Wallet node, TeePublicKey nodeKey) {
     AppId app = chain().registerApp(name, Optional.empty(), Optional.empty());
-    TestCaller caller = new TestCaller(CallerKind.APP, wallet(), publicKey(), Clock.systemUTC());
+    TestCaller caller = new TestCaller(CallerKind.APP, node, nodeKey, Clock.systemUTC());
     chain()
         .registerInstance(
             app,

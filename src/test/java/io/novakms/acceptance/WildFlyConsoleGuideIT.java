@@ -86,18 +86,6 @@ class WildFlyConsoleGuideIT extends AdminConsoleGuide {
   }
 
   @Override
-  Path logEachTick() {
-    String logging = "//li[@id='logging-configuration']";
-    open("configuration", "//li[@id='subsystems']", "//li[@id='logging']", logging, logging + "/a");
-    user.click("//li[@id='logging-category-item']/a");
-    edit("io.novakms");
-    user.click("//button[@data-id='logging-category-form-level-editing']");
-    user.click("//a[normalize-space()='DEBUG']");
-    user.click("//button[.='Save']");
-    return server.home().resolve("standalone/log/server.log");
-  }
-
-  @Override
   void replace(Path war) {
     act("deployments", DEPLOYMENT, "Replace");
     user.choose(war);
