@@ -17,7 +17,8 @@ import java.util.TreeMap;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * A node's directory from {@code nova-kms init}. Its node listens on 127.0.0.1 only.
+ * A node's directory from {@code nova-kms init}. On WildFly and Payara Server, its node listens on
+ * 127.0.0.1 only.
  *
  * @param launch its name, directory, WAR and log
  * @param httpsPort the port at which it serves

@@ -213,6 +213,20 @@ class InitCommandTest {
     assertThat(shell.run("server", directory).err()).contains("nova-kms init");
   }
 
+  @Test
+  void serverWarnsAboutLinesThatOnlyTheOtherServersFollow() throws IOException {
+    assertThat(serverWith("HTTPS_ADDRESS=127.0.0.1\nJAVA_MAX_HEAP=12g\n"))
+        .contains("HTTPS_ADDRESS", "all addresses", "JAVA_MAX_HEAP", "--heap");
+    assertThat(serverWith("HTTPS_ADDRESS=0.0.0.0\nJAVA_MAX_HEAP=1G\n")).doesNotContain("WARNING");
+    assertThat(serverWith("HTTPS_ADDRESS=\n")).doesNotContain("WARNING");
+  }
+
+  /** Returns what the command says until it finds that its server is missing. */
+  private String serverWith(String settings) throws IOException {
+    Files.writeString(directory.resolve("node.env"), settings);
+    return shell.run("server", directory, "--payara", directory.resolve("absent.jar")).err();
+  }
+
   private Result initWith(String chain, String key) {
     return shell.run(
         "init", node, "--cert", directory.resolve(chain), "--cert-key", directory.resolve(key));

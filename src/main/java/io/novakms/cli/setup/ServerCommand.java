@@ -109,10 +109,26 @@ public final class ServerCommand extends Subcommand {
         .removeAll(List.of("KMS_OWNER_PASSWORD", "KMS_CUSTODIAN_PASSWORD", "KMS_JMX_PASSWORD"));
     environment.remove(NodeFile.DIRECTORY);
     Map<String, String> settings = new HashMap<>(SettingsFile.read(file));
+    warnIfOther(
+        settings,
+        "HTTPS_ADDRESS",
+        "0.0.0.0",
+        "Payara Micro listens on all addresses, so limit access to its port in the firewall");
+    warnIfOther(settings, "JAVA_MAX_HEAP", heap, "The heap is " + heap + "; set it with --heap");
     settings.keySet().removeIf(name -> nodeReadsFile && NodeFile.isForNode(name));
     environment.putAll(settings);
     environment.put("JAVA_HOME", System.getProperty("java.home"));
     return environment;
+  }
+
+  /** A directory that comes from another server may have lines that only configure.sh reads. */
+  private void warnIfOther(
+      Map<String, String> settings, String name, String actual, String advice) {
+    String wanted = settings.getOrDefault(name, "");
+    if (!wanted.isEmpty() && !wanted.equalsIgnoreCase(actual)) {
+      output()
+          .progress("WARNING: nova-kms server ignores " + name + " in node.env. " + advice + ".");
+    }
   }
 
   /** The start script also refuses a second node, but only on Linux. */
