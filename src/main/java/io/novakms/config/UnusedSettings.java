@@ -57,6 +57,9 @@ final class UnusedSettings {
     List<ConfigSource> having =
         sources.stream().filter(source -> source.getValue(name) != null).toList();
     return having.stream()
+        // nova-kms server inherits the variables that its user has set for other commands.
+        .filter(
+            source -> !(having.get(0) instanceof NodeFile && source.getOrdinal() == ENVIRONMENT))
         .filter(source -> !text(source, name).isEmpty())
         .filter(source -> !text(source, name).equals(text(having.get(0), name)))
         .map(

@@ -78,6 +78,14 @@ class NodeFileTest {
   }
 
   @Test
+  void shellsOwnValuesRaiseNoWarningUnderTheServerCommand() throws IOException {
+    properties.put(NodeFile.OVERRIDES_ENVIRONMENT, "true");
+    environment.put("KMS_APP_ID", "7");
+
+    assertThat(load("").warnings()).noneMatch(warning -> warning.contains("KMS_APP_ID"));
+  }
+
+  @Test
   void fileSelectsTheProfileAndHoldsTheServersPortsWithoutWarning() throws IOException {
     LoadedConfig loaded = load("MP_CONFIG_PROFILE=prod\nHTTPS_PORT=8443\nHEALTH_PORT=8081\n");
 
