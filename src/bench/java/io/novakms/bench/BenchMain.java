@@ -27,6 +27,7 @@ public final class BenchMain {
           new GrowthPart(),
           new LoadPart(),
           new EnclavePart(),
+          new ShortcutsPart(),
           new EnclaveStartPart(),
           new ServersPart(),
           new VersionsPart(),

@@ -4,9 +4,13 @@ import io.novakms.acceptance.MeasuredServer;
 import io.novakms.testing.TestCaller;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
+import java.util.Locale;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -20,8 +24,10 @@ import org.HdrHistogram.Histogram;
  * @param title what it is in the results
  * @param server its server
  * @param callers the instances of one app that ask it
+ * @param headers the further headers of each request
  */
-record FrontedNode(String title, MeasuredServer server, List<TestCaller> callers)
+record FrontedNode(
+    String title, MeasuredServer server, List<TestCaller> callers, Map<String, String> headers)
     implements AutoCloseable {
   /** One request. */
   @FunctionalInterface
@@ -38,7 +44,38 @@ record FrontedNode(String title, MeasuredServer server, List<TestCaller> callers
    * @param nanos of each request, in their order
    */
   @SuppressWarnings("ArrayRecordComponent")
-  record Cold(Duration opened, Duration cpu, long[] nanos) {}
+  record Cold(Duration opened, Duration cpu, long[] nanos) {
+    /** Returns this percentile of the requests' times, in milliseconds. */
+    double millis(int percentile) {
+      return Arrays.stream(nanos).sorted().toArray()[(nanos.length - 1) * percentile / 100] / 1e6;
+    }
+  }
+
+  /**
+   * Starts a node, and returns when it serves.
+   *
+   * @param variant follows the server's name in the title
+   * @param java further options for its JVM
+   */
+  static FrontedNode start(
+      MeasuredServer.Kind kind, String variant, Path war, String java, Settings settings) {
+    String title = kind.title() + variant;
+    Map<String, String> options =
+        Map.of("KMS_WARM_UP_SECONDS", "10", "_JAVA_OPTIONS", settings.nodeOptions() + " " + java);
+    String directory = "bench-enclave-" + title.toLowerCase(Locale.ROOT).replaceAll("\\W+", "-");
+    MeasuredServer server = MeasuredServer.start(kind, directory, war, options);
+    return new FrontedNode(title, server, server.callers(settings.threads()), Map.of());
+  }
+
+  /** Returns the same node, with clients whose Accept header makes it use JAX-RS. */
+  FrontedNode withoutFastPath() {
+    return new FrontedNode(title + ", JAX-RS", server, callers, Map.of("Accept", "application/*"));
+  }
+
+  /** Sends {@code count} requests from each of {@code threads} clients. */
+  LoadDriver.Outcome send(Request request, int threads, int count) {
+    return run(request, threads, Duration.ofHours(1), count);
+  }
 
   /** Starts it anew, and has one client send {@code count} requests as soon as it serves. */
   Cold restart(Function<MeasuredServer, Duration> how, Request request, int count) {
@@ -90,7 +127,8 @@ record FrontedNode(String title, MeasuredServer server, List<TestCaller> callers
   }
 
   private FrontClient client(int thread) {
-    return new FrontClient(callers.get(thread % callers.size()), server.frontUrl(), thread);
+    return new FrontClient(
+        callers.get(thread % callers.size()), server.frontUrl(), thread, headers);
   }
 
   @Override

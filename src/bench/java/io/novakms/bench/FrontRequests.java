@@ -1,0 +1,68 @@
+package io.novakms.bench;
+
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.novakms.bench.FrontedNode.Request;
+import java.util.Base64;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** The requests with which a {@link FrontedNode} is measured. */
+final class FrontRequests {
+  /** The number of keys that each client writes and reads. */
+  static final int KEYS = 100;
+
+  private static final String VALUE =
+      Base64.getEncoder().encodeToString(Samples.bytes(Samples.VALUE_BYTES, 12));
+
+  static final Request DERIVE =
+      (client, thread, number) ->
+          client.send(
+              "POST", "/kms/derive", Optional.of(object().put("path", thread + "/" + number)));
+  static final Request PUT =
+      (client, thread, number) ->
+          client.send(
+              "PUT",
+              "/kms/data",
+              Optional.of(object().put("key", key(thread, number)).put("value", VALUE)));
+  static final Request GET =
+      (client, thread, number) ->
+          client.send("GET", "/kms/data?key=" + key(thread, number), Optional.empty());
+  static final Request SIGN =
+      (client, thread, number) ->
+          client.send(
+              "POST",
+              "/kms/sign",
+              Optional.of(object().put("key", "wallet").put("message", "message " + number)));
+
+  /** Derives, writes and reads in turn. */
+  static final Request MIXED =
+      (client, thread, number) ->
+          List.of(DERIVE, PUT, GET).get(number % 3).send(client, thread, number / 3);
+
+  private FrontRequests() {}
+
+  /** Returns the requests that the settings select, by name. */
+  static Map<String, Request> chosen(Settings settings) {
+    Map<String, Request> requests = new LinkedHashMap<>();
+    requests.put("derive", DERIVE);
+    requests.put("put", PUT);
+    requests.put("get", GET);
+    if (settings.former().isEmpty()) {
+      // The first release has no such route.
+      requests.put("sign", SIGN);
+    }
+    requests.keySet().removeIf(name -> !name.matches(settings.only()));
+    return requests;
+  }
+
+  private static ObjectNode object() {
+    return JsonNodeFactory.instance.objectNode();
+  }
+
+  private static String key(int thread, int number) {
+    return "load-" + thread + "-" + number % KEYS;
+  }
+}
