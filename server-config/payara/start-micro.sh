@@ -217,6 +217,11 @@ case " $* $inherited " in
   *)
     if runs_with "$prefer_g1"; then set -- "$prefer_g1" "$@"; fi
     set -- -XX:MaxGCPauseMillis=100 "$@"
+    # G1 keeps the heap so small that live objects fill 60% of it. That is above the threshold which it would
+    # choose for marking the old generation, so it would mark without a break for as long as requests arrive.
+    # A later Java may reject this name of the option (JDK-8227106).
+    threshold=-XX:InitiatingHeapOccupancyPercent=70
+    if runs_with "$threshold"; then set -- -XX:-G1UseAdaptiveIHOP "$threshold" "$@"; fi
     ;;
 esac
 # Whether something listens at the port $1. Only Linux tells.

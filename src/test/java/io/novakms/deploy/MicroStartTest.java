@@ -175,6 +175,23 @@ class MicroStartTest {
   }
 
   @Test
+  void liveObjectsAloneDoNotReachTheThresholdForMarking() throws Exception {
+    environment.put("JAVA_HOME", System.getProperty("java.home"));
+    environment.put("JMX_PORT", "0");
+    Map<String, String> flags = new HashMap<>();
+    for (String line : started("-XX:+PrintFlagsFinal", "-version")) {
+      String[] words = line.strip().split(" +");
+      if (words.length > 3) {
+        flags.put(words[1], words[3]);
+      }
+    }
+
+    assertThat(flags).containsEntry("G1UseAdaptiveIHOP", "false");
+    assertThat(Integer.parseInt(flags.get("InitiatingHeapOccupancyPercent")))
+        .isGreaterThan(100 - Integer.parseInt(flags.get("MinHeapFreeRatio")));
+  }
+
+  @Test
   void pauseGoalComesBeforeThatOfTheOperator() throws Exception {
     assertThat(started("-XX:MaxGCPauseMillis=20", "-jar", "micro.jar"))
         .containsSubsequence("-XX:MaxGCPauseMillis=100", "-XX:MaxGCPauseMillis=20");
