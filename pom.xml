@@ -853,8 +853,8 @@
               <excludedEnvironmentVariables>LC_ALL,LC_CTYPE</excludedEnvironmentVariables>
               <!-- Classes that take long are then not the last. -->
               <runOrder>reversealphabetical</runOrder>
-              <!-- Java would warn on the console that the fuzzer's agent extends the boot class path. -->
-              <argLine>${kms.unit.jvm} -XX:-PrintWarnings --enable-native-access=ALL-UNNAMED ${argLine}</argLine>
+              <!-- Java would warn on the console that the fuzzer's agent extends the boot class path and uses Unsafe. -->
+              <argLine>${kms.unit.jvm} -XX:-PrintWarnings -Dsun.misc.unsafe.memory.access=allow --enable-native-access=ALL-UNNAMED ${argLine}</argLine>
               <excludedGroups>${kms.excluded}</excludedGroups>
               <classpathDependencyExcludes>
                 <classpathDependencyExclude>io.reactivex.rxjava2:rxjava</classpathDependencyExclude>
