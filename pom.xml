@@ -1256,6 +1256,25 @@
             <artifactId>exec-maven-plugin</artifactId>
             <executions>
               <execution>
+                <!-- Uses another core while javac runs. The execution anvil-and-contracts waits for it. -->
+                <id>contracts-in-background</id>
+                <goals>
+                  <goal>exec</goal>
+                </goals>
+                <phase>initialize</phase>
+                <configuration>
+                  <async>true</async>
+                  <executable>${java.home}/bin/java</executable>
+                  <arguments>
+                    <argument>${short.jvm}</argument>
+                    <argument>src/build/java/SolidityBuild.java</argument>
+                    <argument>${project.basedir}</argument>
+                    <argument>${npm.directory}</argument>
+                    <argument>${solidity.directory}</argument>
+                  </arguments>
+                </configuration>
+              </execution>
+              <execution>
                 <id>devnet</id>
                 <goals>
                   <goal>java</goal>

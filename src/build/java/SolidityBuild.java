@@ -1,8 +1,10 @@
 import java.io.IOException;
+import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
@@ -43,7 +45,12 @@ final class SolidityBuild {
 
   /** Runs the step; see the class. */
   public static void main(String[] args) throws IOException, InterruptedException {
-    try {
+    // The devnet's build starts this step early, and waits for it by running it again. All work
+    // under the lock has a time-out.
+    Path lockFile = Files.createDirectories(Path.of(args[1])).resolve("build.lock");
+    try (FileChannel channel =
+        FileChannel.open(lockFile, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
+      channel.lock();
       new SolidityBuild(Path.of(args[0]), Path.of(args[1]), Path.of(args[2])).run();
     } catch (BuildFailure e) {
       System.err.println("Solidity: " + e.getMessage());

@@ -16,6 +16,8 @@ import java.util.Map;
 import java.util.Properties;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
+import java.util.logging.Level;
+import java.util.logging.Logger;
 import java.util.stream.IntStream;
 
 /**
@@ -163,6 +165,9 @@ public final class DevnetMain {
 
   /** Runs it; ends the JVM where the exit status is not 0. */
   public static void main(String[] args) {
+    // The devnet's apps use parts of the node, whose routine log records would interrupt the
+    // stages.
+    Logger.getLogger("").setLevel(Level.WARNING);
     // Not System.out: Maven takes a terminal's control characters out of that.
     PrintStream out =
         new PrintStream(new FileOutputStream(FileDescriptor.out), true, Charset.defaultCharset());

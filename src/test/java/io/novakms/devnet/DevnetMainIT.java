@@ -47,6 +47,7 @@ class DevnetMainIT {
     assertThat(process.exitValue()).as(output).isZero();
     assertThat(output)
         .contains("1 of 1 nodes serve")
+        .doesNotContain("INFO: ")
         .containsPattern("nodes' pages +https://localhost:[0-9]+/console/  node-1")
         .contains("a browser warns of the certificate, unless it trusts ")
         .containsSubsequence("reads the secret through its Capsule runtime", "curl", "Ctrl-C")
