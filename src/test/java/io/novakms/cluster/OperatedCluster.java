@@ -49,8 +49,8 @@ final class OperatedCluster implements AutoCloseable {
         Collections.<Consumer<OperatedNode>>nCopies(count, OperatedNode::serve).iterator());
   }
 
-  private void start(
-      Class<?> test, Map<String, String> more, Iterator<Consumer<OperatedNode>> starts) {
+  /** Starts and registers a node with each of {@code starts}, and returns when all are healthy. */
+  void start(Class<?> test, Map<String, String> more, Iterator<Consumer<OperatedNode>> starts) {
     devnet = Clusters.start(test);
     // From now on there is a block each second.
     devnet.addNodes(List.of());

@@ -1,5 +1,6 @@
 package io.novakms.cluster;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -14,7 +15,6 @@ import io.novakms.devnet.OrphanGuard;
 import io.novakms.model.TeePublicKey;
 import io.novakms.model.Wallet;
 import io.novakms.registry.InstanceStatus;
-import io.novakms.testing.BuiltWar;
 import io.novakms.testing.ControlTool;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -139,7 +139,7 @@ final class OperatedNode implements AutoCloseable {
             .replace("443", Integer.toString(port))
             .replace("-jar payara-micro.jar", "-jar " + release.server())
             .replace("-Xmx1g", "-Xmx512m -XX:+UseSerialGC -XX:TieredStopAtLevel=1");
-    launch(commands, release.javaHome().toString());
+    process = shell(commands, release.javaHome().toString());
   }
 
   /** Starts it with this build's {@code nova-kms server}; returns before it listens. */
@@ -148,8 +148,7 @@ final class OperatedNode implements AutoCloseable {
     launch(
         "echo HTTPS_PORT=%d >> node.env; cd ..; exec '%s' server '%s' --heap 384m %s"
             .formatted(
-                port, command(), directory.getFileName(), "--java-option=-XX:TieredStopAtLevel=1"),
-        System.getProperty("java.home"));
+                port, command(), directory.getFileName(), "--java-option=-XX:TieredStopAtLevel=1"));
   }
 
   /** Returns what {@code nova-kms node status} prints for the wallet in the file {@code key}. */
@@ -200,10 +199,37 @@ final class OperatedNode implements AutoCloseable {
   }
 
   private static String command() {
-    return BuiltWar.path().resolveSibling("bin/nova-kms").toAbsolutePath().toString();
+    return Release.present().command().toString();
   }
 
-  private void launch(String commands, String java) {
+  /** Returns the port at which it serves. */
+  int port() {
+    return port;
+  }
+
+  /** Writes a certificate and its key to {@code front.pem} and {@code front.key}. */
+  void issuePemFiles() {
+    try {
+      devnet.certificateAuthority().issueToFront(directory, "localhost", "127.0.0.1");
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /** Runs shell commands in its directory, which must all succeed. */
+  void run(String commands) {
+    Process shell = shell(commands, System.getProperty("java.home"));
+    assertThat(shell.onExit()).succeedsWithin(Clusters.DEADLINE);
+    OrphanGuard.ofThisJvm().drop(shell.toHandle());
+    assertThat(shell.exitValue()).as("%s; see %s", commands, file("node.log")).isZero();
+  }
+
+  /** Starts it with shell commands, of which the last becomes the server's process. */
+  void launch(String commands) {
+    process = shell(commands, System.getProperty("java.home"));
+  }
+
+  private Process shell(String commands, String java) {
     ProcessBuilder builder =
         new ProcessBuilder("sh", "-ec", commands)
             .directory(directory.toFile())
@@ -214,8 +240,9 @@ final class OperatedNode implements AutoCloseable {
     environment.merge("PATH", "", (path, none) -> Path.of(java, "bin") + ":" + path);
     environment.put("JAVA_HOME", java);
     try {
-      process = builder.start();
-      OrphanGuard.ofThisJvm().add(process.toHandle());
+      Process shell = builder.start();
+      OrphanGuard.ofThisJvm().add(shell.toHandle());
+      return shell;
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

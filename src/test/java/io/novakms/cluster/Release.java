@@ -83,6 +83,11 @@ record Release(String name, Path war, Path files) {
     return new Release(commit, directory.resolve("nova-kms.war"), directory);
   }
 
+  /** Returns its {@code nova-kms} command, which releases before 1.1.0 lack. */
+  Path command() {
+    return war.resolveSibling("bin/nova-kms").toAbsolutePath();
+  }
+
   /** Returns the JDK that it runs on: releases before 1.1.0 shipped with Java 17. */
   Path javaHome() {
     return supportsPayara7() ? Jdks.ofThisTest() : Jdks.oldest();
@@ -138,6 +143,12 @@ record Release(String name, Path war, Path files) {
     Files.copy(sources.resolve("target").resolve("nova-kms.war"), kept.resolve("nova-kms.war"));
     for (String part : List.of("docs", "server-config")) {
       Directories.copy(sources.resolve(part), kept.resolve(part));
+    }
+    for (String part : List.of("bin", "lib", "classes")) {
+      Path ofCommand = sources.resolve("target").resolve(part);
+      if (Files.exists(ofCommand)) {
+        Directories.copy(ofCommand, kept.resolve(part));
+      }
     }
     Files.move(kept, directory, StandardCopyOption.ATOMIC_MOVE);
     Directories.delete(sources);

@@ -9,6 +9,7 @@ import io.novakms.devnet.AppClient;
 import io.novakms.devnet.DevChain;
 import io.novakms.devnet.Directories;
 import io.novakms.testing.ControlTool;
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -71,6 +73,50 @@ class UpgradeIT {
     assertThat(load.lies()).isEmpty();
     assertThat(load.answers()).isGreaterThan(1000);
     awaitEverything(load);
+  }
+
+  @Test
+  void directoriesOfInitAndAConfiguredWildFlyGoToThisReleaseAndBack() {
+    Release former = Release.of(Release.V1_7_0);
+    Release present = Release.present();
+    List<Hosting> hostings = List.of(Hosting.WILDFLY, Hosting.COMMAND, Hosting.COMMAND);
+    cluster.start(
+        UpgradeIT.class,
+        Map.of(),
+        hostings.stream()
+            .<Consumer<OperatedNode>>map(hosting -> node -> hosting.create(node, former))
+            .iterator());
+    nodes.forEach(this::awaitReady);
+    OperatedNode wildFly = nodes.get(0);
+    CheckedLoad load = new CheckedLoad(() -> List.copyOf(serving.values()), pace);
+    try {
+      // An operator who has not read the manual replaces only the WAR.
+      replace(wildFly, Hosting.WILDFLY, former, present);
+      for (Release release : List.of(present, former)) {
+        for (int i = 0; i < NODES; i++) {
+          awaitAuditEvents(wildFly);
+          replace(nodes.get(i), hostings.get(i), release, release);
+          assertThat(nodes.get(i).status().path("node").has("starting"))
+              .as("a field that the former release lacks")
+              .isEqualTo(release.equals(present));
+        }
+        awaitMoreAnswers(load);
+        awaitEverything(load);
+      }
+    } finally {
+      load.end();
+    }
+
+    assertThat(load.lies()).isEmpty();
+    awaitEverything(load);
+  }
+
+  /** Waits until the server's log handler has written more events, and the node no second copy. */
+  private static void awaitAuditEvents(OperatedNode node) {
+    File log = node.file("audit.log").toFile();
+    long before = log.length();
+    await().atMost(Clusters.DEADLINE).until(() -> log.length() > before);
+    assertThat(node.file("audit.log.0")).doesNotExist();
   }
 
   @Test
@@ -184,6 +230,21 @@ class UpgradeIT {
     if (BEFORE_1_0_0.contains(release.name())) {
       node.register(DevChain.FIRST_VERSION);
     }
+    awaitReturn(node);
+  }
+
+  private void replace(OperatedNode node, Hosting hosting, Release scripts, Release war) {
+    hosting.drain(node);
+    serving.remove(node);
+
+    node.stop();
+    hosting.configure(node, scripts);
+    hosting.start(node, war);
+    pace.awaitBoot(node);
+    awaitReturn(node);
+  }
+
+  private void awaitReturn(OperatedNode node) {
     awaitReady(node);
     for (OperatedNode other : nodes) {
       await().atMost(Clusters.DEADLINE).until(() -> isCaughtUp(other).orElse(true));
