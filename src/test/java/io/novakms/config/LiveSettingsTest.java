@@ -180,6 +180,15 @@ class LiveSettingsTest {
   }
 
   @Test
+  void editThatWouldFailTheNextStartIsRefused() throws IOException {
+    start("");
+
+    edit("MAX_KV_VALUE_SIZE_BYTES=4MB\n" + QUOTA + "=2MB\n");
+
+    assertKept("MAX_KV_VALUE_SIZE_BYTES");
+  }
+
+  @Test
   void missingOrEmptyFileKeepsTheSettingsAndRevealsNoPath() throws IOException {
     environment.putAll(TestConfigs.with("IN_ENCLAVE", "false"));
     start("KMS_OPERATORS=" + ALICE + "\n");

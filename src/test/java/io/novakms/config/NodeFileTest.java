@@ -145,6 +145,13 @@ class NodeFileTest {
   }
 
   @Test
+  void enclaveStartsAlthoughTheFileIsMissing() throws IOException {
+    environment.putAll(TestConfigs.with("IN_ENCLAVE", "true"));
+
+    assertThat(KmsConfigLoader.load(server()).config().inEnclave()).isTrue();
+  }
+
+  @Test
   void fileWithoutInEnclaveFalseIsNotReadAndTheFaultSaysSo() throws IOException {
     Files.writeString(directory.resolve("node.env"), NEEDED.replace("IN_ENCLAVE=false\n", ""));
 

@@ -104,6 +104,13 @@ class CompletenessTest {
   }
 
   @Test
+  void gapBetweenRunsStillCountsIfTheClockWasSetBack() {
+    List<String> log = List.of(event("a", 1, 10, ""), event("b", 1, 0, link("a", 3)));
+
+    assertThat(audit(log, "--since=" + minute(5)).status()).isEqualTo(1);
+  }
+
+  @Test
   void shuffledAndOverlappingLogsOfTwoNodesYieldEachEventOnce() {
     List<String> all = new ArrayList<>(history);
     IntStream.rangeClosed(1, 3000)

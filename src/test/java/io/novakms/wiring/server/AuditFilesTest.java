@@ -173,6 +173,7 @@ class AuditFilesTest {
     assertThat(files.existing()).containsExactly(files.newest());
     Files.write(journal, new byte[3 * MIB], StandardOpenOption.APPEND);
     assertThat(write(output, "1")).isFalse();
+    assertThat(files.newest()).isNotEmptyFile();
     Files.delete(journal);
     await().atMost(PLENTY).until(() -> write(output, "2"));
   }

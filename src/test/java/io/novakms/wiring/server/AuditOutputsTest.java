@@ -33,6 +33,17 @@ class AuditOutputsTest {
   }
 
   @Test
+  void copyDoesNotMakeUpForAFileThatCannotBeWritten() throws IOException {
+    Path blocked = Files.createFile(home.resolve("file")).resolve("audit.log");
+    AuditOutput output =
+        AuditOutputs.open(
+            TestSettings.with(Map.of("AUDIT_LOG", blocked.toString())), Map.of(), System::nanoTime);
+
+    assertThat(output.append(List.of("event")).getAsBoolean()).isFalse();
+    awaitAtServer();
+  }
+
+  @Test
   void copyCanBeTurnedOff() {
     write("false", Map.of());
 
