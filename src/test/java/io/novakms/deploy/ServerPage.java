@@ -167,7 +167,7 @@ final class ServerPage implements AutoCloseable {
     running.forEach(ProcessHandle::destroyForcibly);
     running.forEach(any -> any.onExit().completeOnTimeout(any, 1, TimeUnit.MINUTES).join());
     chain.close();
-    try (var logs = Files.find(home(), 5, (file, type) -> file.endsWith("server.log"))) {
+    try (var logs = Files.find(root, 6, (file, type) -> file.endsWith("server.log"))) {
       for (Path log : logs.toList()) {
         Files.write(results.resolve("server.log"), Files.readAllBytes(log));
       }
