@@ -62,7 +62,7 @@ class ConsolePageIT {
 
     assertThat(browser.text("#reason"))
         .contains("awaiting_chain")
-        .contains("The hash was sent and isn't on the chain yet")
+        .contains("This node or another one has sent a hash, which isn't on the chain yet")
         .contains("Wait some blocks; if it stays, see whether the chain makes blocks")
         .contains("The transaction is sent");
     assertThat(browser.text("#steps li:nth-child(3)")).contains("awaiting_chain");
