@@ -119,7 +119,7 @@ public final class NodeFindings {
 
   /**
    * Explains why writes fail although a majority of the members answers. In the grace period they
-   * fail whoever answers, and no change of the members can finish.
+   * fail even if all members answer, and no change of the members can finish.
    */
   private static Optional<Finding> writes(NodeSnapshot now) {
     MajoritySnapshot majority = now.majority();

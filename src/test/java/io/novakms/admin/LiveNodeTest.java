@@ -91,7 +91,7 @@ class LiveNodeTest {
   }
 
   @Test
-  void whatIsNotInEffectIsAFindingAndIsLoggedOnceWithoutSecrets() throws IOException {
+  void unappliedSettingIsAFindingAndIsLoggedOnceWithoutSecrets() throws IOException {
     edit("KMS_KEYSTORE_PASSWORD=hunter2\nSYNC_BATCH_SIZE=8\n");
     edit("KMS_APP_RATE_EXCEPTIONS=4711=many\nKMS_METRICS_TOKEN=hunter2\n");
 
