@@ -22,6 +22,7 @@ public final class AuditRun {
   private final AuditOutput output;
   private final Clock clock;
   private final String link;
+  private final Timestamps timestamps = Timestamps.utc();
   private volatile String identity;
   private long seq;
 
@@ -66,7 +67,7 @@ public final class AuditRun {
     String names = identity();
     List<String> lines = new ArrayList<>(events.size());
     synchronized (this) {
-      String start = AuditLog.EVENT_START + clock.instant() + "\",\"seq\":";
+      String start = AuditLog.EVENT_START + timestamps.format(clock.instant()) + "\",\"seq\":";
       for (String event : events) {
         seq++;
         lines.add(start + seq + names + (seq == 1 ? link : "") + "," + event.substring(1));
