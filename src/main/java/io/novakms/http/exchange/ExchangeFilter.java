@@ -27,7 +27,6 @@ import java.io.InputStream;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * Keeps a request from holding a thread while its client is waited for: reads the body first, has
@@ -54,14 +53,8 @@ public class ExchangeFilter extends HttpFilter {
   /** How much of an answer may wait outside of the memory that is reserved for it. */
   private static final int MOST_QUEUED = 32_768;
 
-  /**
-   * How many requests a connection of Payara has handled in a row, on average, where more of them
-   * are there already: else it would hold its thread for all of them, however many wait for one.
-   */
-  private static final int IN_A_ROW = 8;
-
   private final transient AwaitedBodies awaited = new AwaitedBodies();
-  private final transient AtomicInteger answers = new AtomicInteger();
+  private final transient ConnectionTurns turns = new ConnectionTurns();
   @Inject private transient Provider<KmsConfig> config;
   @Inject private transient Provider<MemoryBudget> budget;
   @Inject private transient Provider<ClientAddressResolver> clients;
@@ -304,7 +297,8 @@ public class ExchangeFilter extends HttpFilter {
       Exchange exchange, HttpServletRequest request, HttpServletResponse response, Answer answer)
       throws IOException {
     boolean ofPayara = Connections.isOfPayara(request);
-    boolean yields = ofPayara && answers.incrementAndGet() % IN_A_ROW == 0;
+    boolean yields =
+        ofPayara && request.isAsyncSupported() && turns.endsTurn(request.getRemotePort());
     UnsentAnswer unsent = new UnsentAnswer(answer, yields || exchange.body().isLeftUnread());
     boolean isDelayed = isDelayed(exchange, request, response.getStatus());
     if (ofPayara && !isDelayed && isDoneAtOnce(exchange, request, response, unsent, yields)) {

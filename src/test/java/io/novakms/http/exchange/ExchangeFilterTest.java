@@ -75,8 +75,9 @@ class ExchangeFilterTest {
 
   @Test
   void eighthResponseInARowIsCompletedOnlyAfterItsDispatchHasReturned() {
-    List<PayaraUpload> row = begin(CLIENT, 8);
-    row.forEach(PayaraUpload::finish);
+    List<PayaraUpload> row =
+        Stream.generate(() -> new PayaraUpload(CLIENT, Map.of())).limit(8).toList();
+    row.forEach(upload -> upload.sendPipelined(filter));
     PayaraUpload last = row.get(7);
     assertThat(row).filteredOn(PayaraUpload::isAsyncStarted).containsExactly(last);
 

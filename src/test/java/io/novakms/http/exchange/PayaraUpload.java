@@ -69,6 +69,12 @@ final class PayaraUpload extends HttpServletRequestWrapper {
     return response.getStatus();
   }
 
+  /** Sends the whole request on the calling thread, as Payara handles pipelined requests. */
+  void sendPipelined(ExchangeFilter filter) {
+    server.nextByte = () -> 0;
+    pass(filter);
+  }
+
   private void pass(ExchangeFilter filter) {
     try {
       filter.doFilter(this, response, (in, out) -> ((HttpServletResponse) out).setStatus(204));
