@@ -3,14 +3,21 @@ package io.novakms.wiring.server;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * The services of the Payara that runs the application. What is called is Payara's own, found by
  * its name.
  */
 final class PayaraServices {
+  /** The listeners are checked every second, and Payara searches its jars for each lookup. */
+  private static final Map<ClassName, Class<?>> LOADED = new ConcurrentHashMap<>();
+
   private final ClassLoader classes;
   private final Object locator;
+
+  private record ClassName(ClassLoader loader, String name) {}
 
   /**
    * Finds them.
@@ -26,7 +33,13 @@ final class PayaraServices {
 
   /** A class of the server. */
   Class<?> type(String name) throws ClassNotFoundException {
-    return classes.loadClass(name);
+    ClassName key = new ClassName(classes, name);
+    Class<?> type = LOADED.get(key);
+    if (type == null) {
+      type = classes.loadClass(name);
+      LOADED.put(key, type);
+    }
+    return type;
   }
 
   /** The service of a type. */
