@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * Writes an answer as its client takes it. One that is not taken in its time costs the client its
@@ -18,6 +19,7 @@ final class AnswerWriter extends ExchangeListener implements WriteListener {
   private final ServletOutputStream out;
   private final UnsentAnswer answer;
   private final Runnable late;
+  private final AtomicBoolean isCompleted = new AtomicBoolean();
 
   private AnswerWriter(Exchange exchange, AsyncContext async, UnsentAnswer answer, Runnable late)
       throws IOException {
@@ -88,7 +90,7 @@ final class AnswerWriter extends ExchangeListener implements WriteListener {
         // Completing would wait for the rest of the body on WildFly.
         exchange().endConnection();
       }
-      async.complete();
+      complete();
     }
   }
 
@@ -96,7 +98,7 @@ final class AnswerWriter extends ExchangeListener implements WriteListener {
   public void onError(Throwable fault) {
     if (end()) {
       exchange().end();
-      async.complete();
+      complete();
     }
   }
 
@@ -107,6 +109,14 @@ final class AnswerWriter extends ExchangeListener implements WriteListener {
       // First the connection: completing waits for the client to read on Payara, in the one thread
       // that tells of time-outs.
       exchange().cut();
+    }
+    // Also if the client has already left. Otherwise the server tries to send it an error page, and
+    // logs the failure.
+    complete();
+  }
+
+  private void complete() {
+    if (isCompleted.compareAndSet(false, true)) {
       async.complete();
     }
   }

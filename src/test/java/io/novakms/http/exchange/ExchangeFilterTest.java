@@ -6,12 +6,15 @@ import io.novakms.testing.GuardedNode;
 import io.novakms.testing.TestCaller;
 import io.novakms.testing.TestNode;
 import io.novakms.wiring.server.LockWatchdog;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The limits that the filter applies only on Payara, where a late body holds a thread. */
 class ExchangeFilterTest {
@@ -75,9 +78,7 @@ class ExchangeFilterTest {
 
   @Test
   void eighthResponseInARowIsCompletedOnlyAfterItsDispatchHasReturned() {
-    List<PayaraUpload> row =
-        Stream.generate(() -> new PayaraUpload(CLIENT, Map.of())).limit(8).toList();
-    row.forEach(upload -> upload.sendPipelined(filter));
+    List<PayaraUpload> row = pipeline(8);
     PayaraUpload last = row.get(7);
     assertThat(row).filteredOn(PayaraUpload::isAsyncStarted).containsExactly(last);
 
@@ -88,6 +89,30 @@ class ExchangeFilterTest {
     last.server.queue.remove().run();
     assertThat(last.isAsyncStarted()).isFalse();
     assertThat(guarded.memory.taken()).isZero();
+  }
+
+  /** Payara would write an error page to the closed connection, and log a stack trace. */
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void requestIsCompletedExactlyOnceByTheEndOfItsTimeout(boolean clientLeaves) throws IOException {
+    PayaraUpload last = pipeline(8).get(7);
+    if (clientLeaves) {
+      last.reset();
+    }
+    last.server.hasReturned = true;
+    last.server.queue.remove().run();
+
+    last.timeOut();
+
+    assertThat(last.isAsyncStarted()).isFalse();
+    assertThat(guarded.memory.taken()).isZero();
+  }
+
+  private List<PayaraUpload> pipeline(int count) {
+    List<PayaraUpload> row =
+        Stream.generate(() -> new PayaraUpload(CLIENT, Map.of())).limit(count).toList();
+    row.forEach(upload -> upload.sendPipelined(filter));
+    return row;
   }
 
   private Map<String, String> proofOf(TestCaller caller) {

@@ -1,6 +1,7 @@
 package io.novakms.http.exchange;
 
 import jakarta.servlet.AsyncContext;
+import jakarta.servlet.AsyncListener;
 import jakarta.servlet.ServletOutputStream;
 import jakarta.servlet.ServletRequest;
 import jakarta.servlet.ServletResponse;
@@ -33,6 +34,8 @@ final class PayaraUpload extends HttpServletRequestWrapper {
       };
   private CompletableFuture<Void> dispatch;
   private boolean isAsync;
+  private boolean isReset;
+  private AsyncListener asyncListener;
 
   PayaraUpload(String address, Map<String, String> headers) {
     super(new ServersRequest.OfPayara(1));
@@ -73,6 +76,15 @@ final class PayaraUpload extends HttpServletRequestWrapper {
   void sendPipelined(ExchangeFilter filter) {
     server.nextByte = () -> 0;
     pass(filter);
+  }
+
+  /** Resets the connection, as a client does that leaves without reading its response. */
+  void reset() {
+    isReset = true;
+  }
+
+  void timeOut() throws IOException {
+    asyncListener.onTimeout(null);
   }
 
   private void pass(ExchangeFilter filter) {
@@ -117,13 +129,21 @@ final class PayaraUpload extends HttpServletRequestWrapper {
       }
 
       @Override
+      public void addListener(AsyncListener listener) {
+        asyncListener = listener;
+      }
+
+      @Override
       public void complete() {
+        if (!isAsync) {
+          throw new IllegalStateException("the request is already complete");
+        }
         isAsync = false;
       }
     };
   }
 
-  private static final class DiscardedOutput extends ServletOutputStream {
+  private final class DiscardedOutput extends ServletOutputStream {
     @Override
     public boolean isReady() {
       return true;
@@ -131,6 +151,9 @@ final class PayaraUpload extends HttpServletRequestWrapper {
 
     @Override
     public void setWriteListener(WriteListener listener) {
+      if (isReset) {
+        throw new IllegalStateException("the connection is closed");
+      }
       try {
         listener.onWritePossible();
       } catch (IOException e) {
