@@ -111,6 +111,27 @@ test('typed data and an authorization may be reused before ethers has signed the
   );
 });
 
+test("a transaction's authorizations may be reused before ethers has signed it", async () => {
+  const signer = new KmsSigner(await new FakeKms().account('k'));
+  const authorization = await signer.authorize({ address: FIRST, chainId: 1, nonce: 0 });
+  const fees = { gasLimit: 100_000, maxFeePerGas: 2, maxPriorityFeePerGas: 1 };
+  const transaction = { type: 4, chainId: 1, nonce: 0, to: FIRST, ...fees };
+  await ignoresLaterChange(
+    () => ({ ...authorization }),
+    (entry) => signer.signTransaction({ ...transaction, authorizationList: [entry] }),
+    (entry) => (entry.address = SECOND),
+  );
+});
+
+test('a message whose unsigned member refers to the message itself can be signed', async () => {
+  const signer = new KmsSigner(await new FakeKms().account('k'));
+  const sign = (mail: Record<string, unknown>) =>
+    signer.signTypedData({ name: 'mail' }, { Mail: [{ name: 'body', type: 'string' }] }, mail);
+  const mail: Record<string, unknown> = { body: 'ada' };
+  mail.thread = [mail];
+  assert.equal(await sign(mail), await sign({ body: 'ada' }));
+});
+
 test('null in an optional field of a row is absent', async () => {
   const kms = new FakeKms();
   const nulls = { associatedData: null, erasableKey: null };
