@@ -306,6 +306,27 @@ class LiveSettingsTest {
     assertThat(warnings).singleElement().asString().endsWith("did you mean KMS_LOG_LEVELS?");
   }
 
+  @Test
+  void emptyValueInTheFileIsNotReportedAsOverridden() throws IOException {
+    environment.put(QUOTA, "20MB");
+
+    start(QUOTA + "=\n");
+
+    assertThat(live.status().overridden()).isEmpty();
+  }
+
+  @Test
+  void drainIsNotReadFromTheServersOtherSources() throws IOException {
+    start("");
+    SmallRyeConfigBuilder server =
+        new SmallRyeConfigBuilder()
+            .withSources(
+                new Source("properties", 400, properties),
+                new Source("cluster", 160, Map.of("KMS_DRAIN", "true")));
+
+    assertThat(KmsConfigLoader.load(server.build()).live().drainText()).isEmpty();
+  }
+
   private void assertKept(String cause) {
     assertThat(announced).isEmpty();
     assertThat(quota()).isEqualTo(DEFAULT_QUOTA);

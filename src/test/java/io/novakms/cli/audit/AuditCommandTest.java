@@ -166,6 +166,16 @@ class AuditCommandTest {
     assertThat(audit("", files[0], files[2]).err()).contains("seq 3 to 4 is missing");
   }
 
+  @ParameterizedTest
+  @CsvSource({"1||2, |7|8", "1|2, |||1|2"})
+  void fileThatCannotContinueAnotherIsReportedSeparately(String first, String second)
+      throws IOException {
+    Path earlier = Files.writeString(directory.resolve("a.log"), events(first));
+    Path later = Files.writeString(directory.resolve("b.log"), events(second));
+
+    assertThat(audit("", earlier, later).ok().err()).hasLineCount(2);
+  }
+
   @Test
   void fileWithoutEventsOrWithATornOneFails() throws IOException {
     Result result = audit(events("1"), Files.writeString(directory.resolve("server.log"), "ready"));

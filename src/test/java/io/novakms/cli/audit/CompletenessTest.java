@@ -155,6 +155,44 @@ class CompletenessTest {
   }
 
   @Test
+  void otherFilesAndDirectoriesAreNotTakenForAuditFiles() throws IOException {
+    Files.writeString(directory.resolve("node.env"), "AUDIT_LOG=audit.log\n");
+    Files.createDirectory(directory.resolve("audit.log.old"));
+
+    Result result = new TestShell().run("audit", directory);
+
+    assertThat(result.status()).isEqualTo(2);
+    assertThat(result.err()).contains("has no audit files. Has the node been started?");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"BZh9, Unpack it first", "LPKSHHRH, journalctl --file"})
+  void binaryFileIsRefusedWithItsRemedy(String start, String remedy) throws IOException {
+    Result result = audit(history, Files.writeString(directory.resolve("binary"), start));
+
+    assertThat(result.status()).isEqualTo(2);
+    assertThat(result.err()).contains(remedy);
+  }
+
+  @Test
+  void gapsAfterTheThirdAreCounted() {
+    List<String> log = IntStream.range(0, 6).mapToObj(i -> event("a", 2 * i + 1, i, "")).toList();
+
+    assertThat(audit(log).err()).contains("seq 6 to 6", "2 more gaps").doesNotContain("seq 8");
+  }
+
+  @Test
+  void numbersThatWouldExhaustTheMemoryAreRefused() {
+    List<String> log =
+        IntStream.rangeClosed(1, 200_001).mapToObj(i -> event("a", 1024 * i, 0, "")).toList();
+
+    Result result = audit(log, "--name=x");
+
+    assertThat(result.status()).isEqualTo(2);
+    assertThat(result.err()).contains("too many events or runs");
+  }
+
+  @Test
   void tornLinesAndFilesWithoutEventsAreOnlyRemarks() throws IOException {
     Path quiet = Files.writeString(directory.resolve("quiet.log"), MESSAGE + "a message\n");
     history.set(8, event("b", 5, 8, "").substring(0, 50) + history.get(8));
@@ -208,7 +246,10 @@ class CompletenessTest {
     String first = history.get(0);
     for (String changed :
         List.of(
-            first.replace("}", ",}"), first.replace("{", "{\"a\":1,"), (first + "\r").repeat(3))) {
+            first.replace("event", "kind"),
+            first.replace("}", ",}"),
+            first.replace("{", "{\"a\":1,"),
+            (first + "\r").repeat(3))) {
       history.set(0, changed);
 
       assertThat(audit(history).status()).as(changed).isEqualTo(1);
@@ -283,7 +324,9 @@ class CompletenessTest {
       assertThat(shell.piping(text(history)).run("audit", "--all-members", "-").status())
           .isEqualTo(1);
     }
-    assertThat(audit(history, "--all-members").status()).isEqualTo(2);
+    Result withoutSettings = audit(history, "--all-members");
+    assertThat(withoutSettings.status()).isEqualTo(2);
+    assertThat(withoutSettings.err()).doesNotContain("lists no member");
     assertThat(audit(history, "--settings", directory.resolve("absent")).ok().err())
         .contains("The members are unknown");
   }

@@ -93,6 +93,14 @@ class AuditFilesTest {
   }
 
   @Test
+  void runThatIsNotHexadecimalIsNotCopiedIntoTheNextEvent() throws IOException {
+    Files.createDirectories(files.directory());
+    Files.writeString(files.newest(), event(7).replace("\"ab\"", "\"a\\\"b\"") + "\n");
+
+    assertThat(open(MIB, Optional.empty()).lastEvent()).isEmpty();
+  }
+
+  @Test
   void secondWriterFailsUntilTheFirstHasReleasedTheFiles() {
     AuditOutput first = open(MIB, Optional.empty());
     AuditOutput second = open(MIB, Optional.empty());
