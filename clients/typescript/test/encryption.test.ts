@@ -97,7 +97,7 @@ test('data of any length round-trips, and is refused beyond the limit', async ()
   await assert.rejects(kms.encrypt(new Uint8Array(2 ** 31)), /at most 2147483647 bytes.*in parts/);
 });
 
-test('200 MiB take about twice as much memory, with input and output', () => {
+test('200 MiB take at most 2.2 times as much memory, with input and output', () => {
   const size = 200 << 20;
   for (const [input, call] of [
     [`Buffer.alloc(${size}, 1)`, 'kms.encrypt(input)'],
@@ -115,8 +115,7 @@ test('200 MiB take about twice as much memory, with input and output', () => {
     // On a busy machine, a background collector would free the chunks at an unpredictable time.
     const options = ['--single-threaded-gc', '--input-type=module', '-e', script];
     const ratio = Number(execFileSync(process.execPath, options, { cwd, timeout: 120_000 }));
-    // V8 lets about 32 MiB of garbage accumulate. Another copy of the data would make the ratio 3.
-    assert.ok(ratio > 1.9 && ratio <= 2.25, `${call}: ${ratio}`);
+    assert.ok(ratio > 1.9 && ratio <= 2.2, `${call}: ${ratio}`);
   }
 });
 
