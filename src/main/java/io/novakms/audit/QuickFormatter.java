@@ -10,7 +10,7 @@ import java.util.logging.SimpleFormatter;
 /**
  * Writes the lines of the audit log as a {@link SimpleFormatter} does with the format of {@code
  * micro-logging.properties}. That one parses its format for each line, which takes a twentieth of a
- * request's time. It also translates the level, which this class writes in English. Immutable.
+ * request's time. It also translates the level, which this class writes in English. Thread-safe.
  */
 public final class QuickFormatter extends Formatter {
   private final Timestamps time = Timestamps.inZone(ZoneId.systemDefault());

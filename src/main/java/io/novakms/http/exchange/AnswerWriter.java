@@ -110,8 +110,8 @@ final class AnswerWriter extends ExchangeListener implements WriteListener {
       // that tells of time-outs.
       exchange().cut();
     }
-    // Also if the client has already left. Otherwise the server tries to send it an error page, and
-    // logs the failure.
+    // Complete the request even if the client has left. Otherwise the server tries to send an error
+    // page, and logs the failure.
     complete();
   }
 
