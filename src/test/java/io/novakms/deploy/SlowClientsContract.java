@@ -61,7 +61,7 @@ public abstract class SlowClientsContract {
   protected abstract URI startFront(Path files, CertificateAuthority issuer, int port)
       throws Exception;
 
-  /** Returns the size of the responses that stalled clients do not read. */
+  /** Returns the least size of the responses that stalled clients do not read. */
   protected abstract int stalledResponseBytes();
 
   @BeforeEach
@@ -71,7 +71,7 @@ public abstract class SlowClientsContract {
         newServer(authority)
             .withThreads(CAPACITY)
             .route("/status", 200, "{}")
-            .route("/openapi.json", exchange -> respond(exchange, stalledResponseBytes()))
+            .route("/openapi.json", exchange -> respond(exchange, nextResponseBytes()))
             .route("/", exchange -> respond(exchange, CHUNK_BYTES))
             .start();
     front = startFront(directory, authority, server.port());
@@ -138,6 +138,14 @@ public abstract class SlowClientsContract {
       piece.transfer();
       Thread.sleep(SLOW_TRANSFER.toMillis() / pieces);
     }
+  }
+
+  /**
+   * Varies the size. If a socket's buffer held a whole number of responses, every client would
+   * stall between two of them, where it blocks nothing even without the front's buffer.
+   */
+  private int nextResponseBytes() {
+    return stalledResponseBytes() + requests.get() % STALLED * (64 << 10);
   }
 
   private void respond(HttpExchange exchange, int bytes) throws IOException {
