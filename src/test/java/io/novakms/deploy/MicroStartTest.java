@@ -120,6 +120,12 @@ class MicroStartTest {
   }
 
   @Test
+  void logIsInEnglishUnlessTheOperatorChoosesALanguage() throws Exception {
+    assertThat(started("-Duser.language=de", "-jar", "micro.jar"))
+        .containsSubsequence("-Duser.language=en", "-Duser.language=de");
+  }
+
+  @Test
   void damagedArchiveIsLeftOut() throws Exception {
     prepare();
     Files.createFile(directory.resolve("damaged"));

@@ -3,6 +3,7 @@ package io.novakms.deploy;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.novakms.testing.SavedText;
+import io.novakms.testing.Unprivileged;
 import io.novakms.tool.SettingsFile;
 import java.io.StringReader;
 import java.nio.charset.StandardCharsets;
@@ -13,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Properties;
 import java.util.Random;
+import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -121,6 +123,21 @@ class NodeValuesTest {
     assertRefused("nova-kms init creates", "");
   }
 
+  @Test
+  void missingSettingIsNamed() throws Exception {
+    Files.writeString(node.resolve("node.env"), "HEALTH_PORT=8082\n");
+
+    assertRefused("does not set HTTPS_PORT", "fill_in HTTPS_PORT");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"", "node.env", "tls.properties"})
+  void userWhoCannotReadTheDirectoryIsToldWhoCan(String name) throws Exception {
+    Files.setPosixFilePermissions(node.resolve(name), Set.of());
+
+    assertRefused("can't read " + node.resolve(name) + "; run this as the node's user", "");
+  }
+
   private void assertReadAlike(byte[] file) throws Exception {
     Map<String, String> expected = SettingsFile.read(Files.write(node.resolve("node.env"), file));
 
@@ -138,8 +155,9 @@ class NodeValuesTest {
 
   private Tool.Outcome run(String commands) throws Exception {
     String open = "here=server-config/wildfly; . $here/server.sh; . $here/../payara/values.sh";
+    String script = open + "; open_values \"$1\"\n" + commands;
     return Tool.run(
-        "sh", "-ec", open + "; open_values \"$1\"\n" + commands, "configure.sh", node.toString());
+        Unprivileged.line(List.of("sh", "-ec", script, "configure.sh", node.toString())));
   }
 
   private static String any(List<String> choices, Random random) {

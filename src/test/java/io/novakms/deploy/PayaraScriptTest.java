@@ -143,6 +143,37 @@ class PayaraScriptTest {
     assertThat(read("commands")).contains("delete-system-property AUDIT_LOG\n");
   }
 
+  @Test
+  void pathThatAsadminWouldSplitIsRefused() throws Exception {
+    node = Files.move(node, node.resolveSibling("node:1"));
+
+    Tool.Outcome outcome = run();
+
+    assertThat(outcome.status()).isEqualTo(1);
+    assertThat(outcome.printed()).contains("contains : or =; rename it");
+  }
+
+  @Test
+  void instancesCopiesOfThePasswordArePrivate() throws Exception {
+    Path instances = Files.createDirectory(directory.resolve("payara/glassfish/nodes"));
+
+    configure();
+
+    assertThat(Files.getPosixFilePermissions(instances))
+        .isEqualTo(PosixFilePermissions.fromString("rwx------"));
+  }
+
+  @Test
+  void signalLeavesNoPasswordFileBehind() throws Exception {
+    Files.writeString(
+        directory.resolve("payara/bin/asadmin"),
+        "case $* in *multimode*) printf %s \"$4\" > password-file; kill $PPID ;; esac\n",
+        StandardOpenOption.APPEND);
+
+    assertThat(run().status()).isNotZero();
+    assertThat(Path.of(read("password-file"))).hasFileName("passwords").doesNotExist();
+  }
+
   private void writeDomain(String elements) throws IOException {
     Files.writeString(
         domain.resolve("config/domain.xml"),

@@ -196,6 +196,15 @@ class ServerEnvTest {
     }
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"payara", "wildfly"})
+  void auditSizeThatIsNotANumberIsRefused(String name) throws Exception {
+    hideKeytool();
+    server = name;
+
+    assertRefused(environment() + "\nKMS_AUDIT_LOG_BYTES=1GB\n", "must be a number of bytes");
+  }
+
   /** For tests that are not about the key store: each look at it starts a JVM. */
   private void hideKeytool() {
     javaHome = directory.resolve("none").toString();
