@@ -158,6 +158,16 @@ class NodeFileTest {
     assertRefused("its node.env is read only if IN_ENCLAVE is `false`");
   }
 
+  @Test
+  void invalidDirectoryIsReportedWithoutTheSettingsThatItsFileWouldProvide() {
+    properties.put("KMS_NODE_DIR", "~/node");
+
+    assertThatExceptionOfType(ConfigException.class)
+        .isThrownBy(() -> KmsConfigLoader.load(server()))
+        .withMessageContaining("are not expanded")
+        .withMessageNotContaining("KMS_APP_ID");
+  }
+
   private void assertRefused(String cause) {
     assertThatExceptionOfType(ConfigException.class)
         .isThrownBy(() -> KmsConfigLoader.load(server()))

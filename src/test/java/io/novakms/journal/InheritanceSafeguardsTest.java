@@ -13,6 +13,7 @@ import io.novakms.secret.TestSecrets;
 import io.novakms.store.DataRecord;
 import io.novakms.store.Forgotten;
 import io.novakms.store.VectorClock;
+import io.novakms.testing.LogLines;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -262,6 +263,25 @@ class InheritanceSafeguardsTest {
 
     assertThat(reported).extracting(FoundJournals.Found::wallet).containsExactly(Fixtures.WALLET);
     assertThat(crashed.files()).noneMatch(name -> name.startsWith(prefix(FORMER)));
+  }
+
+  @Test
+  void interruptedRemovalOfAJournalIsNotLoggedAsDamage() {
+    write(FORMER, OLD, record("first", 0)).close();
+    write(FORMER, OLD, record("second", 0)).close();
+    node.serve(OLD);
+    List<SimulatedDisk> copies = new ArrayList<>();
+    watched.before("delete " + files(FORMER).get(1), () -> copies.add(disk.copy()));
+    node.pass(InheritedJournals.GONE);
+    copies.get(0).processEnds();
+
+    try (LogLines log = new LogLines("io.novakms.journal")) {
+      JournaledNode.started(copies.get(0), Fixtures.wallet(9), 2).serve(OLD);
+
+      assertThat(log.lines())
+          .anyMatch(line -> line.contains(FORMER + " left in KMS_DATA_DIR"))
+          .noneMatch(line -> line.contains("journal is incomplete"));
+    }
   }
 
   @Test

@@ -45,6 +45,16 @@ class KeystoreFileTest {
   }
 
   @Test
+  void existingFileOpensWithoutAMessage() {
+    keystore(PASSWORD).loadOrCreate();
+    try (LogLines log = new LogLines("io.novakms.tee")) {
+      keystore(PASSWORD).loadOrCreate();
+
+      assertThat(log.lines()).isEmpty();
+    }
+  }
+
+  @Test
   void otherLibrariesReadTheSameKeys() {
     TeeKeys made = keystore(PASSWORD).loadOrCreate();
 

@@ -4,10 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.node.TextNode;
 import io.novakms.cli.DevApps;
+import io.novakms.cli.Main;
 import io.novakms.cli.TestShell;
 import io.novakms.cli.TestShell.Result;
 import io.novakms.dev.DevCluster;
 import io.novakms.dev.DevSetup;
+import io.novakms.testing.Unprivileged;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,10 +18,13 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Random;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -163,6 +168,16 @@ class CompletenessTest {
 
     assertThat(result.status()).isEqualTo(2);
     assertThat(result.err()).contains("has no audit files. Has the node been started?");
+  }
+
+  @Test
+  @EnabledOnOs(OS.LINUX)
+  void userWhoCannotReadAFileIsToldWhoCan() throws IOException {
+    Path file = Files.createFile(directory.resolve("private.log"));
+    Files.setPosixFilePermissions(file, Set.of());
+
+    assertThat(Unprivileged.output(Main.class, "audit", file))
+        .contains(file + " is private. Run this command as the node's user");
   }
 
   @ParameterizedTest
@@ -329,6 +344,16 @@ class CompletenessTest {
     assertThat(withoutSettings.err()).doesNotContain("lists no member");
     assertThat(audit(history, "--settings", directory.resolve("absent")).ok().err())
         .contains("The members are unknown");
+  }
+
+  @Test
+  void mergedStreamMayBeLargerThanTheBufferForDoubtfulEvents() {
+    history.clear();
+    addRun("a", "", 900, true);
+    history.replaceAll(event -> event.replace("}", ",\"detail\":\"" + "x".repeat(5000) + "\"}"));
+    history.add(1, MESSAGE + "a message of the server");
+
+    assertThat(audit(history).ok().err()).contains("900 events", "no gap");
   }
 
   private void addRun(String run, String link, int events, boolean stops) {

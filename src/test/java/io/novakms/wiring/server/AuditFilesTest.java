@@ -7,6 +7,7 @@ import io.novakms.audit.AuditOutput;
 import io.novakms.audit.AuditOutput.Position;
 import io.novakms.diagnostics.LogOutput.Status;
 import io.novakms.testing.ManualTime;
+import io.novakms.testing.Unprivileged;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -155,6 +156,18 @@ class AuditFilesTest {
   }
 
   @Test
+  void rotationInAReadOnlyDirectoryErasesNoEvents() throws IOException {
+    Files.createDirectories(files.directory());
+    Files.writeString(files.newest(), event(1) + "\n");
+    Files.createFile(files.withSuffix(".0.lck"));
+    Files.setPosixFilePermissions(files.directory(), PosixFilePermissions.fromString("r-x------"));
+
+    assertThat(Unprivileged.output(Rotation.class, files.base()))
+        .contains("AccessDeniedException: " + files.directory() + "\n");
+    assertThat(files.newest()).hasContent(event(1));
+  }
+
+  @Test
   void eventsOnASmallVolumeReplaceOldOnesAndLeaveTheReserveFree() {
     AuditOutput output = openOnSmallVolume();
 
@@ -235,6 +248,13 @@ class AuditFilesTest {
 
   private static String mode(Path file) throws IOException {
     return PosixFilePermissions.toString(Files.getPosixFilePermissions(file));
+  }
+
+  /** Rotates the files once. */
+  static final class Rotation {
+    public static void main(String[] args) throws IOException {
+      new AuditFileWriter(new AuditFiles(Path.of(args[0])), true).close();
+    }
   }
 
   /** Writes more than the limit on the size of its files allows. */

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.novakms.audit.AuditOutput;
 import io.novakms.testing.AuditLines;
+import io.novakms.testing.LogLines;
 import io.novakms.testing.TestSettings;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -77,6 +78,15 @@ class AuditOutputsTest {
 
     awaitAtServer();
     assertThat(home.resolve("audit.log.0")).doesNotExist();
+  }
+
+  @Test
+  void onlyDestinationCannotBeTurnedOff() {
+    try (LogLines log = new LogLines("io.novakms.config")) {
+      write("false", Map.of("AUDIT_LOG", home.resolve("audit.log").toString()));
+
+      assertThat(log.lines()).anyMatch(line -> line.startsWith("KMS_AUDIT_STDOUT=false has no"));
+    }
   }
 
   private void write(String stdout, Map<String, String> environment) {
