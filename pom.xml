@@ -20,7 +20,7 @@
   <properties>
     <maven.compiler.release>17</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
-    <project.build.outputTimestamp>2027-01-01T00:00:00Z</project.build.outputTimestamp>
+    <project.build.outputTimestamp>2027-01-02T00:00:00Z</project.build.outputTimestamp>
 
     <jakartaee.version>10.0.0</jakartaee.version>
     <microprofile.config.version>3.0.3</microprofile.config.version>
@@ -1224,6 +1224,21 @@
     <profile>
       <!-- The local network: mvn -Pdevnet. -->
       <id>devnet</id>
+      <dependencies>
+        <dependency>
+          <!-- No code uses it. As a dependency, this large file is downloaded beside the others, not after them. -->
+          <groupId>fish.payara.extras</groupId>
+          <artifactId>payara-micro</artifactId>
+          <version>${payara.micro.version}</version>
+          <scope>test</scope>
+          <exclusions>
+            <exclusion>
+              <groupId>*</groupId>
+              <artifactId>*</artifactId>
+            </exclusion>
+          </exclusions>
+        </dependency>
+      </dependencies>
       <build>
         <defaultGoal>pre-integration-test</defaultGoal>
         <plugins>
