@@ -125,6 +125,11 @@ final class OperatedNode implements AutoCloseable {
     }
   }
 
+  /** Returns the installed release. */
+  Release release() {
+    return release;
+  }
+
   /** Starts it by the commands of the manual; returns before it listens. */
   void start() {
     String commands =

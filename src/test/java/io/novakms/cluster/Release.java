@@ -108,6 +108,11 @@ record Release(String name, Path war, Path files) {
         || List.of(V1_2_0, V1_3_0, V1_4_0, V1_5_0, V1_6_0, V1_7_0).contains(name);
   }
 
+  /** Returns whether its drain fails if a peer's write arrives late, as it did before 1.2.0. */
+  boolean drainCountsPeersWrites() {
+    return !hasBudgets();
+  }
+
   private static Path cache() {
     String caches = System.getenv("XDG_CACHE_HOME");
     return (caches == null || caches.isEmpty()

@@ -38,6 +38,7 @@ class UpgradeIT {
   private static final List<String> BEFORE_1_0_0 = List.of("f8079c2", "ee606d3");
   private static final int NODES = 3;
   private static final int PAYERS = 2;
+  private static final int DRAINS_BEFORE_1_2_0 = 5;
 
   /** Before the way back, the ledger has more than the 100 identities that release 1.2.0 keeps. */
   private static final int PAYMENTS_PER_NODE = 60;
@@ -220,6 +221,10 @@ class UpgradeIT {
   /** The steps of the manual, for one node. */
   private void replace(OperatedNode node, Release release) {
     ControlTool.Run drain = node.control(tool, "drain", "60");
+    int attempts = node.release().drainCountsPeersWrites() ? DRAINS_BEFORE_1_2_0 : 1;
+    for (int attempt = 1; attempt < attempts && drain.exit() != 0; attempt++) {
+      drain = node.control(tool, "drain", "60");
+    }
     assertThat(drain.exit()).as("%s: %s", node, drain.printed()).isZero();
     serving.remove(node);
 
