@@ -203,7 +203,7 @@ public final class PeerClient implements PeerTransport {
       }
       binding.reported(peer, status.protocol());
       clocks.note(peer.wallet(), answer.head().header("date"), asked);
-      return status;
+      return answer.roundTrip().map(status::withRoundTrip).orElse(status);
     } catch (IllegalArgumentException e) {
       throw new PeerException(Fault.GARBLED, "its answer is not a status")
           .withStatus(answer.status());

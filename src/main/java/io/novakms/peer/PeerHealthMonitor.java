@@ -11,6 +11,7 @@ import java.util.Comparator;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -21,6 +22,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Stream;
 
 /**
  * The last {@link Probe} of each peer. Probes run in the background, a bounded number at once, and
@@ -42,6 +44,9 @@ public final class PeerHealthMonitor {
   /** A peer that took so long to give no answer is not waited for the next time. */
   private static final Duration PATIENCE = Duration.ofSeconds(1);
 
+  /** A busy peer or a full queue only adds time, so the shortest of several round trips counts. */
+  private static final int ROUND_TRIPS = 4;
+
   // All are changed under the lock of this object, which is never held across a probe.
   private final Map<Wallet, Entry> entries = new ConcurrentHashMap<>();
   private final Deque<Peer> waiting = new ArrayDeque<>();
@@ -50,8 +55,13 @@ public final class PeerHealthMonitor {
   private PeerSet wanted = PeerSet.NONE;
   private long lookedAt;
 
-  /** A result, the peer that it is about, and when it came. */
-  private record Entry(Peer peer, Probe result, long nanos, AtomicReference<Probe> corrected) {}
+  /** A result, the peer that it is about, when it came, and the latest round trips. */
+  private record Entry(
+      Peer peer,
+      Probe result,
+      long nanos,
+      List<Duration> roundTrips,
+      AtomicReference<Probe> corrected) {}
 
   /**
    * A monitor without results.
@@ -261,12 +271,26 @@ public final class PeerHealthMonitor {
     throw new CompletionException(failure);
   }
 
+  private Entry entry(Peer peer, Probe result) {
+    Stream<Duration> earlier =
+        Stream.ofNullable(entries.get(peer.wallet())).flatMap(last -> last.roundTrips().stream());
+    // After a failure, the route may be another one.
+    List<Duration> roundTrips =
+        result
+            .roundTrip()
+            .map(time -> Stream.concat(Stream.of(time), earlier).limit(ROUND_TRIPS).toList())
+            .orElse(List.of());
+    Probe shown =
+        roundTrips.stream().min(Duration::compareTo).map(result::withRoundTrip).orElse(result);
+    return new Entry(peer, shown, ticker.nanos(), roundTrips, new AtomicReference<>());
+  }
+
   private synchronized void take(Peer peer, Probe result, Throwable unexpected) {
     underWay.remove(peer.wallet());
     if (unexpected != null) {
       LOG.log(Level.WARNING, "The probe of peer " + peer.wallet() + " failed", unexpected);
     } else if (isWanted(peer)) {
-      entries.put(peer.wallet(), new Entry(peer, result, ticker.nanos(), new AtomicReference<>()));
+      entries.put(peer.wallet(), entry(peer, result));
     }
     if (awaited.containsKey(peer.wallet())) {
       waiting.addFirst(peer);

@@ -78,9 +78,18 @@ public interface PeerHttp extends AutoCloseable {
     }
   }
 
-  /** An answer as it came. */
+  /**
+   * An answer as it came.
+   *
+   * @param roundTrip the time from sending the request on an open connection to the answer's head
+   */
   @SuppressWarnings("ArrayRecordComponent")
-  record Answer(Head head, byte[] body) {
+  record Answer(Head head, byte[] body, Optional<Duration> roundTrip) {
+    /** Creates an answer whose round trip was not measured. */
+    public Answer(Head head, byte[] body) {
+      this(head, body, Optional.empty());
+    }
+
     /** The HTTP status. */
     public int status() {
       return head.status();

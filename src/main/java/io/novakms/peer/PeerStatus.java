@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.model.Reason;
 import io.novakms.model.SecretHolding;
 import io.novakms.model.Wallet;
+import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -28,6 +29,7 @@ import java.util.stream.StreamSupport;
  *     not given
  * @param protocol {@code node.protocol}: the optional request types that it supports
  * @param details the rest, for operators
+ * @param roundTrip this node's own measurement; see {@link PeerHttp.Answer#roundTrip}
  */
 public record PeerStatus(
     Optional<Wallet> wallet,
@@ -38,7 +40,8 @@ public record PeerStatus(
     SecretHolding holding,
     Optional<String> bootEpoch,
     List<String> protocol,
-    PeerDetails details) {
+    PeerDetails details,
+    Optional<Duration> roundTrip) {
   private static final int MAX_PROTOCOL_NAMES = 64;
   private static final String HOLDING = "/master_secret/holding";
   private static final Pattern WORD = Pattern.compile("[A-Za-z0-9_.:/-]{1,64}");
@@ -92,7 +95,8 @@ public record PeerStatus(
         initialized || holds ? held(node, secret, servesPeers) : notHeld(node, secret),
         word(node.path("boot_epoch")),
         names(node.path("protocol")),
-        PeerDetails.of(json));
+        PeerDetails.of(json),
+        Optional.empty());
   }
 
   /** Returns whether the peer says that it is closed because its data was lost, drained or not. */
@@ -109,7 +113,31 @@ public record PeerStatus(
     }
     List<String> all = Stream.concat(protocol.stream(), extensions.stream()).distinct().toList();
     return new PeerStatus(
-        wallet, serviceAvailable, servesPeers, secret, hasSecret, holding, bootEpoch, all, details);
+        wallet,
+        serviceAvailable,
+        servesPeers,
+        secret,
+        hasSecret,
+        holding,
+        bootEpoch,
+        all,
+        details,
+        roundTrip);
+  }
+
+  /** Returns a copy with {@code time} as its round trip. */
+  public PeerStatus withRoundTrip(Duration time) {
+    return new PeerStatus(
+        wallet,
+        serviceAvailable,
+        servesPeers,
+        secret,
+        hasSecret,
+        holding,
+        bootEpoch,
+        protocol,
+        details,
+        Optional.of(time));
   }
 
   /** Returns the well-formed names in a list of extensions. */

@@ -26,4 +26,17 @@ public record Probe(
   public boolean reachable() {
     return httpCode.isPresent();
   }
+
+  /**
+   * Returns the round-trip time to the peer; empty if it gave no status. Unlike {@link #took}, it
+   * excludes the set-up of a connection. {@link PeerHealthMonitor} reports the shortest of its
+   * latest probes.
+   */
+  public Optional<Duration> roundTrip() {
+    return status.flatMap(PeerStatus::roundTrip);
+  }
+
+  Probe withRoundTrip(Duration time) {
+    return new Probe(httpCode, took, checkedAt, status.map(s -> s.withRoundTrip(time)), fault);
+  }
 }

@@ -97,6 +97,7 @@ public final class PeerHttpClient implements PeerHttp {
             .proxy(Proxy.NO_PROXY)
             .retryOnConnectionFailure(false)
             .dispatcher(dispatcher)
+            .addNetworkInterceptor(RoundTrip::measure)
             .dns(lookup::addresses)
             .sslSocketFactory(outbound.tls().sockets(), outbound.tls().trust())
             .build();
@@ -221,7 +222,7 @@ public final class PeerHttpClient implements PeerHttp {
                 most -> {
                   throw tooLarge(most);
                 }));
-        return new Answer(head, body.readByteArray());
+        return RoundTrip.addTo(new Answer(head, body.readByteArray()), response);
       } catch (IOException | RuntimeException e) {
         // To close an answer alone would mean to read the rest of it first.
         call.cancel();

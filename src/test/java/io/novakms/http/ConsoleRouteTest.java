@@ -318,7 +318,8 @@ class ConsoleRouteTest extends ServedNode {
             SecretHolding.VERIFIED,
             Optional.empty(),
             List.of(),
-            details);
+            details,
+            Optional.empty());
     node.world.statuses =
         asked ->
             asked.wallet().equals(peer.wallet())

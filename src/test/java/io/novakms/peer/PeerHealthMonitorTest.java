@@ -61,6 +61,19 @@ class PeerHealthMonitorTest {
   }
 
   @Test
+  void roundTripIsTheShortestOfTheLatestFourAndUnknownAfterAFailure() {
+    assertThat(IntStream.of(900, 80, 500, 200, 210, 220).mapToObj(this::shownAfterRoundTrip))
+        .containsExactly(900L, 80L, 80L, 80L, 80L, 200L);
+
+    time.advance(TTL);
+    monitor.refresh(peers(peer(2)));
+    fail(2, new PeerException(PeerException.Fault.TIMED_OUT, "it is silent"));
+
+    assertThat(monitor.of(wallet(2)).orElseThrow().roundTrip()).isEmpty();
+    assertThat(shownAfterRoundTrip(300)).isEqualTo(300);
+  }
+
+  @Test
   void samePeersAreAskedOnceInASecondHoweverOftenTheirHealthIsRead() {
     AtomicInteger looks = new AtomicInteger();
     Ticker counting =
@@ -281,6 +294,13 @@ class PeerHealthMonitorTest {
   private void probed(Peer peer, PeerStatus answer) {
     monitor.refresh(peers(peer));
     running.remove(peer.wallet()).complete(answer);
+  }
+
+  private long shownAfterRoundTrip(int millis) {
+    time.advance(TTL);
+    monitor.refresh(peers(peer(2)));
+    running.remove(wallet(2)).complete(UP.withRoundTrip(Duration.ofMillis(millis)));
+    return monitor.of(wallet(2)).flatMap(Probe::roundTrip).orElseThrow().toMillis();
   }
 
   private void fail(int peer, PeerException failure) {

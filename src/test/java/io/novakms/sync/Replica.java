@@ -322,7 +322,8 @@ public final class Replica implements FakeNetwork.Host {
         SecretHolding.VERIFIED,
         isLegacy ? Optional.empty() : Optional.of(store.feed().epoch().toString()),
         isLegacy ? List.of() : protocol(),
-        details());
+        details(),
+        Optional.empty());
   }
 
   private PeerDetails details() {
