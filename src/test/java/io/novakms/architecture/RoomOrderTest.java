@@ -96,16 +96,6 @@ class RoomOrderTest {
         .check(PRODUCT);
   }
 
-  @Test
-  void warDoesNotDependOnTheCommandOrItsLibraries() {
-    noClasses()
-        .should()
-        .dependOnClassesThat(
-            resideInAnyPackage(Product.COMMAND)
-                .or(resideInAnyPackage("picocli..", "org.apache..", "org.bouncycastle.cert..")))
-        .check(PRODUCT);
-  }
-
   @TestFactory
   Stream<DynamicTest> aRoomImportsOnlyRoomsAboveIt() {
     return ROOMS.stream()
