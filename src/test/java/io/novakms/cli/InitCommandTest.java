@@ -7,9 +7,11 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.cli.TestShell.Result;
 import io.novakms.config.Pem;
 import io.novakms.crypto.CryptoProviders;
+import io.novakms.model.Hex;
 import io.novakms.registry.MemoryRegistry;
 import io.novakms.registry.ScriptedProvider;
 import io.novakms.tee.KeystoreFile;
+import io.novakms.testing.EncryptionStrength;
 import io.novakms.testing.ProviderOrder;
 import io.novakms.tool.SettingsFile;
 import java.io.IOException;
@@ -219,6 +221,23 @@ class InitCommandTest {
         .contains("HTTPS_ADDRESS", "all addresses", "JAVA_MAX_HEAP", "--heap");
     assertThat(serverWith("HTTPS_ADDRESS=0.0.0.0\nJAVA_MAX_HEAP=1G\n")).doesNotContain("WARNING");
     assertThat(serverWith("HTTPS_ADDRESS=\n")).doesNotContain("WARNING");
+  }
+
+  @Test
+  void keyStoresAreStronglyEncryptedUnderRandomPasswords() throws Exception {
+    Path second = directory.resolve("second");
+    shell.run("init", node, second, "--dev-ca", ca).ok();
+
+    EncryptionStrength strength = new EncryptionStrength();
+    for (Path one : List.of(node, second)) {
+      String ofKeys = SettingsFile.read(one.resolve("node.env")).get("KMS_KEYSTORE_PASSWORD");
+      String ofTls =
+          SettingsFile.read(one.resolve("tls.properties")).get("javax.net.ssl.keyStorePassword");
+      strength.assertFresh(Hex.decode(ofKeys), 16);
+      strength.assertFresh(Hex.decode(ofTls), 16);
+      strength.assertStrongKeyStore(one.resolve("keys.p12"), ofKeys);
+      strength.assertStrongKeyStore(one.resolve("tls.p12"), ofTls);
+    }
   }
 
   /** Returns what the command says until it finds that its server is missing. */

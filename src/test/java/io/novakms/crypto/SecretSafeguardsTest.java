@@ -12,6 +12,7 @@ import io.novakms.model.PolicyHash;
 import io.novakms.secret.SecretFetch;
 import io.novakms.secret.TestSecrets;
 import io.novakms.secret.custody.CustodianKey;
+import io.novakms.testing.EncryptionStrength;
 import io.novakms.testing.ManualTime;
 import io.novakms.testing.Members;
 import io.novakms.testing.ScriptedPeers;
@@ -21,6 +22,7 @@ import java.lang.ref.Reference;
 import java.lang.ref.WeakReference;
 import java.security.PrivateKey;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
@@ -160,6 +162,20 @@ class SecretSafeguardsTest {
         .seal(Members.KEY, StrictJson.object("{}"));
 
     assertThat(watched.plaintexts).containsExactly(new byte[2]);
+  }
+
+  @Test
+  void eachCustodyFileHasItsOwnKeyNonceAndShares() {
+    SecretSharing sharing = new SecretSharing(CryptoProviders.available());
+    EncryptionStrength strength = new EncryptionStrength();
+    for (int i = 0; i < 2; i++) {
+      SecretSharing.Encrypted split = sharing.encryptAndSplit(secret, 2, 2);
+
+      assertThat(sharing.combineAndDecrypt(split.shares(), split.ciphertext())).isEqualTo(secret);
+      strength.assertFresh(InsecureSecretAccess.bytes(sharing.combine(split.shares())), 32);
+      strength.assertFresh(Arrays.copyOf(split.ciphertext(), 12), 12);
+      split.shares().forEach(one -> strength.assertFresh(InsecureSecretAccess.bytes(one), 32));
+    }
   }
 
   private static boolean isCollected(Reference<?> reference) {

@@ -7,10 +7,10 @@ import io.novakms.crypto.CryptoProviders;
 import io.novakms.crypto.InsecureSecretAccess;
 import io.novakms.crypto.P384;
 import io.novakms.crypto.P384KeyPair;
+import io.novakms.testing.EncryptionStrength;
 import io.novakms.tool.ToolException;
 import java.io.IOException;
 import java.io.StringWriter;
-import java.math.BigInteger;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -22,10 +22,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Random;
 import org.bouncycastle.asn1.ASN1ObjectIdentifier;
-import org.bouncycastle.asn1.ASN1OctetString;
 import org.bouncycastle.asn1.pkcs.EncryptedPrivateKeyInfo;
-import org.bouncycastle.asn1.pkcs.PBES2Parameters;
-import org.bouncycastle.asn1.pkcs.PBKDF2Params;
 import org.bouncycastle.asn1.pkcs.PrivateKeyInfo;
 import org.bouncycastle.jce.provider.BouncyCastleProvider;
 import org.bouncycastle.openssl.PKCS8Generator;
@@ -112,19 +109,14 @@ class KeyFileTest {
   @Test
   @DisabledOnOs(OS.WINDOWS)
   void newKeyHasASaltAnIvManyIterationsAndAPrivateFile() throws IOException {
-    keyFile().create("twelve chars".toCharArray());
+    EncryptionStrength strength = new EncryptionStrength();
+    for (int i = 0; i < 2; i++) {
+      Files.deleteIfExists(file);
+      keyFile().create("twelve chars".toCharArray());
 
-    byte[] der = Base64.getMimeDecoder().decode(Files.readString(file).replaceAll("-.*-", ""));
-    PBES2Parameters encryption =
-        PBES2Parameters.getInstance(
-            EncryptedPrivateKeyInfo.getInstance(der).getEncryptionAlgorithm().getParameters());
-    PBKDF2Params derivation =
-        PBKDF2Params.getInstance(encryption.getKeyDerivationFunc().getParameters());
-    byte[] iv =
-        ASN1OctetString.getInstance(encryption.getEncryptionScheme().getParameters()).getOctets();
-    assertThat(derivation.getIterationCount()).isGreaterThanOrEqualTo(BigInteger.valueOf(600_000));
-    assertThat(derivation.getSalt()).hasSize(16).isNotEqualTo(new byte[16]);
-    assertThat(iv).hasSize(16).isNotEqualTo(new byte[16]);
+      byte[] der = Base64.getMimeDecoder().decode(Files.readString(file).replaceAll("-.*-", ""));
+      strength.assertStrongKey(EncryptedPrivateKeyInfo.getInstance(der), 600_000);
+    }
     assertThat(Files.getPosixFilePermissions(file))
         .isEqualTo(PosixFilePermissions.fromString("rw-------"));
   }

@@ -16,6 +16,7 @@ import io.novakms.store.DataRecord;
 import io.novakms.store.DataStore;
 import io.novakms.store.StoreLimits;
 import io.novakms.store.TestStores;
+import io.novakms.testing.EncryptionStrength;
 import io.novakms.testing.SettableClock;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -72,7 +73,10 @@ class BackupSafeguardsTest {
 
   @Test
   void backupsOfTheSameMomentHaveDifferentKeys() {
-    assertThat(download()).isNotEqualTo(download());
+    EncryptionStrength strength = new EncryptionStrength();
+
+    strength.assertFresh(Fixtures.saltOf(download()), 32);
+    strength.assertFresh(Fixtures.saltOf(download()), 32);
   }
 
   @Test

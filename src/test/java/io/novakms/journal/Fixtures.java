@@ -10,6 +10,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Clock;
 import java.time.Instant;
 import java.time.ZoneOffset;
+import java.util.Arrays;
 import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.Executor;
@@ -47,6 +48,11 @@ final class Fixtures {
   /** The same with small segments, where nobody asks what it had. */
   static Journal open(Disk disk, Executor executor, long seed) {
     return open(setup(disk, executor, seed), record -> {});
+  }
+
+  /** Returns the salt of a segment or a backup. */
+  static byte[] saltOf(byte[] file) {
+    return SegmentHeader.decode(Arrays.copyOf(file, SegmentHeader.BYTES)).orElseThrow().salt();
   }
 
   /** Keeps the latest record of each key in {@code byKey}. */

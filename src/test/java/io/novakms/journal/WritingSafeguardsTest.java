@@ -3,6 +3,7 @@ package io.novakms.journal;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.novakms.journal.JournalStatus.State;
+import io.novakms.testing.EncryptionStrength;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -45,7 +46,9 @@ class WritingSafeguardsTest {
     SimulatedDisk other = new SimulatedDisk();
     Fixtures.open(other, Runnable::run, 99);
 
-    assertThat(other.content(segment(0))).isNotEqualTo(disk.content(segment(0)));
+    EncryptionStrength strength = new EncryptionStrength();
+    strength.assertFresh(Fixtures.saltOf(disk.content(segment(0))), 32);
+    strength.assertFresh(Fixtures.saltOf(other.content(segment(0))), 32);
   }
 
   @Test

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.novakms.crypto.MasterSecret;
 import io.novakms.tee.SealedSecrets.Candidate;
+import io.novakms.testing.EncryptionStrength;
 import io.novakms.testing.RotatedSecrets;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -143,6 +144,16 @@ class SealedGenerationsTest {
     Candidate candidate = file().candidates().get(0);
     assertThat(candidate.secret()).isEqualTo(THIRD);
     assertThat(new String(candidate.state(), StandardCharsets.UTF_8)).isEqualTo("state");
+  }
+
+  @Test
+  void secretsAndCandidatesAreStronglyEncrypted() throws Exception {
+    file().keep(FIRST);
+    file().keepCandidates(List.of(new Candidate(SECOND, new byte[] {1})));
+
+    EncryptionStrength strength = new EncryptionStrength();
+    strength.assertStrongKeyStore(served(), PASSWORD);
+    strength.assertStrongKeyStore(candidates(), PASSWORD);
   }
 
   private SealedSecretFile file() {

@@ -11,6 +11,7 @@ import io.novakms.crypto.CryptoProviders;
 import io.novakms.crypto.InsecureSecretAccess;
 import io.novakms.crypto.WalletKey;
 import io.novakms.model.Hex;
+import io.novakms.testing.EncryptionStrength;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.nio.file.Files;
@@ -45,6 +46,8 @@ class OwnerKeyFileTest {
     JsonNode stored = JSON.readTree(path().toFile());
     assertThat("0x" + stored.path("address").asText()).isEqualTo(key.wallet().address());
     assertThat(stored.at("/crypto/kdfparams/n").intValue()).isGreaterThanOrEqualTo(1 << 17);
+    assertThat(stored.at("/crypto/kdfparams/r").intValue()).isGreaterThanOrEqualTo(8);
+    assertThat(stored.at("/crypto/cipher").asText()).isEqualTo("aes-128-ctr");
     assertThat(stored.toString()).doesNotContain(Hex.encode(InsecureSecretAccess.bytes(key)));
     assertThat(Files.getPosixFilePermissions(path()))
         .isEqualTo(PosixFilePermissions.fromString("rw-------"));
@@ -93,6 +96,19 @@ class OwnerKeyFileTest {
   @Test
   void validKeyInAnOversizedFileIsRefused() {
     assertRefused(KEY + "\n".repeat(16_384), NO_PROMPT, "too long for a key");
+  }
+
+  @Test
+  void eachNewKeyHasItsOwnSaltAndIv() throws IOException {
+    EncryptionStrength strength = new EncryptionStrength();
+    for (int i = 0; i < 2; i++) {
+      Files.deleteIfExists(path());
+      keyFile().create(PASSWORD.toCharArray());
+
+      JsonNode stored = JSON.readTree(path().toFile()).path("crypto");
+      strength.assertFresh(Hex.decode(stored.at("/kdfparams/salt").asText()), 32);
+      strength.assertFresh(Hex.decode(stored.at("/cipherparams/iv").asText()), 16);
+    }
   }
 
   private void assertRefused(String content, Supplier<char[]> password, String why) {
