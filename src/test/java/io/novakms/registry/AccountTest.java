@@ -22,6 +22,7 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.web3j.crypto.TransactionDecoder;
 
 /** What the contracts' tool says where the owner's transaction does not go through. */
 class AccountTest {
@@ -67,6 +68,10 @@ class AccountTest {
     SEND + ", insufficient funds, it has 1 ether. Nothing was sent",
     SEND + ", nonce too low, another transaction of this account is pending",
     SEND + ", replacement transaction underpriced, another transaction of this account",
+    "eth_estimateGas, gas required exceeds allowance (11500000), Raise the chain's gas limit",
+    "eth_estimateGas, contract creation code storage out of gas, Raise the chain's gas limit",
+    SEND + ", exceeds block gas limit, Raise the chain's gas limit",
+    SEND + ", tx fee (1.20 ether) exceeds the configured cap (1.00 ether), when gas is cheaper",
     SEND + ", invalid sender, refused the transaction"
   })
   void refusalOfTheChainIsNamed(String method, String error, String words) {
@@ -74,6 +79,20 @@ class AccountTest {
 
     assertThatThrownBy(this::send).hasMessageContaining(words);
     assertThat(node.calls(RECEIPT)).isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"8000000, 10000000", "15000000, 15750000", "15900000, 15900000"})
+  void marginOfGasFitsIntoABlock(long estimate, long limit) {
+    ObjectNode block = object("gasLimit", "0x" + Long.toHexString(16_000_000));
+    block.withObjectProperty("result").put("baseFeePerGas", "0x1");
+    answers.put("eth_getBlockByNumber", block);
+    answers.put("eth_estimateGas", ScriptedProvider.result("0x" + Long.toHexString(estimate)));
+
+    send();
+
+    String raw = node.calls(SEND).get(0).at("/params/0").asText();
+    assertThat(TransactionDecoder.decode(raw).getGasLimit()).isEqualTo(limit);
   }
 
   @Test

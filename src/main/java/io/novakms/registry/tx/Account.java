@@ -176,7 +176,8 @@ public final class Account {
       return unpayable();
     }
     if (outcome == SubmitOutcome.REFUSED) {
-      return refused(rpc.name() + " refused the transaction: " + failure.describe());
+      String cause = GasLimit.explain(failure).orElseGet(failure::describe);
+      return refused(rpc.name() + " refused the transaction: " + cause);
     }
     if (outcome == SubmitOutcome.NONCE_USED || SubmitOutcome.isReplacement(failure)) {
       return refused("another transaction of this account is pending: try again after it is mined");
@@ -216,7 +217,6 @@ public final class Account {
     return nonce;
   }
 
-  /** A quarter above the estimate, since the state may be another when it is mined. */
   private BigInteger gas(Optional<Wallet> to, String data, BigInteger wei) {
     Map<String, Object> call = new HashMap<>();
     call.put("from", wallet().address());
@@ -231,9 +231,12 @@ public final class Account {
       if (failure.isRevert()) {
         throw refused("the contract refuses: " + RevertReason.of(failure));
       }
+      Optional<String> limit = GasLimit.explain(failure);
+      if (limit.isPresent()) {
+        throw refused(limit.get());
+      }
     }
-    BigInteger estimate = rpc.quantity(answer);
-    return estimate.add(estimate.shiftRight(2));
+    return GasLimit.withinBlock(rpc.quantity(answer), chain);
   }
 
   private Fees fees() {

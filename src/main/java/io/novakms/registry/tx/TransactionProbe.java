@@ -134,8 +134,7 @@ final class TransactionProbe {
 
   /** The limit for the call's gas: a quarter above what it is estimated to take. */
   BigInteger gasLimit() {
-    BigInteger estimate = number(GAS).orElse(GAS_WITHOUT_ESTIMATE);
-    return estimate.add(estimate.shiftRight(2));
+    return GasLimit.withMargin(number(GAS).orElse(GAS_WITHOUT_ESTIMATE));
   }
 
   /** How many of the wallet's transactions are mined: the nonce of the next. */
