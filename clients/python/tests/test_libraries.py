@@ -190,6 +190,29 @@ def test_domain_is_ordered_as_eth_account_orders_it(either: NovaKms) -> None:
     assert Account.recover_message(signable, signature=signed.signature) == account.address
 
 
+@pytest.mark.parametrize(
+    ("declared", "domain", "problem"),
+    [
+        ("string name,uint256 chainId", {"name": "T"}, "chainId' is missing"),
+        ("string name,uint256 chainId", {"name": "T", "chainId": None}, "chainId' is missing"),
+        ("string name", {"name": "T", "chainId": 1}, "chainId' is not a member"),
+    ],
+)
+def test_domain_that_differs_from_its_type_is_refused_as_eth_account_refuses_it(
+    either: NovaKms, declared: str, domain: dict[str, Any], problem: str
+) -> None:
+    account = either.account("k")
+    types = {**PERMIT["types"], "EIP712Domain": members(declared)}
+    data = {**PERMIT, "types": types, "domain": domain}
+
+    with pytest.raises(Exception, match="chainId"):
+        encode_typed_data(full_message=data)
+    with pytest.raises(ValueError, match=problem):
+        account.sign_typed_data(full_message=data)
+    with pytest.raises(ValueError, match=problem):
+        account.sign_typed_data(domain, types, PERMIT["message"])
+
+
 def test_account_never_signs_a_bare_digest(either: NovaKms) -> None:
     account = either.account("k")
     another_message = PERMIT2

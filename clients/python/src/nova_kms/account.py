@@ -208,11 +208,28 @@ class KmsAccount(LocalAccount):
 
 
 def _as_eth_account_reads(data: Mapping[str, Any]) -> dict[str, Any]:
-    """Drops what eth-account ignores: other members, and the declared order of the domain."""
+    """Drops what eth-account ignores: other members, and the declared order of the domain.
+
+    Like eth-account, it raises ValueError if the domain does not have exactly the declared members.
+    """
     read = {name: data.get(name) for name in ("types", "primaryType", "domain", "message")}
     if isinstance(types := read["types"], Mapping):
+        if DOMAIN in types and isinstance(domain := read["domain"], Mapping):
+            _require_declared_members(domain, types[DOMAIN])
         read["types"] = {name: members for name, members in types.items() if name != DOMAIN}
     return read
+
+
+def _require_declared_members(domain: Mapping[str, Any], members: Any) -> None:
+    try:
+        declared = {member["name"] for member in members}
+    except (KeyError, TypeError):
+        raise ValueError(f"each member of 'typed_data.types.{DOMAIN}' needs a 'name'") from None
+    given = {name for name, value in domain.items() if value is not None}
+    if missing := declared - given:
+        raise ValueError(f"'typed_data.domain.{min(missing)}' is missing, but {DOMAIN} declares it")
+    if undeclared := given - declared:
+        raise ValueError(f"'typed_data.domain.{min(undeclared)}' is not a member of {DOMAIN}")
 
 
 def _typed_data_with(hashes: bytes, candidates: Iterable[object]) -> Mapping[str, Any] | None:
