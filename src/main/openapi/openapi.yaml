@@ -4745,7 +4745,7 @@ components:
           type: object
           required: [audit, general]
           properties:
-            audit: {$ref: "#/components/schemas/StatusResponse.LogView", description: Audit events}
+            audit: {$ref: "#/components/schemas/StatusResponse.AuditLogView", description: Audit events}
             general: {$ref: "#/components/schemas/StatusResponse.LogView", description: Other lines}
         node:
           $ref: "#/components/schemas/StatusResponse.NodeView"
@@ -4914,6 +4914,33 @@ components:
           minimum: 0
         total_bytes:
           description: The bytes of keys and stored values
+          type: integer
+          format: int64
+          minimum: 0
+    StatusResponse.AuditLogView:
+      description: The audit log. Releases before 1.9.0 have only the required fields.
+      type: object
+      required: [failing, lost_lines]
+      properties:
+        failing: {description: "Whether it is blocked, or its latest write failed", type: boolean}
+        lost_lines:
+          description: Lines that were dropped or could not be written since the start
+          type: integer
+          format: int64
+          minimum: 0
+        refuses_apps:
+          description: Whether apps get 503, because it is failing and `KMS_AUDIT_REQUIRED` is set
+          type: boolean
+        run_sha256:
+          description: The SHA-256 of the `run` in this node's present events, in hexadecimal
+          type: string
+        seq:
+          description: The number of this run's latest event, whether it was written or lost
+          type: integer
+          format: int64
+          minimum: 0
+        left_out:
+          description: Refusals of unregistered callers that got no event since the start
           type: integer
           format: int64
           minimum: 0

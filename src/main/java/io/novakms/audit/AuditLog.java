@@ -6,9 +6,6 @@ import com.fasterxml.jackson.databind.ObjectWriter;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.github.bucket4j.Bandwidth;
-import io.github.bucket4j.Bucket;
-import io.novakms.auth.TickerMeter;
 import io.novakms.config.KmsConfig;
 import io.novakms.crypto.Sha256;
 import io.novakms.diagnostics.LogOutput;
@@ -16,13 +13,13 @@ import io.novakms.model.Ticker;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.time.Clock;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BooleanSupplier;
 import java.util.logging.Handler;
 import java.util.logging.Level;
@@ -34,7 +31,7 @@ import java.util.logging.StreamHandler;
  * Writes the audit log: each event as one line of JSON, which its {@link AuditRun} numbers.
  *
  * <p>Every event of a caller that the registry knows, and of an operator, is written. Of the events
- * of unregistered callers a bounded number in each second is written; the next line says how many
+ * of unregistered callers only a {@link RefusalAllowance} is written; the next line says how many
  * were left out. Safe for use by many threads.
  */
 public final class AuditLog {
@@ -47,9 +44,6 @@ public final class AuditLog {
   /** The name of the last event of a run that ends in order. */
   public static final String STOP = "node.stop";
 
-  /** How many events of unregistered callers are written in a second. */
-  static final int UNREGISTERED_PER_SECOND = 20;
-
   /** What is shown of a longer name, in characters. */
   static final int MOST_CHARS = 256;
 
@@ -61,7 +55,8 @@ public final class AuditLog {
   private final boolean isRequired;
   private final boolean plainNames;
   private final boolean showsSignatures;
-  private final Bucket unregistered;
+  private final RefusalAllowance unregistered;
+  private final LongAdder allLeftOut = new LongAdder();
   private final AtomicLong leftOut = new AtomicLong();
   private final AtomicBoolean isStartDue = new AtomicBoolean();
   private volatile boolean isStopped;
@@ -85,7 +80,7 @@ public final class AuditLog {
     QuickFormatter.install(handler);
     nowhere.addHandler(handler);
     AuditOutput output = new LoggerOutput(nowhere, LogOutput.DIRECT);
-    AuditRun run = new AuditRun("0", Optional::empty, output, clock);
+    AuditRun run = new AuditRun("0", Optional::empty, output, RunWitness.ABSENT, clock);
     return new AuditLog(run, false, plainNames, plainNames, ticker);
   }
 
@@ -100,15 +95,7 @@ public final class AuditLog {
     this.isRequired = isRequired;
     this.plainNames = plainNames;
     this.showsSignatures = showsSignatures;
-    this.unregistered =
-        Bucket.builder()
-            .addLimit(
-                Bandwidth.builder()
-                    .capacity(UNREGISTERED_PER_SECOND)
-                    .refillIntervally(UNREGISTERED_PER_SECOND, Duration.ofSeconds(1))
-                    .build())
-            .withCustomTimePrecision(new TickerMeter(ticker))
-            .build();
+    this.unregistered = new RefusalAllowance(ticker);
   }
 
   /** Returns whether events go anywhere. If not, they need not be made. */
@@ -132,6 +119,22 @@ public final class AuditLog {
     return isRequired && !isOn() ? new LogOutput.Status(true, status.lostLines()) : status;
   }
 
+  /** Returns whether requests are refused now, because the log is required and failing. */
+  public boolean refusesApps() {
+    return isRequired && status().failing();
+  }
+
+  /** Returns everything that operators see of the log. Reads only memory. */
+  public AuditStatus describe() {
+    return new AuditStatus(
+        status(),
+        refusesApps(),
+        AuditStatus.hashOfRun(run.id()),
+        run.settled(),
+        allLeftOut.sum(),
+        output.fullSince());
+  }
+
   /** Writes {@code event}. */
   public void write(AuditEvent event) {
     writeAll(List.of(event));
@@ -145,10 +148,11 @@ public final class AuditLog {
     }
     List<String> lines = new ArrayList<>();
     for (AuditEvent event : events) {
-      if (event.actor().isKnown() || !isStopped && unregistered.tryConsume(1)) {
+      if (event.actor().isKnown() || !isStopped && unregistered.tryTake(event.actor())) {
         lines.add(text(line(event)));
       } else {
         leftOut.incrementAndGet();
+        allLeftOut.increment();
       }
     }
     if (lines.isEmpty()) {
@@ -171,13 +175,19 @@ public final class AuditLog {
   /** Starts the log's periodic work, and returns at once. */
   public void maintain() {
     appendStartIfDue();
+    if (output.status().failing() && !isStopped) {
+      // Only a write shows that the fault has ended, and a node that is not ready gets no requests.
+      appendOwn("node.log_retry");
+    }
     output.maintain();
+    run.noteProgress();
   }
 
   /** Writes {@link #STOP} as the last event of this run, and releases the files. */
   public void stop() {
     isStopped = true;
     appendOwn(STOP).getAsBoolean();
+    run.noteStop();
     output.release();
   }
 
@@ -241,7 +251,7 @@ public final class AuditLog {
    * {@code line} in printable ASCII, without a line break, whatever its texts hold: so no text of a
    * caller can begin another line or move a terminal's cursor.
    */
-  static String text(ObjectNode line) {
+  public static String text(ObjectNode line) {
     try {
       // Jackson escapes every control character but DEL.
       return ASCII.writeValueAsString(line).replace("\177", "\\u007F");

@@ -1,6 +1,7 @@
 package io.novakms.audit;
 
 import io.novakms.diagnostics.LogOutput;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
@@ -23,8 +24,8 @@ public interface AuditOutput {
   /** Returns the current state, without waiting. */
   LogOutput.Status status();
 
-  /** Returns the last event that an earlier run left here, if the destination can be read. */
-  default Optional<Position> lastEvent() {
+  /** Returns the time of the oldest event in the files, if they are full. Does not wait. */
+  default Optional<Instant> fullSince() {
     return Optional.empty();
   }
 

@@ -5,13 +5,14 @@ import java.time.Clock;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /**
  * The events of one node from one start to its stop. Gives each event the fields that place it in
  * the log: {@code time}, {@code seq}, {@code node} and {@code run}. The first event also names the
- * last event of the previous run, so that a reader notices if a whole run or its end is missing.
+ * {@link Predecessor}, so that a reader notices if a whole run or its end is missing.
  *
  * <p>Events reach the output in the order of their numbers. A log that is cut off at either end
  * therefore has no gap. Thread-safe.
@@ -20,6 +21,8 @@ public final class AuditRun {
   private final String id;
   private final Supplier<Optional<Wallet>> wallet;
   private final AuditOutput output;
+  private final RunWitness witness;
+  private final AtomicLong settled = new AtomicLong();
   private final Clock clock;
   private final String link;
   private final Timestamps timestamps = Timestamps.utc();
@@ -32,16 +35,36 @@ public final class AuditRun {
    * @param id hexadecimal digits that no other run of any node has
    * @param wallet returns the node's wallet without waiting; an enclave learns it after its start
    */
-  public AuditRun(String id, Supplier<Optional<Wallet>> wallet, AuditOutput output, Clock clock) {
+  public AuditRun(
+      String id,
+      Supplier<Optional<Wallet>> wallet,
+      AuditOutput output,
+      RunWitness witness,
+      Clock clock) {
     this.id = id;
     this.wallet = wallet;
     this.output = output;
     this.clock = clock;
-    this.link =
-        output
-            .lastEvent()
-            .map(last -> field("previous_run", last.run()) + ",\"previous_seq\":" + last.seq())
-            .orElse("");
+    this.witness = witness;
+    this.link = fields(witness.begin(id));
+  }
+
+  String id() {
+    return id;
+  }
+
+  /** Returns the highest number whose caller no longer waits, whether or not it was written. */
+  long settled() {
+    return settled.get();
+  }
+
+  /** Tells the witness how far the run has come, without waiting. */
+  void noteProgress() {
+    witness.reached(settled());
+  }
+
+  void noteStop() {
+    witness.stopped(settled());
   }
 
   AuditOutput output() {
@@ -53,8 +76,13 @@ public final class AuditRun {
   }
 
   /** Leaves a gap for events that occur while the log is off. */
-  synchronized void skip(int events) {
-    seq += events;
+  void skip(int events) {
+    long last;
+    synchronized (this) {
+      seq += events;
+      last = seq;
+    }
+    settle(last, false);
   }
 
   /**
@@ -72,8 +100,28 @@ public final class AuditRun {
         seq++;
         lines.add(start + seq + names + (seq == 1 ? link : "") + "," + event.substring(1));
       }
-      return output.append(lines);
+      long last = seq;
+      BooleanSupplier written = output.append(lines);
+      return () -> settle(last, written.getAsBoolean());
     }
+  }
+
+  /** A loss is noted before the response leaves, because the process may be killed at any time. */
+  private boolean settle(long last, boolean isWritten) {
+    settled.accumulateAndGet(last, Math::max);
+    if (!isWritten) {
+      witness.reached(last).getAsBoolean();
+    }
+    return isWritten;
+  }
+
+  private static String fields(Predecessor previous) {
+    String end = field("previous_end", previous.end().code());
+    return previous
+            .last()
+            .map(last -> field("previous_run", last.run()) + ",\"previous_seq\":" + last.seq())
+            .orElse("")
+        + (previous.end() == Predecessor.End.NOT_NOTED ? "" : end);
   }
 
   private String identity() {

@@ -1,5 +1,6 @@
 package io.novakms.node;
 
+import io.novakms.audit.AuditStatus;
 import io.novakms.config.KmsConfig;
 import io.novakms.config.SettingsStatus;
 import io.novakms.journal.JournalStatus;
@@ -60,6 +61,7 @@ public final class NodeFindings {
   /** Returns the findings at the time of {@code now}, critical ones first. Reads only memory. */
   public static List<Finding> of(NodeObserver node, NodeSnapshot now, KmsConfig config) {
     SettingsStatus settings = node.settings().status();
+    AuditStatus audit = node.vitals().audit().get();
     boolean isProduction = !node.vitals().isDevelopment();
     boolean needsCustodians = isProduction && !config.secret().custody().isOn();
     // These findings are public. Only the node's page tells outsiders about this setting anyway.
@@ -70,6 +72,8 @@ public final class NodeFindings {
             when(now.standing().replaced().isPresent(), SECRET_REPLACED),
             journal(now.journal()),
             writes(now),
+            AuditFindings.notWritten(audit),
+            AuditFindings.shortRetention(audit, now.takenAt()),
             node.urlProblem().map(NodeFindings::wrongUrl),
             certificate(node.certificates(), now.takenAt()),
             when(node.certificates().reloadFailed(), NOT_LOADED),

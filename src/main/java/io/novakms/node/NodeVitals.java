@@ -1,5 +1,6 @@
 package io.novakms.node;
 
+import io.novakms.audit.AuditStatus;
 import java.math.BigInteger;
 import java.time.Instant;
 import java.util.Optional;
@@ -11,8 +12,10 @@ import java.util.function.Supplier;
  * @param isDevelopment whether the node is one of {@code nova-kms dev}
  * @param lastBackup returns when this process last completed a backup
  * @param balance returns the wei in the node's wallet, without waiting; empty if that is unknown
+ * @param audit returns the state of the audit log
  */
 public record NodeVitals(
     boolean isDevelopment,
     Supplier<Optional<Instant>> lastBackup,
-    Supplier<Optional<BigInteger>> balance) {}
+    Supplier<Optional<BigInteger>> balance,
+    Supplier<AuditStatus> audit) {}

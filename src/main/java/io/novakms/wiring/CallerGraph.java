@@ -48,6 +48,7 @@ final class CallerGraph {
             node.world.runId(),
             () -> node.tee.knownIdentity().map(TeeIdentity::wallet),
             node.world.auditOutput(config),
+            node.world.runWitness(config, node.tee),
             clock);
     this.audit = new AuditLog(auth, run, ticker);
     // Simulated nodes and those of unit tests share one logger, which has only their requests.

@@ -1,5 +1,6 @@
 package io.novakms.wiring;
 
+import io.novakms.audit.AuditLog;
 import io.novakms.diagnostics.LogContext;
 import io.novakms.journal.Backups;
 import io.novakms.node.NodeObserver;
@@ -26,6 +27,7 @@ public final class StatusGraph {
       PeerGraph peers,
       ProcessGraph processes,
       ReplicationGraph replication,
+      CallerGraph access,
       OpeningGraph opening) {
     this.observer =
         new NodeObserver(
@@ -35,7 +37,7 @@ public final class StatusGraph {
             new NodeObserver.Data(
                 storage.store, storage.journal, storage.incarnations, opening.trust),
             new NodeObserver.Cluster(node.members, peers.health, replication.push, sync::snapshot),
-            vitals(node, registry, files.backups),
+            vitals(node, registry, files.backups, access.audit),
             node.clock);
     node.metrics.watch(observer, node.gate).watchLog("general", () -> LogContext.output().status());
     if (node.world.hasOwnJvm()) {
@@ -43,10 +45,12 @@ public final class StatusGraph {
     }
   }
 
-  private static NodeVitals vitals(LocalGraph node, RegistryBean registry, Backups backups) {
+  private static NodeVitals vitals(
+      LocalGraph node, RegistryBean registry, Backups backups, AuditLog audit) {
     WalletBalance balance =
         new WalletBalance(
             () -> registry.chain.balance(node.tee.wallet()), node.scheduler, node.ticker);
-    return new NodeVitals(node.world.isDevelopment(), backups::lastCompleted, balance::wei);
+    return new NodeVitals(
+        node.world.isDevelopment(), backups::lastCompleted, balance::wei, audit::describe);
   }
 }

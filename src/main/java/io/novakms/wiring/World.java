@@ -2,6 +2,7 @@ package io.novakms.wiring;
 
 import io.novakms.audit.AuditOutput;
 import io.novakms.audit.LoggerOutput;
+import io.novakms.audit.RunWitness;
 import io.novakms.config.KmsConfig;
 import io.novakms.config.LiveSettings;
 import io.novakms.crypto.CryptoProviders;
@@ -72,6 +73,11 @@ public interface World {
   /** Returns the destination of audit events. A node asks for it once. */
   default AuditOutput auditOutput(KmsConfig config) {
     return new LoggerOutput(LogOutput.DIRECT);
+  }
+
+  /** Returns what remembers the runs of the node with this TEE. A node asks for it once. */
+  default RunWitness runWitness(KmsConfig config, Tee tee) {
+    return RunWitness.ABSENT;
   }
 
   /** Returns hexadecimal digits that tell this start of the node from its other starts. */

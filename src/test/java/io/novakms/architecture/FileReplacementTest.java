@@ -12,12 +12,13 @@ class FileReplacementTest {
       "java\\.(nio\\.file\\.Files\\.(move|createLink)|io\\.File\\.renameTo)\\(.*";
 
   @Test
-  void onlyDurableFilesAndTheJournalsDiskRenameFiles() {
+  void onlyDurableFilesTheJournalsDiskAndAuditRotationRenameFiles() {
+    // Audit files are never synced, and their names do not matter to a reader.
     assertThat(
             Product.WITH_COMMAND.stream()
                 .flatMap(type -> type.getAccessesFromSelf().stream())
                 .filter(access -> access.getTarget().getFullName().matches(RENAME))
                 .map(access -> access.getOriginOwner().getSimpleName()))
-        .containsOnly("DurableFiles", "FileDisk");
+        .containsOnly("DurableFiles", "FileDisk", "AuditFileWriter");
   }
 }

@@ -13,6 +13,7 @@ import io.novakms.testing.Members;
 import io.novakms.testing.TestParts;
 import io.novakms.testing.TestSettings;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -108,15 +109,31 @@ class AuditLogTest {
     for (int i = 0; i < 1000; i++) {
       log.write(event("derive", UNREGISTERED.proven(Members.wallet(i))));
     }
-    assertThat(written.lines()).hasSize(AuditLog.UNREGISTERED_PER_SECOND);
+    assertThat(written.lines()).hasSize(RefusalAllowance.PER_SECOND);
 
     log.write(event("derive", APP));
     assertThat(written.last().path("left_out").asInt())
-        .isEqualTo(1000 - AuditLog.UNREGISTERED_PER_SECOND);
+        .isEqualTo(1000 - RefusalAllowance.PER_SECOND);
     time.advance(Duration.ofSeconds(1));
     log.write(event("derive", UNREGISTERED));
     assertThat(written.last().has("left_out")).isFalse();
-    assertThat(written.lines()).hasSize(AuditLog.UNREGISTERED_PER_SECOND + 2);
+    assertThat(written.lines()).hasSize(RefusalAllowance.PER_SECOND + 2);
+  }
+
+  @Test
+  void steadyFloodIsCountedAndDoesNotHideARemovedInstance() {
+    int seconds = 3600;
+    for (int i = 0; i < seconds; i++) {
+      time.advance(Duration.ofSeconds(1));
+      log.writeAll(Collections.nCopies(25, event("derive", UNREGISTERED)));
+    }
+    assertThat(written.lines())
+        .hasSizeBetween(RefusalAllowance.PER_HOUR, 2 * RefusalAllowance.PER_HOUR);
+    assertThat(log.describe().leftOut()).isEqualTo(25 * seconds - written.lines().size());
+
+    log.write(event("derive", UNREGISTERED.proven(Members.wallet(4))));
+
+    assertThat(written.last().path("wallet").asText()).isEqualTo(Members.wallet(4).address());
   }
 
   @Test
@@ -179,7 +196,9 @@ class AuditLogTest {
   @Test
   void startWaitsUntilAnEnclaveKnowsItsWallet() {
     AtomicReference<Optional<Wallet>> wallet = new AtomicReference<>(Optional.empty());
-    AuditRun run = new AuditRun("2e", wallet::get, new LoggerOutput(LogOutput.DIRECT), time);
+    AuditRun run =
+        new AuditRun(
+            "2e", wallet::get, new LoggerOutput(LogOutput.DIRECT), RunWitness.ABSENT, time);
     AuditLog early = new AuditLog(TestSettings.with(Map.of()).auth(), run, time);
 
     early.start();

@@ -162,6 +162,7 @@ class HealthChecksTest {
         GateCheck.class,
         HeartbeatCheck.class,
         PortsCheck.class,
+        AuditCheck.class,
         WritesCheck.class
       })
   void serverCanMakeAProxyOf(Class<?> check) {

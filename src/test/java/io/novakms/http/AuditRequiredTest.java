@@ -10,6 +10,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.audit.AuditLog;
+import io.novakms.health.AuditCheck;
 import io.novakms.testing.AuditLines;
 import io.novakms.testing.TestApp;
 import io.novakms.testing.TestApp.Exchange;
@@ -17,12 +18,15 @@ import io.novakms.testing.TestNode;
 import io.novakms.testing.TestSettings;
 import io.novakms.wiring.server.BoundedLogOutput;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.logging.ErrorManager;
 import java.util.logging.Handler;
 import java.util.logging.Level;
 import java.util.logging.LogRecord;
 import java.util.logging.Logger;
+import org.awaitility.Awaitility;
+import org.eclipse.microprofile.health.HealthCheckResponse;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -47,7 +51,9 @@ class AuditRequiredTest extends ServedApp {
     assertOk(app.send("POST", SIGN, MESSAGE));
 
     assertThat(get("/status").at("/log/audit").toString())
-        .isEqualTo("{\"failing\":true,\"lost_lines\":1}");
+        .startsWith("{\"failing\":true,\"lost_lines\":1,\"refuses_apps\":false");
+    assertThat(severities()).containsExactly("warning");
+    assertThat(readiness()).isEqualTo(HealthCheckResponse.Status.UP);
     assertThat(metrics().value("nova_kms_log_lines_lost_total", "log", "audit")).isEqualTo(1);
     assertThat(metrics().value("nova_kms_log_failing", "log", "audit")).isEqualTo(1);
   }
@@ -70,6 +76,27 @@ class AuditRequiredTest extends ServedApp {
   }
 
   @Test
+  void nodeThatRefusesAppsIsNotReadyAndRecoversWithoutARequest() {
+    start(true);
+    sink.fails = true;
+    app.send("POST", SIGN, MESSAGE);
+
+    assertThat(readiness()).isEqualTo(HealthCheckResponse.Status.DOWN);
+    assertThat(http.send("GET", "/health").status()).isEqualTo(503);
+    assertThat(get("/status").at("/log/audit/refuses_apps").asBoolean()).isTrue();
+    assertThat(severities()).containsExactly("critical");
+
+    sink.fails = false;
+    node.audit.maintain();
+
+    Awaitility.await()
+        .atMost(Duration.ofMinutes(1))
+        .until(() -> readiness() == HealthCheckResponse.Status.UP);
+    assertThat(severities()).isEmpty();
+    assertOk(app.send("POST", SIGN, MESSAGE));
+  }
+
+  @Test
   void resultsOfABatchAreWithheldToo() {
     start(true);
     sink.fails = true;
@@ -84,6 +111,19 @@ class AuditRequiredTest extends ServedApp {
     audit.level(Level.OFF);
 
     assertUnavailable(app.send("POST", SIGN, MESSAGE), "not executed");
+  }
+
+  private HealthCheckResponse.Status readiness() {
+    return new AuditCheck(node.observer).call().getStatus();
+  }
+
+  private List<String> severities() {
+    return get("/status")
+        .at("/node/findings")
+        .valueStream()
+        .filter(finding -> finding.path("code").asText().equals("audit_not_written"))
+        .map(finding -> finding.path("severity").asText())
+        .toList();
   }
 
   private void start(boolean isRequired) {

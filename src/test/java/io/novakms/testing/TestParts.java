@@ -3,6 +3,7 @@ package io.novakms.testing;
 import io.novakms.audit.AuditLog;
 import io.novakms.audit.AuditRun;
 import io.novakms.audit.LoggerOutput;
+import io.novakms.audit.RunWitness;
 import io.novakms.config.Egress;
 import io.novakms.config.KmsConfig;
 import io.novakms.dev.capsule.EnclaveImage;
@@ -53,7 +54,11 @@ public final class TestParts {
                 Boolean.toString(plainNames)));
     AuditRun run =
         new AuditRun(
-            "1f", () -> Optional.of(Members.wallet(1)), new LoggerOutput(LogOutput.DIRECT), clock);
+            "1f",
+            () -> Optional.of(Members.wallet(1)),
+            new LoggerOutput(LogOutput.DIRECT),
+            RunWitness.ABSENT,
+            clock);
     return new AuditLog(config.auth(), run, ticker);
   }
 

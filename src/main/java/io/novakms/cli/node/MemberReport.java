@@ -85,6 +85,11 @@ record MemberReport(Wallet wallet, String url, JsonNode status, String problem) 
 
   /** Returns whether the node serves apps. */
   boolean serves() {
+    return isOpen() && !status.at("/log/audit/refuses_apps").asBoolean();
+  }
+
+  /** Returns whether the node's gate is open, even if a failing audit log makes it refuse apps. */
+  boolean isOpen() {
     return isRunning() && status.at("/node/service_available").asBoolean();
   }
 
@@ -101,7 +106,7 @@ record MemberReport(Wallet wallet, String url, JsonNode status, String problem) 
   /** Returns the rest of its grace period; empty unless it serves without the chain. */
   Optional<Duration> graceLeft() {
     JsonNode left = status.at("/node/grace_left_ms");
-    return serves() && left.isNumber()
+    return isOpen() && left.isNumber()
         ? Optional.of(Duration.ofMillis(left.asLong()))
         : Optional.empty();
   }
@@ -163,6 +168,9 @@ record MemberReport(Wallet wallet, String url, JsonNode status, String problem) 
 
   /** Returns the state in a few words. */
   String state() {
+    if (isOpen() && !serves()) {
+      return "refusing: audit_not_written";
+    }
     if (graceLeft().isPresent()) {
       return "grace: " + graceLeft().get().toMinutes() + " min left";
     }

@@ -149,7 +149,7 @@ record RotationView(List<MemberReport> members) {
     }
     // A node that is closed for another reason may not have looked at its journal yet.
     boolean isDrained = field(member, "/node/reason").asText().equals("drained");
-    if (generationOf(member).isEmpty() || !member.serves() && !isDrained) {
+    if (generationOf(member).isEmpty() || !member.isOpen() && !isDrained) {
       return Optional.of("is " + state);
     }
     return field(member, JOURNAL).asText("complete").equals("complete")

@@ -10,6 +10,7 @@ import io.novakms.tee.TeeKeys;
 import io.novakms.tool.SettingsFile;
 import io.novakms.tool.ToolException;
 import io.novakms.tool.ToolFiles;
+import io.novakms.wiring.server.RunNote;
 import java.net.URI;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -120,6 +121,9 @@ final class NodeDirectory {
         new KeystoreFile(
                 path.resolve(KEYS), settings.get(KEYS_PASSWORD), CryptoProviders.available())
             .loadOrCreate();
+    ToolFiles.createForOwner(
+        RunNote.beside(path.resolve(KEYS)),
+        RunNote.beforeFirstRun(keys.walletKey().wallet()).bytes());
     IdentityFile identity = IdentityFile.of(keys, Optional.of(url));
     identity.writeInto(path);
     return identity;

@@ -36,6 +36,7 @@ import picocli.CommandLine.Parameters;
 public final class ServerCommand extends Subcommand {
   private static final Duration STOP_TIMEOUT = Duration.ofMinutes(1);
   private static final String LOCK = "server.lock";
+  private static final String ROOT = "root";
 
   /** Java's exit statuses after SIGINT and SIGTERM. Payara exits with 0 if it fails to boot. */
   private static final Set<Integer> STOPPED_IN_ORDER = Set.of(130, 143);
@@ -74,6 +75,7 @@ public final class ServerCommand extends Subcommand {
     // A pipe, as from a password manager, can be read only once.
     boolean nodeReadsFile = Files.isRegularFile(file);
     Map<String, String> environment = environment(file, nodeReadsFile);
+    refuseRootInOthersDirectory();
     List<String> options = new ArrayList<>(List.of("-Xmx" + heap, "-XX:+ExitOnOutOfMemoryError"));
     if (nodeReadsFile) {
       options.add("-D" + NodeFile.DIRECTORY + "=.");
@@ -128,6 +130,27 @@ public final class ServerCommand extends Subcommand {
     if (!wanted.isEmpty() && !wanted.equalsIgnoreCase(actual)) {
       output()
           .progress("WARNING: nova-kms server ignores " + name + " in node.env. " + advice + ".");
+    }
+  }
+
+  /** Root's node would leave files behind that the owner's node can't open. */
+  private void refuseRootInOthersDirectory() {
+    if (!ROOT.equals(System.getProperty("user.name"))) {
+      return;
+    }
+    String owner;
+    try {
+      owner = Files.getOwner(directory).getName();
+    } catch (IOException | UnsupportedOperationException e) {
+      // The file system has no owners.
+      return;
+    }
+    if (!owner.equals(ROOT)) {
+      throw new ToolException(
+          ("%1$s belongs to user %2$s, who could not use the files that root would create in it."
+                  + " Start the node's service, or run: sudo -u %3$s nova-kms server %1$s. To run"
+                  + " this node as root from now on, first run: chown -R root %1$s")
+              .formatted(directory, owner, owner.matches("\\d+") ? "'#" + owner + "'" : owner));
     }
   }
 

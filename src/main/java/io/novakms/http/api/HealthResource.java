@@ -16,9 +16,9 @@ import java.util.Optional;
 /**
  * {@code GET /health}: 200 if the node is ready, and otherwise 503 with the reason. It is not ready
  * if its gate is closed, it leaves writes to other members ({@link
- * NodeObserver#leavesWritesToOthers}), its TLS certificate is not valid, or its server is not
- * supported. If the server puts MicroProfile Health on the application's port, as Payara does, that
- * answers instead, with the same status.
+ * NodeObserver#leavesWritesToOthers}), its required audit log fails, its TLS certificate is not
+ * valid, or its server is not supported. If the server puts MicroProfile Health on the
+ * application's port, as Payara does, that answers instead, with the same status.
  */
 @ApplicationScoped
 @Path("/health")
@@ -53,6 +53,10 @@ public class HealthResource {
           Kind.UNAVAILABLE,
           "this node serves reads but cannot take writes, while other members can: check "
               + "its journal");
+    }
+    if (node.vitals().audit().get().refusesApps()) {
+      throw new KmsException(
+          Kind.UNAVAILABLE, "this node refuses apps, because it cannot write its audit log");
     }
     Optional<String> certificate = node.certificates().problem();
     if (certificate.isPresent()) {

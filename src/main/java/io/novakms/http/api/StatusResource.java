@@ -3,6 +3,7 @@ package io.novakms.http.api;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.audit.AuditLog;
+import io.novakms.audit.AuditStatus;
 import io.novakms.config.KmsConfig;
 import io.novakms.diagnostics.LogContext;
 import io.novakms.diagnostics.LogOutput;
@@ -59,7 +60,7 @@ public class StatusResource {
   public JsonNode status() {
     Facts logs =
         new Facts()
-            .with("audit", log(audit.status()))
+            .with("audit", auditLog(audit.describe()))
             .with("general", log(LogContext.output().status()));
     NodeSnapshot now = observer.snapshot();
     JsonNode status = StatusResponse.of(now, config.chain()).with("log", logs).json();
@@ -78,6 +79,14 @@ public class StatusResource {
     boolean isPublic = config.http().console() && !config.inEnclave();
     Optional<Instant> saved = observer.vitals().lastBackup().get().filter(any -> isPublic);
     return saved.map(time -> Math.max(0, time.until(now.takenAt(), ChronoUnit.MILLIS)));
+  }
+
+  private static Facts auditLog(AuditStatus status) {
+    return log(status.output())
+        .with("refuses_apps", status.refusesApps())
+        .with("run_sha256", status.runSha256())
+        .with("seq", status.seq())
+        .with("left_out", status.leftOut());
   }
 
   private static Facts log(LogOutput.Status status) {

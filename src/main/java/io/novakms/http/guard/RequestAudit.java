@@ -141,7 +141,7 @@ public final class RequestAudit {
    * @throws KmsException UNAVAILABLE if {@code KMS_AUDIT_REQUIRED} is set and the log is failing
    */
   void requireWritable() {
-    if (log.isRequired() && log.status().failing()) {
+    if (log.refusesApps()) {
       throw new KmsException(
           KmsException.Kind.UNAVAILABLE,
           "this node cannot write its audit log, so the request was not executed: try another node");

@@ -3,73 +3,50 @@ package io.novakms.wiring.server;
 import io.novakms.journal.DurableFiles;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.nio.file.AccessDeniedException;
+import java.nio.channels.FileChannel;
+import java.nio.channels.OverlappingFileLockException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Objects;
-import java.util.logging.ErrorManager;
-import java.util.logging.FileHandler;
-import java.util.logging.Formatter;
-import java.util.logging.Level;
-import java.util.logging.LogRecord;
 
 /**
- * Writes the newest audit file through a {@link FileHandler}, which locks and rotates the files.
- * Adds what that class lacks: it reports failures, keeps the file private, and begins on a new
- * line. After a failure it must be closed and replaced. Not thread-safe.
+ * Appends to the newest audit file, and rotates the files. It takes the same lock as a {@link
+ * java.util.logging.FileHandler}, which release 1.8.0 and Payara Server use. After a failure it
+ * must be closed and replaced. Not thread-safe.
  */
 final class AuditFileWriter {
   private final AuditFiles files;
-  private final FileHandler handler;
-  private final Object fileKey;
-  private OutputStream stream;
-  private Exception failure;
-  private String lineBreak;
+  private final Path lockFile;
+  private final FileChannel lock;
+  private OutputStream stream = OutputStream.nullOutputStream();
+  private Object fileKey;
+  private boolean isWithinLine;
   private long size;
 
   /**
-   * Opens the newest file at its end, or rotates the files and begins a new one.
+   * Opens the newest file at its end.
    *
    * @throws IOException if it can't be opened, or another writer has it
    */
-  AuditFileWriter(AuditFiles files, boolean rotates) throws IOException {
+  AuditFileWriter(AuditFiles files) throws IOException {
     this.files = files;
     if (!Files.isDirectory(files.directory())) {
       DurableFiles.createDirectories(files.directory());
-      restrict(files.directory(), "rwx------");
+      AuditFileAccess.setMode(files.directory(), "rwx------");
     }
-    if (!Files.isWritable(files.directory())) {
-      // The handler would fail to rename the full file, and then truncate it.
-      throw new AccessDeniedException(files.directory().toString());
+    this.lockFile = files.withSuffix(".0.lck");
+    AuditFileAccess.createPrivate(lockFile);
+    this.lock = FileChannel.open(lockFile, StandardOpenOption.WRITE);
+    if (!tryLock()) {
+      lock.close();
+      throw new IOException("another node, or a log handler of this server, has locked the file");
     }
-    // If the files are locked, the handler silently takes another name.
-    Path otherLock = files.withSuffix(".0.1.lck");
-    Files.deleteIfExists(otherLock);
-    String pattern = files.base().toString().replace("%", "%%") + ".%g";
-    this.handler =
-        new FileHandler(pattern, 0, AuditFiles.COUNT, !rotates) {
-          @Override
-          protected synchronized void setOutputStream(OutputStream out) {
-            super.setOutputStream(out);
-            stream = out;
-          }
-        };
     try {
-      configure();
-      if (Files.exists(otherLock)) {
-        deleteIfEmpty(files.withSuffix(".0.1"));
-        throw new IOException("another node, or a log handler of this server, has locked the file");
-      }
-      if (stream == null) {
-        throw new IOException("no new file can be created");
-      }
-      restrict(files.newest(), "rw-------");
-      restrict(files.withSuffix(".0.lck"), "rw-------");
-      fileKey = keyOfNewest();
-      size = Files.size(files.newest());
-      lineBreak = files.endsWithinLine() ? "\n" : "";
+      openNewest();
     } catch (IOException e) {
       close();
       throw e;
@@ -78,12 +55,27 @@ final class AuditFileWriter {
 
   /** Hands {@code text} to the operating system, where it survives the end of this process. */
   void write(String text) throws IOException {
-    handler.publish(new LogRecord(Level.INFO, lineBreak + text));
-    size += lineBreak.length() + text.length();
-    lineBreak = "";
-    if (failure != null) {
-      throw failure instanceof IOException known ? known : new IOException(failure);
+    byte[] bytes = (isWithinLine ? "\n" + text : text).getBytes(StandardCharsets.UTF_8);
+    stream.write(bytes);
+    size += bytes.length;
+    isWithinLine = false;
+  }
+
+  /**
+   * Begins a new file. Only the files below the first free number move, so a rotation that keeps
+   * failing halfway deletes at most one.
+   */
+  void rotate() throws IOException {
+    stream.close();
+    int free = 0;
+    while (free < AuditFiles.COUNT - 1 && Files.exists(files.numbered(free))) {
+      free++;
     }
+    for (int number = free; number > 0; number--) {
+      Files.move(
+          files.numbered(number - 1), files.numbered(number), StandardCopyOption.ATOMIC_MOVE);
+    }
+    openNewest();
   }
 
   /** Returns the length of the file. */
@@ -97,53 +89,38 @@ final class AuditFileWriter {
   }
 
   void close() {
-    handler.close();
-    try {
-      // The handler leaves the file open if it can't flush.
-      if (stream != null) {
-        stream.close();
-      }
+    try (lock) {
+      stream.close();
+      Files.deleteIfExists(lockFile);
     } catch (IOException e) {
-      // The write that left these bytes behind has already failed.
+      // Nothing is buffered, and the next writer can use a lock file that stays.
     }
   }
 
-  /** Overrides whatever the server's logging configures for all handlers of this class. */
-  private void configure() throws IOException {
-    handler.setErrorManager(
-        new ErrorManager() {
-          @Override
-          public void error(String message, Exception cause, int code) {
-            failure = cause == null ? new IOException(message) : cause;
-          }
-        });
-    handler.setFormatter(
-        new Formatter() {
-          @Override
-          public String format(LogRecord record) {
-            return record.getMessage();
-          }
-        });
-    handler.setLevel(Level.ALL);
-    handler.setFilter(null);
-    handler.setEncoding("UTF-8");
+  private boolean tryLock() {
+    try {
+      return lock.tryLock() != null;
+    } catch (OverlappingFileLockException e) {
+      return false;
+    } catch (IOException e) {
+      // The file system has no locks.
+      return true;
+    }
+  }
+
+  private void openNewest() throws IOException {
+    Path model = files.existing().stream().findFirst().orElse(files.directory());
+    if (AuditFileAccess.createPrivate(files.newest())) {
+      AuditFileAccess.inherit(files.newest(), model);
+    }
+    AuditFileAccess.closeToOthers(files.newest());
+    stream = Files.newOutputStream(files.newest(), StandardOpenOption.APPEND);
+    fileKey = keyOfNewest();
+    size = Files.size(files.newest());
+    isWithinLine = files.endsWithinLine();
   }
 
   private Object keyOfNewest() throws IOException {
     return Files.readAttributes(files.newest(), BasicFileAttributes.class).fileKey();
-  }
-
-  private static void deleteIfEmpty(Path file) throws IOException {
-    if (Files.size(file) == 0) {
-      Files.delete(file);
-    }
-  }
-
-  private static void restrict(Path path, String permissions) {
-    try {
-      Files.setPosixFilePermissions(path, PosixFilePermissions.fromString(permissions));
-    } catch (IOException | UnsupportedOperationException e) {
-      // Windows and some volumes have no modes. Their own access rules apply.
-    }
   }
 }

@@ -7,17 +7,23 @@ import io.novakms.audit.AuditOutput.Position;
 import io.novakms.crypto.StrictJson;
 import io.novakms.model.KmsException;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
+import java.time.format.DateTimeParseException;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * The files of {@code AUDIT_LOG}. The newest events are in the one that ends in {@code .0}.
  *
- * @param base their absolute path without the number
+ * @param base their path without the number
  */
 record AuditFiles(Path base) {
   static final int COUNT = 10;
@@ -25,12 +31,19 @@ record AuditFiles(Path base) {
   /** Holds many of the longest events. */
   private static final int TAIL_BYTES = 1 << 16;
 
+  private static final int HEAD_BYTES = 1 << 12;
+  private static final Pattern TIME = Pattern.compile("\"time\":\"([^\"]+)\"");
+
   Path directory() {
     return base.getParent();
   }
 
   Path newest() {
-    return withSuffix(".0");
+    return numbered(0);
+  }
+
+  Path numbered(int number) {
+    return withSuffix("." + number);
   }
 
   Path withSuffix(String suffix) {
@@ -39,10 +52,7 @@ record AuditFiles(Path base) {
 
   /** Returns the files that exist, the newest first. */
   List<Path> existing() {
-    return IntStream.range(0, COUNT)
-        .mapToObj(number -> withSuffix("." + number))
-        .filter(Files::isRegularFile)
-        .toList();
+    return IntStream.range(0, COUNT).mapToObj(this::numbered).filter(Files::isRegularFile).toList();
   }
 
   /** Returns whether a crash or a full disk has left the newest file in the middle of a line. */
@@ -52,17 +62,49 @@ record AuditFiles(Path base) {
   }
 
   /** Returns the last intact event that has a run. Releases before 1.8.0 wrote none. */
-  Optional<Position> lastEvent() throws IOException {
-    for (Path file : existing()) {
-      String[] lines = tail(file, TAIL_BYTES).split("\n");
-      for (int i = lines.length - 1; i >= 0; i--) {
-        Optional<Position> event = position(lines[i]);
-        if (event.isPresent()) {
-          return event;
-        }
-      }
+  Optional<Position> lastEvent() {
+    return Stream.concat(Stream.of(current()), existing().stream())
+        .flatMap(file -> lastEventIn(file).stream())
+        .findFirst();
+  }
+
+  /** Returns whether {@link #lastEvent} is in the file that was written last. */
+  boolean hasEventInCurrentFile() {
+    return lastEventIn(current()).isPresent();
+  }
+
+  /** Returns whether the next rotation deletes events. */
+  boolean isFull() {
+    return existing().stream().filter(file -> !file.equals(newest())).count() == COUNT - 1;
+  }
+
+  /** Returns the time of the first event in the oldest file, if that can be read. */
+  Optional<Instant> oldestTime() {
+    Path oldest = existing().stream().reduce(newest(), (newer, older) -> older);
+    try (InputStream in = Files.newInputStream(oldest)) {
+      Matcher time = TIME.matcher(new String(in.readNBytes(HEAD_BYTES), US_ASCII));
+      return time.find() ? Optional.of(Instant.parse(time.group(1))) : Optional.empty();
+    } catch (IOException | DateTimeParseException e) {
+      return Optional.empty();
     }
-    return Optional.empty();
+  }
+
+  /** WildFly's handler gives its newest file no number. */
+  private Path current() {
+    return base.toFile().lastModified() > newest().toFile().lastModified() ? base : newest();
+  }
+
+  private static Optional<Position> lastEventIn(Path file) {
+    try {
+      String[] lines = tail(file, TAIL_BYTES).split("\n");
+      return IntStream.rangeClosed(1, lines.length)
+          .mapToObj(fromEnd -> position(lines[lines.length - fromEnd]))
+          .flatMap(Optional::stream)
+          .findFirst();
+    } catch (IOException e) {
+      // A file that is missing or unreadable proves nothing.
+      return Optional.empty();
+    }
   }
 
   private static Optional<Position> position(String line) {

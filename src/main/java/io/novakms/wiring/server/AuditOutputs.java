@@ -9,10 +9,9 @@ import io.novakms.diagnostics.LogOutput;
 import io.novakms.journal.JournalSetup;
 import io.novakms.model.Ticker;
 import java.lang.System.Logger.Level;
-import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.logging.Logger;
@@ -24,11 +23,13 @@ final class AuditOutputs {
   private AuditOutputs() {}
 
   /** Returns the output for these settings. Each destination has a thread of its own. */
-  static AuditOutput open(KmsConfig config, Map<String, String> environment, Ticker ticker) {
+  static AuditOutput open(KmsConfig config, Ticker ticker) {
     AuditDestinations settings = config.audit();
     LoggerOutput logging = new LoggerOutput(new BoundedLogOutput("nova-kms-audit"));
-    Optional<Path> own =
-        settings.file().filter(file -> !isWrittenByServer(file, logging.logger(), environment));
+    Optional<AuditFiles> named = settings.file().map(Path::toAbsolutePath).map(AuditFiles::new);
+    Optional<AuditFiles> own =
+        named.filter(
+            files -> !ServerAuditFiles.areWrittenBy(logging.logger().getHandlers(), files));
     if (own.isEmpty()) {
       if (!settings.stdout()) {
         LOG.log(
@@ -36,9 +37,9 @@ final class AuditOutputs {
             "KMS_AUDIT_STDOUT=false has no effect, because the server's logging is the only"
                 + " destination of audit events. See docs/reference/audit.md#where-the-log-goes");
       }
-      return logging;
+      return named.isPresent() ? new ServerAuditFiles(named.get(), logging) : logging;
     }
-    AuditFiles files = new AuditFiles(own.get().toAbsolutePath());
+    AuditFiles files = own.get();
     long segmentBytes = JournalSetup.segmentBytesFor(config.store().maxValueBytes());
     Optional<JournalReserve> reserve =
         config
@@ -58,17 +59,6 @@ final class AuditOutputs {
             new BoundedLogOutput("nova-kms-audit-files"),
             ticker);
     return settings.stdout() ? new WithCopy(output, logging) : output;
-  }
-
-  /**
-   * Given a {@code server.env}, {@code configure.sh} installs a handler that writes {@code
-   * AUDIT_LOG}, and that file usually becomes the server's environment. WildFly's handler also
-   * shows itself by a file without a number, which a node never writes.
-   */
-  private static boolean isWrittenByServer(
-      Path file, Logger logger, Map<String, String> environment) {
-    boolean isInEnvironment = !environment.getOrDefault("AUDIT_LOG", "").isBlank();
-    return logger.getHandlers().length > 0 && (isInEnvironment || Files.exists(file));
   }
 
   /** Writes to both. An event counts as written only if neither has failed. */
@@ -95,8 +85,8 @@ final class AuditOutputs {
     }
 
     @Override
-    public Optional<Position> lastEvent() {
-      return files.lastEvent();
+    public Optional<Instant> fullSince() {
+      return files.fullSince();
     }
 
     @Override

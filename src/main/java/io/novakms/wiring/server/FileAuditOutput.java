@@ -8,13 +8,14 @@ import io.novakms.model.Ticker;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 
 /**
  * Writes audit events to the files of {@code AUDIT_LOG}, and recovers from failures by opening them
- * again. Only the thread of its queue touches the mutable state.
+ * again. Only the thread of its queue changes the mutable state.
  */
 final class FileAuditOutput implements AuditOutput {
   private static final System.Logger LOG = LogContext.logger("io.novakms.node");
@@ -33,6 +34,7 @@ final class FileAuditOutput implements AuditOutput {
   private long checkedAt;
   private long uncheckedBytes;
   private boolean isFailing;
+  private volatile Optional<Instant> fullSince = Optional.empty();
 
   FileAuditOutput(
       AuditFiles files,
@@ -64,17 +66,8 @@ final class FileAuditOutput implements AuditOutput {
   }
 
   @Override
-  public Optional<Position> lastEvent() {
-    try {
-      return files.lastEvent();
-    } catch (IOException e) {
-      LOG.log(
-          Level.WARNING,
-          "the audit files {0} cannot be read, so this run does not name the previous one: {1}",
-          files.base(),
-          DiskFault.reason(e));
-      return Optional.empty();
-    }
+  public Optional<Instant> fullSince() {
+    return fullSince;
   }
 
   /** Replication grows the journal without causing any event. */
@@ -88,6 +81,9 @@ final class FileAuditOutput implements AuditOutput {
           } catch (IOException e) {
             fail(e);
           }
+          boolean isFull =
+              files.isFull() || reserve.filter(JournalReserve::limitsFiles).isPresent();
+          fullSince = isFull ? files.oldestTime() : Optional.empty();
           return !isFailing;
         });
   }
@@ -113,8 +109,7 @@ final class FileAuditOutput implements AuditOutput {
       // Rotating before a write keeps the newest file from being empty, which would hide the loss
       // of the file before it.
       if (writer.size() > 0 && writer.size() + text.length() > totalBytes / AuditFiles.COUNT) {
-        closeWriter();
-        writer = new AuditFileWriter(files, true);
+        writer.rotate();
       }
       writer.write(text);
       if (isFailing) {
@@ -133,7 +128,7 @@ final class FileAuditOutput implements AuditOutput {
       closeWriter();
     }
     if (writer == null) {
-      writer = new AuditFileWriter(files, false);
+      writer = new AuditFileWriter(files);
     }
     makeRoom();
     checkedAt = ticker.nanos();

@@ -32,6 +32,7 @@ final class JournalReserve {
   private final long reserveBytes;
   private final ToLongFunction<Path> freeBytes;
   private OptionalLong ceiling = OptionalLong.empty();
+  private int filesThatFit;
 
   JournalReserve(
       AuditFiles files, Path dataDirectory, long reserveBytes, ToLongFunction<Path> freeBytes) {
@@ -60,6 +61,7 @@ final class JournalReserve {
       }
       Path oldest = existing.get(existing.size() - 1);
       Files.delete(oldest);
+      filesThatFit = existing.size();
       LOG.log(
           Level.WARNING,
           "deleted the oldest audit file, {0}, to leave space for the journal. Enlarge the volume,"
@@ -67,6 +69,11 @@ final class JournalReserve {
           oldest);
     }
     ceiling = OptionalLong.empty();
+  }
+
+  /** Returns whether a file had to be deleted, and the files have not become more since. */
+  boolean limitsFiles() {
+    return files.existing().size() <= filesThatFit;
   }
 
   /** Both are short if they share a volume, even through different mounts. */

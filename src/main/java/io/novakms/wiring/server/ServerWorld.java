@@ -1,6 +1,7 @@
 package io.novakms.wiring.server;
 
 import io.novakms.audit.AuditOutput;
+import io.novakms.audit.RunWitness;
 import io.novakms.config.Egress;
 import io.novakms.config.KmsConfig;
 import io.novakms.crypto.CryptoProviders;
@@ -102,7 +103,12 @@ public class ServerWorld implements World {
 
   @Override
   public AuditOutput auditOutput(KmsConfig config) {
-    return AuditOutputs.open(config, System.getenv(), ticker());
+    return AuditOutputs.open(config, ticker());
+  }
+
+  @Override
+  public RunWitness runWitness(KmsConfig config, Tee tee) {
+    return FileRunWitness.of(config, tee);
   }
 
   @Override

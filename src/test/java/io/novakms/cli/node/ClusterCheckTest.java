@@ -122,6 +122,16 @@ class ClusterCheckTest {
   }
 
   @Test
+  void memberThatRefusesAppsForItsAuditLogDoesNotServe() {
+    MemberReport member = members.get(0);
+    member.status().withObject("/log/audit").put("refuses_apps", true);
+
+    assertThat(member.serves()).isFalse();
+    assertThat(new ClusterCheck(new ClusterView(members), List.of(), Optional.empty()).obstacles())
+        .containsExactly("https://node-0 (refusing: audit_not_written)");
+  }
+
+  @Test
   void drainedMembersCountInTheMajorityUntilTheyStop() {
     node(1).put("service_available", false).put("reason", "drained");
     node(2).put("service_available", false).put("reason", "drained");

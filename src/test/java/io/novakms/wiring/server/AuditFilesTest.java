@@ -15,6 +15,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -27,13 +28,15 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The audit files that a node writes itself, on a real disk. */
 @EnabledOnOs(OS.LINUX)
 class AuditFilesTest {
   private static final int MIB = 1 << 20;
   private static final Duration PLENTY = Duration.ofMinutes(1);
-  private static final String LARGE = "x".repeat(MIB / 4);
+  private static final String LARGE = event(1) + "x".repeat(MIB / 4);
 
   private final ManualTime time = new ManualTime();
   private final List<AuditOutput> opened = new ArrayList<>();
@@ -70,6 +73,71 @@ class AuditFilesTest {
   }
 
   @Test
+  void accessThatAGroupWasGivenSurvivesRestartsAndRotations() throws IOException {
+    AuditOutput output = open(MIB, Optional.empty());
+    write(output, LARGE);
+    output.release();
+    Files.setPosixFilePermissions(files.newest(), PosixFilePermissions.fromString("rw-r-----"));
+    if ("root".equals(System.getProperty("user.name"))) {
+      Files.setAttribute(files.newest(), "unix:gid", 24001);
+    }
+    Object group = Files.getAttribute(files.newest(), "unix:gid");
+
+    IntStream.range(0, 12).forEach(i -> write(output, LARGE));
+
+    for (Path file : files.existing()) {
+      assertThat(mode(file)).isEqualTo("rw-r-----");
+      assertThat(Files.getAttribute(file, "unix:gid")).isEqualTo(group);
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"rwxr-x---, rw-r-----", "rwxr-xr-x, rw-------"})
+  void firstFileFollowsADirectoryThatOnlyAGroupCanRead(String ofDirectory, String ofFile)
+      throws IOException {
+    Files.setPosixFilePermissions(
+        Files.createDirectory(files.directory()), PosixFilePermissions.fromString(ofDirectory));
+
+    write(open(MIB, Optional.empty()), "1");
+
+    assertThat(mode(files.newest())).isEqualTo(ofFile);
+  }
+
+  @Test
+  void fileThatCouldNotBeOpenedIsWrittenOnceItCan() throws IOException {
+    Files.createDirectories(files.newest());
+    AuditOutput output = open(MIB, Optional.empty());
+    assertThat(write(output, "1")).isFalse();
+
+    Files.delete(files.newest());
+
+    assertThat(write(output, "2")).isTrue();
+    assertThat(files.newest()).hasContent("2");
+  }
+
+  @Test
+  void rotationFillsAFreeNumberBeforeItDeletesAFile() throws IOException {
+    AuditOutput output = open(MIB, Optional.empty());
+    IntStream.range(0, AuditFiles.COUNT).forEach(i -> write(output, i + LARGE));
+    Files.delete(files.numbered(4));
+
+    assertThat(write(output, LARGE)).isTrue();
+
+    assertThat(Files.readString(files.numbered(9)).charAt(0)).isEqualTo('0');
+  }
+
+  @Test
+  void onlyFullFilesReportTheirOldestEvent() {
+    AuditOutput output = open(MIB, Optional.empty());
+    IntStream.range(1, AuditFiles.COUNT).forEach(i -> write(output, LARGE));
+    assertThat(fullSince(output)).isEmpty();
+
+    write(output, LARGE.replace("2027", "2028"));
+
+    assertThat(fullSince(output)).contains(Instant.parse("2027-01-01T00:00:00Z"));
+  }
+
+  @Test
   void restartsInALoopRotateNothingAway() {
     for (int run = 1; run <= 30; run++) {
       AuditOutput output = open(MIB, Optional.empty());
@@ -88,7 +156,7 @@ class AuditFilesTest {
     Files.writeString(files.newest(), "{\"time\":\"20");
     AuditOutput output = open(MIB, Optional.empty());
 
-    assertThat(output.lastEvent()).contains(new Position("ab", 7));
+    assertThat(files.lastEvent()).contains(new Position("ab", 7));
     write(output, event(1));
     assertThat(Files.readAllLines(files.newest())).containsExactly("{\"time\":\"20", event(1));
   }
@@ -98,7 +166,7 @@ class AuditFilesTest {
     Files.createDirectories(files.directory());
     Files.writeString(files.newest(), event(7).replace("\"ab\"", "\"a\\\"b\"") + "\n");
 
-    assertThat(open(MIB, Optional.empty()).lastEvent()).isEmpty();
+    assertThat(files.lastEvent()).isEmpty();
   }
 
   @Test
@@ -163,7 +231,7 @@ class AuditFilesTest {
     Files.setPosixFilePermissions(files.directory(), PosixFilePermissions.fromString("r-x------"));
 
     assertThat(Unprivileged.output(Rotation.class, files.base()))
-        .contains("AccessDeniedException: " + files.directory() + "\n");
+        .contains("AccessDeniedException: " + files.newest());
     assertThat(files.newest()).hasContent(event(1));
   }
 
@@ -176,6 +244,7 @@ class AuditFilesTest {
       assertThat(free()).isGreaterThan(6L * MIB);
     }
     assertThat(files.existing()).hasSizeGreaterThan(3);
+    assertThat(fullSince(output)).isPresent();
   }
 
   @Test
@@ -235,6 +304,12 @@ class AuditFilesTest {
     return output.append(List.of(line)).getAsBoolean();
   }
 
+  private static Optional<Instant> fullSince(AuditOutput output) {
+    output.maintain();
+    output.release();
+    return output.fullSince();
+  }
+
   private static String event(int seq) {
     return "{\"time\":\"2027-01-01T00:00:00Z\",\"seq\":" + seq + ",\"run\":\"ab\"}";
   }
@@ -253,7 +328,7 @@ class AuditFilesTest {
   /** Rotates the files once. */
   static final class Rotation {
     public static void main(String[] args) throws IOException {
-      new AuditFileWriter(new AuditFiles(Path.of(args[0])), true).close();
+      new AuditFileWriter(new AuditFiles(Path.of(args[0]))).rotate();
     }
   }
 

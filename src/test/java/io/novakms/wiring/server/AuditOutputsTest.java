@@ -2,17 +2,22 @@ package io.novakms.wiring.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.novakms.audit.AuditLog;
 import io.novakms.audit.AuditOutput;
 import io.novakms.testing.AuditLines;
 import io.novakms.testing.LogLines;
 import io.novakms.testing.TestSettings;
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.logging.Handler;
 import java.util.logging.Level;
+import java.util.logging.Logger;
+import java.util.logging.StreamHandler;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
@@ -27,7 +32,7 @@ class AuditOutputsTest {
 
   @Test
   void serversLoggingGetsACopyByDefault() {
-    write("true", Map.of());
+    write("true");
 
     awaitInFile();
     awaitAtServer();
@@ -38,7 +43,7 @@ class AuditOutputsTest {
     Path blocked = Files.createFile(home.resolve("file")).resolve("audit.log");
     AuditOutput output =
         AuditOutputs.open(
-            TestSettings.with(Map.of("AUDIT_LOG", blocked.toString())), Map.of(), System::nanoTime);
+            TestSettings.with(Map.of("AUDIT_LOG", blocked.toString())), System::nanoTime);
 
     assertThat(output.append(List.of("event")).getAsBoolean()).isFalse();
     awaitAtServer();
@@ -46,7 +51,7 @@ class AuditOutputsTest {
 
   @Test
   void copyCanBeTurnedOff() {
-    write("false", Map.of());
+    write("false");
 
     awaitInFile();
     assertThat(server.lines()).isEmpty();
@@ -56,44 +61,66 @@ class AuditOutputsTest {
   void levelOfTheLoggerDoesNotSilenceTheFiles() {
     server.level(Level.OFF);
 
-    write("true", Map.of());
+    write("true");
 
     awaitInFile();
     assertThat(server.lines()).isEmpty();
   }
 
   @Test
-  void handlerThatServerEnvConfiguredRemainsTheOnlyWriter() {
-    write("false", Map.of("AUDIT_LOG", home.resolve("audit.log").toString()));
+  void handlerOfTheSameFileRemainsTheOnlyWriter() throws IOException {
+    Path link = Files.createSymbolicLink(home.resolve("link"), home);
+    try (LogLines log = new LogLines("io.novakms.config")) {
+      writeBeside(new WildFlyHandler(null, new WildFlyHandler(link.resolve("audit.log").toFile())));
 
-    awaitAtServer();
-    assertThat(home).isEmptyDirectory();
-  }
-
-  @Test
-  void fileOfWildFlysHandlerIsLeftToIt() throws IOException {
-    Files.createFile(home.resolve("audit.log"));
-
-    write("true", Map.of());
-
+      assertThat(log.lines()).anyMatch(line -> line.startsWith("KMS_AUDIT_STDOUT=false has no"));
+    }
     awaitAtServer();
     assertThat(home.resolve("audit.log.0")).doesNotExist();
   }
 
   @Test
-  void onlyDestinationCannotBeTurnedOff() {
-    try (LogLines log = new LogLines("io.novakms.config")) {
-      write("false", Map.of("AUDIT_LOG", home.resolve("audit.log").toString()));
+  void handlerOfAnotherFileDoesNotTurnTheFilesOff() throws IOException {
+    Files.createFile(home.resolve("audit.log"));
 
-      assertThat(log.lines()).anyMatch(line -> line.startsWith("KMS_AUDIT_STDOUT=false has no"));
+    writeBeside(new WildFlyHandler(home.resolve("siem.log").toFile()));
+
+    awaitInFile();
+  }
+
+  private void writeBeside(Handler handler) {
+    Logger logger = Logger.getLogger(AuditLog.LOGGER);
+    logger.addHandler(handler);
+    try {
+      write("false");
+    } finally {
+      logger.removeHandler(handler);
     }
   }
 
-  private void write(String stdout, Map<String, String> environment) {
+  /** Has the getters of {@code FileHandler} and {@code ExtHandler} in JBoss Log Manager. */
+  static final class WildFlyHandler extends StreamHandler {
+    private final File file;
+    private final Handler[] handlers;
+
+    WildFlyHandler(File file, Handler... handlers) {
+      this.file = file;
+      this.handlers = handlers;
+    }
+
+    public File getFile() {
+      return file;
+    }
+
+    public Handler[] getHandlers() {
+      return handlers;
+    }
+  }
+
+  private void write(String stdout) {
     Map<String, String> settings =
         Map.of("AUDIT_LOG", home.resolve("audit.log").toString(), "KMS_AUDIT_STDOUT", stdout);
-    AuditOutput output =
-        AuditOutputs.open(TestSettings.with(settings), environment, System::nanoTime);
+    AuditOutput output = AuditOutputs.open(TestSettings.with(settings), System::nanoTime);
     assertThat(output.isOn()).isTrue();
     output.append(List.of("event")).getAsBoolean();
     output.release();
