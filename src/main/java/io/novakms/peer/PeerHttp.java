@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.LongConsumer;
 import java.util.function.ToIntFunction;
 
 /**
@@ -118,6 +119,16 @@ public interface PeerHttp extends AutoCloseable {
    *     Cancelling it closes the connection
    */
   CompletableFuture<Answer> send(Request request, Duration time, ToIntFunction<Head> limit);
+
+  /**
+   * Sends one request, and reports its progress if this transport can observe it.
+   *
+   * @param moved receives the length of each piece of a body that was written or read
+   */
+  default CompletableFuture<Answer> send(
+      Request request, Duration time, ToIntFunction<Head> limit, LongConsumer moved) {
+    return send(request, time, limit);
+  }
 
   /** Releases its resources; requests under way end by their time-out. */
   @Override

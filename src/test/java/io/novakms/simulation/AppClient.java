@@ -30,7 +30,7 @@ import java.util.concurrent.TimeoutException;
 
 /** An instance of an app, which speaks the protocol as deployed clients do. */
 final class AppClient {
-  private static final Duration PATIENCE = Duration.ofSeconds(10);
+
   private static final int MOST_BYTES = 1 << 22;
   private static final int FORBIDDEN = 403;
 
@@ -46,6 +46,7 @@ final class AppClient {
   private final Envelopes envelopes;
   private final Eip191 signatures;
   private final Map<String, String> nonces = new HashMap<>();
+  private Duration patience = Duration.ofSeconds(10);
 
   /** An instance of {@code app} with keys of its own. */
   AppClient(int number, Timeline timeline, Network network, Chance chance) {
@@ -82,6 +83,11 @@ final class AppClient {
     boolean isOk() {
       return status == PeerHttp.Head.OK;
     }
+  }
+
+  /** Sets the time-out of each further request. */
+  void waitFor(Duration timeout) {
+    patience = timeout;
   }
 
   String name() {
@@ -240,7 +246,7 @@ final class AppClient {
   private Optional<PeerHttp.Answer> send(PeerHttp.Request request) {
     try {
       return Optional.of(
-          process.await(http.send(request, PATIENCE, head -> MOST_BYTES), PATIENCE.plusSeconds(1)));
+          process.await(http.send(request, patience, head -> MOST_BYTES), patience.plusSeconds(1)));
     } catch (TimeoutException | ExecutionException e) {
       return Optional.empty();
     } catch (InterruptedException e) {

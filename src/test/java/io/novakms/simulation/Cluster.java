@@ -267,6 +267,12 @@ final class Cluster implements LegacyMember.Surroundings {
     checkLastWords();
     giveUpLiars();
     readAll();
+    // Legacy members are asked for snapshots even while nothing changes.
+    if (legacy.isEmpty()
+        && !IdleTraffic.isReached(
+            network.lines(), machines.size(), timeline::run, promises.convergence(plan))) {
+      broken("steady", "the traffic between the nodes does not come to rest");
+    }
   }
 
   /** A member that lies gives nothing that counts, so an operator has to end the waiting for it. */

@@ -86,6 +86,7 @@ final class Disturbances {
     every(Faults.Kind.UPGRADE, this::upgrade);
     every(Faults.Kind.REORGANISATION, this::reorganise);
     every(Faults.Kind.CLOCK_DRIFT, this::drift);
+    every(Faults.Kind.SLOW_LINE, this::slowLine);
   }
 
   /** Strikes no more, and lets nothing last that is under way, but for a machine that stands. */
@@ -101,6 +102,7 @@ final class Disturbances {
       machine.clock().setDrift(0);
       machine.disk().setFull(false);
       repair(machine);
+      network.lines().removeLimit(machine.name());
     }
     cluster.machines().stream()
         .filter(Machine::isRunning)
@@ -341,6 +343,15 @@ final class Disturbances {
       cluster.trace(machine.name() + " gets slow");
       world.after(some(1_000), () -> process.slow(before));
     }
+  }
+
+  /** The values of these runs are small, so only a very slow line builds a queue. */
+  private void slowLine() {
+    String machine = chance.oneOf(cluster.machines()).name();
+    faults.count(Faults.Kind.SLOW_LINE);
+    cluster.trace("the line of " + machine + " gets slow");
+    network.lines().limit(machine, chance.spread(0.05, 2));
+    world.after(some(1_000), () -> network.lines().removeLimit(machine));
   }
 
   private void jump() {

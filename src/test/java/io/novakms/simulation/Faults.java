@@ -49,7 +49,9 @@ final class Faults {
     CLONE,
     OLD_COPY,
     JOURNAL_REMOVED,
-    JOURNAL_MISSING;
+    JOURNAL_MISSING,
+    // An event that limits the bandwidth of one machine.
+    SLOW_LINE;
 
     /** Whether its rate is a probability, and not a number of events in an hour. */
     boolean isOfOneMessage() {

@@ -13,6 +13,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import java.util.function.ToIntFunction;
 
 /** HTTP between machines, and what happens to it on its way. */
@@ -25,6 +26,8 @@ final class Network {
   private final Map<String, Host> hosts = new TreeMap<>();
   private final Map<Link, String> aliases = new HashMap<>();
   private final Set<Link> cut = new HashSet<>();
+  private final Lines lines;
+  private Optional<Duration> roundTrip = Optional.empty();
 
   /** A machine that can be asked. */
   interface Host {
@@ -41,7 +44,11 @@ final class Network {
   }
 
   /** The way from one machine to another. */
-  record Link(String from, String to) {}
+  record Link(String from, String to) {
+    boolean isBetweenNodes() {
+      return from.startsWith("node-") && to.startsWith("node-") && !from.equals(to);
+    }
+  }
 
   Network(Timeline timeline, Process world, Faults faults, Chance chance, double latencyMs) {
     this.timeline = timeline;
@@ -49,6 +56,18 @@ final class Network {
     this.faults = faults;
     this.chance = chance;
     this.latencyMs = latencyMs;
+    this.lines = new Lines(timeline, world);
+  }
+
+  /** Returns the lines between nodes. An app is beside the node that it calls. */
+  Lines lines() {
+    return lines;
+  }
+
+  /** Puts every node into a region of its own, behind a line of so many megabits a second. */
+  void spread(Duration betweenRegions, double megabits) {
+    roundTrip = Optional.of(betweenRegions);
+    hosts.keySet().forEach(name -> lines.limit(name, megabits));
   }
 
   /** The IP address of a machine, whose name ends with its number. */
@@ -103,6 +122,12 @@ final class Network {
       @Override
       public CompletableFuture<Answer> send(
           Request request, Duration time, ToIntFunction<Head> limit) {
+        return send(request, time, limit, bytes -> {});
+      }
+
+      @Override
+      public CompletableFuture<Answer> send(
+          Request request, Duration time, ToIntFunction<Head> limit, LongConsumer moved) {
         CompletableFuture<Answer> result = new CompletableFuture<>();
         Timeline.Event alarm =
             timeline.after(
@@ -110,7 +135,7 @@ final class Network {
                 process,
                 () -> fail(result, Fault.TIMED_OUT, "it gave no complete answer in time"));
         result.whenComplete((answer, failure) -> alarm.cancel());
-        new Exchange(from, process, request, limit, result).begin();
+        new Exchange(from, process, request, limit, moved, result).begin();
         return result;
       }
 
@@ -131,6 +156,10 @@ final class Network {
       return Optional.empty();
     }
     double ms = chance.spread(latencyMs / 2, latencyMs * 2);
+    if (roundTrip.isPresent()) {
+      // Only some jitter remains of the usual latency.
+      ms = ms / 10 + (new Link(from, to).isBetweenNodes() ? roundTrip.get().toMillis() / 2.0 : 0);
+    }
     if (faults.strikes(Faults.Kind.MESSAGE_DELAYED)) {
       ms += chance.spread(100, 30_000);
     }
@@ -145,13 +174,16 @@ final class Network {
     private final ToIntFunction<PeerHttp.Head> limit;
     private final CompletableFuture<PeerHttp.Answer> result;
     private final String what;
+    private final LongConsumer moved;
 
     Exchange(
         String from,
         Process process,
         PeerHttp.Request request,
         ToIntFunction<PeerHttp.Head> limit,
+        LongConsumer moved,
         CompletableFuture<PeerHttp.Answer> result) {
+      this.moved = moved;
       this.from = from;
       String named = request.url().getHost();
       this.to = aliases.getOrDefault(new Link(from, named), named);
@@ -166,7 +198,16 @@ final class Network {
       request.body().ifPresent(body -> timeline.trace().note(Arrays.hashCode(body)));
       Optional<Duration> way = way(from, to, Faults.Kind.MESSAGE_LOST);
       timeline.trace(what + (way.isPresent() ? "" : ": lost"));
-      way.ifPresent(time -> timeline.after(time, world, this::arrive));
+      int bytes = request.body().map(body -> body.length).orElse(0);
+      // A socket's buffer may take a whole request at once, even if none of it will arrive.
+      moved.accept(bytes);
+      way.ifPresent(
+          time ->
+              carry(
+                  new Link(from, to),
+                  bytes + request.headers().toString().length(),
+                  sent -> {},
+                  () -> timeline.after(time, world, this::arrive)));
       if (way.isPresent() && faults.strikes(Faults.Kind.MESSAGE_DOUBLED)) {
         way(from, to, Faults.Kind.MESSAGE_LOST)
             .ifPresent(time -> timeline.after(time, world, this::arrive));
@@ -186,7 +227,39 @@ final class Network {
     private void answered(PeerHttp.Answer answer) {
       timeline.trace().note(Arrays.hashCode(answer.body()));
       timeline.trace(what + ": " + answer.status());
-      back(() -> read(answer));
+      way(to, from, Faults.Kind.ANSWER_LOST)
+          .ifPresent(
+              time ->
+                  carry(
+                      new Link(to, from),
+                      answer.body().length + answer.head().headers().toString().length(),
+                      moved,
+                      () -> timeline.after(time, process, () -> read(answer))));
+    }
+
+    /** Runs {@code sent} once the last of {@code bytes} has crossed the lines, if it does. */
+    private void carry(Link link, int bytes, LongConsumer progress, Runnable sent) {
+      if (!link.isBetweenNodes()) {
+        sent.run();
+        return;
+      }
+      lines.carry(
+          link,
+          bytes,
+          new Lines.Receiver() {
+            @Override
+            public boolean isClosed() {
+              return result.isDone() || !process.isAlive() || cut.contains(link);
+            }
+
+            @Override
+            public void segment(int length, boolean isLast) {
+              progress.accept(length);
+              if (isLast) {
+                sent.run();
+              }
+            }
+          });
     }
 
     private void back(Runnable arrival) {
