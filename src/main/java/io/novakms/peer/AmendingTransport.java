@@ -56,4 +56,9 @@ public abstract class AmendingTransport implements PeerTransport {
       Peer peer, Function<String, ObjectNode> body, Duration deadline) {
     return transport.syncProven(peer, body, deadline);
   }
+
+  @Override
+  public final Optional<Duration> sinceLongTransfer() {
+    return transport.sinceLongTransfer();
+  }
 }

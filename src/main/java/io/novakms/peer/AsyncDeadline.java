@@ -62,9 +62,34 @@ public final class AsyncDeadline<T> {
    */
   public CompletableFuture<T> result(
       CompletableFuture<T> last, Duration time, Supplier<? extends RuntimeException> late) {
-    Scheduler.Task alarm = scheduler.after(time, () -> result.completeExceptionally(late.get()));
-    result.whenComplete((done, failure) -> alarm.cancel());
+    return result(last, () -> time, late);
+  }
+
+  /** As above, for a time limit that may grow. It counts from this call, and must have a bound. */
+  public CompletableFuture<T> result(
+      CompletableFuture<T> last,
+      Supplier<Duration> time,
+      Supplier<? extends RuntimeException> late) {
+    watch(Duration.ZERO, time.get(), time, late);
     return result(last);
+  }
+
+  private void watch(
+      Duration from,
+      Duration until,
+      Supplier<Duration> time,
+      Supplier<? extends RuntimeException> late) {
+    Runnable check =
+        () -> {
+          Duration grown = time.get();
+          if (grown.compareTo(until) > 0) {
+            watch(until, grown, time, late);
+          } else {
+            result.completeExceptionally(late.get());
+          }
+        };
+    Scheduler.Task alarm = scheduler.after(until.minus(from), check);
+    result.whenComplete((done, failure) -> alarm.cancel());
   }
 
   private static Throwable bare(Throwable failure) {

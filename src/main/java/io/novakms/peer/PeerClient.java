@@ -53,11 +53,12 @@ public final class PeerClient implements PeerTransport {
   private final BindingPeers binding = new BindingPeers();
   private final SecretHolders holders = new SecretHolders();
   private final PeerAnswers answers;
+  private final Transfers transfers;
 
   /**
    * The limits on a peer.
    *
-   * @param requestTime {@code PEER_REQUEST_TIMEOUT_SECONDS}: of one HTTP request, body included
+   * @param requestTime {@code PEER_REQUEST_TIMEOUT_SECONDS}: of one HTTP request with short bodies
    * @param maxAnswerBytes {@code MAX_SYNC_PAYLOAD_BYTES}: of the body of an answer of {@code /sync}
    * @param nonceTtl how long a nonce that came with an answer is kept
    */
@@ -104,6 +105,7 @@ public final class PeerClient implements PeerTransport {
     this.ticker = ticker;
     this.clocks = clocks;
     this.answers = new PeerAnswers(envelopes, binding);
+    this.transfers = new Transfers(ticker);
     this.nonces = new NextNonces(limits.nonceTtl(), ticker);
   }
 
@@ -119,6 +121,11 @@ public final class PeerClient implements PeerTransport {
         steps
             .step(() -> http.send(request, limits.requestTime(), head -> MAX_STATUS_BYTES))
             .thenApply(answer -> status(peer, answer, asked)));
+  }
+
+  @Override
+  public Optional<Duration> sinceLongTransfer() {
+    return transfers.sinceLong();
   }
 
   /** Returns the members that have proved that they hold the master secret. */
@@ -223,6 +230,7 @@ public final class PeerClient implements PeerTransport {
     private final Optional<SyncMac> mac;
     private final Executor sealer;
     private final AsyncDeadline<JsonNode> steps = new AsyncDeadline<>(scheduler);
+    private final Transfers.Transfer transfer = transfers.begin();
 
     /** {@code sealer} signs and seals the request. */
     Exchange(Peer peer, Function<String, ObjectNode> body, Optional<SyncMac> mac, Executor sealer) {
@@ -239,8 +247,8 @@ public final class PeerClient implements PeerTransport {
               .map(kept -> post(kept).exceptionallyCompose(this::afterKeptNonce))
               .orElseGet(this::withFreshNonce);
       return steps.result(
-          answer,
-          deadline,
+          answer.whenComplete((json, failure) -> transfer.end(failure == null)),
+          () -> deadline.plus(transfer.earned()),
           () -> new PeerException(Fault.TIMED_OUT, "it gave no answer before the deadline"));
     }
 
@@ -295,14 +303,22 @@ public final class PeerClient implements PeerTransport {
 
     private CompletableFuture<JsonNode> send(Prepared prepared) {
       long asked = ticker.nanos();
-      return steps
-          .step(
+      return steps.step(() -> carry(prepared)).thenApply(answer -> read(answer, prepared, asked));
+    }
+
+    private CompletableFuture<PeerHttp.Answer> carry(Prepared prepared) {
+      Duration time = limits.requestTime();
+      AsyncDeadline<PeerHttp.Answer> request = new AsyncDeadline<>(scheduler);
+      return request.result(
+          request.step(
               () ->
                   http.send(
                       prepared.request(),
-                      limits.requestTime(),
-                      head -> bytesToRead(head, prepared.signed())))
-          .thenApply(answer -> read(answer, prepared, asked));
+                      time.plus(Transfers.MAX_EXTENSION),
+                      head -> bytesToRead(head, prepared.signed()),
+                      transfer::moved)),
+          () -> time.plus(transfer.earned()),
+          () -> new PeerException(Fault.TIMED_OUT, "it gave no complete answer in time"));
     }
 
     private JsonNode read(PeerHttp.Answer answer, Prepared prepared, long asked) {

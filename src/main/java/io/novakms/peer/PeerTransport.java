@@ -47,7 +47,7 @@ public interface PeerTransport {
    *
    * @param body is sealed later, so it must not change any more
    * @param mac signs the envelope; absent only for {@code master_secret_request} (section 7)
-   * @param deadline for everything, from now on
+   * @param deadline for everything, from now on; large messages extend it (see {@link Transfers})
    * @return the opened answer, an object; fails with a {@link PeerException}, or with a {@link
    *     io.novakms.tee.TeeException} where this node's own TEE does not answer
    */
@@ -70,5 +70,13 @@ public interface PeerTransport {
   default CompletableFuture<JsonNode> syncFromWorker(
       Peer peer, ObjectNode body, Optional<SyncMac> mac, Duration deadline) {
     return sync(peer, body, mac, deadline);
+  }
+
+  /**
+   * Returns the time since a {@linkplain Transfers#LONG long} transfer with any peer succeeded:
+   * zero while one is running, and empty if there has been none.
+   */
+  default Optional<Duration> sinceLongTransfer() {
+    return Optional.empty();
   }
 }

@@ -87,6 +87,11 @@ public final class ProvenTransport implements PeerTransport {
         .thenApply(said -> said == Removal.AT_SOME_BLOCK && !isOlder ? Removal.UNSIGNED : said);
   }
 
+  @Override
+  public Optional<Duration> sinceLongTransfer() {
+    return client.sinceLongTransfer();
+  }
+
   /** Sends a push without records, which every release answers. */
   private CompletableFuture<JsonNode> confirm(Peer peer, PeerStatus status) {
     Optional<SyncMac> mac = proofs.secret().map(VerifiedSecret::syncMac);
@@ -136,27 +141,28 @@ public final class ProvenTransport implements PeerTransport {
     CompletableFuture<JsonNode> answered =
         steps.step(() -> call).exceptionallyCompose(failure -> failed(peer, failure));
     CompletableFuture<JsonNode> counted =
-        (isProven ? answered : answered.thenCompose(json -> afterProof(peer, mac.get(), json)))
+        (isProven
+                ? answered
+                : answered.thenCompose(json -> afterProof(peer, mac.get(), json, deadline)))
             .thenApply(
                 response -> {
                   extensions.learn(peer, request, response);
                   return response;
                 });
-    // The client keeps the deadline of the request itself, but not that of a challenge.
-    return isProven
-        ? steps.result(counted)
-        : steps.result(
-            counted,
-            deadline,
-            () -> new PeerException(Fault.TIMED_OUT, "it gave no answer before the deadline"));
+    return steps.result(counted);
   }
 
-  private CompletableFuture<JsonNode> afterProof(Peer peer, SyncMac mac, JsonNode response) {
+  private CompletableFuture<JsonNode> afterProof(
+      Peer peer, SyncMac mac, JsonNode response, Duration deadline) {
     if (proofs.isProven(peer, mac)) {
       return CompletableFuture.completedFuture(response);
     }
-    return proofs
-        .demand(peer, mac)
+    // The client keeps the deadline of the request itself, but not that of a challenge.
+    return new AsyncDeadline<Boolean>(scheduler)
+        .result(
+            proofs.demand(peer, mac),
+            deadline,
+            () -> new PeerException(Fault.TIMED_OUT, "it gave no answer before the deadline"))
         .thenApply(
             hasProved -> {
               if (!hasProved) {

@@ -8,6 +8,7 @@ import io.novakms.model.Ticker;
 import io.novakms.model.Wallet;
 import io.novakms.peer.Peer;
 import io.novakms.peer.PeerTransport;
+import io.novakms.peer.Transfers;
 import io.novakms.quorum.CatchUp;
 import io.novakms.secret.VerifiedSecret;
 import java.time.Duration;
@@ -54,5 +55,31 @@ public record SyncContext(
     } catch (RuntimeException e) {
       return CompletableFuture.failedFuture(e);
     }
+  }
+
+  /**
+   * Returns how much longer to wait for members; zero or less if the wait is over. The time-out
+   * counts from the end of this node's last long transfer, which may carry the awaited value or be
+   * ahead of it in a queue. That adds at most {@link Transfers#MAX_EXTENSION}.
+   *
+   * @param begun when the wait began, by the ticker
+   */
+  public Duration timeLeft(long begun, Duration timeout) {
+    Duration waited = Duration.ofNanos(ticker.nanos() - begun);
+    long excused =
+        transport.sinceLongTransfer().map(since -> waited.minus(since).toNanos()).orElse(0L);
+    return timeout
+        .minus(waited)
+        .plusNanos(Math.max(0, Math.min(excused, Transfers.MAX_EXTENSION.toNanos())));
+  }
+
+  /** Returns whether {@link #timeLeft} has run out. */
+  public boolean isOver(long begun, Duration timeout) {
+    return timeLeft(begun, timeout).compareTo(Duration.ZERO) <= 0;
+  }
+
+  /** Returns whether a request that was sent at {@code begun} should have ended by itself. */
+  public boolean hangs(long begun) {
+    return isOver(begun, requestTime.multipliedBy(2));
   }
 }

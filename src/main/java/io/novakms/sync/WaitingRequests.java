@@ -10,6 +10,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
 
 /**
  * Requests of apps that wait for other members, each on a thread that it holds meanwhile. Where
@@ -66,6 +67,27 @@ public final class WaitingRequests {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       return Optional.empty();
+    }
+  }
+
+  /**
+   * As above, for a deadline that may move.
+   *
+   * @param timeLeft returns the remaining time, and must reach zero eventually
+   */
+  public <T> Optional<T> await(CompletableFuture<T> answer, Supplier<Duration> timeLeft) {
+    Duration left = timeLeft.get();
+    while (true) {
+      long deadline = ticker.nanos() + left.toNanos();
+      Optional<T> result = await(answer, left);
+      if (result.isPresent() || answer.isCancelled() || Thread.currentThread().isInterrupted()) {
+        return result;
+      }
+      left = timeLeft.get();
+      boolean hasMoved = ticker.nanos() + left.toNanos() - deadline > 0;
+      if (!hasMoved || left.compareTo(Duration.ZERO) <= 0) {
+        return Optional.empty();
+      }
     }
   }
 

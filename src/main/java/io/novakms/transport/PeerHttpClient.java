@@ -18,6 +18,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongConsumer;
 import java.util.function.ToIntFunction;
 import okhttp3.Call;
 import okhttp3.Callback;
@@ -25,7 +26,6 @@ import okhttp3.ConnectionPool;
 import okhttp3.Dispatcher;
 import okhttp3.HttpUrl;
 import okhttp3.OkHttpClient;
-import okhttp3.RequestBody;
 import okhttp3.Response;
 import okio.Buffer;
 
@@ -94,6 +94,10 @@ public final class PeerHttpClient implements PeerHttp {
                 settings.connectTimeout(),
                 settings.requestTimeout(),
                 new ConnectionPool(IDLE_CONNECTIONS, IDLE_SECONDS, TimeUnit.SECONDS))
+            // Each call has its own limit. The wait for a response includes the time that a large
+            // request needs to leave the socket's buffer.
+            .readTimeout(Duration.ZERO)
+            .writeTimeout(Duration.ZERO)
             .proxy(Proxy.NO_PROXY)
             .retryOnConnectionFailure(false)
             .dispatcher(dispatcher)
@@ -127,27 +131,33 @@ public final class PeerHttpClient implements PeerHttp {
 
   @Override
   public CompletableFuture<Answer> send(Request request, Duration time, ToIntFunction<Head> limit) {
+    return send(request, time, limit, bytes -> {});
+  }
+
+  @Override
+  public CompletableFuture<Answer> send(
+      Request request, Duration time, ToIntFunction<Head> limit, LongConsumer moved) {
     AsyncDeadline<Answer> steps = new AsyncDeadline<>(scheduler);
     return steps.result(
-        steps.step(() -> exchange(request, time, limit)),
+        steps.step(() -> exchange(request, time, limit, moved)),
         time,
         () -> new PeerException(Fault.TIMED_OUT, "it gave no complete answer in time"));
   }
 
   private CompletableFuture<Answer> exchange(
-      PeerHttp.Request request, Duration time, ToIntFunction<Head> limit) {
+      PeerHttp.Request request, Duration time, ToIntFunction<Head> limit, LongConsumer moved) {
     Optional<PeerException> objection = lookup.objection(request.url());
     if (objection.isPresent()) {
       return CompletableFuture.failedFuture(objection.get());
     }
-    Call call = client.newCall(translated(request));
+    Call call = client.newCall(translated(request, moved));
     call.timeout().timeout(time.toNanos(), TimeUnit.NANOSECONDS);
-    Exchange exchange = new Exchange(call, limit, client.whyNoWay(call.request()));
+    Exchange exchange = new Exchange(call, limit, moved, client.whyNoWay(call.request()));
     call.enqueue(exchange);
     return exchange.answer;
   }
 
-  private static okhttp3.Request translated(PeerHttp.Request request) {
+  private static okhttp3.Request translated(PeerHttp.Request request, LongConsumer moved) {
     okhttp3.Request.Builder translated =
         new okhttp3.Request.Builder()
             .url(HttpUrl.get(request.url().toString()))
@@ -155,7 +165,7 @@ public final class PeerHttpClient implements PeerHttp {
     request.headers().forEach(translated::header);
     request
         .body()
-        .ifPresent(body -> translated.method(request.method(), RequestBody.create(body, null)));
+        .ifPresent(body -> translated.method(request.method(), new MeteredBody(body, moved)));
     return translated.build();
   }
 
@@ -170,12 +180,14 @@ public final class PeerHttpClient implements PeerHttp {
   private static final class Exchange implements Callback {
     private final Call call;
     private final ToIntFunction<Head> limit;
+    private final LongConsumer moved;
     private final Optional<String> noWay;
     private final CompletableFuture<Answer> answer = new CompletableFuture<>();
 
-    Exchange(Call call, ToIntFunction<Head> limit, Optional<String> noWay) {
+    Exchange(Call call, ToIntFunction<Head> limit, LongConsumer moved, Optional<String> noWay) {
       this.call = call;
       this.limit = limit;
+      this.moved = moved;
       this.noWay = noWay;
       answer.whenComplete(
           (done, failure) -> {
@@ -215,13 +227,16 @@ public final class PeerHttpClient implements PeerHttp {
         int bytes = limit.applyAsInt(head);
         checkAnnounced(head, bytes);
         Buffer body = new Buffer();
-        body.writeAll(
+        BoundedSource source =
             new BoundedSource(
                 response.body().source(),
                 bytes,
                 most -> {
                   throw tooLarge(most);
-                }));
+                });
+        for (long read = 0; read >= 0; read = source.read(body, Integer.MAX_VALUE)) {
+          moved.accept(read);
+        }
         return RoundTrip.addTo(new Answer(head, body.readByteArray()), response);
       } catch (IOException | RuntimeException e) {
         // To close an answer alone would mean to read the rest of it first.

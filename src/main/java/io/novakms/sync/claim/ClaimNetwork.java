@@ -111,6 +111,22 @@ final class ClaimNetwork implements Operation.Network {
     sender.gather(work);
   }
 
+  /** Bounds an operation that no request waits for; see {@link SyncContext#timeLeft}. */
+  void giveUpAfter(Duration time, Operation operation) {
+    long begun = context.ticker().nanos();
+    context.scheduler().after(time, () -> giveUpIfOver(begun, time, operation));
+  }
+
+  private void giveUpIfOver(long begun, Duration time, Operation operation) {
+    if (operation.result().isDone() || context.isOver(begun, time)) {
+      operation.giveUp();
+    } else {
+      context
+          .scheduler()
+          .after(context.timeLeft(begun, time), () -> giveUpIfOver(begun, time, operation));
+    }
+  }
+
   /** How many questions were put to the members. */
   long rounds() {
     return rounds.sum();

@@ -246,7 +246,7 @@ public final class Claims {
                 decided -> decided.record().ifPresent(record -> commit(secret, recordKey, record)),
                 context.scheduler());
     context.scheduler().execute(operation::claim);
-    context.scheduler().after(STALE, operation::giveUp);
+    network.giveUpAfter(STALE, operation);
     return stored;
   }
 

@@ -162,7 +162,7 @@ final class KeyTurns {
     }
 
     private void awaitEnd(Turn turn, CompletableFuture<Void> before) {
-      if (waiting.await(before.thenApply(ended -> true), left()).isEmpty()) {
+      if (waiting.await(before.thenApply(ended -> true), this::left).isEmpty()) {
         fail(turn, "too many requests wait for this key");
       }
     }
@@ -176,7 +176,7 @@ final class KeyTurns {
     /** Returns the decision of {@code operation}. If there is none, {@code turn} fails. */
     private Optional<Decided> await(Turn turn, Operation operation) {
       try {
-        Optional<Decided> decided = waiting.await(operation.result(), left());
+        Optional<Decided> decided = waiting.await(operation.result(), this::left);
         if (decided.isEmpty()) {
           fail(turn, operation.whyUndecided());
         }
@@ -198,7 +198,7 @@ final class KeyTurns {
 
     private Duration left() {
       long extension = Math.min(lastDecided - begun, (MAX_TIMEOUTS - 1) * timeout.toNanos());
-      return timeout.plusNanos(extension - (context.ticker().nanos() - begun));
+      return context.timeLeft(begun, timeout.plusNanos(extension));
     }
 
     /** Returns the read that begins once {@code before} has ended. */
@@ -213,7 +213,7 @@ final class KeyTurns {
             // A request that arrives after the read has begun must not share it.
             looks.remove(before);
             look.look();
-            context.scheduler().after(timeout.multipliedBy(MAX_TIMEOUTS), look::giveUp);
+            network.giveUpAfter(timeout.multipliedBy(MAX_TIMEOUTS), look);
           },
           context.scheduler());
       return look;

@@ -50,9 +50,9 @@ import java.util.function.Supplier;
  * Those that do not answer must be fewer than a majority of all.
  *
  * <p>Every member that can be asked is asked at once; questions that arrive while a member answers
- * go to it together. A question waits for {@code KMS_WRITE_TIMEOUT_MS} at most, and no longer than
- * an answer is to be expected. Where too many wait ({@link WaitingRequests}), further ones are
- * refused at once.
+ * go to it together. A question waits for {@code KMS_WRITE_TIMEOUT_MS} ({@link
+ * SyncContext#timeLeft}), and no longer than an answer is to be expected. Where too many wait
+ * ({@link WaitingRequests}), further ones are refused at once.
  */
 public final class AbsentReads {
   private static final System.Logger LOG = LogContext.logger("io.novakms.sync");
@@ -160,7 +160,9 @@ public final class AbsentReads {
 
   private Optional<DataRecord> await(KeyLookup question, long begun) {
     Answer answer =
-        waiting.await(question.result(), timeout.minus(since(begun))).orElse(Answer.UNDECIDED);
+        waiting
+            .await(question.result(), () -> context.timeLeft(begun, timeout))
+            .orElse(Answer.UNDECIDED);
     Duration waited = since(begun);
     if (!answer.isKnown() && question.isClaimed()) {
       RecordKey asked = question.recordKey();
@@ -178,7 +180,7 @@ public final class AbsentReads {
   /** Each claimed key needs quorum rounds of its own, so their total time needs a bound. */
   private Optional<DataRecord> readClaimed(
       VerifiedSecret secret, AppId app, String key, long begun) {
-    if (since(begun).compareTo(timeout.multipliedBy(2)) > 0) {
+    if (context.timeLeft(begun, timeout.multipliedBy(2)).isNegative()) {
       count(since(begun));
       throw new UndecidedException("the other members did not answer in time: read the key again");
     }

@@ -2,7 +2,8 @@ package io.novakms.sync.push;
 
 import io.novakms.config.KmsConfig;
 import io.novakms.store.BatchLimit;
-import io.novakms.sync.Payload;
+import io.novakms.sync.TransferSize;
+import java.time.Duration;
 
 /**
  * How many records a peer gets at once: half as many after each batch that it can't take, down to
@@ -14,6 +15,7 @@ final class BatchSize {
   static final int TAKEN_TO_GROW = 8;
 
   private final KmsConfig.Sync settings;
+  private final TransferSize bytes;
   private int records;
   private int taken;
 
@@ -21,15 +23,22 @@ final class BatchSize {
   BatchSize(KmsConfig.Sync settings) {
     this.settings = settings;
     this.records = settings.batchSize();
+    this.bytes = new TransferSize(settings.maxPayloadBytes());
   }
 
   /** The limit of the next batch. */
   BatchLimit limit() {
-    return Payload.batch(records, settings.maxPayloadBytes());
+    return bytes.limit(records);
   }
 
-  /** The peer took a batch. */
-  void taken() {
+  /** Notes that a batch timed out. */
+  void timedOut() {
+    bytes.timedOut();
+  }
+
+  /** The peer took a batch, which needed {@code time}. */
+  void taken(Duration time) {
+    bytes.delivered(time);
     taken++;
     if (taken >= TAKEN_TO_GROW) {
       taken = 0;

@@ -210,6 +210,11 @@ public final class DeltaPush {
         peers.stream().map(health::renew).toArray(CompletableFuture<?>[]::new));
   }
 
+  /** See {@link SyncContext#timeLeft}. */
+  Duration timeLeft(long begun, Duration timeout) {
+    return context.timeLeft(begun, timeout);
+  }
+
   /** Returns the position of the latest change. */
   public long head() {
     return feed.head();

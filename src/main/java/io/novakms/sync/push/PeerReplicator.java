@@ -183,7 +183,7 @@ final class PeerReplicator {
       sampledTo = owedTo;
       sampledAt = now;
     }
-    if (isRunning() && now - batch.begun() >= 2 * batchNanos()) {
+    if (isRunning() && tools.context().hangs(batch.begun())) {
       batch.cancel();
       failed(new PushFailure(Kind.TIMED_OUT, "it gave no answer before the deadline"), now);
     }
@@ -220,7 +220,7 @@ final class PeerReplicator {
       stats.acknowledged(done.records(), ack);
       backoff.reset();
       skipsInRow = 0;
-      size.taken();
+      size.taken(Duration.ofNanos(now - done.begun()));
       if (ack.rejected() > 0) {
         notTaken(done, now);
       }
@@ -259,6 +259,9 @@ final class PeerReplicator {
       }
     }
     stats.failed(why);
+    if (why.kind() == Kind.TIMED_OUT) {
+      size.timedOut();
+    }
     if (why.kind() == Kind.UNREACHABLE || why.kind() == Kind.NOT_SERVING) {
       restarts.lost();
     }

@@ -32,8 +32,8 @@ import java.util.function.Supplier;
  * members hold it as its write concern demands, and it is on this node's disk, where that keeps a
  * journal. Safe for use by many threads.
  *
- * <p>A write waits for {@code KMS_WRITE_TIMEOUT_MS} at most. Where too many wait ({@link
- * WaitingRequests}), further ones are refused before anything is stored.
+ * <p>A write waits for {@code KMS_WRITE_TIMEOUT_MS}, not counting long transfers. Where too many
+ * wait ({@link WaitingRequests}), further ones are refused before anything is stored.
  */
 public final class ReplicatedWrites {
   /** The code of a write that too few members hold in time (protocol, section 6). */
@@ -321,11 +321,11 @@ public final class ReplicatedWrites {
           isClaimed
               ? new WriteResult.Claimed()
               : waiting
-                  .await(pending.result(), settings.timeout().minus(elapsed()))
+                  .await(pending.result(), () -> push.timeLeft(begun, settings.timeout()))
                   .orElseGet(WriteResult.Ended::new);
       Duration waited = elapsed();
       // A claim has a time-out of its own, so the total time needs a bound.
-      boolean isLate = waited.compareTo(settings.timeout().multipliedBy(2)) > 0;
+      boolean isLate = push.timeLeft(begun, settings.timeout().multipliedBy(2)).isNegative();
       if (result instanceof WriteResult.Held held) {
         sync.await();
         waiting.answered();

@@ -3,6 +3,7 @@ package io.novakms.sync.push;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.novakms.config.KmsConfig;
+import io.novakms.peer.Transfers;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
@@ -44,9 +45,25 @@ class BatchSizeTest {
     assertThat(size.limit().records()).isEqualTo(15);
   }
 
+  @Test
+  void batchesShrinkAfterTimeOutsAndGrowOnlyAfterQuickDeliveries() {
+    long full = size.limit().weight();
+
+    size.timedOut();
+    size.taken(Duration.ofSeconds(5));
+    assertThat(size.limit().weight()).isEqualTo(full / 4);
+
+    size.timedOut();
+    size.timedOut();
+    assertThat(size.limit().weight()).isEqualTo(Transfers.BULK_BYTES);
+
+    take(10);
+    assertThat(size.limit().weight()).isEqualTo(full);
+  }
+
   private void take(int batches) {
     for (int i = 0; i < batches; i++) {
-      size.taken();
+      size.taken(Duration.ZERO);
     }
   }
 }
