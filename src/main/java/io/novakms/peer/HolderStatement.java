@@ -78,6 +78,16 @@ public final class HolderStatement {
         .map(PeerStatus::names);
   }
 
+  /** Returns whether {@code response} lists {@code extension}. */
+  static boolean lists(JsonNode response, String extension) {
+    for (JsonNode name : response.path(FIELD).path(PROTOCOL)) {
+      if (extension.equals(name.textValue())) {
+        return true;
+      }
+    }
+    return false;
+  }
+
   private static String text(Wallet responder, String signature) {
     return "NovaKMS:SyncResponse:" + responder.address() + ":" + signature;
   }

@@ -92,7 +92,7 @@ final class PeerAnswers {
 
   private JsonNode open(Peer peer, JsonNode envelope) {
     try {
-      return envelopes.open(peer.publicKey(), envelope).body();
+      return envelopes.openPacked(peer.publicKey(), envelope).body();
     } catch (TeeException e) {
       throw e;
     } catch (KmsException e) {

@@ -14,6 +14,7 @@ import io.novakms.peer.PeerException.Fault;
 import io.novakms.peer.PeerProof.Signed;
 import io.novakms.tee.Envelope;
 import io.novakms.tee.Envelopes;
+import io.novakms.tee.PackedBodies;
 import java.net.URI;
 import java.time.Duration;
 import java.util.HashMap;
@@ -52,6 +53,7 @@ public final class PeerClient implements PeerTransport {
   private final PeerClocks clocks;
   private final BindingPeers binding = new BindingPeers();
   private final SecretHolders holders = new SecretHolders();
+  private final ExtensionUsers packing = new ExtensionUsers(PackedBodies.PACKED);
   private final PeerAnswers answers;
   private final Transfers transfers;
 
@@ -209,6 +211,7 @@ public final class PeerClient implements PeerTransport {
         throw new PeerException(Fault.UNTRUSTED, "another node answers at its URL");
       }
       binding.reported(peer, status.protocol());
+      packing.listed(peer, status.protocol());
       clocks.note(peer.wallet(), answer.head().header("date"), asked);
       return answer.roundTrip().map(status::withRoundTrip).orElse(status);
     } catch (IllegalArgumentException e) {
@@ -231,6 +234,7 @@ public final class PeerClient implements PeerTransport {
     private final Executor sealer;
     private final AsyncDeadline<JsonNode> steps = new AsyncDeadline<>(scheduler);
     private final Transfers.Transfer transfer = transfers.begin();
+    private volatile boolean wasPacked;
 
     /** {@code sealer} signs and seals the request. */
     Exchange(Peer peer, Function<String, ObjectNode> body, Optional<SyncMac> mac, Executor sealer) {
@@ -245,7 +249,8 @@ public final class PeerClient implements PeerTransport {
           nonces
               .take(peer.wallet())
               .map(kept -> post(kept).exceptionallyCompose(this::afterKeptNonce))
-              .orElseGet(this::withFreshNonce);
+              .orElseGet(this::withFreshNonce)
+              .exceptionallyCompose(this::unpackedIfRefused);
       return steps.result(
           answer.whenComplete((json, failure) -> transfer.end(failure == null)),
           () -> deadline.plus(transfer.earned()),
@@ -267,6 +272,12 @@ public final class PeerClient implements PeerTransport {
       return withFreshNonce();
     }
 
+    private CompletableFuture<JsonNode> unpackedIfRefused(Throwable failure) {
+      return wasPacked && packing.forgetIfRefused(peer, failure)
+          ? withFreshNonce()
+          : CompletableFuture.failedFuture(failure);
+    }
+
     private CompletableFuture<JsonNode> withFreshNonce() {
       PeerHttp.Request request = PeerHttp.Request.get(url(peer, "/nonce"));
       return steps
@@ -284,7 +295,12 @@ public final class PeerClient implements PeerTransport {
     private Prepared prepare(String nonce) {
       Signed signed = proof.sign(peer.wallet(), nonce);
       ObjectNode sent = bound(body.apply(signed.signature()), signed);
-      ObjectNode envelope = envelopes.seal(peer.publicKey(), sent, Envelope.FIELD);
+      ObjectNode envelope =
+          mac.isPresent() && envelopes.canPack() && packing.contains(peer)
+              ? envelopes.sealPacked(
+                  peer.publicKey(), sent.put(PackedBodies.ACCEPTED, true), Envelope.FIELD)
+              : envelopes.seal(peer.publicKey(), sent, Envelope.FIELD);
+      wasPacked = envelope.has(PackedBodies.PACKED);
       Map<String, String> headers = new HashMap<>(signed.headers());
       headers.put("accept", "application/json");
       headers.put("content-type", "application/json");
@@ -325,6 +341,7 @@ public final class PeerClient implements PeerTransport {
       JsonNode opened = answers.read(peer, answer, prepared.signed());
       if (mac.isPresent() && isOfHolder(opened, mac.get(), prepared.signed())) {
         clocks.noteBound(peer.wallet(), opened, asked);
+        packing.responded(peer, opened);
       }
       return opened;
     }

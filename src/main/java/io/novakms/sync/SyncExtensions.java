@@ -13,6 +13,7 @@ import io.novakms.message.OutageReport;
 import io.novakms.message.RepairRequest;
 import io.novakms.message.RotationRequest;
 import io.novakms.peer.PeerClient;
+import io.novakms.tee.PackedBodies;
 import java.util.List;
 
 /**
@@ -88,7 +89,8 @@ public final class SyncExtensions {
           OriginRequest.TYPE,
           SIGNED_REMOVAL,
           HISTORY,
-          ClaimBatch.TYPE);
+          ClaimBatch.TYPE,
+          PackedBodies.PACKED);
 
   /**
    * Whether a node that names {@code protocol} is a legacy one: it can't be asked for what it

@@ -5,6 +5,8 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.crypto.StrictJson;
 import io.novakms.model.KmsException;
 import io.novakms.model.TeePublicKey;
+import java.util.Optional;
+import java.util.function.Function;
 
 /**
  * Seals and opens JSON bodies (protocol, section 4). {@link #open} returns only a body that the
@@ -19,14 +21,21 @@ import io.novakms.model.TeePublicKey;
 public final class Envelopes {
   private final Tee tee;
   private final ReplayGuard guard;
+  private final Optional<PackedBodies> packer;
 
   /**
    * Seals and opens with {@code tee}; {@code guard} remembers the envelopes that were opened or
    * sealed.
    */
   public Envelopes(Tee tee, ReplayGuard guard) {
+    this(tee, guard, Optional.empty());
+  }
+
+  /** Creates envelopes that can also be packed, for messages between members. */
+  public Envelopes(Tee tee, ReplayGuard guard, Optional<PackedBodies> packer) {
     this.tee = tee;
     this.guard = guard;
+    this.packer = packer;
   }
 
   /**
@@ -74,6 +83,25 @@ public final class Envelopes {
       throw replayed();
     }
     return new Opened(StrictJson.value(plaintext), parsed.field());
+  }
+
+  /** Returns whether these envelopes can be packed. */
+  public boolean canPack() {
+    return packer.isPresent();
+  }
+
+  /** As {@link #seal}, for a member that accepts {@linkplain PackedBodies packed} messages. */
+  public ObjectNode sealPacked(TeePublicKey receiver, JsonNode body, String field) {
+    Function<JsonNode, ObjectNode> seal = plain -> seal(receiver, plain, field);
+    return packer.isPresent() ? packer.get().pack(body, seal) : seal.apply(body);
+  }
+
+  /** As {@link #open}, for a member's message, which may be packed. */
+  public Opened openPacked(TeePublicKey expectedSender, JsonNode envelope) {
+    Opened opened = open(expectedSender, envelope);
+    return packer.isPresent()
+        ? new Opened(packer.get().unpack(envelope, opened.body()), opened.field())
+        : opened;
   }
 
   private static KmsException replayed() {

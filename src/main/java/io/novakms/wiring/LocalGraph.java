@@ -11,6 +11,7 @@ import io.novakms.node.Gate;
 import io.novakms.peer.PeerCache;
 import io.novakms.peer.UrlPolicy;
 import io.novakms.tee.Envelopes;
+import io.novakms.tee.PackedBodies;
 import io.novakms.tee.ReplayGuard;
 import io.novakms.tee.Tee;
 import jakarta.enterprise.inject.Produces;
@@ -58,7 +59,11 @@ public final class LocalGraph {
     this.disk = world.disk(config);
     this.urls = new UrlPolicy(config.inEnclave(), config.peers().allowPrivateAddresses());
     this.metrics = new NodeMetrics(crypto, ticker);
-    this.envelopes = new Envelopes(tee, new ReplayGuard(crypto, ReplayGuard.DEFAULT_CAPACITY));
+    this.envelopes =
+        new Envelopes(
+            tee,
+            new ReplayGuard(crypto, ReplayGuard.DEFAULT_CAPACITY),
+            Optional.of(new PackedBodies(crypto)));
     this.gate = new Gate(clock, ticker, config.store().maxClockSkew());
     this.members =
         new PeerCache(

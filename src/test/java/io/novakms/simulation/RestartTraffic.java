@@ -59,8 +59,8 @@ final class RestartTraffic implements AutoCloseable {
     restarted.start();
     long moved = bytesOf(this::writeForTwoMinutes) - usual;
 
-    // Each byte of a value is hex in a record, which is hex in an envelope.
-    assertThat(copy).isBetween(4L * RECORDS * VALUE_BYTES, 5L * RECORDS * VALUE_BYTES);
+    // Values travel in Base64, beside their keys and clocks.
+    assertThat(copy).isBetween((long) RECORDS * VALUE_BYTES, 2L * RECORDS * VALUE_BYTES);
     assertThat(restarted.isOpen()).isTrue();
     for (Machine machine : nodes.machines()) {
       assertThat(machine.node().push().lacking()).isEmpty();

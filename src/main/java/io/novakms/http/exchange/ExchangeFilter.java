@@ -13,6 +13,7 @@ import io.novakms.metrics.ExchangeMeters;
 import io.novakms.metrics.NodeMetrics;
 import io.novakms.model.KmsException;
 import io.novakms.model.Wallet;
+import io.novakms.peer.Transfers;
 import io.novakms.wiring.server.LockWatchdog;
 import io.novakms.wiring.server.ServerSupport;
 import jakarta.inject.Inject;
@@ -191,7 +192,7 @@ public class ExchangeFilter extends HttpFilter {
       known = countAsKnown(exchange, client, request);
     }
     exchange.memory().waitForClient();
-    Duration time = limits().bodyTimeout();
+    Duration time = bodyTime(request);
     if (!Connections.isOfPayara(request)) {
       BodyReader.start(exchange, request, response, time, meters()::bodyWasLate);
       return false;
@@ -215,12 +216,29 @@ public class ExchangeFilter extends HttpFilter {
    */
   private Optional<Wallet> countAsKnown(
       Exchange exchange, ClientAddress client, HttpServletRequest request) {
-    Optional<Wallet> known =
-        client.isShared()
-            ? callers.get().recognize(request::getHeader).filter(limited.get().known()::contains)
-            : Optional.empty();
+    Optional<Wallet> known = client.isShared() ? knownCaller(request) : Optional.empty();
     known.ifPresent(exchange.memory()::ofKnown);
     return known;
+  }
+
+  private Optional<Wallet> knownCaller(HttpServletRequest request) {
+    return callers.get().recognize(request::getHeader).filter(limited.get().known()::contains);
+  }
+
+  /**
+   * A large message to {@code /sync} gets the time that its sender allows, if the sender is known.
+   */
+  private Duration bodyTime(HttpServletRequest request) {
+    Duration more = Transfers.extension(request.getContentLengthLong());
+    boolean isGranted = !more.isZero() && isOf(PEERS, request) && knownCaller(request).isPresent();
+    return limits().bodyTimeout().plus(isGranted ? more : Duration.ZERO);
+  }
+
+  /** Only members get large responses from {@code /sync}. */
+  private Duration answerTime(HttpServletRequest request, Answer answer) {
+    return limits()
+        .answerTimeout()
+        .plus(isOf(PEERS, request) ? Transfers.extension(answer.length()) : Duration.ZERO);
   }
 
   private Answer noRoom(
@@ -309,7 +327,7 @@ public class ExchangeFilter extends HttpFilter {
             ? request.getAsyncContext()
             : request.startAsync(request, response);
     AnswerWriter.start(
-        exchange, async, unsent, isDelayed, limits().answerTimeout(), meters()::answerWasLate);
+        exchange, async, unsent, isDelayed, answerTime(request, answer), meters()::answerWasLate);
   }
 
   /**

@@ -26,6 +26,7 @@ import io.novakms.peer.Peer;
 import io.novakms.registry.AppCaller;
 import io.novakms.tee.Envelope;
 import io.novakms.tee.Envelopes;
+import io.novakms.tee.PackedBodies;
 import jakarta.enterprise.context.Dependent;
 import jakarta.inject.Inject;
 import jakarta.servlet.http.HttpServletRequest;
@@ -196,7 +197,7 @@ public class RequestGuard {
         field = Envelope.field(envelope);
 
         step = GuardStep.ENVELOPE;
-        Envelopes.Opened opened = hasBody ? envelopes.open(key, envelope) : NO_BODY;
+        Envelopes.Opened opened = hasBody ? open(policy.kind(), key, envelope) : NO_BODY;
         bindings.check(binding, opened.body());
 
         step = GuardStep.HANDLER;
@@ -213,13 +214,11 @@ public class RequestGuard {
         audit.handled();
 
         step = GuardStep.ANSWER;
+        JsonNode bound = bindings.bound(policy.kind(), binding, opened.body(), plain);
         ObjectNode sealed =
-            envelopes.seal(
-                key, bindings.bound(policy.kind(), binding, opened.body(), plain), field);
-        if (policy.kind() == CallerKind.PEER) {
-          // Handlers of apps have reserved this before they changed anything.
-          request.memory().addAnswer(sealed.path(field).asText().length());
-        }
+            policy.kind() == CallerKind.PEER
+                ? sealForPeer(request, key, opened, bound)
+                : envelopes.seal(key, bound, field);
         audit.requireWritten();
         answer = Response.ok(sealed, MediaType.APPLICATION_JSON_TYPE);
       } catch (KmsException e) {
@@ -245,6 +244,28 @@ public class RequestGuard {
       app.ifPresent(id -> loads.record(id, Errors.answer(e).getStatus()));
       throw e;
     }
+  }
+
+  private Envelopes.Opened open(CallerKind kind, TeePublicKey key, JsonNode envelope) {
+    return kind == CallerKind.PEER
+        ? envelopes.openPacked(key, envelope)
+        : envelopes.open(key, envelope);
+  }
+
+  private ObjectNode sealForPeer(
+      InboundRequest request, TeePublicKey key, Envelopes.Opened opened, JsonNode response) {
+    String field = opened.field();
+    ObjectNode sealed =
+        opened.body().path(PackedBodies.ACCEPTED).booleanValue()
+            ? envelopes.sealPacked(key, response, field)
+            : envelopes.seal(key, response, field);
+    // Handlers of apps have reserved this before they changed anything.
+    request
+        .memory()
+        .addAnswer(
+            (long) sealed.path(field).asText().length()
+                + sealed.path(PackedBodies.PACKED).asText().length());
+    return sealed;
   }
 
   /** Returns what the registry knows of {@code wallet}, and counts a refusal against its rate. */
