@@ -47,32 +47,38 @@ public final class Anvil implements AutoCloseable {
    * @param port the port to listen on, else a free one
    * @param blockTime how often to make a block, in whole seconds; else one for each transaction
    * @param log where its output goes, else nowhere
-   * @param chainId the chain's id, else anvil's default
+   * @param arguments further arguments of anvil
    */
   public record Options(
-      OptionalInt port, Optional<Duration> blockTime, Optional<Path> log, OptionalInt chainId) {
+      OptionalInt port, Optional<Duration> blockTime, Optional<Path> log, List<String> arguments) {
     /** A free port, a block for each transaction, no log. */
     public static final Options DEFAULT =
-        new Options(OptionalInt.empty(), Optional.empty(), Optional.empty(), OptionalInt.empty());
+        new Options(OptionalInt.empty(), Optional.empty(), Optional.empty(), List.of());
 
     /** The same, on {@code port}. */
     public Options onPort(int port) {
-      return new Options(OptionalInt.of(port), blockTime, log, chainId);
+      return new Options(OptionalInt.of(port), blockTime, log, arguments);
     }
 
     /** The same, with a block every {@code blockTime}. */
     public Options withBlockTime(Duration blockTime) {
-      return new Options(port, Optional.of(blockTime), log, chainId);
+      return new Options(port, Optional.of(blockTime), log, arguments);
     }
 
     /** The same, with its output appended to {@code log}. */
     public Options withLog(Path log) {
-      return new Options(port, blockTime, Optional.of(log), chainId);
+      return new Options(port, blockTime, Optional.of(log), arguments);
     }
 
     /** Returns these options with another chain id than anvil's default. */
     public Options withChainId(int id) {
-      return new Options(port, blockTime, log, OptionalInt.of(id));
+      return withArguments("--chain-id=" + id);
+    }
+
+    /** Returns these options with {@code more} arguments of anvil. */
+    public Options withArguments(String... more) {
+      return new Options(
+          port, blockTime, log, Stream.concat(arguments.stream(), Stream.of(more)).toList());
     }
   }
 
@@ -181,7 +187,7 @@ public final class Anvil implements AutoCloseable {
         .blockTime()
         .ifPresent(
             time -> command.addAll(List.of("--block-time", Long.toString(time.toSeconds()))));
-    options.chainId().ifPresent(id -> command.addAll(List.of("--chain-id", Integer.toString(id))));
+    command.addAll(options.arguments());
     return command;
   }
 

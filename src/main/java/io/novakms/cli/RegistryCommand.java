@@ -23,7 +23,7 @@ import picocli.CommandLine.Parameters;
     description = {
       "Deploy the contracts, and register nodes and apps.",
       "A change is shown and confirmed before it is sent. Without --key, its transaction is"
-          + " printed for a hardware wallet or a multisig. Only deploy needs a key."
+          + " printed for a hardware wallet or a multisig. Only deploy and import need a key."
     },
     synopsisSubcommandLabel = "COMMAND",
     subcommands = {
@@ -39,6 +39,7 @@ import picocli.CommandLine.Parameters;
       RegistryStatusCommands.Reinstate.class,
       RegistryCommand.Listing.class,
       RegistryCommand.Apps.class,
+      RegistryImportCommand.class,
       RegistryCommand.Fund.class,
       RegistryCommand.ResetHash.class,
       HandoverCommands.Transfer.class,
@@ -270,7 +271,7 @@ final class RegistryCommand {
       name = "apps",
       description = {
         "Show every app with its versions and instances.",
-        "With --json, it includes the instances' keys."
+        "With --json, it includes the instances' keys, and is the input of import."
       },
       footer = {"  nova-kms registry apps", "  nova-kms registry apps --json > apps.json"})
   static final class Apps extends OnCluster {

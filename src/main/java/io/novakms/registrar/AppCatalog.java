@@ -19,7 +19,7 @@ import java.util.stream.Collectors;
 
 /** {@code apps}: lists every app with its versions and instances. */
 record AppCatalog(Owner owner, Arguments arguments, OwnedContracts contracts) {
-  void run() {
+  void run(Optional<AppId> kms) {
     Optional<AppId> only = arguments.value("--app", AppId::parse);
     // Every registry has an app 1, so a wrong contract fails here instead of listing nothing.
     AppEntry first = contracts.entry(only.orElse(AppId.of(1)));
@@ -31,6 +31,7 @@ record AppCatalog(Owner owner, Arguments arguments, OwnedContracts contracts) {
     for (AppEntry app : apps) {
       add(app, versions.get(app.id()), instances.getOrDefault(app.id(), List.of()));
     }
+    kms.ifPresent(id -> owner.result().put("kms_app_id", id.value()));
     if (arguments.has("--json")) {
       owner.print(owner.result());
     }

@@ -24,7 +24,8 @@ import java.util.Optional;
  * existing registry. Running it again continues an interrupted deployment.
  */
 final class Deployment {
-  private static final String KMS = "nova-kms";
+  /** The name of the KMS's app in a new registry. */
+  static final String KMS = "nova-kms";
 
   private final Owner owner;
   private final URI rpc;
@@ -61,6 +62,7 @@ final class Deployment {
       throw new ToolException("--app requires --app-registry, the registry that has the app");
     }
     DeploymentLog log = new DeploymentLog(file, plan());
+    owner.requireShanghai();
     List<String> changes = registry.map(this::changesBeside).orElseGet(Deployment::allChanges);
     if (log.isResumed()) {
       owner.line("continuing", "an unfinished deployment; finished steps are not repeated");

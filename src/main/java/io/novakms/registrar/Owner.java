@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.crypto.CryptoProviders;
 import io.novakms.crypto.WalletKey;
 import io.novakms.model.Wallet;
+import io.novakms.registry.ChainProbe;
 import io.novakms.registry.OwnedContracts;
 import io.novakms.registry.rpc.RpcCall;
 import io.novakms.registry.rpc.RpcResponse;
@@ -100,6 +101,18 @@ final class Owner implements AutoCloseable {
   /** The contracts at these addresses. */
   OwnedContracts contracts(Wallet appRegistry, Wallet kmsRegistry) {
     return new OwnedContracts(rpc, appRegistry, kmsRegistry);
+  }
+
+  /** Refuses a chain that can't run the contracts. */
+  void requireShanghai() {
+    if (new ChainProbe(rpc).predatesShanghai()) {
+      throw new ToolException(
+          "Chain "
+              + chainId()
+              + " has not activated the Shanghai upgrade, whose PUSH0 instruction the contracts"
+              + " use. Activate it, or use another chain: see"
+              + " docs/guide/chain.md#what-the-chain-must-do. Nothing was sent");
+    }
   }
 
   BigInteger chainId() {

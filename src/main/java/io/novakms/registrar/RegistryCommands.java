@@ -1,5 +1,6 @@
 package io.novakms.registrar;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.crypto.CryptoProviders;
@@ -109,6 +110,18 @@ public final class RegistryCommands {
         owner -> step.accept(new Handover(owner, arguments, cluster, nodes)));
   }
 
+  /**
+   * Runs {@code import} for {@code json}, which is the output of {@code apps --json}.
+   *
+   * @return the result for programs
+   * @throws ToolException if the command was not carried out
+   */
+  public ObjectNode importApps(JsonNode json, Arguments arguments, ClusterSettings cluster) {
+    AppExport export = AppExport.parse(json);
+    return as(
+        arguments, cluster.rpc(), owner -> new AppImport(owner, arguments, cluster, export).run());
+  }
+
   /** Returns whether {@code result} is that of a handover that leaves rights to a former owner. */
   public static boolean isUnfinished(ObjectNode result) {
     return result.path("outcome").asText().equals(HandoverReport.UNFINISHED);
@@ -129,7 +142,7 @@ public final class RegistryCommands {
                         owner,
                         arguments,
                         owner.contracts(cluster.appRegistry(), cluster.kmsRegistry()))
-                    .run();
+                    .run(cluster.appIfSet());
             default -> new Registrations(owner, arguments, cluster, crypto).run(command);
           }
         });

@@ -10,8 +10,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Explains a first reading that failed on an empty answer. The usual cause is a provider of another
- * chain or a wrong address, but only the code at the address tells that from a provider's fault.
+ * Explains a reading that failed on an empty answer. The usual cause is a provider of another
+ * chain, a wrong address or a reset, but only the code at the address tells that from a provider's
+ * fault.
  */
 final class MissingContract {
   private MissingContract() {}
@@ -48,7 +49,8 @@ final class MissingContract {
               + setting
               + " "
               + read.contract()
-              + " on that chain: correct NODE_URL or the address");
+              + " on that chain: correct NODE_URL or the address. "
+              + ChainProbe.RESET_HINT);
     } catch (ChainException e) {
       // The cause stays unknown, and the reading's own failure is reported.
       return Optional.empty();

@@ -310,7 +310,8 @@ public final class OwnedContracts {
             + read.contract()
             + " on this chain, whose id is "
             + rpc.quantity(RpcCall.of("eth_chainId"))
-            + "; check the address and the provider",
+            + "; check the address and the provider. "
+            + ChainProbe.RESET_HINT,
         cause);
   }
 }

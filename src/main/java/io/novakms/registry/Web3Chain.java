@@ -150,7 +150,9 @@ public final class Web3Chain
     try {
       return assembler.assemble(reading, former, start);
     } catch (ChainException e) {
-      throw known == null ? explainFirstFailure(e, reading.answers()) : e;
+      throw known == null
+          ? explainFirstFailure(e, reading.answers())
+          : MissingContract.explain(e, reading.answers(), membership, rpcs);
     }
   }
 

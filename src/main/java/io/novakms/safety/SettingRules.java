@@ -203,7 +203,8 @@ public final class SettingRules {
       found.warn(
           "no_max_block_age",
           "CHAIN_MAX_AGE_SECONDS is 0.",
-          "A provider that is stuck at an old block hides every later revocation.",
+          "A provider that is stuck at an old block hides every later revocation."
+              + (chain.confirmations() > 0 ? " So does a chain without empty blocks." : ""),
           "Choose a value from " + CHAIN_PAGE);
     }
     if (chain.confirmations() == 0) {

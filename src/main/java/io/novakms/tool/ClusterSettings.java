@@ -71,6 +71,11 @@ public final class ClusterSettings {
     SettingsFile.set(file, APP, app);
   }
 
+  /** Returns the KMS's app, which the settings lack until {@code set-app} has run. */
+  public Optional<AppId> appIfSet() {
+    return values.getOrDefault(APP, "").isBlank() ? Optional.empty() : Optional.of(app());
+  }
+
   /** Returns the four settings that every node of the cluster needs, with all providers. */
   public Map<String, String> ofNodes() {
     Map<String, String> settings = new LinkedHashMap<>();

@@ -110,6 +110,19 @@ class GoingLiveTest {
         .contains("no longer uses " + other, "no longer uses former-1-" + other, " days old");
   }
 
+  @Test
+  void confirmationsOnAChainWithoutEmptyBlocksAreReported() throws IOException {
+    Node node = cluster.add().start(Map.of("MASTER_SECRET_HEX", SEED)).awaitGate("open");
+    assertThat(codes(shell.run("cluster", "check", "--json"))).doesNotContain("no_empty_blocks");
+    node.stop();
+    chain.mine(2);
+
+    node.start(Map.of("MASTER_SECRET_HEX", SEED, "CHAIN_CONFIRMATIONS", "2")).awaitGate("open");
+
+    assertThat(shell.run("cluster", "check").out())
+        .contains("no_empty_blocks", "keeps its access without limit");
+  }
+
   /** The contracts return 1, return 2, revert, and return nothing. 0xef0100 is a delegation. */
   @Test
   void ownerIsASingleKeyUnlessItIsAContractThatMayNeedSeveral() {

@@ -3,6 +3,7 @@ package io.novakms.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.devnet.FreePorts;
 import io.novakms.registry.MemoryRegistry;
 import io.novakms.registry.ScriptedProvider;
@@ -12,6 +13,7 @@ import java.nio.file.Path;
 import java.util.Map;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -129,6 +131,34 @@ class InitOnChainsTest {
         .contains("could not be measured")
         .doesNotContain("development chain");
     assertThat(written()).containsEntry(TICK, "24").containsEntry(CONFIRMATIONS, confirmations);
+  }
+
+  @Test
+  @Tag("ci")
+  void chainWithoutNewBlocksIsNamedAndGetsNoPromiseAndNoLongerMaximumAge() {
+    chain.chainId = 4_711;
+    chain.blockMillis = 60_000;
+    provider.changeEach(
+        (call, answer) -> {
+          if (answer.get("result") instanceof ObjectNode block) {
+            block.putArray("transactions").add(block.get("hash"));
+          }
+          return answer;
+        });
+
+    assertThat(init("--json").ok().err())
+        .contains("Warning (no_empty_blocks)", "Do not set only " + MAX_AGE)
+        .doesNotContain("makes a block every", "takes up to");
+    assertThat(written()).containsEntry(MAX_AGE, "120");
+  }
+
+  @Test
+  void confirmationsWithoutEmptyBlocksAreSaidToHideRemovals() {
+    chain.minesOnDemand = true;
+
+    assertThat(init("--set=" + CONFIRMATIONS + "=3").ok().err())
+        .contains("A removed instance keeps its access without limit")
+        .doesNotContain("takes up to");
   }
 
   private TestShell.Result init(String option) {

@@ -20,7 +20,8 @@ import org.junit.jupiter.api.Test;
 @Tag("long")
 class StartDocIT {
   private static final String ALERT = "## Optional: the first alert";
-  private static final String ANVIL = "anvil --block-time 1 > chain.log 2>&1 &";
+  private static final String ANVIL =
+      "anvil --block-time 1 --state chain.json --state-interval 30 > chain.log 2>&1 &";
 
   /** Nodes that run for minutes need no optimizing compiler. WarmStartIT tests the warm-up. */
   private static final String[] QUICK_NODES = {

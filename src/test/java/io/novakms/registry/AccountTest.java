@@ -55,6 +55,16 @@ class AccountTest {
   }
 
   @Test
+  void refusedOfferWithoutFeesIsReportedAsALackOfFunds() {
+    answers.put("eth_getBlockByNumber", object("baseFeePerGas", "0x0"));
+    answers.put("eth_getBalance", ScriptedProvider.result("0x1"));
+    answers.put(SEND, ScriptedProvider.error(-32000, "transaction underpriced", ""));
+
+    assertThatThrownBy(this::send).hasMessageContaining("can't pay for it");
+    assertThat(node.calls(SEND)).hasSize(1);
+  }
+
+  @Test
   void chainWithoutFeesGetsNothing() {
     answers.put("eth_getBlockByNumber", object("number", "0x1"));
 

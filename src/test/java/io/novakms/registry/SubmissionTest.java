@@ -428,6 +428,31 @@ class SubmissionTest {
     assertThat(sent()).map(Transaction1559::getMaxFeePerGas).containsExactly(gwei(23), gwei(23));
   }
 
+  @Test
+  void emptyWalletIsAskedForEtherIfAChainWithoutBaseFeeDemandsATip() {
+    baseFee(0);
+    answers.put("eth_getBalance", ScriptedProvider.result("0x0"));
+    answers.put(
+        "eth_sendRawTransaction", ScriptedProvider.error(-32000, "transaction underpriced", ""));
+
+    assertPending();
+
+    assertThat(chain.submit(HASH).state()).isEqualTo(State.UNPAYABLE);
+    assertThat(sent()).map(Transaction1559::getMaxFeePerGas).containsOnly(BigInteger.ZERO);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"0, 0, 0x0, true", "0, 1, 0x5, true", "0, 0, 0x5, false", "1, 1, 0x0, false"})
+  void emptyWalletCountsAsAbleToPayOnlyIfGasIsKnownToBeFree(
+      long base, long sent, String price, boolean canPay) {
+    baseFee(base);
+    nonce(sent);
+    answers.put("eth_getBalance", ScriptedProvider.result("0x0"));
+    answers.put("eth_gasPrice", ScriptedProvider.result(price));
+
+    assertThat(chain.whyUnpayable(tee.wallet()).isEmpty()).isEqualTo(canPay);
+  }
+
   private void resubmit(int times) {
     for (int i = 0; i < times; i++) {
       ticker.advance(RESUBMIT_AFTER);

@@ -85,6 +85,16 @@ class Web3ChainReadTest extends OnMemoryRegistry {
   }
 
   @Test
+  void contractThatVanishesUnderARunningNodeSuggestsAReset() {
+    chain.read();
+    registry.head++;
+    registry.answer(registry.kms.masterSecretHash(), "0x");
+    registry.methods.put("eth_getCode", ScriptedProvider.result("0x"));
+
+    assertReadFails("no contract at KMS_REGISTRY_ADDRESS", "may have been reset");
+  }
+
+  @Test
   void snapshotHoldsWhatTheContractsSay() {
     registry.withPeers(1);
     registry.version(1, VersionStatus.DEPRECATED);

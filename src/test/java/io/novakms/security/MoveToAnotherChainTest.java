@@ -5,6 +5,7 @@ import static io.novakms.security.Platform.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.cli.TestShell.Result;
 import io.novakms.crypto.CryptoProviders;
 import io.novakms.dev.AppKeyFiles;
@@ -74,26 +75,31 @@ class MoveToAnotherChainTest {
     List<Path> homes = List.of(directory.resolve("a"), directory.resolve("b"));
     Node first = former.server(homes.get(0), settings).serving();
     former.server(homes.get(1), settings).serving();
+    former.chain.registerApp("left out", Optional.empty(), Optional.empty());
     AppId retired = former.chain.registerApp("retired", Optional.empty(), Optional.empty());
     Path retiredKeys = instance(former, retired);
     String retiredKey = until(former, "derive", "database", "--app-keys", retiredKeys);
     useAndRotate(first);
     former.stop();
 
-    AppId placeholder = target.chain.registerApp("unused", Optional.empty(), Optional.empty());
+    former.chain.setAppStatus(retired, AppStatus.REVOKED);
+    JsonNode export = run(former, "registry", "apps", "--json").json();
+    AppId gap = AppId.of(export.withArrayProperty("apps").remove(2).get("id").asInt());
+    target.shell().piping(export.toString()).run("registry", "import", "-", "--yes").ok();
     settings.put("KMS_SECRET_ORIGIN", hash);
     for (Path home : homes) {
       target.server(home, settings);
     }
 
     assertEverythingIsKept();
-    Path stranger = instance(target, placeholder);
-    assertThat(until(target, "derive", "database", "--app-keys", stranger))
-        .as("the key of whichever app gets a former app's id")
+    target.chain.enrollVersion(gap, "stranger");
+    for (AppId revoked : List.of(gap, retired)) {
+      Path stranger = instance(target, revoked);
+      assertThat(run(target, "derive", "database", "--app-keys", stranger).status()).isOne();
+    }
+    target.chain.setAppStatus(retired, AppStatus.ACTIVE);
+    assertThat(until(target, "derive", "database", "--app-keys", instance(target, retired)))
         .isEqualTo(retiredKey);
-    target.chain.setAppStatus(placeholder, AppStatus.REVOKED);
-    Path late = instance(target, placeholder);
-    assertThat(run(target, "derive", "database", "--app-keys", late).status()).isOne();
   }
 
   @Test

@@ -40,7 +40,7 @@ import picocli.CommandLine.Option;
 @Command(
     name = "check",
     description = {
-      "Check that the cluster is safe for production: each member's settings and machine, the contracts' owners, and the backups. Lists what it can't check.",
+      "Check that the cluster is safe for production: each member's settings and machine, the chain's blocks, the contracts' owners, and the backups. Lists what it can't check.",
       "Needs a wallet in every member's KMS_OPERATORS. Exits with 1 if a finding is not waived."
     },
     footer = {
@@ -96,6 +96,7 @@ final class ClusterCheckCommand extends Subcommand {
           new OwnedContracts(
               new PatientRpc(provider), settings.appRegistry(), settings.kmsRegistry());
       new OwnerRules(contracts, found).check(settings);
+      new BlockRules(members, found).check(new PatientRpc(provider), output()::progress);
       FOR_A_PERSON.forEach(found::skip);
       return report(status, members, found);
     }

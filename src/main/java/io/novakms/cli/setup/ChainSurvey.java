@@ -3,11 +3,14 @@ package io.novakms.cli.setup;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.cli.Output;
 import io.novakms.config.KmsConfig;
+import io.novakms.node.Finding;
 import io.novakms.registry.rpc.ChainException;
 import io.novakms.registry.rpc.ChainPace;
 import io.novakms.registry.rpc.JsonRpc;
 import io.novakms.registry.rpc.RpcCall;
 import io.novakms.registry.tx.PatientRpc;
+import io.novakms.safety.ChainRules;
+import io.novakms.safety.SettingRules;
 import io.novakms.tool.Machine;
 import io.novakms.wiring.World;
 import java.math.BigDecimal;
@@ -27,18 +30,25 @@ final class ChainSurvey {
   private final List<URI> providers;
   private final Optional<ChainPace> pace;
   private final String failure;
+  private final Optional<Finding> contractFault;
 
-  private ChainSurvey(List<URI> providers, Optional<ChainPace> pace, String failure) {
+  private ChainSurvey(
+      List<URI> providers,
+      Optional<ChainPace> pace,
+      String failure,
+      Optional<Finding> contractFault) {
     this.providers = providers;
     this.pace = pace;
     this.failure = failure;
+    this.contractFault = contractFault;
   }
 
   /**
    * Asks the providers in turn until one answers. It is not an error if none does. A chain's id
    * counts even if its blocks can't be read.
    */
-  static ChainSurvey of(List<URI> providers, Optional<Path> authorities) {
+  static ChainSurvey of(
+      List<URI> providers, KmsConfig.Chain contracts, Optional<Path> authorities, Output output) {
     World world = Machine.world(authorities);
     String failure = "";
     Optional<ChainPace> unmeasured = Optional.empty();
@@ -46,18 +56,33 @@ final class ChainSurvey {
       try (JsonRpc rpc = Machine.provider(world, provider)) {
         PatientRpc chain = new PatientRpc(rpc);
         BigInteger id = chain.quantity(RpcCall.of("eth_chainId"));
-        unmeasured = Optional.of(new ChainPace(id, false, Optional.empty()));
-        return new ChainSurvey(providers, Optional.of(ChainPace.measure(rpc, id, chain::read)), "");
+        unmeasured = Optional.of(new ChainPace(id, ChainPace.Production.UNKNOWN, Optional.empty()));
+        ChainPace pace = ChainPace.measure(rpc, id, chain::read, world.clock(), output::progress);
+        return new ChainSurvey(
+            providers, Optional.of(pace), "", ChainRules.checkContracts(chain, contracts));
       } catch (ChainException e) {
         failure = e.getMessage();
       }
     }
-    return new ChainSurvey(providers, unmeasured, failure);
+    return new ChainSurvey(providers, unmeasured, failure, Optional.empty());
   }
 
   /** Returns the same findings for nodes that read the chain through {@code others}. */
   ChainSurvey forProviders(List<URI> others) {
-    return new ChainSurvey(others, pace, failure);
+    return new ChainSurvey(others, pace, failure, contractFault);
+  }
+
+  /** Returns the faults of the chain for a node with {@code config}, then its unsafe settings. */
+  List<Finding> findings(KmsConfig config) {
+    KmsConfig.Chain chain = config.chain();
+    List<Finding> findings = new ArrayList<>();
+    contractFault.ifPresent(findings::add);
+    pace.flatMap(
+            known ->
+                ChainRules.checkBlocks(known, chain.confirmations() > 0, !chain.maxAge().isZero()))
+        .ifPresent(findings::add);
+    findings.addAll(SettingRules.check(config, false));
+    return findings;
   }
 
   /**
@@ -67,7 +92,7 @@ final class ChainSurvey {
    * @param hasOwnTick whether the tick of {@code chosen} stays, which permissions then follow
    */
   Map<String, String> settings(KmsConfig chosen, boolean hasOwnTick) {
-    if (pace.filter(ChainPace::minesOnDemand).isPresent()) {
+    if (is(ChainPace.Production.ON_DEMAND)) {
       return Map.of();
     }
     if (isDevelopmentChain()) {
@@ -86,6 +111,10 @@ final class ChainSurvey {
   private boolean isDevelopmentChain() {
     return providers.stream().allMatch(url -> "http".equalsIgnoreCase(url.getScheme()))
         && pace.map(ChainTiming::hasDevelopmentId).orElse(true);
+  }
+
+  private boolean is(ChainPace.Production production) {
+    return pace.filter(known -> known.production() == production).isPresent();
   }
 
   private Optional<Duration> interval() {
@@ -124,15 +153,23 @@ final class ChainSurvey {
             chain.maxAge().toSeconds(),
             ChainTiming.CACHE_TTL,
             chain.registryCacheTtl().toSeconds()));
-    Duration confirmation = effectiveInterval().multipliedBy(chain.confirmations());
     lines.add(
         String.format(
             Locale.ROOT,
-            "An idle node makes up to %,d calls a day to each provider. Revoking an app takes up"
-                + " to %d seconds.",
+            "An idle node makes up to %,d calls a day to each provider. %s",
             ChainTiming.idleCallsADay(config),
-            chain.registryCacheTtl().plus(confirmation).toSeconds()));
+            revocation(chain)));
     return lines;
+  }
+
+  private String revocation(KmsConfig.Chain chain) {
+    if (chain.confirmations() > 0 && pace.filter(ChainPace::lacksBlocks).isPresent()) {
+      return "Revoking an app takes effect only when further blocks are made.";
+    }
+    Duration confirmation = effectiveInterval().multipliedBy(chain.confirmations());
+    return "Revoking an app takes up to "
+        + chain.registryCacheTtl().plus(confirmation).toSeconds()
+        + " seconds, as long as the provider shows new blocks.";
   }
 
   private String finding() {
@@ -146,7 +183,10 @@ final class ChainSurvey {
           + "; docs/design/chain.md#settings-for-a-public-chain has those of other chains.";
     }
     String chain = (isDevelopmentChain() ? "The development chain " : "Chain ") + pace.get().id();
-    if (pace.get().minesOnDemand()) {
+    if (is(ChainPace.Production.STOPPED)) {
+      return chain + " makes no new blocks. The settings assume that you correct that.";
+    }
+    if (is(ChainPace.Production.ON_DEMAND)) {
       return chain + " makes blocks only on demand.";
     }
     return interval()

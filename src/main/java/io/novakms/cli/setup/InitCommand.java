@@ -9,7 +9,6 @@ import io.novakms.cli.Subcommand;
 import io.novakms.config.KmsConfig;
 import io.novakms.config.TypedText;
 import io.novakms.node.Finding;
-import io.novakms.safety.SettingRules;
 import io.novakms.tool.ToolException;
 import io.novakms.tool.ToolFiles;
 import java.net.URI;
@@ -35,7 +34,8 @@ import picocli.CommandLine.Parameters;
       "Create a node's directory, with its settings, keys and TLS key store.",
       "Several directories get consecutive ports, for a cluster on one machine.",
       "It measures the time between the chain's blocks, and chooses the tick, the confirmations and"
-          + " the maximum age of a block from it. --set overrides each choice."
+          + " the maximum age of a block from it. --set overrides each choice.",
+      "It warns if the chain makes no empty blocks, or lacks the contracts."
     },
     footer = {
       "  nova-kms init node-1 node-2 node-3 --settings cluster.env --dev-ca ca",
@@ -120,7 +120,8 @@ public final class InitCommand extends Subcommand {
             .map(file -> TypedText.of(ToolFiles.read(file, MAX_CA_BYTES, "certificates")));
     // The first plan checks the user's settings before the chain is asked.
     KmsConfig own = plan(trusted.isPresent(), Map.of()).get(0).config();
-    ChainSurvey chain = ChainSurvey.of(own.chain().urls(), cluster.authorities());
+    ChainSurvey chain =
+        ChainSurvey.of(own.chain().urls(), own.chain(), cluster.authorities(), output());
     List<NodeDirectory> nodes = plan(trusted.isPresent(), chain.settings(own, hasOwnPace(chosen)));
     Optional<TlsIdentity> existing =
         Optional.ofNullable(tls.existing).map(files -> TlsIdentity.read(files.chain, files.key));
@@ -146,7 +147,7 @@ public final class InitCommand extends Subcommand {
               identity.wallet().address()));
     }
     result.set("chain", chain.json(nodes.get(0).config()));
-    List<Finding> findings = SettingRules.check(nodes.get(0).config(), false);
+    List<Finding> findings = chain.findings(nodes.get(0).config());
     result.putArray("findings").addAll(findings.stream().map(Finding::json).toList());
     output().result(result, () -> output().table(rows));
     chain.report(nodes.get(0).config()).forEach(output()::progress);

@@ -9,7 +9,6 @@ import io.novakms.cli.Subcommand;
 import io.novakms.config.KmsConfig;
 import io.novakms.config.TypedText;
 import io.novakms.node.Finding;
-import io.novakms.safety.SettingRules;
 import io.novakms.tool.ToolException;
 import io.novakms.tool.ToolFiles;
 import java.nio.file.Path;
@@ -101,7 +100,8 @@ public final class InitKubernetesCommand extends Subcommand {
     KmsConfig config = settings.config();
     // With --set NODE_URL, the pods may use a provider that this machine can't reach.
     ChainSurvey chain =
-        ChainSurvey.of(List.of(cluster.settings().rpc()), cluster.authorities())
+        ChainSurvey.of(
+                List.of(cluster.settings().rpc()), config.chain(), cluster.authorities(), output())
             .forProviders(config.chain().urls());
     settings = settings.orElse(chain.settings(config, InitCommand.hasOwnPace(chosen)));
     Optional<char[]> password =
@@ -118,7 +118,7 @@ public final class InitKubernetesCommand extends Subcommand {
     result.put("backup_operators", settings.get(PodSettings.BACKUP_OPERATORS));
     // Pods always have private addresses.
     List<Finding> findings =
-        SettingRules.check(settings.config(), false).stream()
+        chain.findings(settings.config()).stream()
             .filter(finding -> !finding.code().equals("private_peers"))
             .toList();
     result.putArray("findings").addAll(findings.stream().map(Finding::json).toList());

@@ -83,7 +83,8 @@ final class HeadAge {
               + " s old by "
               + measuredBy
               + ", and CHAIN_MAX_AGE_SECONDS is "
-              + maxAge.toSeconds(),
+              + maxAge.toSeconds()
+              + "; the provider has stalled, or the chain makes no empty blocks",
           null);
     }
   }

@@ -37,6 +37,7 @@ public final class Account {
   private final JsonRpc rpc;
   private final WalletKey key;
   private BigInteger minNonce = BigInteger.ZERO;
+  private boolean isExclusive;
 
   /** The account of {@code key} on {@code chain}. */
   public Account(PatientRpc chain, WalletKey key) {
@@ -81,6 +82,17 @@ public final class Account {
   }
 
   /**
+   * Makes {@link #send} fail once a transaction of this account is mined that it did not send, such
+   * as one that an interrupted run left pending. Later reads include all earlier transactions.
+   */
+  public void excludeOtherTransactions() {
+    chain.require(chain.quantity(RpcCall.of("eth_blockNumber")));
+    minNonce =
+        chain.quantity(RpcCall.of("eth_getTransactionCount", wallet().address(), chain.block()));
+    isExclusive = true;
+  }
+
+  /**
    * Sends a transaction, and waits until it is mined.
    *
    * @param to whom; empty to create a contract
@@ -113,7 +125,7 @@ public final class Account {
     BigInteger spare = balance().subtract(wei);
     String hash =
         submit(
-            fees,
+            fees.orFree(gas, spare),
             offer -> {
               if (offer.cost(gas).compareTo(spare) > 0) {
                 throw unpayable();
@@ -172,7 +184,10 @@ public final class Account {
 
   private KmsException refusal(RpcResponse.Failure failure, Fees fees) {
     SubmitOutcome outcome = SubmitOutcome.of(failure);
-    if (outcome == SubmitOutcome.UNPAYABLE) {
+    if (outcome == SubmitOutcome.UNPAYABLE
+        || outcome == SubmitOutcome.UNDERPRICED
+            && fees.equals(Fees.NONE)
+            && !SubmitOutcome.isReplacement(failure)) {
       return unpayable();
     }
     if (outcome == SubmitOutcome.REFUSED) {
@@ -213,6 +228,9 @@ public final class Account {
         chain.awaiting(() -> chain.quantity(count), it -> it.compareTo(minNonce) < 0);
     if (nonce.compareTo(minNonce) < 0) {
       throw new ChainException(rpc.name() + " still does not show the previous transaction", null);
+    }
+    if (isExclusive && !nonce.equals(minNonce)) {
+      throw refused("another transaction of this account was mined after the plan was made");
     }
     return nonce;
   }

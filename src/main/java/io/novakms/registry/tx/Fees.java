@@ -23,6 +23,9 @@ record Fees(BigInteger priority, BigInteger max) {
   static final Fees CAP =
       new Fees(GWEI.multiply(BigInteger.valueOf(100)), GWEI.multiply(BigInteger.valueOf(2_000)));
 
+  /** The offer of a wallet without funds on a chain whose gas may be free. */
+  static final Fees NONE = new Fees(BigInteger.ZERO, BigInteger.ZERO);
+
   /** Where recent blocks show no priority fee at all, what makers usually ask for at least. */
   private static final BigInteger LEAST_PRIORITY = GWEI.divide(BigInteger.TEN);
 
@@ -80,6 +83,14 @@ record Fees(BigInteger priority, BigInteger max) {
   Fees withTip(BigInteger tip) {
     BigInteger more = tip.min(CAP.priority).subtract(priority).max(BigInteger.ZERO);
     return new Fees(priority.add(more), max.add(more).min(CAP.max));
+  }
+
+  /**
+   * Returns {@link #NONE} if these market fees have no base fee, and {@code funds} do not cover the
+   * tip. Providers suggest a tip even if gas is free, so only sending shows whether it is needed.
+   */
+  Fees orFree(BigInteger gas, BigInteger funds) {
+    return max.equals(priority) && cost(gas).compareTo(funds) > 0 ? NONE : this;
   }
 
   /** Whether nodes will take a transaction with these fees in place of one with {@code old}. */

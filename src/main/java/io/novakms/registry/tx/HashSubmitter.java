@@ -120,7 +120,8 @@ public final class HashSubmitter {
       try {
         TransactionProbe probe =
             probe(provider, wallet, ANY_HASH, List.of(), TransactionProbe.NEWEST);
-        BigInteger cost = probe.market().cost(probe.gasLimit());
+        BigInteger cost =
+            probe.isKnownToBeFree() ? BigInteger.ZERO : probe.market().cost(probe.gasLimit());
         if (probe.balance().isPresent()) {
           return probe.balance().flatMap(balance -> shortfall(balance, cost));
         }
@@ -279,7 +280,7 @@ public final class HashSubmitter {
       pending = first;
       return waiting("a transaction that this wallet sent earlier waits to be mined");
     }
-    return send(probe, hash, first, probe.market());
+    return send(probe, hash, first, probe.offer());
   }
 
   private Submission follow(TransactionProbe probe, SecretHash hash) {
@@ -341,7 +342,7 @@ public final class HashSubmitter {
    * from the current fees.
    */
   private Submission offerAgain(TransactionProbe probe, SecretHash hash) {
-    Fees market = probe.market();
+    Fees market = probe.offer();
     Optional<SentTransaction> suitable =
         pending
             .newest()

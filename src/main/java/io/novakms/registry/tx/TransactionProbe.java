@@ -169,6 +169,24 @@ final class TransactionProbe {
     }
   }
 
+  /** Returns the fees to offer: those of the market, or none if gas may be free. */
+  Fees offer() {
+    Fees market = market();
+    return balance().map(funds -> market.orFree(gasLimit(), funds)).orElse(market);
+  }
+
+  /**
+   * Returns whether an offer without fees is known to work: the wallet has sent a transaction
+   * although it is empty, or the provider names a gas price of 0.
+   */
+  boolean isKnownToBeFree() {
+    Optional<BigInteger> zero = Optional.of(BigInteger.ZERO);
+    return offer().equals(Fees.NONE)
+        && (balance().equals(zero) && nonce().signum() > 0
+            || rpc.call(RpcCall.of("eth_gasPrice")) instanceof RpcResponse.Result price
+                && Quantity.find(price.value()).equals(zero));
+  }
+
   private Fees marketWithoutHistory() {
     JsonNode block = rpc.result(answers.get(BLOCK));
     try {

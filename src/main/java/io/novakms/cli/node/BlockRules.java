@@ -1,0 +1,48 @@
+package io.novakms.cli.node;
+
+import io.novakms.registry.rpc.ChainException;
+import io.novakms.registry.rpc.ChainPace;
+import io.novakms.registry.rpc.RpcCall;
+import io.novakms.registry.tx.PatientRpc;
+import io.novakms.safety.ChainRules;
+import io.novakms.safety.Inspection;
+import java.math.BigInteger;
+import java.time.Clock;
+import java.util.List;
+import java.util.function.Consumer;
+
+/** Checks that the chain makes the blocks that the members' settings need. */
+record BlockRules(List<MemberSafety> members, Inspection found) {
+  /** Watches the chain, and tells {@code progress} if that takes time. */
+  void check(PatientRpc rpc, Consumer<String> progress) {
+    try {
+      BigInteger id = rpc.quantity(RpcCall.of("eth_chainId"));
+      check(ChainPace.measure(rpc.provider(), id, rpc::read, Clock.systemUTC(), progress));
+    } catch (ChainException e) {
+      found.warn(
+          "chain_not_checked",
+          "The chain's blocks could not be checked: " + e.getMessage() + ".",
+          "If it makes no empty blocks, nodes close or miss removals.",
+          "Try again, or use a provider that returns earlier blocks.");
+    }
+  }
+
+  private void check(ChainPace pace) {
+    if (pace.production() == ChainPace.Production.UNKNOWN) {
+      found.skip("That the chain makes blocks while nobody sends a transaction.");
+    }
+    if (members.isEmpty()) {
+      ChainRules.checkBlocks(pace, true, true).ifPresent(found::add);
+    }
+    for (MemberSafety member : members) {
+      ChainRules.checkBlocks(
+              pace, mayUse(member, "no_confirmations"), mayUse(member, "no_max_block_age"))
+          .ifPresent(found::add);
+    }
+  }
+
+  /** A setting counts as used unless the member reports the finding that says that it is 0. */
+  private static boolean mayUse(MemberSafety member, String findingIfZero) {
+    return !member.report().path("findings").findValuesAsText("code").contains(findingIfZero);
+  }
+}
