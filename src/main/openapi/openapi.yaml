@@ -4026,6 +4026,11 @@ components:
       required: [type]
       properties:
         type: {description: "`repair`", type: string, const: repair}
+        max_bytes:
+          description: The most bytes of records in the response, unless it has only one record
+          type: [integer, "null"]
+          format: int64
+          minimum: 1
         life:
           description: >-
             With `digest`: the incarnation of a sender that has not caught up yet; the answer then
@@ -4042,14 +4047,14 @@ components:
           type: [string, "null"]
           pattern: "^[0-9a-f]{16}$"
         ranges:
-          description: Numbers of ranges that differ, of 256 buckets each
-          type: array
-          maxItems: 4
-          items: {type: integer, format: int32}
-        buckets:
-          description: Numbers of buckets that differ
+          description: Numbers of ranges that differ, of 256 buckets each; at most 4 before 1.9.0
           type: array
           maxItems: 64
+          items: {type: integer, format: int32}
+        buckets:
+          description: Numbers of buckets that differ; at most 64 before 1.9.0
+          type: array
+          maxItems: 1024
           items: {type: integer, format: int32}
         held:
           description: The hashes of the sender's records in each of those buckets
@@ -4085,6 +4090,7 @@ components:
       required: [status]
       properties:
         status: {description: "`ok`", type: string, const: ok}
+        busy: {description: Another transfer is bringing records to this node, type: boolean}
         equal: {description: Whether the node holds the same as the sender, type: [boolean, "null"]}
         ranges:
           description: The sums of all 256 ranges
@@ -4606,6 +4612,12 @@ components:
       required: [type]
       properties:
         type: {description: "`snapshot_page`", type: string, const: snapshot_page}
+        max_bytes:
+          description: The most bytes of records in the response, unless it has only one record
+          type: [integer, "null"]
+          format: int64
+          minimum: 1
+        no_records: {description: Asks only for the state of the source, type: boolean}
         life:
           description: The sender's incarnation; the answer then tells that of this node
           type: integer
@@ -4657,6 +4669,7 @@ components:
         data:
           description: The records of each app, under its number in decimal
           $ref: "#/components/schemas/RecordsByApp"
+        no_records: {description: The page is empty because the request asked so, type: boolean}
         next_cursor:
           description: Where the next page begins; null on the last one
           type: [string, "null"]

@@ -22,6 +22,7 @@ import io.novakms.sync.RecordIntake;
 import io.novakms.sync.repair.ReceivedRecords;
 import io.novakms.sync.repair.RefusedRecords;
 import io.novakms.sync.repair.RepairHandler;
+import io.novakms.sync.repair.TransferState;
 import io.novakms.testing.MemoryTrust;
 import java.security.SecureRandom;
 import java.time.Clock;
@@ -72,7 +73,10 @@ final class RepairSide {
             new MemoryTrust());
     this.handler =
         new RepairHandler(
-            new ReceivedRecords(intake, refused),
+            new ReceivedRecords(
+                intake,
+                refused,
+                new TransferState(System::nanoTime, config.sync().maxPayloadBytes())),
             store.feed(),
             config.sync(),
             (peer, head, isCaughtUp) -> {},

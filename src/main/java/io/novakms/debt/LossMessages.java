@@ -25,6 +25,15 @@ final class LossMessages {
     return trust.debt().filter(any -> trust.isLost()).map(debt -> cause(debt) + rest);
   }
 
+  /** Returns what was lost, and the {@code progress} of the transfer that may replace it. */
+  static Optional<String> duringTransfer(Trust trust, String progress) {
+    return trust
+        .debt()
+        .filter(any -> trust.isLost())
+        .map(debt -> trust.isEmptyStart() ? "this node started empty" : cause(debt))
+        .map(cause -> cause + ". Wait while it is " + progress);
+  }
+
   private static String step(Trust trust) {
     if (trust.directory().isEmpty()) {
       return START;

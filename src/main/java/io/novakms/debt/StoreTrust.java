@@ -154,6 +154,11 @@ public final class StoreTrust implements TrustKeeper, JournalListener {
     return LossMessages.problem(state);
   }
 
+  /** As {@link #problem()}, but shows the progress of a running transfer in place of remedies. */
+  public Optional<String> problem(Optional<String> transfer) {
+    return transfer.isPresent() ? LossMessages.duringTransfer(state, transfer.get()) : problem();
+  }
+
   @Override
   public void found(SecretHash origin, FoundJournals found) throws IOException {
     if (read(origin, found, parts.incarnations().incarnation())) {

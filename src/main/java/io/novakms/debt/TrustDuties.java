@@ -79,7 +79,7 @@ public final class TrustDuties {
     trust.apply(new TrustEvent.Searched(missing.isEmpty(), pull.findsNoSource()));
     return missing
         .filter(waits -> waits.reason() == Reason.AWAITING_SNAPSHOT)
-        .flatMap(waits -> trust.problem())
+        .flatMap(waits -> trust.problem(pull.progress()))
         .map(problem -> new NotReady(Reason.JOURNAL_LOST, problem))
         .or(() -> missing);
   }

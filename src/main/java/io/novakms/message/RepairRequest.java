@@ -37,10 +37,10 @@ public record RepairRequest(
   public static final int RANGES = 256;
 
   /** How many ranges a request may ask for. */
-  public static final int MOST_RANGES = 4;
+  public static final int MOST_RANGES = 64;
 
   /** How many buckets a request may ask for. */
-  public static final int MOST_BUCKETS = 64;
+  public static final int MOST_BUCKETS = 1024;
 
   private static final String DIGEST = "digest";
   private static final String RANGES_FIELD = "ranges";

@@ -4,6 +4,7 @@ import io.novakms.audit.AuditStatus;
 import io.novakms.config.KmsConfig;
 import io.novakms.config.SettingsStatus;
 import io.novakms.journal.JournalStatus;
+import io.novakms.model.Reason;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -70,6 +71,7 @@ public final class NodeFindings {
     return Stream.of(
             node.dataProblem().map(NodeFindings::lostJournal),
             when(now.standing().replaced().isPresent(), SECRET_REPLACED),
+            copying(node, now),
             journal(now.journal()),
             writes(now),
             AuditFindings.notWritten(audit),
@@ -94,6 +96,21 @@ public final class NodeFindings {
         "journal_lost",
         problem,
         "Until the data is back, apps get 503 for values that the node lacks.");
+  }
+
+  /** Shows a transfer that has outlasted a tick. A debtor's problem includes it already. */
+  private static Optional<Finding> copying(NodeObserver node, NodeSnapshot now) {
+    return now.gate()
+        .closed()
+        .filter(closed -> closed.reason() == Reason.AWAITING_SNAPSHOT)
+        .flatMap(closed -> node.transfer())
+        .map(
+            progress ->
+                Finding.warning(
+                    "copying_data",
+                    "The node is " + progress + ".",
+                    "It serves no apps until it has them.",
+                    "Wait, and do not restart either node."));
   }
 
   private static Finding wrongUrl(String problem) {

@@ -42,7 +42,8 @@ public final class NodeObserver {
       DataStore store,
       Optional<NodeJournal> journal,
       KnownIncarnations incarnations,
-      StoreTrust trust) {}
+      StoreTrust trust,
+      Supplier<Optional<String>> transfer) {}
 
   /** The other members, and the replication to them. */
   public record Cluster(
@@ -92,7 +93,12 @@ public final class NodeObserver {
 
   /** See {@link StoreTrust#problem}. */
   public Optional<String> dataProblem() {
-    return data.trust().problem();
+    return data.trust().problem(transfer());
+  }
+
+  /** Returns the progress of the transfer before the gate opens; empty if none runs. */
+  Optional<String> transfer() {
+    return data.transfer().get();
   }
 
   /** The state now. */

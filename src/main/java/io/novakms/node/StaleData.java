@@ -168,6 +168,9 @@ public final class StaleData {
     if (isReplaceable && hasOldJournal) {
       return withOldJournal(secret, members);
     }
+    if (hasOldJournal) {
+      parts.pull().keepsStaleData();
+    }
     stay();
     return Optional.empty();
   }
@@ -271,6 +274,7 @@ public final class StaleData {
   }
 
   private Optional<NotReady> keep(String why) {
+    parts.pull().keepsStaleData();
     hasReturned = true;
     LOG.log(Level.WARNING, why);
     return Optional.empty();

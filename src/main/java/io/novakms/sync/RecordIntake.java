@@ -160,6 +160,11 @@ public final class RecordIntake {
     return switched;
   }
 
+  /** Returns how much memory the stored records take. */
+  public long storedBytes() {
+    return store.totals().bytes();
+  }
+
   /** Keeps the records of the earlier generations of {@code secret}; {@link DataStore#rotate}. */
   public void rotate(VerifiedSecret secret) {
     store.rotate(secret.secret().earlierHashes(), secret.hash());

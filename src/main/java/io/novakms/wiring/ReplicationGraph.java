@@ -10,6 +10,7 @@ import io.novakms.sync.repair.DeliveryCheck;
 import io.novakms.sync.repair.ReceivedRecords;
 import io.novakms.sync.repair.RefusedRecords;
 import io.novakms.sync.repair.Repair;
+import io.novakms.sync.repair.TransferState;
 import io.novakms.sync.snapshot.SnapshotOnDemand;
 import io.novakms.sync.snapshot.SnapshotPull;
 import jakarta.enterprise.inject.Produces;
@@ -31,6 +32,7 @@ public final class ReplicationGraph {
   public final SnapshotOnDemand snapshots;
   public final RefusedRecords refused;
   public final ReceivedRecords repaired;
+  public final TransferState transfers;
 
   @Inject
   ReplicationGraph(
@@ -49,7 +51,8 @@ public final class ReplicationGraph {
         new RecordIntake(
             store, storage.values, config.store(), clock, registry.registered::of, durable);
     this.refused = new RefusedRecords(config.store().maxClockSkew(), clock, node.ticker);
-    this.repaired = new ReceivedRecords(intake, refused);
+    this.transfers = new TransferState(node.ticker, config.sync().maxPayloadBytes());
+    this.repaired = new ReceivedRecords(intake, refused, transfers);
     this.repair =
         new Repair(context, repaired, store.feed(), peers.health::confirmed, node.gate::openings);
     this.push =
@@ -65,7 +68,11 @@ public final class ReplicationGraph {
             context, node.members::current, peers.health, store, intake, push, node.gate::openings);
     this.pull =
         new SnapshotPull(
-            context, intake, secret.holder::status, config.tick().timeout().dividedBy(2));
+            context,
+            intake,
+            transfers,
+            secret.holder::status,
+            config.tick().timeout().dividedBy(2));
     this.snapshots = new SnapshotOnDemand(context, intake);
     node.metrics.watch(repair, repaired, refused);
     node.shutdown.register(NodeShutdown.Part.PUSH, push::stop);

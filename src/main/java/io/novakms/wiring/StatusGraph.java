@@ -35,7 +35,11 @@ public final class StatusGraph {
                 node.settings, node.tee, node.gate, tick.heartbeat, processes.own),
             secret.facts,
             new NodeObserver.Data(
-                storage.store, storage.journal, storage.incarnations, opening.trust),
+                storage.store,
+                storage.journal,
+                storage.incarnations,
+                opening.trust,
+                replication.pull::progress),
             new NodeObserver.Cluster(node.members, peers.health, replication.push, sync::snapshot),
             vitals(node, registry, files.backups, access.audit),
             node.clock);

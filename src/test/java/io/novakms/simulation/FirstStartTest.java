@@ -49,7 +49,8 @@ class FirstStartTest {
           "awaiting_snapshot",
           "warming_up");
 
-  private static final Set<String> WAITING_FINDINGS = Set.of("members_starting", "members_unknown");
+  private static final Set<String> WAITING_FINDINGS =
+      Set.of("members_starting", "members_unknown", "copying_data");
 
   @AutoClose private QuietNodes nodes;
   private final Map<String, String> settings = new HashMap<>(SimulatedChain.settings());

@@ -16,7 +16,7 @@ class RestartTrafficTest {
       double copies = traffic.copies();
 
       System.out.println(members + " members, journals " + hasJournals + ": " + copies + " copies");
-      assertThat(copies).isBetween(0.9, 1.5);
+      assertThat(copies).isBetween(hasJournals ? 0 : 0.9, hasJournals ? 0.3 : 1.5);
     }
   }
 }

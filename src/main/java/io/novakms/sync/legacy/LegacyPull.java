@@ -156,7 +156,7 @@ final class LegacyPull {
           long now = context.ticker().nanos();
           look(members, now);
           for (Attempt attempt : List.copyOf(attempts.values())) {
-            if (now - attempt.learned >= 2 * context.requestTime().toNanos()) {
+            if (context.hangs(attempt.learned)) {
               // It should have ended by itself.
               CompletableFuture<?> late = attempt.request;
               ended(attempt, "it gave no answer in time", attempt.isAnswered, 0);
@@ -176,8 +176,8 @@ final class LegacyPull {
   /**
    * Sees to it that everything is here that {@code peer} holds now.
    *
-   * @return whether that came to be; completes as soon as that is known, and within two times
-   *     {@code PEER_REQUEST_TIMEOUT_SECONDS} after the peer's last answer
+   * @return whether that came to be; completes as soon as that is known, or when a request
+   *     {@linkplain SyncContext#hangs hangs}
    */
   CompletableFuture<Coverage> cover(VerifiedSecret secret, Wallet peer) {
     return locked(

@@ -177,7 +177,7 @@ final class PeerReplicator {
 
   /** Cancels the batch under way as failed, where it did not end by itself. */
   void checkTime(long now) {
-    skipped.tick(now);
+    skipped.tick();
     if (now - sampledAt >= batchNanos()) {
       overdueTo = sampledTo;
       sampledTo = owedTo;

@@ -34,8 +34,8 @@ final class SkippedRecords {
   }
 
   /** Allows a further check, and abandons one that hangs. */
-  void tick(long now) {
-    if (check != null && check.hangs(now)) {
+  void tick() {
+    if (check != null && check.hangs()) {
       cancel();
     }
     isDue = true;

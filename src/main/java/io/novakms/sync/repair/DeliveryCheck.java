@@ -82,9 +82,9 @@ public final class DeliveryCheck {
     Optional.ofNullable(running).ifPresent(RepairSession::cancel);
   }
 
-  /** Returns whether a request has outlasted its deadline at the ticker's time {@code now}. */
-  public boolean hangs(long now) {
-    return running != null && running.hangs(now);
+  /** Returns whether a request has outlasted its deadline. */
+  public boolean hangs() {
+    return running != null && running.hangs();
   }
 
   private Outcome outcome(RepairSession.Result result) {

@@ -8,6 +8,7 @@ import io.novakms.store.DigestView;
 import io.novakms.store.StoreDigest;
 import io.novakms.store.StoreDigest.Digested;
 import io.novakms.sync.MergeStats;
+import io.novakms.sync.Payload;
 import io.novakms.sync.RecordIntake;
 import java.util.List;
 import java.util.Map;
@@ -20,12 +21,15 @@ import java.util.stream.Collectors;
  * afterwards. Safe for use by many threads.
  */
 public final class ReceivedRecords {
+  final TransferState transfers;
+
   private final RecordIntake intake;
   private final RefusedRecords refused;
   private final LongAdder repaired = new LongAdder();
 
   /** Merges through {@code intake}. */
-  public ReceivedRecords(RecordIntake intake, RefusedRecords refused) {
+  public ReceivedRecords(RecordIntake intake, RefusedRecords refused, TransferState transfers) {
+    this.transfers = transfers;
     this.intake = intake;
     this.refused = refused;
   }
@@ -77,6 +81,17 @@ public final class ReceivedRecords {
         .forEach(
             stats.rejected() == 0 ? refused::noteMerged : record -> refused.note(record, mayLack));
     return stats;
+  }
+
+  /** Gives {@code party} the turn to bring records, if it is free and they were many and new. */
+  void noteBulk(Object party, RecordData data, MergeStats stats) {
+    if (stats.merged() > 0 && isBulk(data)) {
+      transfers.incoming.take(party);
+    }
+  }
+
+  static boolean isBulk(RecordData data) {
+    return Payload.jsonBytes(data.json()) >= BulkTurn.BULK_BYTES;
   }
 
   /** The hashes of the records in {@code bucket}. */

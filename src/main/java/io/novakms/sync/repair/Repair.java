@@ -141,7 +141,7 @@ public final class Repair {
    * record could not be taken.
    */
   public CompletableFuture<Void> copyFrom(VerifiedSecret secret, Peer peer) {
-    return new RepairSession(context, received, peer, secret)
+    return new RepairSession(context, received, peer, secret, RepairSession.Scope.COPY)
         .run()
         .thenAccept(
             result -> {
@@ -195,6 +195,7 @@ public final class Repair {
   }
 
   private void look(PeerSet members, long now) {
+    received.transfers.retain(members);
     peers.entrySet().stream()
         .filter(known -> !members.mayBePeer(known.getKey()) && known.getValue().session != null)
         .forEach(known -> known.getValue().session.cancel());
@@ -208,7 +209,7 @@ public final class Repair {
     }
     peers.values().stream()
         .filter(peer -> peer.session != null)
-        .forEach(peer -> peer.session.checkTime(now));
+        .forEach(peer -> peer.session.checkTime());
     // An incarnation that begins while the gate is open must not wait a whole interval to catch up.
     long incarnation = catchUp.incarnation();
     boolean startsOver =
@@ -275,7 +276,7 @@ public final class Repair {
     RepairSession.Scope scope =
         catchUp.status().isCaughtUp()
             ? RepairSession.Scope.SERVING_PEER
-            : RepairSession.Scope.ALWAYS;
+            : RepairSession.Scope.CATCHING_UP;
     RepairSession session = new RepairSession(context, received, peer, secret, scope);
     long head = feed.head();
     state.begin(session, now);
@@ -297,6 +298,9 @@ public final class Repair {
     state.session = null;
     if (failed == null) {
       state.ended(result, head, state.begun + pause(peer));
+      if (session.hasYielded()) {
+        state.dueBy(ticker.nanos() + BulkTurn.IDLE.toNanos());
+      }
       LOG.log(Level.DEBUG, "compared with peer {0}: {1}", peer, result);
       return;
     }

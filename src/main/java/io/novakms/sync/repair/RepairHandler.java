@@ -8,9 +8,12 @@ import io.novakms.message.RepairRequest;
 import io.novakms.message.RepairResponse;
 import io.novakms.message.RepairResponse.Comparison;
 import io.novakms.message.RepairResponse.Exchange;
+import io.novakms.message.TransferJson;
+import io.novakms.model.KmsException;
 import io.novakms.model.Wallet;
 import io.novakms.quorum.CatchUp;
 import io.novakms.quorum.MemoryState;
+import io.novakms.store.BatchLimit;
 import io.novakms.store.ChangeFeed;
 import io.novakms.store.DigestView;
 import io.novakms.store.StoreDigest;
@@ -76,7 +79,14 @@ public final class RepairHandler implements SyncHandler {
   public ObjectNode answer(SyncRequest request) {
     ObjectNode answer = answerNow(request).toJson();
     received.awaitDurable();
+    if (isLoading() || received.transfers.incoming.isHeldAgainst(request.caller())) {
+      TransferJson.markBusy(answer);
+    }
     return LedgerJson.isMarked(request.inner()) ? LedgerJson.mark(answer) : answer;
+  }
+
+  private boolean isLoading() {
+    return received.transfers.loading().isPresent();
   }
 
   private RepairResponse answerNow(SyncRequest request) {
@@ -92,11 +102,15 @@ public final class RepairHandler implements SyncHandler {
       return compare(digest, new RepairRequest.Digest(sum, theirs.view()), request, memory);
     }
     if (!asked.buckets().isEmpty()) {
-      return RepairResponse.of(exchange(digest, asked.buckets(), asked.held()));
+      BatchLimit limit =
+          TransferJson.limited(
+              Payload.batch(settings.batchSize(), settings.maxPayloadBytes()), request.inner());
+      return RepairResponse.of(exchange(digest, asked.buckets(), asked.held(), limit));
     }
     if (asked.data().isPresent()) {
       MergeStats stats =
           received.take(request.secret(), asked.data().get(), asked.offered(), request.caller());
+      received.noteBulk(request.caller(), asked.data().get(), stats);
       return RepairResponse.ofRecords(stats.rejected());
     }
     return RepairResponse.ofBuckets(
@@ -108,7 +122,13 @@ public final class RepairHandler implements SyncHandler {
     // Read before the sum: what is changed meanwhile is not known to be there.
     long head = feed.head();
     boolean isEqual = Ranges.total(digest) == theirs.sum();
+    if (!isEqual && theirs.view().isEmpty() && isLoading()) {
+      // A sender that has caught up can wait, and would only find what is on its way here.
+      throw new KmsException(
+          KmsException.Kind.UNAVAILABLE, "this node is still copying its data: compare later");
+    }
     if (isEqual) {
+      received.transfers.incoming.release(request.caller());
       // A sender that has caught up has no need to tell its incarnation.
       equal.found(request.caller(), head, theirs.view().isEmpty());
       theirs
@@ -123,8 +143,9 @@ public final class RepairHandler implements SyncHandler {
             memory.isCaughtUp()));
   }
 
-  private Exchange exchange(DigestView digest, List<Integer> buckets, List<Hashes> held) {
-    Offer offer = new Offer(Payload.batch(settings.batchSize(), settings.maxPayloadBytes()));
+  private Exchange exchange(
+      DigestView digest, List<Integer> buckets, List<Hashes> held, BatchLimit limit) {
+    Offer offer = new Offer(limit);
     Set<Long> wanted = new HashSet<>();
     int refused = 0;
     int whole = 0;
@@ -145,6 +166,11 @@ public final class RepairHandler implements SyncHandler {
         wanted.addAll(lacked);
         whole++;
       }
+    }
+    if (isLoading()) {
+      // Senders of every release keep back what is refused, and do not count it as delivered.
+      refused += wanted.size();
+      wanted.clear();
     }
     return new Exchange(offer.data(), offer.offered(), Hashes.of(wanted), refused, whole);
   }

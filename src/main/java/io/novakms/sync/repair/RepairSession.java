@@ -2,27 +2,31 @@ package io.novakms.sync.repair;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.novakms.config.KmsConfig;
 import io.novakms.message.Hashes;
 import io.novakms.message.LedgerJson;
+import io.novakms.message.NotAcknowledgedException;
 import io.novakms.message.OfferedRecord;
+import io.novakms.message.RecordData;
 import io.novakms.message.RepairRequest;
 import io.novakms.message.RepairResponse;
 import io.novakms.message.RepairResponse.Comparison;
 import io.novakms.message.RepairResponse.Exchange;
+import io.novakms.message.Responder;
+import io.novakms.message.TransferJson;
 import io.novakms.peer.Peer;
 import io.novakms.peer.PeerStatus;
 import io.novakms.quorum.IncarnationView;
 import io.novakms.quorum.MemoryState;
 import io.novakms.secret.VerifiedSecret;
+import io.novakms.store.BatchLimit;
 import io.novakms.store.DigestView;
 import io.novakms.store.StoreDigest;
 import io.novakms.store.StoreDigest.Digested;
 import io.novakms.sync.MergeStats;
-import io.novakms.sync.Payload;
+import io.novakms.sync.PushFailure;
 import io.novakms.sync.SyncContext;
+import java.time.Duration;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
@@ -44,9 +48,6 @@ final class RepairSession {
   /** How many requests a session may take. */
   static final int MOST_REQUESTS = 512;
 
-  /** How many hashes a request tells, at most, where it is about more than one bucket. */
-  private static final int MOST_HASHES = 1024;
-
   private final SyncContext context;
   private final ReceivedRecords received;
   private final Peer peer;
@@ -54,14 +55,16 @@ final class RepairSession {
   private final StoreDigest all;
   private final long incarnation;
   private final Scope scope;
+  private final TransferState.Link link;
 
   // Read and written by one step after the other.
-  private final Deque<Integer> ranges = new ArrayDeque<>();
-  private final Deque<Integer> buckets = new ArrayDeque<>();
+  private final Descent descent = new Descent();
   private final Deque<ToSend> toSend = new ArrayDeque<>();
   private DigestView digest;
   private int requests;
-  private int differing;
+  private String process;
+  private boolean isPeerBusy;
+  private boolean hasYielded;
   private long ledgerSum;
   private boolean isSelfInDebt;
   private MemoryState memory;
@@ -88,11 +91,18 @@ final class RepairSession {
 
   /** The cases in which a session exchanges records. In all others it is postponed. */
   enum Scope {
+    /** Whatever other transfers run, because a caller waits for the peer to have the records. */
     ALWAYS,
 
+    /** As {@link #ALWAYS}, but the peer gets no records while another transfer brings them. */
+    COPY,
+
+    /** As {@link #COPY}, and only while no other comparison brings many records to this node. */
+    CATCHING_UP,
+
     /**
-     * Only if the peer serves and reports no loss. One that still loads its snapshot would get
-     * records twice, and a debtor must not be confirmed as a holder.
+     * As {@link #CATCHING_UP}, and only if the peer serves and reports no loss. One that still
+     * loads its snapshot would get records twice, and a debtor must not be confirmed as a holder.
      */
     SERVING_PEER,
 
@@ -115,6 +125,7 @@ final class RepairSession {
       VerifiedSecret secret,
       Scope scope) {
     this.scope = scope;
+    this.link = received.transfers.link(peer.wallet());
     this.context = context;
     this.received = received;
     this.peer = peer;
@@ -131,7 +142,12 @@ final class RepairSession {
     try {
       return CompletableFuture.supplyAsync(this::first, context.scheduler())
           .thenCompose(this::ask)
-          .thenApply(this::merged);
+          .thenApply(this::merged)
+          .whenComplete(
+              (result, failure) -> {
+                received.transfers.incoming.release(this);
+                link.outgoing().release(this);
+              });
     } catch (RejectedExecutionException e) {
       return CompletableFuture.failedFuture(e);
     }
@@ -158,15 +174,15 @@ final class RepairSession {
   }
 
   /** Cancels it as failed, where the request under way did not end by itself. */
-  void checkTime(long now) {
-    if (hangs(now)) {
+  void checkTime() {
+    if (hangs()) {
       cancel();
     }
   }
 
   /** Returns whether the request under way should have ended by itself. */
-  boolean hangs(long now) {
-    return now - askedAt >= 2 * context.requestTime().toNanos();
+  boolean hangs() {
+    return context.hangs(askedAt);
   }
 
   private CompletableFuture<Result> ask(Step step) {
@@ -179,13 +195,22 @@ final class RepairSession {
         RepairRequest.markFromDebtor(request);
       }
     }
+    if (!step.request().buckets().isEmpty()) {
+      TransferJson.limit(request, limit().weight());
+    }
     CompletableFuture<JsonNode> answer = context.ask(peer, request, secret);
+    if (!step.request().buckets().isEmpty() || step.request().data().isPresent()) {
+      long sentAt = askedAt;
+      answer.whenComplete((json, failure) -> adaptSize(sentAt, failure));
+    }
     call = answer;
     if (cancelled) {
       answer.cancel(true);
     }
     return answer.thenComposeAsync(
         json -> {
+          requireSameProcess(json);
+          isPeerBusy = TransferJson.isBusy(json);
           // The response tells whether the peer keeps ledgers.
           digest = LedgerJson.isMarked(json) ? all : digest;
           step.answered().accept(RepairResponse.of(json, step.request(), peer.wallet()));
@@ -194,12 +219,37 @@ final class RepairSession {
         context.scheduler());
   }
 
+  private BatchLimit limit() {
+    return link.size().limit(context.settings().batchSize());
+  }
+
+  private void adaptSize(long sentAt, Throwable failure) {
+    if (failure == null) {
+      link.size().delivered(Duration.ofNanos(context.ticker().nanos() - sentAt));
+    } else if (PushFailure.of(failure).kind() == PushFailure.Kind.TIMED_OUT) {
+      link.size().timedOut();
+    }
+  }
+
+  /** The first response vouches only for the records of its own process. */
+  private void requireSameProcess(JsonNode response) {
+    String responder = Responder.of(response).process();
+    if (process != null && !process.equals(responder)) {
+      throw new NotAcknowledgedException("it restarted during the comparison");
+    }
+    process = responder;
+  }
+
+  private boolean needsServingPeer() {
+    return scope == Scope.SERVING_PEER || scope == Scope.SMALL_DIFFERENCE;
+  }
+
   private CompletableFuture<Result> nextIfInScope() {
     // Only a peer that has caught up is known not to be a debtor.
-    if (scope == Scope.ALWAYS || ranges.isEmpty() && isCaughtUp) {
+    if (!needsServingPeer() || descent.isOver() && isCaughtUp) {
       return next();
     }
-    if (scope == Scope.SMALL_DIFFERENCE && ranges.size() > RepairRequest.RANGES / 2) {
+    if (scope == Scope.SMALL_DIFFERENCE && descent.rangesLeft() > RepairRequest.RANGES / 2) {
       return postpone();
     }
     // The last probe may be from before the peer's restart.
@@ -211,7 +261,7 @@ final class RepairSession {
   }
 
   private boolean isInScope(PeerStatus status) {
-    return (ranges.isEmpty() || status.servesPeers()) && !status.details().hasLostData();
+    return (descent.isOver() || status.servesPeers()) && !status.details().hasLostData();
   }
 
   private CompletableFuture<Result> postpone() {
@@ -221,7 +271,12 @@ final class RepairSession {
 
   /** Returns whether this session, which has ended, was outside its {@link Scope}. */
   boolean isPostponed() {
-    return isPostponed;
+    return isPostponed || hasYielded;
+  }
+
+  /** Returns whether this session, which has ended, left records to another transfer. */
+  boolean hasYielded() {
+    return hasYielded;
   }
 
   /** Returns whether this session has used up its requests, and the peer has refused nothing. */
@@ -230,20 +285,26 @@ final class RepairSession {
   }
 
   private CompletableFuture<Result> next() {
-    boolean isOver = toSend.isEmpty() && buckets.isEmpty() && ranges.isEmpty();
-    if (isOver) {
+    int differing = descent.differingBuckets();
+    if (toSend.isEmpty() && descent.isOver()) {
       boolean isEqual = requests == 1;
       return CompletableFuture.completedFuture(
-          new Result(isEqual, !mayLack, !isRefused, differing, isCaughtUp));
+          new Result(isEqual, !mayLack, !isRefused && !hasYielded, differing, isCaughtUp));
     }
     if (requests >= MOST_REQUESTS) {
       return CompletableFuture.completedFuture(
           new Result(false, false, false, differing, isCaughtUp));
     }
     if (!toSend.isEmpty()) {
-      return ask(send());
+      return send();
     }
-    return ask(buckets.isEmpty() ? lookInto() : exchange());
+    if (scope != Scope.ALWAYS
+        && scope != Scope.COPY
+        && received.transfers.incoming.isHeldAgainst(this)) {
+      hasYielded = true;
+      return postpone();
+    }
+    return ask(descent.hasBuckets() ? exchange() : lookInto());
   }
 
   private Result merged(Result result) {
@@ -258,52 +319,32 @@ final class RepairSession {
     memory = compared.memory().orElse(memory);
     isCaughtUp = compared.isCaughtUp();
     context.catchUp().learn(memory.view());
-    compared.ranges().ifPresent(sums -> ranges.addAll(Ranges.differing(sums, Ranges.sums(digest))));
+    compared.ranges().ifPresent(sums -> descent.compareRanges(sums, digest));
   }
 
   private Step lookInto() {
-    List<Integer> some = new ArrayList<>();
-    while (!ranges.isEmpty() && some.size() < RepairRequest.MOST_RANGES) {
-      some.add(ranges.remove());
-    }
-    return new Step(RepairRequest.ofRanges(some), answer -> compareBuckets(some, answer));
-  }
-
-  private void compareBuckets(List<Integer> some, RepairResponse answer) {
-    for (int i = 0; i < some.size(); i++) {
-      int first = some.get(i) * Ranges.BUCKETS;
-      Hashes own = Ranges.sums(digest, some.get(i));
-      for (int at : Ranges.differing(answer.buckets().get(i), own)) {
-        buckets.add(first + at);
-        differing++;
-      }
-    }
+    return new Step(descent.askForSums(1), answer -> descent.compareBuckets(answer, digest));
   }
 
   private Step exchange() {
-    List<Integer> asked = new ArrayList<>();
-    List<Hashes> held = new ArrayList<>();
-    int hashes = 0;
-    while (!buckets.isEmpty() && asked.size() < RepairRequest.MOST_BUCKETS) {
-      int bucket = buckets.element();
-      // Before those are named as held: one whose time comes in between is sent then.
-      mayLack |= received.refused().mayLack(bucket);
-      Set<Long> own = ReceivedRecords.hashes(digest, bucket);
-      own.addAll(received.refused().waiting(bucket));
-      hashes += own.size();
-      if (hashes > MOST_HASHES && !asked.isEmpty()) {
-        break;
-      }
-      asked.add(buckets.remove());
-      held.add(Hashes.of(own));
-    }
+    RepairRequest request = descent.askForRecords(1, this::held);
     return new Step(
-        RepairRequest.ofBuckets(asked, held),
-        answer -> exchanged(asked, held, answer.exchange().orElseThrow()));
+        request,
+        answer -> exchanged(request.buckets(), request.held(), answer.exchange().orElseThrow()));
+  }
+
+  private Set<Long> held(int bucket) {
+    // Before those are named as held: one whose time comes in between is sent then.
+    mayLack |= received.refused().mayLack(bucket);
+    Set<Long> own = ReceivedRecords.hashes(digest, bucket);
+    own.addAll(received.refused().waiting(bucket));
+    return own;
   }
 
   private void exchanged(List<Integer> asked, List<Hashes> held, Exchange answer) {
     MergeStats taken = received.take(secret, answer.data(), answer.offered(), peer.wallet());
+    received.noteBulk(this, answer.data(), taken);
+    hasYielded |= isPeerBusy && answer.refused() > 0;
     mayLack |= taken.rejectedByLimits() > 0;
     isRefused |= answer.refused() > 0;
     // Whatever is in neither list is what the merge made of two records: the peer lacks that, too.
@@ -316,19 +357,24 @@ final class RepairSession {
           .filter(record -> !theirs.contains(record.hash()))
           .forEach(record -> toSend.add(new ToSend(bucket, record)));
     }
-    for (int i = asked.size() - 1; i >= answer.whole(); i--) {
-      buckets.addFirst(asked.get(i));
-    }
+    descent.exchanged(answer);
   }
 
-  private Step send() {
-    KmsConfig.Sync settings = context.settings();
-    Offer offer = new Offer(Payload.batch(settings.batchSize(), settings.maxPayloadBytes()));
+  private CompletableFuture<Result> send() {
+    Offer offer = new Offer(limit());
     while (!toSend.isEmpty() && offer.add(toSend.element().bucket(), toSend.element().record())) {
       toSend.remove();
     }
-    return new Step(
-        RepairRequest.ofRecords(offer.data(), offer.offered()),
-        answer -> isRefused |= answer.rejected().orElse(1) > 0);
+    RecordData data = offer.data();
+    if (scope != Scope.ALWAYS
+        && (isPeerBusy || ReceivedRecords.isBulk(data) && !link.outgoing().take(this))) {
+      hasYielded = true;
+      toSend.clear();
+      return needsServingPeer() ? postpone() : next();
+    }
+    return ask(
+        new Step(
+            RepairRequest.ofRecords(data, offer.offered()),
+            answer -> isRefused |= answer.rejected().orElse(1) > 0));
   }
 }

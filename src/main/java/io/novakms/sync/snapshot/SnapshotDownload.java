@@ -9,6 +9,7 @@ import io.novakms.message.SnapshotPageRequest;
 import io.novakms.message.SnapshotPageResponse;
 import io.novakms.message.SnapshotRequest;
 import io.novakms.message.SnapshotResponse;
+import io.novakms.message.TransferJson;
 import io.novakms.model.AppId;
 import io.novakms.model.KmsException;
 import io.novakms.model.Wallet;
@@ -17,18 +18,13 @@ import io.novakms.peer.PeerStatus;
 import io.novakms.quorum.MemoryState;
 import io.novakms.secret.VerifiedSecret;
 import io.novakms.sync.MergeStats;
-import io.novakms.sync.PushFailure;
 import io.novakms.sync.RecordIntake;
 import io.novakms.sync.SyncContext;
 import io.novakms.sync.SyncExtensions;
 import java.lang.System.Logger.Level;
-import java.time.Duration;
 import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeoutException;
 
 /**
  * Downloads the snapshot of one peer, request by request: in pages where the peer gives them, else
@@ -52,31 +48,10 @@ public final class SnapshotDownload {
   private Optional<String> cursor;
   private int records;
   private MemoryState memory;
-
-  /** How a download ends. */
-  enum Outcome {
-    /** All of it came. */
-    COMPLETE,
-    /** The time was over between two requests. */
-    OUT_OF_TIME,
-    /** A request was not answered in the time that was left for it. */
-    LATE,
-    /** The peer did not give it. */
-    FAILED,
-    /** It is longer than this node, or its TEE, can take. */
-    TOO_LARGE,
-    /** The peer did not give it, and the cursor is of no use. */
-    FAILED_FOR_GOOD
-  }
-
-  /**
-   * An end.
-   *
-   * @param outcome which
-   * @param detail the same in words for an operator
-   * @param lastWait how long the last request could take
-   */
-  record End(Outcome outcome, String detail, Duration lastWait) {}
+  private MergeStats lastPage = new MergeStats();
+  private Optional<String> epoch = Optional.empty();
+  private boolean hasBegunAgain;
+  private boolean hasShrunk;
 
   /**
    * A download that has not begun.
@@ -117,37 +92,6 @@ public final class SnapshotDownload {
     this.memory = MemoryState.unknown(peer.wallet());
   }
 
-  /** Runs until {@code end}, in nanoseconds of the ticker, at most. */
-  End run(VerifiedSecret secret, long end) throws InterruptedException {
-    Duration time = context.requestTime();
-    boolean last = false;
-    while (!last) {
-      Duration left = Duration.ofNanos(end - context.ticker().nanos());
-      if (left.isNegative() || left.isZero()) {
-        return new End(Outcome.OUT_OF_TIME, "it did not arrive completely in time", time);
-      }
-      time = left.compareTo(context.requestTime()) < 0 ? left : context.requestTime();
-      try {
-        last = take(secret, ask(secret, time));
-      } catch (TimeoutException e) {
-        return late(time);
-      } catch (ExecutionException e) {
-        return failed(PushFailure.logged("a snapshot", e.getCause()), time);
-      } catch (NotAcknowledgedException e) {
-        return new End(Outcome.FAILED_FOR_GOOD, e.getMessage(), time);
-      }
-      if (total.withoutRoom() > 0) {
-        return new End(
-            Outcome.TOO_LARGE, "this node has no space for it: raise KMS_MAX_STORE_BYTES", time);
-      }
-      if (total.ofUnknownApps() > 0) {
-        return new End(
-            Outcome.FAILED, "the apps of its records could not be looked up in the registry", time);
-      }
-    }
-    return new End(Outcome.COMPLETE, "the snapshot is complete", time);
-  }
-
   /** What became of all records so far. */
   public MergeStats total() {
     return total;
@@ -163,28 +107,30 @@ public final class SnapshotDownload {
     return cursor;
   }
 
-  private static End failed(PushFailure failure, Duration time) {
-    return switch (failure.kind()) {
-      case TIMED_OUT -> late(time);
-      case TOO_LARGE -> new End(Outcome.TOO_LARGE, failure.detail(), time);
-      case NOT_TAKEN -> new End(Outcome.FAILED_FOR_GOOD, failure.detail(), time);
-      default -> new End(Outcome.FAILED, failure.detail(), time);
-    };
+  /** Returns what became of the records of the last response. */
+  MergeStats lastPage() {
+    return lastPage;
   }
 
-  private static End late(Duration time) {
-    return new End(Outcome.LATE, "no answer in time", time);
+  /** Returns whether the last page was the first one of a source that has restarted. */
+  boolean hasBegunAgain() {
+    return hasBegunAgain;
   }
 
-  private JsonNode ask(VerifiedSecret secret, Duration time)
-      throws InterruptedException, ExecutionException, TimeoutException {
-    CompletableFuture<JsonNode> answer =
-        context.transport().sync(peer, request(), Optional.of(secret.syncMac()), time);
-    try {
-      return context.scheduler().await(answer, time);
-    } finally {
-      answer.cancel(true);
-    }
+  /** Discards the cursor. */
+  void rewind() {
+    cursor = Optional.empty();
+  }
+
+  /** Asks for fewer records after a time-out, because older releases ignore a limit in bytes. */
+  void shrink() {
+    records = (int) Math.max(1, Math.min(records, lastPage.total()) / 4);
+    hasShrunk = true;
+  }
+
+  /** Returns the next request, for a page of about {@code bytes} at most. */
+  ObjectNode request(long bytes) {
+    return inPages ? TransferJson.limit(request(), bytes) : request();
   }
 
   /** What to ask next. */
@@ -211,6 +157,8 @@ public final class SnapshotDownload {
       SnapshotPageResponse page = SnapshotPageResponse.of(answer, peer.wallet());
       memory = page.memory().orElseThrow();
       context.catchUp().learn(memory.view());
+      hasBegunAgain = epoch.isPresent() && !epoch.equals(page.epoch());
+      epoch = page.epoch();
       data = page.data();
       next = page.nextCursor();
     } else {
@@ -218,6 +166,7 @@ public final class SnapshotDownload {
     }
     MergeStats merged = merge(secret, data);
     total.add(merged);
+    lastPage = merged;
     if (merged.rejected() > 0) {
       LOG.log(Level.WARNING, "snapshot of peer {0}: {1}", peer.wallet(), merged);
     }
@@ -239,7 +188,8 @@ public final class SnapshotDownload {
       throw new NotAcknowledgedException("the pages of its snapshot make no progress");
     }
     cursor = next;
-    records = (int) Math.min(4L * records, context.settings().batchSize());
+    long more = hasShrunk ? records + 1L + records / 8 : 4L * records;
+    records = (int) Math.min(more, context.settings().batchSize());
     return false;
   }
 

@@ -10,7 +10,7 @@ import io.novakms.secret.VerifiedSecret;
 import io.novakms.sync.MergeStats;
 import io.novakms.sync.RecordIntake;
 import io.novakms.sync.SyncContext;
-import io.novakms.sync.snapshot.SnapshotDownload.Outcome;
+import io.novakms.sync.snapshot.SnapshotTransfer.Outcome;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -69,23 +69,25 @@ public final class SnapshotOnDemand {
       cursors.clear();
       under = secret.hash();
     }
-    SnapshotDownload download =
-        new SnapshotDownload(
+    Duration time = Duration.ofNanos(end - context.ticker().nanos());
+    SnapshotTransfer transfer =
+        new SnapshotTransfer(
             context,
             intake,
-            peer,
-            status.get(),
+            secret,
+            new SnapshotTransfer.Source(peer, status.get(), false, time),
             Optional.ofNullable(cursors.remove(peer.wallet())));
-    SnapshotDownload.End ended = download.run(secret, end);
-    boolean goesOn =
-        switch (ended.outcome()) {
-          case COMPLETE, TOO_LARGE, FAILED_FOR_GOOD -> false;
-          case OUT_OF_TIME, LATE, FAILED -> true;
-        };
-    if (goesOn) {
+    SnapshotTransfer.End ended;
+    try {
+      ended = transfer.run(peer, end, progress -> {});
+    } finally {
+      transfer.cancel();
+    }
+    SnapshotDownload download = transfer.download();
+    boolean complete = ended.outcome() == Outcome.COMPLETE;
+    if (!complete) {
       download.cursor().ifPresent(cursor -> cursors.put(peer.wallet(), cursor));
     }
-    boolean complete = ended.outcome() == Outcome.COMPLETE;
     MergeStats total = download.total();
     return new PullReport(
         complete, ended.detail(), total.total(), total.merged(), total.rejected());

@@ -6,6 +6,7 @@ import io.novakms.message.LedgerJson;
 import io.novakms.message.RecordData;
 import io.novakms.message.SnapshotPageRequest;
 import io.novakms.message.SnapshotPageResponse;
+import io.novakms.message.TransferJson;
 import io.novakms.model.KmsException;
 import io.novakms.model.KmsException.Kind;
 import io.novakms.model.Reason;
@@ -63,27 +64,34 @@ public final class SnapshotPageHandler implements SyncHandler {
     MemoryState memory = catchUp.durableState(request.secret().hash());
     long from = SnapshotCursor.position(asked.cursor(), feed);
     int most = settings.batchSize();
+    BatchLimit limit =
+        TransferJson.limited(
+            Payload.batch(Math.min(asked.limit().orElse(most), most), settings.maxPayloadBytes()),
+            request.inner());
+    boolean isEmpty = TransferJson.isWithoutRecords(request.inner());
     ChangeBatch page =
-        read(
-            from, Math.min(asked.limit().orElse(most), most), LedgerJson.isMarked(request.inner()));
+        isEmpty
+            ? new ChangeBatch(List.of(), from, true)
+            : read(from, limit, LedgerJson.isMarked(request.inner()));
     UUID epoch = feed.epoch();
-    return new SnapshotPageResponse(
-            RecordData.of(page.changes()),
-            Optional.of(new SnapshotCursor(epoch, page.position()).toString())
-                .filter(next -> page.more()),
-            Optional.of(epoch.toString()),
-            // Of a memory that ended meanwhile it is not known what the page is from.
-            Optional.of(memory)
-                .filter(
-                    reported ->
-                        asked.view().isPresent()
-                            && reported.view().incarnation() == catchUp.incarnation()))
-        .toJson();
+    ObjectNode response =
+        new SnapshotPageResponse(
+                RecordData.of(page.changes()),
+                Optional.of(new SnapshotCursor(epoch, page.position()).toString())
+                    .filter(next -> page.more()),
+                Optional.of(epoch.toString()),
+                // Of a memory that ended meanwhile it is not known what the page is from.
+                Optional.of(memory)
+                    .filter(
+                        reported ->
+                            asked.view().isPresent()
+                                && reported.view().incarnation() == catchUp.incarnation()))
+            .toJson();
+    return isEmpty ? TransferJson.markWithoutRecords(response) : response;
   }
 
-  private ChangeBatch read(long from, int records, boolean withLedgers) {
+  private ChangeBatch read(long from, BatchLimit limit, boolean withLedgers) {
     try {
-      BatchLimit limit = Payload.batch(records, settings.maxPayloadBytes());
       ChangeBatch page = new ChangeBatch(List.of(), from, true);
       // The peer would take an empty page that is not the last one for a lack of progress.
       while (page.changes().isEmpty() && page.more()) {

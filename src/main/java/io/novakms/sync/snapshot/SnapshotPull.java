@@ -17,6 +17,7 @@ import io.novakms.secret.VerifiedSecret;
 import io.novakms.store.SwitchOutcome;
 import io.novakms.sync.RecordIntake;
 import io.novakms.sync.SyncContext;
+import io.novakms.sync.repair.TransferState;
 import io.novakms.trust.Trust;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
@@ -33,7 +34,8 @@ import java.util.function.Supplier;
  * secret, which no node can read now, are set aside first. Where they come back with their secret,
  * and this node had all data then, it needs no further snapshot. The peers are asked one after
  * another, over as many ticks as it takes, and the first complete snapshot is enough: the other
- * peers push what its source lacks. A rotation is not such a change: the node keeps its data.
+ * peers push what its source lacks. A node that holds records takes only the missing ones ({@link
+ * ComparedSnapshot}). A rotation is not a change of the secret: the node keeps its data.
  *
  * <p>A node may open without one in five cases:
  *
@@ -58,8 +60,12 @@ public final class SnapshotPull {
 
   private static final int MOST_FORMER = 64;
 
+  /** How many attempts one peer may fill before the others are asked. */
+  private static final int ATTEMPTS_PER_TURN = 60;
+
   private final SyncContext context;
   private final RecordIntake intake;
+  private final TransferState transfers;
   private final Supplier<SecretStatus> origin;
   private final Duration attemptTime;
   private final Permits attempts;
@@ -70,6 +76,7 @@ public final class SnapshotPull {
   // The secret under which this node has all data; null while it has not.
   private volatile SecretHash completeUnder;
   private volatile boolean reliesOnOthers;
+  private volatile boolean mayCompare = true;
   private volatile Optional<Wallet> giver = Optional.empty();
   private volatile boolean findsNoSource;
   private SecretHash under;
@@ -78,16 +85,19 @@ public final class SnapshotPull {
    * A pull that has not begun.
    *
    * @param intake where records go
+   * @param transfers is told the progress
    * @param origin where this node's secret came from
    * @param attemptTime how long all requests of a tick may take together
    */
   public SnapshotPull(
       SyncContext context,
       RecordIntake intake,
+      TransferState transfers,
       Supplier<SecretStatus> origin,
       Duration attemptTime) {
     this.context = context;
     this.intake = intake;
+    this.transfers = transfers;
     this.origin = origin;
     this.attemptTime = attemptTime;
     this.attempts = new Permits(1, context.scheduler());
@@ -136,7 +146,21 @@ public final class SnapshotPull {
   }
 
   /**
-   * Returns the member whose snapshot the latest call of {@link #missing} has completed, if any.
+   * Notes that this node keeps data that is older than the retention of tombstones. It takes a
+   * whole snapshot, because a comparison omits the tombstones that their holder is about to forget.
+   */
+  public void keepsStaleData() {
+    mayCompare = false;
+  }
+
+  /** Returns the progress of the running transfer, in words for an operator. */
+  public Optional<String> progress() {
+    return transfers.loading();
+  }
+
+  /**
+   * Returns the member whose snapshot the latest call of {@link #missing} has completed, unless it
+   * stated a debt in that snapshot.
    */
   public Optional<Wallet> giver() {
     return giver;
@@ -170,9 +194,12 @@ public final class SnapshotPull {
       return open(Level.INFO, "no snapshot is needed: the registry lists no other member");
     }
     sources.retain(peers);
-    giver = attempt(secret, sources.untried(peers, context.self().get()));
-    if (giver.isPresent()) {
-      return open(Level.INFO, "took the snapshot of peer " + giver.get());
+    Optional<Peer> source = attempt(secret, peers);
+    if (source.isPresent()) {
+      SnapshotTransfer done = sources.transfer(source.get()).orElseThrow();
+      giver = source.map(Peer::wallet).filter(any -> !done.isFromDebtor());
+      String what = done.isComparison() ? done.records() + " missing records" : "the snapshot";
+      return open(Level.INFO, "took " + what + " of peer " + source.get().wallet());
     }
     Trust own = context.catchUp().trust();
     if (own.isRestored()) {
@@ -224,7 +251,14 @@ public final class SnapshotPull {
       completeBefore.add(completeUnder);
     }
     completeUnder = null;
+    forgetSources();
     context.catchUp().end();
+  }
+
+  private void forgetSources() {
+    sources.cancel();
+    sources = new SnapshotSources();
+    transfers.endLoading();
   }
 
   private void beginUnlessUnder(VerifiedSecret secret) {
@@ -253,6 +287,7 @@ public final class SnapshotPull {
           secret.generation());
       under = secret.hash();
       completeUnder = completeUnder == null ? null : under;
+      forgetSources();
     }
   }
 
@@ -290,13 +325,12 @@ public final class SnapshotPull {
     context.catchUp().begin(under, done != SwitchOutcome.EMPTY, isMadeHere);
     boolean wasComplete = completeBefore.remove(under);
     completeUnder = wasComplete && done == SwitchOutcome.RETURNED ? under : null;
-    sources = new SnapshotSources();
   }
 
   private Optional<NotReady> open(Level level, String why) {
     LOG.log(level, why);
     completeUnder = under;
-    sources = new SnapshotSources();
+    forgetSources();
     return Optional.empty();
   }
 
@@ -304,21 +338,31 @@ public final class SnapshotPull {
     return origin.get().origin() != Origin.SYNCED;
   }
 
-  /**
-   * Tries the peers in {@code order} until one has given its whole snapshot, or the time is over.
-   */
-  private Optional<Wallet> attempt(VerifiedSecret secret, List<Peer> order) {
+  /** Tries the peers until one has given its whole snapshot, or the time is over. */
+  private Optional<Peer> attempt(VerifiedSecret secret, PeerSet peers) {
     long end = context.ticker().nanos() + attemptTime.toNanos();
-    // Otherwise the peer whose status arrives first would send the same records again.
-    List<Peer> begun = order.stream().filter(sources::wasCutShort).toList();
-    List<Peer> others = order.stream().filter(peer -> !sources.wasCutShort(peer)).toList();
-    return attempt(secret, begun, end).or(() -> attempt(secret, others, end));
+    try {
+      Optional<Peer> current = sources.current(peers);
+      if (current.isPresent() && completes(current.get(), end)) {
+        return current;
+      }
+      return askUntried(secret, peers, end);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      return Optional.empty();
+    } finally {
+      if (sources.current(peers).isEmpty()) {
+        transfers.endLoading();
+      }
+    }
   }
 
-  private Optional<Wallet> attempt(VerifiedSecret secret, List<Peer> order, long end) {
+  private Optional<Peer> askUntried(VerifiedSecret secret, PeerSet peers, long end)
+      throws InterruptedException {
+    List<Peer> order = sources.untried(peers, context.self().get());
     try (StatusPoll poll =
         new StatusPoll(context.transport(), order, context.scheduler(), context.ticker())) {
-      while (poll.hasNext()) {
+      while (poll.hasNext() && sources.current(peers).isEmpty()) {
         Optional<StatusPoll.Answer> next = poll.next(end - context.ticker().nanos());
         if (next.isEmpty()) {
           poll.silentFor(attemptTime.dividedBy(2))
@@ -327,11 +371,9 @@ public final class SnapshotPull {
         }
         Peer peer = next.get().peer();
         if (gives(secret, peer, next.get().status(), end)) {
-          return Optional.of(peer.wallet());
+          return Optional.of(peer);
         }
       }
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
     }
     return Optional.empty();
   }
@@ -352,23 +394,28 @@ public final class SnapshotPull {
       sources.failed(peer, status.isEmpty() ? "no status" : "it does not serve");
       return false;
     }
-    SnapshotDownload download =
-        new SnapshotDownload(context, intake, peer, status.get(), sources.cursor(peer));
-    boolean inTime = context.ticker().nanos() < end;
-    SnapshotDownload.End ended;
-    try {
-      ended = download.run(secret, end);
-    } finally {
-      download.cursor().ifPresent(cursor -> sources.goOnAt(peer, cursor));
-    }
-    if (ended.outcome() == SnapshotDownload.Outcome.COMPLETE) {
-      return true;
-    }
-    sources.ended(peer, ended, inTime, min(context.requestTime(), attemptTime.dividedBy(2)));
-    return false;
+    SnapshotTransfer.Source source =
+        new SnapshotTransfer.Source(
+            peer, status.get(), mayCompare, attemptTime.multipliedBy(ATTEMPTS_PER_TURN));
+    sources.prepare(
+        peer,
+        status.get(),
+        () -> new SnapshotTransfer(context, intake, secret, source, Optional.empty()));
+    return completes(peer, end);
   }
 
-  private static Duration min(Duration one, Duration other) {
-    return one.compareTo(other) <= 0 ? one : other;
+  /** Continues the transfer from {@code peer}, and returns whether it is complete. */
+  private boolean completes(Peer peer, long end) throws InterruptedException {
+    SnapshotTransfer transfer = sources.transfer(peer).orElseThrow();
+    long before = transfer.records();
+    SnapshotTransfer.End ended = transfer.run(peer, end, transfers::reportLoading);
+    if (transfer.records() > before) {
+      sources.delivered(transfer);
+    }
+    boolean isComplete = ended.outcome() == SnapshotTransfer.Outcome.COMPLETE;
+    if (!isComplete && !transfer.isRunning()) {
+      sources.ended(peer, ended);
+    }
+    return isComplete;
   }
 }

@@ -5,7 +5,7 @@ import io.novakms.model.Reason;
 import io.novakms.model.Wallet;
 import io.novakms.peer.Peer;
 import io.novakms.peer.PeerSet;
-import java.time.Duration;
+import io.novakms.peer.PeerStatus;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -16,22 +16,14 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 
 /**
  * The peers that may give a node its snapshot. They have their turns in rounds: each is tried once
  * before any is tried again, and one whose download is incomplete goes on first. Not thread-safe.
  */
 final class SnapshotSources {
-  /**
-   * So often in a row a download may be cut short before other peers have their turn: a peer that
-   * lies could give pages without end.
-   */
-  private static final int MOST_CUTS = 10;
-
-  // Where incomplete downloads ended, and how often they were cut short.
-  private final Map<Wallet, String> cursors = new HashMap<>();
-  private final Map<Wallet, Integer> cuts = new HashMap<>();
-
+  private final Map<Wallet, SnapshotTransfer> transfers = new HashMap<>();
   private final Set<Wallet> tried = new HashSet<>();
   private final Set<Wallet> waiting = new HashSet<>();
   private boolean someServe;
@@ -42,8 +34,15 @@ final class SnapshotSources {
 
   /** Forgets what former members gave. */
   void retain(PeerSet peers) {
-    cursors.keySet().removeIf(wallet -> !peers.mayBePeer(wallet));
-    cuts.keySet().removeIf(wallet -> !peers.mayBePeer(wallet));
+    for (Wallet wallet : List.copyOf(transfers.keySet())) {
+      boolean isUsable =
+          transfers.get(wallet).isRunning()
+              ? peers.peer(wallet).isPresent()
+              : peers.mayBePeer(wallet);
+      if (!isUsable) {
+        transfers.remove(wallet).cancel();
+      }
+    }
     tooLarge.keySet().removeIf(wallet -> !peers.mayBePeer(wallet));
   }
 
@@ -55,22 +54,40 @@ final class SnapshotSources {
     List<Peer> order = new ArrayList<>(peers.peers());
     Collections.rotate(order, order.isEmpty() ? 0 : self.hashCode() % order.size());
     order.removeIf(peer -> tried.contains(peer.wallet()));
-    order.sort(Comparator.comparing(peer -> !cursors.containsKey(peer.wallet())));
+    order.sort(
+        Comparator.comparing(
+            peer -> transfer(peer).filter(begun -> begun.records() > 0).isEmpty()));
     return order;
   }
 
-  /** Returns whether only the end of an attempt has interrupted the download from {@code peer}. */
-  boolean wasCutShort(Peer peer) {
-    return cuts.containsKey(peer.wallet()) && cursors.containsKey(peer.wallet());
+  /** Returns the peer whose transfer only the end of an attempt has interrupted, if any. */
+  Optional<Peer> current(PeerSet peers) {
+    return peers.peers().stream()
+        .filter(peer -> transfer(peer).filter(SnapshotTransfer::isRunning).isPresent())
+        .findFirst();
   }
 
-  /** Where the download from {@code peer} goes on. */
-  Optional<String> cursor(Peer peer) {
-    return Optional.ofNullable(cursors.get(peer.wallet()));
+  Optional<SnapshotTransfer> transfer(Peer peer) {
+    return Optional.ofNullable(transfers.get(peer.wallet()));
   }
 
-  void goOnAt(Peer peer, String cursor) {
-    cursors.put(peer.wallet(), cursor);
+  /** Makes sure that there is a transfer from {@code peer} that fits its {@code status}. */
+  void prepare(Peer peer, PeerStatus status, Supplier<SnapshotTransfer> fresh) {
+    if (transfer(peer).filter(begun -> begun.fits(status)).isEmpty()) {
+      transfers.put(peer.wallet(), fresh.get());
+    }
+  }
+
+  /** Tells the other transfers that this one has brought records. */
+  void delivered(SnapshotTransfer transfer) {
+    transfers.values().stream()
+        .filter(other -> other != transfer)
+        .forEach(SnapshotTransfer::overtaken);
+  }
+
+  /** Aborts the request in flight. */
+  void cancel() {
+    transfers.values().forEach(SnapshotTransfer::cancel);
   }
 
   /** That some peer claims to serve other nodes. */
@@ -97,40 +114,17 @@ final class SnapshotSources {
   /** That {@code peer} did not give its snapshot in this round. */
   void failed(Peer peer, String why) {
     tried.add(peer.wallet());
-    cuts.remove(peer.wallet());
     lastFailure = "; last: peer " + peer.wallet() + ": " + why;
   }
 
-  /**
-   * Takes note of a download that is not complete.
-   *
-   * @param inTime whether it began before the time of the attempt was over
-   * @param enough a request that waited for so long without an answer counts against the peer
-   */
-  void ended(Peer peer, SnapshotDownload.End end, boolean inTime, Duration enough) {
+  /** Takes note of a transfer whose turn has ended without success. */
+  void ended(Peer peer, SnapshotTransfer.End end) {
     Wallet wallet = peer.wallet();
     tooLarge.remove(wallet);
-    boolean mayGoOn =
-        switch (end.outcome()) {
-          case OUT_OF_TIME -> !inTime || isCutShortOnly(wallet);
-          case LATE -> end.lastWait().compareTo(enough) < 0 && isCutShortOnly(wallet);
-          default -> false;
-        };
-    switch (end.outcome()) {
-      case TOO_LARGE -> {
-        cursors.remove(wallet);
-        tooLarge.put(wallet, peer.url() + " (" + wallet + ": " + end.detail() + ")");
-      }
-      case FAILED_FOR_GOOD -> cursors.remove(wallet);
-      default -> {}
+    if (end.outcome() == SnapshotTransfer.Outcome.TOO_LARGE) {
+      tooLarge.put(wallet, peer.url() + " (" + wallet + ": " + end.detail() + ")");
     }
-    if (!mayGoOn) {
-      failed(peer, end.detail());
-    }
-  }
-
-  private boolean isCutShortOnly(Wallet wallet) {
-    return cuts.merge(wallet, 1, Integer::sum) < MOST_CUTS;
+    failed(peer, end.detail());
   }
 
   /** Whether every member was asked in this round, and none claims to serve other nodes. */
@@ -146,6 +140,11 @@ final class SnapshotSources {
 
   /** What is missing after an attempt; where each peer was tried, the next one begins a round. */
   NotReady endOfAttempt(PeerSet peers) {
+    Optional<String> progress =
+        current(peers).flatMap(this::transfer).flatMap(SnapshotTransfer::progress);
+    if (progress.isPresent()) {
+      return new NotReady(Reason.AWAITING_SNAPSHOT, progress.get());
+    }
     boolean allTried = allTried(peers);
     int unknown = peers.unknown().size();
     String asked =

@@ -13,7 +13,6 @@ import io.novakms.testing.LogLines;
 import io.novakms.testing.ScriptedPeers;
 import io.novakms.testing.TestParts;
 import java.time.Duration;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.assertj.core.util.Throwables;
 import org.junit.jupiter.api.Test;
@@ -30,7 +29,7 @@ class SnapshotFailureLogTest {
     fault.addSuppressed(new IllegalArgumentException("hunter2"));
 
     try (LogLines log = new LogLines("io.novakms.sync")) {
-      assertThat(failingWith(fault).run(SECRET, TIME.toNanos()).detail()).doesNotContain("hunter2");
+      assertThat(failingWith(fault).detail()).doesNotContain("hunter2");
 
       assertThat(Throwables.getStackTrace(log.failures().get(0)))
           .contains(
@@ -39,12 +38,14 @@ class SnapshotFailureLogTest {
     }
   }
 
-  private static SnapshotDownload failingWith(RuntimeException fault) {
+  private static PullReport failingWith(RuntimeException fault) throws InterruptedException {
     TestCluster cluster = new TestCluster(2, SETTINGS);
     Replica node = cluster.get(0);
     Peer peer = cluster.peersOf(node).peers().iterator().next();
     PeerTransport failing =
-        ScriptedPeers.answering((to, request, mac, time) -> CompletableFuture.failedFuture(fault));
+        new ScriptedPeers(
+            cluster.network.from(node.wallet)::status,
+            (to, request, mac, time) -> CompletableFuture.failedFuture(fault));
     SyncContext context =
         new SyncContext(
             () -> node.wallet,
@@ -54,11 +55,6 @@ class SnapshotFailureLogTest {
             TestParts.scheduler(Runnable::run),
             () -> 0,
             node.catchUp);
-    return new SnapshotDownload(
-        context,
-        node.graph.replication().intake,
-        peer,
-        cluster.network.from(node.wallet).status(peer).join(),
-        Optional.empty());
+    return new SnapshotOnDemand(context, node.graph.replication().intake).pull(SECRET, peer, TIME);
   }
 }

@@ -433,18 +433,23 @@ class SnapshotPullTest {
   }
 
   @Test
-  void pullThatItsTimeEndsGoesOnWithTheSamePeerWhereItWas() {
+  void requestThatOutlastsAnAttemptIsNotSentAgain() {
+    CompletableFuture<Void> arrives = new CompletableFuture<>();
     SnapshotPull pull =
         pull(
             (to, request, mac, time) -> {
               cluster.time.advance(Duration.ofMillis(30));
-              // Of this one there is not enough time left to tell whether the peer is at fault.
-              return calls++ == 3 ? new CompletableFuture<>() : truth.sync(to, request, mac, time);
+              var page = truth.sync(to, request, mac, time);
+              return calls++ == 3 ? arrives.thenCompose(none -> page) : page;
             },
             Duration.ofMillis(100),
             cluster.time);
 
-    assertThat(ticksToOpen(() -> missing(pull), 10)).isEqualTo(3);
+    missing(pull);
+    assertThat(missing(pull).orElseThrow()).contains("30 received").doesNotContain("in time");
+    arrives.complete(null);
+
+    assertThat(ticksToOpen(() -> missing(pull), 10)).isEqualTo(2);
     assertThat(joining.contents()).hasSize(95);
     assertThat(network.sent).hasSize(10);
     assertThat(network.sent).extracting(Sent::to).containsOnly(network.sent.get(0).to());
@@ -525,6 +530,7 @@ class SnapshotPullTest {
                 System::nanoTime,
                 one.catchUp),
             one.graph.replication().intake,
+            one.graph.replication().transfers,
             () -> SYNCED,
             Duration.ofMillis(100));
 
@@ -547,6 +553,7 @@ class SnapshotPullTest {
     for (UnaryOperator<ObjectNode> lie : lies()) {
       joining.restartWithoutSnapshot(Origin.SYNCED);
       SnapshotPull pull = lyingPull(lie);
+      pull.keepsStaleData();
 
       network.sent.clear();
 
@@ -655,7 +662,11 @@ class SnapshotPullTest {
             ticker,
             joining.catchUp);
     return new SnapshotPull(
-        context, joining.graph.replication().intake, joining.graph.secret()::status, attempt);
+        context,
+        joining.graph.replication().intake,
+        joining.graph.replication().transfers,
+        joining.graph.secret()::status,
+        attempt);
   }
 
   private Optional<String> missing() {

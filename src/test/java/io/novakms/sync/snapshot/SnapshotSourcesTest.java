@@ -6,61 +6,18 @@ import io.novakms.model.Reason;
 import io.novakms.peer.Peer;
 import io.novakms.peer.PeerSet;
 import io.novakms.sync.TestCluster;
-import io.novakms.sync.snapshot.SnapshotDownload.End;
-import io.novakms.sync.snapshot.SnapshotDownload.Outcome;
-import java.time.Duration;
+import io.novakms.sync.snapshot.SnapshotTransfer.End;
+import io.novakms.sync.snapshot.SnapshotTransfer.Outcome;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** Which peer is asked next for a snapshot, and what is said where none gives it. */
 class SnapshotSourcesTest {
-  private static final Duration ENOUGH = Duration.ofSeconds(5);
-
   private final TestCluster cluster = new TestCluster(3);
   private final PeerSet peers = cluster.peersOf(cluster.get(0));
   private final Peer one = List.copyOf(peers.peers()).get(0);
   private final Peer other = List.copyOf(peers.peers()).get(1);
   private final SnapshotSources sources = new SnapshotSources();
-
-  @Test
-  void aPeerThatGaveAPartIsFirst() {
-    sources.goOnAt(other, "here");
-    assertThat(untried()).containsExactly(other, one);
-    sources.goOnAt(one, "there");
-    sources.ended(other, end(Outcome.FAILED), true, ENOUGH);
-
-    assertThat(untried()).containsExactly(one);
-    assertThat(sources.cursor(other)).as("a fault that ends").contains("here");
-    sources.ended(one, end(Outcome.FAILED_FOR_GOOD), true, ENOUGH);
-    assertThat(sources.cursor(one)).isEmpty();
-  }
-
-  @Test
-  void aDownloadThatIsCutShortGoesOnTenTimesAtMost() {
-    for (int times = 1; times < 10; times++) {
-      sources.ended(one, end(Outcome.OUT_OF_TIME), true, ENOUGH);
-      assertThat(untried()).contains(one);
-    }
-    sources.ended(one, end(Outcome.OUT_OF_TIME), true, ENOUGH);
-    assertThat(untried()).containsExactly(other);
-  }
-
-  @Test
-  void aDownloadThatBeganTooLateCountsForNothing() {
-    for (int times = 0; times < 20; times++) {
-      sources.ended(one, end(Outcome.OUT_OF_TIME), false, ENOUGH);
-    }
-
-    assertThat(untried()).contains(one);
-  }
-
-  @Test
-  void anAnswerThatWasWaitedForLongEnoughIsAFault() {
-    sources.ended(one, new End(Outcome.LATE, "late", ENOUGH.minusNanos(1)), true, ENOUGH);
-    assertThat(untried()).contains(one);
-    sources.ended(one, new End(Outcome.LATE, "late", ENOUGH), true, ENOUGH);
-    assertThat(untried()).containsExactly(other);
-  }
 
   @Test
   void aNewRoundBeginsWhenAllWereTried() {
@@ -96,26 +53,16 @@ class SnapshotSourcesTest {
 
   @Test
   void aSnapshotThatIsTooLargeIsToldWhenAllWereTriedAndThenUntilItIsNoMore() {
-    sources.goOnAt(one, "here");
-    sources.ended(one, end(Outcome.TOO_LARGE), true, ENOUGH);
-    assertThat(sources.cursor(one)).isEmpty();
+
+    sources.ended(one, end(Outcome.TOO_LARGE));
+
     assertThat(sources.endOfAttempt(peers).reason()).isEqualTo(Reason.AWAITING_SNAPSHOT);
     sources.failed(other, "down");
 
     assertThat(sources.endOfAttempt(peers).reason()).isEqualTo(Reason.SNAPSHOT_TOO_LARGE);
     assertThat(sources.endOfAttempt(peers).reason()).isEqualTo(Reason.SNAPSHOT_TOO_LARGE);
-    sources.ended(one, end(Outcome.FAILED), true, ENOUGH);
+    sources.ended(one, end(Outcome.FAILED));
     assertThat(sources.endOfAttempt(peers).reason()).isEqualTo(Reason.AWAITING_SNAPSHOT);
-  }
-
-  @Test
-  void formerMembersAreForgotten() {
-    sources.goOnAt(one, "here");
-    sources.goOnAt(other, "there");
-    cluster.members.removeIf(member -> member.wallet.equals(one.wallet()));
-    sources.retain(cluster.peersOf(cluster.get(0)));
-    assertThat(sources.cursor(one)).isEmpty();
-    assertThat(sources.cursor(other)).contains("there");
   }
 
   private List<Peer> untried() {
@@ -123,6 +70,6 @@ class SnapshotSourcesTest {
   }
 
   private static End end(Outcome outcome) {
-    return new End(outcome, "it ended", Duration.ZERO);
+    return new End(outcome, "it ended");
   }
 }

@@ -1,0 +1,17 @@
+package io.novakms.message;
+
+import com.fasterxml.jackson.databind.JsonNode;
+
+/**
+ * The process that sent a sealed response, as it stated in that response.
+ *
+ * @param process its random id; empty for releases before 1.4.0
+ * @param loss the number of its debt; 0 if it has none
+ */
+public record Responder(String process, long loss) {
+  /** Reads the field {@code process} of a response. */
+  public static Responder of(JsonNode response) {
+    JsonNode field = response.path("process");
+    return new Responder(field.path("id").asText(), field.path("loss").asLong());
+  }
+}

@@ -1,0 +1,216 @@
+package io.novakms.sync.snapshot;
+
+import static io.novakms.sync.Replica.APP;
+import static io.novakms.sync.Replica.SECRET;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.novakms.model.KmsException;
+import io.novakms.secret.SecretStatus.Origin;
+import io.novakms.store.ChangeFeed;
+import io.novakms.store.TestStores;
+import io.novakms.sync.Replica;
+import java.time.Duration;
+import java.util.Random;
+import net.jqwik.api.ForAll;
+import net.jqwik.api.Property;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A starting node that holds records takes only the missing ones, with a snapshot's guarantees. */
+class ComparedSnapshotTest {
+  private final StartingNode start = new StartingNode(2);
+  private final Replica node = start.node;
+  private final Replica source = start.cluster.get(1);
+
+  ComparedSnapshotTest() {
+    source.fill(95);
+    StartingNode.copy(source, node);
+    start.cluster.time.advance(Duration.ofSeconds(1));
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void onlyTheMissingRecordsMoveAndTheNodeCatchesUp(boolean isEarlierRelease) {
+    start.hasEarlierPeers = isEarlierRelease;
+    for (int i = 0; i < 9; i++) {
+      source.put("key-" + i, "changed");
+    }
+    TestStores.delete(source.store, APP, "key-9");
+
+    assertThat(start.attempt()).isEmpty();
+
+    assertThat(node.contents()).isEqualTo(source.contents());
+    assertThat(start.received).isEqualTo(isEarlierRelease ? 12 : 10);
+    assertThat(start.pull.giver()).contains(source.wallet);
+    assertThat(node.catchUp.status().isCaughtUp()).isTrue();
+  }
+
+  @Property(tries = 15)
+  void snapshotAfterwardsChangesNothing(@ForAll long seed) throws InterruptedException {
+    Random random = new Random(seed);
+    StartingNode other = new StartingNode(2);
+    Replica peer = other.cluster.get(1);
+    other.hasEarlierPeers = random.nextBoolean();
+    other.node.put("ballast", "x".repeat(300_000));
+    for (int i = 0; i < 120; i++) {
+      Replica writer = other.cluster.get(random.nextInt(2));
+      String key = "k" + random.nextInt(50);
+      other.cluster.time.advance(Duration.ofMillis(random.nextInt(3)));
+      switch (random.nextInt(8)) {
+        case 0 -> StartingNode.copy(peer, other.node);
+        case 1, 2 -> TestStores.delete(writer.store, APP, key);
+        default -> writer.put(APP, key, "v" + i, Duration.ofMillis(20L * random.nextInt(2)));
+      }
+    }
+
+    assertThat(other.attempt()).isEmpty();
+
+    assertThat(other.pages()).isZero();
+    var compared = other.node.contents();
+    var member = other.cluster.peersOf(other.node).peer(peer.wallet).orElseThrow();
+    other.node.graph.replication().snapshots.pull(SECRET, member, Replica.INTERVAL);
+    assertThat(other.node.contents()).isEqualTo(compared);
+  }
+
+  @Test
+  void sourceGetsNoRecord() {
+    node.put("only here", "v");
+
+    assertThat(start.attempt()).isEmpty();
+
+    assertThat(source.get("only here")).isNull();
+  }
+
+  @Test
+  void equalStoreOfAPeerThatWaitsForItsOwnSnapshotOpensNothing() {
+    source.restartWithoutSnapshot(Origin.SYNCED);
+    source.pull.prepare(SECRET);
+    StartingNode.copy(node, source);
+
+    assertThat(start.attempt()).isPresent();
+    assertThat(node.catchUp.status().isCaughtUp()).isFalse();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"epoch", "life", "vouches", "in_debt", "loss", "id"})
+  void comparisonIsRepeatedIfTheLastPageShowsAnotherState(String field) {
+    start.onResponse =
+        (request, response) -> {
+          // The stores are equal, so the third response is the last page.
+          if (start.requests.size() == 3) {
+            source.put("late", "v");
+          }
+          response.put("vouches", false);
+          if (start.requests.size() >= 3) {
+            change(response, field);
+          }
+        };
+
+    assertThat(start.attempt()).isEmpty();
+
+    assertThat(node.get("late")).isEqualTo("v");
+    assertThat(start.received).isOne();
+  }
+
+  private static void change(ObjectNode response, String field) {
+    switch (field) {
+      case "epoch" -> response.put(field, "another");
+      case "life" -> response.put(field, 1);
+      case "loss", "id" -> response.putObject("process").put(field, 7);
+      default -> response.put(field, true);
+    }
+  }
+
+  @Test
+  void responseOfAnotherProcessBetweenThePagesDoesNotCount() {
+    source.put("new", "v");
+    start.onResponse =
+        (request, response) -> {
+          if (start.requests.size() == 4) {
+            response.putObject("data");
+            response.putObject("process").put("id", "a clone");
+          }
+        };
+
+    assertThat(start.attempt()).isEmpty();
+
+    assertThat(node.get("new")).isEqualTo("v");
+  }
+
+  @Test
+  void debtorsRecordsOpenTheGateButEndNoDebt() {
+    start.onResponse = (request, response) -> response.putObject("process").put("loss", 1);
+
+    assertThat(start.attempt()).isEmpty();
+
+    assertThat(start.pull.giver()).isEmpty();
+  }
+
+  @Test
+  void rejectedRecordLeadsToTheSnapshotAndConfirmsNoAbsence() {
+    source.clock.offset(Duration.ofMinutes(5));
+    source.put("of the future", "v");
+
+    assertThat(start.attempt()).isEmpty();
+
+    assertThat(start.pages()).isEqualTo(10);
+    assertThat(node.catchUp.status().isCaughtUp()).isFalse();
+  }
+
+  @Test
+  void equalRecordsThatAreNotOnTheDiskOpenNothing() {
+    node.disk =
+        () -> {
+          throw new KmsException(KmsException.Kind.UNAVAILABLE, "the disk failed");
+        };
+
+    assertThat(start.attempt().orElseThrow()).contains("the disk failed");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void tombstonePastItsRetentionArrivesIfItIsOwedOrTheDataIsStale(boolean isStale) {
+    TestStores.delete(source.store, APP, "key-1");
+    start.cluster.time.advance(Replica.LIMITS.tombstoneRetention().multipliedBy(2));
+    source.store.feed().acknowledged(isStale ? Long.MAX_VALUE : ChangeFeed.START);
+    if (isStale) {
+      start.pull.keepsStaleData();
+    }
+
+    assertThat(start.attempt()).isEmpty();
+
+    assertThat(node.get("key-1")).isNull();
+  }
+
+  @Test
+  void comparisonWithoutProgressLeadsToTheSnapshot() {
+    source.put("new", "v");
+    start.onResponse = (request, response) -> response.put("whole", 0);
+
+    assertThat(start.attempt()).isEmpty();
+
+    assertThat(start.pages()).isEqualTo(10);
+  }
+
+  @Test
+  void sourceThatNeverStaysTheSameGivesItsSnapshot() {
+    start.onResponse =
+        (request, response) -> response.putObject("process").put("id", start.requests.size());
+
+    assertThat(start.attempt()).isEmpty();
+
+    assertThat(start.pages()).isEqualTo(10);
+  }
+
+  @Test
+  void smallStoreThatDiffersEverywhereTakesTheSnapshot() {
+    source.fill(95);
+
+    assertThat(start.attempt()).isEmpty();
+
+    assertThat(start.requests).noneMatch(request -> request.has("ranges"));
+    assertThat(node.contents()).isEqualTo(source.contents());
+  }
+}

@@ -1,0 +1,143 @@
+package io.novakms.sync.snapshot;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.novakms.peer.PeerException.Fault;
+import io.novakms.peer.PeerFaults;
+import io.novakms.sync.FakeNetwork.Sent;
+import io.novakms.sync.Replica;
+import io.novakms.sync.TestCluster;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** How an empty node treats slow and failing sources. */
+class SnapshotTransferTest {
+  private static final int RECORDS = 150;
+
+  private final StartingNode start = new StartingNode(3);
+  private final TestCluster cluster = start.cluster;
+
+  SnapshotTransferTest() {
+    for (int i = 0; i < RECORDS; i++) {
+      cluster.get(1).put("key-" + i, "x".repeat(10_000));
+    }
+    StartingNode.copy(cluster.get(1), cluster.get(2));
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {10, 150})
+  void sourceIsKeptOnlyAboveTheMinimumRate(int secondsPerPage) {
+    start.onResponse =
+        (request, response) -> cluster.time.advance(Duration.ofSeconds(secondsPerPage));
+
+    for (int tick = 0; tick < (secondsPerPage == 10 ? 14 : 2); tick++) {
+      assertThat(start.attempt()).isPresent();
+    }
+
+    assertThat(sourcesAsked()).isEqualTo(secondsPerPage == 10 ? 1 : 2);
+  }
+
+  @Test
+  void secondSourceSendsOnlyWhatTheFirstDidNot() {
+    start.onResponse = (request, response) -> failIf(start.requests.size() == 8, Fault.UNREACHABLE);
+
+    assertThat(start.attempt()).isEmpty();
+
+    assertThat(sourcesAsked()).isEqualTo(2);
+    assertThat(start.node.contents()).hasSize(RECORDS).hasSize(start.received);
+  }
+
+  @Test
+  void sourceThatRestartsRepeatsAtMostOnePage() {
+    cluster.members.remove(2);
+    start.onResponse =
+        (request, response) -> {
+          if (start.requests.size() == 8) {
+            cluster.get(1).restart();
+            StartingNode.copy(cluster.get(2), cluster.get(1));
+          }
+        };
+
+    assertThat(start.attempt()).isEmpty();
+
+    assertThat(start.node.contents()).hasSize(RECORDS);
+    assertThat(start.received).isLessThanOrEqualTo(RECORDS + 10);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void pagesShrinkAfterATimeOutAndTheSourceIsKept(boolean isEarlierRelease) {
+    start.hasEarlierPeers = isEarlierRelease;
+    start.onResponse =
+        (request, response) ->
+            failIf(start.received > 0 && response.at("/data/7").size() > 5, Fault.TIMED_OUT);
+
+    assertThat(start.attempt()).isEmpty();
+
+    assertThat(sourcesAsked()).isOne();
+    assertThat(start.received).isEqualTo(RECORDS);
+  }
+
+  @Test
+  void sourcesThatKeepTimingOutAreAskedOnceAMinute() {
+    start.onResponse = (request, response) -> failIf(true, Fault.TIMED_OUT);
+    tickFor(Duration.ofMinutes(3));
+    start.requests.clear();
+
+    tickFor(Duration.ofMinutes(3));
+
+    assertThat(start.requests).hasSize(6);
+    assertThat(start.pull.progress()).isEmpty();
+  }
+
+  @Test
+  void membersSendNoRecordsBesideTheTransfer() {
+    start.onResponse = (request, response) -> cluster.time.advance(Duration.ofSeconds(10));
+    Replica caughtUp = cluster.get(1);
+    Replica restarted = cluster.get(2);
+    restarted.restart();
+    StartingNode.copy(caughtUp, restarted);
+    start.attempt();
+
+    for (Replica member : List.of(caughtUp, restarted)) {
+      var peer = cluster.peersOf(member).peer(start.node.wallet).orElseThrow();
+      member.repair.copyTo(Replica.SECRET, peer, () -> false);
+      cluster.tasks.runAll();
+    }
+
+    assertThat(cluster.network.sentTo(start.node))
+        .allMatch(sent -> sent.records() == 0)
+        .filteredOn(sent -> sent.from().equals(caughtUp.wallet))
+        .hasSize(1);
+  }
+
+  @Test
+  void progressIsNotShownOnceTheTicksNoLongerContinueTheTransfer() {
+    start.onResponse = (request, response) -> cluster.time.advance(Duration.ofSeconds(10));
+    assertThat(start.attempt()).isPresent().isEqualTo(start.pull.progress());
+
+    cluster.time.advance(Duration.ofMinutes(5));
+
+    assertThat(start.pull.progress()).isEmpty();
+  }
+
+  private void tickFor(Duration time) {
+    for (long i = time.dividedBy(TestCluster.TICK); i > 0; i--) {
+      cluster.time.advance(TestCluster.TICK);
+      start.attempt();
+    }
+  }
+
+  private long sourcesAsked() {
+    return cluster.network.sent.stream().map(Sent::to).distinct().count();
+  }
+
+  private static void failIf(boolean fails, Fault fault) {
+    if (fails) {
+      throw PeerFaults.of(fault);
+    }
+  }
+}
