@@ -108,6 +108,7 @@ final class NodeFields {
           .with("problem", STRING.maybe(status -> status.problem().map(SettingsProblem::summary)))
           .with("pendingRestart", Shown.all(STRING).of(SettingsStatus::pendingRestart))
           .with("overridden", Shown.all(STRING).of(SettingsStatus::overridden))
+          .with("ignored", Shown.all(STRING).of(SettingsStatus::ignored))
           .as("SettingsData");
 
   static final Shown<DrainResult> DELIVERY =

@@ -8,8 +8,8 @@ import java.util.stream.Collectors;
 import org.eclipse.microprofile.config.spi.ConfigSource;
 
 /**
- * A source of the server that is asked for each name only once. Some of Payara's sources query a
- * database or open a key store, which must not happen at each tick. Thread-safe.
+ * A source of the server that keeps the first value of each name. Some of Payara's sources query a
+ * database or open a key store, which must not happen for every name at each tick. Thread-safe.
  */
 final class FrozenSource implements ConfigSource {
   private final ConfigSource source;
@@ -33,6 +33,17 @@ final class FrozenSource implements ConfigSource {
     return values
         .computeIfAbsent(name, absent -> Optional.ofNullable(source.getValue(name)))
         .orElse(null);
+  }
+
+  /** Returns whether a value that the source had is now another. Asks it only if it had one. */
+  boolean hasChanged(String name) {
+    String first = getValue(name);
+    try {
+      return first != null && !first.equals(source.getValue(name));
+    } catch (RuntimeException e) {
+      // A database that is down must not keep the node from following its other sources.
+      return false;
+    }
   }
 
   @Override

@@ -3,7 +3,9 @@ package io.novakms.config;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
 
 /**
  * Recognizes a {@code node.env} whose writer stopped halfway, as it does on a full disk. A file
@@ -40,10 +42,8 @@ final class IncompleteFile {
    * setting that the node started with and can't drop while it runs.
    */
   static Optional<String> checkEnd(NodeFile now, NodeFile accepted, NodeFile started) {
-    List<String> backwards = new ArrayList<>(accepted.getPropertyNames());
-    Collections.reverse(backwards);
-    return backwards.stream()
-        .takeWhile(name -> !now.getPropertyNames().contains(name))
+    return lostEnd(now, accepted).stream()
+        .filter(name -> !now.getPropertyNames().contains(name))
         .filter(started.getPropertyNames()::contains)
         .filter(IncompleteFile::needsRestart)
         .findFirst()
@@ -53,6 +53,37 @@ final class IncompleteFile {
                     + name
                     + " is missing from its end. To remove that line, make no other change in the"
                     + " same edit");
+  }
+
+  /**
+   * Returns why {@code now} must not end a drain: the line was lost from the file's end together
+   * with another setting.
+   */
+  static Optional<String> checkDrain(NodeFile now, NodeFile accepted) {
+    String drain = Settings.DRAIN.name();
+    List<String> lost = lostEnd(now, accepted);
+    return lost.contains(drain) && !lost.stream().allMatch(drain::equals)
+        ? Optional.of(
+            "node.env may be cut off, because KMS_DRAIN and other settings are missing from its end. To end the drain, put them back, and set KMS_DRAIN=false")
+        : Optional.empty();
+  }
+
+  /** Returns the names of the last lines of {@code accepted} that are gone, the last one first. */
+  private static List<String> lostEnd(NodeFile now, NodeFile accepted) {
+    Map<String, Integer> surplus =
+        accepted.assignments().stream()
+            .collect(Collectors.toMap(Map.Entry::getKey, line -> 1, Integer::sum));
+    now.assignments().forEach(line -> surplus.merge(line.getKey(), -1, Integer::sum));
+    List<Map.Entry<String, String>> backwards = new ArrayList<>(accepted.assignments());
+    Collections.reverse(backwards);
+    List<String> lost = new ArrayList<>();
+    for (Map.Entry<String, String> line : backwards) {
+      if (surplus.merge(line.getKey(), -1, Integer::sum) < 0) {
+        break;
+      }
+      lost.add(line.getKey());
+    }
+    return lost;
   }
 
   private static boolean needsRestart(String name) {

@@ -16,54 +16,42 @@ import org.eclipse.microprofile.config.Config;
 public final class KmsConfigLoader {
   private KmsConfigLoader() {}
 
+  /** Reads {@code server}, in which an empty value hides weaker sources. */
+  public static LoadedConfig load(Config server) {
+    return load(server, EmptyValues.HIDE);
+  }
+
   /**
    * Reads {@code server}, and the file in {@code KMS_NODE_DIR}.
    *
    * @throws ConfigException with every fault at once
    */
-  public static LoadedConfig load(Config server) {
-    Sources config = NodeFileChoice.addTo(Sources.of(server));
+  public static LoadedConfig load(Config server, EmptyValues empty) {
+    Sources config = NodeFileChoice.addTo(Sources.of(server, empty));
     Reading reading = Reading.of(config);
     SettingValues values = reading.values();
     List<ConfigError> faults = new ArrayList<>(reading.faults());
     faults.addAll(CrossChecks.of(values));
-    Optional<String> ignoredFile = ignoredFile(config, values);
     if (!faults.isEmpty()) {
-      ignoredFile.ifPresent(why -> faults.add(0, NodeFileChoice.fault(values, why)));
+      NodeFileChoice.whyIgnored(config, values)
+          .ifPresent(why -> faults.add(0, NodeFileChoice.fault(values, why)));
       throw new ConfigException(faults);
     }
     List<String> effective = new ArrayList<>(effective(values));
-    List<String> warnings = new ArrayList<>(new UnknownSettings(Settings.ALL).warnings(config));
-    config.file().ifPresent(file -> warnings.addAll(file.warnings()));
-    ignoredFile.ifPresent(why -> warnings.add(NodeFile.DIRECTORY + " has no effect: " + why));
+    List<String> warnings = new ArrayList<>();
+    reading.ignored().forEach(ignored -> warnings.add(ignored.warning()));
     KmsConfig loaded = config(values);
-    loaded.egress().exceptions().unread().stream()
-        .map(
-            entry -> "NO_PROXY: '" + entry + "' is not a host, address or block, and has no effect")
-        .forEach(warnings::add);
     // The defaults differ so, which needs no warning at each start.
     boolean areChosen =
-        isChosen(values, Settings.MAX_BODY) || isChosen(values, Settings.MAX_VALUE_BYTES);
+        values.isChosen(Settings.MAX_BODY) || values.isChosen(Settings.MAX_VALUE_BYTES);
     smallerBodies(loaded).ifPresent((areChosen ? warnings : effective)::add);
     loopbackInEnclave(loaded, values)
-        .ifPresent((isChosen(values, Settings.METRICS_ALLOW) ? warnings : effective)::add);
+        .ifPresent((values.isChosen(Settings.METRICS_ALLOW) ? warnings : effective)::add);
     warnings.addAll(SmallSizes.warnings(values));
-    warnings.addAll(new Profiles(config).warnings());
-    warnings.addAll(new UnusedSettings(config).warnings());
-    if (!loaded.inEnclave() && isChosen(values, Settings.CAPSULE_API_URL)) {
-      warnings.add("CAPSULE_API_URL has no effect, because IN_ENCLAVE is false");
-    }
     new StrictTrust(values).warning().ifPresent(warnings::add);
     mistypedAddresses(values).forEach(warnings::add);
     new RelativePaths(config, values).describe(effective, warnings);
     return new LoadedConfig(loaded, effective, warnings, LiveSettings.following(loaded, reading));
-  }
-
-  private static Optional<String> ignoredFile(Sources sources, SettingValues values) {
-    return values
-        .find(Settings.NODE_DIR)
-        .filter(directory -> sources.file().isEmpty())
-        .map(directory -> "its node.env is read only if IN_ENCLAVE is `false`");
   }
 
   private static List<String> mistypedAddresses(SettingValues values) {
@@ -202,10 +190,6 @@ public final class KmsConfigLoader {
             "/prometheus ignores the loopback addresses in KMS_METRICS_ALLOW, because"
                 + " every client of an enclave comes from loopback. Set KMS_METRICS_TOKEN to"
                 + " read the metrics");
-  }
-
-  private static boolean isChosen(SettingValues values, Setting<?> setting) {
-    return values.raw(setting).filter(value -> !value.origin().isDefault()).isPresent();
   }
 
   /** What to say where a body can't hold the largest value. */

@@ -15,6 +15,9 @@ import org.eclipse.microprofile.config.spi.ConfigSource;
  * Thread-safe.
  */
 public final class LiveSettings {
+  private static final SettingsProblem STALLED =
+      SettingsProblem.ofFile("reading them has taken more than a tick, so a volume may hang");
+
   /**
    * One version of the settings.
    *
@@ -25,19 +28,25 @@ public final class LiveSettings {
   private final Optional<Reading> start;
   private final Optional<SettingsEdits> edits;
   private final List<Consumer<KmsConfig>> listeners = new CopyOnWriteArrayList<>();
+  private final Optional<FutileEdits> futile;
   private volatile State state;
+  private volatile Optional<Long> readingSinceNanos = Optional.empty();
+  private volatile long tickNanos;
+  private List<String> warned;
 
   private LiveSettings(KmsConfig config, Optional<Reading> start) {
     this.start = start;
-    // Half a tick, so that the next regular tick confirms an edit, but not one that follows at
-    // once.
     this.edits =
         start
             .filter(any -> !config.inEnclave())
-            .map(first -> new SettingsEdits(first, config.tick().interval().dividedBy(2)));
-    List<String> overridden = start.map(Reading::overridden).orElse(List.of());
-    this.state =
-        new State(config, new SettingsStatus(Optional.empty(), List.of(), overridden), start);
+            .map(first -> new SettingsEdits(first, config.tick().interval()));
+    this.futile = start.map(FutileEdits::new);
+    this.warned = start.map(first -> hints(first, first.ignored())).orElse(List.of());
+    SettingsStatus status =
+        start
+            .map(first -> statusOf(first, List.of(), first.ignored()))
+            .orElse(SettingsStatus.CURRENT);
+    this.state = new State(config, status, start);
   }
 
   /** Returns settings that never change. */
@@ -57,7 +66,17 @@ public final class LiveSettings {
 
   /** Returns what has been set, but is not in effect. */
   public SettingsStatus status() {
-    return state.status();
+    long limit = current().tick().interval().toNanos();
+    boolean isStalled =
+        readingSinceNanos.filter(since -> tickNanos - since > limit * 3 / 2).isPresent();
+    return isStalled ? state.status().with(STALLED) : state.status();
+  }
+
+  /**
+   * Notes the monotonic time of a tick, so that {@link #status} can report a reading that hangs.
+   */
+  public void noteTick(long nowNanos) {
+    tickNanos = nowNanos;
   }
 
   /** Returns the current value of {@code KMS_LOG_LEVELS}. */
@@ -105,7 +124,13 @@ public final class LiveSettings {
   public Optional<SettingsUpdate> reread(long nowNanos) {
     // A refusal can depend on other files, such as KMS_CA_FILE, so it is checked again.
     boolean wasRefused = status().problem().isPresent();
-    return edits.flatMap(all -> all.poll(nowNanos, wasRefused)).map(this::actOn);
+    noteTick(nowNanos);
+    readingSinceNanos = Optional.of(nowNanos);
+    try {
+      return edits.flatMap(all -> all.poll(nowNanos, wasRefused)).map(this::actOn);
+    } finally {
+      readingSinceNanos = Optional.empty();
+    }
   }
 
   private SettingsUpdate actOn(SettingsEdits.Edit edit) {
@@ -114,9 +139,7 @@ public final class LiveSettings {
     if (problem.isEmpty()) {
       return accept(edit.reading().orElseThrow());
     }
-    SettingsStatus status =
-        new SettingsStatus(problem, status().pendingRestart(), status().overridden());
-    state = new State(state.config(), status, state.accepted());
+    state = new State(state.config(), state.status().with(problem.get()), state.accepted());
     return new SettingsUpdate(List.of(), List.of());
   }
 
@@ -135,7 +158,17 @@ public final class LiveSettings {
         .or(
             () ->
                 IncompleteFile.checkEnd(file, accepted, started)
-                    .filter(any -> now.faults().isEmpty() && !changes(now).isEmpty()));
+                    .filter(any -> now.faults().isEmpty() && !changes(now).isEmpty()))
+        .or(() -> IncompleteFile.checkDrain(file, accepted).filter(any -> mayDrain(accepted)));
+  }
+
+  /** An invalid value leaves a drain as it was. */
+  private static boolean mayDrain(NodeFile file) {
+    try {
+      return drainTextOf(file).anyMatch(TypedText::isOn);
+    } catch (IllegalArgumentException e) {
+      return true;
+    }
   }
 
   /** The new values must suit both the next start, and the settings that are running. */
@@ -156,24 +189,38 @@ public final class LiveSettings {
 
   private SettingsUpdate accept(Reading now) {
     List<SettingsUpdate.Change> changes = changes(now);
-    List<String> warnings = new ArrayList<>(hints(now));
-    warnings.removeAll(hints(state.accepted().orElseThrow()));
+    List<IgnoredSetting> ignored = new ArrayList<>(now.ignored());
+    ignored.addAll(futile.orElseThrow().follow(now));
+    List<String> hints = hints(now, ignored);
+    List<String> warnings = hints.stream().filter(hint -> !warned.contains(hint)).toList();
+    warned = hints;
     KmsConfig config = changes.isEmpty() ? current() : KmsConfigLoader.config(withRunning(now));
     List<String> pending = now.pendingRestart(start.orElseThrow());
-    state =
-        new State(
-            config,
-            new SettingsStatus(Optional.empty(), pending, now.overridden()),
-            Optional.of(now));
+    state = new State(config, statusOf(now, pending, ignored), Optional.of(now));
     if (!changes.isEmpty()) {
       listeners.forEach(listener -> listener.accept(config));
     }
     return new SettingsUpdate(changes, warnings);
   }
 
-  private static List<String> hints(Reading reading) {
+  private static SettingsStatus statusOf(
+      Reading now, List<String> pending, List<IgnoredSetting> ignored) {
+    // The only fault that an accepted reading can have is that of KMS_DRAIN.
+    List<String> subjects =
+        Stream.concat(
+                ignored.stream().map(IgnoredSetting::subject),
+                now.faults().stream().map(ConfigError::setting))
+            .filter(subject -> !now.overridden().contains(subject))
+            .distinct()
+            .toList();
+    return new SettingsStatus(Optional.empty(), pending, now.overridden(), subjects);
+  }
+
+  private static List<String> hints(Reading reading, List<IgnoredSetting> ignored) {
     List<String> hints = new ArrayList<>(SmallSizes.warnings(reading.values()));
-    hints.addAll(new UnknownSettings(Settings.ALL).warnings(reading.sources()));
+    ignored.stream()
+        .filter(one -> !reading.overridden().contains(one.subject()))
+        .forEach(one -> hints.add(one.warning()));
     return hints;
   }
 

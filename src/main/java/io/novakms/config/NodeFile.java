@@ -131,9 +131,25 @@ public final class NodeFile implements ConfigSource {
     return directory;
   }
 
-  /** Returns a warning for each malformed line. */
-  List<String> warnings() {
-    return malformed.stream().map(line -> line.warning(getName())).toList();
+  /** Returns an entry for each malformed line. */
+  List<IgnoredSetting> ignoredLines() {
+    return malformed.stream()
+        .map(
+            line ->
+                new IgnoredSetting("line " + line.line() + " of " + NAME, line.warning(getName())))
+        .toList();
+  }
+
+  /** Returns each line's name and value in order, with repeated names. They contain secrets. */
+  List<Map.Entry<String, String>> assignments() {
+    return text.lines()
+        .flatMap(line -> SettingsText.parse(line, any -> {}).entrySet().stream())
+        .toList();
+  }
+
+  /** Returns a value that changes with the file's lines, except comments. It contains secrets. */
+  Object content() {
+    return List.of(assignments(), unendedLine());
   }
 
   /** Returns the numbers of the malformed lines. */

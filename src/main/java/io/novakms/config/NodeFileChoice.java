@@ -43,6 +43,14 @@ final class NodeFileChoice {
     }
   }
 
+  /** Returns why the directory that {@code values} name is not among {@code sources}. */
+  static Optional<String> whyIgnored(Sources sources, SettingValues values) {
+    return values
+        .find(Settings.NODE_DIR)
+        .filter(directory -> sources.file().isEmpty())
+        .map(directory -> "its node.env is read only if IN_ENCLAVE is `false`");
+  }
+
   /** Returns the fault that the directory named in {@code values} can't be used. */
   static ConfigError fault(SettingValues values, String cause) {
     String text = values.raw(Settings.NODE_DIR).orElseThrow().text();

@@ -3,6 +3,7 @@ package io.novakms.config;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.eclipse.microprofile.config.spi.ConfigSource;
 
 /**
  * All settings as their sources had them at one moment, before the checks that tie them together.
@@ -10,9 +11,16 @@ import java.util.stream.Stream;
  * @param faults the settings that could not be read
  * @param overridden the names whose value in the node's file has no effect, because a stronger
  *     source has another
+ * @param ignored all that has no effect, including the overridden values
+ * @param outdated the live settings that have changed in a source that only a start reads
  */
 record Reading(
-    Sources sources, SettingValues values, List<ConfigError> faults, List<String> overridden) {
+    Sources sources,
+    SettingValues values,
+    List<ConfigError> faults,
+    List<String> overridden,
+    List<IgnoredSetting> ignored,
+    List<String> outdated) {
   /** Reads every setting. Only the system properties can have changed in {@code sources}. */
   static Reading of(Sources sources) {
     Profiles profiles = new Profiles(sources);
@@ -25,24 +33,41 @@ record Reading(
             .flatMap(Setting::names)
             .filter(name -> isOverridden(sources, name, profiles.names()))
             .toList();
-    return new Reading(sources, values, List.copyOf(reader.faults()), overridden);
+    return new Reading(
+        sources,
+        values,
+        List.copyOf(reader.faults()),
+        overridden,
+        IgnoredSetting.in(sources, profiles, values),
+        outdated(sources));
+  }
+
+  private static List<String> outdated(Sources sources) {
+    List<FrozenSource> frozen =
+        sources
+            .all()
+            .filter(FrozenSource.class::isInstance)
+            .map(FrozenSource.class::cast)
+            .filter(source -> source.getOrdinal() > ConfigSource.DEFAULT_ORDINAL)
+            .toList();
+    return Settings.ALL.stream()
+        .filter(Setting::isLive)
+        .flatMap(Setting::names)
+        .filter(name -> frozen.stream().anyMatch(source -> source.hasChanged(name)))
+        .toList();
   }
 
   private static boolean isOverridden(Sources sources, String name, List<String> profiles) {
-    Optional<String> inFile =
-        sources
-            .file()
-            .flatMap(file -> Sources.textIn(file, name, profiles))
-            .filter(text -> !text.isEmpty());
+    Optional<String> inFile = sources.file().flatMap(file -> Sources.stated(file, name, profiles));
     return inFile.isPresent()
-        && !inFile
-            .map(TypedText::unquoted)
-            .equals(sources.raw(name, profiles).map(TypedText::unquoted));
+        && !inFile.equals(sources.raw(name, profiles).map(TypedText::unquoted));
   }
 
-  /** Returns whether {@code other} found the same, in a file that was not written in between. */
+  /** Returns whether {@code other} found the same, even if the file was written in between. */
   boolean isSameAs(Reading other) {
-    return sources.file().map(NodeFile::version).equals(other.sources.file().map(NodeFile::version))
+    return sources.file().map(NodeFile::content).equals(other.sources.file().map(NodeFile::content))
+        && ignored.equals(other.ignored)
+        && outdated.equals(other.outdated)
         && faults.equals(other.faults)
         && overridden.equals(other.overridden)
         && Settings.ALL.stream().allMatch(setting -> values.agreesWith(other.values, setting));
@@ -58,7 +83,7 @@ record Reading(
     Stream<String> ofServer =
         UnusedSettings.OF_SERVERS.stream()
             .filter(name -> !inFile(name).equals(running.inFile(name)));
-    return Stream.concat(ofNode, ofServer).toList();
+    return Stream.concat(Stream.concat(ofNode, ofServer), outdated.stream()).toList();
   }
 
   private boolean followsOthers(Setting<?> setting) {

@@ -72,6 +72,11 @@ final class SettingValues {
     return raw(setting).filter(value -> value.origin().isSet()).isPresent();
   }
 
+  /** Returns whether {@code setting} was set to something other than its default. */
+  boolean isChosen(Setting<?> setting) {
+    return raw(setting).filter(value -> !value.origin().isDefault()).isPresent();
+  }
+
   /** Returns whether {@code setting} has the same effect here as in {@code other}. */
   boolean agreesWith(SettingValues other, Setting<?> setting) {
     return find(setting).equals(other.find(setting))

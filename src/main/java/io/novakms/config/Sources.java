@@ -15,22 +15,24 @@ import org.eclipse.microprofile.config.spi.ConfigSource;
  *
  * @param ordered all sources, the strongest first
  * @param file the node's file among them, if it has one
+ * @param empty what the server does with an empty value
  */
-record Sources(List<ConfigSource> ordered, Optional<NodeFile> file) {
+record Sources(List<ConfigSource> ordered, Optional<NodeFile> file, EmptyValues empty) {
   /** The ordinals of the standard sources (MicroProfile Config 3.0, "Default ConfigSources"). */
   static final int SYSTEM_PROPERTIES = 400;
 
   static final int ENVIRONMENT = 300;
 
   /** Returns the sources of {@code server}, of which only the system properties can change. */
-  static Sources of(Config server) {
+  static Sources of(Config server, EmptyValues empty) {
     return new Sources(
         StreamSupport.stream(server.getConfigSources().spliterator(), false)
             .map(
                 source ->
                     source.getOrdinal() == SYSTEM_PROPERTIES ? source : new FrozenSource(source))
             .toList(),
-        Optional.empty());
+        Optional.empty(),
+        empty);
   }
 
   /** Returns the server's sources with {@code other} as the node's file. */
@@ -39,7 +41,8 @@ record Sources(List<ConfigSource> ordered, Optional<NodeFile> file) {
         Stream.concat(all().filter(source -> !(source instanceof NodeFile)), Stream.of(other))
             .sorted(Comparator.comparingInt(ConfigSource::getOrdinal).reversed())
             .toList(),
-        Optional.of(other));
+        Optional.of(other),
+        empty);
   }
 
   /** Returns whether {@code source} is the system properties, the environment or the file. */
@@ -55,18 +58,60 @@ record Sources(List<ConfigSource> ordered, Optional<NodeFile> file) {
 
   /** Returns the text of a property with its references unresolved, or empty if it is not set. */
   Optional<String> raw(String name, List<String> profiles) {
-    return all().flatMap(source -> textIn(source, name, profiles).stream()).findFirst();
+    return visible(name, profiles)
+        .flatMap(source -> deciding(source, name, profiles).stream())
+        .findFirst();
   }
 
   /** Returns the source that decides the value of a property. */
   Optional<ConfigSource> sourceOf(String name, List<String> profiles) {
-    return all().filter(source -> textIn(source, name, profiles).isPresent()).findFirst();
+    return visible(name, profiles)
+        .filter(source -> deciding(source, name, profiles).isPresent())
+        .findFirst();
+  }
+
+  /**
+   * Returns the sources that count for a property. Under {@code nova-kms server}, even an empty
+   * line of the file replaces the inherited variable, which its user may have set for other
+   * commands.
+   */
+  Stream<ConfigSource> visible(String name, List<String> profiles) {
+    boolean isReplaced =
+        file.filter(own -> own.getOrdinal() > ENVIRONMENT)
+            .flatMap(own -> textIn(own, name, profiles))
+            .isPresent();
+    return all().filter(source -> !isReplaced || source.getOrdinal() != ENVIRONMENT);
+  }
+
+  /** Returns the value that {@code source} asks for. Only for operators does a blank one count. */
+  static Optional<String> stated(ConfigSource source, String name, List<String> profiles) {
+    return textIn(source, name, profiles)
+        .map(TypedText::unquoted)
+        .filter(text -> !text.isEmpty() || grantsAccess(name));
+  }
+
+  /** Returns whether {@code name} is a list of operators, which people empty to revoke access. */
+  private static boolean grantsAccess(String name) {
+    return name.equals(Settings.OPERATORS.name()) || name.equals(Settings.BACKUP_OPERATORS.name());
+  }
+
+  private Optional<String> deciding(ConfigSource source, String name, List<String> profiles) {
+    // On any server, emptying a list of operators in a live source must lock them out.
+    boolean countsIfEmpty =
+        empty == EmptyValues.HIDE || grantsAccess(name) && !(source instanceof FrozenSource);
+    return texts(source, name, profiles)
+        .filter(text -> countsIfEmpty || !text.isEmpty())
+        .findFirst();
   }
 
   /** Within a source, a value under a profile wins, and the last profile before the first. */
   static Optional<String> textIn(ConfigSource source, String name, List<String> profiles) {
+    return texts(source, name, profiles).findFirst();
+  }
+
+  private static Stream<String> texts(ConfigSource source, String name, List<String> profiles) {
     List<String> keys = new ArrayList<>(List.of(name));
     profiles.forEach(profile -> keys.add(0, "%" + profile + "." + name));
-    return keys.stream().flatMap(key -> Stream.ofNullable(source.getValue(key))).findFirst();
+    return keys.stream().flatMap(key -> Stream.ofNullable(source.getValue(key)));
   }
 }

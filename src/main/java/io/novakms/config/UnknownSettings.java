@@ -22,6 +22,7 @@ final class UnknownSettings {
   private static final int SURE = 5;
 
   private static final Pattern PROFILE = Pattern.compile("^%[^.]+\\.(?=[A-Z_]+$)");
+  private static final Pattern PLAIN_NAME = Pattern.compile("[A-Z_]{1,48}|[a-z_]{1,48}");
   private static final Pattern WORDS = Pattern.compile("_");
 
   // What Kubernetes sets in every container for a service whose name starts with "kms".
@@ -43,8 +44,8 @@ final class UnknownSettings {
     }
   }
 
-  /** One warning for each unknown setting, by name. Their values are not shown. */
-  List<String> warnings(Sources config) {
+  /** Returns an entry for each unknown setting, by name. Their values are not shown. */
+  List<IgnoredSetting> in(Sources config) {
     Set<String> unknown = new LinkedHashSet<>();
     for (String listed : config.all().flatMap(s -> s.getPropertyNames().stream()).toList()) {
       String name = PROFILE.matcher(listed).replaceFirst("");
@@ -53,7 +54,10 @@ final class UnknownSettings {
         unknown.add(name);
       }
     }
-    return unknown.stream().sorted().map(this::warning).toList();
+    return unknown.stream()
+        .sorted()
+        .map(name -> new IgnoredSetting(subject(name), warning(name)))
+        .toList();
   }
 
   /** Payara lists a password alias in lower case, and finds it in any case. */
@@ -91,6 +95,11 @@ final class UnknownSettings {
   /** Names count only as they are written, though shells and editors of files have other habits. */
   private static String capitals(String name) {
     return name.toUpperCase(Locale.ROOT).replace('-', '_');
+  }
+
+  /** A mistyped separator makes a value, which may be secret, a part of the name. */
+  private static String subject(String name) {
+    return PLAIN_NAME.matcher(name).matches() ? name : "an unknown name";
   }
 
   private String warning(String name) {

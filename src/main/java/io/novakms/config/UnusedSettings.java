@@ -33,17 +33,21 @@ final class UnusedSettings {
   /** The operator's sources, the strongest first. The application's own file has only defaults. */
   private final List<ConfigSource> sources;
 
-  UnusedSettings(Sources config) {
+  private final Sources config;
+  private final List<String> profiles;
+
+  UnusedSettings(Sources config, List<String> profiles) {
+    this.config = config;
+    this.profiles = profiles;
     this.sources =
         config.all().filter(source -> source.getOrdinal() > ConfigSource.DEFAULT_ORDINAL).toList();
   }
 
-  /** Returns one warning for each value that has no effect. */
-  List<String> warnings() {
-    List<String> warnings = new ArrayList<>();
+  /** Returns an entry for each value that has no effect. */
+  List<IgnoredSetting> all() {
+    List<IgnoredSetting> warnings = new ArrayList<>();
     for (Setting<?> setting : Settings.ALL) {
       for (String name : setting.names().toList()) {
-        // A system property is how a console resumes a node that the environment drained.
         warnings.addAll(setting == Settings.DRAIN ? unreadDrains() : overridden(name));
         withDots(name).ifPresent(warnings::add);
       }
@@ -53,42 +57,62 @@ final class UnusedSettings {
     return warnings.stream().distinct().toList();
   }
 
-  private List<String> overridden(String name) {
-    List<ConfigSource> having =
-        sources.stream().filter(source -> source.getValue(name) != null).toList();
-    return having.stream()
-        // nova-kms server inherits the variables that its user has set for other commands.
-        .filter(
-            source -> !(having.get(0) instanceof NodeFile && source.getOrdinal() == ENVIRONMENT))
-        .filter(source -> !text(source, name).isEmpty())
-        .filter(source -> !text(source, name).equals(text(having.get(0), name)))
-        .map(
-            source ->
-                "%s in %s has no effect, because it has another value in %s; remove one of them"
-                    .formatted(name, place(source), place(having.get(0))))
+  private List<IgnoredSetting> overridden(String name) {
+    return config.sourceOf(name, profiles).map(winner -> losers(name, winner)).orElse(List.of());
+  }
+
+  private List<IgnoredSetting> losers(String name, ConfigSource winner) {
+    return config
+        .visible(name, profiles)
+        .filter(source -> source != winner && sources.contains(source))
+        .filter(source -> Sources.stated(source, name, profiles).isPresent())
+        .filter(source -> !text(source, name).equals(text(winner, name)))
+        .map(source -> lost(name, source, winner))
         .toList();
   }
 
-  private List<String> unreadDrains() {
+  private IgnoredSetting lost(String name, ConfigSource loser, ConfigSource winner) {
+    String subject = text(loser, name).isEmpty() ? "the empty " + name : name;
+    String cause = text(winner, name).isEmpty() ? "is blank" : "has another value";
+    return new IgnoredSetting(
+        name,
+        "%s in %s has no effect, because it %s in %s; remove one of them"
+            .formatted(subject, place(loser), cause, place(winner)));
+  }
+
+  private List<IgnoredSetting> unreadDrains() {
     String name = Settings.DRAIN.name();
-    return sources.stream()
-        .filter(source -> !Sources.isStandard(source) && !text(source, name).isEmpty())
-        .map(source -> name + " in " + place(source) + " has no effect; make it a system property")
-        .toList();
+    List<IgnoredSetting> found = new ArrayList<>();
+    List<ConfigSource> having =
+        sources.stream().filter(source -> !text(source, name).isEmpty()).toList();
+    for (ConfigSource source : having) {
+      ConfigSource winner = having.get(0);
+      // A system property is how a console resumes a node, so only the environment is reported.
+      boolean isOverridden =
+          winner.getOrdinal() == ENVIRONMENT && !text(source, name).equals(text(winner, name));
+      if (!Sources.isStandard(source)) {
+        found.add(
+            IgnoredSetting.of(
+                name, " in " + place(source) + " has no effect; make it a system property"));
+      } else if (isOverridden) {
+        found.add(lost(name, source, winner));
+      }
+    }
+    return found;
   }
 
   /** Other programs have properties of two words, such as {@code node.url}. */
-  private Optional<String> withDots(String name) {
+  private Optional<IgnoredSetting> withDots(String name) {
     String dotted = name.toLowerCase(Locale.ROOT).replace('_', '.');
     boolean isMeant = dotted.startsWith("kms.") || dotted.indexOf('.') != dotted.lastIndexOf('.');
     return sources.stream()
         .filter(source -> isMeant && source.getValue(name) == null)
         .filter(source -> !text(source, dotted).isEmpty())
         .findFirst()
-        .map(source -> dotted + " has no effect; write its name as " + name);
+        .map(source -> IgnoredSetting.of(dotted, " has no effect; write its name as " + name));
   }
 
-  private Optional<String> otherSpelling(Setting<?> setting) {
+  private Optional<IgnoredSetting> otherSpelling(Setting<?> setting) {
     String own = first(setting.name());
     return setting
         .alias()
@@ -97,10 +121,11 @@ final class UnusedSettings {
         .map(
             alias ->
                 "%s has no effect, because %s has another value; remove one of them"
-                    .formatted(setting.name(), alias));
+                    .formatted(setting.name(), alias))
+        .map(warning -> new IgnoredSetting(setting.name(), warning));
   }
 
-  private List<String> outsideEnvironment(String name) {
+  private List<IgnoredSetting> outsideEnvironment(String name) {
     List<String> inEnvironment =
         sources.stream()
             .filter(source -> source.getOrdinal() == ENVIRONMENT)
@@ -116,22 +141,20 @@ final class UnusedSettings {
                     + " in "
                     + place(source)
                     + " has no effect; set it in server.env, or in the environment of Payara Micro")
+        .map(warning -> new IgnoredSetting(name, warning))
         .toList();
   }
 
   private String first(String name) {
-    return sources.stream()
-        .filter(source -> source.getValue(name) != null)
-        .findFirst()
-        .map(source -> text(source, name))
-        .orElse("");
+    return config.raw(name, profiles).map(TypedText::unquoted).orElse("");
   }
 
-  private static String text(ConfigSource source, String name) {
-    return Optional.ofNullable(source.getValue(name)).map(TypedText::unquoted).orElse("");
+  private String text(ConfigSource source, String name) {
+    return Sources.textIn(source, name, profiles).map(TypedText::unquoted).orElse("");
   }
 
-  private static String place(ConfigSource source) {
+  /** Returns the words for {@code source} in the log. */
+  static String place(ConfigSource source) {
     if (source instanceof NodeFile) {
       return NodeFile.NAME;
     }

@@ -6,6 +6,8 @@ import java.util.Optional;
 
 /** The findings about settings that are set but not in effect. They show no value. */
 final class SettingsFindings {
+  private static final int MAX_IGNORED = 10;
+
   private SettingsFindings() {}
 
   static Optional<Finding> refused(SettingsStatus status) {
@@ -42,6 +44,19 @@ final class SettingsFindings {
                     "Edits of those lines have no effect.",
                     "Remove each setting from one of the two places. A change of the environment"
                         + " needs a restart."));
+  }
+
+  static Optional<Finding> ignored(SettingsStatus status) {
+    int more = status.ignored().size() - MAX_IGNORED;
+    return names(status.ignored().stream().limit(MAX_IGNORED).toList())
+        .map(names -> more > 0 ? names + ", and " + more + " more" : names)
+        .map(
+            names ->
+                Finding.warning(
+                    "settings_ignored",
+                    "These settings do not take effect as they were written: " + names + ".",
+                    "The node may run with other values than you intended.",
+                    "Correct a misspelled name, and set each setting in one place only. The node's log gives each cause."));
   }
 
   private static Optional<String> names(List<String> names) {

@@ -37,6 +37,7 @@ public final class SettingsReload {
   /** Starts a reading unless one is under way. Returns at once. */
   public void start() {
     if (settings.canChange()) {
+      settings.noteTick(ticker.nanos());
       read.start();
     }
   }

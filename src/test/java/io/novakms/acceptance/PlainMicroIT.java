@@ -18,14 +18,22 @@ class PlainMicroIT {
   /** Enough for a node to start, and none that answers. */
   private static final Map<String, String> SETTINGS =
       Map.of(
-          "IN_ENCLAVE", "false",
-          "NODE_URL", "http://127.0.0.1:" + FreePorts.next(),
-          "NOVA_APP_REGISTRY_ADDRESS", "0x5fbdb2315678afecb367f032d93f642f64180aa3",
-          "KMS_REGISTRY_ADDRESS", "0xe7f1725e7734ce288f8367e1bb143e90bb3f0512",
-          "KMS_APP_ID", "1");
+          "IN_ENCLAVE",
+          "false",
+          "NODE_URL",
+          "http://127.0.0.1:" + FreePorts.next(),
+          "NOVA_APP_REGISTRY_ADDRESS",
+          "0x5fbdb2315678afecb367f032d93f642f64180aa3",
+          "KMS_REGISTRY_ADDRESS",
+          "0xe7f1725e7734ce288f8367e1bb143e90bb3f0512",
+          "KMS_APP_ID",
+          "1",
+          // Payara skips an empty value, so the property below applies.
+          "MAX_NONCES",
+          "");
 
   @Test
-  void nodeSaysAtItsStartWhatCanNotBeHadThere() throws IOException {
+  void nodeReadsPayarasPropertiesAndSaysWhatTheServerLacks() throws IOException {
     ServerPlan plan = ServerPlan.withoutNode(Path.of("target", "acceptance", "plain"));
     Path log = plan.file("server.log");
     // Nothing of a test may be reached from elsewhere.
@@ -33,6 +41,9 @@ class PlainMicroIT {
         plan.file("address"),
         "set configs.config.server-config.network-config.network-listeners.network-listener"
             + ".http-listener.address=127.0.0.1");
+    Files.writeString(
+        plan.file("property"),
+        "set-config-property --source=domain --propertyName=MAX_NONCES --propertyValue=4711");
     Process server =
         Command.of(
                 plan,
@@ -42,6 +53,8 @@ class PlainMicroIT {
                 Path.of(System.getProperty("payara.micro.jar")).toAbsolutePath().toString(),
                 "--prebootcommandfile",
                 "address",
+                "--postbootcommandfile",
+                "property",
                 "--port",
                 Integer.toString(FreePorts.next()),
                 "--nohazelcast",
@@ -59,7 +72,8 @@ class PlainMicroIT {
                       .contains(
                           "set up without server-config/payara", "docs/guide/payara-console.md")
                       .contains("404 to every request", "can't delete values", "HTTP/2 is on")
-                      .contains("probes have no threads of their own"));
+                      .contains("probes have no threads of their own")
+                      .contains("MAX_NONCES=4711"));
     } finally {
       server.destroyForcibly().onExit().join();
     }

@@ -34,6 +34,7 @@ class LiveSettingsTest {
   private final List<String> applied = new ArrayList<>();
   private final List<String> warnings = new ArrayList<>();
   private final List<KmsConfig> announced = new ArrayList<>();
+  private final Map<String, String> domain = new HashMap<>();
   private LiveSettings live;
   private long nanos;
 
@@ -210,10 +211,11 @@ class LiveSettingsTest {
     for (int length = 0; length <= text.length(); length++) {
       Files.writeString(file(), text.substring(0, length));
       ticks(1);
-      assertThat(live.status()).isEqualTo(SettingsStatus.CURRENT);
+      assertThat(live.status().problem().isPresent()).isEqualTo(length >= 2);
     }
-    assertThat(announced).isEmpty();
+    assertKept("changes at every tick");
     ticks(1);
+    assertThat(live.status()).isEqualTo(SettingsStatus.CURRENT);
 
     assertThat(announced).hasSize(1);
   }
@@ -327,6 +329,145 @@ class LiveSettingsTest {
     assertThat(KmsConfigLoader.load(server.build()).live().drainText()).isEmpty();
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "KMS_OPERATOR, KMS_OPERATOR",
+    "kms.operators, kms.operators",
+    "HTTPS_PORT, HTTPS_PORT",
+    "KMS_DRAIN, KMS_DRAIN",
+    "MP_CONFIG_PROFILE, MP_CONFIG_PROFILE",
+    "KMS_METRICS_TOKEN:hunter2, an unknown name"
+  })
+  void systemPropertyWithoutEffectIsReportedUntilItIsRemoved(String name, String subject)
+      throws IOException {
+    start("");
+
+    properties.put(name, BOB);
+    ticks(2);
+    assertThat(live.status().ignored()).containsExactly(subject);
+    properties.remove(name);
+    ticks(2);
+    assertThat(live.status()).isEqualTo(SettingsStatus.CURRENT);
+  }
+
+  @Test
+  void mistakesThatTheNodeStartedWithAreReported() throws IOException {
+    environment.put("KMS_DRAIN", "false");
+
+    start("hunter2\nKMS_OPERATOR=" + BOB + "\nKMS_DRAIN=true\n");
+
+    assertThat(live.status().ignored())
+        .containsExactly("KMS_OPERATOR", "line 5 of node.env", "KMS_DRAIN");
+  }
+
+  @Test
+  void operatorWhoSurvivesInTheEnvironmentIsReported() throws IOException {
+    environment.put("KMS_OPERATORS", ALICE);
+    start("KMS_OPERATORS=" + ALICE + "\n");
+
+    edit("KMS_OPERATORS=\n");
+    assertThat(live.status().overridden()).containsExactly("KMS_OPERATORS");
+    assertThat(load().live().status()).isEqualTo(live.status());
+    edit("");
+    assertThat(live.status().ignored()).containsExactly("KMS_OPERATORS");
+    assertThat(warnings).singleElement().asString().contains("still set in the environment");
+  }
+
+  @Test
+  void removingAnOverriddenLineEndsTheReport() throws IOException {
+    environment.put(QUOTA, "30MB");
+    start(QUOTA + "=20MB\n");
+
+    edit("");
+
+    assertThat(live.status()).isEqualTo(SettingsStatus.CURRENT);
+  }
+
+  @Test
+  void editOfALineThatALaterOneRepeatsIsReportedButAppendingIsNot() throws IOException {
+    start(QUOTA + "=20MB\n");
+
+    edit(QUOTA + "=20MB\n" + QUOTA + "=30MB\n");
+    assertThat(live.status()).isEqualTo(SettingsStatus.CURRENT);
+    edit(QUOTA + "=40MB\n" + QUOTA + "=30MB\n");
+    assertThat(live.status().ignored()).containsExactly(QUOTA);
+  }
+
+  @Test
+  void operatorWhoWasRemovedInAnotherSourceOfTheServerNeedsARestart() throws IOException {
+    domain.put("KMS_OPERATORS", ALICE);
+    start("");
+
+    domain.clear();
+    ticks(2);
+
+    assertThat(live.status().pendingRestart()).containsExactly("KMS_OPERATORS");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"Generated", "Generated in run %d"})
+  void fileThatAToolKeepsRewritingTakesEffectAtTheThirdTick(String comment) throws IOException {
+    start("");
+
+    for (int tick = 1; tick <= 6; tick++) {
+      write("# " + comment.formatted(tick) + "\n" + QUOTA + "=20MB\n");
+      Files.setLastModifiedTime(file(), FileTime.fromMillis(tick * 1000L));
+      ticks(1);
+      assertThat(quota()).isEqualTo(tick < 3 ? DEFAULT_QUOTA : 20 << 20);
+      assertThat(live.status()).isEqualTo(SettingsStatus.CURRENT);
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "KMS_DRAIN=true MAX_NONCES=9",
+    "KMS_DRAIN=true KMS_LOG_LEVELS=",
+    "MAX_NONCES=9 KMS_DRAIN=true",
+    "KMS_DRAIN=false MAX_NONCES=9 KMS_DRAIN=true"
+  })
+  void cutOffFileEndsNoDrainButDeletingTheLineDoes(String end) throws IOException {
+    String lines = end.replace(' ', '\n') + "\n";
+    String deleted = lines.replace("KMS_DRAIN=true\n", "");
+
+    for (int length = 0; length < lines.length(); length++) {
+      start(lines);
+      String rest = lines.substring(0, length);
+      edit(rest);
+      assertThat(live.drainText().equals("true")).as(rest).isNotEqualTo(rest.equals(deleted));
+    }
+    edit(deleted);
+    assertThat(live.drainText()).isNotEqualTo("true");
+  }
+
+  @Test
+  void readingThatOutlastsTwoTicksIsReportedUntilItEnds() throws IOException {
+    start("");
+    List<Boolean> reported = new ArrayList<>();
+    live.onChange(
+        any -> {
+          for (int tick = 1; tick <= 2; tick++) {
+            live.noteTick(nanos + tick * TICK.toNanos());
+            reported.add(live.status().problem().isPresent());
+          }
+        });
+
+    edit(QUOTA + "=20MB\n");
+
+    assertThat(reported).containsExactly(false, true);
+    assertThat(live.status()).isEqualTo(SettingsStatus.CURRENT);
+  }
+
+  @Test
+  void twoRequestedTicksThreeSecondsApartLockAnOperatorOut() throws IOException {
+    start("KMS_NODE_TICK_SECONDS=30\nKMS_OPERATORS=" + ALICE + "\n");
+    write("KMS_NODE_TICK_SECONDS=30\nKMS_OPERATORS=\n");
+
+    live.reread(0);
+    live.reread(Duration.ofSeconds(3).toNanos());
+
+    assertThat(live.current().auth().operators()).isEmpty();
+  }
+
   private void assertKept(String cause) {
     assertThat(announced).isEmpty();
     assertThat(quota()).isEqualTo(DEFAULT_QUOTA);
@@ -349,7 +490,8 @@ class LiveSettingsTest {
         new SmallRyeConfigBuilder()
             .withSources(
                 new Source("properties", 400, properties),
-                new Source("environment", 300, environment))
+                new Source("environment", 300, environment),
+                new Source("domain", 110, domain))
             .build());
   }
 

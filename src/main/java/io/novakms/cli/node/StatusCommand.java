@@ -100,7 +100,8 @@ final class StatusCommand extends NodeSubcommand {
     return Stream.of(
             Map.entry("the former ones are kept", settings.path("problem").asText("")),
             Map.entry("these need a restart", joined(settings.path("pending_restart"))),
-            Map.entry("node.env is overridden for", joined(settings.path("overridden"))))
+            Map.entry("node.env is overridden for", joined(settings.path("overridden"))),
+            Map.entry("these have no effect as written", joined(settings.path("ignored"))))
         .filter(row -> !row.getValue().isEmpty())
         .map(row -> List.of("settings", row.getKey() + ": " + row.getValue()))
         .toList();

@@ -1,6 +1,7 @@
 package io.novakms.wiring.server;
 
 import io.novakms.config.ConfigException;
+import io.novakms.config.EmptyValues;
 import io.novakms.config.KmsConfigLoader;
 import io.novakms.config.LoadedConfig;
 import io.novakms.diagnostics.LogContext;
@@ -33,7 +34,8 @@ public class SettingsCheck implements Extension {
 
   void read(@Observes @Priority(FIRST) AfterDeploymentValidation deployment) {
     try {
-      loaded = KmsConfigLoader.load(ConfigProvider.getConfig());
+      EmptyValues empty = PayaraProperties.isPayara() ? EmptyValues.SKIP : EmptyValues.HIDE;
+      loaded = KmsConfigLoader.load(ConfigProvider.getConfig(), empty);
     } catch (ConfigException e) {
       ConfigException advised = new ConfigException(e.faults(), NEXT_STEP);
       FailedStart.afterInvalidSettings(advised.getMessage());
