@@ -117,7 +117,8 @@ final class AppUsage {
     if (isExempt || growth.memory() <= 0) {
       return;
     }
-    if (isOver(held.ofApp(), growth.ofApp(), limits.get().maxReplicatedBytesOf(app))) {
+    if (isOver(held.ofApp(), growth.ofApp(), limits.get().maxReplicatedBytesOf(app))
+        || isOver(held.live(), growth.live(), limits.get().maxReplicatedValuesOf(app))) {
       throw StoreFullException.ofAppForMembers();
     }
     Charge next = held.plus(growth);
