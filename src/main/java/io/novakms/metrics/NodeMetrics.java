@@ -183,6 +183,10 @@ public final class NodeMetrics implements AutoCloseable {
         "tls.certificate.expiry.timestamp.seconds",
         "When the server's TLS chain expires, in Unix seconds; NaN if it has none",
         () -> Meters.seconds(observer.certificates().expiry()));
+    meters.gauge(
+        "tls.certificate.renewal.timestamp.seconds",
+        "When the server's TLS chain is due for renewal, in Unix seconds; NaN if it has none",
+        () -> Meters.seconds(observer.certificates().renewal()));
     meters.flag(
         "tls.reload.failed",
         "1 if the TLS key store or KMS_CA_FILE could not be put into service, else 0",

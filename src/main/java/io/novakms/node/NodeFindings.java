@@ -5,7 +5,6 @@ import io.novakms.config.KmsConfig;
 import io.novakms.config.SettingsStatus;
 import io.novakms.journal.JournalStatus;
 import io.novakms.model.Reason;
-import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
@@ -14,7 +13,6 @@ import java.util.stream.Stream;
 
 /** Finds what needs attention at this node. The thresholds are those of the shipped alerts. */
 public final class NodeFindings {
-  private static final Duration RENEW_WITHIN = Duration.ofDays(7);
   private static final int NEARLY_FULL_PERCENT = 90;
   private static final int PERCENT = 100;
   private static final String RENEW = "See 'Renew a certificate' in docs/guide/deploy.md.";
@@ -83,6 +81,7 @@ public final class NodeFindings {
             SettingsFindings.refused(settings),
             SettingsFindings.pendingRestart(settings),
             SettingsFindings.overridden(settings),
+            SettingsFindings.ignored(settings),
             store(now.store()),
             when(showsDevIdentity, DEV_IDENTITY),
             when(needsCustodians, NO_CUSTODIANS))
@@ -183,7 +182,7 @@ public final class NodeFindings {
     }
     return status
         .expiry()
-        .filter(now.plus(RENEW_WITHIN)::isAfter)
+        .filter(any -> status.renewal().filter(now::isAfter).isPresent())
         .map(expiry -> expiry.truncatedTo(ChronoUnit.SECONDS))
         .map(
             expiry ->

@@ -56,18 +56,23 @@ class FindingsRouteTest extends ServedNode {
 
   @ParameterizedTest
   @CsvSource({
-    "169, , false, no_custodians, warning",
-    "167, , false, certificate_expiring, warning",
+    "37, , false, no_custodians, warning",
+    "35, , false, certificate_expiring, warning",
     "-1, , false, certificate_expired, critical",
     "999, certificate_not_yet_valid, false, certificate_not_yet_valid, critical",
     "999, , true, certificate_not_loaded, warning"
   })
-  void certificateIsReportedFromAWeekBeforeItFails(
+  void certificateIsReportedOnceItsRenewalIsDue(
       int hoursLeft, String problem, boolean reloadFailed, String first, String severity) {
     Instant expiry = time.instant().plus(Duration.ofHours(hoursLeft));
 
     node.observer.setCertificates(
-        new CertificateStatus(Optional.of(expiry), Optional.ofNullable(problem), reloadFailed));
+        new CertificateStatus(
+            Optional.of(expiry),
+            Optional.of(expiry.minus(Duration.ofHours(36))),
+            Optional.ofNullable(problem),
+            reloadFailed,
+            false));
 
     assertThat(findings().at("/0/code").asText()).isEqualTo(first);
     assertThat(findings().at("/0/severity").asText()).isEqualTo(severity);
@@ -76,8 +81,7 @@ class FindingsRouteTest extends ServedNode {
   @Test
   void unmonitoredCertificateIsReported() {
     node.observer.setCertificates(
-        CertificateStatus.NONE.and(
-            new CertificateStatus(Optional.empty(), Optional.empty(), false, true)));
+        CertificateStatus.NONE.and(CertificateStatus.unknown(false, true)));
 
     assertThat(findings().at("/0/code").asText()).isEqualTo("certificate_not_monitored");
   }

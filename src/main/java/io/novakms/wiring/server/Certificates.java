@@ -51,8 +51,7 @@ public class Certificates {
       FoundListeners found = listeners.find();
       logOnce(found.obstacle());
       CertificateStatus status =
-          new CertificateStatus(
-              Optional.empty(), Optional.empty(), authoritiesFailed, found.obstacle().isPresent());
+          CertificateStatus.unknown(authoritiesFailed, found.obstacle().isPresent());
       for (TlsListener listener : found.monitored()) {
         ListenerCertificate certificate =
             byListener.computeIfAbsent(
@@ -105,6 +104,6 @@ public class Certificates {
     }
     isFailing = true;
     CertificateStatus last = node.get().certificates();
-    node.get().setCertificates(new CertificateStatus(last.expiry(), last.problem(), true, true));
+    node.get().setCertificates(last.and(CertificateStatus.unknown(true, true)));
   }
 }

@@ -55,12 +55,16 @@ final class ListenerCertificate {
     }
     logFault(listener, fault);
     if (served == null) {
-      return new CertificateStatus(Optional.empty(), Optional.empty(), true);
+      return CertificateStatus.unknown(true, false);
     }
     logValidity(listener, now);
     registeredHost.get().ifPresent(host -> logLostName(listener, host));
     return new CertificateStatus(
-        Optional.of(served.expiry()), served.problemAt(now), fault.isPresent());
+        Optional.of(served.expiry()),
+        Optional.of(served.renewal()),
+        served.problemAt(now),
+        fault.isPresent(),
+        false);
   }
 
   private TlsIdentity open(TlsKeyStore keyStore) throws TlsException {

@@ -44,6 +44,7 @@ final class ServedCertificate {
     }
     return new CertificateStatus(
         served.map(TlsIdentity::expiry),
+        served.map(TlsIdentity::renewal),
         served.flatMap(known -> known.problemAt(now)),
         false,
         served.isEmpty());

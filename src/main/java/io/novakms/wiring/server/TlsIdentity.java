@@ -20,6 +20,7 @@ final class TlsIdentity {
   private final List<X509Certificate> servers;
   private final X509Certificate endsFirst;
   private final X509Certificate beginsLast;
+  private final Instant renewal;
   private final KeyManager[] keys;
 
   /**
@@ -32,7 +33,20 @@ final class TlsIdentity {
     this.servers = chains.stream().map(chain -> chain.get(0)).toList();
     this.endsFirst = Collections.min(all, Comparator.comparing(X509Certificate::getNotAfter));
     this.beginsLast = Collections.max(all, Comparator.comparing(X509Certificate::getNotBefore));
+    this.renewal = Collections.min(all.stream().map(TlsIdentity::renewalOf).toList());
     this.keys = keys.clone();
+  }
+
+  /** ACME clients renew with a third of the lifetime left, so a quarter means that one failed. */
+  private static Instant renewalOf(X509Certificate certificate) {
+    Instant end = certificate.getNotAfter().toInstant();
+    Duration lifetime = Duration.between(certificate.getNotBefore().toInstant(), end);
+    return end.minus(Collections.min(List.of(EXPIRES_SOON, lifetime.dividedBy(4))));
+  }
+
+  /** Returns the instant after which operators are warned about the expiry. */
+  Instant renewal() {
+    return renewal;
   }
 
   /** Returns the last instant at which all certificates that clients need are valid. */
@@ -63,9 +77,7 @@ final class TlsIdentity {
     if (problemAt(now).isPresent()) {
       return Optional.of("is not valid yet, so this node is not ready");
     }
-    return now.plus(EXPIRES_SOON).isAfter(expiry())
-        ? Optional.of("expires within seven days")
-        : Optional.empty();
+    return now.isAfter(renewal) ? Optional.of("expires within seven days") : Optional.empty();
   }
 
   /** Returns a new server context that presents this identity and trusts no client certificate. */

@@ -16,10 +16,13 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import org.assertj.core.api.Condition;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class ListenerCertificateTest {
   private final Instant now = Instant.now().truncatedTo(ChronoUnit.SECONDS);
@@ -46,11 +49,11 @@ class ListenerCertificateTest {
 
   @Test
   void installsEachVersionOfTheFileOnce() {
-    assertThat(checkAt(now)).isEqualTo(healthy(first));
+    assertThat(checkAt(now)).is(healthy(first));
     checkAt(now);
     authority.issue(file, second);
 
-    assertThat(checkAt(now)).isEqualTo(healthy(second));
+    assertThat(checkAt(now)).is(healthy(second));
     checkAt(now);
     assertThat(installed).containsExactly(first, second);
   }
@@ -68,6 +71,22 @@ class ListenerCertificateTest {
             line -> assertThat(line).contains("presents the TLS certificate"),
             line -> assertThat(line).contains("expires within seven days", file.toString()),
             line -> assertThat(line).contains("has expired", first.toString()));
+  }
+
+  /** The certificates have been valid for one day. */
+  @ParameterizedTest
+  @CsvSource({"6, 36", "28, 168", "90, 168"})
+  void renewalIsDueAQuarterOfTheLifetimeButAtMostAWeekBeforeTheExpiry(int days, int hoursBefore) {
+    Instant end = now.plus(Duration.ofDays(days - 1));
+    Instant due = end.minus(Duration.ofHours(hoursBefore));
+    TestCertificate.root("localhost", end).writeWith(file);
+
+    Instant renewal = checkAt(due).renewal().orElseThrow();
+
+    assertThat(renewal).isBetween(due, due.plus(Duration.ofMinutes(10)));
+    assertThat(log.lines()).noneMatch(line -> line.contains("expires within"));
+    checkAt(renewal.plusSeconds(1));
+    assertThat(log.lines()).anyMatch(line -> line.contains("expires within"));
   }
 
   @Test
@@ -98,14 +117,14 @@ class ListenerCertificateTest {
 
     for (int length : List.of(0, 1, renewed.length / 2, renewed.length - 1)) {
       Files.write(file, Arrays.copyOf(renewed, length));
-      assertThat(checkAt(now)).isEqualTo(failed(first));
+      assertThat(checkAt(now)).is(failed(first));
     }
     Files.delete(file);
-    assertThat(checkAt(now)).isEqualTo(failed(first));
+    assertThat(checkAt(now)).is(failed(first));
     assertThat(log.lines()).filteredOn(line -> line.contains("keeps its current")).hasSize(2);
 
     Files.write(file, renewed);
-    assertThat(checkAt(now)).isEqualTo(healthy(second));
+    assertThat(checkAt(now)).is(healthy(second));
     assertThat(installed).containsExactly(first, second);
   }
 
@@ -114,7 +133,7 @@ class ListenerCertificateTest {
     checkAt(now);
     authority.issue(file, now.minusSeconds(60));
 
-    assertThat(checkAt(now)).isEqualTo(failed(first));
+    assertThat(checkAt(now)).is(failed(first));
     assertThat(installed).containsExactly(first);
   }
 
@@ -123,10 +142,10 @@ class ListenerCertificateTest {
     checkAt(now);
     authority.issue(file, second);
     serverRefuses = true;
-    assertThat(checkAt(now)).isEqualTo(failed(first));
+    assertThat(checkAt(now)).is(failed(first));
 
     serverRefuses = false;
-    assertThat(checkAt(now)).isEqualTo(healthy(second));
+    assertThat(checkAt(now)).is(healthy(second));
   }
 
   @Test
@@ -147,7 +166,7 @@ class ListenerCertificateTest {
     assertThat(log.lines()).singleElement().asString().contains("no TLS handshake can work");
 
     authority.issue(file, second);
-    assertThat(checkAt(now)).isEqualTo(healthy(second));
+    assertThat(checkAt(now)).is(healthy(second));
     assertThat(installed).containsExactly(second);
   }
 
@@ -157,7 +176,7 @@ class ListenerCertificateTest {
     TestCertificate intermediate = root.issue("intermediate", first);
     intermediate.issue("localhost", second).writeWith(file, intermediate, root);
 
-    assertThat(checkAt(now)).isEqualTo(healthy(first));
+    assertThat(checkAt(now)).is(healthy(first));
     checkAt(first.minusSeconds(1));
     assertThat(checkAt(first.plusSeconds(1)).problem()).contains("certificate_expired");
     assertThat(log.lines())
@@ -172,7 +191,7 @@ class ListenerCertificateTest {
         TestCertificate.root("root", second).issue("old", now.minusSeconds(60));
     expired.issue("localhost", second).writeWith(file, expired);
 
-    assertThat(checkAt(now)).isEqualTo(failed(first));
+    assertThat(checkAt(now)).is(failed(first));
   }
 
   @Test
@@ -180,7 +199,7 @@ class ListenerCertificateTest {
     TestCertificate root = TestCertificate.root("root", now.minusSeconds(60));
     root.issue("localhost", second).writeWith(file, root);
 
-    assertThat(checkAt(now)).isEqualTo(healthy(second));
+    assertThat(checkAt(now)).is(healthy(second));
   }
 
   @Test
@@ -192,7 +211,7 @@ class ListenerCertificateTest {
     intermediate.issue("localhost", second).writeWith(file, intermediate, crossSigned);
     trusted = List.of(root.certificate());
 
-    assertThat(checkAt(now)).isEqualTo(healthy(first));
+    assertThat(checkAt(now)).is(healthy(first));
   }
 
   @Test
@@ -238,11 +257,22 @@ class ListenerCertificateTest {
     installed.add(identity.expiry());
   }
 
-  private static CertificateStatus healthy(Instant expiry) {
-    return new CertificateStatus(Optional.of(expiry), Optional.empty(), false);
+  private static Condition<CertificateStatus> healthy(Instant expiry) {
+    return validUntil(expiry, false);
   }
 
-  private static CertificateStatus failed(Instant expiry) {
-    return new CertificateStatus(Optional.of(expiry), Optional.empty(), true);
+  private static Condition<CertificateStatus> failed(Instant expiry) {
+    return validUntil(expiry, true);
+  }
+
+  private static Condition<CertificateStatus> validUntil(Instant expiry, boolean reloadFailed) {
+    return new Condition<>(
+        status ->
+            status.equals(
+                new CertificateStatus(
+                    Optional.of(expiry), status.renewal(), Optional.empty(), reloadFailed, false)),
+        "valid until %s, with reloadFailed=%s",
+        expiry,
+        reloadFailed);
   }
 }

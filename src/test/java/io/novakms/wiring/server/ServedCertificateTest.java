@@ -30,7 +30,13 @@ class ServedCertificateTest {
 
     assertThat(checkServing(now.minusSeconds(1), now).problem()).contains("certificate_expired");
     assertThat(checkServing(renewed, now.plusSeconds(10)))
-        .isEqualTo(new CertificateStatus(Optional.of(renewed), Optional.empty(), false));
+        .isEqualTo(
+            new CertificateStatus(
+                Optional.of(renewed),
+                Optional.of(renewed.minus(Duration.ofDays(7))),
+                Optional.empty(),
+                false,
+                false));
     assertThat(log.lines()).hasSize(2).first().asString().contains("has expired", "renewal hook");
   }
 
