@@ -1119,3 +1119,44 @@ tests:
         exp_samples:
           - labels: 'ALERTS{alertname="KmsCertificateNotMonitored",alertstate="firing",severity="warning",cluster="c",instance="a"}'
             value: 1
+
+  - name: a short-lived certificate is not reported before its renewal is due
+    interval: 1m
+    input_series:
+      - series: 'nova_kms_tls_certificate_expiry_timestamp_seconds{instance="a"}'
+        values: '131400x50'
+      - series: 'nova_kms_tls_certificate_renewal_timestamp_seconds{instance="a"}'
+        values: '1800x50'
+    promql_expr_test:
+      - expr: ALERTS{alertname="KmsCertificateExpiresSoon",alertstate="firing"}
+        eval_time: 29m
+        exp_samples: []
+      - expr: ALERTS{alertname="KmsCertificateExpiresSoon",alertstate="firing"}
+        eval_time: 50m
+        exp_samples:
+          - labels: 'ALERTS{alertname="KmsCertificateExpiresSoon",alertstate="firing",severity="warning",instance="a"}'
+            value: 1
+
+  - name: findings raise alerts until they end
+    interval: 1m
+    input_series:
+      - series: 'nova_kms_findings{severity="warning",instance="a",code="settings_refused"}'
+        values: '1x7 stale'
+      - series: 'nova_kms_findings{severity="warning",instance="a",code="members_starting"}'
+        values: '1x7 stale'
+      - series: 'nova_kms_findings{severity="critical",instance="a",code="url_problem"}'
+        values: '1x7 stale'
+    promql_expr_test:
+      - expr: ALERTS{alertname="KmsCriticalFinding",alertstate="firing"}
+        eval_time: 3m
+        exp_samples:
+          - labels: 'ALERTS{alertname="KmsCriticalFinding",alertstate="firing",severity="critical",instance="a",code="url_problem"}'
+            value: 1
+      - expr: ALERTS{alertname="KmsFinding",alertstate="firing"}
+        eval_time: 6m
+        exp_samples:
+          - labels: 'ALERTS{alertname="KmsFinding",alertstate="firing",severity="warning",instance="a",code="settings_refused"}'
+            value: 1
+      - expr: ALERTS{alertname="KmsFinding",alertstate="firing"}
+        eval_time: 9m
+        exp_samples: []

@@ -156,6 +156,34 @@ groups:
             the node because it is closed.
           runbook: docs/guide/recover.md#one-node-is-lost
 
+  # These cover every finding on a node's page, so some fire together with a more specific alert.
+  - name: nova-kms-findings
+    rules:
+      - alert: KmsCriticalFinding
+        expr: nova_kms_findings{severity="critical"} > 0
+        for: 2m
+        labels:
+          severity: critical
+        annotations:
+          summary: '{{ $labels.instance }} reports the critical finding {{ $labels.code }}.'
+          description: >-
+            Requests fail, data is missing or keys are exposed. The node's page and
+            "nova-kms cluster status" give the cause and the next step.
+          runbook: docs/reference/findings.md
+
+      # members_starting needs no action, and becomes another finding if it lasts.
+      - alert: KmsFinding
+        expr: nova_kms_findings{severity="warning",code!="members_starting"} > 0
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: '{{ $labels.instance }} reports the finding {{ $labels.code }}.'
+          description: >-
+            The node's page and "nova-kms cluster status" give the cause and the next step. To accept
+            a finding, silence this alert for its code.
+          runbook: docs/reference/findings.md
+
   - name: nova-kms-heartbeat
     rules:
       # In order, about a half is left at least: ticks come twice in a lease or more often.
@@ -855,8 +883,12 @@ groups:
 
   - name: nova-kms-certificates
     rules:
+      # A short-lived certificate is due in the last quarter of its lifetime. Nodes before 1.9.0 do
+      # not report that time, so seven days apply to them.
       - alert: KmsCertificateExpiresSoon
-        expr: nova_kms_tls_certificate_expiry_timestamp_seconds - time() < 7 * 86400 > 0
+        expr: >-
+          nova_kms_tls_certificate_expiry_timestamp_seconds - time() < 7 * 86400 > 0
+          unless nova_kms_tls_certificate_renewal_timestamp_seconds > time()
         for: 15m
         labels:
           severity: warning

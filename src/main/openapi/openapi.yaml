@@ -2132,10 +2132,15 @@ components:
     ConsoleMember.ProbeView:
       description: How a peer's status was last asked for.
       type: object
-      required: [checked_at, took_ms, http_code, fault]
+      required: [checked_at, took_ms, round_trip_ms, http_code, fault]
       properties:
         checked_at: {description: When, type: string, format: date-time}
         took_ms: {description: How long that took, type: integer, format: int64, minimum: 0}
+        round_trip_ms:
+          description: The round-trip time, as in `/status`; null if the peer gave no status
+          type: [integer, "null"]
+          format: int64
+          minimum: 0
         http_code: {description: The status of its answer, type: [integer, "null"], format: int32}
         fault:
           description: >-
@@ -4853,6 +4858,7 @@ components:
         - rejected_instances
         - unusable_members
         - peers_seen
+        - round_trip_ms
         - lives
         - attestations
         - majority
@@ -4890,6 +4896,13 @@ components:
           type: object
           propertyNames: {$ref: "#/components/schemas/WalletKey"}
           additionalProperties: {type: string}
+        round_trip_ms:
+          description: >-
+            The round-trip time to each member that answers, for up to 256 members. It is the
+            shortest of the latest four status requests, without the set-up of their connections
+          type: object
+          propertyNames: {$ref: "#/components/schemas/WalletKey"}
+          additionalProperties: {type: integer, format: int64, minimum: 0}
         peers_seen:
           description: >-
             The members whose status came when they were last asked for it; null where there are too

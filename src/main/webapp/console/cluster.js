@@ -127,7 +127,7 @@ function layOut() {
     cell('Sees', 'num', row.sees),
     cell('Push', 'num', row.lag, ' ', row.pushed, ' ', row.trouble),
     cell('Block', 'num', row.block),
-    cell('Asked', 'num', row.took, ' ', row.asked));
+    cell('Round trip', 'num', row.took, ' ', row.asked));
   return row;
 }
 
@@ -161,7 +161,7 @@ function fill(row, member, i, members) {
   text(row.trouble, push?.failure ? push.failure.replaceAll('_', ' ') : '');
   attr(row.trouble, 'title', bounded(push?.failure_detail));
   text(row.block, count(member.block));
-  text(row.took, member.probe ? took(member.probe.took_ms) : '–');
+  text(row.took, took(member.probe?.round_trip_ms));
 }
 
 /** The first of `total` instances whose record has to be looked at, each with the reason. */

@@ -1,13 +1,19 @@
 package io.novakms.metrics;
 
 import io.novakms.config.KmsConfig;
+import io.novakms.node.CurrentFindings;
+import io.novakms.node.Finding;
 import io.novakms.node.Gate;
 import io.novakms.node.NodeObserver;
 import io.novakms.node.NodeSnapshot;
 import io.novakms.peer.PeerSet;
 import io.novakms.registry.rpc.ChainBlock;
 import io.prometheus.metrics.model.registry.MultiCollector;
+import io.prometheus.metrics.model.snapshots.Labels;
 import io.prometheus.metrics.model.snapshots.MetricSnapshots;
+import java.util.List;
+import java.util.Locale;
+import java.util.function.UnaryOperator;
 
 /** The state of the node at each scrape, all of it from one {@link NodeSnapshot}. */
 record NodeCollector(NodeObserver observer, Gate gate) implements MultiCollector {
@@ -21,13 +27,29 @@ record NodeCollector(NodeObserver observer, Gate gate) implements MultiCollector
     JournalSamples.add(now.journal(), samples);
     RotationSamples.add(now, samples);
     PeerSamples.add(now.cluster(), samples);
+    PeerSamples.addRoundTrips(now.cluster().roundTrips(now.takenAt(), config), samples);
     MembershipSamples.add(now, samples);
     samples.gauge(
         "create_only_unprotected_by",
         "Members without conditional writes, which leave KMS_CREATE_ONLY_KEYS unprotected",
         now.replication().unprotectedBy().size());
     addChain(now.members(), samples);
+    addFindings(CurrentFindings.of(observer, now, config, UnaryOperator.identity()), samples);
     return samples.snapshots();
+  }
+
+  private static void addFindings(List<Finding> findings, Samples samples) {
+    samples.gauges(
+        "findings",
+        "1 for each finding on the node's page, for as long as it lasts",
+        findings.stream().map(NodeCollector::labels).distinct().toList(),
+        labels -> labels,
+        labels -> 1);
+  }
+
+  private static Labels labels(Finding finding) {
+    return Labels.of(
+        "code", finding.code(), "severity", finding.severity().name().toLowerCase(Locale.ROOT));
   }
 
   /** What was last read of the chain; not a number before the first read. */

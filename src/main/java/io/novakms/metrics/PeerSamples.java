@@ -1,9 +1,11 @@
 package io.novakms.metrics;
 
+import io.novakms.model.Wallet;
 import io.novakms.node.ClusterSnapshot;
 import io.novakms.node.PeerSnapshot.State;
 import io.novakms.sync.push.PeerProgress;
 import io.prometheus.metrics.model.snapshots.Labels;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -28,6 +30,15 @@ final class PeerSamples {
             .flatMap(Optional::stream)
             .toList(),
         samples);
+  }
+
+  static void addRoundTrips(Map<Wallet, Duration> times, Samples samples) {
+    samples.gauges(
+        "peer_round_trip_seconds",
+        "The round-trip time to a peer that answers, without the set-up of a connection",
+        times.entrySet(),
+        time -> Labels.of("peer", time.getKey().address()),
+        time -> time.getValue().toNanos() / 1e9);
   }
 
   private static void addPushes(List<PeerProgress> pushes, Samples samples) {

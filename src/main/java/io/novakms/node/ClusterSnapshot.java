@@ -1,12 +1,17 @@
 package io.novakms.node;
 
+import io.novakms.config.KmsConfig;
 import io.novakms.model.Wallet;
 import io.novakms.peer.PeerSet;
 import io.novakms.peer.Probe;
 import io.novakms.sync.push.PeerProgress;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -48,6 +53,26 @@ public final class ClusterSnapshot {
   /** The other members, in the order of their wallets. Takes O(members) the first time. */
   public List<PeerSnapshot> peers() {
     return peers.get();
+  }
+
+  /** Returns the other members, without the probes that are too old to be believed. */
+  public List<PeerSnapshot> currentPeers(Instant now, KmsConfig config) {
+    Instant oldest = now.minus(config.peers().cacheTtl()).minus(config.tick().lease());
+    return peers().stream().map(peer -> unlessStale(peer, oldest)).toList();
+  }
+
+  /** A node whose ticks stop early probes nobody. What it found before is unknown by now. */
+  private static PeerSnapshot unlessStale(PeerSnapshot peer, Instant oldest) {
+    return new PeerSnapshot(peer.peer(), peer.probe().filter(p -> p.checkedAt().isAfter(oldest)));
+  }
+
+  /** Returns {@link Probe#roundTrip} for each member whose current probe has one. */
+  public SortedMap<Wallet, Duration> roundTrips(Instant now, KmsConfig config) {
+    SortedMap<Wallet, Duration> times = new TreeMap<>();
+    for (PeerSnapshot one : currentPeers(now, config)) {
+      one.probe().flatMap(Probe::roundTrip).ifPresent(time -> times.put(one.peer().wallet(), time));
+    }
+    return times;
   }
 
   /**

@@ -9,6 +9,8 @@ import io.novakms.config.KmsConfigLoader;
 import io.novakms.config.LiveSettings;
 import io.novakms.config.LoadedConfig;
 import io.novakms.crypto.CryptoProviders;
+import io.novakms.metrics.NodeMetrics;
+import io.novakms.metrics.ScrapeFormat;
 import io.novakms.model.AppId;
 import io.novakms.node.Finding;
 import io.novakms.tee.Tee;
@@ -23,9 +25,11 @@ import io.novakms.wiring.TickBean;
 import io.smallrye.config.PropertiesConfigSource;
 import io.smallrye.config.SmallRyeConfigBuilder;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -105,6 +109,25 @@ class LiveNodeTest {
             line -> assertThat(line).contains("overrides node.env for: SYNC_BATCH_SIZE."),
             line -> assertThat(line).contains("keeps its former settings", "'4711=many'"))
         .noneMatch(line -> line.contains("hunter2"));
+  }
+
+  @Test
+  void eachFindingHasASeriesForAsLongAsItLasts() throws IOException {
+    String series = "nova_kms_findings{code=\"%s\",severity=\"warning\"} 1.0";
+
+    edit("KMS_OPERATORS=0x12\n");
+    assertThat(findingsOfSettings()).containsExactly(series.formatted("settings_refused"));
+    edit("KMS_OPERATOR=0x12\n");
+    assertThat(findingsOfSettings()).containsExactly(series.formatted("settings_ignored"));
+    edit("");
+    assertThat(findingsOfSettings()).isEmpty();
+  }
+
+  private Stream<String> findingsOfSettings() {
+    return new String(
+            node.bean(NodeMetrics.class).scrape(ScrapeFormat.TEXT), StandardCharsets.UTF_8)
+        .lines()
+        .filter(line -> line.startsWith("nova_kms_findings{code=\"settings_"));
   }
 
   private SafetyCheck.Report check() {

@@ -53,6 +53,10 @@ class FailingClusterIT {
     shell.run("registry", "enroll", "v1", "--new-app", "--yes").ok();
     shell.run("registry", "register", "--app", 2, "--identity", keys, "--yes").ok();
     assertThat(shell.run("cluster", "status", "--wait", "--json").json().get("findings")).isEmpty();
+    await()
+        .atMost(PATIENCE)
+        .until(
+            () -> shell.run("cluster", "status", "--json").json().get("round_trips").size() == 6);
     // The nodes learn of the app and its instance at their next ticks.
     await()
         .atMost(PATIENCE)

@@ -71,7 +71,11 @@ interface MonitoringContract {
     // The first push after the gate has opened is a moment later.
     return await()
         .atMost(Clusters.DEADLINE)
-        .until(() -> scrape(watched), now -> now.has("nova_kms_peer_push_lag_records"));
+        .until(
+            () -> scrape(watched),
+            now ->
+                now.has("nova_kms_peer_push_lag_records")
+                    && now.has("nova_kms_peer_round_trip_seconds"));
   }
 
   private static void assertRefused(int status, Runnable call) {

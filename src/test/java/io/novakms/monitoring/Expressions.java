@@ -48,6 +48,8 @@ public final class Expressions {
   private Expressions(List<Expression> expressions, List<Rule> recordings) {
     this.expressions = expressions;
     this.queries = PromQl.read(expressions);
+    // A healthy node has no such series, so LiveNodeTest checks their form.
+    elsewhere.put("nova_kms_findings", Set.of("code", "severity"));
     List<Query> recorded =
         PromQl.read(
             recordings.stream()

@@ -22,9 +22,12 @@ public final class MetricsTable {
   /** Labels that every histogram has. */
   private static final Set<String> OF_THE_FORMAT = Set.of("le", "quantile");
 
-  /** What only some collectors of garbage have. */
+  /** What only some collectors of garbage have, and what a healthy node lacks. */
   private static final Set<String> MAY_BE_ABSENT =
-      Set.of("jvm_gc_concurrent_phase_time_seconds", "jvm_gc_concurrent_phase_time_seconds_max");
+      Set.of(
+          "nova_kms_findings",
+          "jvm_gc_concurrent_phase_time_seconds",
+          "jvm_gc_concurrent_phase_time_seconds_max");
 
   private final Map<String, String> rows = new TreeMap<>();
 

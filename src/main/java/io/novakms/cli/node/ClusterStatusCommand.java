@@ -102,6 +102,7 @@ final class ClusterStatusCommand extends Subcommand {
         "secret_access", staleSince.isEmpty() ? SecretAccessUnion.of(view.members()) : "unknown");
     ArrayNode members = json.putArray("members");
     view.members().forEach(member -> members.add(json(member)));
+    json.set("round_trips", new RoundTrips(view.members()).json());
     ArrayNode links = json.putArray("broken_links");
     check.broken().stream()
         // A former record is to be removed, and says nothing about the network.
@@ -177,6 +178,7 @@ final class ClusterStatusCommand extends Subcommand {
         member -> rows.add(COLUMNS.stream().map(name -> member.path(name).asText("?")).toList()));
     output().table(rows);
     output().line("");
+    new RoundTrips(view.members()).print(output());
     String needed =
         json.hasNonNull("members_as_of")
             ? " last known members serve. The present members are unknown."

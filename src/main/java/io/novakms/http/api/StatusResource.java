@@ -12,6 +12,7 @@ import io.novakms.node.Finding;
 import io.novakms.node.NodeFindings;
 import io.novakms.node.NodeObserver;
 import io.novakms.node.NodeSnapshot;
+import io.novakms.peer.PeerDetails;
 import io.novakms.peer.ProcessProbe;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;
@@ -71,6 +72,10 @@ public class StatusResource {
         .put("backup_age_ms", backupAgeMs(now).orElse(null))
         .putArray("findings")
         .addAll(NodeFindings.of(observer, now, config).stream().map(Finding::json).toList());
+    ObjectNode roundTrips = status.withObjectProperty("cluster").putObject("round_trip_ms");
+    now.cluster().roundTrips(now.takenAt(), observer.settings().current()).entrySet().stream()
+        .limit(PeerDetails.MAX_SEEN)
+        .forEach(time -> roundTrips.put(time.getKey().address(), time.getValue().toMillis()));
     return status;
   }
 

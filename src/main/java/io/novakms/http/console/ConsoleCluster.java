@@ -15,7 +15,6 @@ import io.novakms.peer.Probe;
 import io.novakms.registry.rpc.ChainBlock;
 import io.novakms.sync.push.PeerProgress;
 import io.novakms.tee.TeeIdentity;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -49,14 +48,8 @@ public final class ConsoleCluster {
         .with("unusable", firstReasons(known.unusable()));
   }
 
-  /** Returns the other members, without the probes that are too old to be believed. */
-  static List<PeerSnapshot> currentPeers(NodeSnapshot now, KmsConfig config) {
-    Instant oldest = now.takenAt().minus(config.peers().cacheTtl()).minus(config.tick().lease());
-    return now.cluster().peers().stream().map(peer -> unlessStale(peer, oldest)).toList();
-  }
-
   private static List<Facts> members(NodeSnapshot now, KmsConfig config) {
-    List<PeerSnapshot> peers = shown(currentPeers(now, config));
+    List<PeerSnapshot> peers = shown(now.cluster().currentPeers(now.takenAt(), config));
     Map<Wallet, Integer> places = new HashMap<>();
     now.identity().ifPresent(self -> places.put(self.wallet(), 0));
     for (int i = 0; i < peers.size(); i++) {
@@ -66,11 +59,6 @@ public final class ConsoleCluster {
     members.add(self(now, seenHere(peers, places)));
     peers.forEach(peer -> members.add(peer(now, peer, places)));
     return members;
-  }
-
-  /** A node whose ticks stop early probes nobody. What it found before is unknown by now. */
-  private static PeerSnapshot unlessStale(PeerSnapshot peer, Instant oldest) {
-    return new PeerSnapshot(peer.peer(), peer.probe().filter(p -> p.checkedAt().isAfter(oldest)));
   }
 
   private static List<Facts> firstReasons(Map<Wallet, String> reasons) {
@@ -138,6 +126,7 @@ public final class ConsoleCluster {
     return new Facts()
         .with("checked_at", probe.checkedAt())
         .with("took_ms", probe.took())
+        .with("round_trip_ms", probe.roundTrip())
         .with("http_code", probe.httpCode().isPresent() ? probe.httpCode().getAsInt() : null)
         .with("fault", probe.fault());
   }

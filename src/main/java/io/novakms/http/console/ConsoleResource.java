@@ -7,9 +7,11 @@ import io.novakms.http.console.ConsoleFiles.ConsoleFile;
 import io.novakms.http.guard.InboundRequest;
 import io.novakms.http.guard.PubliclyLimited;
 import io.novakms.http.guard.ScrapeAccess;
+import io.novakms.http.message.DisplayText;
 import io.novakms.http.message.Etags;
 import io.novakms.metrics.NodeMetrics;
 import io.novakms.metrics.RecentRequests.Totals;
+import io.novakms.node.CurrentFindings;
 import io.novakms.node.NodeObserver;
 import io.novakms.node.NodeSnapshot;
 import jakarta.enterprise.context.ApplicationScoped;
@@ -116,7 +118,7 @@ public class ConsoleResource {
     NodeSnapshot now = observer.snapshot();
     KmsConfig live = observer.settings().current();
     return ConsoleResponse.of(now, live, metrics)
-        .with("findings", ConsoleFindings.of(observer, now, live))
+        .with("findings", CurrentFindings.of(observer, now, live, DisplayText::text))
         .with(
             "problems",
             Stream.concat(observer.urlProblem().stream(), observer.dataProblem().stream()).toList())
