@@ -20,8 +20,8 @@ public final class ClaimBatch {
   /** Maximum number of entries in a request. */
   public static final int MAX_ENTRIES = 256;
 
-  private static final String CLAIMS = "claims";
-  private static final String RESULTS = "results";
+  static final String CLAIMS = "claims";
+  static final String RESULTS = "results";
 
   private ClaimBatch() {}
 

@@ -27,8 +27,8 @@ public record ClaimResponse(
     WriteTrace trace) {
   private static final String VERDICT = "verdict";
   private static final String LATEST = "latest_ms";
-  private static final String RECORD = "record";
-  private static final String ACCEPTED = "accepted";
+  static final String RECORD = "record";
+  static final String ACCEPTED = "accepted";
 
   /** Whether a member did what was asked. */
   public enum Verdict {

@@ -12,7 +12,7 @@ import io.novakms.store.LedgerKeys;
  * @param key any text
  */
 public record RecordKey(AppId app, String key) {
-  private static final String APP_ID = "app_id";
+  static final String APP_ID = "app_id";
   private static final String KEY = "key";
 
   /** Returns whether this is the key of a ledger. */

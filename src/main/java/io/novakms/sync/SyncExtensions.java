@@ -90,7 +90,8 @@ public final class SyncExtensions {
           SIGNED_REMOVAL,
           HISTORY,
           ClaimBatch.TYPE,
-          PackedBodies.PACKED);
+          PackedBodies.PACKED,
+          ValueReferences.EXTENSION);
 
   /**
    * Whether a node that names {@code protocol} is a legacy one: it can't be asked for what it

@@ -3,6 +3,7 @@ package io.novakms.wiring;
 import io.novakms.config.KmsConfig;
 import io.novakms.crypto.Eip191;
 import io.novakms.crypto.SecretSealing;
+import io.novakms.message.RecordKey;
 import io.novakms.peer.PeerClient;
 import io.novakms.peer.PeerClocks;
 import io.novakms.peer.PeerHealthMonitor;
@@ -10,11 +11,17 @@ import io.novakms.peer.PeerHttp;
 import io.novakms.peer.PeerProof;
 import io.novakms.peer.PeerTransport;
 import io.novakms.secret.HolderChallenge;
+import io.novakms.store.DataRecord;
+import io.novakms.store.DataStore;
 import io.novakms.sync.HolderProofs;
+import io.novakms.sync.LocalValues;
 import io.novakms.sync.ProvenTransport;
+import io.novakms.sync.ValueReferences;
 import jakarta.enterprise.inject.Produces;
 import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
+import java.util.Optional;
+import java.util.function.Function;
 
 /** The parts of a node that send requests to members and check their responses. */
 @NodeScoped
@@ -25,6 +32,7 @@ final class PeerGraph {
   final PeerClocks clocks;
   final HolderProofs proofs;
   final PeerTransport transport;
+  final ValueReferences references;
   @Produces @Singleton final PeerHealthMonitor health;
 
   @Inject
@@ -47,6 +55,7 @@ final class PeerGraph {
     PeerTransport proven =
         new ProvenTransport(client, proofs, node.tee::wallet, node.scheduler, node.requestTime());
     this.transport = node.world.substitutes().peers(proven);
+    this.references = newReferences(node, storage.store);
     this.health =
         new PeerHealthMonitor(
             transport,
@@ -57,6 +66,14 @@ final class PeerGraph {
             PROBES_AT_ONCE);
     node.settings.onChange(now -> health.setTtl(now.peers().cacheTtl()));
     node.shutdown.register(NodeShutdown.Part.PEER_CONNECTIONS, http::close);
+  }
+
+  private ValueReferences newReferences(LocalGraph node, DataStore store) {
+    Function<RecordKey, Optional<DataRecord>> stored =
+        key ->
+            proofs.secret().flatMap(held -> store.under(held.hash()).record(key.app(), key.key()));
+    LocalValues values = new LocalValues(stored, node.ticker, node.config.sync().maxPayloadBytes());
+    return new ValueReferences(transport, values, node.scheduler, node.ticker, node.requestTime());
   }
 
   private PeerClient newClient(LocalGraph node) {

@@ -32,7 +32,7 @@ final class ProcessGraph {
     this.positions = new MemberPositions(storage.incarnations, node.disk);
     this.fence =
         new ProcessFence(
-            peers.transport,
+            peers.references,
             own,
             positions,
             new ProcessFence.Parts(node.members::current, probe, node.scheduler, node.ticker));

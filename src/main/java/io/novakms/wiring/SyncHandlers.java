@@ -55,6 +55,8 @@ final class SyncHandlers {
         List.of(
             // Both sides prove that they hold the master secret.
             new Step(hasHmac, next -> peers.proofs.around(next, state)),
+            // References to large values are replaced, so that all further steps see whole records.
+            new Step(isAboutRecords, peers.references::around),
             // A clone of a member is turned away before it changes anything.
             new Step(isAboutRecords, processes.fence::around),
             // The response says which membership this node knew once the request had taken effect.

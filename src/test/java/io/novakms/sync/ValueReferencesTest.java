@@ -1,0 +1,256 @@
+package io.novakms.sync;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.novakms.message.DeltaRequest;
+import io.novakms.message.LargeValue;
+import io.novakms.message.RecordData;
+import io.novakms.message.RecordReader;
+import io.novakms.message.RejectedException;
+import io.novakms.message.StoredRecord;
+import io.novakms.message.SyncJson;
+import io.novakms.model.AppId;
+import io.novakms.peer.HolderStatement;
+import io.novakms.peer.Peer;
+import io.novakms.store.Change;
+import io.novakms.store.DataRecord;
+import io.novakms.store.VectorClock;
+import io.novakms.testing.InstantTimeouts;
+import io.novakms.testing.ManualTime;
+import io.novakms.testing.Members;
+import io.novakms.testing.ScriptedPeers;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Two members that exchange large values, over a link whose messages the test delivers. */
+class ValueReferencesTest {
+  private static final AppId APP = AppId.of(2);
+  private static final int BYTES = 40_000;
+  private static final int MAX_PAYLOAD_BYTES = 1 << 20;
+  private static final Duration TIME = Duration.ofSeconds(10);
+  private static final Peer PEER =
+      Members.peer(Members.wallet(2), Members.KEY, "https://p.example");
+
+  private final ManualTime time = new ManualTime();
+  private final DataRecord record = record(1);
+  private final Map<String, DataRecord> ours = new HashMap<>();
+  private final Map<String, DataRecord> theirs = new HashMap<>();
+  private final Deque<Runnable> link = new ArrayDeque<>();
+  private final List<JsonNode> handled = new ArrayList<>();
+  private final ValueReferences sender = member(ours);
+  private SyncHandler receiver = member(theirs).around(this::handle);
+  private List<String> protocol = SyncExtensions.NAMES;
+  private int copies;
+
+  @BeforeEach
+  void learnTheExtension() {
+    exchange(delta());
+    handled.clear();
+  }
+
+  @Test
+  void pushWaitsForTheProposalInFlightAndThenRefersToItsValue() {
+    send(proposal(record));
+    send(delta(record));
+    assertThat(link).hasSize(1);
+
+    deliverAll();
+
+    assertThat(copies).isEqualTo(1);
+    assertThat(handled.get(1)).isEqualTo(delta(record));
+  }
+
+  @Test
+  void memberWithAnotherValueUnderTheKeyGetsTheValueInFull() {
+    exchange(delta(record));
+    theirs.put("k", record(2));
+
+    exchange(delta(record));
+
+    assertThat(copies).isEqualTo(2);
+    assertThat(handled).containsExactly(delta(record), delta(record));
+  }
+
+  @Test
+  void memberWithoutTheExtensionGetsUnchangedRequests() {
+    protocol = List.of();
+    receiver = this::handle;
+    exchange(proposal(record));
+
+    exchange(proposal(record));
+
+    assertThat(handled.get(1)).isEqualTo(proposal(record));
+  }
+
+  @Test
+  void claimMovesOnlyAValueThatTheRequesterLacks() {
+    theirs.put("k", record);
+    ours.put("k", record);
+    assertThat(exchange(claim()).get("record")).isEqualTo(StoredRecord.toJson(record));
+    assertThat(copies).isZero();
+
+    theirs.put("k", record(2));
+    CompletableFuture<JsonNode> first = send(claim());
+    JsonNode second = exchange(claim());
+
+    assertThat(List.of(first.getNow(null), second))
+        .map(json -> json.get("record"))
+        .containsOnly(StoredRecord.toJson(record(2)));
+    assertThat(copies).isEqualTo(1);
+  }
+
+  @Test
+  void memberThatOnlyEverRefersToAValueIsGivenUp() {
+    theirs.put("k", record);
+    receiver =
+        request -> {
+          time.advance(TIME);
+          ObjectNode response = handle(request);
+          LargeValue.in(response, request.inner()).forEach(LargeValue::refer);
+          return response;
+        };
+
+    assertThatThrownBy(() -> exchange(claim())).hasMessageContaining("has not arrived in time");
+  }
+
+  @Test
+  void memberThatAlwaysMissesAValueGetsItAtMostTwice() {
+    receiver = request -> JsonNodeFactory.instance.objectNode().put("status", "missing_values");
+
+    assertThat(exchange(delta(record)).path("status").asText()).isEqualTo("missing_values");
+    assertThat(copies).isEqualTo(2);
+  }
+
+  @Test
+  void referencesCannotExpandAMessageBeyondItsLimit() {
+    theirs.put("k", record);
+    send(delta(Collections.nCopies(10, record).toArray(DataRecord[]::new)));
+
+    assertThatThrownBy(this::deliverAll).hasMessageContaining("exceed MAX_SYNC_PAYLOAD_BYTES");
+    assertThat(handled).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void valuesOfClaimsAreKeptWithinLimitsOfTimeAndMemory(boolean isOld) {
+    exchange(proposal(record));
+    time.advance(isOld ? LocalValues.KEPT : Duration.ZERO);
+    for (int i = 0; i <= (isOld ? 0 : LocalValues.MAX_RECENT_CHARS / (2 * BYTES)); i++) {
+      exchange(proposal(record(2 + i)));
+    }
+    copies = 0;
+
+    exchange(delta(record));
+
+    assertThat(copies).isEqualTo(1);
+  }
+
+  @Test
+  void unresolvedReferenceIsNotReadAsADeletion() {
+    ObjectNode delta = delta(record);
+    LargeValue.in(delta, delta).forEach(LargeValue::refer);
+
+    assertThatThrownBy(() -> new RecordReader(BYTES).read(delta.at("/data/2/0")))
+        .isInstanceOf(RejectedException.class);
+  }
+
+  private ValueReferences member(Map<String, DataRecord> store) {
+    return new ValueReferences(
+        ScriptedPeers.answering((peer, body, mac, allowed) -> enqueue(body)),
+        new LocalValues(key -> Optional.ofNullable(store.get(key.key())), time, MAX_PAYLOAD_BYTES),
+        new InstantTimeouts(() -> {}),
+        time,
+        TIME);
+  }
+
+  private CompletableFuture<JsonNode> enqueue(JsonNode body) {
+    CompletableFuture<JsonNode> result = new CompletableFuture<>();
+    link.add(
+        () -> {
+          ObjectNode response =
+              receiver.answer(
+                  new SyncRequest(
+                      Replica.SECRET,
+                      Members.wallet(1),
+                      "",
+                      body,
+                      carried(body),
+                      Optional.empty(),
+                      bytes -> {}));
+          HolderStatement.write(response, Replica.SECRET.syncMac(), PEER.wallet(), "", protocol);
+          result.complete(carried(response));
+        });
+    return result;
+  }
+
+  private JsonNode carried(JsonNode message) {
+    copies += message.toString().length() / (2 * BYTES);
+    return message.deepCopy();
+  }
+
+  private ObjectNode handle(SyncRequest request) {
+    handled.add(request.inner());
+    ObjectNode response = JsonNodeFactory.instance.objectNode().put("status", "ok");
+    return SyncJson.type(request.inner()).equals("claim")
+        ? response.set("record", StoredRecord.toJson(theirs.get("k")))
+        : response;
+  }
+
+  private CompletableFuture<JsonNode> send(ObjectNode request) {
+    return sender.sync(PEER, request, Optional.of(Replica.SECRET.syncMac()), TIME);
+  }
+
+  private JsonNode exchange(ObjectNode request) {
+    CompletableFuture<JsonNode> response = send(request);
+    deliverAll();
+    return response.getNow(null);
+  }
+
+  private void deliverAll() {
+    for (int messages = 0; !link.isEmpty(); messages++) {
+      assertThat(messages).isLessThan(10);
+      link.remove().run();
+    }
+  }
+
+  private static ObjectNode claim() {
+    return JsonNodeFactory.instance
+        .objectNode()
+        .put("type", "claim")
+        .put("app_id", "2")
+        .put("key", "k");
+  }
+
+  private static ObjectNode proposal(DataRecord record) {
+    return claim().put("type", "accept").set("record", StoredRecord.toJson(record));
+  }
+
+  private static ObjectNode delta(DataRecord... records) {
+    RecordData data = RecordData.of(Stream.of(records).map(one -> new Change(APP, one)).toList());
+    return new DeltaRequest(Optional.empty(), data, false, Optional.empty()).toJson();
+  }
+
+  private static DataRecord record(int seed) {
+    byte[] value = new byte[BYTES];
+    new Random(seed).nextBytes(value);
+    return new DataRecord("k", value, VectorClock.EMPTY, 1, 0);
+  }
+}
