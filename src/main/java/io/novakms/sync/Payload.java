@@ -1,6 +1,7 @@
 package io.novakms.sync;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.novakms.peer.Transfers;
 import io.novakms.store.BatchLimit;
 import io.novakms.store.DataRecord;
 import java.util.Map;
@@ -80,6 +81,11 @@ public final class Payload {
   /** Returns how many bytes the entries of one batch or page may take together. */
   public static long batchBytes(long maxPayloadBytes) {
     return Math.min(BATCH_BYTES, room(maxPayloadBytes));
+  }
+
+  /** Returns whether so many bytes of a body, in which values are hex, make a bulk transfer. */
+  public static boolean isBulk(long bodyBytes) {
+    return bodyBytes > 2L * Transfers.BULK_BYTES;
   }
 
   /** Returns an upper bound of the bytes that {@code json} takes in a body. */

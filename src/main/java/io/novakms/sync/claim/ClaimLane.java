@@ -2,15 +2,16 @@ package io.novakms.sync.claim;
 
 import io.novakms.model.AppId;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
 /**
- * The queue of claims and proposals for one member. At most {@value #AT_ONCE} messages are under
- * way, because a member refuses requests beyond a peer's share, and would then also refuse pushes
- * of plain writes. Requests that wait share the next message. Apps take turns, so that one app's
- * flood does not delay another. Thread-safe.
+ * The queue of claims and proposals for one member. A limited number of messages is under way,
+ * because a member refuses requests beyond a peer's share, and would then also refuse pushes of
+ * plain writes. Requests that wait share the next message. Apps take turns, so that one app's flood
+ * does not delay another. Thread-safe.
  *
  * @param <R> the type of the requests
  */
@@ -21,6 +22,10 @@ final class ClaimLane<R extends ClaimLane.Request> {
   // Guarded by the lock of this object. The app that is next comes first.
   private final Map<AppId, OfApp> waiting = new LinkedHashMap<>();
   private int underWay;
+  private final int maxUnderWay;
+
+  /** The size of the message that carries each round's request now. */
+  private final Map<Object, Long> inFlight = new HashMap<>();
 
   /** A request for the member. Its methods must take no lock. */
   interface Request {
@@ -47,6 +52,15 @@ final class ClaimLane<R extends ClaimLane.Request> {
     }
   }
 
+  ClaimLane(int maxUnderWay) {
+    this.maxUnderWay = maxUnderWay;
+  }
+
+  /** Returns the size of the message that is under way with a request of {@code round}, or 0. */
+  synchronized long bytesInFlight(Object round) {
+    return inFlight.getOrDefault(round, 0L);
+  }
+
   /** Queues {@code request}. */
   synchronized void add(R request) {
     OfApp app = waiting.computeIfAbsent(request.app(), none -> new OfApp());
@@ -62,7 +76,7 @@ final class ClaimLane<R extends ClaimLane.Request> {
   synchronized List<R> take(int maxRequests, long maxBytes) {
     List<R> message = new ArrayList<>();
     long bytes = 0;
-    while (underWay < AT_ONCE && message.size() < maxRequests && !waiting.isEmpty()) {
+    while (underWay < maxUnderWay && message.size() < maxRequests && !waiting.isEmpty()) {
       OfApp app = waiting.values().iterator().next();
       R oldest = app.next().values().iterator().next();
       if (!oldest.isOver()) {
@@ -80,12 +94,15 @@ final class ClaimLane<R extends ClaimLane.Request> {
     }
     if (!message.isEmpty()) {
       underWay++;
+      long total = message.stream().mapToLong(Request::bytes).sum();
+      message.forEach(request -> inFlight.put(request.round(), total));
     }
     return message;
   }
 
   /** Notes that a message was answered or has failed. */
-  synchronized void ended() {
+  synchronized void ended(List<R> message) {
+    message.forEach(request -> inFlight.remove(request.round()));
     underWay--;
   }
 }

@@ -45,6 +45,7 @@ final class ClaimNetwork implements Operation.Network {
   final LedgerTurns turns;
 
   final LedgerMembers ledgerMembers;
+  final RunningProposals proposals;
 
   private final SyncContext context;
   private final ClaimMember member;
@@ -79,6 +80,7 @@ final class ClaimNetwork implements Operation.Network {
     this.incarnations = incarnations;
     this.peers = peers;
     this.ledgerMembers = new LedgerMembers(lastProbe);
+    this.proposals = new RunningProposals(context.ticker());
     this.sender = new ClaimSender(context, peers, lastProbe, timeout);
     this.timeout = timeout;
     this.clock = clock;
@@ -195,6 +197,9 @@ final class ClaimNetwork implements Operation.Network {
       Optional<Ballot> ballot,
       Optional<Proposal> proposal) {
     rounds.increment();
+    if (proposal.isPresent()) {
+      proposals.proposing(operation.recordKey(), operation.result());
+    }
     ClaimRequest request =
         new ClaimRequest(
             incarnations.own(),

@@ -41,8 +41,15 @@ final class ClaimSender {
   private final Supplier<PeerSet> peers;
   private final Function<Wallet, Optional<Probe>> lastProbe;
   private final Duration timeout;
-  private final Map<Wallet, ClaimLane<Call>> lanes = new ConcurrentHashMap<>();
+  private final Map<Wallet, Lanes> lanes = new ConcurrentHashMap<>();
   private final AtomicInteger gathering = new AtomicInteger();
+
+  /** Large proposals go to a peer one message at a time, and other requests pass them. */
+  private record Lanes(ClaimLane<Call> small, ClaimLane<Call> large) {
+    Lanes() {
+      this(new ClaimLane<>(ClaimLane.AT_ONCE), new ClaimLane<>(1));
+    }
+  }
 
   /**
    * The request of one round.
@@ -88,7 +95,12 @@ final class ClaimSender {
 
   /** Sends {@code call} to {@code peer} in its turn, unless its round is over by then. */
   void submit(Wallet peer, Call call) {
-    lanes.computeIfAbsent(peer, none -> new ClaimLane<>()).add(call);
+    Lanes both = lanes.computeIfAbsent(peer, none -> new Lanes());
+    ClaimLane<Call> lane = Payload.isBulk(call.bytes()) ? both.large() : both.small();
+    if (isStillTravelling(lane.bytesInFlight(call.round()))) {
+      return;
+    }
+    lane.add(call);
     if (gathering.get() == 0) {
       flush();
     }
@@ -108,13 +120,24 @@ final class ClaimSender {
     }
   }
 
+  /**
+   * A short request without a response may be lost, and is cheap to repeat. A large one, or one
+   * whose response may be the long transfer that is running, only needs more time.
+   */
+  private boolean isStillTravelling(long bytesInFlight) {
+    return Payload.isBulk(bytesInFlight)
+        || bytesInFlight > 0
+            && context.transport().sinceLongTransfer().filter(Duration::isZero).isPresent();
+  }
+
   private void flush() {
     PeerSet members = peers.get();
     lanes.keySet().removeIf(wallet -> members.peer(wallet).isEmpty());
     for (Peer peer : members.peers()) {
-      ClaimLane<Call> lane = lanes.get(peer.wallet());
-      if (lane != null) {
-        drain(peer, lane);
+      Lanes both = lanes.get(peer.wallet());
+      if (both != null) {
+        drain(peer, both.small());
+        drain(peer, both.large());
       }
     }
   }
@@ -124,7 +147,7 @@ final class ClaimSender {
     long maxBytes = Payload.batchBytes(context.settings().maxPayloadBytes());
     List<Call> calls = lane.take(maxRequests, maxBytes);
     while (!calls.isEmpty()) {
-      send(peer, lane, likeFirst(calls, lane));
+      send(peer, lane, calls);
       calls = lane.take(maxRequests, maxBytes);
     }
   }
@@ -149,7 +172,8 @@ final class ClaimSender {
     return calls.stream().filter(fits).toList();
   }
 
-  private void send(Peer peer, ClaimLane<Call> lane, List<Call> calls) {
+  private void send(Peer peer, ClaimLane<Call> lane, List<Call> taken) {
+    List<Call> calls = likeFirst(taken, lane);
     Call first = calls.get(0);
     ObjectNode body =
         calls.size() == 1
@@ -159,7 +183,7 @@ final class ClaimSender {
         context.tryAsk(peer, body, first.operation().secret(), timeout);
     Runnable receive = () -> receive(peer.wallet(), lane, calls, response);
     response
-        .whenComplete((json, failure) -> lane.ended())
+        .whenComplete((json, failure) -> lane.ended(taken))
         .whenCompleteAsync((json, failure) -> gather(receive), context.scheduler());
   }
 

@@ -29,6 +29,7 @@ import io.novakms.sync.push.DeltaPush;
 import java.lang.System.Logger.Level;
 import java.time.Clock;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -207,9 +208,10 @@ public final class Claims {
       fetch.begin(secret, members);
       member.sweepIds();
       network.turns.sweep();
-      memory
-          .sweep(recordKey -> stored.record(recordKey.app(), recordKey.key()), STALE.toNanos())
-          .stream()
+      List<RecordKey> open =
+          memory.sweep(
+              recordKey -> stored.record(recordKey.app(), recordKey.key()), STALE.toNanos());
+      network.proposals.due(open).stream()
           .limit(MOST_AT_ONCE)
           .forEach(recordKey -> start(secret, recordKey, new ChangeFunction.Read()));
     } catch (KmsException e) {

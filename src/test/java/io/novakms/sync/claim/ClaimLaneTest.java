@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 class ClaimLaneTest {
   private static final long BYTES = 10;
 
-  private final ClaimLane<Named> lane = new ClaimLane<>();
+  private final ClaimLane<Named> lane = new ClaimLane<>(ClaimLane.AT_ONCE);
 
   private record Named(AppId app, String round, boolean isProposal, long bytes, boolean isOver)
       implements ClaimLane.Request {}
@@ -23,7 +23,7 @@ class ClaimLaneTest {
     add(2, "a", "b");
     assertThat(take(1)).isEmpty();
 
-    lane.ended();
+    lane.ended(List.of());
 
     assertThat(take(1)).containsExactly("a");
     assertThat(take(1)).isEmpty();
@@ -70,6 +70,17 @@ class ClaimLaneTest {
 
     assertThat(lane.take(9, 2 * BYTES)).map(Named::round).containsExactly("a", "b");
     assertThat(lane.take(9, 1)).map(Named::round).containsExactly("c");
+  }
+
+  @Test
+  void reportsTheSizeOfARoundsMessageUntilItHasEnded() {
+    add(2, "a", "b");
+    List<Named> message = lane.take(9, Long.MAX_VALUE);
+    assertThat(lane.bytesInFlight("a")).isEqualTo(2 * BYTES);
+
+    lane.ended(message);
+
+    assertThat(lane.bytesInFlight("a")).isZero();
   }
 
   private void add(int app, String... rounds) {
