@@ -196,12 +196,27 @@ public final class ChangeFeed {
     return after(position, leaveOut, true, limit);
   }
 
-  /**
-   * As above, for a reader that gets either all ledgers or none. A ledger that came from a peer is
-   * not left out, because it may have replaced a charge that waits for acknowledgements.
-   */
+  /** As {@link #between}, for all records up to the end of the feed. */
   public ChangeBatch after(
       long position, Predicate<Wallet> leaveOut, boolean withLedgers, BatchLimit limit) {
+    return between(position, Long.MAX_VALUE, leaveOut, withLedgers, record -> true, limit);
+  }
+
+  /**
+   * As above, for a part of the feed, and a reader that gets either all ledgers or none. A ledger
+   * that came from a peer is not left out, because it may have replaced a charge that waits for
+   * acknowledgements. The batch has no {@code more} once it has reached {@code last}.
+   *
+   * @param last the position of the last change to read
+   * @param isWanted selects among the records that are not left out
+   */
+  public ChangeBatch between(
+      long position,
+      long last,
+      Predicate<Wallet> leaveOut,
+      boolean withLedgers,
+      Predicate<DataRecord> isWanted,
+      BatchLimit limit) {
     List<Change> changes = new ArrayList<>();
     long at = position;
     long weight = 0;
@@ -209,9 +224,14 @@ public final class ChangeFeed {
     while (examined < MAX_EXAMINED) {
       List<Entry> slice = slice(at);
       for (Entry entry : slice) {
-        if (LedgerKeys.isNamespace(entry.app)
-            ? withLedgers
-            : entry.origin == null || !leaveOut.test(entry.origin)) {
+        if (entry.sequence > last) {
+          return new ChangeBatch(changes, last, false);
+        }
+        boolean isForReader =
+            LedgerKeys.isNamespace(entry.app)
+                ? withLedgers
+                : entry.origin == null || !leaveOut.test(entry.origin);
+        if (isForReader && isWanted.test(entry.record)) {
           weight += limit.weigher().applyAsLong(entry.record);
           boolean full = changes.size() == limit.records() || weight > limit.weight();
           if (full && !changes.isEmpty()) {

@@ -12,6 +12,8 @@ import io.novakms.store.BatchLimit;
 import io.novakms.store.Change;
 import io.novakms.store.ChangeBatch;
 import io.novakms.store.ChangeFeed;
+import io.novakms.store.DataRecord;
+import io.novakms.sync.Payload;
 import io.novakms.sync.SyncContext;
 import java.time.Clock;
 import java.time.Duration;
@@ -27,20 +29,21 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /** One batch of changes on its way to one peer. */
-final class BatchPush {
+final class BatchPush implements PushWindow.Push {
   private final Order order;
   private final Tools tools;
   private final Signer signer;
   private final long begun;
   private final CompletableFuture<DeltaResponse> result = new CompletableFuture<>();
   private volatile List<Change> changes = List.of();
-  private volatile long end;
+  private volatile Optional<FeedRange.Read> read = Optional.empty();
+  private boolean passedLarge;
 
   /**
    * What to push.
    *
    * @param peer to whom
-   * @param from after which position in the feed
+   * @param range which changes
    * @param everything whether to send what came from the peer itself, too
    * @param limit how much at once
    * @param legacy whether the peer is a legacy node: it gets what came from other peers, too, as it
@@ -54,7 +57,7 @@ final class BatchPush {
    */
   record Order(
       Peer peer,
-      long from,
+      FeedRange range,
       boolean everything,
       BatchLimit limit,
       boolean legacy,
@@ -95,7 +98,6 @@ final class BatchPush {
     this.tools = tools;
     this.signer = signer;
     this.begun = begun;
-    this.end = order.from();
   }
 
   /**
@@ -112,7 +114,7 @@ final class BatchPush {
           }
         });
     try {
-      CompletableFuture.supplyAsync(this::read, tools.context().scheduler())
+      CompletableFuture.supplyAsync(this::readFeed, tools.context().scheduler())
           .thenCompose(this::send)
           .whenComplete(
               (ack, failure) -> {
@@ -132,14 +134,19 @@ final class BatchPush {
     result.cancel(true);
   }
 
-  /** Where in the feed it starts. */
-  long from() {
-    return order.from();
+  @Override
+  public FeedRange range() {
+    return order.range();
   }
 
-  /** Where in the feed it ends, once it was read. */
-  long end() {
-    return end;
+  @Override
+  public Optional<FeedRange.Read> read() {
+    return read;
+  }
+
+  /** Returns whether it is known to take long on a slow link. */
+  boolean isBulk() {
+    return read.filter(FeedRange.Read::isBulk).isPresent();
   }
 
   /** What it delivers, once it was read. */
@@ -157,20 +164,36 @@ final class BatchPush {
     return begun;
   }
 
-  private List<Change> read() {
+  private List<Change> readFeed() {
     // Every change up to here can be read, or is collected, so no change is missed by going on
     // from here where the feed has no more.
-    long head = tools.feed().head();
+    long head = Math.min(tools.feed().head(), range().to());
     ChangeBatch batch =
-        tools.feed().after(order.from(), this::isLeftOut, order.withLedgers(), order.limit());
+        tools
+            .feed()
+            .between(
+                range().from(),
+                range().to(),
+                this::isLeftOut,
+                order.withLedgers(),
+                this::takes,
+                order.limit());
     if (!tools.feed().epoch().equals(signer.epoch())) {
       throw new KmsException(
           Kind.UNAVAILABLE,
           "the master secret has changed: the next tick pushes under the new one");
     }
-    end = batch.more() ? batch.position() : Math.max(batch.position(), head);
+    long end = batch.more() ? batch.position() : Math.max(batch.position(), head);
     changes = order.forgets() ? unexpired(batch.changes()) : batch.changes();
+    long bytes = changes.stream().map(Change::record).mapToLong(Payload::maxBytes).sum();
+    read = Optional.of(new FeedRange.Read(end, passedLarge, Payload.isBulk(bytes)));
     return changes;
+  }
+
+  private boolean takes(DataRecord record) {
+    boolean isTaken = range().sizes().includes(record);
+    passedLarge |= !isTaken && range().sizes() == FeedRange.Sizes.SMALL;
+    return isTaken;
   }
 
   /**
@@ -196,15 +219,15 @@ final class BatchPush {
     return changes.stream().filter(change -> !change.record().isExpired(now)).toList();
   }
 
-  private CompletableFuture<DeltaResponse> send(List<Change> read) {
-    if (read.isEmpty() || result.isDone()) {
+  private CompletableFuture<DeltaResponse> send(List<Change> batch) {
+    if (batch.isEmpty() || result.isDone()) {
       return CompletableFuture.completedFuture(DeltaResponse.ofNothing());
     }
     SyncContext context = tools.context();
     DeltaRequest delta =
         new DeltaRequest(
             Optional.of(context.self().get()),
-            RecordData.of(read),
+            RecordData.of(batch),
             order.tellEpoch(),
             order.reportIncarnation() ? context.catchUp().reported() : Optional.empty());
     var call =
@@ -213,6 +236,6 @@ final class BatchPush {
             .syncFromWorker(
                 order.peer(), delta.toJson(), Optional.of(signer.mac()), context.requestTime());
     result.whenComplete((ack, failure) -> call.cancel(true));
-    return call.thenApply(answer -> known(DeltaResponse.of(answer, read.size(), wallet())));
+    return call.thenApply(answer -> known(DeltaResponse.of(answer, batch.size(), wallet())));
   }
 }

@@ -31,8 +31,8 @@ final class BatchSize {
     return bytes.limit(records);
   }
 
-  /** Notes that a batch timed out. */
-  void timedOut() {
+  /** Notes that a batch failed. It may fail again, so the next one is smaller. */
+  void failed() {
     bytes.timedOut();
   }
 

@@ -22,10 +22,12 @@ import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
@@ -65,6 +67,7 @@ public final class DeltaPush {
   // Batches and checks that are started once the lock is released.
   private final List<Started> started = new ArrayList<>();
   private final List<Runnable> checks = new ArrayList<>();
+  private final Set<PeerReplicator> paused = new HashSet<>();
   private boolean retries;
   // Of the master secret at the last push; null before.
   private BatchPush.Signer signer;
@@ -239,7 +242,7 @@ public final class DeltaPush {
 
   /**
    * Each write was stored as its record: pushes them to every peer, together with what else is
-   * pending there. Where a push to a peer is under way, they go with the next.
+   * pending there. {@link PushPace} decides whether they wait for a push under way.
    */
   void stored(Map<PendingWrite, DataRecord> records) {
     locked(
@@ -392,11 +395,39 @@ public final class DeltaPush {
         + (queue.running() + " being pushed to, " + failing + " failing");
   }
 
+  /** Starts the batches that may go to a peer now. The peer must have its turn. */
+  private void serve(PeerReplicator replicator, long now) {
+    Optional<BatchPush> batch = replicator.next(signer, writes.before(), now);
+    while (batch.isPresent()) {
+      started.add(new Started(replicator, batch.get()));
+      batch = replicator.next(signer, writes.before(), now);
+    }
+    Optional<Duration> pause = replicator.pause(now);
+    if (pause.isPresent() && paused.add(replicator)) {
+      context.scheduler().after(pause.get(), () -> resume(replicator));
+    }
+  }
+
+  private void resume(PeerReplicator replicator) {
+    locked(
+        () -> {
+          paused.remove(replicator);
+          dispatch(ticker.nanos());
+          return null;
+        });
+  }
+
   private void dispatch(long now) {
+    for (PeerReplicator replicator : replicators.all()) {
+      if (replicator.isRunning() && (replicator.goesOn(now) || !queue.hasWaiting())) {
+        serve(replicator, now);
+      }
+    }
     Optional<PeerReplicator> next = stopped ? Optional.empty() : queue.next(now);
     while (next.isPresent()) {
       PeerReplicator replicator = next.get();
-      started.add(new Started(replicator, replicator.begin(signer, now)));
+      replicator.beginSlice(now);
+      serve(replicator, now);
       next = queue.next(now);
     }
     beginChecks();
@@ -478,11 +509,11 @@ public final class DeltaPush {
           long now = ticker.nanos();
           boolean goOn;
           if (failure != null) {
-            goOn = replicator.failed(PushFailure.logged("a push", failure), now);
+            goOn = replicator.failed(done.batch(), PushFailure.logged("a push", failure), now);
           } else if (hidesAWrite(ack, done.batch())) {
-            goOn = replicator.tookPart(now);
+            goOn = replicator.tookPart(done.batch(), now);
           } else {
-            goOn = replicator.acknowledged(ack, feed.head(), now);
+            goOn = replicator.acknowledged(done.batch(), ack, feed.head(), now);
           }
           if (failure == null) {
             replicators.answered(replicator);
@@ -496,10 +527,11 @@ public final class DeltaPush {
           }
           if (goOn) {
             replicators.identify(replicator, feed.head(), now);
-            started.add(new Started(replicator, replicator.next(signer, now)));
-            return null;
+            serve(replicator, now);
           }
-          queue.end(replicator, now);
+          if (!replicator.isRunning()) {
+            queue.end(replicator, now);
+          }
           dispatch(now);
           return null;
         });

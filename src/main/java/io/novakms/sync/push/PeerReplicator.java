@@ -21,8 +21,9 @@ import java.util.OptionalLong;
  * Replicates the change feed of this node to one peer: keeps the peer's position, and decides what
  * to send next. The position moves over a record only when the peer acknowledged or refused it;
  * refused records are offered again later. When the peer may have lost its memory, the position
- * moves back to the start, or a comparison takes the place of that ({@link SkippedRecords}). At
- * most one batch is under way. A replicator's size does not depend on how much the peer lacks.
+ * moves back to the start, or a comparison takes the place of that ({@link SkippedRecords}).
+ * Several batches may be under way ({@link PushWindow}). A replicator's size does not depend on how
+ * much the peer lacks.
  *
  * <p>Not thread-safe: {@link DeltaPush} guards it.
  */
@@ -43,13 +44,15 @@ final class PeerReplicator {
   private final Backoff backoff;
   private final RejectedRetry retry = new RejectedRetry();
   private final BatchSize size;
+  private final PushWindow<BatchPush> window = new PushWindow<>();
+  private final PushPace pace = new PushPace();
   private final PushStats stats;
   private Peer peer;
   private boolean seen;
   private boolean silent;
   // The extensions that the peer named last; empty before it was reached.
   private Optional<List<String>> protocol = Optional.empty();
-  private long position;
+
   private long owedTo;
   // The values of owedTo at the last two samples, which are at least a request's time-out apart.
   private long sampledTo;
@@ -62,7 +65,8 @@ final class PeerReplicator {
   private long passedOver;
   private long sliceEnd;
   private int memory;
-  private BatchPush batch;
+  private boolean isFailing;
+  private long failedAt;
 
   /** A replicator that has to send everything up to {@code head} to {@code peer}. */
   PeerReplicator(Peer peer, BatchPush.Tools tools, long head, long now) {
@@ -85,7 +89,7 @@ final class PeerReplicator {
     if (mayHaveRestarted || isFullPassDue(now)) {
       startOver(head, now);
     } else if (!isRunning() && retry.isDue(now)) {
-      position = retry.take(position);
+      window.reset(retry.take(window.position()));
     }
     if (!echoesOver) {
       everythingTo = head;
@@ -129,7 +133,7 @@ final class PeerReplicator {
   }
 
   private long confirmedPosition() {
-    return skipped.isUnconfirmed() ? ChangeFeed.START : position;
+    return skipped.isUnconfirmed() ? ChangeFeed.START : window.position();
   }
 
   /** Notes the outcome of a check of the skipped records. */
@@ -142,7 +146,7 @@ final class PeerReplicator {
 
   /** Whether something is to be sent. */
   boolean isBehind() {
-    return position < owedTo;
+    return window.position() < owedTo;
   }
 
   /** Up to where it has acknowledged everything, and refused nothing. */
@@ -167,15 +171,15 @@ final class PeerReplicator {
 
   /** Whether a batch is under way. */
   boolean isRunning() {
-    return batch != null;
+    return !window.pushes().isEmpty();
   }
 
-  /** Whether {@code candidate} is the batch under way, and not a cancelled one. */
+  /** Whether {@code candidate} is under way, and was not cancelled. */
   boolean isRunning(BatchPush candidate) {
-    return batch == candidate;
+    return window.pushes().contains(candidate);
   }
 
-  /** Cancels the batch under way as failed, where it did not end by itself. */
+  /** Cancels as failed the batches that did not end by themselves. */
   void checkTime(long now) {
     skipped.tick();
     if (now - sampledAt >= batchNanos()) {
@@ -183,40 +187,88 @@ final class PeerReplicator {
       sampledTo = owedTo;
       sampledAt = now;
     }
-    if (isRunning() && tools.context().hangs(batch.begun())) {
-      batch.cancel();
-      failed(new PushFailure(Kind.TIMED_OUT, "it gave no answer before the deadline"), now);
+    for (BatchPush batch : window.pushes()) {
+      if (tools.context().hangs(batch.begun())) {
+        batch.cancel();
+        failed(
+            batch, new PushFailure(Kind.TIMED_OUT, "it gave no answer before the deadline"), now);
+      }
     }
   }
 
-  /** The first batch of a time slice. */
-  BatchPush begin(BatchPush.Signer signer, long now) {
+  /** Begins a time slice, after which other peers get their turn. */
+  void beginSlice(long now) {
     sliceEnd = now + batchNanos();
-    return next(signer, now);
   }
 
-  /** The next batch, which is under way from now on. */
-  BatchPush next(BatchPush.Signer signer, long now) {
-    Order order =
-        new Order(
-            peer,
-            position,
-            position < everythingTo || !echoesOver,
-            size.limit(),
-            protocol.filter(SyncExtensions::isLegacy).isPresent(),
-            protocol.filter(SyncExtensions::forgets).isPresent(),
-            supports(SyncExtensions.DELTA_EPOCH),
-            supports(SyncExtensions.INCARNATIONS),
-            supports(LedgerJson.EXTENSION));
-    batch = new BatchPush(order, tools, signer, now);
+  /**
+   * Returns a further batch, which is under way from now on; empty if none may begin now.
+   *
+   * @param awaitedFrom the position after which writes wait for acknowledgements
+   */
+  Optional<BatchPush> next(BatchPush.Signer signer, long awaitedFrom, long now) {
+    if (!isBehind() || !backoff.isOver(now) || isRunning() && !mayOverlap()) {
+      return Optional.empty();
+    }
+    Optional<FeedRange> range =
+        isOrderFree()
+            ? window.next(owedTo, awaitedFrom, pauseNanos(now) == 0)
+            : Optional.of(window.oldest());
+    Optional<BatchPush> batch = range.map(next -> new BatchPush(order(next), tools, signer, now));
+    batch.ifPresent(window::started);
     return batch;
   }
 
-  /** The batch under way was acknowledged; returns whether to go on at once. */
-  boolean acknowledged(DeltaResponse ack, long head, long now) {
-    BatchPush done = ended();
-    position = done.end();
+  /**
+   * Returns when to call {@link #next} again, if changes wait only for the pace of a distant peer.
+   */
+  Optional<Duration> pause(long now) {
+    return pace.isDistant() && window.mayHaveUnsent(owedTo)
+        ? Optional.of(Duration.ofNanos(pauseNanos(now))).filter(time -> !time.isZero())
+        : Optional.empty();
+  }
+
+  private long pauseNanos(long now) {
+    long pause = 0;
+    for (BatchPush batch : window.pushes()) {
+      if (batch.range().sizes() == FeedRange.Sizes.SMALL || batch.read().isEmpty()) {
+        pause = Math.max(pause, batch.begun() + pace.gapNanos() - now);
+      }
+    }
+    return pause;
+  }
+
+  /** A failing peer gets one short push at a time, until it acknowledges one. */
+  private boolean mayOverlap() {
+    return isOrderFree() && (!isFailing || window.pushes().stream().allMatch(BatchPush::isBulk));
+  }
+
+  /** A legacy node forgets deleted keys, so it must get changes in their order. */
+  private boolean isOrderFree() {
+    return supports(SyncExtensions.LOOKUP);
+  }
+
+  private Order order(FeedRange range) {
+    return new Order(
+        peer,
+        range,
+        range.from() < everythingTo || !echoesOver,
+        size.limit(),
+        protocol.filter(SyncExtensions::isLegacy).isPresent(),
+        protocol.filter(SyncExtensions::forgets).isPresent(),
+        supports(SyncExtensions.DELTA_EPOCH),
+        supports(SyncExtensions.INCARNATIONS),
+        supports(LedgerJson.EXTENSION));
+  }
+
+  /** Notes that a batch was acknowledged, and returns whether to go on at once. */
+  boolean acknowledged(BatchPush done, DeltaResponse ack, long head, long now) {
+    window.ended(done, true);
     if (done.records() > 0) {
+      isFailing = false;
+      if (!done.isBulk()) {
+        pace.measured(now - done.begun());
+      }
       stats.acknowledged(done.records(), ack);
       backoff.reset();
       skipsInRow = 0;
@@ -228,23 +280,25 @@ final class PeerReplicator {
         startOver(head, now);
       }
     }
-    retry.passed(position);
+    retry.passed(window.position());
     return goesOn(now);
   }
 
   /**
-   * The peer took a part of the batch under way, and does not say which: the same is sent again in
-   * smaller batches. Returns whether to go on at once.
+   * The peer took a part of a batch, and does not say which: the same is sent again in smaller
+   * batches. Returns whether to go on at once.
    */
-  boolean tookPart(long now) {
-    size.refused(ended().records());
+  boolean tookPart(BatchPush done, long now) {
+    window.ended(done, false);
+    size.refused(done.records());
     backoff.reset();
     return goesOn(now);
   }
 
-  /** The batch under way failed; returns whether to go on at once. */
-  boolean failed(PushFailure why, long now) {
-    BatchPush done = ended();
+  /** Notes that a batch failed, and returns whether to go on at once. */
+  boolean failed(BatchPush done, PushFailure why, long now) {
+    // A single record that the peer can't take is passed over, and offered again later.
+    window.ended(done, why.kind() == Kind.NOT_TAKEN && done.records() <= 1);
     if (why.kind() == Kind.NOT_TAKEN && done.records() > 1) {
       size.refused(done.records());
       return goesOn(now);
@@ -252,19 +306,24 @@ final class PeerReplicator {
     if (why.kind() == Kind.NOT_TAKEN) {
       stats.skipped(why);
       notTaken(done, now);
-      position = done.end();
+
       skipsInRow = (skipsInRow + 1) % MOST_SKIPS;
       if (skipsInRow > 0) {
         return goesOn(now);
       }
     }
     stats.failed(why);
-    if (why.kind() == Kind.TIMED_OUT) {
-      size.timedOut();
-    }
+
     if (why.kind() == Kind.UNREACHABLE || why.kind() == Kind.NOT_SERVING) {
       restarts.lost();
     }
+    if (isFailing && done.begun() - failedAt < 0) {
+      // Batches that were under way together fail together, which counts once.
+      return false;
+    }
+    isFailing = true;
+    failedAt = now;
+    size.failed();
     if (why.kind() == Kind.NOT_SERVING || why.kind() == Kind.NOT_SENT) {
       backoff.closed(now);
     } else {
@@ -318,11 +377,12 @@ final class PeerReplicator {
     return memory;
   }
 
-  /** Cancels the batch and the check under way. */
+  /** Cancels the batches and the check under way. */
   void cancel() {
     skipped.cancel();
-    if (isRunning()) {
-      ended().cancel();
+    for (BatchPush batch : window.pushes()) {
+      window.ended(batch, false);
+      batch.cancel();
     }
   }
 
@@ -352,7 +412,7 @@ final class PeerReplicator {
 
   /** Discards all that the peer has acknowledged, because it may have lost its memory. */
   private void startOver(long head, long now) {
-    if (position > ChangeFeed.START) {
+    if (window.position() > ChangeFeed.START) {
       stats.startsOver();
     }
     memory++;
@@ -370,8 +430,8 @@ final class PeerReplicator {
    */
   private void restartAt(OptionalLong skippedTo, long head, long now) {
     cancel();
-    position = Math.min(head, skippedTo.orElse(ChangeFeed.START));
-    skipped.reset(position > ChangeFeed.START);
+    window.reset(Math.min(head, skippedTo.orElse(ChangeFeed.START)));
+    skipped.reset(window.position() > ChangeFeed.START);
     everythingTo = ChangeFeed.START;
     echoesOver = skippedTo.isPresent();
     startedOver = now;
@@ -391,16 +451,11 @@ final class PeerReplicator {
 
   private void notTaken(BatchPush done, long now) {
     passedOver++;
-    retry.note(done.from(), now);
+    retry.note(done.range().from(), now);
   }
 
-  private BatchPush ended() {
-    BatchPush done = batch;
-    batch = null;
-    return done;
-  }
-
-  private boolean goesOn(long now) {
+  /** Returns whether something is to be sent, and the time slice has not ended. */
+  boolean goesOn(long now) {
     return isBehind() && sliceEnd - now > 0;
   }
 }

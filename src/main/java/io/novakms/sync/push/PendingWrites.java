@@ -44,7 +44,8 @@ final class PendingWrites {
 
   /** Returns a position of the change feed that precedes the records of all waiting writes. */
   long before() {
-    return writes.values().stream().mapToLong(Place::head).min().orElse(Long.MAX_VALUE);
+    // Writes are added in the order of their heads.
+    return writes.isEmpty() ? Long.MAX_VALUE : writes.values().iterator().next().head();
   }
 
   boolean isEmpty() {

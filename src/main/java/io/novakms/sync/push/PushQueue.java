@@ -62,6 +62,11 @@ final class PushQueue {
     return running.isEmpty() && waiting.isEmpty();
   }
 
+  /** Returns whether a peer waits for its turn. */
+  boolean hasWaiting() {
+    return !waiting.isEmpty();
+  }
+
   /** How many peers are served. */
   int running() {
     return running.size();

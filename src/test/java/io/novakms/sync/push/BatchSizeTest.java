@@ -46,15 +46,15 @@ class BatchSizeTest {
   }
 
   @Test
-  void batchesShrinkAfterTimeOutsAndGrowOnlyAfterQuickDeliveries() {
+  void batchesShrinkAfterFailuresAndGrowOnlyAfterQuickDeliveries() {
     long full = size.limit().weight();
 
-    size.timedOut();
+    size.failed();
     size.taken(Duration.ofSeconds(5));
     assertThat(size.limit().weight()).isEqualTo(full / 4);
 
-    size.timedOut();
-    size.timedOut();
+    size.failed();
+    size.failed();
     assertThat(size.limit().weight()).isEqualTo(Transfers.BULK_BYTES);
 
     take(10);

@@ -53,6 +53,7 @@ class PeerReplicatorTest {
   private final List<String> sent = new ArrayList<>();
   private final List<BatchPush> ended = new ArrayList<>();
   private CompletableFuture<JsonNode> underWay;
+  private BatchPush last;
   private final SyncContext context =
       new SyncContext(
           () -> Members.wallet(1),
@@ -210,9 +211,9 @@ class PeerReplicatorTest {
     }
     look("epoch-1");
     deliver();
-    assertThat(replicator.tookPart(time.nanos())).isTrue();
+    assertThat(replicator.tookPart(last, time.nanos())).isTrue();
     next();
-    assertThat(replicator.failed(new PushFailure(Kind.NOT_TAKEN, "too much"), time.nanos()))
+    assertThat(replicator.failed(last, new PushFailure(Kind.NOT_TAKEN, "too much"), time.nanos()))
         .as("a smaller batch may do")
         .isTrue();
     next();
@@ -221,11 +222,17 @@ class PeerReplicatorTest {
     time.advance(REQUEST_TIME);
     assertThat(acknowledge(0)).as("the slice is over").isFalse();
     next();
-    assertThat(replicator.failed(new PushFailure(Kind.UNREACHABLE, "no"), time.nanos())).isFalse();
+    assertThat(replicator.failed(last, new PushFailure(Kind.UNREACHABLE, "no"), time.nanos()))
+        .isFalse();
+  }
+
+  private BatchPush nextBatch() {
+    last = replicator.next(signer(), FeedRange.END, time.nanos()).orElseThrow();
+    return last;
   }
 
   private void next() {
-    replicator.next(signer(), time.nanos()).start((ack, failure) -> {});
+    nextBatch().start((ack, failure) -> {});
     tasks.runAll();
   }
 
@@ -252,7 +259,8 @@ class PeerReplicatorTest {
   }
 
   private BatchPush begin() {
-    BatchPush batch = replicator.begin(signer(), time.nanos());
+    replicator.beginSlice(time.nanos());
+    BatchPush batch = nextBatch();
     batch.start((ack, failure) -> ended.add(batch));
     return batch;
   }
@@ -279,7 +287,7 @@ class PeerReplicatorTest {
             Optional.empty(),
             Optional.empty(),
             UncountedWrites.NONE);
-    return replicator.acknowledged(answer, store.feed().head(), time.nanos());
+    return replicator.acknowledged(last, answer, store.feed().head(), time.nanos());
   }
 
   private BatchPush.Signer signer() {
