@@ -28,4 +28,9 @@ public record IncarnationView(Wallet member, long incarnation, Incarnations know
   public static IncarnationView ofLegacyMember(Wallet member) {
     return new IncarnationView(member, 0, Incarnations.NONE);
   }
+
+  /** Returns whether this is {@linkplain #ofLegacyMember the view of a legacy member}. */
+  public boolean isLegacy() {
+    return incarnation == 0;
+  }
 }

@@ -2,6 +2,7 @@ package io.novakms.wiring;
 
 import io.novakms.config.KmsConfig;
 import io.novakms.store.DataStore;
+import io.novakms.sync.ClaimedKeys;
 import io.novakms.sync.SyncContext;
 import io.novakms.sync.claim.ClaimedWrites;
 import io.novakms.sync.claim.Claims;
@@ -38,7 +39,7 @@ final class QuorumGraph {
     SyncContext context = membership.context;
     DataStore store = storage.store;
     DeltaPush push = replication.push;
-    this.writes =
+    ReplicatedWrites decided =
         new ReplicatedWrites(
             push, storage.log, settings, node.metrics.writes(), node.scheduler, node.ticker);
     Claims.Surroundings around =
@@ -50,26 +51,30 @@ final class QuorumGraph {
             store.clock(),
             node.world.random());
     this.keptClaims = new Claims(context, store, replication.intake, push, around, node.config);
-    ClaimedWrites claimed = new ClaimedWrites(keptClaims, writes, node.disk.isPresent(), settings);
+    ClaimedWrites claimed = new ClaimedWrites(keptClaims, decided, node.disk.isPresent(), settings);
     this.claims = claimed;
+    this.writes = decided.respecting(claimed);
     this.createOnly = new CreateOnlyKeys(settings, claims);
     this.change =
         new MembershipChange(
             context, membership.known, membership.departures, keptClaims, replication.repair);
-    this.absent = newAbsentReads(node, context, store, replication);
-    writes.heed(claimed);
-    absent.heed(claimed);
+    this.absent = newAbsentReads(node, context, store, replication, claimed);
     node.metrics.watch(writes).watch(absent, membership.catchUp).watch(claims);
   }
 
   private static AbsentReads newAbsentReads(
-      LocalGraph node, SyncContext context, DataStore store, ReplicationGraph replication) {
+      LocalGraph node,
+      SyncContext context,
+      DataStore store,
+      ReplicationGraph replication,
+      ClaimedKeys claimed) {
     return new AbsentReads(
         context,
         store,
         node.members::current,
         replication.legacy,
         replication.intake,
+        claimed,
         node.config.writes().timeout(),
         node.metrics.lookups());
   }

@@ -326,6 +326,9 @@ public final class ClaimedWrites implements ConditionalWrites, ClaimedKeys {
       try {
         return work.get();
       } catch (KmsException e) {
+        if (e.code().equals(ReplicatedWrites.NOT_REPLICATED)) {
+          throw new KmsException(e.kind(), e.code(), e.getMessage() + awaitedConsent(), null);
+        }
         throw undecidedIfFull(e);
       }
     }

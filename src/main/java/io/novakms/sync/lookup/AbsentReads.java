@@ -68,7 +68,7 @@ public final class AbsentReads {
   private final LookupListener listener;
   private final WaitingRequests waiting;
   private final LongAdder undecided = new LongAdder();
-  private volatile Optional<ClaimedKeys> claimed = Optional.empty();
+  private final ClaimedKeys claimed;
 
   // Guarded by the lock of this object, and all that is in it.
   private final Map<Wallet, PeerLookups> lanes = new HashMap<>();
@@ -80,6 +80,7 @@ public final class AbsentReads {
    * @param peers the other members
    * @param legacy takes what those hold that can't be asked for a key
    * @param intake where records of members go
+   * @param claimed reads the keys that have an open proposal
    * @param timeout how long a question may take: {@code KMS_WRITE_TIMEOUT_MS}
    * @param listener is notified how questions end
    */
@@ -89,6 +90,7 @@ public final class AbsentReads {
       Supplier<PeerSet> peers,
       LegacyMembers legacy,
       RecordIntake intake,
+      ClaimedKeys claimed,
       Duration timeout,
       LookupListener listener) {
     this.context = context;
@@ -98,6 +100,7 @@ public final class AbsentReads {
     this.peers = peers;
     this.legacy = legacy;
     this.intake = intake;
+    this.claimed = claimed;
     this.timeout = timeout;
     this.listener = listener;
     this.waiting = new WaitingRequests(timeout, context.scheduler(), ticker);
@@ -115,10 +118,7 @@ public final class AbsentReads {
       VerifiedSecret secret, AppId app, List<String> keys) {
     long begun = ticker.nanos();
     List<String> unclaimed =
-        keys.stream()
-            .distinct()
-            .filter(key -> claimed.filter(open -> open.isOpen(secret, app, key)).isEmpty())
-            .toList();
+        keys.stream().distinct().filter(key -> !claimed.isOpen(secret, app, key)).toList();
     Map<String, Attempt<Optional<DataRecord>>> found =
         unclaimed.isEmpty() ? new HashMap<>() : lookUp(secret, app, unclaimed, begun);
     for (String key : keys) {
@@ -184,16 +184,11 @@ public final class AbsentReads {
       count(since(begun));
       throw new UndecidedException("the other members did not answer in time: read the key again");
     }
-    return claimed.orElseThrow().read(secret, app, key);
+    return claimed.read(secret, app, key);
   }
 
   private Duration since(long begun) {
     return Duration.ofNanos(ticker.nanos() - begun);
-  }
-
-  /** Has reads heed {@code keys}, from before the first one on. */
-  public void heed(ClaimedKeys keys) {
-    claimed = Optional.of(keys);
   }
 
   /** How many questions wait for members now. */
@@ -263,7 +258,7 @@ public final class AbsentReads {
       throw new IllegalStateException("the peer answered to no key");
     }
     catchUp.learn(answer.memory().view());
-    if (claimed.isPresent() && LookupResponse.isClaimed(json)) {
+    if (LookupResponse.isClaimed(json)) {
       batch.all().forEach(KeyLookup::claimed);
     }
     // Whatever a record is refused for, that the member has it does not speak for there being none.
@@ -327,7 +322,7 @@ public final class AbsentReads {
 
   private UndecidedException undecided(KeyLookup question) {
     boolean isCaughtUp = catchUp.caughtUpView(question.secret().hash()).isPresent();
-    String consent = claimed.map(ClaimedKeys::awaitedConsent).orElse("");
+    String consent = claimed.awaitedConsent();
     synchronized (this) {
       return new UndecidedException(question.describe(isCaughtUp, catchUp.members()) + consent);
     }

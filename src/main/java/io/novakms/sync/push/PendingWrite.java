@@ -188,8 +188,9 @@ final class PendingWrite {
         needed = holders + 1;
         return;
       }
+      // Lookups ask no legacy member, so each majority of the other members needs a holder too.
       needed = askable.recovery();
-      holders -= (int) held.stream().filter(view -> view.incarnation() == 0).count();
+      holders -= (int) held.stream().filter(IncarnationView::isLegacy).count();
     }
     if (holders >= needed) {
       result.complete(new WriteResult.Held(all));

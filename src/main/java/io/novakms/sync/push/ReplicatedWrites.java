@@ -46,8 +46,10 @@ public final class ReplicatedWrites {
   private final Ticker ticker;
   private final WaitingRequests waiting;
   private final BatchQueue batches;
-  private final LongAdder notReplicated = new LongAdder();
-  private volatile Optional<ClaimedKeys> claimed = Optional.empty();
+  private final LongAdder notReplicated;
+
+  /** Empty where no promise can stand against a write: for decided records, and in the warm-up. */
+  private final Optional<ClaimedKeys> claimed;
 
   /**
    * A write that enough members hold.
@@ -92,7 +94,7 @@ public final class ReplicatedWrites {
   }
 
   /**
-   * Writes that go out by {@code push}.
+   * Creates writes that go out by {@code push}, and ignore claims; see {@link #respecting}.
    *
    * @param log makes them durable here
    * @param settings the least write concern, and how long it is waited for
@@ -114,6 +116,29 @@ public final class ReplicatedWrites {
     this.ticker = ticker;
     this.waiting = new WaitingRequests(settings.timeout(), scheduler, ticker);
     this.batches = new BatchQueue(scheduler, ticker);
+    this.notReplicated = new LongAdder();
+    this.claimed = Optional.empty();
+  }
+
+  private ReplicatedWrites(ReplicatedWrites shared, ClaimedKeys keys) {
+    this.push = shared.push;
+    this.log = shared.log;
+    this.settings = shared.settings;
+    this.listener = shared.listener;
+    this.ticker = shared.ticker;
+    this.waiting = shared.waiting;
+    this.batches = shared.batches;
+    this.notReplicated = shared.notReplicated;
+    this.claimed = Optional.of(keys);
+  }
+
+  /**
+   * Returns the writes of apps, in which a member that has promised something later does not count
+   * as a holder. They share their limits and counters with these writes, which {@code keys} uses to
+   * store its own decisions.
+   */
+  public ReplicatedWrites respecting(ClaimedKeys keys) {
+    return new ReplicatedWrites(this, keys);
   }
 
   /** Returns the queue in which an app's batch waits before it writes anything. */
@@ -147,11 +172,6 @@ public final class ReplicatedWrites {
   /** Like {@link #hold} for several {@linkplain Write#decided decided records}. */
   public List<Attempt<Optional<Replicated>>> holdAll(List<Write> writes) {
     return writeAll(writes, true);
-  }
-
-  /** Has writes heed {@code keys}, from before the first one on. */
-  public void heed(ClaimedKeys keys) {
-    claimed = Optional.of(keys);
   }
 
   private List<Attempt<Optional<Replicated>>> writeAll(List<Write> writes, boolean isDecided) {
@@ -371,7 +391,8 @@ public final class ReplicatedWrites {
 
     /** Takes over the state of the second push, unless that could not give the write a new time. */
     void continueAs(Started again) {
-      if (again.stored.result().filter(Optional::isEmpty).isEmpty()) {
+      boolean keptItsTime = again.stored.result().map(Optional::isEmpty).orElse(false);
+      if (!keptItsTime) {
         stored = again.stored;
         progress = again.progress;
       }

@@ -112,7 +112,7 @@ public final class ClaimNode {
   private final KnownIncarnations incarnations;
   private final SyncContext context;
   private final DeltaPush push;
-  private final ReplicatedWrites plain;
+  private ReplicatedWrites plain;
   private final Random random;
   private PeerSet peers = PeerSet.NONE;
   private boolean keepsJournal;
@@ -335,7 +335,7 @@ public final class ClaimNode {
   private void startWrites() {
     writes = new ClaimedWrites(claims, plain, keepsJournal, config.writes());
     registers = new LedgerRegisters(claims, plain, keepsJournal, TIMEOUT);
-    plain.heed(writes);
+    plain = plain.respecting(writes);
   }
 
   private void append() {

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import io.novakms.model.KmsException;
 import io.novakms.secret.TestSecrets;
+import io.novakms.sync.ClaimedKeys;
 import io.novakms.sync.FakeNetwork;
 import io.novakms.sync.Replica;
 import io.novakms.sync.TestCluster;
@@ -41,6 +42,7 @@ class LookupWaitTest {
             a.graph.peers()::current,
             a.graph.replication().legacy,
             a.graph.replication().intake,
+            (ClaimedKeys) a.graph.claims(),
             TIMEOUT,
             new LookupListener() {
               @Override

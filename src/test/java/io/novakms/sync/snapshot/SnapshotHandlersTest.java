@@ -244,7 +244,9 @@ class SnapshotHandlersTest {
             "secret_origin",
             "signed_removal",
             "history",
-            "claim_batch");
+            "claim_batch",
+            "packed",
+            "value_references");
   }
 
   private void assertBadRequest(ObjectNode fields) {
