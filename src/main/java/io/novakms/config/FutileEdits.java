@@ -7,7 +7,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
-import org.eclipse.microprofile.config.spi.ConfigSource;
 
 /**
  * Finds the edits of {@code node.env} that miss their aim, although the resulting file would look
@@ -71,7 +70,7 @@ final class FutileEdits {
       now.sources()
           .sourceOf(name, profiles)
           .filter(source -> now.inFile(name).isEmpty() && !(source instanceof NodeFile))
-          .filter(source -> source.getOrdinal() > ConfigSource.DEFAULT_ORDINAL)
+          .filter(source -> !PackagedDefaults.isSuppliedBy(source, name))
           .filter(source -> !Sources.stated(source, name, profiles).orElse("").isEmpty())
           .map(UnusedSettings::place)
           .map(

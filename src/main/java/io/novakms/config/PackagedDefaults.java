@@ -8,6 +8,7 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Properties;
+import org.eclipse.microprofile.config.spi.ConfigSource;
 
 /**
  * The defaults in the application's {@code microprofile-config.properties}. The file is a config
@@ -37,6 +38,16 @@ final class PackagedDefaults {
           }
         });
     return new DefaultValue.Text(ENTRIES.get(name), Map.copyOf(byProfile));
+  }
+
+  /**
+   * Returns whether {@code source} only supplies the default of {@code name}. Its rank alone can't
+   * tell, because servers give some of an operator's sources that of the application's file.
+   */
+  static boolean isSuppliedBy(ConfigSource source, String name) {
+    return ENTRIES.containsKey(name)
+        && ENTRIES.get(name).equals(source.getValue(name))
+        && source.getOrdinal() <= ConfigSource.DEFAULT_ORDINAL;
   }
 
   private static Map<String, String> read() {

@@ -48,6 +48,7 @@ record Reading(
             .all()
             .filter(FrozenSource.class::isInstance)
             .map(FrozenSource.class::cast)
+            // The weaker ones include cloud services, which charge for each request.
             .filter(source -> source.getOrdinal() > ConfigSource.DEFAULT_ORDINAL)
             .toList();
     return Settings.ALL.stream()

@@ -64,7 +64,7 @@ final class UnusedSettings {
   private List<IgnoredSetting> losers(String name, ConfigSource winner) {
     return config
         .visible(name, profiles)
-        .filter(source -> source != winner && sources.contains(source))
+        .filter(source -> source != winner && !PackagedDefaults.isSuppliedBy(source, name))
         .filter(source -> Sources.stated(source, name, profiles).isPresent())
         .filter(source -> !text(source, name).equals(text(winner, name)))
         .map(source -> lost(name, source, winner))

@@ -17,8 +17,8 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /**
  * A layout has one character each for the system properties, the environment, the node's file, and
- * a source of the server such as a password alias: a digit is a value, {@code _} an empty value,
- * and {@code .} none.
+ * a source of the server such as a directory of secrets: a digit is a value, {@code _} an empty
+ * value, and {@code .} none.
  */
 class EmptyValuesTest {
   private static final String WALLET = "0x" + "a".repeat(39);
@@ -102,7 +102,7 @@ class EmptyValuesTest {
             .withSources(
                 new PropertiesConfigSource(properties, "properties", 400),
                 new PropertiesConfigSource(sources.get(1), "environment", 300),
-                new PropertiesConfigSource(sources.get(3), "Password Alias", 105))
+                new PropertiesConfigSource(sources.get(3), "server", 100))
             .build(),
         empty);
   }

@@ -39,6 +39,7 @@ class UnusedSettingsTest {
     properties.put("MP_CONFIG_PROFILE", "prod");
     environment.put("KMS_NODE_TICK_SECONDS", "7");
     assertThat(tick()).hasSeconds(7);
+    assertThat(load().warnings()).isEmpty();
 
     properties.put("%prod.KMS_NODE_TICK_SECONDS", "8");
     assertThat(tick()).hasSeconds(8);
