@@ -10,7 +10,9 @@ import io.novakms.secret.SecretStatus.Origin;
 import io.novakms.store.ChangeFeed;
 import io.novakms.store.TestStores;
 import io.novakms.sync.Replica;
+import io.novakms.sync.repair.Repair;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.Random;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
@@ -137,6 +139,25 @@ class ComparedSnapshotTest {
     assertThat(start.attempt()).isEmpty();
 
     assertThat(node.get("new")).isEqualTo("v");
+  }
+
+  @Test
+  void ordinaryComparisonWithTwoProcessesDoesNotCountEither() {
+    source.put("new", "v");
+    start.onResponse =
+        (request, response) -> response.putObject("process").put("id", start.requests.size());
+    Repair repair =
+        new Repair(
+            start.context,
+            node.graph.replication().repaired,
+            node.store.feed(),
+            any -> Optional.empty(),
+            () -> 0);
+
+    repair.copyFrom(SECRET, start.cluster.peersOf(node).peer(source.wallet).orElseThrow());
+
+    assertThat(start.requests).hasSize(2);
+    assertThat(node.catchUp.status().isCaughtUp()).isFalse();
   }
 
   @Test

@@ -26,6 +26,7 @@ final class StartingNode {
   final TestCluster cluster;
   final Replica node;
   final SnapshotPull pull;
+  final SyncContext context;
   final List<ObjectNode> requests = new ArrayList<>();
 
   /** Sees each request with its response, which it may change, or lose by throwing. */
@@ -44,7 +45,7 @@ final class StartingNode {
     node.serving = false;
     node.verified = true;
     SyncContext usual = node.context(TestParts.scheduler(Runnable::run));
-    SyncContext context =
+    context =
         new SyncContext(
             usual.self(),
             observed(usual.transport()),
