@@ -226,6 +226,17 @@ export async function libraries(
     assert.equal('sign' in account, false);
   });
 
+  await t.test('no adapter signs a domain that lacks a declared member', async () => {
+    const types = { EIP712Domain: struct('string name,uint256 chainId'), Note: struct('bool ok') };
+    const data = { domain: { name: 'T' }, types, primaryType: 'Note', message: { ok: true } };
+
+    await assert.rejects(account.signTypedData(data), /domain.chainId' is missing/);
+    await assert.rejects(
+      new KmsSigner(account).signTypedData(data.domain, types, data.message),
+      /EIP712Domain/,
+    );
+  });
+
   await t.test('viem verifies ERC-4337 user operations and a sign-in', async () => {
     const gas = {
       callGasLimit: 1n,
