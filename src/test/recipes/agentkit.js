@@ -6,7 +6,8 @@ import { before, describe, it } from 'node:test';
 import { createWalletClient, http } from 'viem';
 import { balance, dollars, tokenCall } from './contracts.js';
 import { ADDRESSES, fund, seller, usdc } from './funds.js';
-import { chain, guide, IS_LONG, kms, nodeVariables, recipe, refused, run } from './lab.js';
+import { chain, guide, kms, nodeVariables, recipe, refused } from './lab.js';
+import { IS_LONG, run } from './programs.js';
 
 const lines = (language) =>
   new RegExp(`### Use Coinbase AgentKit.*?\`\`\`${language}\n(.*?)\`\`\``, 's').exec(guide)[1];

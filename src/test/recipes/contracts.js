@@ -1,12 +1,7 @@
 // Deploys contracts from the bytecode in their makers' npm packages.
-import { readFileSync } from 'node:fs';
-import * as safeDeployments from '@safe-global/safe-deployments';
-import { encodeFunctionData, erc20Abi, maxUint256, parseAbi, parseEther, zeroAddress } from 'viem';
-import { chain, inRepository } from './lab.js';
-
-const packaged = (path) => readFileSync(new URL(`node_modules/${path}`, import.meta.url), 'utf8');
-const artifact = (path) => JSON.parse(packaged(`${path}.json`));
-const built = (path) => JSON.parse(readFileSync(inRepository(`target/${path}.json`), 'utf8'));
+import { encodeFunctionData, erc20Abi, maxUint256, parseEther, zeroAddress } from 'viem';
+import { artifact, built, implementerOf, openZeppelin } from './genesis.js';
+import { chain } from './lab.js';
 
 export const dollars = (amount) => BigInt(Math.round(amount * 1e6));
 export const balance = (token, owner, on = chain) => on.read(token, 'balanceOf', owner);
@@ -18,28 +13,20 @@ export const tokenCall = (token, functionName, ...args) => ({
   data: encodeFunctionData({ abi: erc20Abi, functionName, args }),
 });
 
-/** Circle publishes no bytecode of USDC on npm, so this is our own token with EIP-3009. */
-export const deployDollar = () => chain.deploy(built('solidity/AuthorizedToken'));
-
-export const deployToken = (on = chain) =>
-  on.deploy(
-    built('npm/node_modules/@openzeppelin/contracts/build/contracts/ERC20PresetMinterPauser'),
-    'T',
-    'T',
-  );
-
-export async function deployPermit2() {
-  const address = '0x000000000022D473030F116dDEE9F6B43aC78BA3';
-  const source = packaged('@uniswap/v4-periphery/lib/permit2/test/utils/DeployPermit2.sol');
-  await chain.client.setCode({ address, bytecode: `0x${/hex"(\w+)"/.exec(source)[1]}` });
-  const abi = parseAbi([
-    'function permitWitnessTransferFrom(((address token, uint256 amount) permitted, uint256 nonce, uint256 deadline), (address to, uint256 amount), address owner, bytes32 witness, string witnessType, bytes signature)',
-  ]);
-  return { abi, address };
+/** Deploys a contract. If `address` names a proxy of the genesis, the contract implements it. */
+async function deployAt(address, contract, ...args) {
+  if (!address) return chain.deploy(contract, ...args);
+  await chain.deploy({ ...contract, from: implementerOf(address) }, ...args);
+  return { abi: contract.abi, address };
 }
 
+/** Circle publishes no bytecode of USDC on npm, so this is our own token with EIP-3009. */
+export const deployDollar = (address) => deployAt(address, built('solidity/AuthorizedToken'));
+
+export const deployToken = () => chain.deploy(openZeppelin('ERC20PresetMinterPauser'), 'T', 'T');
+
 /** Returns SwapRouter02, and a function that opens a pool of the two tokens. */
-export async function deployUniswap(usdc, weth) {
+export async function deployUniswap(usdc, weth, routerAddress) {
   const uniswap = (name, contract) =>
     artifact(`@uniswap/${name}/artifacts/contracts/${contract}.sol/${contract}`);
   const factory = await chain.deploy(uniswap('v3-core', 'UniswapV3Factory'));
@@ -49,7 +36,8 @@ export async function deployUniswap(usdc, weth) {
     weth.address,
     zeroAddress,
   );
-  const router = await chain.deploy(
+  const router = await deployAt(
+    routerAddress,
     uniswap('swap-router-contracts', 'SwapRouter02'),
     zeroAddress,
     factory.address,
@@ -81,7 +69,7 @@ export async function deployUniswap(usdc, weth) {
     );
     // The gas is fixed, because its use depends on whether a second has passed since the pool's
     // creation, which an estimate can't know.
-    await chain.call(chain.deployer, { ...positions, gas: 2_000_000n }, 'mint', {
+    await chain.call(chain.deployer, { ...positions, gas: 8_000_000n }, 'mint', {
       token0,
       token1,
       fee,
@@ -97,28 +85,6 @@ export async function deployUniswap(usdc, weth) {
   }
 
   return { router, openPool };
-}
-
-/** Puts Safe 1.4.1 at the addresses where the protocol kit expects it. */
-export async function installSafe() {
-  const contracts = {
-    SafeL2Singleton: 'SafeL2.sol/SafeL2',
-    ProxyFactory: 'proxies/SafeProxyFactory.sol/SafeProxyFactory',
-    MultiSend: 'libraries/MultiSend.sol/MultiSend',
-    MultiSendCallOnly: 'libraries/MultiSendCallOnly.sol/MultiSendCallOnly',
-    CompatibilityFallbackHandler:
-      'handler/CompatibilityFallbackHandler.sol/CompatibilityFallbackHandler',
-  };
-  for (const [name, path] of Object.entries(contracts)) {
-    const { networkAddresses } = safeDeployments[`get${name}Deployment`]({
-      version: '1.4.1',
-      network: '8453',
-    });
-    const { deployedBytecode } = artifact(
-      `@safe-global/safe-contracts/build/artifacts/contracts/${path}`,
-    );
-    await chain.client.setCode({ address: networkAddresses['8453'], bytecode: deployedBytecode });
-  }
 }
 
 export async function deployEntryPoint() {

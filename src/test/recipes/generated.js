@@ -2,24 +2,21 @@
 // short form has a fixed seed. The long form has a new one, and tries every doubtful value.
 import assert from 'node:assert/strict';
 import { randomInt } from 'node:crypto';
-import { before, describe, it } from 'node:test';
+import { describe, it } from 'node:test';
 import { Policy } from '../../../clients/typescript/dist/index.js';
-import { JOBS, prepare } from './jobs.js';
-import { IS_LONG, kms, novaKms } from './lab.js';
-import { doubtsOf, generate, OPTIONS, seeded } from './options.js';
+import { SLOW } from './geth.js';
+import { commonOptions, JOBS } from './jobs.js';
+import { kms } from './lab.js';
+import { doubtsOf, generate, OPTIONS, seeded, wordsOf } from './options.js';
+import { IS_LONG, novaKms } from './programs.js';
 
 const SEED = Number(process.env.NOVA_KMS_SEED ?? (IS_LONG ? randomInt(2 ** 30) : 1));
 const USAGE_ERROR = 2;
 const LOWEST_GAS = [
-  ['max-verification-gas', '250000'],
-  ['max-call-gas', '70000'],
-  ['max-pre-verification-gas', '50000'],
+  ['max-verification-gas', '1000000'],
+  ['max-call-gas', '250000'],
+  ['max-pre-verification-gas', '160000'],
 ];
-
-const wordsOf = (options) =>
-  Object.entries(options).flatMap(([option, values]) =>
-    [values ?? []].flat().map((value) => `--${option}=${value}`),
-  );
 
 /** Returns the cases of a recipe, each as its doubtful values. */
 function casesOf(recipe, random) {
@@ -36,16 +33,13 @@ function casesOf(recipe, random) {
 }
 
 export default () =>
-  describe(`generated options, with NOVA_KMS_SEED=${SEED}`, () => {
+  describe(`generated options, with NOVA_KMS_SEED=${SEED}`, SLOW, () => {
     const random = seeded(SEED);
-    let deployed;
     let keys = 0;
-
-    before(async () => (deployed = await prepare()));
 
     /** Runs the command, and returns its objection, if any, and a function that runs the job. */
     async function write(recipe, generated) {
-      const options = { ...deployed[recipe], ...generated };
+      const options = { ...commonOptions(recipe), ...generated };
       const { stdout, stderr, code } = await novaKms(
         'policy',
         'new',

@@ -1,96 +1,74 @@
-// Each recipe's job and way out, for any options, while gas costs 0.01 gwei. The tokens and the router
-// are at their addresses on Base, because the command recognizes those.
+// Each recipe's job and way out, for any options, while gas costs 0.01 gwei.
 import assert from 'node:assert/strict';
 import Safe from '@safe-global/protocol-kit';
-import { encodeFunctionData, maxUint256, parseEther, parseGwei, parseUnits } from 'viem';
+import { maxUint256, parseEther, parseGwei, parseUnits } from 'viem';
 import { eip1193Provider } from '../../../clients/typescript/dist/index.js';
-import { balance, deployUniswap, dollars, mint, tokenCall } from './contracts.js';
-import {
-  addOwner,
-  assertRecovers,
-  assertSweeps,
-  createSafe,
-  recovery,
-  seller,
-  usdc,
-} from './funds.js';
+import { balance, dollars, mint, tokenCall } from './contracts.js';
+import { NEEDS } from './figures.js';
+import { addOwner, assertRecovers, assertSweeps, createSafe, unusedAddress } from './funds.js';
 import { chain } from './lab.js';
-import { accountOf, BUNDLER, entryPoint, submit } from './operations.js';
-import { ROUTER, USDC, WETH } from './options.js';
+import { dollar, ether, swapCall } from './market.js';
+import { accountOf, entryPoint, submit } from './operations.js';
+import { USDC } from './options.js';
 import { emptySafe, emptySmartAccount } from './readmes.js';
 
 const FEES = { maxFeePerGas: parseGwei('0.01'), maxPriorityFeePerGas: parseGwei('0.001') };
-const [dollar, ether] = [USDC, WETH].map((address) => ({ ...usdc, address }));
-let router, safe;
+const safe = await createSafe('3');
 
-async function copy({ abi, address }, to) {
-  await chain.client.setCode({ address: to, bytecode: await chain.client.getCode({ address }) });
-  return { abi, address: to };
-}
-
-/** Deploys the contracts, and returns the options of each recipe that name them. */
-export async function prepare() {
-  await chain.client.setNextBlockBaseFeePerGas({ baseFeePerGas: parseGwei('0.001') });
-  for (const address of [USDC, WETH]) await copy(usdc, address);
-  const uniswap = await deployUniswap(dollar, ether);
-  for (const fee of [500, 3000]) await uniswap.openPool(fee, 3000);
-  router = await copy(uniswap.router, ROUTER);
-  safe = await createSafe('3');
-  // Paying an empty address costs 25,000 gas more, and no real bundler's address is empty.
-  await chain.client.setBalance({ address: BUNDLER, value: parseEther('1') });
-  const common = { chain: '8453', decimals: '6', recovery };
-  return {
-    payer: common,
-    trader: common,
-    'safe-owner': { ...common, safe },
-    'smart-account': { ...common, 'entry-point': entryPoint.address },
-  };
-}
+/** Returns the options that name the chain, its contracts and an unused recovery address. */
+export const commonOptions = (recipe) => ({
+  chain: '8453',
+  decimals: '6',
+  recovery: unusedAddress(),
+  ...(recipe.startsWith('safe') && { safe }),
+  ...(recipe === 'smart-account' && { 'entry-point': entryPoint.address }),
+});
 
 async function fund(address) {
-  await chain.client.setBalance({ address, value: parseEther('1') });
+  await chain.sendEther(address);
   await mint(dollar, address, dollars(1000));
 }
 
 const largest = (options, own) =>
   parseUnits(options[own] ?? options['per-day'] ?? options['per-week'], 6);
-const send = (agent, call) =>
-  chain.mined(chain.wallet(agent).sendTransaction({ ...call, ...FEES }));
+const send = (agent, call) => chain.send(agent, { ...call, ...FEES });
 
 /** Expects `pay` to deliver the largest payment that the options allow. */
 async function assertPays(options, pay) {
-  const [payee = seller] = [options.payee].flat();
+  const [payee = unusedAddress()] = [options.payee].flat();
   const [amount, before] = [largest(options, 'per-payment'), await balance(dollar, payee)];
   await pay(tokenCall({ address: options.token }, 'transfer', payee, amount));
   assert.equal((await balance(dollar, payee)) - before, amount);
 }
 
 async function swap(agent, options, [sold, bought], amountIn, amountOutMinimum) {
-  const order = {
-    tokenIn: sold.address,
-    tokenOut: bought.address,
-    fee: Number([options['pool-fee']].flat()[0]),
-    recipient: agent.address,
-    amountIn,
-    amountOutMinimum,
-    sqrtPriceLimitX96: 0n,
-  };
-  const encode = (functionName, ...args) => encodeFunctionData({ ...router, functionName, args });
+  const [fee = 500] = [options['pool-fee']].flat();
+  const terms = { fee: Number(fee), recipient: agent.address, amountIn, amountOutMinimum };
   const deadline = Math.floor(Date.now() / 1000) + Number(options['valid-for'] ?? 7200) - 60;
-  const data = encode('multicall', BigInt(deadline), [encode('exactInputSingle', order)]);
+  const { data } = swapCall([sold, bought], terms, BigInt(deadline));
   const before = await balance(bought, agent.address);
   await send(agent, tokenCall(sold, 'approve', options.router, maxUint256));
   // The command assumes this gas limit. An estimate can be too low, because a pool's first swap in
   // each second also updates its oracle.
-  await send(agent, { to: options.router, data, gas: 200_000n });
+  await send(agent, { to: options.router, data, gas: NEEDS.SWAP });
   assert.ok((await balance(bought, agent.address)) - before >= amountOutMinimum);
 }
 
 export const JOBS = {
+  pay: (agent, options) => JOBS.payer(agent, options),
+  safe: (agent, options) => JOBS['safe-owner'](agent, options),
+
+  async swap(agent, options) {
+    await fund(agent.address);
+    const least = parseEther(options['min-output']);
+    await swap(agent, options, [dollar, ether], largest(options, 'per-swap'), least);
+    await assertSweeps(agent, [dollar, ether], options.recovery);
+  },
+
   async payer(agent, options) {
     await fund(agent.address);
     await assertPays(options, (call) => send(agent, call));
-    await assertSweeps(agent, [dollar]);
+    await assertSweeps(agent, [dollar], options.recovery);
   },
 
   async trader(agent, options) {
@@ -102,7 +80,7 @@ export const JOBS = {
     const [spent, sold] = [largest(options, 'per-swap'), parseEther(options['sell-per-day'])];
     await swap(agent, options, [dollar, ether], spent, (spent * parseEther('1')) / highest + 1n);
     await swap(agent, options, [ether, dollar], sold, (sold * lowest) / parseEther('1') + 1n);
-    await assertSweeps(agent, [dollar, ether]);
+    await assertSweeps(agent, [dollar, ether], options.recovery);
   },
 
   async 'safe-owner'(agent, options) {
@@ -115,8 +93,9 @@ export const JOBS = {
       const data = await kit.getEncodedTransaction(await kit.signTransaction(unsigned));
       await chain.mined(chain.wallet(chain.deployer).sendTransaction({ to: safe, data }));
     });
-    const wayOut = () => emptySafe(chain.client, agent, safe, [USDC], recovery, chain.deployer);
-    await assertRecovers(safe, [dollar], wayOut, 0n);
+    const wayOut = () =>
+      emptySafe(chain.client, agent, safe, [USDC], options.recovery, chain.deployer);
+    await assertRecovers(safe, [dollar], wayOut, 0n, options.recovery);
   },
 
   async 'smart-account'(agent, options) {
@@ -124,17 +103,18 @@ export const JOBS = {
     await fund(account.address);
     await fund(agent.address);
     // Generous limits would pay the bundler a penalty for unused gas, which hides its loss.
-    const limit = (name, enough) => BigInt(Math.min(Number(options[name] ?? enough), enough));
+    const limit = (name, enough) => BigInt(Math.min(options[name] ?? Infinity, Number(enough)));
     await assertPays(options, async (call) => {
-      const surplus = await submit(account, [call], {
+      const { used, repaid } = await submit(account, [call], {
         ...FEES,
-        verificationGasLimit: limit('max-verification-gas', 300_000),
-        callGasLimit: limit('max-call-gas', 70_000),
-        preVerificationGas: limit('max-pre-verification-gas', 60_000),
+        verificationGasLimit: limit('max-verification-gas', NEEDS.DEPLOYMENT),
+        callGasLimit: limit('max-call-gas', NEEDS.OPERATION_CALL),
+        preVerificationGas: limit('max-pre-verification-gas', NEEDS.BUNDLING),
       });
-      assert.ok(surplus >= 0n, `the bundler lost ${-surplus} gas`);
+      assert.ok(repaid >= used, `the bundler lost ${used - repaid} gas`);
     });
-    const wayOut = () => emptySmartAccount(chain.client, agent, account.address, [USDC], recovery);
-    await assertRecovers(account.address, [dollar], wayOut, 0n);
+    const wayOut = () =>
+      emptySmartAccount(chain.client, agent, account.address, [USDC], options.recovery);
+    await assertRecovers(account.address, [dollar], wayOut, 0n, options.recovery);
   },
 };

@@ -28,7 +28,7 @@ const between = (low, high, places) => (random) => (low * (high / low) ** random
 const COMMON = {
   'per-day': { sound: ['20', '499.999999'], doubtful: [undefined, '0.000001'] },
   'per-week': { sound: [undefined, '500'], doubtful: ['1'] },
-  'max-fee': { sound: [undefined, '0.00002', '2'], doubtful: [between(2e-7, 2e-5, 18)] },
+  'max-fee': { sound: [undefined, '0.00005', '2'], doubtful: [between(2e-7, 2e-5, 18)] },
   token: { sound: [USDC], doubtful: [USDC_ON_ETHEREUM, NATIVE, ROUTER] },
   recovery: { sound: [], doubtful: [WETH, entryPoint07Address] },
 };
@@ -43,7 +43,8 @@ export const OPTIONS = {
   payer: { ...PAYMENTS, 'valid-for': VALID_FOR },
   trader: {
     ...COMMON,
-    'valid-for': VALID_FOR,
+    // The chain's clock runs ahead, so the router would refuse the shortest deadline.
+    'valid-for': { ...VALID_FOR, sound: [undefined, '3600', '31622400'] },
     'require-deadline': { sound: ['true'], doubtful: [undefined] },
     router: { sound: [ROUTER], doubtful: [FIRST_ROUTER, ROUTER_ON_ETHEREUM, USDC] },
     buy: { sound: [WETH], doubtful: [NATIVE] },
@@ -58,16 +59,23 @@ export const OPTIONS = {
   'smart-account': {
     ...PAYMENTS,
     'entry-point': { sound: [], doubtful: [entryPoint06Address, entryPoint07Address, USDC] },
-    'gas-per-day': { sound: ['0.005', '0.00002'], doubtful: [between(1e-7, 1e-4, 18)] },
-    'operations-per-day': { sound: [undefined, '15'], doubtful: ['1', '3'] },
+    'gas-headroom': { sound: ['true'], doubtful: [undefined] },
+    'gas-per-day': { sound: ['0.005', '0.00005'], doubtful: [between(1e-7, 1e-4, 18)] },
+    'operations-per-day': { sound: [undefined, '24'], doubtful: ['1', '3'] },
     'max-verification-gas': {
-      sound: ['250000', undefined],
-      doubtful: [between(1e5, 4e5, 0), '1000000000'],
+      sound: ['1000000', undefined],
+      doubtful: [between(1e5, 2e6, 0), '1000000000'],
     },
-    'max-call-gas': { sound: ['70000', undefined], doubtful: [between(21e3, 1e5, 0)] },
-    'max-pre-verification-gas': { sound: ['50000', undefined], doubtful: [between(21e3, 7e4, 0)] },
+    'max-call-gas': { sound: ['250000', undefined], doubtful: [between(21e3, 4e5, 0)] },
+    'max-pre-verification-gas': { sound: ['160000', undefined], doubtful: [between(21e3, 3e5, 0)] },
   },
 };
+
+/** Returns options as the arguments of a command. */
+export const wordsOf = (options) =>
+  Object.entries(options).flatMap(([option, values]) =>
+    [values ?? []].flat().map((value) => `--${option}=${value}`),
+  );
 
 /** Returns the doubtful values of a recipe, each with its option. */
 export const doubtsOf = (recipe) =>

@@ -2,19 +2,32 @@ import assert from 'node:assert/strict';
 import { before, describe, it } from 'node:test';
 import { ExactEvmScheme } from '@x402/evm/exact/client';
 import { UptoEvmScheme } from '@x402/evm/upto/client';
-import { hashStruct, maxUint256, parseEther, parseGwei, parseSignature } from 'viem';
+import {
+  hashStruct,
+  maxUint256,
+  parseAbi,
+  parseEther,
+  parseGwei,
+  parseSignature,
+  toHex,
+} from 'viem';
 import { mainnet } from 'viem/chains';
-import { balance, deployPermit2, deployToken, dollars, mint, tokenCall } from './contracts.js';
+import { balance, dollars, mint, tokenCall } from './contracts.js';
 import { ADDRESSES, assertSweeps, fund, recovery, seller, stray, usdc } from './funds.js';
-import { chain, kms, recipe, refused, startChain } from './lab.js';
+import { PERMIT2 as PERMIT2_ADDRESS } from './genesis.js';
+import { IS_FORKED, startChain } from './geth.js';
+import { chain, kms, recipe, refused } from './lab.js';
 
 const TEN_YEARS = 3650 * 86_400;
 const PERMIT2 = { assetTransferMethod: 'permit2' };
+const PERMIT2_ABI = parseAbi([
+  'function permitWitnessTransferFrom(((address token, uint256 amount) permitted, uint256 nonce, uint256 deadline), (address to, uint256 amount), address owner, bytes32 witness, string witnessType, bytes signature)',
+]);
 const UPTO = { facilitatorAddress: chain.deployer };
 
 export default () =>
   describe('payer', () => {
-    let policy, agent, permit2;
+    let policy, agent;
     const used = async () => (await kms.usage('payer', { policy })).daily.used;
 
     /** Pays an invoice with x402's own client, and returns the typed data that it signed. */
@@ -35,16 +48,14 @@ export default () =>
       return { ...signed, signature: payload.signature };
     }
 
-    /** x402 publishes no bytecode of its proxies, so the test makes their call to Permit2. */
+    /** Makes the call to Permit2 that x402's proxies make, through their stand-ins. */
     async function settle({ types, message, signature }, amount) {
       const witness = hashStruct({ types, primaryType: 'Witness', data: message.witness });
       const members = types.Witness.map(({ type, name }) => `${type} ${name}`);
       const type = `Witness witness)TokenPermissions(address token,uint256 amount)Witness(${members})`;
-      await chain.client.impersonateAccount({ address: message.spender });
-      await chain.client.setBalance({ address: message.spender, value: parseEther('1') });
       await chain.call(
-        message.spender,
-        permit2,
+        chain.deployer,
+        { abi: PERMIT2_ABI, address: message.spender },
         'permitWitnessTransferFrom',
         message,
         { to: message.witness.to, amount },
@@ -79,7 +90,6 @@ export default () =>
     before(async () => {
       policy = await recipe('payer', ADDRESSES);
       agent = await kms.account('payer', { policy });
-      permit2 = await deployPermit2();
       await fund(agent.address, dollars(1000));
     });
 
@@ -88,7 +98,7 @@ export default () =>
 
       await chain.call(agent, usdc, 'transfer', seller, dollars(1));
       await authorize(await pay(ExactEvmScheme, dollars(1)));
-      await chain.call(agent, usdc, 'approve', permit2.address, maxUint256);
+      await chain.call(agent, usdc, 'approve', PERMIT2_ADDRESS, maxUint256);
       await settle(await pay(ExactEvmScheme, dollars(1), PERMIT2), dollars(1));
       await settle(await pay(UptoEvmScheme, dollars(1), UPTO), dollars(0.25));
 
@@ -142,17 +152,23 @@ export default () =>
     it('empties the account', () => assertSweeps(agent, [usdc, stray]));
 
     it('recovers a token on another chain while gas costs 2,000 gwei', async () => {
-      const other = await startChain(mainnet);
-      const token = await deployToken(other);
+      const token = usdc;
+      const alloc = {
+        [token.address]: { balance: '0x0', code: await chain.client.getCode(token) },
+        [agent.address]: { balance: toHex(parseEther('2')) },
+      };
+      // The base fee falls by an eighth in each block.
+      const other = await startChain(mainnet, { alloc, baseFee: parseGwei('3000') });
       await mint(token, agent.address, 9n, other);
-      await other.client.setBalance({ address: agent.address, value: parseEther('1') });
-      await other.client.setNextBlockBaseFeePerGas({ baseFeePerGas: parseGwei('2000') });
-      await other.client.mine({ blocks: 1 });
 
       await agent.sweep({ rpc: other.url, token: token.address });
       await agent.sweep({ rpc: other.url });
 
       assert.equal(await balance(token, recovery, other), 9n);
+      assert.ok((await other.client.getBlock()).baseFeePerGas > parseGwei('2000'));
+      // After the fork, creating the recipient takes more than a plain transfer's exact gas. The
+      // unused safety margin comes back, and a second sweep sends it.
+      if (IS_FORKED) await agent.sweep({ rpc: other.url });
       assert.equal(await other.client.getBalance({ address: agent.address }), 0n);
     });
   });

@@ -1,9 +1,11 @@
 // The functions in the clients' READMEs that empty a Safe and a smart account.
 import { readFileSync, writeFileSync } from 'node:fs';
-import { chain, inRepository, nodeVariables, run } from './lab.js';
+import { SLOW } from './geth.js';
+import { chain, nodeVariables } from './lab.js';
+import { inRepository, run } from './programs.js';
 
 const PYTHON = process.env.NOVA_KMS_PYTHON;
-export const NEEDS_PYTHON = { skip: !PYTHON && 'NOVA_KMS_PYTHON is not set' };
+export const NEEDS_PYTHON = PYTHON ? SLOW : { skip: 'NOVA_KMS_PYTHON is not set' };
 
 function example(client) {
   const readme = readFileSync(inRepository(`clients/${client}/README.md`), 'utf8');
@@ -16,7 +18,7 @@ writeFileSync(
   file,
   example('typescript').replace("'nova-kms'", "'../../../clients/typescript/dist/index.js'"),
 );
-export const { emptySafe, emptySmartAccount } = await import(file);
+export const { deploySmartAccount, emptySafe, emptySmartAccount } = await import(file);
 
 /** Calls a function of the Python README with a `w3`, the account of a key, and `args`. */
 export const inPython = (name, key, policy, ...args) =>

@@ -1,14 +1,15 @@
 // A Safe takes over the contracts, and sends the files of --safe-batch as its Transaction Builder does.
 import assert from 'node:assert/strict';
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { after, before, describe, it } from 'node:test';
+import { before, describe, it } from 'node:test';
 import Safe from '@safe-global/protocol-kit';
 import { parseAbi, parseEther, zeroHash } from 'viem';
-import { generatePrivateKey, privateKeyToAddress } from 'viem/accounts';
-import { createSafe } from './funds.js';
-import { chain, IS_LONG, novaKms } from './lab.js';
+import { generatePrivateKey, privateKeyToAccount, privateKeyToAddress } from 'viem/accounts';
+import { createSafe, person, PERSON_KEY } from './funds.js';
+import { SLOW } from './geth.js';
+import { chain } from './lab.js';
+import { IS_LONG, newDirectory, novaKms } from './programs.js';
 
 const ONLY_LONG = { skip: !IS_LONG && 'needs --long' };
 const KMS_REGISTRY = parseAbi([
@@ -18,7 +19,7 @@ const KMS_REGISTRY = parseAbi([
 ]);
 
 export default () =>
-  describe('a Safe that owns the registry', () => {
+  describe('a Safe that owns the registry', SLOW, () => {
     let directory, safeAddress, kit, contract;
     const file = (name) => join(directory, name);
     const json = async (...args) => JSON.parse((await novaKms(...args, '--json')).stdout);
@@ -35,13 +36,13 @@ export default () =>
     }
 
     before(async () => {
-      directory = mkdtempSync(join(tmpdir(), 'registry-owner-'));
+      directory = newDirectory();
       safeAddress = await createSafe('7001');
-      kit = await Safe.init({ provider: chain.url, signer: chain.person, safeAddress });
+      kit = await Safe.init({ provider: chain.url, signer: PERSON_KEY, safeAddress });
       const key = generatePrivateKey();
       writeFileSync(file('owner.key'), key, { mode: 0o600 });
       for (const address of [privateKeyToAddress(key), safeAddress]) {
-        await chain.client.setBalance({ address, value: parseEther('10') });
+        await chain.sendEther(address, '10');
       }
       const withKey = ['--key', file('owner.key'), '--yes'];
       await registry('deploy', '--rpc', chain.url, ...withKey);
@@ -49,8 +50,6 @@ export default () =>
       const { address } = contracts.find(({ name }) => name === 'KMSRegistry');
       contract = { address, abi: KMS_REGISTRY };
     });
-
-    after(() => rmSync(directory, { recursive: true }));
 
     it('accepts both contracts in one batch', async () => {
       await bySafe('accept');
@@ -74,8 +73,9 @@ export default () =>
       await bySafe('fund', 'all', '0.05');
       assert.equal(await chain.client.getBalance({ address: wallet }), parseEther('0.05'));
 
-      await chain.client.impersonateAccount({ address: wallet });
-      await chain.call(wallet, contract, 'setMasterSecretHash', `0x${'5a'.repeat(32)}`);
+      const key = readFileSync(file('node/wallet.key'), 'utf8').trim();
+      const node = privateKeyToAccount(`0x${key.slice(-64)}`);
+      await chain.call(node, contract, 'setMasterSecretHash', `0x${'5a'.repeat(32)}`);
       await bySafe('reset-hash');
       assert.equal(await chain.read(contract, 'masterSecretHash'), zeroHash);
 
@@ -89,7 +89,7 @@ export default () =>
         await bySafe(command, '--app', '2');
         assert.equal((await app('2')).status, status);
       }
-      await bySafe('transfer', chain.person, '--app', '2');
-      assert.equal((await app('2')).owner, chain.person.toLowerCase());
+      await bySafe('transfer', person, '--app', '2');
+      assert.equal((await app('2')).owner, person.toLowerCase());
     });
   });

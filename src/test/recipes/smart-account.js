@@ -13,16 +13,18 @@ import {
   seller,
   stray,
   TOKENS,
+  unusedAddress,
   usdc,
 } from './funds.js';
-import { chain, inRepository, kms, recipe, refused } from './lab.js';
+import { chain, kms, recipe, refused } from './lab.js';
 import { accountAbi, accountOf, BUNDLER, entryPoint, sign, submit } from './operations.js';
+import { inRepository } from './programs.js';
 import { emptySmartAccount, inPython, NEEDS_PYTHON } from './readmes.js';
 
 const HIGHEST = {
-  verificationGasLimit: 500_000n,
-  callGasLimit: 200_000n,
-  preVerificationGas: 300_000n,
+  verificationGasLimit: 3_000_000n,
+  callGasLimit: 1_500_000n,
+  preVerificationGas: 500_000n,
   maxFeePerGas: parseGwei('1'),
   maxPriorityFeePerGas: parseGwei('1'),
 };
@@ -61,6 +63,17 @@ export default () =>
       assert.equal((await balance(usdc, seller)) - earlier, dollars(2.5));
     });
 
+    it('has room for ten new payees in its first operation', async () => {
+      const [, account] = await open('batch');
+      const calls = Array.from({ length: 10 }, () =>
+        tokenCall(usdc, 'transfer', unusedAddress(), dollars(1)),
+      );
+
+      await submit(account, calls, HIGHEST);
+
+      assert.equal(await balance(usdc, account.address), dollars(90));
+    });
+
     it('refuses more gas, a paymaster, and every other call', async () => {
       for (const field of [
         'verificationGasLimit',
@@ -90,10 +103,13 @@ export default () =>
     });
 
     it("gives a thief's bundler at most the day's gas", async () => {
-      for (let left = 4; left > 0; left--) await submit(smart, [payment(0)], HIGHEST);
+      const earned = () => chain.client.getBalance({ address: BUNDLER });
+      const earlier = await earned();
+      const costly = { ...HIGHEST, maxFeePerGas: parseGwei('0.2') };
+      for (let left = 4; left > 0; left--) await submit(smart, [payment(0)], costly);
 
-      await refused(submit(smart, [payment(0)], HIGHEST), /budget 'gas_prices'/);
-      const taken = await chain.client.getBalance({ address: BUNDLER });
+      await refused(submit(smart, [payment(0)], costly), /budget 'gas_prices'/);
+      const taken = (await earned()) - earlier;
       assert.ok(taken > 0n && taken <= parseEther('0.005'), `the bundler took ${taken} wei`);
     });
 
@@ -101,12 +117,12 @@ export default () =>
       const [, account] = await open('idle');
       const free = { ...HIGHEST, maxFeePerGas: 0n, maxPriorityFeePerGas: 0n };
       await Promise.all(
-        Array.from({ length: 70 }, (_, i) =>
+        Array.from({ length: 42 }, (_, i) =>
           sign(account, [payment(0)], { ...free, nonce: BigInt(i) }),
         ),
       );
 
-      await refused(sign(account, [payment(0)], { ...free, nonce: 70n }), /budget 'operations'/);
+      await refused(sign(account, [payment(0)], { ...free, nonce: 42n }), /budget 'operations'/);
     });
 
     it('empties the account and its deposit by transactions, although the gas budget is spent', async () => {
@@ -150,7 +166,7 @@ export default () =>
             tokenCall(token, 'transfer', recovery, await balance(token, account.address)),
           ]);
         }
-        const value = (await chain.client.getBalance(account)) - parseEther('0.00001');
+        const value = (await chain.client.getBalance(account)) - parseEther('0.00002');
         await submit(account, [{ to: recovery, value, data: '0x' }]);
       });
     });

@@ -26,7 +26,7 @@ export default () =>
     const soon = () => BigInt(Math.floor(Date.now() / 1000) + 1800);
     const expiring = (one) => encode('multicall', soon(), [swap(one)]);
     const send = (data) =>
-      chain.mined(chain.wallet(agent).sendTransaction({ to: router.address, data, gas: 400_000n }));
+      chain.mined(chain.wallet(agent).sendTransaction({ to: router.address, data, gas: 800_000n }));
 
     before(async () => {
       weth = await deployToken();

@@ -31,7 +31,7 @@ class StartDocIT {
   /** The recipient of the fees, here the guide's owner, gets the development chain's ether. */
   private static final String GETH =
       """
-      geth --dev --dev.period 1 --http --ipcdisable --cache 64 \\
+      geth --dev --dev.period 1 --dev.gaslimit 60000000 --http --ipcdisable --cache 64 \\
         --miner.pending.feeRecipient 0xf39Fd6e51aad88F6F4ce6aB8827279cffFb92266 \\
         --miner.gasprice 25000000000 --txpool.pricelimit 25000000000 > chain.log 2>&1 &
       for _ in $(seq 120); do grep -q 'HTTP server started' chain.log && break; sleep 1; done""";

@@ -8,14 +8,33 @@ import java.math.RoundingMode;
 import java.util.Map;
 import java.util.Optional;
 
-/** The gas that common transactions need, and the lowest prices at which chains include them. */
+/**
+ * The gas that common transactions need, and the lowest prices at which chains include them. {@code
+ * .ci/recipes} runs each with exactly these limits on geth, before and after the Glamsterdam fork.
+ */
 final class GasNeeds {
-  /** The gas limit for a transfer or an approval of a common token. */
-  static final BigInteger TRANSFER = BigInteger.valueOf(65_000);
+  /** A transfer of a common token to a new holder, or a first approval. */
+  static final Need TRANSFER = new Need(65_000, 160_000);
 
-  private static final BigInteger PAYMENT = BigInteger.valueOf(21_000);
-  private static final BigInteger UNKNOWN_CALL = BigInteger.valueOf(42_000);
-  private static final BigInteger SWAP = BigInteger.valueOf(200_000);
+  /** The verification of a SimpleAccount's first user operation, which deploys the account. */
+  static final Need DEPLOYMENT = new Need(250_000, 1_000_000);
+
+  /** The verification of a later operation, with a new nonce key as viem uses by default. */
+  static final Need VERIFICATION = new Need(100_000, 200_000);
+
+  /** An operation's call that sends a token or ether to an unused address. */
+  static final Need OPERATION_CALL = new Need(70_000, 250_000);
+
+  /** The cost of a bundle of one operation that the EntryPoint does not meter. */
+  static final Need BUNDLING = new Need(50_000, 160_000);
+
+  /** Ether for an unused address. */
+  private static final Need PAYMENT = new Need(21_000, 210_000);
+
+  private static final Need SWAP = new Need(200_000, 420_000);
+
+  /** Only a lower bound. */
+  private static final Need UNKNOWN_CALL = new Need(42_000, 42_000);
 
   private static final int GWEI_DECIMALS = 9;
   private static final MathContext SHOWN = new MathContext(3, RoundingMode.DOWN);
@@ -29,18 +48,25 @@ final class GasNeeds {
 
   private GasNeeds() {}
 
+  /** A sufficient gas limit before and after the Glamsterdam fork. */
+  record Need(BigInteger beforeFork, BigInteger afterFork) {
+    Need(long beforeFork, long afterFork) {
+      this(BigInteger.valueOf(beforeFork), BigInteger.valueOf(afterFork));
+    }
+  }
+
   /** Returns the price in wei below which a limit on gas prices is useless on {@code chain}. */
   static BigInteger lowestPrice(BigInteger chain) {
     return BigInteger.valueOf(HIGHER_PRICES.getOrDefault(chain.toString(), LOWEST_PRICE));
   }
 
   /** Returns the gas limit that the rule's transactions need, or a lower bound if it is unknown. */
-  static BigInteger of(TransactionRule rule) {
+  static Need of(TransactionRule rule) {
     return known(rule).orElse(rule.call().isPresent() ? UNKNOWN_CALL : PAYMENT);
   }
 
   /** Returns the gas limit if the rule swaps, transfers or approves tokens. */
-  static Optional<BigInteger> known(TransactionRule rule) {
+  static Optional<Need> known(TransactionRule rule) {
     if (Action.allOf(rule).stream().anyMatch(KnownContracts::isSwap)) {
       return Optional.of(SWAP);
     }

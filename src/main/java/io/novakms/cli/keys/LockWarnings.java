@@ -37,6 +37,10 @@ final class LockWarnings {
               defect -> found.warnings.add(rule.path() + " " + defect),
               () -> found.usable.add(rule));
     }
+    found.usable.stream()
+        .flatMap(rule -> ForkEffects.warning(policy, rule).stream())
+        .distinct()
+        .forEach(found.warnings::add);
     if (!policy.rules().isEmpty()) {
       found.checkExits();
     }
@@ -47,13 +51,14 @@ final class LockWarnings {
   private Optional<String> defect(Rule rule) {
     if (rule instanceof TransactionRule transaction) {
       BigInteger price = GasNeeds.lowestPrice(transaction.chainId());
-      BigInteger gas = GasNeeds.of(transaction);
+      BigInteger gas = GasNeeds.of(transaction).beforeFork();
       BigInteger lowest = gas.multiply(price);
       if (transaction.maxFee().compareTo(lowest) < 0) {
         return Optional.of(
             ("has a 'max_fee' that is too small for any transaction at %s per gas. It is the gas"
-                    + " limit, here about %s, times the price per gas, in wei.")
-                .formatted(GasNeeds.gwei(price), gas));
+                    + " limit, here about %s, or %s after the Glamsterdam fork, times the"
+                    + " price per gas, in wei.")
+                .formatted(GasNeeds.gwei(price), gas, GasNeeds.of(transaction).afterFork()));
       }
       if (exceedsBudget(lowest, transaction.charge())) {
         return Optional.of("charges its fee, in wei, to a budget that is too small for any fee.");

@@ -178,6 +178,11 @@ abstract class Recipe extends Subcommand {
     }
   }
 
+  /** Returns the number by which the default of {@code --max-fee} is multiplied. */
+  int defaultFeeFactor() {
+    return 1;
+  }
+
   /** Returns the most that one transaction pays for gas, in wei. */
   final BigInteger fee() {
     require(
@@ -186,7 +191,8 @@ abstract class Recipe extends Subcommand {
             + chain
             + " is not known to pay gas in ether. Pass --max-fee in its native currency, with room"
             + " for higher gas prices");
-    String usual = chain.equals(BigInteger.ONE) ? "0.02" : "0.001";
-    return units("--max-fee", maxFee == null ? usual : maxFee, Currency.DECIMALS);
+    BigDecimal usual = new BigDecimal(chain.equals(BigInteger.ONE) ? "0.02" : "0.001");
+    String scaled = usual.multiply(BigDecimal.valueOf(defaultFeeFactor())).toPlainString();
+    return units("--max-fee", maxFee == null ? scaled : maxFee, Currency.DECIMALS);
   }
 }

@@ -29,7 +29,8 @@ import picocli.CommandLine.Option;
     description = "Pay in one token from a SimpleAccount (ERC-4337, EntryPoint 0.8), as its owner.",
     footer = {
       "  nova-kms policy new smart-account --chain 8453 --token $USDC --decimals 6 \\",
-      "    --per-payment 1 --per-day 20 --gas-per-day 0.005 --recovery $MULTISIG > account.json"
+      "    --per-payment 1 --per-day 20 --gas-per-day 0.005 --gas-headroom \\",
+      "    --recovery $MULTISIG > account.json"
     })
 final class SmartAccountRecipe extends PaymentRecipe {
   private static final String OPERATION =
@@ -45,6 +46,17 @@ final class SmartAccountRecipe extends PaymentRecipe {
    * preVerificationGas}. Bundlers ask for more than this, to cover a transaction's basic cost.
    */
   private static final BigInteger MIN_OVERHEAD = BigInteger.valueOf(21_000);
+
+  /** The ratio of the default limits' sums, which keeps the highest gas price the same. */
+  private static final int HEADROOM_FEE_FACTOR = 5;
+
+  @Option(
+      names = "--gas-headroom",
+      description =
+          "Use default gas limits that are several times the need after Ethereum's Glamsterdam"
+              + " fork, and five times the default --max-fee. Use it for every new key. Without"
+              + " it, the command reproduces the policy of an existing key.")
+  private boolean hasHeadroom;
 
   @Option(
       names = "--gas-per-day",
@@ -65,21 +77,24 @@ final class SmartAccountRecipe extends PaymentRecipe {
       names = "--max-verification-gas",
       paramLabel = "GAS",
       description =
-          "The highest verificationGasLimit, which also deploys the account. Default: 500000.")
-  private BigInteger verificationGas = BigInteger.valueOf(500_000);
+          "The highest verificationGasLimit, which also deploys the account. Default: 3000000"
+              + " with --gas-headroom, otherwise 500000.")
+  private BigInteger maxVerificationGas;
 
   @Option(
       names = "--max-call-gas",
       paramLabel = "GAS",
-      description = "The highest callGasLimit. Default: 200000.")
-  private BigInteger callGas = BigInteger.valueOf(200_000);
+      description =
+          "The highest callGasLimit. Default: 1500000 with --gas-headroom, otherwise 200000.")
+  private BigInteger maxCallGas;
 
   @Option(
       names = "--max-pre-verification-gas",
       paramLabel = "GAS",
       description =
-          "The highest preVerificationGas, which includes a rollup's L1 fee. Default: 300000.")
-  private BigInteger overhead = BigInteger.valueOf(300_000);
+          "The highest preVerificationGas, which includes a rollup's L1 fee. Default: 500000"
+              + " with --gas-headroom, otherwise 300000.")
+  private BigInteger maxOverhead;
 
   @Option(
       names = "--paymaster",
@@ -121,11 +136,24 @@ final class SmartAccountRecipe extends PaymentRecipe {
     draft.exitCall(calling("withdrawDepositTo(address,uint256)", oneOf(recovery()), any()));
   }
 
+  @Override
+  int defaultFeeFactor() {
+    return hasHeadroom ? HEADROOM_FEE_FACTOR : 1;
+  }
+
+  private static BigInteger orDefault(BigInteger given, long otherwise) {
+    return given == null ? BigInteger.valueOf(otherwise) : given;
+  }
+
   /**
    * Adds the budgets for gas, and returns the constraints that charge them. An operation costs at
    * most its three gas limits times its price, so a budget of prices limits the total.
    */
   private ObjectNode limitGas(PolicyDraft draft) {
+    // Both sets of defaults determine funded addresses, and must never change.
+    BigInteger verificationGas = orDefault(maxVerificationGas, hasHeadroom ? 3_000_000 : 500_000);
+    BigInteger callGas = orDefault(maxCallGas, hasHeadroom ? 1_500_000 : 200_000);
+    BigInteger overhead = orDefault(maxOverhead, hasHeadroom ? 500_000 : 300_000);
     require(
         Stream.of(verificationGas, callGas, overhead)
             .allMatch(gas -> gas.compareTo(MIN_OVERHEAD) >= 0),

@@ -11,9 +11,7 @@ import java.util.TreeSet;
 
 /** Finds the funds that anyone can send to a key's address, but that its policy can't send on. */
 final class StrayFunds {
-  private static final BigInteger TRANSFER_FEE_AT_ONE_GWEI =
-      GasNeeds.TRANSFER.multiply(BigInteger.TEN.pow(9));
-
+  private static final BigInteger GWEI = BigInteger.TEN.pow(9);
   private static final BigInteger HIGH_PRICE_GWEI = BigInteger.valueOf(1000);
 
   private StrayFunds() {}
@@ -63,15 +61,22 @@ final class StrayFunds {
   private static String gasPriceLimit(List<TransactionRule> exits) {
     return exits.stream()
         .filter(rule -> rule.call().isPresent())
-        .map(rule -> rule.maxFee().divide(TRANSFER_FEE_AT_ONE_GWEI))
+        .map(TransactionRule::maxFee)
         .max(Comparator.naturalOrder())
-        .filter(gwei -> gwei.compareTo(HIGH_PRICE_GWEI) < 0)
+        .filter(
+            fee -> stoppingGwei(fee, GasNeeds.TRANSFER.afterFork()).compareTo(HIGH_PRICE_GWEI) <= 0)
         .map(
-            gwei ->
-                " Tokens also can't leave by a transaction once gas costs "
-                    + gwei.add(BigInteger.ONE)
-                    + " gwei.")
+            fee ->
+                (" Tokens also can't leave by a transaction once gas costs %s gwei, or %s gwei"
+                        + " after the Glamsterdam fork.")
+                    .formatted(
+                        stoppingGwei(fee, GasNeeds.TRANSFER.beforeFork()),
+                        stoppingGwei(fee, GasNeeds.TRANSFER.afterFork())))
         .orElse("");
+  }
+
+  private static BigInteger stoppingGwei(BigInteger fee, BigInteger gas) {
+    return fee.divide(gas.multiply(GWEI)).add(BigInteger.ONE);
   }
 
   static boolean sendsEveryToken(TransactionRule rule) {

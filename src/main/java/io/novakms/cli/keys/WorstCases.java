@@ -44,7 +44,8 @@ final class WorstCases {
                             .flatMap(back -> roundTrip(swap, back))),
             policy.rules().stream().flatMap(rule -> cases.gas(rule).stream()),
             policy.rules().stream().flatMap(rule -> cases.gasPrice(rule).stream()),
-            GasCosts.of(policy))
+            GasCosts.of(policy),
+            Stream.of(ForkEffects.summary(policy)))
         .flatMap(sentences -> sentences)
         .distinct()
         .toList();

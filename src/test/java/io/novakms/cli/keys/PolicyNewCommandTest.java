@@ -59,7 +59,7 @@ class PolicyNewCommandTest {
           "safe-owner",
           "--per-payment=1 --safe=" + SAFE,
           "smart-account",
-          "--per-payment=1 --gas-per-day=0.005",
+          "--per-payment=1 --gas-per-day=0.025 --gas-headroom",
           "trader",
           "--require-deadline --max-price=3000 --pool-fee=500 --buy-decimals=18 --buy=%s --router=%s"
               .formatted(BOUGHT, ROUTER),
@@ -78,6 +78,7 @@ class PolicyNewCommandTest {
     byte[] everything = transfer(RECOVERY, EVERYTHING);
 
     assertThat(PolicyWarnings.of(policy)).isEmpty();
+    assertThat(ForkEffects.summary(policy)).contains("only lowers the gas price");
     assertThat(outcome(policy, transaction(THIRD_PARTY, BigInteger.ZERO, everything, expensive)))
         .isEqualTo(FREE);
     assertThat(outcome(policy, transaction(RECOVERY, EVERYTHING, new byte[0], expensive)))
@@ -92,7 +93,7 @@ class PolicyNewCommandTest {
         .contains(
             "For a new key, use 'nova-kms policy new " + successor + "'",
             "every token but ",
-            "once gas costs 16 gwei");
+            "once gas costs 16 gwei, or 7 gwei after the Glamsterdam fork");
   }
 
   @Test
@@ -139,6 +140,11 @@ class PolicyNewCommandTest {
           payer | --chain=8453 | up to 1 ether (or other native currency) in each transaction
           payer | --chain=8453 | covers a token call of 65000 gas up to a price of 15.3 gwei
           payer | --token=0x833589fcd6edb6e08f4c7c32d4f71b54bda02913 | send at most 20.5 USDC
+          payer | --chain=8453 | that takes 160000 gas, so the highest price is 6.25 gwei
+          pay | --chain=8453 | that takes 210000 gas, so the highest price is 4.76 gwei
+          trader | --chain=1 | that takes 420000 gas, so the highest price is 47.6 gwei
+          smart-account | --max-fee=0.001 | more than 0.2 gwei per gas
+          smart-account | !--gas-headroom | affects this policy: its limits are too low afterwards
           trader | --chain=1 | covers a swap of 200000 gas up to a price of 100 gwei
           smart-account | --chain=8453 | more than 1 gwei per gas. At that price, it signs 5 within
           smart-account | --max-fee=1 | more than 5 gwei per gas. At that price, it signs 1 within
@@ -174,10 +180,16 @@ class PolicyNewCommandTest {
       textBlock =
           """
           smart-account | --max-verification-gas=150000 | too low to deploy the account
+          smart-account | !--gas-headroom | policy new smart-account --gas-headroom
+          smart-account | --max-verification-gas=999999 | Allow at least 1000000 (--max-verif
+          smart-account | --max-call-gas=249999 | Allow at least 250000 (--max-call-gas)
+          smart-account | --max-pre-verification-gas=159999 | Allow at least 160000 (--max-pre
+          payer | --max-fee=0.0000015 | can need 160000 gas, which its 'max_fee'
+          trader | --max-fee=0.000004 | can need 420000 gas, which its 'max_fee'
           smart-account | --max-call-gas=30000 | too low to transfer a token
           smart-account | --max-pre-verification-gas=21000 | may not cover a bundler's cost
-          smart-account | --gas-per-day=0.000001 | 0.001 gwei is below the usual 0.01 gwei
-          smart-account | --chain=137 --max-fee=0.01 | 5 gwei is below the usual 25 gwei
+          smart-account | --gas-per-day=0.000005 | 0.001 gwei is below the usual 0.01 gwei
+          smart-account | --chain=137 --max-fee=0.05 | 5 gwei is below the usual 25 gwei
           smart-account | --entry-point=0x0000000071727De22E5E9d8BAf0edAc6f37da032 | is EntryPoint 0.7
           smart-account | --token=0xeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeee | is a placeholder
           smart-account | --recovery=0x4200000000000000000000000000000000000006 | as a recipient

@@ -186,7 +186,7 @@ class PolicyWarningsTest {
     }
     assertWarns("free gas fields", withAccountExit(policy));
 
-    fields.putObject("preVerificationGas").put("max", 100_000);
+    fields.putObject("preVerificationGas").put("max", 200_000);
     assertWarns("any number of times", withAccountExit(policy));
 
     fields.putObject("nonce").put("max", 100);
