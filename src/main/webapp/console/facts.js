@@ -44,7 +44,9 @@ export function renderFacts(state) {
   text($('chain-block'), chain.block === null ? 'Not read yet' : `Block ${count(chain.block)}`);
 
   text($('store-keys'), some(store.keys, 'value'));
-  text($('store-size'), `${bytes(store.bytes)} of ${some(store.namespaces, 'app')}`);
+  text($('store-size'), store.namespaces === 0
+    ? 'No app has stored values'
+    : `${bytes(store.bytes)}, stored by ${some(store.namespaces, 'app')}`);
   text($('store-more'), `${some(store.tombstones, 'delete')} remembered; ${percent(store)} of ${bytes(store.max_bytes)} used`
     + (store.set_aside_secrets === 0 ? '' : `, with ${bytes(store.set_aside_bytes)} of former secrets`));
 

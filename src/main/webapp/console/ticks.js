@@ -20,10 +20,18 @@ const NAMES = Object.fromEntries(STEPS.map(([code, name]) => [code, name]));
 
 const OUTCOMES = {
   ok: ['s-ok', 'done'],
+  waiting: ['s-none', 'waiting'],
   stopped: ['s-stopped', 'stopped here'],
   failed: ['s-failed', 'failed'],
   none: ['s-none', 'not reached'],
 };
+
+/** The reasons that a start without faults shows, and for how long. Reason.java has the same. */
+const START_STEPS = new Set([
+  'starting', 'awaiting_bootstrap', 'awaiting_chain', 'awaiting_secret', 'awaiting_copy',
+  'journal_loading', 'awaiting_snapshot', 'warming_up',
+]);
+const MAX_START_MS = 15 * 60 * 1000;
 
 const rows = new Map();
 const slots = [];
@@ -65,8 +73,17 @@ export function layOutTicks() {
 /** Shows the ticks of `state`. */
 export function renderTicks(state) {
   const { last, history } = state.ticks;
-  renderSteps(last);
-  renderStrip(withGaps(history));
+  const isStuck = !state.gate.open && Date.parse(state.now) - Date.parse(state.gate.since) > MAX_START_MS;
+  const firstComplete = history.find((tick) => tick.outcome === 'ok')?.number ?? Infinity;
+  const shown = (end, tick) => (!isStuck && tick.number < firstComplete ? duringStart(end) : end);
+  renderSteps((last?.steps ?? []).map((step) => shown(step, last)));
+  renderStrip(withGaps(history.map((tick) => shown(tick, tick))));
+}
+
+/** Marks a step or a tick as waiting if it stopped for an ordinary step of the start. */
+function duringStart(end) {
+  const isWaiting = end.outcome === 'stopped' && START_STEPS.has(end.detail?.split(':')[0]);
+  return isWaiting ? { ...end, outcome: 'waiting' } : end;
 }
 
 /** What changes by itself: how long ago the latest tick was. */
@@ -83,8 +100,8 @@ export function renderTicksClock(state, now) {
   attr($('tick-line'), 'data-overdue', overdue ? '' : null);
 }
 
-function renderSteps(last) {
-  const done = new Map((last?.steps ?? []).map((step) => [step.step, step]));
+function renderSteps(steps) {
+  const done = new Map(steps.map((step) => [step.step, step]));
   const longest = Math.max(1, ...[...done.values()].map((step) => step.duration_ms));
   for (const [code, , what] of STEPS) {
     const row = rows.get(code);
@@ -146,6 +163,8 @@ function summary(ticks) {
   const complete = ticks.filter((tick) => tick.outcome === 'ok').length;
   const times = ticks.filter((tick) => tick.duration_ms !== undefined).map((tick) => tick.duration_ms).sort((a, b) => a - b);
   const middle = times.length ? ` Half took ${took(times[(times.length - 1) >> 1])} or less, the longest ${took(times.at(-1))}.` : '';
+  const waiting = ticks.filter((tick) => tick.outcome === 'waiting').length;
+  const start = waiting ? `, and ${waiting} waited while the node started` : '';
   const all = complete === ticks.length;
-  return `${all ? `All of the last ${some(ticks.length, 'tick')}` : `${complete} of the last ${some(ticks.length, 'tick')}`} complete.${middle}`;
+  return `${all ? `All of the last ${some(ticks.length, 'tick')}` : `${complete} of the last ${some(ticks.length, 'tick')}`} complete${start}.${middle}`;
 }

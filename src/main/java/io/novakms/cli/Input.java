@@ -64,7 +64,11 @@ public final class Input {
    */
   public char[] password(Optional<Path> file, String variable) {
     return saved(file, variable)
-        .orElseGet(() -> hidden("Password of the key file: ", missing(variable)))
+        .orElseGet(
+            () ->
+                hidden(
+                    "Password of the key file: ",
+                    missing("open the key file or to log in", variable)))
         .toCharArray();
   }
 
@@ -74,8 +78,9 @@ public final class Input {
     if (saved.isPresent()) {
       return saved.get().toCharArray();
     }
-    char[] first = hidden("Password for the new key file: ", missing(variable)).toCharArray();
-    if (!Arrays.equals(first, hidden("Repeat the password: ", missing(variable)).toCharArray())) {
+    String missing = missing("encrypt the new key file", variable);
+    char[] first = hidden("Password for the new key file: ", missing).toCharArray();
+    if (!Arrays.equals(first, hidden("Repeat the password: ", missing).toCharArray())) {
       throw new ToolException("The two passwords differ. Nothing was written");
     }
     return first;
@@ -108,7 +113,11 @@ public final class Input {
         .orElseThrow(() -> new ToolException(otherwise));
   }
 
-  private static String missing(String variable) {
-    return "A password is required. Use --password-file, set " + variable + ", or use a terminal";
+  private static String missing(String purpose, String variable) {
+    return "This command needs a password to "
+        + purpose
+        + ". Set "
+        + variable
+        + ", use --password-file, or type it at a terminal";
   }
 }

@@ -56,16 +56,22 @@ public record DrainResult(
 
   /** In a few words. */
   public String summary() {
-    int lacking = lacking().size();
-    String words =
-        (requestsEnded ? "" : "some requests of apps have not ended; ")
-            + (lacking == 0 ? "all " : lacking + " of ")
-            + members.size()
-            + " other nodes "
-            + (lacking == 0 ? "have everything" : "are not known to have everything");
+    String words = (requestsEnded ? "" : "some requests of apps have not ended; ") + delivery();
     return notReplicated == 0
         ? words
         : words + "; " + notReplicated + " records are held by too few, and may be lost";
+  }
+
+  private String delivery() {
+    int lacking = lacking().size();
+    if (lacking > 0) {
+      return lacking + " of " + members.size() + " other nodes are not known to have everything";
+    }
+    return switch (members.size()) {
+      case 0 -> "there is no other node, so this one has the only copy of its data";
+      case 1 -> "the other node has everything";
+      default -> "all " + members.size() + " other nodes have everything";
+    };
   }
 
   /** The summary, with what each member took and lacks, in one line. */

@@ -86,7 +86,8 @@ public final class ProcessTerminal implements Terminal {
     Console console = System.console();
     char[] typed = console == null ? null : console.readPassword(prompt);
     if (typed == null) {
-      throw new ToolException("a password is required; set " + variable + " or use a terminal");
+      throw new ToolException(
+          "the key file needs a password; set " + variable + " or type it at a terminal");
     }
     return typed;
   }

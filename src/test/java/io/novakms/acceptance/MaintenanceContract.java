@@ -143,7 +143,7 @@ interface MaintenanceContract extends NodeContract {
     assertThat(open.exit()).isZero();
 
     Run drained = control("drain", "5");
-    assertThat(drained.printed()).contains("all 0 other nodes have everything", "until resume");
+    assertThat(drained.printed()).contains("there is no other node", "until resume");
     assertThat(drained.exit()).isZero();
     Run closed = control("status");
     assertThat(closed.printed()).contains("gate     closed: drained");

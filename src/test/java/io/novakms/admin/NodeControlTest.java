@@ -51,7 +51,7 @@ class NodeControlTest {
     assertThat(open.exit()).isZero();
 
     Run drained = as("ops", "drain", "5");
-    assertThat(drained.printed()).contains("all 0 other nodes have everything", "until resume");
+    assertThat(drained.printed()).contains("there is no other node", "until resume");
     assertThat(drained.exit()).isZero();
     Run closed = as("ops", "status");
     assertThat(closed.printed()).contains("gate     closed: drained (an operator");

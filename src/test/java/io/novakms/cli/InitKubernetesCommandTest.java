@@ -108,7 +108,7 @@ class InitKubernetesCommandTest {
     "example.com, KMS_DATA_DIR=/tmp, set KMS_DATA_DIR",
     "example.com, NODE_URL=http://localhost:1, the pod itself",
     "example.com, HTTPS_PROXY=http://localhost:1, the pod itself",
-    "example.com, KMS_CONSOLE=true, A password is required"
+    "example.com, KMS_CONSOLE=true, needs a password to encrypt the new key file"
   })
   void namesAMistakeAndWritesNothing(String images, String setting, String message) {
     Result result = init(images, setting);

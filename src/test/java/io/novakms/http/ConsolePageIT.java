@@ -3,12 +3,14 @@ package io.novakms.http;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.novakms.model.Reason;
 import io.novakms.node.Finding;
 import io.novakms.testing.Browser;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -438,6 +440,18 @@ class ConsolePageIT {
     assertThat(browser.count("header, main, footer")).isEqualTo(3);
     assertThat(browser.count("table caption, table[aria-labelledby]")).isEqualTo(1);
     assertThat(browser.count("svg[role=img]:not([aria-labelledby])")).isZero();
+  }
+
+  @Test
+  void onlyOrdinaryStepsBeforeTheFirstOpeningAreShownAsWaiting() {
+    console.firstReasons = Stream.of(Reason.values()).map(Reason::code).toList();
+    console.tick = 60;
+    long ordinary = Stream.of(Reason.values()).filter(Reason::isStartStep).count();
+
+    visit("Open");
+
+    assertThat(marks("waiting")).isEqualTo(ordinary);
+    assertThat(browser.text("#strip-line")).contains(ordinary + " waited while the node started");
   }
 
   private void visit(String gate) {

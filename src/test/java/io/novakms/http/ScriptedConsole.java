@@ -81,6 +81,10 @@ final class ScriptedConsole implements AutoCloseable {
   volatile boolean lastNodeIsUnreachable;
   volatile String host = "localhost";
   volatile long tick = 100;
+
+  /** The reasons for which the first ticks stopped. */
+  volatile List<String> firstReasons = List.of();
+
   volatile int status = 200;
   volatile boolean isDevelopment;
   volatile List<Finding> ownFindings = List.of();
@@ -289,14 +293,17 @@ final class ScriptedConsole implements AutoCloseable {
 
   /** Number 90 failed, and every eleventh stopped. */
   private JsonNode pastTick(long number, Instant now) {
-    String outcome = number == 90 ? "failed" : number % 11 == 0 ? "stopped" : "ok";
+    boolean isFirst = number >= 1 && number <= firstReasons.size();
+    String seen =
+        (isFirst ? firstReasons.get((int) number - 1) : "awaiting_chain") + ": what was seen";
+    String outcome = number == 90 ? "failed" : isFirst || number % 11 == 0 ? "stopped" : "ok";
     return new Facts()
         .with("number", number)
         .with("started_at", now.minusSeconds(2 * (tick - number)))
         .with("duration_ms", number == 90 ? 5003 : 10 + number % 7)
         .with("step", outcome.equals("ok") ? "push" : "check_secret")
         .with("outcome", outcome)
-        .with("detail", outcome.equals("ok") ? null : "what was seen")
+        .with("detail", outcome.equals("ok") ? null : seen)
         .json();
   }
 

@@ -45,7 +45,7 @@ class DrainResultTest {
   @Test
   void soleNodeHasNobodyToTellOf() {
     assertThat(new DrainResult(true, 0, new TreeMap<>()))
-        .hasToString("all 0 other nodes have everything");
+        .hasToString("there is no other node, so this one has the only copy of its data");
   }
 
   private static DrainResult result(boolean ended, long few, Delivered one, Delivered other) {

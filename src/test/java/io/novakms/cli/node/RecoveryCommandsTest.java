@@ -99,7 +99,7 @@ class RecoveryCommandsTest {
 
     other.start(OLD).awaitGate("open");
     assertThat(run("restore", "--upload", backup).ok().out())
-        .contains("have everything")
+        .contains("the other node has everything")
         .doesNotContain("missing", ": 0 records");
     assertThat(other.status().at("/data_store/total_keys").asInt()).isEqualTo(1);
   }
