@@ -27,17 +27,17 @@ python3 -m venv "$work/python"
 
 (
   cd "$base/clients/typescript"
-  cp -R README.md package.json package-lock.json tsconfig*.json src "$work/typescript"
+  cp -R LICENSE README.md package.json package-lock.json tsconfig*.json src "$work/typescript"
   cd "$work/typescript"
   chmod -R u=rwX,go=rX .
   npm ci --silent --no-audit --no-fund
   npm pack --silent --pack-destination "$out/typescript"
 )
 
-cp -R "$base/clients/java/pom.xml" "$base/clients/java/src" "$work/java"
-"$@" --batch-mode --quiet --file "$work/java/pom.xml" -Dmaven.test.skip=true package
-for jar in "$work"/java/target/*.jar; do
-  cp "$jar" "$out/java"
-  cp "$work/java/pom.xml" "$out/java/$(basename "$jar" .jar).pom"
+cp -R "$base/clients/java/LICENSE" "$base/clients/java/pom.xml" "$base/clients/java/src" "$work/java"
+"$@" --batch-mode --quiet --file "$work/java/pom.xml" -Prelease -Dmaven.test.skip=true package
+cp "$work"/java/target/*.jar "$out/java"
+for jar in "$out"/java/*-sources.jar; do
+  cp "$work/java/pom.xml" "${jar%-sources.jar}.pom"
 done
 rm -rf "$work"

@@ -180,6 +180,23 @@ class ReleaseIT {
   }
 
   @Test
+  void clientsHaveTheLicenceAndJavaAlsoItsSourcesAndJavadoc(@TempDir Path elsewhere) {
+    Path clients = unpack(elsewhere).resolve("clients");
+    String script =
+        """
+        unzip -p python/*.whl '*/LICENSE' | cmp - ../LICENSE
+        tar -xzOf typescript/*.tgz package/LICENSE | cmp - ../LICENSE
+        jar=$(ls java/*.pom | sed 's/.pom$//')
+        unzip -p "$jar.jar" META-INF/LICENSE | cmp - ../LICENSE
+        unzip -l "$jar-sources.jar" io/novakms/client/NovaKms.java
+        unzip -l "$jar-javadoc.jar" io/novakms/client/NovaKms.html
+        """;
+
+    assertThat(new Command(List.of("sh", "-ec", script), clients, Map.of()).run(BUILD))
+        .contains("NovaKms.java", "NovaKms.html");
+  }
+
+  @Test
   void noDocumentOfTheArchiveLinksToAMissingFile(@TempDir Path elsewhere) throws IOException {
     Pattern link = Pattern.compile("]\\(([^)#:\\s]+)[#)]");
     try (Stream<Path> files = Files.walk(unpack(elsewhere))) {

@@ -22,7 +22,8 @@ public final class ClientJars {
 
   /** A build without {@code clean} leaves the jars of earlier versions in the directory. */
   private static Optional<Path> newest(Stream<Path> jars) {
-    return jars.max(Comparator.comparingLong(jar -> jar.toFile().lastModified()));
+    return jars.filter(jar -> !jar.toString().matches(".*-(sources|javadoc)\\.jar"))
+        .max(Comparator.comparingLong(jar -> jar.toFile().lastModified()));
   }
 
   private static Stream<Path> jarsIn(Path directory) {
