@@ -70,7 +70,6 @@
     <awaitility.version>4.3.0</awaitility.version>
     <selenium.version>4.52.0</selenium.version>
     <kubernetes.version>25.0.0</kubernetes.version>
-    <postgresql.version>42.7.8</postgresql.version>
     <gson.version>2.13.1</gson.version>
     <arquillian.version>1.10.2.Final</arquillian.version>
     <arquillian.jakarta.version>10.0.0.Final</arquillian.jakarta.version>
@@ -746,19 +745,6 @@
           <version>${gson.version}</version>
           <scope>test</scope>
         </dependency>
-        <!-- The driver of the data source in the Java client's README. -->
-        <dependency>
-          <groupId>org.postgresql</groupId>
-          <artifactId>postgresql</artifactId>
-          <version>${postgresql.version}</version>
-          <scope>test</scope>
-          <exclusions>
-            <exclusion>
-              <groupId>*</groupId>
-              <artifactId>*</artifactId>
-            </exclusion>
-          </exclusions>
-        </dependency>
         <!-- The console in a real browser. -->
         <dependency>
           <groupId>org.seleniumhq.selenium</groupId>
@@ -1040,6 +1026,23 @@
                   </properties>
                   <goals>
                     <goal>install</goal>
+                  </goals>
+                </configuration>
+              </execution>
+              <execution>
+                <id>java-sample</id>
+                <goals>
+                  <goal>run</goal>
+                </goals>
+                <phase>pre-integration-test</phase>
+                <configuration>
+                  <pom>clients/java/sample/pom.xml</pom>
+                  <localRepositoryPath>${settings.localRepository}</localRepositoryPath>
+                  <logDirectory>${project.build.directory}/java-sample</logDirectory>
+                  <skipInvocation>${skipTests}</skipInvocation>
+                  <streamLogsOnFailures>true</streamLogsOnFailures>
+                  <goals>
+                    <goal>package</goal>
                   </goals>
                 </configuration>
               </execution>

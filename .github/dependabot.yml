@@ -5,7 +5,7 @@ updates:
     directory: /
     schedule: { interval: weekly }
   - package-ecosystem: maven
-    directories: [/, /src/build, /clients/java, /.ci/linters]
+    directories: [/, /src/build, /clients/java, /clients/java/sample, /.ci/linters]
     schedule: { interval: weekly }
     groups:
       small-updates:

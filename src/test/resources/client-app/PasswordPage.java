@@ -2,18 +2,13 @@ package io.novakms.acceptance.app;
 
 import io.novakms.client.NovaKms;
 import io.novakms.client.Value;
-import jakarta.annotation.Resource;
 import jakarta.enterprise.context.RequestScoped;
 import jakarta.inject.Inject;
 import jakarta.inject.Provider;
 import jakarta.ws.rs.GET;
 import jakarta.ws.rs.Path;
 import jakarta.ws.rs.PathParam;
-import java.sql.Connection;
-import java.sql.SQLException;
 import java.time.Duration;
-import java.util.stream.Stream;
-import javax.sql.DataSource;
 import org.eclipse.microprofile.config.Config;
 import org.eclipse.microprofile.config.inject.ConfigProperty;
 
@@ -32,22 +27,6 @@ public class PasswordPage {
   @Inject Config config;
 
   @Inject NovaKms kms;
-
-  @Resource(lookup = "java:app/jdbc/shop")
-  DataSource database;
-
-  /** Connects through the README's data source, and returns the user or the error. */
-  @GET
-  @Path("database")
-  public String database() {
-    try (Connection connection = database.getConnection()) {
-      return connection.getMetaData().getUserName();
-    } catch (SQLException | RuntimeException e) {
-      return Stream.<Throwable>iterate(e, cause -> cause != null, Throwable::getCause)
-          .toList()
-          .toString();
-    }
-  }
 
   /** The password as configuration. */
   @GET

@@ -10,6 +10,7 @@ import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.stream.IntStream;
 
 /**
  * Ports on 127.0.0.1 for servers that this JVM starts. Each port is reserved for this JVM until it
@@ -34,9 +35,14 @@ public final class FreePorts {
    * @throws DevnetException where none is found
    */
   public static int next() {
+    return consecutive(1);
+  }
+
+  /** Reserves {@code count} consecutive ports as {@link #next} does, and returns the first. */
+  public static int consecutive(int count) {
     for (int i = 0; i < TRIES; i++) {
-      int port = ThreadLocalRandom.current().nextInt(LOWEST, HIGHEST + 1);
-      if (reserve(port) && isFree(port)) {
+      int port = ThreadLocalRandom.current().nextInt(LOWEST, HIGHEST + 2 - count);
+      if (IntStream.range(port, port + count).allMatch(one -> reserve(one) && isFree(one))) {
         return port;
       }
     }

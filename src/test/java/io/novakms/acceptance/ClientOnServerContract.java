@@ -8,12 +8,8 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.novakms.devnet.FreePorts;
 import io.novakms.testing.ClientJars;
 import io.novakms.testing.LocalServer;
-import io.novakms.testing.RawServer;
-import java.io.DataInputStream;
-import java.io.DataOutputStream;
 import java.io.File;
 import java.io.IOException;
-import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -35,7 +31,6 @@ import org.jboss.shrinkwrap.api.asset.StringAsset;
 import org.jboss.shrinkwrap.api.exporter.ZipExporter;
 import org.jboss.shrinkwrap.api.spec.WebArchive;
 import org.junit.jupiter.api.Test;
-import org.postgresql.Driver;
 
 /**
  * An app with the client library starts while the cluster is away, says so, and has its values as
@@ -64,10 +59,8 @@ interface ClientOnServerContract {
     }
     Map<String, String> stored = new HashMap<>(values);
     stored.putAll(Map.of("db.password", "hunter2", "nova-kms/secrets/openai.key", "sk-${1"));
-    stored.put("nova-kms/secrets/db.password", "p${a}\\:;=");
-    RawServer database = RawServer.playing(ClientOnServerContract::echoLogin);
-    Process server = start(plan, war(plan, database.port()), port, settings, log);
-    try (database) {
+    Process server = start(plan, war(plan), port, settings, log);
+    try {
       await()
           .atMost(START)
           .failFast("the server ended; see " + log, () -> !server.isAlive())
@@ -83,7 +76,6 @@ interface ClientOnServerContract {
             .untilAsserted(() -> assertThat(page(port, "configured")).isEqualTo("hunter2"));
         assertThat(page(port, "asked")).isEqualTo("hunter2");
         assertThat(page(port, "secret")).isEqualTo("sk-${1");
-        assertThat(page(port, "database")).contains("user shop database shop", "<p${a}\\:;=>");
         values.forEach((key, value) -> assertThat(page(port, "values/" + key)).isEqualTo(value));
       } finally {
         cluster.close();
@@ -94,34 +86,11 @@ interface ClientOnServerContract {
     }
   }
 
-  /** Refuses a login with an error that repeats it (PostgreSQL's manual, "Message Formats"). */
-  private static void echoLogin(Socket connection) throws IOException {
-    DataInputStream in = new DataInputStream(connection.getInputStream());
-    readMessage(in); // SSLRequest
-    RawServer.write(connection, "N");
-    String startup = readMessage(in);
-    RawServer.write(connection, "R\0\0\0\10\0\0\0\3"); // AuthenticationCleartextPassword
-    in.readByte();
-    String fields = "SFATAL\0C28P01\0M" + startup + " <" + readMessage(in) + ">\0\0";
-    DataOutputStream out = new DataOutputStream(connection.getOutputStream());
-    out.writeByte('E');
-    out.writeInt(Integer.BYTES + fields.length());
-    out.writeBytes(fields);
-  }
-
-  private static String readMessage(DataInputStream in) throws IOException {
-    byte[] body = in.readNBytes(in.readInt() - Integer.BYTES);
-    return new String(body, StandardCharsets.ISO_8859_1).replace('\0', ' ').trim();
-  }
-
-  private static Path war(ServerPlan plan, int databasePort) throws IOException {
+  private static Path war(ServerPlan plan) throws IOException {
     Path war = plan.file("app.war");
     WebArchive app = ShrinkWrap.create(WebArchive.class);
-    Path classes = compiled(plan, databasePort);
+    Path classes = compiled(plan);
     app.addAsResource(classes.resolve("io").toFile(), "io");
-    app.addAsResource(classes.resolve("shop").toFile(), "shop");
-    app.addAsLibrary(
-        Driver.class.getProtectionDomain().getCodeSource().getLocation(), "postgresql.jar");
     app.addAsResource(
         new StringAsset("nova-kms.client.via=capsule\n"),
         "META-INF/microprofile-config.properties");
@@ -133,7 +102,7 @@ interface ClientOnServerContract {
   }
 
   /** Compiles the app against the packaged client, which this project does not depend on. */
-  private static Path compiled(ServerPlan plan, int databasePort) throws IOException {
+  private static Path compiled(ServerPlan plan) throws IOException {
     Path classes = Files.createDirectories(plan.file("app-classes"));
     String classPath =
         Stream.concat(
@@ -145,11 +114,6 @@ interface ClientOnServerContract {
     for (String name : List.of("PasswordApp", "PasswordPage")) {
       arguments.add("src/test/resources/client-app/" + name + ".java");
     }
-    String readme = Files.readString(Path.of("clients/java/README.md"));
-    String example = readme.substring(readme.indexOf("package shop;")).split("```", 2)[0];
-    Path source = plan.file("Database.java");
-    Files.writeString(source, example.replace("5432", Integer.toString(databasePort)));
-    arguments.add(source.toString());
     String[] line = arguments.toArray(String[]::new);
     assertThat(ToolProvider.getSystemJavaCompiler().run(null, null, null, line)).isZero();
     return classes;

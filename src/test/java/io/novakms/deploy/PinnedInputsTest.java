@@ -48,6 +48,12 @@ class PinnedInputsTest {
   }
 
   @ParameterizedTest
+  @CsvSource({"java", "python", "typescript"})
+  void clientHasTheProjectsLicence(String client) {
+    assertThat(Path.of("clients", client, "LICENSE")).hasSameTextualContentAs(Path.of("LICENSE"));
+  }
+
+  @ParameterizedTest
   @CsvSource(
       delimiter = '|',
       textBlock =
@@ -57,6 +63,7 @@ class PinnedInputsTest {
           clients/java/README.md                                              | nova-kms-client-%s.pom
           clients/python/README.md                                            | nova_kms-%s-py3
           clients/java/pom.xml                                                | <version>%s</version>
+          clients/java/sample/pom.xml                                         | <version>%s</version>
           clients/python/pyproject.toml                                       | version = "%s"
           clients/typescript/package.json                                     | "version": "%s"
           server-config/kubernetes/overlays/payara-micro/kustomization.yaml   | newTag: %s-

@@ -1,0 +1,5 @@
+CREATE TABLE customer (
+  id text PRIMARY KEY,
+  name text NOT NULL,
+  iban bytea NOT NULL
+);
