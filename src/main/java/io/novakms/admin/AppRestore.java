@@ -30,7 +30,9 @@ public record AppRestore(AppId app, String name, String prefix, boolean isDryRun
           .with("remaining", Shown.LONG.of(done -> done.count(Fate.REMAINING)))
           .as("AppRestoreData");
 
-  private static final String ROOT = "nova-kms/restored/";
+  /** The prefix of the keys of all copies. */
+  public static final String ROOT = "nova-kms/restored/";
+
   private static final Pattern NAME = Pattern.compile("[A-Za-z0-9_][A-Za-z0-9_.-]{0,63}");
 
   /** What became of one value. */

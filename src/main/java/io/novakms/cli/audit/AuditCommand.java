@@ -19,8 +19,8 @@ import picocli.CommandLine.Parameters;
     name = "audit",
     description = {
       "Print the nodes' audit events, as one line of JSON each.",
-      "Ends with a line for each node on standard error, and exits with 1 if events of the"
-          + " requested time may be missing."
+      "Ends with a line for each node on standard error, and exits with 1 unless the logs"
+          + " provably have all events of the requested time."
     },
     footer = {
       "  nova-kms audit --app 2 --name db.password node-1 node-2 node-3",
@@ -46,26 +46,34 @@ public final class AuditCommand extends Subcommand {
   protected ExitCode run() {
     Coverage coverage = new Coverage(filter.period());
     members.readMembers(cluster, shell(), output()::progress);
-    for (FileScan scan : readLogs(coverage)) {
-      scan.report(output()::progress, this::problem);
-    }
+    List<LatestEvent> noted = readLogs(coverage);
     if (coverage.events() == 0) {
       problem("The logs have no audit events. See docs/reference/audit.md#where-the-log-goes");
     } else if (printed == 0) {
       output().progress("No match among " + NodeReport.counted(coverage.events(), "event") + ".");
     }
-    for (NodeReport report : coverage.reports()) {
+    filter.advice().ifPresent(output()::progress);
+    for (NodeReport report : coverage.reports(members.witnesses().with(noted))) {
       output().progress(report.line());
       problems += report.gaps();
     }
+    noted.stream()
+        .filter(latest -> !coverage.nodes().contains(latest.node()))
+        .forEach(
+            latest -> problem("The logs have nothing of the node that wrote " + latest.source()));
     members.report(coverage, output()::progress, this::problem);
     if (problems > 0) {
-      throw new CommandException(ExitCode.REFUSED, "Events may be missing. Problems: " + problems);
+      throw new CommandException(
+          ExitCode.REFUSED,
+          "Events may be missing. Problems: "
+              + problems
+              + ". See docs/reference/audit.md#is-the-log-complete");
     }
     return ExitCode.OK;
   }
 
-  private List<FileScan> readLogs(Coverage coverage) {
+  /** Prints the matching events, and returns the notes of the nodes' directories. */
+  private List<LatestEvent> readLogs(Coverage coverage) {
     List<FileScan> scans = new ArrayList<>();
     try (LogFiles files = new LogFiles(shell().in())) {
       files.readAll(
@@ -75,11 +83,13 @@ public final class AuditCommand extends Subcommand {
             scan.read(content);
             scans.add(scan);
           });
+      scans.forEach(scan -> scan.report(output()::progress, this::problem));
+      return files.noted();
     }
-    return scans;
   }
 
   private void print(Event event) {
+    filter.observe(event);
     if (filter.matches(event)) {
       printed++;
       output().bytes((event.text() + "\n").getBytes(US_ASCII));

@@ -75,7 +75,7 @@ final class Coverage {
   }
 
   /** Judges the events of each node. */
-  List<NodeReport> reports() {
+  List<NodeReport> reports(Witnesses witnesses) {
     Map<String, List<Run>> byNode = new TreeMap<>();
     runs.forEach(
         (id, run) -> {
@@ -85,12 +85,18 @@ final class Coverage {
         });
     List<NodeReport> reports = new ArrayList<>();
     for (FormerRuns.Log log : former.logs()) {
-      reports.add(NodeReport.ofFormerRelease(log.file(), log.runs(), period));
+      NodeReport report =
+          new NodeReport("The node of " + log.file(), log.runs(), period, witnesses);
+      reports.add(report.judgeGuessedRuns(!runs.isEmpty()));
     }
+    Set<Run> continued =
+        runs.values().stream()
+            .flatMap(run -> run.previous().last().map(last -> runs.get(last.run())).stream())
+            .collect(Collectors.toSet());
     byNode.forEach(
         (name, own) -> {
           own.sort(Comparator.comparing(Run::first));
-          reports.add(NodeReport.of(name, own, runs, period));
+          reports.add(new NodeReport(name, own, period, witnesses).judge(runs, continued));
         });
     return reports;
   }

@@ -1,10 +1,13 @@
 package io.novakms.cli.audit;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.novakms.audit.AuditLog;
+import io.novakms.audit.AuditOutput.Position;
+import io.novakms.audit.Predecessor;
 import io.novakms.crypto.StrictJson;
 import io.novakms.model.KmsException;
 import java.time.Instant;
-import java.time.format.DateTimeParseException;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -12,11 +15,11 @@ import java.util.regex.Pattern;
 /**
  * An audit event that was found in a log.
  *
- * @param text its JSON as the node wrote it
+ * @param text its JSON in printable ASCII, as the node or a shipper wrote it
  */
 record Event(Instant time, long seq, JsonNode fields, String text) {
   /** Payara's own format closes a message with two brackets. */
-  private static final Pattern JSON = Pattern.compile("(\\{[ -~]*})(?:]])?[\\s\\u00a0\\x1a]*");
+  private static final Pattern JSON = Pattern.compile("(?s)(\\{.*})(?:]])?[\\s\\u00a0\\x1a]*");
 
   /** Returns the event that fills the rest of a line, or nothing if it is damaged. */
   static Optional<Event> parse(String rest) {
@@ -25,11 +28,14 @@ record Event(Instant time, long seq, JsonNode fields, String text) {
       return Optional.empty();
     }
     try {
-      JsonNode fields = StrictJson.value(json.group(1));
-      Instant time = Instant.parse(fields.path("time").asText());
-      return Optional.of(new Event(time, fields.path("seq").longValue(), fields, json.group(1)))
+      ObjectNode fields = StrictJson.object(json.group(1));
+      // A shipper may have undone the escapes that keep an app's text from controlling a terminal.
+      boolean isPrintable = json.group(1).chars().allMatch(c -> c >= ' ' && c <= '~');
+      String text = isPrintable ? json.group(1) : AuditLog.text(fields);
+      return ZonedTimes.parse(fields.path("time").asText())
+          .map(time -> new Event(time, fields.path("seq").longValue(), fields, text))
           .filter(event -> event.seq() > 0 && fields.has("event"));
-    } catch (KmsException | DateTimeParseException e) {
+    } catch (KmsException e) {
       return Optional.empty();
     }
   }
@@ -37,6 +43,13 @@ record Event(Instant time, long seq, JsonNode fields, String text) {
   /** Returns the run, which releases before 1.8.0 did not write. */
   Optional<String> run() {
     return field("run");
+  }
+
+  /** Returns what the first event of a run says about the run before it. */
+  Predecessor predecessor() {
+    return new Predecessor(
+        field("previous_run").map(id -> new Position(id, fields.path("previous_seq").longValue())),
+        Predecessor.End.parse(fields.path("previous_end").asText()));
   }
 
   Optional<String> field(String name) {

@@ -1,20 +1,13 @@
 package io.novakms.cli.audit;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import com.fasterxml.jackson.databind.JsonNode;
-import io.novakms.audit.AuditLog;
-import io.novakms.crypto.Sha256;
 import io.novakms.model.AppId;
-import io.novakms.model.SecretName;
 import io.novakms.model.Wallet;
 import io.novakms.tool.ToolException;
 import java.time.Instant;
-import java.time.OffsetDateTime;
-import java.time.format.DateTimeParseException;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.stream.Stream;
+import java.util.Optional;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.TypeConversionException;
@@ -41,21 +34,22 @@ final class EventFilter {
   @Option(names = "--wallet", paramLabel = "ADDRESS", description = "Of this caller.")
   private Wallet wallet;
 
-  private List<Map.Entry<String, String>> nameFields = List.of();
-
   @Option(
       names = "--name",
       paramLabel = "NAME",
       description =
           "With this whole key, path or name of a secret, even if the log has hashed or shortened"
-              + " it.")
-  void setName(String name) {
-    nameFields =
-        Stream.of(
-                forms("key", name), forms("path", name), forms("key", SecretName.KEY_PREFIX + name))
-            .flatMap(List::stream)
-            .toList();
-  }
+              + " it. Includes its copies from backups.")
+  private String name;
+
+  @Option(
+      names = "--restored-as",
+      paramLabel = "COPY",
+      split = ",",
+      description = "If names are hashed: also look for --name under nova-kms/restored/COPY/.")
+  private List<String> copies = new ArrayList<>();
+
+  private NameFilter names;
 
   /**
    * Returns the requested time.
@@ -74,31 +68,38 @@ final class EventFilter {
     return period().contains(event.time())
         && (app == null || fields.path("app_id").asText().equals(app.toString()))
         && (wallet == null || fields.path("wallet").asText().equals(wallet.address()))
-        && (nameFields.isEmpty() || hasName(fields));
+        && (name == null || names().matches(event));
   }
 
-  private boolean hasName(JsonNode fields) {
-    return nameFields.stream()
-        .anyMatch(field -> field.getValue().equals(fields.path(field.getKey()).textValue()));
+  /** Takes note of every event, for the {@link #advice}. */
+  void observe(Event event) {
+    if (name != null) {
+      names().observe(event);
+    }
   }
 
-  private static List<Map.Entry<String, String>> forms(String field, String name) {
-    return List.of(
-        Map.entry(field, AuditLog.shortened(name)),
-        Map.entry(field + "_sha256", Sha256.hexOf(name.getBytes(UTF_8))));
+  /** Returns how the user could find further events. */
+  Optional<String> advice() {
+    return name == null ? Optional.empty() : names().advice();
+  }
+
+  private NameFilter names() {
+    if (names == null) {
+      names = new NameFilter(name, copies);
+    }
+    return names;
   }
 
   /** Refuses a time of day without a zone, because a wrong guess would hide hours of events. */
   static final class TimeConverter implements ITypeConverter<Instant> {
     @Override
     public Instant convert(String typed) {
-      String text = typed.strip().replace(' ', 'T').replaceFirst("([+-]\\d\\d)(\\d\\d)$", "$1:$2");
-      try {
-        return OffsetDateTime.parse(text.contains(":") ? text : text + "T00:00Z").toInstant();
-      } catch (DateTimeParseException e) {
-        throw new TypeConversionException(
-            "use a date, or a time with its zone, such as 2027-01-31T09:30Z");
-      }
+      String text = typed.strip();
+      return ZonedTimes.parse(text.contains(":") ? text : text + "T00:00Z")
+          .orElseThrow(
+              () ->
+                  new TypeConversionException(
+                      "use a date, or a time with its zone, such as 2027-01-31T09:30Z"));
     }
   }
 }

@@ -17,9 +17,16 @@ final class LinePrefixes {
           + CLOCK
           + " \\S+|\\d{4}-\\S+|\\d+\\.\\d+|\\[[ \\d.<>*]+])";
 
+  /** The default and the traditional file format of rsyslog: time, host and tag. */
+  private static final String RSYSLOG =
+      "(?:\\d{4}-[-\\d]+T[\\d:.]+[+-]\\d\\d:\\d\\d|[A-Z][a-z]{2} [ \\d]\\d [\\d:]{8})"
+          + " [\\w.:-]+ [\\w./@()-]+(?:\\[\\d+])?:? ";
+
   /** Of journalctl and syslog, of kubectl logs --prefix, and of docker compose logs. */
   private static final String SOURCE =
       "(?:"
+          + RSYSLOG
+          + "|"
           + JOURNAL_TIME
           + " (?:\\S+ )?\\S+\\[\\d+]: | *MESSAGE=|\\[pod/[\\w./-]+] |[\\w.-]+ +\\| )?";
 
@@ -36,8 +43,13 @@ final class LinePrefixes {
               + "|INFO )");
 
   private static final Pattern OF_COLLECTOR = Pattern.compile(COLLECTOR);
-  private static final Pattern OF_MESSAGE = Pattern.compile(COLLECTOR + "\\[?\\d+[-:]\\d\\d[-:]");
-  private static final Pattern COLOR = Pattern.compile("\\e\\[[\\d;]*m");
+
+  /** The time that rsyslog gives every line is not that of a server's message. */
+  private static final Pattern OF_MESSAGE =
+      Pattern.compile("(?:" + RSYSLOG + ")?+" + COLLECTOR + "\\[?\\d+[-:]\\d\\d[-:]");
+
+  /** rsyslog writes control characters as octal numbers. */
+  private static final Pattern COLOR = Pattern.compile("(?:\\e|#033)\\[[\\d;]*m");
 
   private LinePrefixes() {}
 

@@ -16,6 +16,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 
 /**
@@ -30,6 +31,7 @@ final class LogFiles implements Closeable {
 
   private final InputStream standardInput;
   private final List<Input> inputs = new ArrayList<>();
+  private final List<LatestEvent> noted = new ArrayList<>();
 
   /** Reads one input. */
   interface Reading {
@@ -64,13 +66,18 @@ final class LogFiles implements Closeable {
    * @throws ToolException if one can't be read
    */
   void readAll(List<Path> arguments, Reading reading) {
-    arguments.stream().flatMap(LogFiles::filesOf).distinct().map(Input::new).forEach(inputs::add);
+    arguments.stream().flatMap(this::filesOf).distinct().map(Input::new).forEach(inputs::add);
     forEachInput(LogFiles::open);
     forEachInput(LogFiles::peek);
     inputs.sort(
         Comparator.<Input, Instant>comparing(input -> input.firstTime)
             .thenComparingLong(input -> input.firstSeq));
     forEachInput(input -> read(input, reading));
+  }
+
+  /** Returns what the nodes' directories said about their latest events, before they were read. */
+  List<LatestEvent> noted() {
+    return noted;
   }
 
   @Override
@@ -132,7 +139,7 @@ final class LogFiles implements Closeable {
     return path.toString().equals("-");
   }
 
-  private static Stream<Path> filesOf(Path argument) {
+  private Stream<Path> filesOf(Path argument) {
     if (isStandardInput(argument) || !Files.isDirectory(argument)) {
       return Stream.of(argument);
     }
@@ -140,7 +147,8 @@ final class LogFiles implements Closeable {
     if (!Files.exists(settings)) {
       return list(argument, "");
     }
-    String typed = SettingsFile.read(settings).getOrDefault("AUDIT_LOG", "");
+    Map<String, String> values = SettingsFile.read(settings);
+    String typed = values.getOrDefault("AUDIT_LOG", "");
     try {
       Path log = argument.resolve(TypedPath.parse(typed.isBlank() ? "audit/audit.log" : typed));
       if (typed.isBlank() && !Files.isDirectory(log.getParent())) {
@@ -149,9 +157,13 @@ final class LogFiles implements Closeable {
                 + " does not set AUDIT_LOG, so this node has no audit files. Pass the log of its"
                 + " server instead. See docs/reference/audit.md#where-the-log-goes");
       }
+      String keys = values.getOrDefault("KMS_KEYSTORE_FILE", "");
+      Path keystore = argument.resolve(TypedPath.parse(keys.isBlank() ? "nova-kms.p12" : keys));
+      LatestEvent.ofNote(keystore, log).ifPresent(noted::add);
       return list(log.getParent(), log.getFileName().toString());
     } catch (IllegalArgumentException e) {
-      throw new ToolException("AUDIT_LOG in " + settings + " is invalid: " + e.getMessage());
+      throw new ToolException(
+          "AUDIT_LOG or KMS_KEYSTORE_FILE in " + settings + " is invalid: " + e.getMessage());
     }
   }
 
@@ -161,6 +173,7 @@ final class LogFiles implements Closeable {
           entries
               .filter(Files::isRegularFile)
               .filter(file -> file.getFileName().toString().startsWith(namePrefix))
+              .filter(file -> !file.toString().endsWith(".lck"))
               .sorted()
               .toList();
       if (files.isEmpty()) {

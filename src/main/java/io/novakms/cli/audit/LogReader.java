@@ -66,7 +66,7 @@ final class LogReader {
   }
 
   private void accept(String line, boolean wasWrapped) {
-    int start = line.indexOf(AuditLog.EVENT_START);
+    int start = startOfEvent(line);
     String before = LinePrefixes.withoutColors(start < 0 ? line : line.substring(0, start));
     String prefix = openHeader + before;
     // Payara's own format puts a message on the line after its header.
@@ -87,6 +87,23 @@ final class LogReader {
         listener.misplaced(lineNumber);
       }
     }
+  }
+
+  /**
+   * Returns where an event begins, or -1. A shipper may have reordered its fields, but a server
+   * does not, so in a server's log such text can only be a quotation.
+   */
+  private int startOfEvent(String line) {
+    int start = line.indexOf(AuditLog.EVENT_START);
+    int brace = line.indexOf('{');
+    boolean isReordered =
+        start < 0
+            && brace >= 0
+            && !hasPrefixes
+            && TRACE.matcher(line).find()
+            && LinePrefixes.isOnlyCollector(line.substring(0, brace))
+            && Event.parse(line.substring(brace)).isPresent();
+    return isReordered ? brace : start;
   }
 
   private void acceptPlain(String line) {

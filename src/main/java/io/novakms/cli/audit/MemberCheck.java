@@ -1,24 +1,36 @@
 package io.novakms.cli.audit;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.MissingNode;
 import io.novakms.cli.ClusterNodes;
 import io.novakms.cli.ClusterOptions;
 import io.novakms.cli.Shell;
-import io.novakms.registry.Instance;
+import io.novakms.cli.node.MemberStatuses;
+import io.novakms.model.Wallet;
+import io.novakms.registry.ChainSnapshot;
 import io.novakms.registry.Member;
 import io.novakms.registry.rpc.ChainException;
 import io.novakms.tool.ToolException;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import picocli.CommandLine.Option;
 
-/** Names the cluster's members of which the logs have nothing, if the cluster is known. */
+/** Compares the logs with the cluster's members, if the cluster is known. */
 final class MemberCheck {
   @Option(
       names = "--all-members",
-      description = "Exit with 1 unless the logs have events of every member in the registry.")
+      description =
+          "Ask every member in the registry for its latest event, and exit with 1 unless the logs reach"
+              + " that event or --until.")
   private boolean isRequired;
 
-  private List<Instance> members = List.of();
+  private final Map<Wallet, String> urls = new LinkedHashMap<>();
+  private Map<Wallet, JsonNode> statuses = Map.of();
 
   /** Reads the members. Without {@code --all-members}, a failure is only a remark. */
   void readMembers(ClusterOptions cluster, Shell shell, Consumer<String> remark) {
@@ -26,29 +38,61 @@ final class MemberCheck {
       return;
     }
     try (ClusterNodes nodes = new ClusterNodes(cluster)) {
-      members = nodes.read().members().stream().map(Member::instance).toList();
+      ChainSnapshot registry = nodes.read();
+      registry.members().stream()
+          .map(Member::instance)
+          .forEach(member -> urls.put(member.wallet(), member.url()));
+      registry
+          .unknown()
+          .keySet()
+          .forEach(wallet -> urls.putIfAbsent(wallet, "whose record can't be read"));
+      if (isRequired) {
+        statuses = MemberStatuses.ask(registry, nodes, remark);
+      }
     } catch (ChainException | ToolException e) {
       if (isRequired) {
         throw e;
       }
       remark.accept("The members are unknown, so a node may be missing: " + e.getMessage());
     }
-    if (isRequired && members.isEmpty()) {
+    if (isRequired && urls.isEmpty()) {
       throw new ToolException("The registry lists no member. Check KMS_APP_ID and its address");
     }
   }
 
+  Witnesses witnesses() {
+    List<LatestEvent> latest = new ArrayList<>();
+    statuses.forEach(
+        (member, status) -> LatestEvent.ofStatus(member, status).ifPresent(latest::add));
+    Set<String> wallets = urls.keySet().stream().map(Wallet::address).collect(Collectors.toSet());
+    return new Witnesses(isRequired ? wallets : Set.of(), latest);
+  }
+
   void report(Coverage coverage, Consumer<String> remark, Consumer<String> problem) {
     String unless = coverage.hasFormerEvents() ? ", unless its events are those without 'run'" : "";
-    for (Instance member : members) {
-      if (!coverage.nodes().contains(member.wallet().address())) {
+    for (Wallet member : urls.keySet()) {
+      if (!coverage.nodes().contains(member.address())) {
         (isRequired ? problem : remark)
             .accept(
                 "Node "
-                    + member.wallet()
+                    + member
                     + ": the logs have nothing of this member, "
-                    + member.url()
+                    + urls.get(member)
                     + unless);
+      }
+      // Lost lines leave gaps, which are judged by their time. This only names the cause.
+      long lost =
+          statuses
+              .getOrDefault(member, MissingNode.getInstance())
+              .at("/log/audit/lost_lines")
+              .asLong();
+      if (lost > 0) {
+        remark.accept(
+            "Node "
+                + member
+                + " reports "
+                + NodeReport.counted(lost, "lost line")
+                + " since its start");
       }
     }
   }

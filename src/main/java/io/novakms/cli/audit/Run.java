@@ -1,7 +1,8 @@
 package io.novakms.cli.audit;
 
 import io.novakms.audit.AuditLog;
-import io.novakms.audit.AuditOutput.Position;
+import io.novakms.audit.AuditStatus;
+import io.novakms.audit.Predecessor;
 import java.time.Instant;
 import java.util.Optional;
 
@@ -12,7 +13,8 @@ final class Run {
   private final Period period;
   private final SeqSet numbers = new SeqSet();
   private Optional<String> node = Optional.empty();
-  private Optional<Position> previous = Optional.empty();
+  private Optional<String> id = Optional.empty();
+  private Predecessor previous = Predecessor.notNoted(Optional.empty());
   private Instant first = Instant.MAX;
   private Instant last = Instant.MIN;
   private long events;
@@ -37,9 +39,10 @@ final class Run {
     first = time.isBefore(first) ? time : first;
     last = time.isAfter(last) ? time : last;
     node = node.or(() -> event.field("node"));
-    long previousSeq = event.fields().path("previous_seq").longValue();
-    previous =
-        previous.or(() -> event.field("previous_run").map(id -> new Position(id, previousSeq)));
+    id = id.or(event::run);
+    if (seq == 1) {
+      previous = event.predecessor();
+    }
     if (AuditLog.STOP.equals(event.fields().path("event").textValue())) {
       stopSeq = Math.max(stopSeq, seq);
     }
@@ -76,8 +79,12 @@ final class Run {
     return node;
   }
 
-  /** Returns the last event that this run found in its node's files when it started. */
-  Optional<Position> previous() {
+  boolean isRunOf(LatestEvent event) {
+    return id.map(AuditStatus::hashOfRun).filter(event.runSha256()::equals).isPresent();
+  }
+
+  /** Returns what its first event says about the run before it. */
+  Predecessor previous() {
     return previous;
   }
 

@@ -8,6 +8,7 @@ import io.novakms.audit.AuditLog;
 import io.novakms.cli.DevApps;
 import io.novakms.cli.TestShell;
 import io.novakms.cli.TestShell.Result;
+import io.novakms.crypto.Sha256;
 import io.novakms.dev.DevApp;
 import io.novakms.dev.DevCluster;
 import io.novakms.dev.DevSetup;
@@ -66,6 +67,11 @@ class AuditCommandTest {
         "[  812.123456] kms-1 nova-kms[71]: " + MICRO + "%s",
         "[  812.123456 <    0.000100 >] kms-1 nova-kms[71]: " + MICRO + "%s",
         "    MESSAGE=" + MICRO + "%s",
+        "2027-01-01T04:00:00.123456+01:00 kms-1 nova-kms: " + MICRO + "%s",
+        "2027-01-01T04:00:00.123456+01:00 kms-1 cron[7]: ran\n"
+            + "2027-01-01T04:00:00.123456+01:00 kms-1 audit %s",
+        "Jan  1 03:00:00 kms-1 nova-kms: %s",
+        "Jan  1 03:00:00 kms-1 sh[7]: #033[0m03:00:00,123 INFO  [io.novakms.audit] (audit) %s",
         "[pod/nova-kms-0/tail] %s"
       })
   void printsEventsWithoutTheirPrefix(String format) {
@@ -128,8 +134,8 @@ class AuditCommandTest {
   @Test
   void failsIfTheRequestedTimeWasRotatedAway() {
     assertThat(audit(events("50"), "--since=2027-01-01").status()).isEqualTo(1);
-    audit(events("50"), "--since=" + START).ok();
-    audit(events("1"), "--since=2027-01-01").ok();
+    assertThat(audit(events("1"), "--since=2027-01-01").err()).contains("nothing proves");
+    audit(events("50|51"), "--since=" + START.plusMillis(1)).ok();
   }
 
   @Test
@@ -160,7 +166,8 @@ class AuditCommandTest {
       Files.writeString(directory.resolve("b.log-20261230"), events("1||||2"))
     };
 
-    Result all = audit("", files[0], files[1], files[2], files[3], files[4], "--since=2027-01-01");
+    Result all =
+        audit("", files[0], files[1], files[2], files[3], files[4], "--since=2027-01-01T03:01Z");
 
     assertThat(all.ok().err()).hasLineCount(2).contains("judged only roughly");
     assertThat(audit("", files[0], files[2]).err()).contains("seq 3 to 4 is missing");
@@ -184,6 +191,55 @@ class AuditCommandTest {
     assertThat(result.err()).contains("server.log: it has no audit events");
     assertThat(audit(events("1") + events("2").substring(0, 40)).err()).contains("skipped line 2");
     assertThat(audit(events("1"), directory.resolve("absent")).status()).isEqualTo(2);
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "2027-01-01T04:01:00.000+0100",
+        "2027-01-01 04:01:00 +0100",
+        "2027-01-01 03:01 UTC",
+        "Fri 2027-01-01 03:01:00 UTC",
+        "2027-01-01 04:01:00 +0100 CET",
+        "2027-01-01T02:01:00,0-01"
+      })
+  void readsATimeWithItsZoneInOptionsAndInEvents(String time) {
+    String second = event(2, 1).replace("2027-01-01T03:01:00Z", time);
+    String log = event(1, 0) + second + event(3, 2);
+
+    assertThat(audit(log, "--since", time, "--until=2027-01-01T03:01:01Z").ok().out())
+        .isEqualTo(second);
+  }
+
+  @Test
+  void readsEventsThatAShipperHasRewrittenButNotInAServersMessage() {
+    String shipped =
+        "{\"event\": \"derive\", \"path\": \"\u00fc\u009b\", \"seq\": 2, \"time\": \""
+            + START
+            + "\"}\n";
+
+    assertThat(audit(event(1, 0) + shipped, "--name=\u00fc\u009b").ok().out()).matches("[ -~]+\n");
+    String message = "[pod/a/b] " + MICRO.replace("audit", "http") + "bad name\n";
+    assertThat(audit(MICRO + event(1, 0) + message + shipped).ok().out()).isEqualTo(event(1, 0));
+  }
+
+  @Test
+  void nameFindsItsRestoredCopies() {
+    String copy = "nova-kms/restored/monday/nova-kms/secrets/token";
+    String plain = with(1, "key", copy);
+    String hashed = with(2, "key_sha256", Sha256.hexOf(copy.getBytes(UTF_8)));
+    String log =
+        plain
+            + hashed
+            + with(3, "key", "nova-kms/restored/monday/other/token")
+            + with(4, "detail", "app 2: 2 of 2 values copied to nova-kms/restored/monday/");
+
+    Result found = audit(log, "--name=token").ok();
+
+    assertThat(found.out()).isEqualTo(plain);
+    assertThat(found.err()).contains("add --restored-as monday");
+    assertThat(audit(log, "--name=token", "--restored-as=monday").ok().out())
+        .isEqualTo(plain + hashed);
   }
 
   @Test
@@ -232,6 +288,10 @@ class AuditCommandTest {
     return new TestShell()
         .piping(log)
         .run(Stream.concat(Stream.of("audit", "-"), Stream.of(options)).toArray());
+  }
+
+  private static String with(int seq, String field, String value) {
+    return event(seq, 0).replace("}", ",\"" + field + "\":\"" + value + "\"}");
   }
 
   private static String events(String numbers) {

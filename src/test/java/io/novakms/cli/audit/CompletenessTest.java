@@ -43,10 +43,10 @@ class CompletenessTest {
   @TempDir private Path directory;
 
   CompletenessTest() {
-    addRun("a", "", 4, true);
-    addRun("b", link("a", 4), 4, false);
-    addRun("c", link("b", 4), 1, false);
-    addRun("d", link("c", 1), 3, false);
+    addRun("a", end("none"), 4, true);
+    addRun("b", link("a", 4) + end("stopped"), 4, false);
+    addRun("c", link("b", 4) + end("killed"), 1, false);
+    addRun("d", link("c", 1) + end("killed"), 3, false);
   }
 
   @Test
@@ -73,12 +73,12 @@ class CompletenessTest {
 
   @Test
   void logThatWasRotatedAtAnyPointFailsOnlyIfEarlierEventsAreRequested() {
-    for (int from = 1; from < history.size(); from++) {
+    for (int from = 1; from < history.size() - 1; from++) {
       List<String> rest = without(0, from);
 
       assertThat(audit(rest).ok().err()).contains("older events are not in these logs");
-      audit(rest, "--since=" + minute(from)).ok();
-      assertThat(audit(rest, "--since=" + minute(from - 1)).status()).isEqualTo(1);
+      audit(rest, "--since=" + minute(from).plusMillis(1)).ok();
+      assertThat(audit(rest, "--since=" + minute(from)).status()).isEqualTo(1);
     }
     audit(history, "--since=2020-01-01").ok();
   }
@@ -93,6 +93,65 @@ class CompletenessTest {
     audit(log, "--until=" + minute(before)).ok();
     assertThat(audit(log, "--since=" + minute(after)).status()).isEqualTo(1);
     assertThat(audit(log, "--until=" + minute(before).plusSeconds(1)).status()).isEqualTo(1);
+  }
+
+  @Test
+  void logOfRelease180IsReadCompletelyButProvesOnlyTimesWithinARun() {
+    history.replaceAll(event -> event.replaceAll(",\"previous_end\":\"\\w+\"", ""));
+
+    assertThat(audit(history).ok().out().lines()).isEqualTo(history);
+    assertThat(audit(history).err()).contains("3 possible gaps").doesNotContain("no gap");
+    audit(history, "--since=" + minute(5), "--until=" + minute(7)).ok();
+    assertFails(audit(history, "--since=" + minute(5)), "nothing proves that the node was down");
+    assertFails(audit(history.subList(0, 4), "--since=2020-01-01"), "did not run before");
+  }
+
+  @Test
+  void timeOutsideTheLogIsNotCovered() {
+    assertFails(audit(history, "--until=" + minute(12)), "no request after " + minute(11));
+    assertFails(audit(history, "--since=" + minute(12)), "no request after " + minute(11));
+    assertFails(audit(without(0, 5), "--until=" + minute(2)), "events before " + minute(5));
+  }
+
+  @Test
+  void runFromARestoredDirectoryDoesNotProveTheEndOfTheRunThatItSkips() {
+    addRun("e", link("a", 4) + end("stopped"), 1, false);
+
+    assertFails(audit(history, "--since=" + minute(10)), "down between " + minute(11));
+  }
+
+  @Test
+  void copyFromABusyMemberPassesUpToItsLastEvent() throws IOException {
+    Path log = directory.resolve("audit.log");
+    try (DevCluster cluster = new DevSetup().withSetting("AUDIT_LOG", log.toString()).start()) {
+      TestShell shell =
+          DevApps.ownerShell(cluster)
+              .with("NOVA_KMS_APP_KEYS", cluster.apps().get(0).files().directory());
+      String until = "--until=" + Instant.now();
+      shell.run("derive", "before").ok();
+      Path copy = Files.copy(directory.resolve("audit.log.0"), directory.resolve("copy"));
+      shell.run("derive", "after").ok();
+
+      shell.run("audit", "--all-members", until, copy).ok();
+      assertFails(shell.run("audit", "--all-members", copy), "is missing after");
+      assertThat(shell.run("audit", "--all-members", directory).ok().err())
+          .contains("up to date according to the node");
+      Files.writeString(copy, Files.readString(copy).replace("\"run\":\"", "\"run\":\"0"));
+      assertFails(shell.run("audit", "--all-members", copy), "a run is missing after");
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"0x01, 4, 1", "0x02, 4, 0", "0x02, 3, 1"})
+  void silentMemberIsUnprovenAndAFormerOneNeedsItsStop(String member, int events, long gaps) {
+    Coverage coverage = new Coverage(new Period(Instant.MIN, Instant.MAX));
+    history
+        .subList(0, events)
+        .forEach(line -> coverage.add(Event.parse(line).orElseThrow(), "log"));
+
+    assertThat(coverage.reports(new Witnesses(Set.of(member), List.of())))
+        .extracting(NodeReport::gaps)
+        .containsExactly(gaps);
   }
 
   @Test
@@ -263,7 +322,7 @@ class CompletenessTest {
         List.of(
             first.replace("event", "kind"),
             first.replace("}", ",}"),
-            first.replace("{", "{\"a\":1,"),
+            first.replace("\"time", "\"at"),
             (first + "\r").repeat(3))) {
       history.set(0, changed);
 
@@ -356,6 +415,11 @@ class CompletenessTest {
     assertThat(audit(history).ok().err()).contains("900 events", "no gap");
   }
 
+  private static void assertFails(Result result, String cause) {
+    assertThat(result.err()).contains(cause);
+    assertThat(result.status()).isEqualTo(1);
+  }
+
   private void addRun(String run, String link, int events, boolean stops) {
     for (int seq = 1; seq <= events; seq++) {
       String event = event(run, seq, history.size(), seq == 1 ? link : "");
@@ -367,6 +431,10 @@ class CompletenessTest {
     List<String> rest = new ArrayList<>(history);
     rest.subList(from, to).clear();
     return rest;
+  }
+
+  private static String end(String how) {
+    return ",\"previous_end\":\"" + how + "\"";
   }
 
   private static String link(String run, int seq) {

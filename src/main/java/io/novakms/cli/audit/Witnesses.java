@@ -1,0 +1,20 @@
+package io.novakms.cli.audit;
+
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/**
+ * What is known about the nodes apart from their logs.
+ *
+ * @param members the wallets whose logs must reach the present; empty without {@code --all-members}
+ */
+record Witnesses(Set<String> members, List<LatestEvent> latest) {
+  Witnesses with(List<LatestEvent> more) {
+    return new Witnesses(members, Stream.concat(latest.stream(), more.stream()).toList());
+  }
+
+  List<LatestEvent> about(String node) {
+    return latest.stream().filter(event -> event.node().equals(node)).toList();
+  }
+}
