@@ -168,6 +168,15 @@ class Leak:
         values = self.app.get_many(self.app.keys())
         return [f"{key}={bytes(value)!r}" for key, value in values.items()]
 
+    def change_unlogged(self) -> None:
+        """Adds, changes and deletes a value after the log was read."""
+        self.app.put_many({"unlogged": b"thief", "payee": b"thief"})
+        self.app.delete("limit")
+
+    def unexplained(self) -> list[str]:
+        """Returns the keys that the runbook has listed as changed without an event."""
+        return sorted(self.names["unexplained"])
+
     def losses(self) -> list[str]:
         """Returns the genuine data that the app can no longer read."""
         lost = [] if self.app.get("untouched") == b"later" else ["untouched"]

@@ -35,6 +35,19 @@ interface AuditContract extends NodeContract {
     assertThat(String.join("\n", node().server().auditLines())).doesNotContain("not to be seen");
   }
 
+  /** A second writer would fail on Payara's lock, and add a numbered file to WildFly's. */
+  @Test
+  default void nodeLeavesTheAuditFilesToTheServersHandler() {
+    app().call("POST", DERIVE, object().put("path", "audited/once"));
+
+    await()
+        .atMost(SingleNode.SOON)
+        .until(() -> !node().json("/status").at("/log/audit/failing").asBoolean(true));
+    Path server = node().directory().resolve("server");
+    assertThat(Stream.of("audit.log", "audit.log.0").map(server::resolve).filter(Files::exists))
+        .hasSizeLessThan(2);
+  }
+
   /** The exit code is not checked, because other tests may kill this server and so leave a gap. */
   @Test
   default void commandReadsEveryEventInTheServersFiles() throws IOException {

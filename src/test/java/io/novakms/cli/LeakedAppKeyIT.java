@@ -177,6 +177,7 @@ class LeakedAppKeyIT {
     assertThat(listed(page, steps.size())).isEqualTo(listed(page, Integer.MAX_VALUE));
     assertThat(ask("losses")).as("data that the runbook has destroyed").isEmpty();
     assertLogNamesTheSecretsReader();
+    assertChangesWithoutAnEventAreListedAndUndone(steps.get(2).group(2));
     assertIncompleteLogUndoesEveryWrite(steps.get(2).group(2));
   }
 
@@ -190,6 +191,23 @@ class LeakedAppKeyIT {
 
     assertThat(ask(blocks.get(2))).containsExactly("copy again");
 
+    assertThat(ask("stored")).isEqualTo(before);
+  }
+
+  private void assertChangesWithoutAnEventAreListedAndUndone(String step) throws IOException {
+    book.set("since", Instant.now());
+    eventually("nova-kms node backup --download clean.backup --node $url");
+    List<String> before = ask("stored");
+    int examples = step.indexOf("```python");
+    follow(
+        step.substring(0, examples)
+            .replace("after-leak", "unlogged")
+            .replace("before-leak", "clean"));
+    ask("change_unlogged");
+
+    follow(step.substring(examples));
+
+    assertThat(ask("unexplained")).containsExactly("limit", "payee", "unlogged");
     assertThat(ask("stored")).isEqualTo(before);
   }
 

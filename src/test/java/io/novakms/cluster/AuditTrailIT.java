@@ -1,8 +1,8 @@
 package io.novakms.cluster;
 
-import static io.novakms.cluster.Clusters.awaitServing;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
@@ -10,9 +10,6 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.cli.TestShell;
 import io.novakms.cli.TestShell.Result;
 import io.novakms.devnet.AppClient;
-import io.novakms.devnet.Devnet;
-import io.novakms.devnet.DevnetNode;
-import io.novakms.devnet.NodePlan;
 import io.novakms.testing.TestApp;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -26,9 +23,9 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /** Real nodes serve a burst while one is restarted, one is killed, and their audit files rotate. */
 @Tag("ci")
@@ -39,7 +36,7 @@ class AuditTrailIT {
   /** Leaves room for all events, in about six files for each node. */
   private static final int BYTES_PER_OPERATION = 800;
 
-  @TempDir private Path logs;
+  @AutoClose private final OperatedCluster cluster = new OperatedCluster();
 
   @Test
   @Tag("subset")
@@ -55,9 +52,8 @@ class AuditTrailIT {
 
   private void serveAndSearch(int nodeCount, int operations) throws IOException {
     Instant since = Instant.now();
-    List<Path> directories =
-        IntStream.rangeClosed(1, nodeCount).mapToObj(n -> logs.resolve("node-" + n)).toList();
-    int reads = serve(directories, operations);
+    int reads = serve(nodeCount, operations);
+    List<Path> directories = cluster.nodes().stream().map(node -> node.file("")).toList();
 
     List<Path> files = new ArrayList<>();
     directories.forEach(directory -> files.addAll(filesOf(directory)));
@@ -66,7 +62,7 @@ class AuditTrailIT {
     assertThat(found.err())
         .hasLineCount(nodeCount)
         .containsOnlyOnce("1 run ended without a stop")
-        .doesNotContain("end is unknown");
+        .contains("up to date according to");
 
     List<String> lines = new ArrayList<>();
     for (Path file : files) {
@@ -87,47 +83,48 @@ class AuditTrailIT {
   }
 
   /** Returns how often the secret was read. */
-  private int serve(List<Path> directories, int operations) {
+  private int serve(int nodeCount, int operations) {
     Map<String, String> settings =
         Map.of(
-            "KMS_AUDIT_STDOUT", "false",
+            "KMS_AUDIT_STDOUT",
+            "false",
             "KMS_AUDIT_LOG_BYTES",
-                Integer.toString(operations / directories.size() * BYTES_PER_OPERATION),
-            "RATE_LIMIT_PER_MINUTE", "1000000");
-    try (Devnet devnet = Clusters.start(AuditTrailIT.class, settings)) {
-      List<DevnetNode> nodes =
-          devnet.addNodes(directories.stream().map(AuditTrailIT::plan).toList());
-      awaitServing(nodes);
-      List<AppClient> clients = Clusters.clients(devnet, devnet.addApp("reader"));
-      clients.get(0).put("nova-kms/secrets/" + SECRET, "value".getBytes(UTF_8), 0);
-      int batches = operations / BATCH;
-      for (int batch = 0; batch < batches; batch++) {
-        if (batch == batches / 3) {
-          nodes.get(0).process().stop();
-          startAgain(devnet, nodes.get(0));
-        } else if (batch == 2 * batches / 3) {
-          nodes.get(nodes.size() - 1).process().kill();
-          startAgain(devnet, nodes.get(nodes.size() - 1));
-        }
-        deriveAndReadOnce(clients.get(batch % clients.size()));
+            Integer.toString(operations / nodeCount * BYTES_PER_OPERATION),
+            "KMS_WARM_UP_SECONDS",
+            "0",
+            "AUDIT_LOG",
+            "audit.log");
+    cluster.start(AuditTrailIT.class, settings, Collections.nCopies(nodeCount, Release.present()));
+    awaitServing();
+    List<OperatedNode> nodes = cluster.nodes();
+    List<AppClient> clients = nodes.stream().map(cluster::client).toList();
+    clients.get(0).put("nova-kms/secrets/" + SECRET, "value".getBytes(UTF_8), 0);
+    int batches = operations / BATCH;
+    for (int batch = 0; batch < batches; batch++) {
+      if (batch == batches / 3) {
+        nodes.get(0).stop();
+        nodes.get(0).start();
+        awaitServing();
+      } else if (batch == 2 * batches / 3) {
+        OperatedNode killed = nodes.get(nodeCount - 1);
+        OperatedNode.killAll(List.of(killed));
+        killed.start();
+        awaitServing();
       }
-      nodes.forEach(node -> node.process().stop());
-      nodes.forEach(node -> assertThat(node.log()).content().doesNotContain("\"seq\""));
-      return batches;
+      deriveAndReadOnce(clients.get(batch % nodeCount));
     }
+    nodes.forEach(OperatedNode::stop);
+    nodes.forEach(node -> assertThat(node.log()).doesNotContain("\"seq\""));
+    return batches;
   }
 
-  private static NodePlan plan(Path directory) {
-    return NodePlan.named(directory.getFileName().toString())
-        .with("AUDIT_LOG", directory.resolve("audit.log").toString())
-        .with("KMS_DATA_DIR", directory.resolve("data").toString())
-        .with("MASTER_SECRET_HEX", "5e".repeat(32))
-        .with("KMS_ALLOW_SEED", "true");
-  }
-
-  private static void startAgain(Devnet devnet, DevnetNode node) {
-    devnet.startAgain(node);
-    awaitServing(devnet.nodes());
+  private void awaitServing() {
+    for (OperatedNode node : cluster.nodes()) {
+      await()
+          .atMost(Clusters.DEADLINE)
+          .ignoreExceptions()
+          .until(() -> node.isHealthy() && cluster.client(node).get("absent").isEmpty());
+    }
   }
 
   private static void deriveAndReadOnce(AppClient client) {

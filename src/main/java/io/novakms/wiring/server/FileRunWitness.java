@@ -56,7 +56,9 @@ final class FileRunWitness implements RunWitness {
   static RunWitness of(KmsConfig config, Tee tee) {
     Optional<Path> auditLog = config.audit().file();
     if (tee.keyOrigin() == KeyOrigin.ENCLAVE) {
-      return run -> Predecessor.NONE;
+      // An enclave's wallet is new at each start, but files on its mount can show an earlier run.
+      Predecessor earlier = fromFiles(auditLog);
+      return run -> earlier.last().isEmpty() ? Predecessor.NONE : earlier;
     }
     if (tee.sealedSecrets().isEmpty()) {
       return run -> fromFiles(auditLog);
