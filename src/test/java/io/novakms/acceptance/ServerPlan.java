@@ -4,6 +4,7 @@ import io.novakms.devnet.CertificateAuthority;
 import io.novakms.devnet.Directories;
 import io.novakms.devnet.FreePorts;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.Map;
 
 /**
@@ -67,6 +68,13 @@ public record ServerPlan(
             "NOVA_APP_REGISTRY_ADDRESS", "0x5fbdb2315678afecb367f032d93f642f64180aa3",
             "KMS_REGISTRY_ADDRESS", "0xe7f1725e7734ce288f8367e1bb143e90bb3f0512",
             "KMS_APP_ID", "1"));
+  }
+
+  /** Returns this plan with the {@code AUDIT_LOG} that a service inherits from its server.env. */
+  ServerPlan withAuditLog() {
+    Map<String, String> all = new HashMap<>(settings);
+    all.put("AUDIT_LOG", file("audit.log").toString());
+    return new ServerPlan(javaHome, directory, war, tls, all);
   }
 
   /** A file in the server's directory. */

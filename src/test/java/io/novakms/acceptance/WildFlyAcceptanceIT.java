@@ -25,7 +25,7 @@ class WildFlyAcceptanceIT extends AcceptanceContract implements WildFlyContract 
   private final TestCustodians custodians = new TestCustodians();
 
   WildFlyAcceptanceIT() {
-    super(Optional.of(Jdks.oldest()), WildFly::new);
+    super(Optional.of(Jdks.oldest()), plan -> new WildFly(plan.withAuditLog()));
   }
 
   @Override
