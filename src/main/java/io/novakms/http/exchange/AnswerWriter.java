@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
 
 /**
  * Writes an answer as its client takes it. One that is not taken in its time costs the client its
@@ -19,6 +20,7 @@ final class AnswerWriter extends ExchangeListener implements WriteListener {
   private final ServletOutputStream out;
   private final UnsentAnswer answer;
   private final Runnable late;
+  private final BooleanSupplier isAborted;
   private final AtomicBoolean isCompleted = new AtomicBoolean();
 
   private AnswerWriter(Exchange exchange, AsyncContext async, UnsentAnswer answer, Runnable late)
@@ -28,6 +30,7 @@ final class AnswerWriter extends ExchangeListener implements WriteListener {
     this.out = async.getResponse().getOutputStream();
     this.answer = answer;
     this.late = late;
+    this.isAborted = exchange.abortCheck();
   }
 
   /**
@@ -63,7 +66,7 @@ final class AnswerWriter extends ExchangeListener implements WriteListener {
   }
 
   private void listen() {
-    if (!isOver()) {
+    if (mayContinue()) {
       try {
         out.setWriteListener(this);
       } catch (RuntimeException e) {
@@ -76,11 +79,23 @@ final class AnswerWriter extends ExchangeListener implements WriteListener {
 
   @Override
   public void onWritePossible() throws IOException {
-    while (!isOver() && out.isReady()) {
+    while (mayContinue() && out.isReady()) {
       if (!answer.writeNext(out)) {
         finish();
       }
     }
+  }
+
+  /**
+   * Ends the exchange if its connection has broken off. Asked whether such a connection is ready,
+   * Payara queues a callback, recycles the response, and prints a stack trace when the callback
+   * runs.
+   */
+  private boolean mayContinue() {
+    if (!isOver() && isAborted.getAsBoolean() && end()) {
+      exchange().end();
+    }
+    return !isOver();
   }
 
   private void finish() {

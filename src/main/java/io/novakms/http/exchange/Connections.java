@@ -9,6 +9,7 @@ import java.io.InputStream;
 import java.lang.System.Logger.Level;
 import java.util.List;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.function.BooleanSupplier;
 
 /**
  * What the servlet API can't do with a request's connection. What is called here is the servers'
@@ -34,6 +35,8 @@ final class Connections {
 
   private static final NamedMethod MOST_QUEUED =
       new NamedMethod("setMaxAsyncWriteQueueSize", int.class);
+
+  private static final NamedMethod IS_OPEN = new NamedMethod("isOpen");
 
   private Connections() {}
 
@@ -69,6 +72,38 @@ final class Connections {
       }
     }
     TERMINATE.call(at);
+  }
+
+  /**
+   * Returns a check of whether the connection of {@code request} has broken off, which then also
+   * makes the server cancel the request. It is always false on servers other than Payara. The check
+   * keeps the connection, because Payara reuses a cancelled request for other clients.
+   */
+  static BooleanSupplier abortCheck(ServletRequest request) {
+    if (!isOfPayara(request)) {
+      return () -> false;
+    }
+    try {
+      Object connection = follow(unwrapped(request), PAYARA);
+      return () -> connection == null || terminateIfClosed(connection);
+    } catch (ReflectiveOperationException | RuntimeException e) {
+      // The request has already been recycled, which the next call of the servlet API reports.
+      return () -> false;
+    }
+  }
+
+  private static boolean terminateIfClosed(Object connection) {
+    try {
+      if ((Boolean) IS_OPEN.call(connection)) {
+        return false;
+      }
+      // A connection that closes gracefully would wait for the client to read what is queued.
+      TERMINATE.call(connection);
+      return true;
+    } catch (ReflectiveOperationException e) {
+      LOG.log(Level.DEBUG, "the state of a connection is unknown", e);
+      return false;
+    }
   }
 
   /**

@@ -5,6 +5,7 @@ import jakarta.servlet.http.HttpServletRequest;
 import java.util.Optional;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
 
 /**
  * One request and its answer, from the first look at the request until the answer has left or the
@@ -47,6 +48,11 @@ final class Exchange {
     if (end()) {
       Connections.end(request);
     }
+  }
+
+  /** Returns the {@linkplain Connections#abortCheck check} of this exchange's connection. */
+  BooleanSupplier abortCheck() {
+    return Connections.abortCheck(request);
   }
 
   /** Lets no more of the answer than {@code bytes} wait outside of this exchange's memory. */

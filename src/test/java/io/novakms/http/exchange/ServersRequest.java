@@ -38,6 +38,9 @@ abstract class ServersRequest extends Request {
     /** Whether the server has finished with the request, and detached its connection. */
     boolean isRecycled;
 
+    /** Whether the client has left. */
+    boolean isAborted;
+
     /** Opens when the connection has ended, for who reads from it. */
     final CountDownLatch cut = new CountDownLatch(1);
 
@@ -88,6 +91,10 @@ abstract class ServersRequest extends Request {
 
       public long getTimeout(TimeUnit unit) {
         return hasReturned ? unit.convert(1, TimeUnit.MINUTES) : 0;
+      }
+
+      public boolean isOpen() {
+        return !isAborted && !connectionEnded.get();
       }
 
       public void terminateSilently() {
