@@ -23,6 +23,7 @@ here=$(cd "$(dirname "$0")" && pwd)
 . "$here/domain.sh"
 . "$here/values.sh"
 . "$here/node.sh"
+. "$here/own.sh"
 usage="usage: configure.sh [--target INSTANCE] PAYARA NODE_DIR|ENV_FILE [DOMAIN]"
 target=server
 case ${1:-} in
@@ -42,6 +43,9 @@ trap 'exit 1' HUP INT TERM
 # The first releases had no HEALTH_PORT and no HTTP_PORT.
 fill_in HTTPS_ADDRESS HTTPS_PORT HTTP_PORT=0 HEALTH_PORT=8081 TLS_KEYSTORE TLS_ALIAS JAVA_MAX_HEAP AUDIT_LOG \
   ${node_dir:+NODE_DIR}
+check_heap
+kms_java_options "$(chosen JAVA_MAX_HEAP)" "$(java_options)" > "$work/java"
+fill="s|@JAVA_MAX_HEAP@|$(sed -n '1s/.* -Xmx//p' "$work/java")|g; $fill"
 password_alias=$alias_prefix$settings
 fill="s|@PASSWORD_ALIAS@|$password_alias|g; $fill"
 if [ -n "$node_dir" ]; then
@@ -97,6 +101,9 @@ if [ ! -d "$original" ]; then
 fi
 [ "$target" = server ] || [ -f "$original/$settings.logging" ] || cp -p "$logging" "$original/$settings.logging"
 [ -z "$node_dir" ] || protect_aliases
+domain_settings > "$work/before"
+cp "$config/domain.xml" "$work/domain.before"
+[ "$target" != server ] || replace_java_options "$work/java"
 
 if [ -z "$node_dir" ]; then
   without_block "$logging" && filled logging.properties
@@ -109,13 +116,13 @@ cmp -s "$work/logging" "$logging" || cat "$work/logging" > "$logging"
 
 # Whatever heap there was; one that isn't there is deleted without a complaint.
 sed -n 's|.*<jvm-options>\(-Xmx[^<]*\)</jvm-options>.*|delete-jvm-options \1|p' "$config/domain.xml" | sort -u > "$work/commands"
+[ "$target" = server ] || java_option_commands "$work/java" >> "$work/commands"
 [ -z "$node_dir" ] || alias_commands >> "$work/commands"
-filled server.asadmin >> "$work/commands"
+filled server.asadmin | keeping_address >> "$work/commands"
 [ -z "$node_dir" ] || node_commands >> "$work/commands"
 front_port=$(value HTTP_PORT 0)
 had_front=
-! sed -n "/<config [^>]*name=\"$settings\"/,/<\/config>/p" "$config/domain.xml" |
-  grep -q '<protocol [^>]*name="front-listener"' || had_front=yes
+! target_config | grep -q '<protocol [^>]*name="front-listener"' || had_front=yes
 if [ "$front_port" != 0 ]; then
   [ -n "$had_front" ] || cat >> "$work/commands" << END
 create-protocol front-listener
@@ -160,6 +167,7 @@ if [ "$target" != server ]; then
     "$work/commands" > "$work/targeted"
   mv "$work/targeted" "$work/commands"
   apply_commands || fail "$refused"
+  report_own_settings
   echo "configured: $settings, the configuration of $target in $domain of $payara"
   report_node
   exit 0
@@ -173,7 +181,7 @@ if ! grep -q '<phone-home-runtime-configuration ' "$config/domain.xml"; then
 fi
 
 # With commands before it boots, so that what is open by default is never open to others.
-filled server-preboot.asadmin > "$work/preboot"
+filled server-preboot.asadmin | keeping_address > "$work/preboot"
 if [ -n "$node_dir" ]; then
   move_admin_port
   node_preboot_commands >> "$work/preboot"
@@ -181,7 +189,10 @@ fi
 echo "configure.sh: starting $domain to configure it" >&2
 # server.asadmin says why its services start one after the other.
 JAVA_TOOL_OPTIONS="${JAVA_TOOL_OPTIONS:-} -Dorg.glassfish.startupThreadPolicy=USE_NO_THREADS" \
-  "$payara/bin/asadmin" --terse start-domain --prebootcommandfile "$work/preboot" "$domain"
+  "$payara/bin/asadmin" --terse start-domain --prebootcommandfile "$work/preboot" "$domain" || {
+  ! is_stopped || cat "$work/domain.before" > "$config/domain.xml"
+  fail "$domain did not start, see above; correct the cause, and run this script again"
+}
 is_applied=yes
 apply_commands || is_applied=
 is_protected=yes
@@ -192,6 +203,7 @@ asadmin --terse stop-domain "$domain"
 [ -n "$is_applied" ] || fail "$refused"
 [ -z "$node_dir" ] || record_domain
 
+report_own_settings
 echo "configured: $domain of $payara"
 report_node
 echo "console: http://127.0.0.1:$management_port"

@@ -1,4 +1,4 @@
-# What configure.sh reads and checks before it changes anything; it is read, not run. wildfly/values.sh is a
+# What both servers' configure.sh read, check and report; it is read, not run. wildfly/values.sh is a
 # symbolic link to this file, and a copy of it in the release archive.
 
 node_dir=
@@ -138,6 +138,11 @@ value() {
   printf '%s' "$found"
 }
 
+# Prints the value of $1 if the operator chose one. Otherwise the server's own setting applies.
+chosen() {
+  if [ -n "$node_dir" ]; then node_setting "$1"; else value "$1"; fi
+}
+
 # Sets fill, with which sed puts the values of these names in their places. One that sed or the server's
 # tool could take for more than a value is refused. NAME=VALUE has a value for files without that name.
 fill_in() {
@@ -220,6 +225,104 @@ check_key_store() {
   [ -n "$found" ] ||
     fail "$key_store has no private key with the alias $alias; set TLS_ALIAS to the one that it has: $(printf '%s' "$keys" | tr '\n' ' ')"
   fill="s|@TLS_ALIAS@|$found|g; $fill"
+}
+
+# Prints the bytes of a size in Java's notation, or 0 for any other text.
+# WildFly's configure.sh copies the functions named kms_* into standalone.conf.
+kms_bytes() (
+  number=${1%[kKmMgGtT]}
+  case $number in '' | 0* | *[!0-9]* | ???????????????*) number=0 ;; esac
+  case $1 in *[kK]) bits=10 ;; *[mM]) bits=20 ;; *[gG]) bits=30 ;; *[tT]) bits=40 ;; *) bits=0 ;; esac
+  echo $((number << bits))
+)
+
+# Prints a line "OLD NEW" for the maximum heap, and then for each of the Java options $2 that must change with it.
+# The heap is $1. If that is empty, the options keep their heap, or get 1g if theirs is smaller.
+kms_java_options() (
+  set -f
+  options=$(printf '%s' "$2" | tr -d "\"'")
+  last() {
+    found=
+    for option in $options; do
+      for flag; do
+        case $option in "$flag"*) found=$option size=${option#"$flag"} ;; esac
+      done
+    done
+    [ -n "$found" ]
+  }
+  heap=${1:-1g}
+  [ -n "$1" ] || for flags in '-Xms -XX:InitialHeapSize=' '-Xmx -XX:MaxHeapSize='; do
+    if last $flags && [ "$(kms_bytes "$size")" -ge "$(kms_bytes "$heap")" ]; then heap=$size; fi
+  done
+  last -Xmx -XX:MaxHeapSize= || last -XX:MaxRAMPercentage= || found=none
+  echo "$found -Xmx$heap"
+  limit=$(kms_bytes "$heap")
+  # Java refuses to start if one of these exceeds the heap. A size from a variable may do so.
+  for name in -Xms -XX:InitialHeapSize= -XX:MinHeapSize= -XX:SoftMaxHeapSize=; do
+    last "$name" || continue
+    [ "${size#*\$}" = "$size" ] && [ "$(kms_bytes "$size")" -le "$limit" ] || echo "$found $name$heap"
+  done
+  # The young generation must leave room for the store.
+  for name in -Xmn -XX:NewSize= -XX:MaxNewSize=; do
+    ! last "$name" || [ "$(kms_bytes "$size")" -lt "$limit" ] || echo "$found $name$((limit / 3 >> 20))m"
+  done
+  ! last -XX:-ExitOnOutOfMemoryError || echo "$found -XX:+ExitOnOutOfMemoryError"
+)
+
+# Describes the output of kms_java_options, from standard input.
+kms_report_java_options() (
+  while read -r old new; do
+    if [ "$old" = "$new" ]; then echo "kept: Java option $old"; else echo "changed: Java option: $old -> $new"; fi
+  done
+)
+
+# Refuses a heap with which no server starts.
+check_heap() {
+  [ "$(kms_bytes "$(value JAVA_MAX_HEAP)")" -ge $((64 << 20)) ] ||
+    fail "JAVA_MAX_HEAP is $(value JAVA_MAX_HEAP); set it to a size such as 768m or 2g, in $env_file"
+}
+
+# Prints the elements and attributes of the XML file $1, one on each line: a path, a tab and a value.
+xml_settings() {
+  LC_ALL=C awk -v 'RS=<' '
+    /^!--/ || isComment { isComment = !/-->/; next }
+    /^\// { depth--; next }
+    /^[A-Za-z]/ {
+      gsub(/[\t\r\n]/, " ")
+      element = rest = $0
+      sub(/[ \/>].*/, "", element)
+      if (match(rest, / (name|category)="[^"]*"/) || element == "subsystem" && match(rest, / xmlns="[^"]*"/)) {
+        split(substr(rest, RSTART, RLENGTH), quoted, "\"")
+        if (element == "subsystem") gsub(/^urn:(jboss:domain|wildfly):|:.*/, "", quoted[2])
+        element = element "=" quoted[2]
+      }
+      path[depth + 1] = depth ? path[depth] "/" element : ""
+      print path[++depth] "\t"
+      while (match(rest, /[^ =]+="[^"]*"/)) {
+        split(substr(rest, RSTART, RLENGTH), quoted, /=?"/)
+        rest = substr(rest, RSTART + RLENGTH)
+        if (quoted[1] !~ /^(xmlns|name$)/) print path[depth] " " quoted[1] "\t" quoted[2]
+      }
+      if (rest ~ /\/>/) depth--
+    }' "$1"
+}
+
+# Names each value in the file $1 that differs in $2. Both are lists such as those of xml_settings. Comparing the
+# results also covers commands that an operator has added.
+report_changes() {
+  LC_ALL=C awk -F '\t' '
+    function brief(path,   parts, count, i, text) {
+      count = split(path, parts, "/")
+      for (i = 1; i < count; i++) if (parts[i] ~ /=/) text = parts[i] "/"
+      return text parts[count]
+    }
+    FILENAME == ARGV[1] { now[$1] = $2; unchanged[$0]; next }
+    $0 in unchanged { next }
+    tolower($1) ~ /password|secret|credential|token/ && $2 != "" { $2 = "(hidden)"; if ($1 in now) now[$1] = $2 }
+    removed != "" && index($1, removed " ") == 1 { lines[total] = lines[total] substr($1, length(removed) + 1) "=" $2; next }
+    $2 == "" && !($1 in now) { removed = $1; lines[++total] = "removed: " brief($1); next }
+    { lines[++total] = "changed: " brief($1) ": " $2 " -> " ($1 in now ? now[$1] : "the default") }
+    END { for (n = 1; n <= total; n++) print lines[n] }' "$2" "$1"
 }
 
 # Warns about the other applications in the server, which standard input names, one on each line. $1 is the

@@ -22,6 +22,7 @@ grep -qs '^check_env_file()' "$values" || values=$here/../payara/values.sh
 [ -r "$values" ] || fail "copy server-config/payara/values.sh into $here, in place of the link values.sh"
 . "$values"
 . "$here/report.sh"
+. "$here/own.sh"
 open_server "${1:-}" "${3:-}"
 open_values "${2:?"usage: configure.sh WILDFLY NODE_DIR|ENV_FILE [CONFIG]"}"
 
@@ -29,8 +30,9 @@ open_values "${2:?"usage: configure.sh WILDFLY NODE_DIR|ENV_FILE [CONFIG]"}"
 fill_in HTTPS_ADDRESS HTTPS_PORT HTTP_PORT=0 MANAGEMENT_PORT TLS_KEYSTORE TLS_ALIAS JAVA_MAX_HEAP AUDIT_LOG \
   ${node_dir:+NODE_DIR}
 [ -n "$node_dir" ] || fill_in_audit_size
+check_heap
 check_key_store
-fill="s|@CONFIG@|$config|g; $fill"
+fill="s|@CHOSEN_HEAP@|$(chosen JAVA_MAX_HEAP)|g; s|@CONFIG@|$config|g; $fill"
 is_stopped || fail "stop the server first: bin/jboss-cli.sh --connect :shutdown"
 check_port HTTPS_PORT ''
 check_port MANAGEMENT_PORT ''
@@ -38,20 +40,25 @@ management_port=$(value MANAGEMENT_PORT)
 
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
+xml_settings "$configuration/$config" > "$work/before"
+choose_address
 {
   filled server.cli
+  bind_commands management 127.0.0.1
+  [ -z "$new_address" ] || bind_commands public "$new_address"
   if [ -n "$node_dir" ]; then filled node.cli; else filled audit.cli; fi
   [ "$(value HTTP_PORT 0)" = 0 ] || filled front.cli
   echo stop-embedded-server
 } > "$work/server.cli"
 without_block "$wildfly/bin/standalone.conf" > "$work/standalone.conf"
+sed -n '/^kms_[a-z_]*() ($/,/^)$/p' "$values" > "$work/functions"
 if [ -z "$node_dir" ]; then
   filled standalone.conf | without_node
 elif [ -n "$(node_setting AUDIT_LOG)" ]; then
   filled standalone.conf | grep -v AUDIT_LOG
 else
   filled standalone.conf
-fi >> "$work/standalone.conf"
+fi | sed -e "/@FUNCTIONS@/r $work/functions" -e '/@FUNCTIONS@/d' >> "$work/standalone.conf"
 
 # A server of its own, with the configuration, and with what is deployed in it.
 mkdir -p "$work/standalone/data"
@@ -82,14 +89,18 @@ client=$wildfly/bin/jboss-cli.xml
 if [ -f "$client" ] && { [ -n "$node_dir" ] || [ -f "$original/jboss-cli.xml" ]; }; then
   [ -f "$original/jboss-cli.xml" ] || cp -p "$client" "$original"
   sed "/<default-controller>/,/<\/default-controller>/s|<port>[^<]*<|<port>$management_port<|" "$client" > "$work/client"
+  port=$(sed -n '/<default-controller>/,/<\/default-controller>/s|.*<port>\([^<]*\)<.*|\1|p' "$client")
+  cmp -s "$work/client" "$client" || echo "changed: bin/jboss-cli.xml port: $port -> $management_port"
   replace "$work/client" "$client"
 fi
 # "nova-kms node --dir NODE_DIR" follows this file to the server.
 [ -z "$node_dir" ] || (printf '%s\n' "$wildfly" > "$node_dir/server.home") 2> /dev/null ||
   echo "configure.sh: $node_dir is not writable, so give nova-kms node the option --dir '$wildfly'" >&2
 
+report_own_settings
 echo "configured: $config of $wildfly"
 [ -z "$node_dir" ] || echo "node: $node_dir"
+report_address
 echo "HTTPS port: $(value HTTPS_PORT)"
 echo "console: http://127.0.0.1:$management_port"
 turned_off | sed 's/^/turned off: /'

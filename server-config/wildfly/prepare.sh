@@ -40,7 +40,7 @@ embed-server --server-config=$config --std-out=discard
 if (outcome == success) of /subsystem=logging/size-rotating-file-handler=NOVA-KMS-AUDIT:read-resource
   /subsystem=logging/size-rotating-file-handler=NOVA-KMS-AUDIT:write-attribute(name=file, value={path="$work/audit.log"})
 end-if
-/interface=public:write-attribute(name=inet-address, value=127.0.0.1)
+$(bind_commands public 127.0.0.1)
 /socket-binding-group=standard-sockets/socket-binding=https:write-attribute(name=port, value=0)
 /socket-binding-group=standard-sockets/socket-binding=management-http:write-attribute(name=port, value=0)
 deploy --force "$war"

@@ -46,3 +46,14 @@ without_node() {
 replace() {
   cmp -s "$1" "$2" || cat "$1" > "$2"
 }
+
+# Prints the commands that bind the interface $1 to the address $2. Any other criterion could contradict it.
+bind_commands() {
+  echo batch
+  for criterion in any-address any not nic nic-match subnet-match loopback loopback-address link-local-address \
+    site-local-address public-address point-to-point multicast up virtual; do
+    echo "/interface=$1:undefine-attribute(name=$criterion)"
+  done
+  echo "/interface=$1:write-attribute(name=inet-address, value=\"$2\")"
+  echo run-batch
+}

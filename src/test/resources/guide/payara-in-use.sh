@@ -1,6 +1,7 @@
 # shellcheck shell=bash
 # Continues the page of Payara Server with what an operator does later.
 
+unset KMS_CA_FILE
 asadmin=$SERVER/bin/asadmin
 
 nova-kms init-app client

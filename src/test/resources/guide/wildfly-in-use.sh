@@ -1,6 +1,7 @@
 # shellcheck shell=bash
 # Continues the page of WildFly with what an operator does later.
 
+unset KMS_CA_FILE
 scripts=$RELEASE/server-config/wildfly
 cli() { "$SERVER/bin/jboss-cli.sh" --connect "$@"; }
 stop_server() { kill "$server" && { wait "$server" || :; }; }

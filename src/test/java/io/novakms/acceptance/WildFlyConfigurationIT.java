@@ -66,7 +66,7 @@ class WildFlyConfigurationIT {
         .containsPattern("<subsystem xmlns=\"urn:wildfly:metrics:[^>]* security-enabled=\"true\"")
         .contains("<http-listener name=\"front\"")
         .doesNotContain("<http-listener name=\"default\"", "<http-invoker", "<http-connector");
-    assertThat(text(once, CONF)).contains("-Xmx512m -XX:+ExitOnOutOfMemoryError");
+    assertThat(text(once, CONF)).contains("kms_heap='512m'", "-XX:+ExitOnOutOfMemoryError");
   }
 
   @Test
@@ -95,7 +95,7 @@ class WildFlyConfigurationIT {
         CONF,
         bytes(
             text(once, CONF)
-                .replace("-Xmx512m -XX", "-Xmx640m -XX")
+                .replace("kms_heap='512m'", "kms_heap='640m'")
                 .replace("-Dkms.https.address=127.0.0.1", "-Dkms.https.address=127.0.0.2")));
 
     assertThat(otherwise.get(XML)).isNotEqualTo(once.get(XML));

@@ -16,8 +16,9 @@ import org.junit.jupiter.api.TestInfo;
 class PayaraPageIT {
   private static final Path STOCK =
       Path.of(System.getProperty("payara.server.home", "target/server/payara6"));
-  private static final String START = "/opt/payara6/bin/asadmin start-domain";
-  private static final String NEW_PASSWORD = "/opt/payara6/bin/asadmin change-admin-password\n";
+  private static final String START = "env -u KMS_CA_FILE /opt/payara6/bin/asadmin start-domain";
+  private static final String NEW_PASSWORD =
+      "/opt/payara6/bin/asadmin change-admin-password --domain_name domain1\n";
 
   /** Gives asadmin the answers that a reader types at its prompts. */
   private static final String TYPED_PASSWORD =
@@ -39,16 +40,24 @@ class PayaraPageIT {
   @Tag("ci")
   @Test
   void pageLeadsFromNothingToUp() throws Exception {
+    server.edit(
+        "glassfish/domains/domain1/config/domain.xml",
+        "-Xmx512m<",
+        "-Xmx2g</jvm-options>\n<jvm-options>-Xms2g<");
+    server.moveWarAsInAClone();
+
     String printed =
         server.run(page() + block("serves\nkeeps_secrets\nnova-kms node status --dir node-1"));
 
     assertThat(printed)
         .containsSubsequence(
+            "-Xms2g -> -Xms512m",
+            "http-listener-2 port: 8181 -> " + server.httpsPort,
             "turned off: autodeploy",
             "the administrator has no password",
+            "change-admin-password executed successfully",
             "1 of 1 members serve",
-            "{\"status\":\"UP\"",
-            "change-admin-password executed successfully")
+            "{\"status\":\"UP\"")
         .containsPattern("gate +open")
         .doesNotContain("other applications");
     assertThat(server.work().resolve("node-1/audit/audit.log.0")).content().contains("node.start");

@@ -17,6 +17,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * The commands and reports of Payara's {@code configure.sh} for a node's directory. The stand-in
@@ -51,6 +53,7 @@ class PayaraScriptTest {
         case $* in
           list-domains) echo 'domain1 not running' ;;
           list-domains*) echo 'domain1 localhost %d false' ;;
+          *start-domain*) cp payara/*/*/*/config/domain.xml started.xml && [ ! -e broken ] ;;
           *uptime) [ ! -e has-password ] ;;
           *multimode*) echo 'Command create-password-alias failed.' ;;
         esac
@@ -172,6 +175,61 @@ class PayaraScriptTest {
 
     assertThat(run().status()).isNotZero();
     assertThat(Path.of(read("password-file"))).hasFileName("passwords").doesNotExist();
+  }
+
+  /** Release 1.8.0 left the second domain, which can't start. */
+  @ParameterizedTest
+  @CsvSource({
+    "-Xms2g, -Xmx2g, '', 2g, kept: Java option -Xmx2g",
+    "-Xms2g, -Xmx1g, '', 2g, -Xmx1g -> -Xmx2g",
+    "[17|]-Xms2g, -Xmx2g, 768m, 768m, -Xms2g -> -Xms768m",
+    "-Xms${ENV=HEAP}, -Xmx${ENV=HEAP}, '', 1g, -Xms${ENV=HEAP} -> -Xms1g"
+  })
+  void heapIsConsistentBeforeTheDomainStarts(
+      String initial, String maximum, String chosen, String heap, String report) throws Exception {
+    addToConfig(
+        "<jvm-options>%s</jvm-options>\n<jvm-options>%s</jvm-options>".formatted(initial, maximum));
+    addSettings("JAVA_MAX_HEAP=" + chosen);
+
+    assertThat(configure()).contains(report);
+
+    assertThat(read("started.xml")).contains("-Xms" + heap + "<", "-Xmx" + heap + "<");
+    assertThat(read("commands")).contains("create-jvm-options -Xmx" + heap + "\n");
+  }
+
+  @Test
+  void domainThatDoesNotStartKeepsItsFormerHeap() throws Exception {
+    addToConfig("<jvm-options>-Xmx2g</jvm-options>");
+    String before = Files.readString(domain.resolve("config/domain.xml"));
+    addSettings("JAVA_MAX_HEAP=900t");
+    Files.createFile(directory.resolve("broken"));
+
+    assertThat(run().printed()).contains("did not start").doesNotContain("configured:");
+    assertThat(domain.resolve("config/domain.xml")).hasContent(before);
+  }
+
+  @Test
+  void ownAddressAppliesUnlessTheNodeSetsOne() throws Exception {
+    addToConfig("<network-listener address=\"127.0.0.2\" name=\"http-listener-2\"/>");
+
+    assertThat(configure()).contains("kept: the HTTPS address 127.0.0.2");
+    assertThat(read("preboot") + read("commands")).doesNotContain("http-listener-2.address");
+
+    addSettings("HTTPS_ADDRESS=127.0.0.3");
+    configure();
+    assertThat(read("commands")).contains("http-listener-2.address=127.0.0.3\n");
+  }
+
+  @Test
+  void overriddenLogLevelIsNamed() throws Exception {
+    Files.writeString(domain.resolve("config/logging.properties"), "io.novakms.level=FINE\n");
+
+    assertThat(configure()).contains("changed: io.novakms.level: FINE -> INFO\n");
+  }
+
+  private void addToConfig(String elements) throws IOException {
+    Path file = domain.resolve("config/domain.xml");
+    Files.writeString(file, Files.readString(file).replace("</config>", elements + "\n</config>"));
   }
 
   private void writeDomain(String elements) throws IOException {

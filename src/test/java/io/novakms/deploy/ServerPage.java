@@ -73,6 +73,20 @@ final class ServerPage implements AutoCloseable {
     return root.resolve("my nodes");
   }
 
+  /** Changes a file of the server, as its administrator may have done. */
+  void edit(String name, String stock, String own) throws IOException {
+    Path file = home().resolve(name);
+    String text = Files.readString(file);
+    assertThat(text).contains(stock);
+    Files.writeString(file, text.replace(stock, own));
+  }
+
+  /** Moves the WAR to the place where Maven builds it. */
+  void moveWarAsInAClone() throws IOException {
+    Path target = Directories.make(root.resolve("release/target"));
+    Files.move(target.resolveSibling("nova-kms.war"), target.resolve("nova-kms.war"));
+  }
+
   /** Returns {@code page} with its only line {@code command} run from the root directory. */
   static String elsewhere(String page, String command) {
     return replaced(page, command + "\n", "cd /\n" + command + "\ncd \"$OLDPWD\"\n");

@@ -17,7 +17,7 @@ class WildFlyPageIT {
   private static final Path STOCK =
       Path.of(System.getProperty("wildfly.home", "target/server/wildfly-39.0.1.Final"));
   private static final String START =
-      "LAUNCH_JBOSS_IN_BACKGROUND=true /opt/wildfly/bin/standalone.sh > wildfly.log 2>&1 &";
+      "env -u KMS_CA_FILE LAUNCH_JBOSS_IN_BACKGROUND=true /opt/wildfly/bin/standalone.sh > wildfly.log 2>&1 &";
 
   @AutoClose private ServerPage server;
 
@@ -30,11 +30,20 @@ class WildFlyPageIT {
   @Tag("ci")
   @Test
   void pageLeadsFromNothingToUp() throws Exception {
+    server.edit("bin/standalone.conf", "-Xms64m -Xmx512m", "-Xms2g -Xmx2g");
+    String page =
+        GuideCommands.replaced(page(), "standalone.sh >", "standalone.sh -b 127.0.0.1 >")
+            .replace(
+                "\nexport KMS_CA_FILE",
+                "\nsed -i /^HTTPS_ADDRESS=/d node-1/node.env\nexport KMS_CA_FILE");
+
     String printed =
-        server.run(page() + block("serves\nkeeps_secrets\nnova-kms node status --dir node-1"));
+        server.run(page + block("serves\nkeeps_secrets\nnova-kms node status --dir node-1"));
 
     assertThat(printed)
         .containsSubsequence(
+            "-Xms2g -> -Xms512m",
+            "enable-http2: true -> false",
             "turned off: the deployment scanner",
             "restore.sh",
             "1 of 1 members serve",
@@ -44,6 +53,7 @@ class WildFlyPageIT {
     assertThat(server.work().resolve("node-1/audit/audit.log.0")).content().contains("node.start");
     assertThat(server.home().resolve("standalone/log/server.log"))
         .content()
+        .contains("listening on 127.0.0.1:" + server.httpsPort)
         .doesNotContain("\"event\"", "not a setting", "set up without");
   }
 

@@ -16,6 +16,7 @@ import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
@@ -126,6 +127,116 @@ class WildFlyScriptTest {
 
       assertThat(configure()).contains("needs another " + name);
     }
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "-Xms64m -Xmx512m, '', 1024, changed: Java option: -Xmx512m -> -Xmx1g",
+    "-Xms2g -Xmx2g, '', 2048, kept: Java option -Xmx2g",
+    "-Xmx512m -Xmx1536M, '', 1536, kept: Java option -Xmx1536M",
+    "-Xms2g, '', 2048, none -> -Xmx2g",
+    "-Xms2g -Xmx2g, 768m, 768, -Xms2g -> -Xms768m",
+    "-XX:InitialHeapSize=2147483648 -XX:MinHeapSize=2g, 1g, 1024, =2g -> -XX:MinHeapSize=1g",
+    "-XX:MaxHeapSize=4g -XX:SoftMaxHeapSize=3g -Xmn2g, 1g, 1024, -Xmn2g -> -Xmn341m",
+    "-XX:MaxRAMPercentage=75, '', 1024, -XX:MaxRAMPercentage=75 -> -Xmx1g",
+    "-XX:-ExitOnOutOfMemoryError, '', 1024, -> -XX:+ExitOnOutOfMemoryError",
+    "-Djava.net.preferIPv4Stack=true, '', 1024, kept: Java option -Djava.net.preferIPv4Stack=true",
+    "-Djboss.socket.binding.port-offset=100, '', 1024, kept: the port offset 100"
+  })
+  void ownJavaOptionsAreKeptOrReportedAndJavaStarts(
+      String own, String heap, long mebibytes, String report) throws Exception {
+    Files.writeString(wildFly.resolve("bin/standalone.conf"), "JAVA_OPTS='" + own + "'\n");
+    addSetting("JAVA_MAX_HEAP=" + heap);
+
+    assertThat(configure()).contains(report);
+
+    assertThat(startJava("")).containsPattern(" MaxHeapSize += " + (mebibytes << 20) + " ");
+  }
+
+  @Test
+  void initialHeapFromTheEnvironmentIsFittedAtTheStart() throws Exception {
+    addSetting("JAVA_MAX_HEAP=1g");
+    configure();
+
+    assertThat(startJava("-Xms2g -Xmx2g")).contains("-Xms2g -> -Xms1g", "-Xmx2g -> -Xmx1g");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"2GB", "1.5g", "2048"})
+  void heapThatJavaWouldRefuseChangesNothing(String heap) throws Exception {
+    addSetting("JAVA_MAX_HEAP=" + heap);
+
+    assertThat(run("configure.sh", wildFly, node).printed()).contains("a size such as 768m or 2g");
+    assertThat(wildFly.resolve("bin/standalone.conf")).isEmptyFile();
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "${jboss.bind.address:127.0.0.1}, '', ${jboss.bind.address:0.0.0.0}, that of -b",
+    "0.0.0.0, '', ${jboss.bind.address:0.0.0.0}, that of -b",
+    "${jboss.bind.address:127.0.0.2}, '', , otherwise 127.0.0.2",
+    "127.0.0.2, '', , kept 127.0.0.2",
+    "127.0.0.2, 127.0.0.3, 127.0.0.3, takes precedence over -b"
+  })
+  void ownAddressAppliesUnlessTheNodeSetsOne(
+      String own, String chosen, String written, String report) throws Exception {
+    Path commands = directory.resolve("commands");
+    Tool.install(wildFly.resolve("bin/jboss-cli.sh"), "cp \"${2#*=}\" '" + commands + "'");
+    Files.writeString(
+        wildFly.resolve("standalone/configuration/standalone.xml"),
+        """
+        <server><interfaces>
+        <interface name="public"><inet-address value="%s"/></interface>
+        </interfaces></server>
+        """
+            .formatted(own));
+    addSetting("HTTPS_ADDRESS=" + chosen);
+
+    assertThat(configure()).contains(report);
+
+    assertThat(Files.readAllLines(commands))
+        .filteredOn(line -> line.startsWith("/interface=public:write"))
+        .map(line -> line.split("\"")[1])
+        .isEqualTo(Stream.ofNullable(written).toList());
+  }
+
+  @Test
+  void everyReplacedValueIsNamedButNoPassword() throws Exception {
+    Files.writeString(
+        wildFly.resolve("standalone/configuration/standalone.xml"),
+        """
+        <server>
+        <!-- <worker name="former" threads="200"/> -->
+        <worker name="default"
+            threads="200" stack="1"/>
+        <listener name="plain" port="80"><credential-reference clear-text="hunter2"/></listener>
+        </server>
+        """);
+    Tool.install(
+        wildFly.resolve("bin/jboss-cli.sh"),
+        "sed -i '/plain/d; s/200/64/' \"${1#*=}/configuration/standalone.xml\"");
+
+    assertThat(configure())
+        .contains(
+            "changed: worker=default threads: 200 -> 64\n", "removed: listener=plain port=80\n")
+        .doesNotContain("former", "stack", PASSWORD);
+    assertThat(configure()).doesNotContain("worker", "removed");
+  }
+
+  /**
+   * Starts a real JVM with the options that result from {@code JAVA_OPTS}, and returns its flags.
+   */
+  private String startJava(String options) throws Exception {
+    return Tool.output(
+        "env",
+        "-i",
+        "PATH=" + System.getenv("PATH"),
+        "JAVA_OPTS=" + options,
+        "sh",
+        "-c",
+        ". \"$0\"; \"$1/bin/java\" $JAVA_OPTS -XX:+PrintFlagsFinal -version",
+        wildFly.resolve("bin/standalone.conf").toString(),
+        System.getProperty("java.home"));
   }
 
   private void addSetting(String line) throws IOException {

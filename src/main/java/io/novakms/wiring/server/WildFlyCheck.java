@@ -79,14 +79,17 @@ final class WildFlyCheck implements NotificationListener {
   }
 
   /** Returns the listener whose address {@code configure.sh} wrote into {@code standalone.conf}. */
-  private static FoundListeners hiddenListeners() {
+  static FoundListeners hiddenListeners() {
     String host = System.getProperty("kms.https.address");
     Integer port = Integer.getInteger("kms.https.port");
     if (host == null || port == null) {
       return HIDDEN;
     }
+    // Unless HTTPS_ADDRESS is set, WildFly's option -b chooses the address through this property.
+    String property = System.getProperty("kms.https.address.property", "");
+    String bound = property.isEmpty() ? host : System.getProperty(property, host);
     int offset = Integer.getInteger("jboss.socket.binding.port-offset", 0);
-    return FoundListeners.at(new InetSocketAddress(host, port + offset));
+    return FoundListeners.at(new InetSocketAddress(bound, port + offset));
   }
 
   /** Whether the server is WildFly, and has not started yet. */

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.novakms.devnet.CertificateAuthority;
 import io.novakms.testing.LogLines;
 import java.lang.management.ManagementFactory;
+import java.net.InetSocketAddress;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -204,6 +205,24 @@ class WildFlyCheckTest {
 
     bean(LISTENER + "http-listener=front");
     assertThat(obstacle()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"jboss.bind.address, 127.0.0.2", "unset.address, 127.0.0.1", "'', 127.0.0.1"})
+  void hiddenListenerIsExpectedAtTheAddressThatTheServerBinds(String property, String host) {
+    Map<String, String> options =
+        Map.of(
+            "kms.https.address", "127.0.0.1",
+            "kms.https.port", "9441",
+            "kms.https.address.property", property,
+            "jboss.bind.address", "127.0.0.2");
+    options.forEach(System::setProperty);
+    try {
+      assertThat(WildFlyCheck.hiddenListeners().probed())
+          .contains(new InetSocketAddress(host, 9441));
+    } finally {
+      options.keySet().forEach(System::clearProperty);
+    }
   }
 
   private static Optional<String> obstacle() throws ReflectiveOperationException, JMException {
