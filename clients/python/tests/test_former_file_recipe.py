@@ -1,4 +1,4 @@
-"""The changelog still decrypts the files that the recipe of release 1.6.0 wrote with Tink."""
+"""The manual still decrypts the files that the recipe of release 1.6.0 wrote with Tink."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ def test_file_decrypts_and_a_shortened_one_replaces_nothing(
     tink = pytest.importorskip("tink")
     streaming = pytest.importorskip("tink.streaming_aead")
     token = pytest.importorskip("tink.secret_key_access").TOKEN
-    page = (REPOSITORY / "CHANGELOG.md").read_text(encoding="utf-8")
+    page = (REPOSITORY / "docs/guide/upgrade-from.md").read_text(encoding="utf-8")
     section = page.split("# Files of the former Tink recipe\n")[1]
     recipe = section.split("```python\n")[1].split("```")[0]
     monkeypatch.chdir(tmp_path)
