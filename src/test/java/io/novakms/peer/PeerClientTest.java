@@ -11,6 +11,7 @@ import io.novakms.crypto.CryptoProviders;
 import io.novakms.crypto.MasterSecret;
 import io.novakms.crypto.P384KeyPair;
 import io.novakms.crypto.SecretSealing;
+import io.novakms.crypto.StrictJson;
 import io.novakms.crypto.SyncMac;
 import io.novakms.message.MasterSecretResponse;
 import io.novakms.model.KmsException;
@@ -20,6 +21,7 @@ import io.novakms.peer.PeerStatus.SecretState;
 import io.novakms.tee.EncryptedPayload;
 import io.novakms.tee.Envelopes;
 import io.novakms.tee.KeystoreTee;
+import io.novakms.tee.PackedBodies;
 import io.novakms.tee.ReplayGuard;
 import io.novakms.tee.Tee;
 import io.novakms.tee.TeeKeys;
@@ -91,6 +93,27 @@ class PeerClientTest {
     assertThat(fails(Fault.UNREACHABLE, client.sync(unusable, delta(), mac, PLENTY)))
         .hasMessageContaining("no key");
     assertThat(peer.asked()).isEmpty();
+  }
+
+  @Test
+  void peerThatReturnedToAnEarlierReleaseGetsTheRequestAgainUnpacked() throws Exception {
+    client.holders().add(peer.peer(), mac.get());
+    peer.answering(
+        "delta", request -> StrictJson.object("{\"holder\":{\"protocol\":[\"packed\"]}}"));
+    get(client.sync(peer.peer(), delta(), mac, PLENTY));
+    peer.answering(
+        "",
+        request -> {
+          throw new KmsException(KmsException.Kind.BAD_REQUEST, "'type' has to be a string");
+        });
+    ObjectNode large = delta().put("value", "ab".repeat(2_000));
+
+    JsonNode response = get(client.sync(echoing(peer).peer(), large, mac, PLENTY));
+
+    assertThat(unbound(response.path("you_said"))).isEqualTo(large);
+    assertThat(peer.asked())
+        .map(request -> request.has("packed_key"))
+        .containsExactly(false, true, false);
   }
 
   @Test
@@ -456,7 +479,8 @@ class PeerClientTest {
     return new PeerClient(
         http,
         new PeerProof(tee, PROVIDERS, Clock.systemUTC()),
-        new Envelopes(opening, new ReplayGuard(PROVIDERS, 1000)),
+        new Envelopes(
+            opening, new ReplayGuard(PROVIDERS, 1000), Optional.of(new PackedBodies(PROVIDERS))),
         new PeerClient.Limits(requestTime, LIMIT, Duration.ofSeconds(90)),
         TestParts.scheduler(executor),
         time,

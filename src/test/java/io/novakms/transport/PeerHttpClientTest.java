@@ -18,6 +18,7 @@ import java.net.InetAddress;
 import java.net.URI;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
@@ -25,6 +26,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -62,6 +64,18 @@ class PeerHttpClientTest {
     assertThat(answer.status()).isEqualTo(200);
     assertThat(answer.head().header("X-A")).contains("b");
     assertThat(answer.body()).asString().isEqualTo("{}");
+  }
+
+  @Test
+  void reportsTheBytesOfBothBodiesBeforeTheResponseIsComplete() {
+    server = RawServer.answering(HEAD + "content-length: 900\r\n\r\n" + "x".repeat(500));
+    AtomicLong moved = new AtomicLong();
+    PeerHttp.Request request =
+        new PeerHttp.Request(server.url(), Map.of(), Optional.of(new byte[20_000]));
+
+    http.send(request, PLENTY, head -> LIMIT, moved::addAndGet);
+
+    await().atMost(PLENTY).until(() -> moved.get() == 20_500);
   }
 
   @Test

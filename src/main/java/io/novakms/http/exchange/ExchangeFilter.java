@@ -13,7 +13,6 @@ import io.novakms.metrics.ExchangeMeters;
 import io.novakms.metrics.NodeMetrics;
 import io.novakms.model.KmsException;
 import io.novakms.model.Wallet;
-import io.novakms.peer.Transfers;
 import io.novakms.wiring.server.LockWatchdog;
 import io.novakms.wiring.server.ServerSupport;
 import jakarta.inject.Inject;
@@ -192,7 +191,9 @@ public class ExchangeFilter extends HttpFilter {
       known = countAsKnown(exchange, client, request);
     }
     exchange.memory().waitForClient();
-    Duration time = bodyTime(request);
+    Duration time =
+        times(request)
+            .forBody(request.getContentLengthLong(), () -> knownCaller(request).isPresent());
     if (!Connections.isOfPayara(request)) {
       BodyReader.start(exchange, request, response, time, meters()::bodyWasLate);
       return false;
@@ -223,22 +224,6 @@ public class ExchangeFilter extends HttpFilter {
 
   private Optional<Wallet> knownCaller(HttpServletRequest request) {
     return callers.get().recognize(request::getHeader).filter(limited.get().known()::contains);
-  }
-
-  /**
-   * A large message to {@code /sync} gets the time that its sender allows, if the sender is known.
-   */
-  private Duration bodyTime(HttpServletRequest request) {
-    Duration more = Transfers.extension(request.getContentLengthLong());
-    boolean isGranted = !more.isZero() && isOf(PEERS, request) && knownCaller(request).isPresent();
-    return limits().bodyTimeout().plus(isGranted ? more : Duration.ZERO);
-  }
-
-  /** Only members get large responses from {@code /sync}. */
-  private Duration answerTime(HttpServletRequest request, Answer answer) {
-    return limits()
-        .answerTimeout()
-        .plus(isOf(PEERS, request) ? Transfers.extension(answer.length()) : Duration.ZERO);
   }
 
   private Answer noRoom(
@@ -327,7 +312,12 @@ public class ExchangeFilter extends HttpFilter {
             ? request.getAsyncContext()
             : request.startAsync(request, response);
     AnswerWriter.start(
-        exchange, async, unsent, isDelayed, answerTime(request, answer), meters()::answerWasLate);
+        exchange,
+        async,
+        unsent,
+        isDelayed,
+        times(request).forResponse(answer.length()),
+        meters()::answerWasLate);
   }
 
   /**
@@ -394,8 +384,8 @@ public class ExchangeFilter extends HttpFilter {
     return true;
   }
 
-  private KmsConfig.Exchange limits() {
-    return config.get().http().exchange();
+  private ClientTimes times(HttpServletRequest request) {
+    return new ClientTimes(config.get().http().exchange(), isOf(PEERS, request));
   }
 
   private ExchangeMeters meters() {
