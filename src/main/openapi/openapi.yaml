@@ -1148,6 +1148,8 @@ paths:
         `ClaimBatchResponse` or
         `ClaimPageResponse` or `MembershipResponse` or `RotationResponse` or `OutageResponse` or
         `CallersResponse` or `OriginResponse` or `MasterSecretResponse`.
+        These schemas describe whole messages. Section 7 of the protocol says how the extensions
+        `packed` and `value_references` shorten them.
       security: [{x-kms-signature: [], x-kms-nonce: [], x-kms-timestamp: []}]
       parameters:
         - name: r
@@ -3287,6 +3289,11 @@ components:
           description: Another name of `encrypted_data`, which counts where both are there.
           type: string
           pattern: "^(0[xX])?([0-9a-fA-F]{2})*$"
+        packed:
+          description: >-
+            Only between members that list `packed`: the encrypted body in Base64. The envelope's
+            plaintext is then `{"packed_key": hex}`.
+          type: string
       anyOf: [{required: [encrypted_data]}, {required: [ciphertext]}]
     ErrorBody:
       description: Every error's body (protocol, section 6).
@@ -3697,6 +3704,11 @@ components:
           description: Another name of `encrypted_data`, which counts where both are there.
           type: string
           pattern: "^([0-9a-f]{2}){16,}$"
+        packed:
+          description: >-
+            Only between members that list `packed`: the encrypted body in Base64. The envelope's
+            plaintext is then `{"packed_key": hex}`.
+          type: string
       anyOf: [{required: [encrypted_data]}, {required: [ciphertext]}]
     NodesResponse:
       description: "`GET /nodes` (protocol, section 6)."
