@@ -10,8 +10,20 @@ from mock_chain import Chain
 from mock_node import MockNode, app_keys
 from programs import REPOSITORY, SEED, anvil_url, client_of, dev_cluster
 
-from nova_kms import AppKeys, NovaKms, capsule, cluster, registry
+from nova_kms import AppKeys, NovaKms, capsule, choice, cluster, registry
 from nova_kms.testing import FakeKms
+
+
+class Clock:
+    now = 0.0
+
+
+@pytest.fixture(autouse=True)
+def clock(monkeypatch: pytest.MonkeyPatch) -> Clock:
+    """The clock of the node choice. While it stands still, no probe or early attempt is due."""
+    clock = Clock()
+    monkeypatch.setattr(choice, "monotonic", lambda: clock.now)
+    return clock
 
 
 @pytest.fixture(scope="session")

@@ -1,6 +1,8 @@
 import { IN_DOUBT, unlessInDoubt } from './doubt.js';
 import { NotReplicated, Unavailable, Undecided, type NovaKmsError } from './errors.js';
-import { isInDoubt, type Request } from './request.js';
+import type { NodeClient } from './exchange.js';
+import type { Json } from './json.js';
+import { doubtsOf, isInDoubt, isPlainGet, transferMs, type Request } from './request.js';
 
 /** Why one node did not help, although another one may. */
 export interface Failure {
@@ -12,22 +14,41 @@ export interface Failure {
   /** Whether the node sealed that it can't read the chain. */
   isOutage?: boolean;
   isLate?: boolean;
+  isOvertaken?: boolean;
   isPermanent?: boolean;
   /** If this node can't do the request at all: the code of the refusal if no node can. */
   code?: string;
 }
 
+/** The end of one attempt. A missing response proves that the key has no value. */
+export type Outcome = Failure | { response: Json | undefined };
+
 /** One call of the app, over all nodes and rounds. */
 export class Call {
   /** The older nodes that have signed, but not sealed, that the key has no value. */
   readonly withoutValue = new Set<string>();
+  /** The nodes that have failed, and were not just slower than another one. */
+  readonly failedNodes = new Set<NodeClient>();
+  readonly transferMs: number;
+  isFirstRound = true;
+  /** Whether an attempt of this round has made a plain read consistent. */
+  isAdapted = false;
   readonly #errors: Error[] = [];
   readonly #reasons = new Map<string, string>();
   readonly #withoutChain = new Set<string>();
 
-  constructor(readonly request: Request) {}
+  constructor(readonly request: Request) {
+    this.transferMs = transferMs(request);
+  }
 
-  add(url: string, { error, isLate, isOutage }: Failure): void {
+  /** Whether the next round may have several attempts at once. */
+  get mayOverlap(): boolean {
+    return this.isFirstRound && this.transferMs === 0 && doubtsOf(this.request).length === 0;
+  }
+
+  add(client: NodeClient, { error, isLate, isOvertaken, isOutage }: Failure): void {
+    const { url } = client.node;
+    if (!isOvertaken) this.failedNodes.add(client);
     this.#errors.push(error);
     // The last attempt has little time, so its time-out says less than the earlier reason.
     if (!isLate || !this.#reasons.has(url)) this.#reasons.set(url, error.message);
@@ -36,9 +57,8 @@ export class Call {
 
   /** Returns whether so many nodes can't read the chain that the others can't form a majority. */
   lacksMajority(members: number): boolean {
-    const { op, fields } = this.request;
     // One node that holds the value is enough for a plain read.
-    return (op !== 'get' || 'consistent' in fields) && 2 * this.#withoutChain.size > members;
+    return !isPlainGet(this.request) && 2 * this.#withoutChain.size > members;
   }
 
   /** Returns each node's last reason. */

@@ -1,7 +1,7 @@
 import { kmsAccount, type SweepingAccount } from './account.js';
 import { Batches } from './batches.js';
 import { usage } from './budgets.js';
-import { Deadline, Session } from './deadline.js';
+import { Deadline, DefaultDeadline, Session } from './deadline.js';
 import type { Directory, Node } from './directory.js';
 import type { Bytes, CiphertextFormat } from './encryption.js';
 import { pinOf, type Environment } from './environment.js';
@@ -52,7 +52,10 @@ import type {
 import type { NonceManager } from './viem.js';
 
 export interface TimeLimit {
-  /** The time limit of a call, including its wait in the client's queue. The default is 30 s. */
+  /**
+   * The time limit of a call, including its wait in the client's queue. The default is 30 s, and
+   * more for a large request.
+   */
   timeoutMs?: number;
 }
 
@@ -136,16 +139,16 @@ export type BatchResults<T extends readonly Operation<unknown>[]> = {
  */
 export class NovaKms {
   readonly #way: Way;
-  readonly #timeoutMs: number;
+  readonly #timeoutMs?: number;
   readonly #batches: Batches;
   readonly #latest = new LatestKeys();
   readonly #erasable: ErasableKeys;
   #format: CiphertextFormat = configuredFormat(process.env) ?? 1;
   #session = new Session();
 
-  protected constructor(way: Way, timeoutMs = 30_000) {
+  protected constructor(way: Way, timeoutMs?: number) {
     this.#way = way;
-    this.#timeoutMs = milliseconds('timeoutMs', timeoutMs);
+    if (timeoutMs !== undefined) this.#timeoutMs = milliseconds('timeoutMs', timeoutMs);
     this.#batches = new Batches(way);
     this.#erasable = new ErasableKeys(way);
   }
@@ -448,11 +451,10 @@ export class NovaKms {
   }
 
   #deadline(options?: CallOptions, session = this.#session): Deadline {
-    return new Deadline(
-      milliseconds('timeoutMs', options?.timeoutMs ?? this.#timeoutMs),
-      session,
-      options?.signal,
-    );
+    const chosen = options?.timeoutMs ?? this.#timeoutMs;
+    return chosen === undefined
+      ? new DefaultDeadline(30_000, session, options?.signal)
+      : new Deadline(milliseconds('timeoutMs', chosen), session, options?.signal);
   }
 
   /** Starts a call that has a deadline for each page of rows. `close` also ends its later pages. */

@@ -1,14 +1,26 @@
-import { ATTESTATION_REQUIRED, errorOf, isFinal, isOutage, UNKNOWN_GENERATION } from './answer.js';
-import { Call, type Failure } from './call.js';
-import { TimeUp, type Deadline } from './deadline.js';
+import {
+  ATTESTATION_REQUIRED,
+  errorOf,
+  isFinal,
+  isOutage,
+  UNKNOWN_GENERATION,
+  type Answer,
+} from './answer.js';
+import { Call, type Failure, type Outcome } from './call.js';
+import { Choice, PROBE_MS } from './choice.js';
+import { Deadline, DefaultDeadline, Session, TimeUp } from './deadline.js';
 import { areSame, identity, type Directory, type Node } from './directory.js';
 import { Refused, Undecided } from './errors.js';
 import type { Hex } from './ethereum.js';
 import { NodeClient } from './exchange.js';
+import { Fallback } from './fallback.js';
 import { NoAnswer, type Http } from './http.js';
 import type { Json } from './json.js';
 import type { Keys } from './keys.js';
+import { OwnWrites } from './own-writes.js';
 import { NOT_CERTIFIED, NotCertified } from './pin.js';
+import { Race, type Attempt } from './race.js';
+import { Registry } from './registry.js';
 import {
   BATCH,
   extensionsOf,
@@ -25,10 +37,8 @@ const FIRST_PAUSE_MS = 100;
 const LONGEST_PAUSE_MS = 2000;
 const AGE_AFTER_FAILURE_MS = 5000;
 
-type Outcome = Failure | { response: Json | undefined };
-
 /**
- * Asks the nodes in turn, starting with the one that answered last. Each gets an even share of the
+ * Asks the nodes in turn, starting with the nearest healthy one. Each gets an even share of the
  * remaining time, so a silent node never uses all of it. Pauses between rounds grow.
  */
 export class Cluster implements Way {
@@ -37,43 +47,47 @@ export class Cluster implements Way {
   readonly #http: Http;
   readonly #clusterKey?: Hex;
   readonly #slots = new Slots(MAX_IN_FLIGHT);
+  readonly #choice: Choice<NodeClient>;
+  readonly #writes = new OwnWrites<NodeClient>();
   #clients = new Map<string, NodeClient>();
-  #preferred?: NodeClient;
+  #probes = new Session();
 
   constructor(directory: Directory, keys: Keys, http: Http, clusterKey?: Hex) {
     this.#directory = directory;
     this.#keys = keys;
     this.#http = http;
     this.#clusterKey = clusterKey;
+    this.#choice = new Choice(!(directory instanceof Registry || directory instanceof Fallback));
   }
 
   ask(request: Request, deadline: Deadline): Promise<Json | undefined> {
+    const call = new Call(request);
+    if (deadline instanceof DefaultDeadline) deadline.extend(call.transferMs);
     const limit = deadline.atMost(
       Math.min(...writesOf(request).map((write) => write.remainingMs())),
     );
-    return this.#slots.use((slot) => this.#rounds(new Call(request), limit, slot));
+    return this.#slots.use((slot) => this.#rounds(call, limit, slot));
   }
 
   async close(): Promise<void> {
+    this.#probes.close();
+    this.#probes = new Session();
     await Promise.all([this.#directory.close?.(), this.#keys.close?.(), this.#http.close()]);
   }
 
   async #rounds(call: Call, deadline: Deadline, slot: Slot): Promise<Json | undefined> {
+    const delay = this.#writes.delayMs(call.request);
+    if (delay > 0 && delay < deadline.remaining() / 2) await deadline.sleep(delay);
     let pause = FIRST_PAUSE_MS;
     for (let maxAge = Infinity; await slot.take(deadline); maxAge = AGE_AFTER_FAILURE_MS) {
       const nodes = await this.#directory.nodes(deadline, maxAge);
-      const failures: Failure[] = [];
-      for (const client of this.#inOrder(nodes)) {
-        const share = deadline.remaining() / (nodes.length - failures.length);
-        if (share <= 0) throw call.error();
-        const outcome = await attempt(client, call, nodes.length, deadline.atMost(share));
-        if ('response' in outcome) {
-          this.#preferred = client;
-          return outcome.response;
-        }
-        call.add(client.node.url, outcome);
-        failures.push(outcome);
-        if (call.lacksMajority(nodes.length)) throw call.outage();
+      const failures = await this.#round(call, nodes, deadline);
+      if ('response' in failures) return failures.response;
+      call.isFirstRound = false;
+      if (call.isAdapted) {
+        // The plain read may succeed although the consistent one did not.
+        call.isAdapted = false;
+        continue;
       }
       const proven = failures.filter((failure) => failure.isProven);
       if (proven.length > 0 && proven.every((failure) => failure.isOutage)) throw call.outage();
@@ -101,48 +115,108 @@ export class Cluster implements Way {
     throw call.error();
   }
 
-  #inOrder(nodes: readonly Node[]): NodeClient[] {
-    const kept = this.#clients;
+  /** Returns the first response that decides the call, or else each node's failure. */
+  async #round(
+    call: Call,
+    nodes: readonly Node[],
+    deadline: Deadline,
+  ): Promise<Failure[] | { response: Json | undefined }> {
+    const clients = this.#clientsOf(nodes);
+    for (const { node, hasFailed } of call.isFirstRound ? this.#choice.takeProbes() : []) {
+      if (clients.includes(node)) void this.#probe(node, hasFailed);
+    }
+    const holder = this.#writes.holder(call.request);
+    const order = this.#choice.order(clients);
+    order.sort((a, b) => Number(b === holder) - Number(a === holder));
+    const choice = call.mayOverlap && order[0] !== holder ? this.#choice : undefined;
+    const race = new Race(order, deadline, choice, (client, attempt) =>
+      this.#attempt(call, order, client, attempt),
+    );
+    const failures: Failure[] = [];
+    try {
+      for (const client of order) {
+        if (deadline.remaining() <= 0) throw call.error();
+        const outcome = await race.outcome(client);
+        if ('response' in outcome) {
+          this.#choice.answered(client);
+          this.#writes.forget([...call.failedNodes].filter((failed) => failed !== client));
+          this.#writes.record(call.request, outcome.response, client, order.length);
+          return outcome;
+        }
+        this.#choice.failed(client);
+        call.add(client, outcome);
+        failures.push(outcome);
+        if (call.lacksMajority(order.length)) throw call.outage();
+      }
+    } finally {
+      race.stop();
+    }
+    return failures;
+  }
+
+  #clientsOf(nodes: readonly Node[]): NodeClient[] {
+    const measured = (client: NodeClient, ms: number) => this.#choice.measured(client, ms);
     this.#clients = new Map(
       nodes.map((node) => [
         identity(node),
-        kept.get(identity(node)) ?? new NodeClient(node, this.#keys, this.#http, this.#clusterKey),
+        this.#clients.get(identity(node)) ??
+          new NodeClient(node, this.#keys, this.#http, this.#clusterKey, measured),
       ]),
     );
-    const clients = [...this.#clients.values()];
-    const first = Math.max(
-      0,
-      clients.findIndex((client) => client === this.#preferred),
-    );
-    return [...clients.slice(first), ...clients.slice(0, first)];
+    return [...this.#clients.values()];
+  }
+
+  async #probe(client: NodeClient, hasFailed: boolean): Promise<void> {
+    const session = this.#probes;
+    const passes = async (signal: AbortSignal) => {
+      // A node that is cut off from its peers still derives keys.
+      const needsMajority = hasFailed || this.#writes.areRecent;
+      if (needsMajority && !(await client.reachesMajority(signal))) return false;
+      // The first request may have to open a connection.
+      return (await client.serves(signal)) && client.serves(signal);
+    };
+    const hasPassed = await new Deadline(PROBE_MS, session).run(passes).catch(() => false);
+    if (!session.isClosed) this.#choice.probed(client, hasPassed);
+  }
+
+  async #attempt(
+    call: Call,
+    order: NodeClient[],
+    client: NodeClient,
+    attempt: Attempt,
+  ): Promise<Outcome> {
+    const request = call.isFirstRound
+      ? this.#writes.adapt(call.request, [client, ...call.failedNodes])
+      : call.request;
+    call.isAdapted ||= request !== call.request;
+    try {
+      return await attempt.run(async (signal) => {
+        if (call.transferMs > attempt.shareMs / 2 && client !== order.at(-1)) {
+          // A silent node must not get the time that the other nodes would need.
+          await client.serves(signal);
+        }
+        attempt.shareMs += call.transferMs;
+        const answer = await client.ask(request, signal, (bytes) => attempt.received(bytes));
+        return outcomeOf(answer, client, call, order.length, signal);
+      });
+    } catch (error) {
+      if (error instanceof TimeUp) return { error, isLate: true, isOvertaken: attempt.isOvertaken };
+      // As after a 403, the listed keys may be those of a node that has restarted since.
+      if (error instanceof NotCertified) return { error, status: 403, code: NOT_CERTIFIED };
+      if (error instanceof NoAnswer) return { error, isPermanent: error.isPermanent };
+      throw error;
+    }
   }
 }
 
-async function attempt(
-  client: NodeClient,
-  call: Call,
-  members: number,
-  share: Deadline,
-): Promise<Outcome> {
-  try {
-    return await share.run((signal) => ask(client, call, members, signal));
-  } catch (error) {
-    if (error instanceof TimeUp) return { error, isLate: true };
-    // As after a 403, the listed keys may be those of a node that has restarted since.
-    if (error instanceof NotCertified) return { error, status: 403, code: NOT_CERTIFIED };
-    if (error instanceof NoAnswer) return { error, isPermanent: error.isPermanent };
-    throw error;
-  }
-}
-
-async function ask(
+async function outcomeOf(
+  answer: Answer,
   client: NodeClient,
   call: Call,
   members: number,
   signal: AbortSignal,
 ): Promise<Outcome> {
   const { request } = call;
-  const answer = await client.ask(request, signal);
   const { status, isProven } = answer;
   if (status === 200) {
     const reason = ignored(request, answer.fields);

@@ -2,7 +2,8 @@ import { brand } from './brands.js';
 import { Unavailable } from './errors.js';
 import { onAbort } from './signals.js';
 
-const MAX_TIMER_MS = 2 ** 31 - 1;
+/** The longest delay that `setTimeout` takes. */
+export const MAX_TIMER_MS = 2 ** 31 - 1;
 
 /** The time for one step has run out. */
 export class TimeUp extends Error {
@@ -95,5 +96,18 @@ export class Deadline {
       forget?.();
       session.waits.delete(stop);
     }
+  }
+}
+
+/** A deadline that the app did not choose, and that grows for large requests. */
+export class DefaultDeadline extends Deadline {
+  #extraMs = 0;
+
+  extend(ms: number): void {
+    this.#extraMs += ms;
+  }
+
+  override remaining(): number {
+    return super.remaining() + this.#extraMs;
   }
 }

@@ -3,13 +3,15 @@ import { createHash } from 'node:crypto';
 import { ATTESTATION_REQUIRED, provesOutcome, type Answer } from './answer.js';
 import { readNode, type Node } from './directory.js';
 import { fromHex, messageHash, recover, toHex, type Hex } from './ethereum.js';
-import { NoAnswer, type Http, type Response } from './http.js';
+import { NoAnswer, type Http, type Progress, type Response } from './http.js';
 import { isObject, parseObject, type Json } from './json.js';
 import type { Keys } from './keys.js';
 import { requireCertificate } from './pin.js';
 import {
   doubtsOf,
   isEchoed,
+  isLocal,
+  MAJORITY_PROBE,
   nextAttempt,
   PROBE,
   routeOf,
@@ -21,6 +23,7 @@ const KEPT_NONCES = 64;
 // The refusal of an expired nonce has no seal, so it would leave a write in doubt.
 const NONCE_LIFE_MS = 30_000;
 const KEPT_ENVELOPES = 100_000;
+const MAX_TIMED_BYTES = 4000;
 const ANOTHER_REQUEST = 'its response belongs to another request';
 const NO_ENCLAVE =
   "the key's policy needs an attestation, which only keys in an enclave can give; use CapsuleKeys, or unset NOVA_KMS_CLIENT_WALLET_KEY_FILE and NOVA_KMS_CLIENT_TEE_KEY_FILE";
@@ -37,22 +40,30 @@ export class NodeClient {
   /** An older node's envelopes do not name their request, so none may count twice. */
   readonly #opened = new Set<string>();
   readonly #clusterKey?: Hex;
+  readonly #onLatency: (client: NodeClient, ms: number) => void;
   #isCertified = false;
   #isOlder?: boolean;
   /** Whether the node has sealed a response, and has not turned this instance away since. */
   #admits = false;
 
-  constructor(node: Node, keys: Keys, http: Http, clusterKey?: Hex) {
+  constructor(
+    node: Node,
+    keys: Keys,
+    http: Http,
+    clusterKey: Hex | undefined,
+    onLatency: (client: NodeClient, ms: number) => void,
+  ) {
     this.node = readNode(node);
     this.#url = new URL(this.node.url);
     this.#publicKey = fromHex('teePubkey', this.node.teePubkey);
     this.#keys = keys;
     this.#http = http;
     this.#clusterKey = clusterKey;
+    this.#onLatency = onLatency;
   }
 
   /** Sends a request, and once more with an attestation if the node asks for one. */
-  async ask(request: Request, signal: AbortSignal): Promise<Answer> {
+  async ask(request: Request, signal: AbortSignal, onProgress?: Progress): Promise<Answer> {
     if (this.#clusterKey && !this.#isCertified) {
       await requireCertificate(this.#http, this.node, this.#clusterKey, signal);
       this.#isCertified = true;
@@ -64,23 +75,34 @@ export class NodeClient {
       const probed = await this.#ask(PROBE, signal);
       if (!probed.isProven) return { ...probed, isSigned: false };
     }
-    const answer = await this.#ask(request, signal);
+    const answer = await this.#ask(request, signal, onProgress);
     if (!answer.isProven || answer.fields.code !== ATTESTATION_REQUIRED) return answer;
     const attestation = await this.#keys.attest?.(signal);
     return attestation
-      ? this.#ask({ ...request, fields: { ...request.fields, attestation } }, signal)
+      ? this.#ask({ ...request, fields: { ...request.fields, attestation } }, signal, onProgress)
       : { ...answer, fields: { ...answer.fields, message: NO_ENCLAVE } };
   }
 
-  async #ask(request: Request, signal: AbortSignal): Promise<Answer> {
+  async #ask(request: Request, signal: AbortSignal, onProgress?: Progress): Promise<Answer> {
     const kept = this.#nonces.pop();
     if (kept && performance.now() < kept.expires) {
-      const answer = await this.#send(request, kept.nonce, signal);
+      const answer = await this.#send(request, kept.nonce, signal, onProgress);
       const isStale =
         answer.status === 403 && answer.fields.code === 'unauthorized' && !answer.isProven;
       if (!isStale) return answer;
     }
-    return this.#send(request, await this.#fetchNonce(signal), signal);
+    return this.#send(request, await this.#fetchNonce(signal), signal, onProgress);
+  }
+
+  /** Returns whether the node derives a key for this instance, which also measures it. */
+  async serves(signal: AbortSignal): Promise<boolean> {
+    return (await this.ask(PROBE, signal)).status === 200;
+  }
+
+  /** Returns whether the node can read consistently. */
+  async reachesMajority(signal: AbortSignal): Promise<boolean> {
+    const { isProven, status } = await this.ask(MAJORITY_PROBE, signal);
+    return isProven === true && (status === 200 || status === 404);
   }
 
   /** Returns whether the node is one that seals no refusals. Its own envelopes prove that. */
@@ -115,7 +137,12 @@ export class NodeClient {
     return json.nonce;
   }
 
-  async #send(request: Request, nonce: string, signal: AbortSignal): Promise<Answer> {
+  async #send(
+    request: Request,
+    nonce: string,
+    signal: AbortSignal,
+    onProgress?: Progress,
+  ): Promise<Answer> {
     const { method } = request;
     const { wallet } = this.node;
     const route = routeOf(request);
@@ -135,17 +162,22 @@ export class NodeClient {
     signal.throwIfAborted();
     const doubts = doubtsOf(request);
     doubts.forEach((doubt) => doubt.raise());
+    const start = performance.now();
     const response = await this.#http
-      .send(this.#url, { method, route, headers, body, signal })
+      .send(this.#url, { method, route, headers, body, signal, onProgress })
       .catch((error: NoAnswer) => {
         if (!error.mayHaveActed) doubts.forEach((doubt) => doubt.settle());
         throw error;
       });
+    const ms = performance.now() - start;
     const answer = await this.#answer(response, signature, bound, signal);
     if (answer.status === 200 && !isEchoed(request, answer.fields))
       throw new NoAnswer(ANOTHER_REQUEST);
     // After a time-out, the call has gone on without this answer.
     signal.throwIfAborted();
+    const size = response.bytes.length + (body?.encrypted_data?.length ?? 0);
+    if (answer.status === 200 && isLocal(request) && size <= MAX_TIMED_BYTES)
+      this.#onLatency(this, ms);
     if (provesOutcome(answer)) doubts.forEach((doubt) => doubt.settle());
     if (answer.isProven && answer.status === 429)
       writesOf(request).forEach((once) => once.rateLimited());
@@ -176,7 +208,11 @@ export class NodeClient {
     return { status, fields, isProven: true, isSigned };
   }
 
-  async #seal(request: Request, attempt: Json, signal: AbortSignal): Promise<Json> {
+  async #seal(
+    request: Request,
+    attempt: Json,
+    signal: AbortSignal,
+  ): Promise<Record<string, string>> {
     // A node accepts the body with no other route, signature or time.
     const bound = { ...attempt, at_ms: Date.now() };
     const text = JSON.stringify({ ...nextAttempt(request), bound });

@@ -11,7 +11,7 @@ import { proxyFor } from './proxies.js';
 
 const MAX_RESPONSE_BYTES = 64 << 20;
 // Shorter than the servers' own limits, so that no request meets a connection that is closing.
-const IDLE_MS = 4000;
+const IDLE_MS = 20_000;
 // An alert is the server's complaint, and says nothing about its own certificate.
 const BAD_CERTIFICATE = /^(?!.*ALERT).*(CERT|UNABLE_TO_VERIFY|UNABLE_TO_GET_ISSUER|INVALID_CA)/;
 
@@ -43,6 +43,9 @@ export interface Response {
   json: Json;
 }
 
+/** Is told the number of bytes whenever a part of a response arrives. */
+export type Progress = (bytes: number) => void;
+
 /** One request. `route` is appended to the base URL exactly as it is. */
 export interface Exchange {
   method: string;
@@ -50,6 +53,7 @@ export interface Exchange {
   headers?: Record<string, string>;
   body?: object;
   signal: AbortSignal;
+  onProgress?: Progress;
 }
 
 /** Connections that are kept and shared. Idle ones do not keep the process alive. */
@@ -63,7 +67,8 @@ export class Http {
   }
 
   /** Sends one request and never follows a redirect. Rejects with `NoAnswer`. */
-  async send(base: URL, { method, route, headers, body, signal }: Exchange): Promise<Response> {
+  async send(base: URL, exchange: Exchange): Promise<Response> {
+    const { method, route, headers, body, signal, onProgress } = exchange;
     const agent = this.#agent(base);
     const authorization = basic(base);
     const payload = body && Buffer.from(JSON.stringify(body));
@@ -91,7 +96,7 @@ export class Http {
       const response = await new Promise<IncomingMessage>((resolve, reject) => {
         protocolOf(base).request(options, resolve).on('error', reject).end(payload);
       });
-      const bytes = await readBody(response);
+      const bytes = await readBody(response, onProgress);
       const text = new TextDecoder().decode(bytes);
       return {
         status: response.statusCode ?? 0,
@@ -128,7 +133,7 @@ export class Http {
   }
 }
 
-async function readBody(response: IncomingMessage): Promise<Uint8Array> {
+async function readBody(response: IncomingMessage, onProgress?: Progress): Promise<Uint8Array> {
   const chunks: Uint8Array[] = [];
   let length = 0;
   for await (const chunk of response as AsyncIterable<Uint8Array>) {
@@ -137,6 +142,7 @@ async function readBody(response: IncomingMessage): Promise<Uint8Array> {
       throw new NoAnswer(`its response is longer than ${MAX_RESPONSE_BYTES >> 20} MiB`);
     }
     chunks.push(chunk);
+    onProgress?.(chunk.length);
   }
   return Buffer.concat(chunks);
 }

@@ -18,6 +18,17 @@ export const PROBE: Request = {
   echo: 'path',
 };
 
+/** A request that changes nothing, and that a node answers only if it reaches a majority. */
+export const MAJORITY_PROBE: Request = {
+  op: 'get',
+  method: 'GET',
+  path: DATA,
+  fields: { key: PROBE_PATH, consistent: true },
+  echo: 'key',
+};
+
+const REQUEST_BYTES_A_SECOND = 32_000;
+
 /** How long a write may be repeated. Nodes remember it for twice as long. */
 const MAX_RETRY_MS = 300_000;
 
@@ -101,6 +112,28 @@ export function nextAttempt({ fields, once, entries }: Request): Json {
 /** Returns whether the request, or an operation in it, changes a value. */
 export function isWrite(request: Request): boolean {
   return request.op === 'put' || request.op === 'delete' || (request.entries ?? []).some(isWrite);
+}
+
+/** Returns whether the request reads a value from one node's copy. */
+export function isPlainGet({ op, fields }: Request): boolean {
+  return op === 'get' && !('consistent' in fields);
+}
+
+/** Returns whether the request lists keys. */
+export function isList({ method, op }: Request): boolean {
+  return method === 'GET' && op !== 'get';
+}
+
+/** Returns whether the request is one operation that a node can carry out without its peers. */
+export function isLocal(request: Request): boolean {
+  const { method, entries, doubt, fields } = request;
+  return method === 'POST' ? !(entries || doubt || 'usage' in fields) : isPlainGet(request);
+}
+
+/** Returns the extra time that a request needs on slow links, which is 0 unless it is large. */
+export function transferMs(request: Request): number {
+  const text = JSON.stringify((request.entries ?? [request]).map(({ fields }) => fields));
+  return 1000 * Math.floor(text.length / REQUEST_BYTES_A_SECOND);
 }
 
 /** Returns whether the response may be that the key has no value. */

@@ -4,6 +4,7 @@ import { createHash, generateKeyPairSync, randomBytes } from 'node:crypto';
 import { text } from 'node:stream/consumers';
 import { test, type TestContext } from 'node:test';
 import { AppKeys, NovaKms, op, Policy, Unavailable, type Node } from 'nova-kms';
+import { Choice } from '../dist/choice.js';
 import { payment, policy } from './budgets.js';
 import { serve } from './programs.js';
 
@@ -26,6 +27,8 @@ function newKeys(): AppKeys {
 
 /** Returns a client without a time limit to speak of, and the nodes that got more than a derive. */
 async function cluster(t: TestContext, ...conducts: Conduct[]) {
+  // Without probes, the order of the nodes does not depend on their speed.
+  t.mock.method(Choice.prototype, 'takeProbes', () => []);
   const app = newKeys();
   const asked: number[] = [];
   const start = async (conduct: Conduct, position: number): Promise<Node> => {

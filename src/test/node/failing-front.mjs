@@ -109,6 +109,8 @@ async function relay(connection, request, response) {
   // A list of keys is the read with which a client prepares a write.
   const isCall = method === plan.method && url.startsWith('/kms/data') && !url.includes('limit=');
   const body = await buffer(request);
+  // A read's second attempt may outlive its plan, and must not use up the next plan's fault.
+  if (!connections.has(connection.socket)) return;
   if ((url === '/nonce' && isDue('NONCE')) || (isCall && isDue('REQUEST'))) {
     return fail(connection, tls);
   }
@@ -116,6 +118,7 @@ async function relay(connection, request, response) {
   const isDamaged = method === 'PUT' && plan.hasOccurred;
   const passed = isDamaged ? '{}'.padEnd(body.length) : body;
   const [status, headers, content] = await deliver(request, passed);
+  if (!connections.has(connection.socket)) return;
   const head = headers.map(([name, value]) => `${name}: ${value}\r\n`).join('');
   const whole = Buffer.from(`HTTP/1.1 ${status} Node\r\n${head}\r\n${content}`);
   const sentBefore = { DELIVERED: 0, RESPONSE_HEAD: 20, RESPONSE_BODY: whole.length - 20 };

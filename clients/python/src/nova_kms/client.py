@@ -48,7 +48,7 @@ from .operations import (
 from .policy import Policy, PolicyLike, as_policy
 from .privacy import methods_hide_frames, stays_in_process
 from .registry import Registry
-from .request import PROBE_PATH, Deadline, Node, Request, Way
+from .request import PROBE_PATH, Deadline, DefaultTimeout, Node, Request, Way
 from .rows import Row, RowResult, map_rows, only
 from .runtime import PerProcess, Session, sleep
 from .settings import Settings
@@ -60,7 +60,7 @@ from .values import BudgetUsage, KeyList, PublicKey, Signature, Value, Written
 if TYPE_CHECKING:
     from .account import KmsAccount
 
-DEFAULT_TIMEOUT = 30.0
+DEFAULT_TIMEOUT: float = DefaultTimeout(30)
 SECRETS = "nova-kms/secrets/"
 
 _ADMINS = "nova-kms/admins"

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import contextlib
+import functools
 import math
 import random
 from collections.abc import Mapping, Sequence
@@ -22,6 +24,7 @@ from .answer import (
     UNKNOWN_GENERATION,
     Answer,
 )
+from .choice import PROBE_SECONDS, Choice
 from .constraints import BOUNDED
 from .errors import (
     NotReplicated,
@@ -32,10 +35,15 @@ from .errors import (
     Undecided,
 )
 from .exchange import NodeClient
+from .fallback import Fallback
+from .jobs import Job
 from .keys import Keys
+from .own_writes import OwnWrites
 from .pin import NOT_CERTIFIED, NotCertified
+from .race import Attempt, Race
+from .registry import Registry
 from .request import BATCH, MAX_IN_FLIGHT, Deadline, NoBatches, Node, Request
-from .runtime import Slot, Slots, TimeUp, sleep, within
+from .runtime import Slot, Slots, TimeUp, sleep, watched, within
 from .transport import Http, NoAnswer
 
 _FIRST_PAUSE = 0.1
@@ -89,6 +97,7 @@ class _Failure:
     is_sealed: bool = False
     is_chain_outage: bool = False
     is_late: bool = False
+    is_overtaken: bool = False
     is_permanent: bool = False
     is_limited: bool = False
     code: str = ""
@@ -100,8 +109,21 @@ class _Call:
 
     def __init__(self, request: Request) -> None:
         self.request = request
+        self.transfer_seconds = request.transfer_seconds()
+        self.is_first_round = True
+        self.is_adapted = False
         self._failures: list[_Failure] = []
         self._without_value: set[Node] = set()
+
+    @property
+    def may_overlap(self) -> bool:
+        """Whether the next round may have several attempts at once."""
+        return self.is_first_round and not (self.transfer_seconds or self.request.changes)
+
+    @property
+    def failed_nodes(self) -> set[Node]:
+        """The nodes that have failed, and were not just slower than another one."""
+        return {failure.node for failure in self._failures if not failure.is_overtaken}
 
     def add(self, failure: _Failure) -> None:
         self._failures.append(failure)
@@ -166,7 +188,7 @@ class _Call:
 
 
 class Cluster:
-    """Asks the nodes of a directory, that which answered last first.
+    """Asks the nodes of a directory, the nearest healthy one first.
 
     Each may take an even share of the time that is left, so that a silent one never uses up all of
     it. After a round without an answer comes a pause, each time a longer one.
@@ -180,19 +202,25 @@ class Cluster:
         self._keys = keys
         self._http = http
         self._clients: dict[Node, NodeClient] = {}
-        self._preferred: Node | None = None
+        self._choice = Choice(is_ordered=not isinstance(directory, (Registry, Fallback)))
+        self._writes = OwnWrites()
+        self._probes: list[Job[None]] = []
         self._slots = Slots(MAX_IN_FLIGHT)
 
     async def close(self) -> None:
+        await Job.stop(self._probes)
         await self._directory.close()
         await self._keys.close()
         await self._http.close()
 
     async def ask(self, request: Request, deadline: Deadline) -> Mapping[str, Any] | None:
         call = _Call(request)
+        deadline.extend_default(call.transfer_seconds)
         deadline = Deadline(
             min([deadline.remaining(), *(w.seconds_left() for w in request.writes)])
         )
+        if 0 < (delay := self._writes.delay(request)) < deadline.remaining() / 2:
+            await sleep(delay)
         with Slot(self._slots) as slot:
             try:
                 return await self._rounds(call, deadline, slot)
@@ -211,20 +239,14 @@ class Cluster:
                 raise call.error()
             nodes = await self._directory.nodes(deadline, max_age=max_age)
             max_age = _AGE_AFTER_FAILURE
-            clients = self._in_order(nodes)
-            failures = []
-            for position, client in enumerate(clients):
-                share = deadline.remaining() / (len(clients) - position)
-                if share <= 0:
-                    raise call.error()
-                result = await self._within(share, client, call, len(clients))
-                if not isinstance(result, _Failure):
-                    self._preferred = client.node
-                    return result
-                call.add(result)
-                failures.append(result)
-                if call.has_majority_in_outage(len(clients)):
-                    raise call.outage()
+            failures = await self._round(call, nodes, deadline)
+            if not isinstance(failures, list):
+                return failures
+            call.is_first_round = False
+            if call.is_adapted:
+                # The plain read may succeed although the consistent one did not.
+                call.is_adapted = False
+                continue
             if all(failure.is_forbidden for failure in failures):
                 # A node that started anew has other keys, and refuses what is for its old ones.
                 if set(await self._directory.nodes(deadline, max_age=0)) == set(nodes):
@@ -241,38 +263,97 @@ class Cluster:
             await sleep(wait)
             pause = min(2 * pause, _LONGEST_PAUSE)
 
-    def _in_order(self, nodes: Sequence[Node]) -> list[NodeClient]:
-        """Their clients, from the preferred one on; those of nodes that are gone are dropped."""
-        kept, preferred = self._clients, self._preferred
-        clients = {
-            n: kept.get(n)
-            or kept.setdefault(n, NodeClient(n, self._keys, self._http, self._cluster_key))
-            for n in nodes
-        }
-        if len(kept) > len(clients):
-            self._clients = dict(clients)
-        first = nodes.index(preferred) if preferred in nodes else 0
-        return [clients[node] for node in (*nodes[first:], *nodes[:first])]
-
-    async def _within(
-        self, seconds: float, client: NodeClient, call: _Call, members: int
-    ) -> Mapping[str, Any] | _Failure | None:
-        node = client.node
+    async def _round(
+        self, call: _Call, nodes: Sequence[Node], deadline: Deadline
+    ) -> Mapping[str, Any] | list[_Failure] | None:
+        """Returns the first response that decides the call, or else each node's failure."""
+        if call.is_first_round:
+            self._start_probes(nodes)
+        order = self._choice.order(nodes)
+        if len(self._clients) > len(order):
+            self._clients = {node: self._client(node) for node in order}
+        holder = self._writes.holder(call.request)
+        order.sort(key=lambda node: node != holder)
+        race = Race(
+            order,
+            deadline,
+            self._choice if call.may_overlap and holder not in order else None,
+            functools.partial(self._attempt, call, order),
+            lambda result: isinstance(result, _Failure),
+        )
+        failures = []
         try:
-            return await within(seconds, self._ask(client, call, members))
+            for position, node in enumerate(order):
+                if deadline.remaining() <= 0:
+                    raise call.error()
+                result = await race.outcome(position)
+                if not isinstance(result, _Failure):
+                    self._choice.answered(node)
+                    self._writes.forget(call.failed_nodes - {node})
+                    self._writes.record(call.request, result, node, len(order))
+                    return result
+                self._choice.failed(node)
+                call.add(result)
+                failures.append(result)
+                if call.has_majority_in_outage(len(order)):
+                    raise call.outage()
+        finally:
+            await race.close()
+        return failures
+
+    def _client(self, node: Node) -> NodeClient:
+        return self._clients.get(node) or self._clients.setdefault(
+            node, NodeClient(node, self._keys, self._http, self._cluster_key, self._choice.measured)
+        )
+
+    def _start_probes(self, members: Sequence[Node]) -> None:
+        for node, has_failed in self._choice.take_probes():
+            if node in members and (job := Job.start(self._probe(node, has_failed))):
+                self._probes = [job, *(other for other in self._probes if not other.is_done)]
+
+    async def _probe(self, node: Node, has_failed: bool) -> None:
+        client, has_passed = self._client(node), False
+
+        async def passes() -> bool:
+            # A node that is cut off from its peers still derives keys.
+            if (has_failed or self._writes.are_recent) and not await client.reaches_majority():
+                return False
+            # The first request may have to open a connection.
+            return await client.serves() and await client.serves()
+
+        with contextlib.suppress(NoAnswer, TimeUp):
+            has_passed = await within(PROBE_SECONDS, passes())
+        self._choice.probed(node, has_passed)
+
+    async def _attempt(
+        self, call: _Call, order: Sequence[Node], node: Node, attempt: Attempt
+    ) -> Mapping[str, Any] | _Failure | None:
+        client, request = self._client(node), call.request
+        if call.is_first_round:
+            request = self._writes.adapt(request, {node, *call.failed_nodes})
+            if request is not call.request:
+                call.is_adapted = True
+        try:
+            if call.transfer_seconds > attempt.share / 2 and node != order[-1]:
+                # A silent node must not get the time that the other nodes would need.
+                await watched(attempt, client.serves())
+            attempt.share += call.transfer_seconds
+            return await watched(attempt, self._ask(client, request, call, len(order)))
         except NotCertified as e:
             # As after a 403, the listed keys may be those of a node that has restarted since.
             return _Failure(node, Refused, str(e), is_forbidden=True, code=NOT_CERTIFIED)
         except NoAnswer as e:
             return _Failure(node, Unavailable, str(e), is_permanent=e.is_permanent)
         except TimeUp:
-            words = f"no answer within {seconds:.1f} s"
-            return _Failure(node, Unavailable, words, is_late=True)
+            words = f"no answer within {attempt.elapsed:.1f} s"
+            return _Failure(
+                node, Unavailable, words, is_late=True, is_overtaken=attempt.is_overtaken
+            )
 
     async def _ask(
-        self, client: NodeClient, call: _Call, members: int
+        self, client: NodeClient, request: Request, call: _Call, members: int
     ) -> Mapping[str, Any] | _Failure | None:
-        request, node = call.request, client.node
+        node = client.node
         answer = await client.ask(request)
         if answer.status == OK:
             ignored = request.ignored_by(answer.fields)

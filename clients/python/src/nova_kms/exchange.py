@@ -8,21 +8,23 @@ import hashlib
 import json
 import time
 from collections import OrderedDict, deque
-from collections.abc import Mapping
+from collections.abc import Callable, Mapping
 from typing import Any
 
 from . import eip191
-from .answer import ATTESTATION_REQUIRED, FORBIDDEN, OK, SERVER_ERROR, TOO_MANY, Answer
+from .answer import ATTESTATION_REQUIRED, FORBIDDEN, NOT_FOUND, OK, SERVER_ERROR, TOO_MANY, Answer
 from .envelope import Envelope
 from .keys import Keys, attestation_of, from_hex
 from .pin import require_certificate
-from .request import PROBE_PATH, Node, Request
+from .request import DATA, PROBE_PATH, Node, Request
 from .transport import Http, NoAnswer, Response, parse_object
 
 _KEPT_NONCES = 64
 # A node refuses an expired nonce without a seal, which would leave a write in doubt.
 _NONCE_SECONDS = 30.0
 _PROBE = Request("POST", "/kms/derive", {"path": PROBE_PATH, "context": "", "length": 32}, "path")
+_MAJORITY_PROBE = Request("GET", DATA, {"key": PROBE_PATH, "consistent": "true"}, "key")
+_MAX_TIMED_BYTES = 4000
 _KEPT_ENVELOPES = 100_000
 _NO_ENCLAVE = (
     "the key's policy needs an attestation, which only keys in an enclave can give; use "
@@ -33,7 +35,15 @@ _NO_ENCLAVE = (
 class NodeClient:
     """An instance of an app that calls one node."""
 
-    def __init__(self, node: Node, keys: Keys, http: Http, cluster_key: str | None = None) -> None:
+    def __init__(
+        self,
+        node: Node,
+        keys: Keys,
+        http: Http,
+        cluster_key: str | None,
+        on_latency: Callable[[Node, float], None],
+    ) -> None:
+        self._on_latency = on_latency
         self.node = node
         self._cluster_key = cluster_key
         self._is_certified = False
@@ -67,6 +77,15 @@ class NodeClient:
             return dataclasses.replace(answer, fields={**answer.fields, "message": _NO_ENCLAVE})
         fields = {**request.fields, "attestation": dict(attestation)}
         return await self._ask(dataclasses.replace(request, fields=fields))
+
+    async def serves(self) -> bool:
+        """Returns whether the node derives a key for this instance, which also measures it."""
+        return (await self.ask(_PROBE)).status == OK
+
+    async def reaches_majority(self) -> bool:
+        """Returns whether the node can read consistently."""
+        answer = await self.ask(_MAJORITY_PROBE)
+        return answer.is_proven and answer.status in (OK, NOT_FOUND)
 
     async def _probe(self) -> Answer | None:
         """Returns the node's refusal of a read, if the node does not accept this instance now.
@@ -149,13 +168,18 @@ class NodeClient:
         }
         body = await self._seal(request, bound, now) if request.has_body else None
         request.open_attempt()
+        start = time.monotonic()
         try:
             response = await self._http.send(request.method, self.node.url + route, headers, body)
         except NoAnswer as e:
             if not e.may_have_acted:
                 request.settle_attempt()
             raise
+        seconds = time.monotonic() - start
         answer = await self._check(request, response, signature, bound)
+        size = len(response.body) + (len(body["encrypted_data"]) if body else 0)
+        if answer.status == OK and request.is_local and size <= _MAX_TIMED_BYTES:
+            self._on_latency(self.node, seconds)
         if answer.is_settled:
             request.settle_attempt()
         if answer.is_proven and answer.status == TOO_MANY:

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import json
 import re
 import secrets
 import time
@@ -25,6 +26,7 @@ MAX_IN_FLIGHT = 8
 
 _WALLET = re.compile("0x[0-9a-f]{40}")
 _RANDOM_BYTES = 16
+_REQUEST_BYTES_A_SECOND = 32_000
 
 
 @dataclass(slots=True)
@@ -76,6 +78,33 @@ class Request:
     def is_about_a_value(self) -> bool:
         """Whether the answer may be that there is no value."""
         return self.path == DATA and "value" not in self.fields and "key" in self.fields
+
+    @property
+    def operations(self) -> list[Request]:
+        """The operations of a batch, or else this request."""
+        return [entry for _, entry in self.entries] or [self]
+
+    @property
+    def is_plain_get(self) -> bool:
+        """Whether it reads a value from one node's copy."""
+        return self.method == "GET" and "key" in self.fields and "consistent" not in self.fields
+
+    @property
+    def is_list(self) -> bool:
+        """Whether it lists keys."""
+        return self.method == "GET" and "key" not in self.fields
+
+    @property
+    def is_local(self) -> bool:
+        """Whether it is one operation that a node can carry out without its peers."""
+        if self.method == "POST":
+            return not (self.entries or self.changes or "usage" in self.fields)
+        return self.is_plain_get
+
+    def transfer_seconds(self) -> int:
+        """Returns the extra time that the request needs on slow links; 0 unless it is large."""
+        text = json.dumps([operation.fields for operation in self.operations])
+        return len(text) // _REQUEST_BYTES_A_SECOND
 
     @property
     def is_conditional(self) -> bool:
@@ -155,11 +184,21 @@ class NoBatches(Exception):
         self.at_once = at_once
 
 
+class DefaultTimeout(float):
+    """A time limit that the app did not choose, and that grows for large requests."""
+
+
 class Deadline:
     """The time by which the caller has its answer."""
 
     def __init__(self, seconds: float) -> None:
         self._end = time.monotonic() + seconds
+        self._is_default = isinstance(seconds, DefaultTimeout)
+
+    def extend_default(self, seconds: float) -> None:
+        """Adds time, unless the app chose the limit."""
+        if self._is_default:
+            self._end += seconds
 
     def remaining(self) -> float:
         """Seconds until then; none or fewer once it is over."""

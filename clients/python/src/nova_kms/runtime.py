@@ -15,9 +15,9 @@ import socket
 import threading
 import time
 from collections import deque
-from collections.abc import Awaitable, Callable, Coroutine, Iterator, Sequence
+from collections.abc import Awaitable, Callable, Coroutine, Iterable, Iterator, Sequence
 from contextvars import ContextVar
-from typing import Any, Generic, NamedTuple, TypeVar
+from typing import Any, Generic, NamedTuple, Protocol, TypeVar
 
 from .errors import Unavailable
 from .turns import Turns
@@ -29,6 +29,25 @@ _MAX_WAIT = 86_400.0
 
 class TimeUp(Exception):
     """The time given to :func:`within` or :meth:`Slots.acquire` has run out."""
+
+
+class Watch(Protocol):
+    """A time limit that can change during a wait.
+
+    Attributes:
+        is_raced: Whether :meth:`next_wait` must be called even while a connection is opened.
+    """
+
+    is_raced: bool
+
+    def remaining(self) -> float:
+        """Returns the seconds that are left now."""
+
+    def next_wait(self) -> float:
+        """Returns the seconds after which to call this again, or raises :class:`TimeUp`."""
+
+    def received(self, count: int) -> None:
+        """Records that ``count`` bytes of a response have arrived."""
 
 
 class Session:
@@ -129,19 +148,31 @@ class BlockingCall(NamedTuple):
     def remaining(self) -> float:
         """Returns the seconds that the next wait may take, or raises :class:`TimeUp`."""
         self.session.check()
-        seconds = self.end - time.monotonic()
+        watch = _WATCH.get()
+        seconds = min(self.end - time.monotonic(), watch.remaining() if watch else math.inf)
         if seconds <= 0:
             raise TimeUp
         return min(seconds, _MAX_WAIT)
 
+    def next_wait(self) -> float:
+        """As :meth:`remaining`, for a wait that the caller resumes after that time."""
+        watch = _WATCH.get()
+        return min(self.remaining(), watch.next_wait() if watch else math.inf)
+
 
 _CALL: ContextVar[BlockingCall | None] = ContextVar("nova_kms_call", default=None)
 _SESSION: ContextVar[Session | None] = ContextVar("nova_kms_session", default=None)
+_WATCH: ContextVar[Watch | None] = ContextVar("nova_kms_watch", default=None)
 
 
 def blocking_call() -> BlockingCall | None:
     """Returns the running blocking call, or None under asyncio."""
     return _CALL.get()
+
+
+def current_watch() -> Watch | None:
+    """Returns the limit of the enclosing :func:`watched`."""
+    return _WATCH.get()
 
 
 def _session() -> Session:
@@ -152,7 +183,7 @@ async def within(seconds: float, work: Awaitable[T]) -> T:
     """Awaits ``work``, and raises :class:`TimeUp` if it takes longer than ``seconds``."""
     call = _CALL.get()
     if call is None:
-        return await _as_task(seconds, work)
+        return await _as_task([seconds], work)
     token = _CALL.set(call._replace(end=min(call.end, time.monotonic() + seconds)))
     try:
         return await work
@@ -160,15 +191,27 @@ async def within(seconds: float, work: Awaitable[T]) -> T:
         _CALL.reset(token)
 
 
-async def _as_task(seconds: float, work: Awaitable[T]) -> T:
+async def watched(watch: Watch, work: Awaitable[T]) -> T:
+    """Awaits ``work``, and raises :class:`TimeUp` when ``watch`` does."""
+    token = _WATCH.set(watch)
+    try:
+        return await (work if _CALL.get() else _as_task(iter(watch.next_wait, None), work))
+    finally:
+        # The garbage collector ends an abandoned coroutine in another context.
+        with contextlib.suppress(ValueError):
+            _WATCH.reset(token)
+
+
+async def _as_task(waits: Iterable[float], work: Awaitable[T]) -> T:
     task = asyncio.ensure_future(work)
     # An error that nobody awaits any more must not be logged.
     task.add_done_callback(lambda _: task.cancelled() or task.exception())
     try:
-        await _session().wait(seconds, task)
-        if not task.done():
-            raise TimeUp
-        return task.result()
+        for seconds in waits:
+            await _session().wait(seconds, task)
+            if task.done():
+                return task.result()
+        raise TimeUp
     finally:
         if task.cancel():
             await asyncio.wait([task])

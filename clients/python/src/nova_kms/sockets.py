@@ -6,18 +6,21 @@ call for ever. Looking up a name has no time-out at all.
 
 from __future__ import annotations
 
+import concurrent.futures
 import contextlib
+import contextvars
 import encodings.idna  # noqa: F401 - a lazy import can deadlock a process that is forked meanwhile
 import ipaddress
 import socket
 import ssl
 import threading
-from collections.abc import Iterable
+from collections.abc import Callable, Iterable
 from typing import Any
 
 import httpcore
 
-from .runtime import BlockingCall, TimeUp, blocking_call
+from .jobs import in_thread
+from .runtime import BlockingCall, TimeUp, blocking_call, current_watch
 
 _WRITE_BYTES = 16 * 1024
 
@@ -29,6 +32,26 @@ def _call() -> BlockingCall:
     return call
 
 
+def _open(step: Callable[[], httpcore.NetworkStream]) -> httpcore.NetworkStream:
+    """Runs a step that can't be resumed, in a thread if another attempt may overtake it."""
+    watch, context = current_watch(), contextvars.copy_context()
+    future = in_thread(lambda: context.run(step)) if watch and watch.is_raced else None
+    if future is None:
+        return step()
+    try:
+        while not future.done():
+            concurrent.futures.wait([future], _call().next_wait())
+    except BaseException:
+        future.add_done_callback(_discard)
+        raise
+    return future.result()
+
+
+def _discard(opened: concurrent.futures.Future[httpcore.NetworkStream]) -> None:
+    if opened.exception() is None:
+        opened.result().close()
+
+
 class _Stream(httpcore.NetworkStream):
     def __init__(self, stream: httpcore.NetworkStream) -> None:
         self._stream = stream
@@ -37,7 +60,9 @@ class _Stream(httpcore.NetworkStream):
     def read(self, max_bytes: int, timeout: float | None = None) -> bytes:
         call = _call()
         with call.session.waiting_on(self._socket):
-            return self._stream.read(max_bytes, call.remaining())
+            while True:
+                with contextlib.suppress(httpcore.ReadTimeout):
+                    return self._stream.read(max_bytes, call.next_wait())
 
     def write(self, buffer: bytes, timeout: float | None = None) -> None:
         call = _call()
@@ -51,9 +76,12 @@ class _Stream(httpcore.NetworkStream):
         server_hostname: str | None = None,
         timeout: float | None = None,
     ) -> httpcore.NetworkStream:
+        return _open(lambda: self._secure(ssl_context, server_hostname))
+
+    def _secure(self, context: ssl.SSLContext, host: str | None) -> httpcore.NetworkStream:
         with contextlib.ExitStack() as on_failure:
             on_failure.callback(self.close)
-            secured = self._stream.start_tls(ssl_context, server_hostname, _call().remaining())
+            secured = self._stream.start_tls(context, host, _call().remaining())
             on_failure.pop_all()
         return _Stream(secured)
 
@@ -75,6 +103,9 @@ class DeadlineSockets(httpcore.NetworkBackend):
         local_address: str | None = None,
         socket_options: Iterable[httpcore.SOCKET_OPTION] | None = None,
     ) -> httpcore.NetworkStream:
+        return _open(lambda: self._connect(host, port))
+
+    def _connect(self, host: str, port: int) -> httpcore.NetworkStream:
         call, sockets = _call(), httpcore.SyncBackend()
         *others, last = _addresses(host, call)
         for position, address in enumerate(others):

@@ -22,7 +22,7 @@ import httpcore
 
 from .async_sockets import AsyncSockets
 from .proxies import proxy_for
-from .runtime import PerLoop, PerProcess, TimeUp, blocking_call
+from .runtime import PerLoop, PerProcess, TimeUp, blocking_call, current_watch
 from .sockets import DeadlineSockets
 
 _MAX_ANSWER_BYTES = 64 << 20
@@ -285,6 +285,8 @@ def _request(
 
 def _append(read: bytearray, chunk: bytes) -> None:
     read += chunk
+    if watch := current_watch():
+        watch.received(len(chunk))
     if len(read) > _MAX_ANSWER_BYTES:
         raise NoAnswer("the answer is too long")
 

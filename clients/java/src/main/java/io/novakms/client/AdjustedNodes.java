@@ -29,6 +29,11 @@ final class AdjustedNodes extends Nodes {
   }
 
   @Override
+  boolean isOrdered() {
+    return source.isOrdered();
+  }
+
+  @Override
   void noneAnswers() {
     source.noneAnswers();
   }

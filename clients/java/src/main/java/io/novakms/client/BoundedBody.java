@@ -8,17 +8,20 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Flow;
+import java.util.function.IntConsumer;
 
 /** Reads an answer's body, and breaks it off where it is longer than is allowed. */
 final class BoundedBody implements BodySubscriber<byte[]> {
   private final int limit;
+  private final IntConsumer onProgress;
   private final ByteArrayOutputStream read = new ByteArrayOutputStream();
   private final CompletableFuture<byte[]> body = new CompletableFuture<>();
   private Flow.Subscription subscription;
 
-  /** A body of {@code limit} bytes at most. */
-  BoundedBody(int limit) {
+  /** A body of {@code limit} bytes at most, which reports the size of each part. */
+  BoundedBody(int limit, IntConsumer onProgress) {
     this.limit = limit;
+    this.onProgress = onProgress;
   }
 
   @Override
@@ -43,6 +46,7 @@ final class BoundedBody implements BodySubscriber<byte[]> {
       byte[] bytes = new byte[piece.remaining()];
       piece.get(bytes);
       read.writeBytes(bytes);
+      onProgress.accept(bytes.length);
     }
     subscription.request(1);
   }

@@ -82,14 +82,20 @@ final class ClientSettings {
    */
   NovaKms connect() {
     URI capsule = setting("capsule-url", ClientSettings::url).orElse(CapsuleApi.LOCAL);
-    Duration deadline = setting("deadline", ClientSettings::deadline).orElse(NovaKms.DEADLINE);
+    Optional<Duration> deadline = setting("deadline", ClientSettings::deadline);
     // A misspelled name explains a missing setting, so it is reported first.
     pin(Optional.empty());
     String via = needed("via", text -> text);
     return switch (via) {
       case "capsule" ->
-          capsule(capsule, setting("trusts-absence", Boolean::valueOf).orElse(false), deadline);
-      case "nodes" -> cluster(nodes(), keys(capsule), http()).within(deadline);
+          capsule(
+              capsule,
+              setting("trusts-absence", Boolean::valueOf).orElse(false),
+              deadline.orElse(NovaKms.DEADLINE));
+      case "nodes" -> {
+        NovaKms kms = cluster(nodes(), keys(capsule), http());
+        yield deadline.map(kms::within).orElse(kms);
+      }
       default -> throw wrong("via", "must be 'capsule' or 'nodes', not '" + via + "'", null);
     };
   }

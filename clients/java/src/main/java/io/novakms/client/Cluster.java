@@ -3,24 +3,20 @@ package io.novakms.client;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.time.Clock;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.DoubleSupplier;
 import java.util.function.Function;
 
 /**
  * Asks one node after the other, until one gives an answer that decides, or the time is over. The
- * node that answered last is asked first.
+ * nearest healthy node is asked first.
  */
 final class Cluster implements Requests {
-  /** No node is waited for longer while there are others, or time for another try. */
-  private static final Duration PATIENCE = Duration.ofSeconds(10);
-
   /** How a node without batches, or with a lower size limit, answers one. */
   private static final Set<Integer> NO_BATCH = Set.of(404, 405, 413);
 
@@ -30,14 +26,49 @@ final class Cluster implements Requests {
   private final Function<Deadline, Pauses> retries;
   private final Map<Node, NodeClient> clients = new ConcurrentHashMap<>();
   private final Slots slots = new Slots();
-  private volatile Node answered;
+  private final DoubleSupplier clock;
+  private final NodeChoice choice;
+  private final OwnWrites writes;
 
-  Cluster(Nodes nodes, InstanceKeys keys, Http http) {
-    this(nodes, keys, http, Pauses::new);
+  /** One call of the app, over all nodes and rounds. */
+  private static final class Call {
+    private final Request request;
+    private final int transferSeconds;
+    private final Failures failures;
+
+    /** The nodes that have failed, and were not just slower than another one. */
+    private final Set<Node> failedNodes = ConcurrentHashMap.newKeySet();
+
+    private volatile boolean isFirstRound = true;
+
+    /** Whether an attempt has made a plain read consistent. */
+    private volatile boolean isAdapted;
+
+    Call(Request request) {
+      this.request = request;
+      this.transferSeconds = request.transferSeconds();
+      this.failures = new Failures(request);
+    }
+
+    boolean mayOverlap() {
+      return isFirstRound && transferSeconds == 0 && !request.hasEffect();
+    }
   }
 
-  /** One whose calls are repeated as {@code retries} says. */
-  Cluster(Nodes nodes, InstanceKeys keys, Http http, Function<Deadline, Pauses> retries) {
+  Cluster(Nodes nodes, InstanceKeys keys, Http http) {
+    this(nodes, keys, http, Pauses::new, () -> System.nanoTime() / 1e9);
+  }
+
+  /** Repeats calls as {@code retries} says. The monotonic {@code clock} counts seconds. */
+  Cluster(
+      Nodes nodes,
+      InstanceKeys keys,
+      Http http,
+      Function<Deadline, Pauses> retries,
+      DoubleSupplier clock) {
+    this.clock = clock;
+    this.choice = new NodeChoice(nodes.isOrdered(), clock);
+    this.writes = new OwnWrites(clock);
     this.retries = retries;
     this.nodes = nodes.fallback().isEmpty() ? nodes : new FallbackNodes(nodes, http, retries);
     this.keys = keys;
@@ -46,15 +77,26 @@ final class Cluster implements Requests {
 
   @Override
   public Outcome ask(Request request, Deadline deadline) {
-    Failures failures = new Failures(request);
+    Call call = new Call(request);
+    Failures failures = call.failures;
+    deadline.extendDefault(Duration.ofSeconds(call.transferSeconds));
     Pauses pauses = retries.apply(deadline);
+    Duration delay = writes.delay(request);
+    if (!delay.isZero() && delay.compareTo(deadline.left().dividedBy(2)) < 0) {
+      pauses.await(delay);
+    }
     try (Slots.Slot slot = slots.forCall()) {
       if (!slot.take(deadline)) {
         throw Slots.notSent();
       }
       do {
-        List<Node> round = inTurn(nodes.now(deadline));
-        Optional<Outcome> outcome = askEach(round, request, deadline, failures);
+        List<Node> round = nodes.now(deadline);
+        Optional<Outcome> outcome = askEach(round, call, deadline);
+        if (outcome.isEmpty() && call.isAdapted) {
+          // The plain read may succeed although the consistent one did not.
+          call.isAdapted = false;
+          outcome = askEach(round, call, deadline);
+        }
         if (outcome.isPresent()) {
           return outcome.get();
         }
@@ -77,68 +119,134 @@ final class Cluster implements Requests {
     throw failures.exception();
   }
 
-  private Optional<Outcome> askEach(
-      List<Node> round, Request request, Deadline deadline, Failures failures) {
-    failures.begin(round.size());
-    for (int i = 0; i < round.size() && !deadline.hasPassed(); i++) {
-      if (Thread.currentThread().isInterrupted() || failures.isMajorityWithoutChain()) {
-        break;
-      }
-      Node node = round.get(i);
-      try {
-        Deadline share = Deadline.in(patience(deadline, round.size() - i));
-        if (request.hasEffect()) {
-          client(node).requireAdmission(share.left());
+  private Optional<Outcome> askEach(List<Node> members, Call call, Deadline deadline) {
+    if (call.isFirstRound) {
+      startProbes(members);
+    }
+    clients.keySet().retainAll(members);
+    List<Node> order = choice.order(members);
+    Optional<Node> holder = writes.holder(call.request).filter(order::contains);
+    holder.ifPresent(first -> order.sort(Comparator.comparing(node -> !node.equals(first))));
+    Optional<NodeChoice> early =
+        call.mayOverlap() && holder.isEmpty() ? Optional.of(choice) : Optional.empty();
+    call.failures.begin(order.size());
+    try (Race race =
+        new Race(order, deadline, early, clock, http::inBackground, at -> send(call, at))) {
+      for (int i = 0; i < order.size() && !deadline.hasPassed(); i++) {
+        if (Thread.currentThread().isInterrupted() || call.failures.isMajorityWithoutChain()) {
+          break;
         }
-        JsonNode answer = client(node).call(request, share.left(), failures::doubt);
-        if (!request.isHonoured().test(answer)) {
-          throw NodeException.unsupported();
+        Optional<Outcome> outcome = outcome(call, race.at(i));
+        if (outcome.isPresent()) {
+          Node node = order.get(i);
+          choice.answered(node);
+          call.failedNodes.remove(node);
+          writes.forget(call.failedNodes);
+          writes.record(call.request, outcome.get().content(), node, order.size());
+          return outcome;
         }
-        answered = node;
-        return Optional.of(new Outcome(Optional.of(answer), failures.mayHaveDoneIt()));
-      } catch (NodeException e) {
-        if (request.isBatch() && e.wasSent() && NO_BATCH.contains(e.status())) {
-          return Optional.of(new Outcome(Optional.empty(), failures.mayHaveDoneIt()));
-        }
-        if (e.wasSent() && failures.provesAbsence(node, e)) {
-          if (e.isProven()) {
-            answered = node;
-          }
-          // A node with "once" repeats the result of an earlier attempt, so its 404 is exact.
-          boolean mayHaveDeleted =
-              request.isWrite()
-                  && failures.mayHaveDoneIt()
-                  && !client(node).knowsOnce(patience(deadline, 2));
-          return Optional.of(new Outcome(Optional.empty(), mayHaveDeleted));
-        }
-        failures.add(node, client(node).explain(e, request, patience(deadline, round.size() - i)));
       }
     }
+    call.isFirstRound = false;
     return Optional.empty();
   }
 
-  private NodeClient client(Node node) {
-    return clients.computeIfAbsent(
-        node, added -> new NodeClient(added, keys, http, Clock.systemUTC(), nodes.clusterKey()));
-  }
-
-  /**
-   * In an order of chance, so that not all apps ask the same node; but the last one that answered.
-   */
-  private List<Node> inTurn(List<Node> all) {
-    List<Node> turn = new ArrayList<>(all);
-    Collections.shuffle(turn, ThreadLocalRandom.current());
-    Node first = answered;
-    if (first != null && turn.remove(first)) {
-      turn.add(0, first);
+  /** Returns the call's outcome, or else records the attempt's failure. */
+  private Optional<Outcome> outcome(Call call, Race.Attempt attempt) {
+    Request request = call.request;
+    Failures failures = call.failures;
+    Node node = attempt.node();
+    try {
+      return Optional.of(new Outcome(Optional.of(attempt.response()), failures.mayHaveDoneIt()));
+    } catch (NodeException e) {
+      if (request.isBatch() && e.wasSent() && NO_BATCH.contains(e.status())) {
+        return Optional.of(new Outcome(Optional.empty(), failures.mayHaveDoneIt()));
+      }
+      if (e.wasSent() && failures.provesAbsence(node, e)) {
+        // A node with "once" repeats the result of an earlier attempt, so its 404 is exact.
+        boolean mayHaveDeleted =
+            request.isWrite()
+                && failures.mayHaveDoneIt()
+                && !client(node).knowsOnce(attempt.afterwards());
+        return Optional.of(new Outcome(Optional.empty(), mayHaveDeleted));
+      }
+      failures.add(node, e);
+      if (!Thread.currentThread().isInterrupted()) {
+        choice.failed(node);
+      }
+      if (!attempt.isOvertaken()) {
+        call.failedNodes.add(node);
+      }
+      return Optional.empty();
     }
-    // Whoever left the registry is asked no more.
-    clients.keySet().retainAll(all);
-    return turn;
   }
 
-  private static Duration patience(Deadline deadline, int nodesLeft) {
-    Duration share = deadline.left().dividedBy(nodesLeft);
-    return share.compareTo(PATIENCE) < 0 ? share : PATIENCE;
+  /** Carries out an attempt, in any thread. */
+  private JsonNode send(Call call, Race.Attempt attempt) {
+    Node node = attempt.node();
+    NodeClient client = client(node);
+    Optional<Request> adapted =
+        call.isFirstRound
+            ? writes.adapt(call.request, at -> at.equals(node) || call.failedNodes.contains(at))
+            : Optional.empty();
+    if (adapted.isPresent()) {
+      call.isAdapted = true;
+    }
+    if (call.transferSeconds > attempt.share() / 2 && !attempt.isLast()) {
+      // A silent node must not get the time that the other nodes would need.
+      client.serves(attempt);
+    }
+    if (call.request.hasEffect()) {
+      client.requireAdmission(attempt);
+    }
+    attempt.extend(call.transferSeconds);
+    JsonNode response;
+    try {
+      response = client.call(adapted.orElse(call.request), attempt, call.failures::doubt);
+    } catch (NodeException e) {
+      throw client.explain(e, call.request, attempt);
+    }
+    if (!call.request.isHonoured().test(response)) {
+      throw NodeException.unsupported();
+    }
+    return response;
+  }
+
+  private void startProbes(List<Node> members) {
+    for (NodeChoice.Probe probe : choice.takeProbes()) {
+      if (members.contains(probe.node())) {
+        http.inBackground(() -> choice.probed(probe.node(), passes(probe)));
+      }
+    }
+  }
+
+  private boolean passes(NodeChoice.Probe probe) {
+    NodeClient client = client(probe.node());
+    Deadline end = Deadline.in(Duration.ofSeconds(NodeChoice.PROBE_SECONDS));
+    try {
+      // A node that is cut off from its peers still derives keys.
+      if ((probe.hasFailed() || writes.areRecent()) && !client.reachesMajority(end)) {
+        return false;
+      }
+      // The first request may have to open a connection.
+      return client.serves(end) && client.serves(end);
+    } catch (RuntimeException e) {
+      // The app's own keys can throw anything, which its calls report.
+      return false;
+    }
+  }
+
+  private NodeClient client(Node node) {
+    return clients.computeIfAbsent(node, this::newClient);
+  }
+
+  private NodeClient newClient(Node node) {
+    return new NodeClient(
+        node,
+        keys,
+        http,
+        Clock.systemUTC(),
+        nodes.clusterKey(),
+        time -> choice.measured(node, time));
   }
 }

@@ -3,7 +3,6 @@ package io.novakms.client;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.net.URI;
 import java.net.http.HttpRequest;
-import java.time.Duration;
 import java.util.stream.StreamSupport;
 
 /** Checks that a pinned cluster key has certified a node. Safe for use by many threads. */
@@ -30,7 +29,7 @@ final class ClusterKeyPin {
    *
    * @throws NodeException if it has not, or if the node can't say now
    */
-  void require(Duration limit) {
+  void require(TimeLimit limit) {
     if (isCertified) {
       return;
     }
@@ -43,7 +42,7 @@ final class ClusterKeyPin {
     isCertified = true;
   }
 
-  private JsonNode certificates(Duration limit) {
+  private JsonNode certificates(TimeLimit limit) {
     HttpRequest request = HttpRequest.newBuilder(URI.create(node.url() + ROUTE)).build();
     try {
       Answer answer = new Answer(http.send(request, limit), "GET", ROUTE, "");

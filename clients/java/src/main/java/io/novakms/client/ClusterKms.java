@@ -17,6 +17,7 @@ sealed class ClusterKms implements NovaKms permits FakeKms {
   private final LatestKeys latest;
   private final ErasableKeys erasable;
   private final Duration deadline;
+  private final boolean isDefaultDeadline;
   private final OptionalInt generation;
   private final int format;
   private final Optional<String> erasableKey;
@@ -31,6 +32,7 @@ sealed class ClusterKms implements NovaKms permits FakeKms {
     this.latest = new LatestKeys();
     this.erasable = new ErasableKeys(cluster);
     this.deadline = Deadline.positive(deadline);
+    this.isDefaultDeadline = true;
     this.generation = OptionalInt.empty();
     this.format = format;
     this.erasableKey = Optional.empty();
@@ -39,6 +41,7 @@ sealed class ClusterKms implements NovaKms permits FakeKms {
   private ClusterKms(
       ClusterKms shared,
       Duration deadline,
+      boolean isDefaultDeadline,
       OptionalInt generation,
       int format,
       Optional<String> erasableKey) {
@@ -47,6 +50,7 @@ sealed class ClusterKms implements NovaKms permits FakeKms {
     this.latest = shared.latest;
     this.erasable = shared.erasable;
     this.deadline = Deadline.positive(deadline);
+    this.isDefaultDeadline = isDefaultDeadline;
     this.generation = generation;
     this.format = format;
     this.erasableKey = erasableKey;
@@ -54,13 +58,18 @@ sealed class ClusterKms implements NovaKms permits FakeKms {
 
   @Override
   public NovaKms within(Duration deadline) {
-    return new ClusterKms(this, deadline, generation, format, erasableKey);
+    return new ClusterKms(this, deadline, false, generation, format, erasableKey);
   }
 
   @Override
   public NovaKms inGeneration(int generation) {
     return new ClusterKms(
-        this, deadline, OptionalInt.of(Generations.checked(generation)), format, erasableKey);
+        this,
+        deadline,
+        isDefaultDeadline,
+        OptionalInt.of(Generations.checked(generation)),
+        format,
+        erasableKey);
   }
 
   @Override
@@ -68,12 +77,13 @@ sealed class ClusterKms implements NovaKms permits FakeKms {
     if (KeyInputs.checkedFormat(format) == 1 && erasableKey.isPresent()) {
       throw new IllegalArgumentException("an erasable key needs format 2; leave out inFormat");
     }
-    return new ClusterKms(this, deadline, generation, format, erasableKey);
+    return new ClusterKms(this, deadline, isDefaultDeadline, generation, format, erasableKey);
   }
 
   @Override
   public NovaKms withErasableKey(String name) {
-    return new ClusterKms(this, deadline, generation, 2, Optional.of(ErasableKeys.checked(name)));
+    return new ClusterKms(
+        this, deadline, isDefaultDeadline, generation, 2, Optional.of(ErasableKeys.checked(name)));
   }
 
   @Override
@@ -88,7 +98,7 @@ sealed class ClusterKms implements NovaKms permits FakeKms {
 
   @Override
   public int latestGeneration() {
-    Operation<byte[]> probe = Operation.derive("nova-kms/version");
+    Operation<byte[]> probe = Operation.derive(NodeClient.PROBE_PATH);
     Deadline end = Deadline.in(deadline);
     Outcome response =
         latest.derive(number -> cluster.ask(probe.newRequest(number), end), List::of);
@@ -261,12 +271,13 @@ sealed class ClusterKms implements NovaKms permits FakeKms {
 
   @Override
   public Results batch(List<? extends Operation<?>> operations) {
-    return batches.run(operations, generation.orElse(0), Deadline.in(deadline));
+    return batches.run(operations, generation.orElse(0), new Deadline(deadline, isDefaultDeadline));
   }
 
   private <T> T run(Operation<T> operation) {
     return operation.read(
-        cluster.ask(operation.newRequest(generation.orElse(0)), Deadline.in(deadline)));
+        cluster.ask(
+            operation.newRequest(generation.orElse(0)), new Deadline(deadline, isDefaultDeadline)));
   }
 
   private JsonNode ask(Request request, Deadline end) {

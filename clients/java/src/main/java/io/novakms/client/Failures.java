@@ -31,13 +31,13 @@ final class Failures {
   private final List<NodeException> sealedInRound = new ArrayList<>();
   private final boolean isRead;
   private int nodes;
-  private boolean doubtful;
+  private volatile boolean doubtful;
 
   Failures(Requests.Request request) {
     this.isConditional = request.isConditional();
     this.isWrite = request.isWrite();
     this.isCharge = request.isCharge();
-    this.isRead = request.method().equals("GET") && !request.route().endsWith("&consistent=true");
+    this.isRead = request.method().equals("GET") && !request.route().endsWith(Requests.CONSISTENT);
   }
 
   /** Another round of {@code nodes} nodes begins. */
@@ -85,6 +85,13 @@ final class Failures {
           ? exception()
           : refusal.get();
     }
+  }
+
+  /** Returns whether a failure ends a call that changes nothing, whatever other nodes say. */
+  static boolean endsRead(Node node, NodeException failure) {
+    return failure.isProven()
+        && (failure.code().equals("not_found")
+            || finalRefusal(node.toString(), failure).isPresent());
   }
 
   /** Notes an attempt that a node may have carried out, or still may. */

@@ -97,7 +97,7 @@ final class FallbackNodes extends Nodes {
   }
 
   private Node reported(URI url, Duration limit) {
-    JsonNode status = NodeClient.status(http, url, limit);
+    JsonNode status = NodeClient.status(http, url, Deadline.in(limit));
     return new Node(url, Json.text(status, "tee_wallet"), Json.text(status, "tee_pubkey"));
   }
 

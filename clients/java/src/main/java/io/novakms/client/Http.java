@@ -80,21 +80,33 @@ final class Http {
    *     within {@code limit}
    */
   HttpResponse<byte[]> send(HttpRequest request, Duration limit) {
+    return send(request, Deadline.in(limit));
+  }
+
+  /** Sends {@code request} within a limit that may change. */
+  HttpResponse<byte[]> send(HttpRequest request, TimeLimit limit) {
     // Without the query: a key may tell something.
     return send(request, request.method() + " " + request.uri().getPath(), limit);
   }
 
   /** Sends {@code request}, which error messages call {@code label}. */
   HttpResponse<byte[]> send(HttpRequest request, String label, Duration limit) {
+    return send(request, label, Deadline.in(limit));
+  }
+
+  private HttpResponse<byte[]> send(HttpRequest request, String label, TimeLimit limit) {
+    long start = System.nanoTime();
     if (Thread.currentThread().isInterrupted()) {
       throw NodeException.noAnswer(label + ": interrupted", null).beforeRequest();
     }
     WatchedBody body = new WatchedBody(withProxyPassword(request));
     Future<HttpResponse<byte[]>> answer =
         exchanges.submit(
-            () -> client.send(body.request(), head -> new BoundedBody(MAX_ANSWER_BYTES)));
+            () ->
+                client.send(
+                    body.request(), head -> new BoundedBody(MAX_ANSWER_BYTES, limit::received)));
     try {
-      HttpResponse<byte[]> response = answer.get(limit.toNanos(), TimeUnit.NANOSECONDS);
+      HttpResponse<byte[]> response = await(answer, limit);
       if (response.statusCode() == 407) {
         throw misconfigured(label, EnvironmentProxy.REJECTED, null, !body.withdraw());
       }
@@ -103,11 +115,31 @@ final class Http {
       throw failed(label, e.getCause(), !body.withdraw());
     } catch (TimeoutException e) {
       answer.cancel(true);
-      throw NodeException.noAnswer(label + ": no response within " + limit.toMillis() + " ms", e);
+      long millis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - start);
+      throw NodeException.noAnswer(label + ": no response within " + millis + " ms", e);
     } catch (InterruptedException e) {
       answer.cancel(true);
       Thread.currentThread().interrupt();
       throw NodeException.noAnswer(label + ": interrupted", e);
+    }
+  }
+
+  /** Runs {@code task} in a daemon thread. */
+  void inBackground(Runnable task) {
+    exchanges.execute(task);
+  }
+
+  private static <T> T await(Future<T> answer, TimeLimit limit)
+      throws ExecutionException, InterruptedException, TimeoutException {
+    while (true) {
+      Duration wait = limit.nextWait();
+      try {
+        return answer.get(wait.toNanos(), TimeUnit.NANOSECONDS);
+      } catch (TimeoutException e) {
+        if (wait.isZero()) {
+          throw e;
+        }
+      }
     }
   }
 

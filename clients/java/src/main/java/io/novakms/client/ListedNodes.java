@@ -16,5 +16,10 @@ final class ListedNodes extends Nodes {
   }
 
   @Override
+  boolean isOrdered() {
+    return true;
+  }
+
+  @Override
   void noneAnswers() {}
 }

@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.util.Base64;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.DoubleConsumer;
 import java.util.stream.Collectors;
 import java.util.stream.StreamSupport;
 
@@ -29,6 +30,10 @@ public final class NodeClient {
   /** A cheap read that every registered instance may make. */
   static final String ADMISSION_ROUTE = Requests.DATA + "?prefix=nova-kms%2Fadmission&limit=1";
 
+  /** A path that the client derives only to learn about the node. */
+  static final String PROBE_PATH = "nova-kms/version";
+
+  private static final int MAX_TIMED_BYTES = 4000;
   private static final int RANDOM_BYTES = 16;
   private static final SecureRandom RANDOM = new SecureRandom();
 
@@ -39,6 +44,7 @@ public final class NodeClient {
   private final Nonces nonces = new Nonces();
   private final AnswerCheck check;
   private final Optional<ClusterKeyPin> pin;
+  private final DoubleConsumer onLatency;
 
   /** Until when the node's last response is taken to show that it serves this instance. */
   private volatile Deadline admittedUntil = Deadline.in(Duration.ZERO);
@@ -48,10 +54,23 @@ public final class NodeClient {
    * node must have a certificate from that key.
    */
   public NodeClient(Node node, InstanceKeys keys, HttpClient http, Clock clock) {
-    this(node, keys, new Http(http), clock, ClientSettings.ofProcess().pin(Optional.empty()));
+    this(
+        node,
+        keys,
+        new Http(http),
+        clock,
+        ClientSettings.ofProcess().pin(Optional.empty()),
+        seconds -> {});
   }
 
-  NodeClient(Node node, InstanceKeys keys, Http http, Clock clock, Optional<String> clusterKey) {
+  NodeClient(
+      Node node,
+      InstanceKeys keys,
+      Http http,
+      Clock clock,
+      Optional<String> clusterKey,
+      DoubleConsumer onLatency) {
+    this.onLatency = onLatency;
     this.pin = clusterKey.map(address -> new ClusterKeyPin(node, address, http));
     this.node = node;
     this.keys = keys;
@@ -76,7 +95,8 @@ public final class NodeClient {
    *     that class's own
    */
   public JsonNode call(String method, String route, Optional<ObjectNode> body, Duration limit) {
-    return call(new Request(method, route, body.map(ObjectNode::deepCopy)), limit, () -> {});
+    return call(
+        new Request(method, route, body.map(ObjectNode::deepCopy)), Deadline.in(limit), () -> {});
   }
 
   /**
@@ -85,16 +105,41 @@ public final class NodeClient {
    *
    * @throws NodeException if it does not
    */
-  void requireAdmission(Duration limit) {
-    if (!admittedUntil.hasPassed()) {
-      return;
+  void requireAdmission(TimeLimit limit) {
+    if (admittedUntil.hasPassed()) {
+      requireResponse(new Request("GET", ADMISSION_ROUTE, Optional.empty()), limit);
     }
+  }
+
+  /**
+   * Returns whether the node derives a key for this instance, which also measures it.
+   *
+   * @throws NodeException if no genuine response arrives
+   */
+  boolean serves(TimeLimit limit) {
+    return requireResponse(Operation.derive(PROBE_PATH).newRequest(0), limit) == 200;
+  }
+
+  /**
+   * Returns whether the node can read consistently.
+   *
+   * @throws NodeException if no genuine response arrives
+   */
+  boolean reachesMajority(TimeLimit limit) {
+    int status = requireResponse(Operation.getConsistent(PROBE_PATH).newRequest(0), limit);
+    return status == 200 || status == 404;
+  }
+
+  /** Returns the status of the node's genuine response to a read that precedes a call. */
+  private int requireResponse(Request read, TimeLimit limit) {
     try {
-      call("GET", ADMISSION_ROUTE, Optional.empty(), limit);
+      call(read, limit, () -> {});
+      return 200;
     } catch (NodeException e) {
       if (!e.isWordOf(node)) {
         throw e.beforeRequest();
       }
+      return e.status();
     }
   }
 
@@ -104,9 +149,8 @@ public final class NodeClient {
    *
    * @param onDoubt runs after each failed attempt that the node may have carried out, or still may
    */
-  JsonNode call(Request request, Duration limit, Runnable onDoubt) {
-    Deadline deadline = Deadline.in(limit);
-    pin.ifPresent(pinned -> pinned.require(deadline.left()));
+  JsonNode call(Request request, TimeLimit deadline, Runnable onDoubt) {
+    pin.ifPresent(pinned -> pinned.require(deadline));
     try {
       return withNonce(request, deadline, onDoubt);
     } catch (NodeException e) {
@@ -138,7 +182,7 @@ public final class NodeClient {
     }
   }
 
-  private JsonNode withNonce(Request request, Deadline deadline, Runnable onDoubt) {
+  private JsonNode withNonce(Request request, TimeLimit deadline, Runnable onDoubt) {
     Optional<String> kept = nonces.take();
     if (kept.isPresent()) {
       try {
@@ -153,19 +197,18 @@ public final class NodeClient {
     }
     String fresh;
     try {
-      fresh = nonce(deadline.left());
+      fresh = nonce(deadline);
     } catch (NodeException e) {
       throw e.beforeRequest();
     }
     return attempt(request, fresh, deadline, onDoubt);
   }
 
-  private JsonNode attempt(Request request, String nonce, Deadline deadline, Runnable onDoubt) {
+  private JsonNode attempt(Request request, String nonce, TimeLimit deadline, Runnable onDoubt) {
     Once once = new Once(request);
     once.beforeAttempt(clock.millis());
     try {
-      JsonNode response =
-          send(request.method(), unique(request.route()), request.body(), nonce, deadline);
+      JsonNode response = send(request, nonce, deadline);
       once.afterAttempt();
       admittedUntil = Deadline.in(Nonces.LIFETIME);
       return response;
@@ -197,7 +240,7 @@ public final class NodeClient {
    * Returns whether the node recognizes the retries of a write; false if unknown. Every certified
    * node does, whatever its unsigned status says.
    */
-  boolean knowsOnce(Duration limit) {
+  boolean knowsOnce(TimeLimit limit) {
     try {
       return pin.isPresent() || extensions(limit).contains("once");
     } catch (NodeException e) {
@@ -209,7 +252,7 @@ public final class NodeClient {
    * Returns {@code failure}, unless it is a 400 from a node that is too old for the request's
    * policy. Another node may accept such a request.
    */
-  NodeException explain(NodeException failure, Request request, Duration limit) {
+  NodeException explain(NodeException failure, Request request, TimeLimit limit) {
     if (failure.status() != 400 || !failure.isWordOf(node)) {
       return failure;
     }
@@ -219,12 +262,12 @@ public final class NodeClient {
         missing.removeAll(extensions(limit));
       }
     } catch (NodeException unknown) {
-      return unknown;
+      return unknown.beforeRequest();
     }
     return missing.isEmpty() ? failure : NodeException.lacking(missing);
   }
 
-  private Set<String> extensions(Duration limit) {
+  private Set<String> extensions(TimeLimit limit) {
     return StreamSupport.stream(
             status(http, node.url(), limit).path("protocol").spliterator(), false)
         .map(JsonNode::asText)
@@ -232,7 +275,7 @@ public final class NodeClient {
   }
 
   /** Returns what the node at {@code url} says about itself. Nothing proves it. */
-  static JsonNode status(Http http, URI url, Duration limit) {
+  static JsonNode status(Http http, URI url, TimeLimit limit) {
     HttpRequest request = HttpRequest.newBuilder(URI.create(url + "/status")).build();
     Answer answer = new Answer(http.send(request, limit), "GET", "/status", "");
     if (answer.status() != 200) {
@@ -243,6 +286,10 @@ public final class NodeClient {
 
   /** A nonce of {@code GET /nonce}, which {@link #call} fetches for itself. */
   public String nonce(Duration limit) {
+    return nonce(Deadline.in(limit));
+  }
+
+  private String nonce(TimeLimit limit) {
     URI url = URI.create(node.url() + "/nonce");
     HttpResponse<byte[]> response = http.send(HttpRequest.newBuilder(url).build(), limit);
     Answer answer = new Answer(response, "GET", "/nonce", "");
@@ -256,8 +303,10 @@ public final class NodeClient {
     }
   }
 
-  private JsonNode send(
-      String method, String route, Optional<ObjectNode> body, String nonce, Deadline deadline) {
+  private JsonNode send(Request plain, String nonce, TimeLimit deadline) {
+    String method = plain.method();
+    String route = unique(plain.route());
+    Optional<ObjectNode> body = plain.body();
     String timestamp = Long.toString(clock.instant().getEpochSecond());
     String signature =
         keys.sign("NovaKMS:AppAuth:" + nonce + ":" + node.wallet() + ":" + timestamp);
@@ -276,8 +325,11 @@ public final class NodeClient {
     } else {
       request.method(method, HttpRequest.BodyPublishers.noBody());
     }
-    Answer answer =
-        new Answer(http.send(request.build(), deadline.left()), method, route, signature);
+    HttpRequest built = request.build();
+    long start = System.nanoTime();
+    HttpResponse<byte[]> response = http.send(built, deadline);
+    double seconds = (System.nanoTime() - start) / 1e9;
+    Answer answer = new Answer(response, method, route, signature);
     boolean isSigned = check.isSigned(answer);
     if (isSigned) {
       answer.header("X-KMS-Next-Nonce").ifPresent(nonces::keep);
@@ -285,7 +337,12 @@ public final class NodeClient {
     if (answer.status() != 200) {
       throw check.refusal(answer, isSigned);
     }
-    return check.open(answer);
+    JsonNode content = check.open(answer);
+    long size = built.bodyPublisher().orElseThrow().contentLength() + response.body().length;
+    if (size <= MAX_TIMED_BYTES && plain.isLocal()) {
+      onLatency.accept(seconds);
+    }
+    return content;
   }
 
   /** The envelope with {@code body}, which a node accepts only with this attempt, and only soon. */

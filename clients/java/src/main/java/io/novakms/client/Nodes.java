@@ -9,12 +9,12 @@ import java.util.Optional;
 public abstract class Nodes {
   Nodes() {}
 
-  /** These. */
+  /** Returns these nodes. Of equally near ones, a client prefers the first. */
   public static Nodes listed(Node... nodes) {
     return listed(List.of(nodes));
   }
 
-  /** These. */
+  /** Returns these nodes. Of equally near ones, a client prefers the first. */
   public static Nodes listed(List<Node> nodes) {
     if (nodes.isEmpty()) {
       throw new IllegalArgumentException("a cluster must have at least one node");
@@ -66,6 +66,11 @@ public abstract class Nodes {
   public Nodes withFallback(List<URI> urls) {
     List<URI> checked = urls.stream().map(Node::checked).distinct().toList();
     return new AdjustedNodes(this, false, clusterKey(), checked);
+  }
+
+  /** Returns whether the app chose the order of the nodes. */
+  boolean isOrdered() {
+    return false;
   }
 
   /** Returns the URLs of the nodes to fall back on. */

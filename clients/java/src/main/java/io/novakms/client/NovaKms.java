@@ -19,7 +19,7 @@ import java.util.Optional;
  * <p>Safe for use by many threads. Make one, and keep it.
  */
 public interface NovaKms {
-  /** How long a call may take where the caller says nothing. */
+  /** The default time limit of a call. A large request to the nodes gets more time. */
   Duration DEADLINE = Duration.ofSeconds(30);
 
   /**

@@ -100,8 +100,7 @@ public final class Operation<T> {
   }
 
   private static Operation<Optional<Value>> read(String key, boolean isConsistent) {
-    String route =
-        Requests.DATA + "?key=" + Http.encoded(key) + (isConsistent ? "&consistent=true" : "");
+    String route = Requests.GET + Http.encoded(key) + (isConsistent ? Requests.CONSISTENT : "");
     return new Operation<>(
         "get",
         Json.object().put("key", key).put("consistent", isConsistent),

@@ -2,6 +2,8 @@ package io.novakms.client;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.net.URLDecoder;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -14,6 +16,8 @@ interface Requests {
   String DATA = "/kms/data";
   String SIGN = "/kms/sign";
   String BATCH = "/kms/batch";
+  String GET = DATA + "?key=";
+  String CONSISTENT = "&consistent=true";
 
   /**
    * A request.
@@ -23,6 +27,8 @@ interface Requests {
    */
   record Request(
       String method, String route, Optional<ObjectNode> body, Predicate<JsonNode> isHonoured) {
+    private static final int BYTES_A_SECOND = 32_000;
+
     Request(String method, String route, Optional<ObjectNode> body) {
       this(method, route, body, response -> true);
     }
@@ -53,7 +59,35 @@ interface Requests {
       return isWrite() || isCharge();
     }
 
-    private List<JsonNode> operations() {
+    /** Returns the key if this request reads a value from one node's copy. */
+    Optional<String> plainGetKey() {
+      return isPlainGet()
+          ? Optional.of(URLDecoder.decode(route.substring(GET.length()), StandardCharsets.UTF_8))
+          : Optional.empty();
+    }
+
+    private boolean isPlainGet() {
+      return route.startsWith(GET) && !route.endsWith(CONSISTENT);
+    }
+
+    boolean isList() {
+      return method.equals("GET") && !route.startsWith(GET);
+    }
+
+    /** Returns whether this is one operation that a node can carry out without its peers. */
+    boolean isLocal() {
+      return method.equals("POST")
+          ? !isBatch() && !isCharge() && body.filter(fields -> fields.has("usage")).isEmpty()
+          : isPlainGet();
+    }
+
+    /** Returns the extra time that this request needs on slow links; 0 unless it is large. */
+    int transferSeconds() {
+      return body.map(fields -> fields.toString().length() / BYTES_A_SECOND).orElse(0);
+    }
+
+    /** Returns the entries of a batch, or else the body. */
+    List<JsonNode> operations() {
       JsonNode fields = body.orElseGet(Json::object);
       return isBatch()
           ? StreamSupport.stream(fields.path("operations").spliterator(), false).toList()

@@ -37,7 +37,8 @@ class AttemptsTest {
               Nodes.listed(node.node()),
               keys,
               new Http(HttpClient.newHttpClient()),
-              FewRounds::new),
+              FewRounds::new,
+              () -> 0),
           Duration.ofMinutes(2));
 
   @AfterEach

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 class BoundedBodyTest {
   @Test
   void endlessAnswerIsBrokenOff() {
-    BoundedBody body = new BoundedBody(8);
+    BoundedBody body = new BoundedBody(8, bytes -> {});
     SubmissionPublisher<List<ByteBuffer>> endless = new SubmissionPublisher<>(Runnable::run, 1);
     endless.subscribe(body);
     endless.submit(List.of(ByteBuffer.wrap(new byte[8])));

@@ -34,7 +34,8 @@ class BudgetsTest {
               Nodes.listed(node.node(), other.node()),
               keys,
               new Http(HttpClient.newHttpClient()),
-              FewRounds::new),
+              FewRounds::new,
+              () -> 0),
           Duration.ofMinutes(2));
 
   @Test

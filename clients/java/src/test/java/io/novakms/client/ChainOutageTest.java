@@ -214,7 +214,8 @@ class ChainOutageTest {
 
   private NovaKms client(Nodes known) {
     Http http = new Http(HttpClient.newHttpClient());
-    return new ClusterKms(new Cluster(known, keys, http, FewRounds::new), Duration.ofMinutes(2));
+    return new ClusterKms(
+        new Cluster(known, keys, http, FewRounds::new, () -> 0), Duration.ofMinutes(2));
   }
 
   private int attempts() {

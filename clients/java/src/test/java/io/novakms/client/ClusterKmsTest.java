@@ -41,7 +41,7 @@ class ClusterKmsTest {
   private NovaKms cluster() {
     Nodes all = Nodes.listed(nodes.stream().map(FakeNode::node).toList());
     Http http = new Http(HttpClient.newHttpClient());
-    return new ClusterKms(new Cluster(all, keys, http, FewRounds::new), NovaKms.DEADLINE);
+    return new ClusterKms(new Cluster(all, keys, http, FewRounds::new, () -> 0), NovaKms.DEADLINE);
   }
 
   @AfterEach
@@ -122,10 +122,7 @@ class ClusterKmsTest {
     nodes.get(0).close();
     nodes.get(1).signer = TestKeys.random();
 
-    // Each new client begins with a node of its own choice.
-    for (int i = 0; i < 10; i++) {
-      assertThat(cluster().derive("p", "", 10)).isEqualTo(BYTES);
-    }
+    assertThat(kms.derive("p", "", 10)).isEqualTo(BYTES);
   }
 
   @Test
@@ -242,9 +239,7 @@ class ClusterKmsTest {
     all(adding("key", BASE64));
     refuse(nodes.get(0), 403, "forbidden");
 
-    for (int i = 0; i < 10; i++) {
-      assertThat(cluster().derive("p", "", 10)).isEqualTo(BYTES);
-    }
+    assertThat(kms.derive("p", "", 10)).isEqualTo(BYTES);
   }
 
   @Test

@@ -123,7 +123,8 @@ class GenerationEchoTest {
   private NovaKms clientOf(Node... nodes) {
     Http http = new Http(HttpClient.newHttpClient());
     return new ClusterKms(
-        new Cluster(Nodes.listed(nodes), keys, http, FewRounds::new), Duration.ofMinutes(2));
+        new Cluster(Nodes.listed(nodes), keys, http, FewRounds::new, () -> 0),
+        Duration.ofMinutes(2));
   }
 
   private static void assertIgnored(Runnable call) {

@@ -17,7 +17,14 @@ class InterruptTest {
   @AutoClose private final FakeNode node = new FakeNode(keys.teePubkey());
   @AutoClose private final FakeNode other = new FakeNode(keys.teePubkey());
   private final NovaKms kms =
-      NovaKms.nodes(Nodes.listed(node.node(), other.node()), keys).within(Duration.ofMinutes(2));
+      new ClusterKms(
+          new Cluster(
+              Nodes.listed(node.node(), other.node()),
+              keys,
+              new Http(Http.client().build()),
+              Pauses::new,
+              () -> 0),
+          Duration.ofMinutes(2));
 
   private final CompletableFuture<Void> over = new CompletableFuture<>();
 

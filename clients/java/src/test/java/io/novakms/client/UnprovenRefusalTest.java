@@ -32,7 +32,8 @@ class UnprovenRefusalTest {
               Nodes.listed(node.node()),
               keys,
               new Http(HttpClient.newHttpClient()),
-              FewRounds::new),
+              FewRounds::new,
+              () -> 0),
           Duration.ofMinutes(2));
 
   static List<Named<Consumer<NovaKms>>> callsWithEffect() {

@@ -1,0 +1,219 @@
+package io.novakms.client;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.DoubleSupplier;
+
+/**
+ * Chooses the node for a call, by the rule in {@code docs/reference/clients.md}. Times are in
+ * seconds. Safe for use by many threads.
+ */
+final class NodeChoice {
+  /** The time limit of a probe. */
+  static final int PROBE_SECONDS = 5;
+
+  private static final double UNKNOWN = Double.POSITIVE_INFINITY;
+  private static final double NEVER = Double.NEGATIVE_INFINITY;
+  private static final double PROBE_INTERVAL = 15;
+  private static final double PERIOD = 10;
+  private static final double FRESH = 30;
+  private static final double JOIN_FACTOR = 1.25;
+  private static final double JOIN_MARGIN = 0.010;
+  private static final double STAY_FACTOR = 1.5;
+  private static final double STAY_MARGIN = 0.025;
+  private static final int MIN_SAMPLES = 2;
+  private static final double FIRST_SAMPLE_MARGIN = 0.15;
+  private static final double MAX_REST = 80;
+  private static final double FORGIVEN_AFTER = 300;
+  private static final double EARLY_DELAY = 0.3;
+  private static final int EARLY_BURST = 32;
+
+  private final boolean isOrdered;
+  private final DoubleSupplier clock;
+  private final Map<Node, Standing> nodes = new LinkedHashMap<>();
+  private Standing current = new Standing(0);
+  private double switchedAt = NEVER;
+  private double earlySpentUntil = NEVER;
+
+  /** A probe that is due. */
+  record Probe(Node node, boolean hasFailed) {}
+
+  /** What the client knows about one node. */
+  private static final class Standing {
+    private double rank = ThreadLocalRandom.current().nextDouble();
+    private double probeAt;
+    private boolean isSpared;
+    private boolean hasFailed;
+    private double failedAt = NEVER;
+    private double rest;
+    private long samples;
+
+    // The least response times of two periods, so that a short stall does not count.
+    private double periodStart = NEVER;
+    private double least = UNKNOWN;
+    private double leastBefore = UNKNOWN;
+
+    Standing(double probeAt) {
+      this.probeAt = probeAt;
+    }
+
+    double latency() {
+      return Math.min(least, leastBefore);
+    }
+
+    void addSample(double seconds, double now) {
+      if (now - periodStart >= PERIOD) {
+        periodStart = now;
+        leastBefore = least;
+        least = UNKNOWN;
+      }
+      least = Math.min(least, seconds);
+      if (++samples >= MIN_SAMPLES && !hasFailed) {
+        probeAt = now + PROBE_INTERVAL;
+        isSpared = false;
+      }
+    }
+  }
+
+  /** Prefers equally near nodes in their given order if {@code isOrdered}, or else at random. */
+  NodeChoice(boolean isOrdered, DoubleSupplier clock) {
+    this.isOrdered = isOrdered;
+    this.clock = clock;
+  }
+
+  /** Returns the nodes in the order in which a call tries them, and forgets all others. */
+  synchronized List<Node> order(List<Node> all) {
+    nodes.keySet().retainAll(all);
+    for (Node node : all) {
+      Standing standing = nodes.computeIfAbsent(node, added -> new Standing(clock.getAsDouble()));
+      if (isOrdered) {
+        standing.rank = all.indexOf(node);
+      }
+    }
+    Comparator<Standing> precedence =
+        Comparator.<Standing, Boolean>comparing(node -> node.hasFailed)
+            .thenComparing(node -> node != current)
+            .thenComparingDouble(Standing::latency)
+            .thenComparingDouble(node -> node.rank);
+    List<Node> order = new ArrayList<>(nodes.keySet());
+    order.sort(Comparator.comparing(nodes::get, precedence));
+    current = nodes.get(order.get(0));
+    return order;
+  }
+
+  /** Records that a call had to go on to another node. */
+  synchronized void failed(Node node) {
+    Standing standing = nodes.get(node);
+    if (standing == null || standing.hasFailed) {
+      return;
+    }
+    double now = clock.getAsDouble();
+    boolean isRepeated = now - standing.failedAt < FORGIVEN_AFTER;
+    standing.rest = isRepeated ? Math.min(2 * standing.rest, MAX_REST) : PERIOD;
+    standing.hasFailed = true;
+    standing.failedAt = now;
+    standing.probeAt = now + standing.rest;
+    standing.least = UNKNOWN;
+    standing.leastBefore = UNKNOWN;
+  }
+
+  /** Records the node that ended a call. */
+  synchronized void answered(Node node) {
+    if (current.hasFailed && nodes.containsKey(node)) {
+      current = nodes.get(node);
+      current.hasFailed = false;
+    }
+  }
+
+  /** Records the time of a verified success for which the node needed no peer. */
+  synchronized void measured(Node node, double seconds) {
+    Standing standing = nodes.get(node);
+    if (standing != null) {
+      standing.addSample(seconds, clock.getAsDouble());
+      reconsider();
+    }
+  }
+
+  /** Records the end of a probe. */
+  synchronized void probed(Node node, boolean hasPassed) {
+    Standing standing = nodes.get(node);
+    if (standing == null) {
+      return;
+    }
+    if (hasPassed || standing != current) {
+      standing.hasFailed = !hasPassed;
+    } else {
+      // The process may have been suspended, so one probe does not end a node's use.
+      standing.addSample(PROBE_SECONDS, clock.getAsDouble());
+    }
+    reconsider();
+  }
+
+  /** Returns the probes to start now. */
+  synchronized List<Probe> takeProbes() {
+    double now = clock.getAsDouble();
+    double margin = current.samples >= MIN_SAMPLES ? STAY_MARGIN : FIRST_SAMPLE_MARGIN;
+    List<Probe> due = new ArrayList<>();
+    for (Map.Entry<Node, Standing> entry : nodes.entrySet()) {
+      Standing standing = entry.getValue();
+      if (now <= standing.probeAt || nodes.size() == 1) {
+        continue;
+      }
+      if (standing == current && !standing.isSpared) {
+        // The call that is starting may measure it.
+        standing.isSpared = true;
+      } else if (standing.rank <= current.rank || current.latency() > margin) {
+        standing.probeAt = now + PROBE_INTERVAL;
+        due.add(new Probe(entry.getKey(), standing.hasFailed));
+      }
+    }
+    return due;
+  }
+
+  /** Returns when an attempt that starts now at {@code node} is overdue. */
+  synchronized double earlyAttemptAt(Node node) {
+    double latency = nodes.containsKey(node) ? nodes.get(node).latency() : UNKNOWN;
+    // A first call is slow at any node, which must not override the app's order.
+    double unmeasured = isOrdered ? EARLY_DELAY : 0;
+    return clock.getAsDouble() + EARLY_DELAY + (latency < UNKNOWN ? 2 * latency : unmeasured);
+  }
+
+  /** Returns 0 if an early attempt may start now, or else the time until it may. */
+  synchronized double takeEarlyAttempt(double dueAt) {
+    double now = clock.getAsDouble();
+    double wait = Math.max(dueAt, earlySpentUntil - (EARLY_BURST - 1)) - now;
+    if (wait > 0) {
+      return wait;
+    }
+    earlySpentUntil = Math.max(earlySpentUntil, now) + 1;
+    return 0;
+  }
+
+  private void reconsider() {
+    double now = clock.getAsDouble();
+    // A node's first response includes a handshake and a look-up in the registry.
+    if (current.samples < MIN_SAMPLES || now - switchedAt < PERIOD) {
+      return;
+    }
+    List<Standing> usable =
+        nodes.values().stream()
+            .filter(node -> !node.hasFailed && (node == current || now - node.periodStart < FRESH))
+            .toList();
+    double best = usable.stream().mapToDouble(Standing::latency).min().orElse(UNKNOWN);
+    double stay = STAY_FACTOR * best + STAY_MARGIN;
+    double join = JOIN_FACTOR * best + JOIN_MARGIN;
+    Standing first =
+        usable.stream()
+            .filter(node -> node.latency() <= (node == current ? stay : join))
+            .min(Comparator.comparingDouble(node -> node.rank))
+            .orElse(current);
+    if (first != current) {
+      current = first;
+      switchedAt = now;
+    }
+  }
+}

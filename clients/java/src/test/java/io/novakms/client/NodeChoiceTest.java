@@ -1,0 +1,65 @@
+package io.novakms.client;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.within;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.net.URI;
+import java.util.List;
+import java.util.stream.DoubleStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Named;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** The rule for choosing a node, by the cases that all clients share. */
+class NodeChoiceTest {
+  private static final InstanceKeys KEYS = TestKeys.random();
+
+  private double now;
+  private final NodeChoice choice = new NodeChoice(true, () -> now);
+
+  static Stream<Named<JsonNode>> cases() {
+    return Vectors.cases("node-choice", "cases")
+        .map(each -> Named.of(each.path("name").asText(), each.path("steps")));
+  }
+
+  @ParameterizedTest
+  @MethodSource("cases")
+  void ruleIsThatOfAllClients(JsonNode steps) {
+    choice.order(nodes("abc"));
+    for (JsonNode step : steps) {
+      String[] words = step.asText().split(" ");
+      play(words[0], nodes(words[1]), Integer.parseInt(words[2]));
+    }
+  }
+
+  private void play(String verb, List<Node> nodes, int number) {
+    double seconds = number / 1000.0;
+    switch (verb) {
+      case "wait" -> now += seconds;
+      case "measured" -> choice.measured(nodes.get(0), seconds);
+      case "failed" -> choice.failed(nodes.get(0));
+      case "answered" -> choice.answered(nodes.get(0));
+      case "passed", "missed" -> choice.probed(nodes.get(0), verb.equals("passed"));
+      case "order" -> assertThat(choice.order(nodes("abc"))).isEqualTo(nodes);
+      case "probes" -> assertThat(choice.takeProbes()).map(NodeChoice.Probe::node).isEqualTo(nodes);
+      case "early" ->
+          assertThat(choice.earlyAttemptAt(nodes.get(0)) - now).isCloseTo(seconds, within(1e-6));
+      case "burst" ->
+          assertThat(DoubleStream.generate(() -> choice.takeEarlyAttempt(0)).limit(99))
+              .filteredOn(wait -> wait == 0)
+              .hasSize(number);
+      default -> throw new IllegalArgumentException(verb);
+    }
+  }
+
+  private static List<Node> nodes(String names) {
+    return names
+        .chars()
+        .filter(Character::isLetter)
+        .mapToObj(name -> URI.create("http://127.0.0.1/" + (char) name))
+        .map(url -> new Node(url, KEYS.wallet(), KEYS.teePubkey()))
+        .toList();
+  }
+}

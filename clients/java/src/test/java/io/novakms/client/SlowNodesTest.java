@@ -1,0 +1,168 @@
+package io.novakms.client;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.novakms.client.Requests.Request;
+import java.net.http.HttpClient;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** Early attempts, reads of own writes and large transfers, on a clock that the test moves. */
+class SlowNodesTest {
+  private static final byte[] LARGEST = new byte[784_632];
+  private static final Duration HOUR = Duration.ofHours(1);
+  private static final String GET = "GET /kms/data?key=k";
+
+  private final InstanceKeys keys = TestKeys.random();
+  private final List<FakeNode> nodes =
+      Stream.generate(() -> new FakeNode(keys.teePubkey())).limit(2).toList();
+  private final List<Node> listed = nodes.stream().map(FakeNode::node).toList();
+  private final CompletableFuture<Void> over = new CompletableFuture<>();
+  private volatile double now;
+  private final Cluster cluster =
+      new Cluster(
+          Nodes.listed(listed),
+          keys,
+          new Http(HttpClient.newHttpClient()),
+          FewRounds::new,
+          () -> now);
+  private final NovaKms kms = new ClusterKms(cluster, Duration.ofMinutes(2));
+
+  @BeforeEach
+  void answer() {
+    JsonNode value =
+        json("{'key':'k','value':'dg==','updated_at_ms':1,'version':'1','replicas':2}");
+    nodes.forEach(node -> node.answer = request -> value);
+  }
+
+  @AfterEach
+  void close() {
+    over.complete(null);
+    nodes.forEach(FakeNode::close);
+  }
+
+  @Test
+  void readOvertakesASilentNodeAndStillSeesAnOwnWrite() {
+    kms.put("k", new byte[1]);
+    FakeNode first = nodes.get(0);
+    // It falls silent in the read's second exchange, when the client has surely begun to wait.
+    first.forgetsNonces = true;
+    first.beforeAnswer =
+        () -> {
+          if (Collections.frequency(first.requests, GET) > 1) {
+            now = 1;
+            over.join();
+          }
+        };
+
+    assertThat(kms.get("k")).isPresent();
+    assertThat(kms.get("k")).isPresent();
+
+    assertThat(first.requests).filteredOn(GET::equals).hasSize(2);
+    assertThat(nodes.get(1).requests).contains(GET + Requests.CONSISTENT).doesNotContain(GET);
+  }
+
+  @Test
+  void readNeedsNoMajorityAfterTheWriterHasFailed() {
+    kms.put("k", new byte[1]);
+    nodes.get(0).errorStatus = 503;
+
+    kms.get("k");
+    kms.get("k");
+
+    assertThat(nodes.get(1).requests).containsExactly("GET /nonce", GET, GET);
+  }
+
+  @Test
+  void largestWriteMayTakeThirtyFiveSecondsAtOneNode() {
+    FakeNode first = nodes.get(0);
+    // The write needs a second exchange, which begins when that time has passed.
+    first.beforeAnswer =
+        () -> {
+          first.forgetsNonces = now == 0 && first.requests.contains("PUT /kms/data");
+          now += first.forgetsNonces ? 35 : 0;
+        };
+
+    kms.put("k", LARGEST);
+
+    assertThat(first.requests).startsWith("GET /nonce", "POST /kms/derive", "PUT /kms/data");
+    assertThat(nodes.get(1).requests).isEmpty();
+  }
+
+  @Test
+  void onlyTheDefaultDeadlineGrowsForALargeRequest() {
+    List<Duration> growth = new ArrayList<>();
+    Requests recording =
+        (request, deadline) -> {
+          Requests.Outcome outcome = cluster.ask(request, deadline);
+          growth.add(deadline.left().minus(HOUR));
+          return outcome;
+        };
+    NovaKms unlimited = new ClusterKms(recording, HOUR);
+
+    unlimited.inGeneration(0).put("k", LARGEST);
+    unlimited.within(HOUR).put("k", LARGEST);
+
+    assertThat(growth).map(Duration::isNegative).containsExactly(false, true);
+  }
+
+  @Test
+  void largeResponseStopsOtherAttemptsAndEarnsLimitedTime() {
+    Race race =
+        new Race(listed, Deadline.in(HOUR), Optional.empty(), () -> now, Runnable::run, at -> null);
+    Race.Attempt first = race.at(0);
+    Race.Attempt second = race.at(1);
+
+    first.received(2_000_000);
+    assertThat(second.nextWait()).isZero();
+    now = 40;
+    assertThat(first.nextWait()).isPositive();
+    first.received(Integer.MAX_VALUE);
+    now = TimeUnit.MINUTES.toSeconds(31);
+    assertThat(first.nextWait()).isZero();
+  }
+
+  @Test
+  void listsBatchesAndWeakWritesStayWithTheWriter() {
+    OwnWrites writes = new OwnWrites(() -> now);
+    Request weak = Operation.put("a+ü b", new byte[1]).newRequest(0);
+    Request gets = batch("{'op':'get','key':'k'},{'op':'get','key':'full'}");
+    writes.record(
+        batch("{'op':'put','key':'k'},{'op':'put','key':'full'}"),
+        Optional.of(json("{'results':[{'status':200,'replicas':2},{'status':507}]}")),
+        listed.get(0),
+        3);
+    writes.record(weak, Optional.of(json("{'replicas':1}")), listed.get(1), 3);
+
+    assertThat(writes.holder(Operation.get("k").newRequest(0))).isEmpty();
+    assertThat(writes.holder(Operation.get("a+ü b").newRequest(0))).contains(listed.get(1));
+    assertThat(writes.holder(new Request("GET", Requests.DATA, Optional.empty())))
+        .contains(listed.get(1));
+    assertThat(writes.holder(gets)).contains(listed.get(0));
+    assertThat(writes.adapt(gets, node -> false).orElseThrow().operations())
+        .map(entry -> entry.has("consistent"))
+        .containsExactly(true, false);
+    assertThat(writes.delay(new Request("GET", Requests.DATA, Optional.empty()))).hasSeconds(1);
+    now = 121;
+    assertThat(writes.holder(gets)).isEmpty();
+  }
+
+  private static Request batch(String entries) {
+    return new Request(
+        "POST", Requests.BATCH, Optional.of(json("{'operations':[" + entries + "]}").deepCopy()));
+  }
+
+  private static JsonNode json(String text) {
+    return Json.object(text.replace('\'', '"'));
+  }
+}

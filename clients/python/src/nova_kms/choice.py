@@ -1,0 +1,177 @@
+"""Chooses the node for a call, by the rule in ``docs/reference/clients.md``."""
+
+from __future__ import annotations
+
+import math
+import random
+import threading
+from collections.abc import Sequence
+from dataclasses import dataclass
+from time import monotonic
+
+from .request import Node
+from .runtime import PerProcess
+
+PROBE_SECONDS = 5.0
+"""The time limit of a probe."""
+
+_PROBE_INTERVAL = 15.0
+_PERIOD = 10.0
+_FRESH = 30.0
+_JOIN_FACTOR, _JOIN_MARGIN = 1.25, 0.010
+_STAY_FACTOR, _STAY_MARGIN = 1.5, 0.025
+_MIN_SAMPLES = 2
+_FIRST_SAMPLE_MARGIN = 0.15
+_MAX_REST = 80.0
+_FORGIVEN_AFTER = 300.0
+_EARLY_DELAY = 0.3
+_EARLY_BURST = 32
+
+
+@dataclass(slots=True)
+class _Standing:
+    """What the client knows about one node. Times are in seconds."""
+
+    rank: float
+    probe_at: float
+    is_spared: bool = False
+    has_failed: bool = False
+    failed_at: float = -math.inf
+    rest: float = 0
+    samples: int = 0
+    # The least response times of two periods, so that a short stall does not count.
+    period_start: float = -math.inf
+    least: float = math.inf
+    least_before: float = math.inf
+
+    @property
+    def latency(self) -> float:
+        return min(self.least, self.least_before)
+
+
+class Choice:
+    """The nodes' latencies and failures, and the node in use. Safe for use by many threads."""
+
+    def __init__(self, *, is_ordered: bool) -> None:
+        """Prefers equally near nodes in their given order, or else in a random one."""
+        self._is_ordered = is_ordered
+        self._lock = PerProcess(threading.Lock)
+        self._nodes: dict[Node, _Standing] = {}
+        self._current = _Standing(0, 0, has_failed=True)
+        self._switched_at = -math.inf
+        self._early_spent_until = -math.inf
+
+    def order(self, nodes: Sequence[Node]) -> list[Node]:
+        """Returns the nodes in the order in which a call tries them, and forgets all others."""
+        with self._lock.get():
+            known = self._nodes = {
+                node: self._nodes.get(node) or _Standing(random.random(), monotonic())  # noqa: S311
+                for node in nodes
+            }
+            if self._is_ordered:
+                for rank, standing in enumerate(known.values()):
+                    standing.rank = rank
+            order = sorted(known, key=lambda node: self._precedence(known[node]))
+            if order:
+                self._current = known[order[0]]
+            return order
+
+    def _precedence(self, node: _Standing) -> tuple[bool, bool, float, float]:
+        return node.has_failed, node is not self._current, node.latency, node.rank
+
+    def failed(self, node: Node) -> None:
+        """Records that a call had to go on to another node."""
+        with self._lock.get():
+            standing, now = self._nodes.get(node), monotonic()
+            if standing is None or standing.has_failed:
+                return
+            is_repeated = now - standing.failed_at < _FORGIVEN_AFTER
+            standing.rest = min(2 * standing.rest, _MAX_REST) if is_repeated else _PERIOD
+            standing.has_failed, standing.failed_at = True, now
+            standing.probe_at = now + standing.rest
+            standing.least = standing.least_before = math.inf
+
+    def answered(self, node: Node) -> None:
+        """Records the node that ended a call."""
+        with self._lock.get():
+            if self._current.has_failed and (standing := self._nodes.get(node)):
+                standing.has_failed = False
+                self._current = standing
+
+    def measured(self, node: Node, seconds: float) -> None:
+        """Records the time of a verified success for which the node needed no peer."""
+        with self._lock.get():
+            if standing := self._nodes.get(node):
+                self._add_sample(standing, seconds)
+                self._reconsider()
+
+    def probed(self, node: Node, has_passed: bool) -> None:
+        """Records the end of a probe."""
+        with self._lock.get():
+            if (standing := self._nodes.get(node)) is None:
+                return
+            if has_passed or standing is not self._current:
+                standing.has_failed = not has_passed
+            else:
+                # The process may have been suspended, so one probe does not end a node's use.
+                self._add_sample(standing, PROBE_SECONDS)
+            self._reconsider()
+
+    def take_probes(self) -> list[tuple[Node, bool]]:
+        """Returns the nodes to probe now, each with whether it has failed."""
+        with self._lock.get():
+            due, now, current = [], monotonic(), self._current
+            margin = _STAY_MARGIN if current.samples >= _MIN_SAMPLES else _FIRST_SAMPLE_MARGIN
+            for node, standing in self._nodes.items():
+                if now <= standing.probe_at or len(self._nodes) == 1:
+                    continue
+                if standing is current and not standing.is_spared:
+                    # The call that is starting may measure it.
+                    standing.is_spared = True
+                elif standing.rank <= current.rank or current.latency > margin:
+                    standing.probe_at = now + _PROBE_INTERVAL
+                    due.append((node, standing.has_failed))
+            return due
+
+    def early_attempt_at(self, node: Node) -> float:
+        """Returns when an attempt that starts now at ``node`` is overdue."""
+        standing = self._nodes.get(node)
+        if standing is not None and standing.latency < math.inf:
+            return monotonic() + _EARLY_DELAY + 2 * standing.latency
+        # A first call is slow at any node, which must not override the app's order.
+        return monotonic() + _EARLY_DELAY * (2 if self._is_ordered else 1)
+
+    def take_early_attempt(self, due_at: float) -> float:
+        """Returns 0 if an early attempt may start now, or else the seconds until it may."""
+        with self._lock.get():
+            now = monotonic()
+            wait = max(due_at, self._early_spent_until - (_EARLY_BURST - 1)) - now
+            if wait <= 0:
+                self._early_spent_until = max(self._early_spent_until, now) + 1
+            return max(wait, 0)
+
+    def _add_sample(self, node: _Standing, seconds: float) -> None:
+        now = monotonic()
+        if now - node.period_start >= _PERIOD:
+            node.period_start, node.least_before, node.least = now, node.least, math.inf
+        node.least = min(node.least, seconds)
+        node.samples += 1
+        if node.samples >= _MIN_SAMPLES and not node.has_failed:
+            node.probe_at, node.is_spared = now + _PROBE_INTERVAL, False
+
+    def _reconsider(self) -> None:
+        now, current = monotonic(), self._current
+        # A node's first response includes a handshake and a look-up in the registry.
+        if current.samples < _MIN_SAMPLES or now - self._switched_at < _PERIOD:
+            return
+        usable = [
+            node
+            for node in self._nodes.values()
+            if not node.has_failed and (node is current or now - node.period_start < _FRESH)
+        ]
+        best = min((node.latency for node in usable), default=math.inf)
+        stay, join = _STAY_FACTOR * best + _STAY_MARGIN, _JOIN_FACTOR * best + _JOIN_MARGIN
+        near = (node for node in usable if node.latency <= (stay if node is current else join))
+        first = min(near, key=lambda node: node.rank, default=current)
+        if first is not current:
+            self._current, self._switched_at = first, now

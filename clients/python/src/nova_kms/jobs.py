@@ -1,0 +1,79 @@
+"""Work beside a call: a task under asyncio, and a thread for the blocking client."""
+
+from __future__ import annotations
+
+import asyncio
+import concurrent.futures
+import contextlib
+import threading
+from collections.abc import Callable, Collection, Coroutine
+from typing import Any, Generic, TypeVar
+
+from .runtime import blocking_call
+
+T = TypeVar("T")
+
+
+def in_thread(work: Callable[[], T]) -> concurrent.futures.Future[T] | None:
+    """Starts ``work``. Returns None if no thread can start, as while the interpreter exits."""
+    future: concurrent.futures.Future[T] = concurrent.futures.Future()
+
+    def run() -> None:
+        try:
+            future.set_result(work())
+        except Exception as e:
+            future.set_exception(e)
+
+    try:
+        threading.Thread(target=run, name="nova-kms", daemon=True).start()
+    except RuntimeError:
+        return None
+    return future
+
+
+class Job(Generic[T]):
+    """A running coroutine, which must limit its own time."""
+
+    def __init__(self, future: asyncio.Task[T] | concurrent.futures.Future[T]) -> None:
+        self._future = future
+
+    @classmethod
+    def start(cls, work: Coroutine[Any, Any, T]) -> Job[T] | None:
+        """Starts ``work`` in the running call's session, or returns None if it can't."""
+        call = blocking_call()
+        if call is None:
+            task = asyncio.ensure_future(work)
+            # An error that nobody awaits any more must not be logged.
+            task.add_done_callback(lambda _: task.cancelled() or task.exception())
+            return cls(task)
+        if future := in_thread(lambda: call.session.run(work)):
+            return cls(future)
+        work.close()
+        return None
+
+    @staticmethod
+    async def stop(jobs: Collection[Job[Any]]) -> None:
+        """Cancels the jobs of the running loop. Threads end with their attempt or session."""
+        if jobs and blocking_call() is None:
+            loop = asyncio.get_running_loop()
+            futures = (job._future for job in jobs)  # noqa: SLF001
+            tasks = [f for f in futures if isinstance(f, asyncio.Task) and f.get_loop() is loop]
+            if running := [task for task in tasks if task.cancel()]:
+                await asyncio.wait(running)
+
+    @property
+    def is_done(self) -> bool:
+        """Whether :meth:`result` is ready."""
+        return self._future.done()
+
+    def result(self) -> T:
+        """Returns what the coroutine returned, or raises its error."""
+        return self._future.result()
+
+    async def wait(self, seconds: float) -> None:
+        """Waits until the job is done, or for ``seconds`` at most."""
+        if isinstance(self._future, asyncio.Task):
+            await asyncio.wait([self._future], timeout=seconds)
+        else:
+            with contextlib.suppress(concurrent.futures.TimeoutError):
+                self._future.exception(seconds)

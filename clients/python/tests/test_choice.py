@@ -1,0 +1,220 @@
+"""Which node gets a call, when a second one is tried, and how long a large transfer may take."""
+
+from __future__ import annotations
+
+import asyncio
+import json
+import socket
+import threading
+import time
+from collections.abc import Callable, Iterator
+from typing import Any
+
+import pytest
+from conftest import Clock
+from mock_node import Asked, MockNode, Refusal, Reply
+from programs import REPOSITORY
+
+from nova_kms import AppKeys, AsyncNovaKms, Node, NovaKms, Unavailable, choice, own_writes, race
+from nova_kms.operations import Get, Put
+from nova_kms.request import BATCH, DATA, Deadline, Request
+from nova_kms.runtime import TimeUp
+
+CASES = json.loads((REPOSITORY / "src/test/resources/vectors/node-choice.json").read_text())
+LARGEST = bytes(784_632)
+HOUR = 3600
+
+
+@pytest.mark.parametrize("case", CASES["cases"], ids=lambda case: case["name"])
+def test_rule_is_that_of_all_clients(case: Any, clock: Clock) -> None:
+    rule: Any = choice.Choice(is_ordered=True)
+    rule.order("abc")
+    for step in case["steps"]:
+        verb, nodes, number = step.split()
+        seconds = int(number) / 1000
+        match verb:
+            case "wait":
+                clock.now += seconds
+            case "measured":
+                rule.measured(nodes, seconds)
+            case "passed" | "missed":
+                rule.probed(nodes, verb == "passed")
+            case "order":
+                assert "".join(rule.order("abc")) == nodes
+            case "probes":
+                assert ("".join(node for node, _ in rule.take_probes()) or "-") == nodes
+            case "early":
+                assert rule.early_attempt_at(nodes) - clock.now == pytest.approx(seconds)
+            case "burst":
+                assert [rule.take_early_attempt(0) for _ in range(99)].count(0) == int(number)
+            case _:
+                getattr(rule, verb)(nodes)
+
+
+@pytest.fixture(params=["blocking", "async"])
+def connect(request: pytest.FixtureRequest, app: AppKeys) -> Iterator[Callable[..., Any]]:
+    """Makes a client, as a function of a method's name and arguments."""
+    loop, calls = asyncio.new_event_loop(), []
+    is_async = request.param == "async"
+
+    def make(nodes: list[Node], **options: Any) -> Callable[..., Any]:
+        kms = (AsyncNovaKms if is_async else NovaKms).nodes(nodes, app, **options)
+
+        def call(name: str, *arguments: Any, **named: Any) -> Any:
+            result = getattr(kms, name)(*arguments, **named)
+            return loop.run_until_complete(result) if is_async else result
+
+        calls.append(call)
+        return call
+
+    yield make
+    for call in calls:
+        call("close")
+    assert not asyncio.all_tasks(loop)
+    loop.close()
+
+
+@pytest.fixture
+def silence(monkeypatch: pytest.MonkeyPatch) -> Iterator[Callable[..., None]]:
+    """Holds a node's requests, and makes one early attempt due for each."""
+    over, held = threading.Event(), []
+    monkeypatch.setattr(
+        choice.Choice, "take_early_attempt", lambda *_: held.pop() if held else 0.01
+    )
+
+    def hold(asked: Asked) -> None:
+        held.append(0)
+        over.wait(60)
+
+    yield hold
+    over.set()
+
+
+def test_read_overtakes_two_silent_nodes(connect: Any, nodes: list[MockNode], silence: Any) -> None:
+    call = connect([node.node for node in nodes], timeout=HOUR)
+    nodes[0].refuse = nodes[1].refuse = silence
+
+    assert call("get", "absent") is None
+    call("derive", "p")
+    assert [len(node.asked) for node in nodes] == [1, 1, 2]
+
+
+def test_read_overtakes_a_silent_handshake(
+    connect: Any, nodes: list[MockNode], monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(choice, "monotonic", time.monotonic)
+    with socket.create_server(("127.0.0.1", 0)) as silent:
+        url = f"https://127.0.0.1:{silent.getsockname()[1]}"
+        first = Node(url, nodes[0].address, nodes[0].node.public_key)
+
+        assert connect([first, nodes[1].node], timeout=HOUR)("derive", "p")
+
+
+def test_writes_and_large_requests_go_to_one_node(
+    connect: Any, nodes: list[MockNode], monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(choice, "_EARLY_DELAY", -HOUR)
+    call = connect([node.node for node in nodes], timeout=HOUR)
+
+    call("put", "k", b"v")
+    call("sign", "k", bytes(50_000))
+    call("keys")
+    assert [node.calls for node in nodes[1:]] == [0, 0]
+
+
+def test_own_write_is_read_consistently_at_another_node(
+    connect: Any, nodes: list[MockNode], silence: Any
+) -> None:
+    call = connect([node.node for node in nodes], timeout=HOUR)
+    call("put", "k", b"v")
+    nodes[0].refuse = silence
+
+    assert [call("get", key) for key in ("k", "k", "other")] == [b"v", b"v", None]
+    assert ["consistent" in asked.fields for asked in nodes[1].asked] == [True, True, False]
+
+
+def test_read_needs_no_majority_after_the_writer_has_failed(
+    kms: NovaKms, nodes: list[MockNode]
+) -> None:
+    kms.put("k", b"v")
+    nodes[0].refuse = lambda asked: Refusal(503, "service_unavailable")
+
+    assert kms.get("k") == kms.get("k") == b"v"
+    assert ["consistent" in asked.fields for asked in nodes[1].asked] == [False, False]
+
+
+def test_lists_batches_and_weak_writes_stay_with_the_writer(
+    clock: Clock, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(own_writes, "monotonic", lambda: clock.now)
+    writes: Any = own_writes.OwnWrites()
+    writes.record(Put("k", b"v").request(), {"replicas": 2}, "a", 3)
+    writes.record(Put("weak", b"v").request(), {"replicas": 1}, "b", 3)
+    batch = Request("POST", BATCH, {}, entries=[("get", Get(key).request()) for key in "kx"])
+    reads = [Get("k").request(), Get("weak").request(), Request("GET", DATA, {}), batch]
+
+    assert [writes.holder(read) for read in reads] == [None, "b", "b", "a"]
+    assert [read.is_plain_get for read in writes.adapt(batch, "b").operations] == [False, True]
+    assert [writes.delay(read) for read in reads] == [0, 0, 1, 0]
+    clock.now += 121
+    assert [writes.holder(read) for read in reads] == [None] * 4
+
+
+@pytest.mark.parametrize("is_cut_off", [False, True])
+def test_failed_node_must_reach_a_majority_in_its_probe(
+    kms: NovaKms, nodes: list[MockNode], clock: Clock, is_cut_off: bool
+) -> None:
+    nodes[0].refuse = lambda asked: Refusal(503, "undecided")
+    kms.get("k")
+    if not is_cut_off:
+        nodes[0].refuse = lambda asked: None
+    clock.now += 11
+    kms.get("k")
+    for probe in kms._client._way._probes:
+        probe.result()
+
+    assert bool(nodes[0].probes) != is_cut_off
+
+
+@pytest.mark.parametrize("options", [{}, {"timeout": 30.0}])
+def test_largest_write_may_exceed_only_the_default_limit(
+    app: AppKeys, nodes: list[MockNode], monkeypatch: pytest.MonkeyPatch, options: Any
+) -> None:
+    clock = Clock()
+    monkeypatch.setattr(time, "monotonic", lambda: clock.now)
+    monkeypatch.setattr(race, "monotonic", lambda: clock.now)
+
+    def slowly(asked: Asked, reply: Reply) -> Reply:
+        clock.now += 35
+        # The client looks at its clock between the parts of a long response.
+        return Reply(reply.status, {**reply.body, "padding": "x" * 100_000}, reply.headers)
+
+    nodes[0].lie = slowly
+    with NovaKms.nodes([node.node for node in nodes], app, **options) as kms:
+        if options:
+            with pytest.raises(Unavailable):
+                kms.put("k", LARGEST)
+        else:
+            kms.put("k", LARGEST)
+    assert [len(node.asked) for node in nodes] == [1, 0, 0]
+
+
+def test_large_response_stops_other_attempts_and_earns_limited_time(
+    clock: Clock, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(race, "monotonic", lambda: clock.now)
+
+    async def keep(node: Any, attempt: race.Attempt) -> race.Attempt:
+        return attempt
+
+    attempts: Any = race.Race("abc", Deadline(3 * HOUR), None, keep, lambda _: False)
+    first, second = (asyncio.run(attempts.outcome(position)) for position in (0, 1))
+    first.received(2_000_000)
+    with pytest.raises(TimeUp):
+        second.next_wait()
+    clock.now = first.share + 30
+    assert first.next_wait() > 0
+    first.received(10**12)
+    clock.now = 2 * HOUR + 1
+    with pytest.raises(TimeUp):
+        first.next_wait()

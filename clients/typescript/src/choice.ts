@@ -1,0 +1,171 @@
+// Chooses the node for a call, by the rule in docs/reference/clients.md.
+
+/** The time limit of a probe. */
+export const PROBE_MS = 5000;
+
+const PROBE_INTERVAL_MS = 15_000;
+const PERIOD_MS = 10_000;
+const FRESH_MS = 30_000;
+const JOIN = { factor: 1.25, marginMs: 10 };
+const STAY = { factor: 1.5, marginMs: 25 };
+const MIN_SAMPLES = 2;
+const FIRST_SAMPLE_MARGIN_MS = 150;
+const MAX_REST_MS = 80_000;
+const FORGIVEN_AFTER_MS = 300_000;
+const EARLY_DELAY_MS = 300;
+const EARLY_INTERVAL_MS = 1000;
+const EARLY_BURST = 32;
+
+/** What the client knows about one node. Times are in milliseconds. */
+class Standing {
+  rank = Math.random();
+  isSpared = false;
+  hasFailed = false;
+  failedAt = -Infinity;
+  rest = 0;
+  samples = 0;
+  // The least response times of two periods, so that a short stall does not count.
+  periodStart = -Infinity;
+  least = Infinity;
+  leastBefore = Infinity;
+
+  constructor(public probeAt: number) {}
+
+  get latency(): number {
+    return Math.min(this.least, this.leastBefore);
+  }
+
+  addSample(ms: number, now: number): void {
+    if (now - this.periodStart >= PERIOD_MS) {
+      [this.periodStart, this.leastBefore, this.least] = [now, this.least, Infinity];
+    }
+    this.least = Math.min(this.least, ms);
+    if (++this.samples >= MIN_SAMPLES && !this.hasFailed) {
+      this.probeAt = now + PROBE_INTERVAL_MS;
+      this.isSpared = false;
+    }
+  }
+}
+
+/** The nodes' latencies and failures, and the node in use. */
+export class Choice<N> {
+  readonly #isOrdered: boolean;
+  #nodes = new Map<N, Standing>();
+  #current = new Standing(0);
+  #switchedAt = -Infinity;
+  #earlySpentUntil = -Infinity;
+
+  /** @param isOrdered whether equally near nodes are preferred in their given order, or at random */
+  constructor(isOrdered: boolean) {
+    this.#isOrdered = isOrdered;
+  }
+
+  /** Returns the nodes in the order in which a call tries them, and forgets all others. */
+  order(nodes: readonly N[]): N[] {
+    const known = nodes.map((node, rank): [N, Standing] => {
+      const standing = this.#nodes.get(node) ?? new Standing(performance.now());
+      if (this.#isOrdered) standing.rank = rank;
+      return [node, standing];
+    });
+    this.#nodes = new Map(known);
+    known.sort(
+      ([, a], [, b]) =>
+        Number(a.hasFailed) - Number(b.hasFailed) ||
+        Number(b === this.#current) - Number(a === this.#current) ||
+        (a.latency === b.latency ? a.rank - b.rank : a.latency - b.latency),
+    );
+    this.#current = known[0]?.[1] ?? this.#current;
+    return known.map(([node]) => node);
+  }
+
+  /** Records that a call had to go on to another node. */
+  failed(node: N): void {
+    const [standing, now] = [this.#nodes.get(node), performance.now()];
+    if (!standing || standing.hasFailed) return;
+    const isRepeated = now - standing.failedAt < FORGIVEN_AFTER_MS;
+    standing.rest = isRepeated ? Math.min(2 * standing.rest, MAX_REST_MS) : PERIOD_MS;
+    standing.hasFailed = true;
+    standing.failedAt = now;
+    standing.probeAt = now + standing.rest;
+    standing.least = standing.leastBefore = Infinity;
+  }
+
+  /** Records the node that ended a call. */
+  answered(node: N): void {
+    const standing = this.#nodes.get(node);
+    if (!standing || !this.#current.hasFailed) return;
+    standing.hasFailed = false;
+    this.#current = standing;
+  }
+
+  /** Records the time of a verified success for which the node needed no peer. */
+  measured(node: N, ms: number): void {
+    this.#nodes.get(node)?.addSample(ms, performance.now());
+    this.#reconsider();
+  }
+
+  /** Records the end of a probe. */
+  probed(node: N, hasPassed: boolean): void {
+    const standing = this.#nodes.get(node);
+    if (!standing) return;
+    if (hasPassed || standing !== this.#current) {
+      standing.hasFailed = !hasPassed;
+    } else {
+      // The process may have been suspended, so one probe does not end a node's use.
+      standing.addSample(PROBE_MS, performance.now());
+    }
+    this.#reconsider();
+  }
+
+  /** Returns the nodes to probe now. */
+  takeProbes(): { node: N; hasFailed: boolean }[] {
+    const [now, current] = [performance.now(), this.#current];
+    const marginMs = current.samples >= MIN_SAMPLES ? STAY.marginMs : FIRST_SAMPLE_MARGIN_MS;
+    const due = [];
+    for (const [node, standing] of this.#nodes) {
+      if (now <= standing.probeAt || this.#nodes.size === 1) continue;
+      if (standing === current && !standing.isSpared) {
+        // The call that is starting may measure it.
+        standing.isSpared = true;
+      } else if (standing.rank <= current.rank || current.latency > marginMs) {
+        standing.probeAt = now + PROBE_INTERVAL_MS;
+        due.push({ node, hasFailed: standing.hasFailed });
+      }
+    }
+    return due;
+  }
+
+  /** Returns when an attempt that starts now at `node` is overdue. */
+  earlyAttemptAt(node: N): number {
+    const latency = this.#nodes.get(node)?.latency ?? Infinity;
+    // A first call is slow at any node, which must not override the app's order.
+    const unmeasured = this.#isOrdered ? EARLY_DELAY_MS : 0;
+    return performance.now() + EARLY_DELAY_MS + (latency < Infinity ? 2 * latency : unmeasured);
+  }
+
+  /** Returns 0 if an early attempt may start now, or else the milliseconds until it may. */
+  takeEarlyAttempt(dueAt: number): number {
+    const now = performance.now();
+    const allowedAt = this.#earlySpentUntil - (EARLY_BURST - 1) * EARLY_INTERVAL_MS;
+    const wait = Math.max(dueAt, allowedAt) - now;
+    if (wait > 0) return wait;
+    this.#earlySpentUntil = Math.max(this.#earlySpentUntil, now) + EARLY_INTERVAL_MS;
+    return 0;
+  }
+
+  #reconsider(): void {
+    const [now, current] = [performance.now(), this.#current];
+    // A node's first response includes a handshake and a look-up in the registry.
+    if (current.samples < MIN_SAMPLES || now - this.#switchedAt < PERIOD_MS) return;
+    const usable = [...this.#nodes.values()].filter(
+      (node) => !node.hasFailed && (node === current || now - node.periodStart < FRESH_MS),
+    );
+    const best = Math.min(...usable.map((node) => node.latency));
+    const isNear = (node: Standing) => {
+      const { factor, marginMs } = node === current ? STAY : JOIN;
+      return node.latency <= factor * best + marginMs;
+    };
+    const [first = current] = usable.filter(isNear).sort((a, b) => a.rank - b.rank);
+    if (first !== current) [this.#current, this.#switchedAt] = [first, now];
+  }
+}

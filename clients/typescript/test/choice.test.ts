@@ -1,0 +1,156 @@
+// Which node gets a call, when a second one is tried, and how long a large transfer may take.
+import assert from 'node:assert/strict';
+import { test, type TestContext } from 'node:test';
+import { NovaKms, Unavailable } from 'nova-kms';
+import type { Outcome } from '../dist/call.js';
+import { Choice } from '../dist/choice.js';
+import { Deadline } from '../dist/deadline.js';
+import { NodeClient } from '../dist/exchange.js';
+import { OwnWrites } from '../dist/own-writes.js';
+import { Race, type Attempt } from '../dist/race.js';
+import type { Request } from '../dist/request.js';
+import { vectors } from './programs.js';
+
+const NODES = ['a', 'b', 'c'];
+const LARGEST = new Uint8Array(784_632);
+const CASES: { name: string; steps: string[] }[] = JSON.parse(vectors('node-choice.json')).cases;
+
+/** Stops the clock and the timers, and returns a function that lets time pass. */
+function stopTime(t: TestContext): (ms: number) => Promise<void> {
+  let now = 0;
+  t.mock.method(performance, 'now', () => now);
+  // The interface of Node's own mock timers differs between the supported versions.
+  const timers = new Map<() => void, number>();
+  t.mock.method(globalThis, 'setTimeout', (run: () => void, ms: number) => {
+    timers.set(run, now + ms);
+    return run;
+  });
+  t.mock.method(globalThis, 'clearTimeout', (run: () => void) => timers.delete(run));
+  return async (ms) => {
+    await new Promise(setImmediate);
+    now += ms;
+    for (const [run, at] of timers) if (at <= now && timers.delete(run)) run();
+    await new Promise(setImmediate);
+  };
+}
+
+for (const { name, steps } of CASES) {
+  test(name, async (t) => {
+    const pass = stopTime(t);
+    const choice = new Choice<string>(true);
+    choice.order(NODES);
+    const probes = () => choice.takeProbes().map(({ node }) => node);
+    const burst = () => Array.from({ length: 99 }, () => choice.takeEarlyAttempt(0));
+    const verbs: Record<string, (nodes: string, number: number) => unknown> = {
+      wait: (_, ms) => pass(ms),
+      measured: (node, ms) => choice.measured(node, ms),
+      failed: (node) => choice.failed(node),
+      answered: (node) => choice.answered(node),
+      passed: (node) => choice.probed(node, true),
+      missed: (node) => choice.probed(node, false),
+      order: (nodes) => assert.equal(choice.order(NODES).join(''), nodes),
+      probes: (nodes) => assert.equal(probes().join('') || '-', nodes),
+      early: (node, ms) => assert.equal(choice.earlyAttemptAt(node) - performance.now(), ms),
+      burst: (_, count) => assert.equal(burst().filter((wait) => wait === 0).length, count),
+    };
+    for (const [verb = '', nodes = '', number] of steps.map((step) => step.split(' '))) {
+      await (verbs[verb] ?? assert.fail(verb))(nodes, Number(number));
+    }
+  });
+}
+
+/** Returns a client whose nodes answer after their `delays`, and the calls that they got. */
+function cluster(t: TestContext, timeoutMs?: number) {
+  const delays: Record<string, number> = {};
+  const asked: string[] = [];
+  t.mock.method(Choice.prototype, 'takeProbes', () => []);
+  t.mock.method(NodeClient.prototype, 'ask', async function (this: NodeClient, request: Request) {
+    const name = new URL(this.node.url).pathname.slice(1);
+    const call = `${name} ${request.op ?? 'probe'}${request.fields.consistent ? ' consistent' : ''}`;
+    asked.push(call);
+    if (delays[call]) await new Promise((resolve) => setTimeout(resolve, delays[call]));
+    const fields = { value: 'dg==', version: '1', updated_at_ms: 1, replicas: 2 };
+    return { status: 200, isProven: true, fields };
+  });
+  const teePubkey = JSON.parse(vectors('protocol.json')).envelope[0].receiver_tee_pubkey;
+  const wallet = `0x${'11'.repeat(20)}`;
+  const nodes = NODES.map((name) => ({ url: `http://127.0.0.1/${name}`, wallet, teePubkey }));
+  return { kms: NovaKms.nodes(nodes, { timeoutMs }), delays, asked, pass: stopTime(t) };
+}
+
+test('a read overtakes a silent node, and still sees an own write', async (t) => {
+  const { kms, delays, asked, pass } = cluster(t);
+  await kms.put('k', 'v');
+  delays['a get'] = 9000;
+  await Promise.all([kms.get('k'), pass(600)]);
+  await kms.get('k');
+  await kms.get('other');
+  assert.deepEqual(asked, ['a put', 'a get', 'b get consistent', 'b get consistent', 'b get']);
+});
+
+test('a slow node still wins against a silent second one', async (t) => {
+  const { kms, delays, asked, pass } = cluster(t);
+  Object.assign(delays, { 'a get': 700, 'b get': 9000 });
+  await Promise.all([kms.get('k'), pass(600).then(() => pass(100))]);
+  await kms.put('k', 'v');
+  assert.deepEqual(asked, ['a get', 'b get', 'a put']);
+});
+
+test('a write gets no early attempt', async (t) => {
+  const { kms, delays, asked, pass } = cluster(t);
+  delays['a put'] = 9000;
+  await Promise.all([kms.put('k', 'v'), pass(8000).then(() => pass(1000))]);
+  assert.deepEqual(asked, ['a put']);
+});
+
+test('the largest write skips a silent node, and may then take 35 s', async (t) => {
+  const { kms, delays, asked, pass } = cluster(t);
+  Object.assign(delays, { 'a probe': 99_000, 'b put': 35_000 });
+  const written = kms.put('k', LARGEST);
+  for (const ms of [21_000, 34_000, 1000]) await pass(ms);
+  await written;
+  assert.deepEqual(asked, ['a probe', 'b probe', 'b put']);
+});
+
+test("the app's own time limit does not grow", async (t) => {
+  const { kms, delays, pass } = cluster(t, 30_000);
+  delays['a put'] = 35_000;
+  await Promise.all([assert.rejects(kms.put('k', LARGEST), Unavailable), pass(30_000)]);
+});
+
+test('a large response stops other attempts, and earns limited time', async (t) => {
+  const pass = stopTime(t);
+  const attempts: Attempt[] = [];
+  const hold = (_: string, attempt: Attempt) => new Promise<Outcome>(() => attempts.push(attempt));
+  void new Race(NODES, new Deadline(30_000), new Choice(true), hold).outcome('a');
+  await pass(600);
+  attempts[0]?.received(64_000);
+  await pass(9400);
+  assert.deepEqual(
+    attempts.map(({ isOvertaken }) => isOvertaken),
+    [false, true],
+  );
+  assert.equal(attempts[0]?.remaining(), 1000);
+  attempts[0]?.received(1e9);
+  assert.equal(attempts[0]?.remaining(), 10_000);
+});
+
+test('lists, batches and weak writes stay with the writer', async (t) => {
+  const pass = stopTime(t);
+  const writes = new OwnWrites<string>();
+  const list: Request = { method: 'GET', path: '', fields: {} };
+  const of = (op: string, key: string): Request => ({ ...list, op, fields: { key } });
+  const batch = (...entries: Request[]): Request => ({ ...list, method: 'POST', entries });
+  const results = [{ status: 200, replicas: 2 }, { status: 507 }];
+  writes.record(batch(of('put', 'k'), of('put', 'full')), { results }, 'a', 3);
+  writes.record(of('put', 'weak'), { replicas: 1 }, 'b', 3);
+  const reads = [of('get', 'k'), of('get', 'full'), of('get', 'weak'), list, batch(of('get', 'k'))];
+  const holders = () => reads.map((read) => writes.holder(read) ?? '-').join('');
+
+  assert.equal(holders(), '--bba');
+  assert.equal(writes.delayMs(list), 1000);
+  writes.forget(['b']);
+  assert.equal(holders(), '---aa');
+  await pass(121_000);
+  assert.equal(holders(), '-----');
+});
