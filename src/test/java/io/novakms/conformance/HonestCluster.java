@@ -39,6 +39,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -74,9 +75,14 @@ final class HonestCluster implements AutoCloseable {
   private final RegistryOfNodes contracts;
   private final ScriptedProvider rpc;
   private final List<TlsEnd> ends = new ArrayList<>();
+  private final List<TlsEnd> formerEnds = new ArrayList<>();
+
+  /** The URLs by which the nodes know each other. */
+  private final List<URI> peerUrls = new CopyOnWriteArrayList<>();
+
   private final List<HonestNode> nodes = new CopyOnWriteArrayList<>();
   private final AtomicLong apps = new AtomicLong(1);
-  private volatile boolean cut;
+  private volatile Set<Integer> cut = Set.of();
 
   /** Starts all of it; returns once every node serves. */
   HonestCluster() {
@@ -84,11 +90,11 @@ final class HonestCluster implements AutoCloseable {
     members = new RegistryOfNodes(secret.hash());
     contracts = new RegistryOfNodes(secret.hash());
     rpc = ScriptedProvider.answering(contracts::answer);
+    renewEnds();
+    ends.forEach(end -> peerUrls.add(end.url()));
     for (int i = 0; i < NODES; i++) {
-      int number = i;
-      ends.add(new TlsEnd(asked -> answer(nodes.get(number), asked)));
       TeeKeys keys = TeeKeys.generate(crypto);
-      members.join(keys.walletKey().wallet(), keys.envelopeKeys().publicKey(), ends.get(i).url());
+      members.join(keys.walletKey().wallet(), keys.envelopeKeys().publicKey(), peerUrls.get(i));
       nodes.add(started(keys, secret, members));
     }
     awaitOpen(nodes);
@@ -116,6 +122,21 @@ final class HonestCluster implements AutoCloseable {
   /** The id of an app that no one has used. */
   AppId newApp() {
     return AppId.of(apps.incrementAndGet());
+  }
+
+  /**
+   * Puts honest ends on new ports, so that the probes and early attempts of one scene's client
+   * can't reach the next scene. Requests at the former ends may finish meanwhile.
+   */
+  void renewEnds() {
+    List<TlsEnd> fresh =
+        Stage.all().stream().map(i -> new TlsEnd(asked -> answer(nodes.get(i), asked))).toList();
+    formerEnds.forEach(TlsEnd::close);
+    formerEnds.clear();
+    formerEnds.addAll(ends);
+    formerEnds.forEach(end -> end.does((node, asked) -> null));
+    ends.clear();
+    ends.addAll(fresh);
   }
 
   /** What clients reach node {@code number} through. */
@@ -182,13 +203,18 @@ final class HonestCluster implements AutoCloseable {
 
   /** Cuts what connects the nodes to each other. */
   void cutPeers() {
-    cut = true;
+    cut = Set.copyOf(Stage.all());
+  }
+
+  /** Keeps the other nodes' requests from one node, whose own requests still get answers. */
+  void cutRequestsTo(int number) {
+    cut = Set.of(number);
   }
 
   /** Connects them again, and waits until they have told each other everything. */
   void connectPeers() {
-    if (cut) {
-      cut = false;
+    if (!cut.isEmpty()) {
+      cut = Set.of();
       nodes.forEach(HonestNode::tick);
       awaitOpen(nodes);
     }
@@ -202,8 +228,7 @@ final class HonestCluster implements AutoCloseable {
     MasterSecret other = newSecret();
     RegistryOfNodes registry = new RegistryOfNodes(other.hash());
     TeeKeys keys = TeeKeys.generate(crypto);
-    registry.join(
-        keys.walletKey().wallet(), keys.envelopeKeys().publicKey(), ends.get(number).url());
+    registry.join(keys.walletKey().wallet(), keys.envelopeKeys().publicKey(), peerUrls.get(number));
     registry.app(app, wallet, key);
     HonestNode impostor = started(keys, other, registry);
     awaitOpen(List.of(impostor));
@@ -225,8 +250,7 @@ final class HonestCluster implements AutoCloseable {
     former.close();
     TeeKeys keys = TeeKeys.generate(crypto);
     members.leave(former.wallet());
-    members.join(
-        keys.walletKey().wallet(), keys.envelopeKeys().publicKey(), ends.get(number).url());
+    members.join(keys.walletKey().wallet(), keys.envelopeKeys().publicKey(), peerUrls.get(number));
     nodes.set(number, started(keys, secret, members));
     awaitOpen(nodes);
   }
@@ -235,6 +259,7 @@ final class HonestCluster implements AutoCloseable {
   public void close() {
     timer.shutdownNow();
     ends.forEach(TlsEnd::close);
+    formerEnds.forEach(TlsEnd::close);
     nodes.forEach(HonestNode::close);
     rpc.close();
     threads.shutdownNow();
@@ -309,8 +334,8 @@ final class HonestCluster implements AutoCloseable {
     @Override
     public CompletableFuture<Answer> send(
         Request request, Duration time, ToIntFunction<Head> limit) {
-      for (int i = 0; i < nodes.size() && !cut; i++) {
-        if (ends.get(i).url().getPort() == request.url().getPort()) {
+      for (int i = 0; i < nodes.size(); i++) {
+        if (!cut.contains(i) && peerUrls.get(i).getPort() == request.url().getPort()) {
           HonestNode node = nodes.get(i);
           return CompletableFuture.supplyAsync(() -> node.answer(request), threads);
         }

@@ -26,7 +26,8 @@ final class Kit {
             ExtensionScenes.all(),
             GenerationScenes.all(),
             EncryptionScenes.all(),
-            CapsuleScenes.all())
+            CapsuleScenes.all(),
+            NodeChoiceScenes.all())
         .flatMap(List::stream)
         .toList();
   }

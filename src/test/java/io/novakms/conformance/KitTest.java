@@ -37,7 +37,11 @@ class KitTest {
   /** Side by side, since they wait for most of their time. */
   @BeforeAll
   static void play() {
-    CompletableFuture<List<Verdict>> first = played(new NaiveClient(), Kit.scenes());
+    // It would take minutes to see that this client never leaves the first node.
+    Set<String> ofChoice = titles(NodeChoiceScenes.all());
+    List<Scene> others =
+        Kit.scenes().stream().filter(scene -> !ofChoice.contains(scene.title())).toList();
+    CompletableFuture<List<Verdict>> first = played(new NaiveClient(), others);
     CompletableFuture<List<Verdict>> second = played(new NaiveClient.Inventor(), Kit.scenes());
     CompletableFuture<List<Verdict>> third = played(new DeployedClient(), UNTIMED);
     naive = first.join();

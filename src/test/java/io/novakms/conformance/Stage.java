@@ -66,6 +66,10 @@ final class Stage implements AutoCloseable {
     return cluster;
   }
 
+  Patience patience() {
+    return patience;
+  }
+
   /** The app of this scene. */
   AppId app() {
     return app;
@@ -78,7 +82,7 @@ final class Stage implements AutoCloseable {
 
   /** Has everything in front of the nodes be honest, and the client know all of them. */
   void begin() {
-    IntStream.range(0, HonestCluster.NODES).forEach(i -> cluster.end(i).isHonest());
+    cluster.renewEnds();
     cluster.connectPeers();
     identity = Capsules.newIdentity();
     register(identity.address(), identity.teePubkey());

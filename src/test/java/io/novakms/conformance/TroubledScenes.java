@@ -256,7 +256,7 @@ final class TroubledScenes {
     stage.isStored(written, "k", "v");
   }
 
-  private static void pause(Duration time) {
+  static void pause(Duration time) {
     long end = System.nanoTime() + time.toNanos();
     while (System.nanoTime() < end && !Thread.currentThread().isInterrupted()) {
       LockSupport.parkNanos(end - System.nanoTime());

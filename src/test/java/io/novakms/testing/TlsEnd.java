@@ -12,6 +12,7 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * A machine that ends the TLS connection in front of a node: it sees every request and every answer
@@ -23,6 +24,7 @@ public final class TlsEnd implements AutoCloseable {
 
   private final Node node;
   private final LocalServer server;
+  private final Set<Integer> clientPorts = ConcurrentHashMap.newKeySet();
   private volatile Mischief mischief = Node::ask;
   private volatile Told kept;
 
@@ -71,6 +73,11 @@ public final class TlsEnd implements AutoCloseable {
   /** Where it listens. */
   public URI url() {
     return server.url();
+  }
+
+  /** Returns the number of connections that have carried a request. */
+  public int connections() {
+    return clientPorts.size();
   }
 
   /** From now on, it does this. */
@@ -132,6 +139,7 @@ public final class TlsEnd implements AutoCloseable {
 
   private void relay(HttpExchange exchange) throws IOException {
     try (exchange) {
+      clientPorts.add(exchange.getRemoteAddress().getPort());
       Map<String, String> headers = new TreeMap<>();
       exchange.getRequestHeaders().forEach((name, all) -> headers.put(name, all.get(0)));
       Told given =
