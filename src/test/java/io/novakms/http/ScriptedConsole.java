@@ -318,6 +318,7 @@ final class ScriptedConsole implements AutoCloseable {
         new Facts()
             .with("checked_at", now.minusSeconds(i % 4))
             .with("took_ms", 8 + tick % 20)
+            .with("round_trip_ms", 2 + tick % 5)
             .with("http_code", lost ? null : 200)
             .with("fault", lost ? "timed_out" : null);
     Facts push =
