@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The WAR on Payara Micro by {@code java -jar}, without the files of {@code server-config}. */
-@Tag("long")
+@Tag("ci")
 class PlainMicroIT {
   /** Enough for a node to start, and none that answers. */
   private static final Map<String, String> SETTINGS =
