@@ -42,11 +42,28 @@ domain_settings() {
     END { for (name in last) print name "\t" last[name] }' "$logging" | sort
 }
 
+# Copies settings from standard input, and adds those that Payara no longer saves because they equal its default.
+# Such a setting has the value that a command gave it, or else its former one.
+with_defaults() {
+  touch "$work/preboot"
+  awk -F '\t' '
+    part == "now" { now[$1]; print; next }
+    part == "commands" {
+      if (sub(/^set /, ".")) given[substr($0, 1, index($0, "=") - 1)] = substr($0, index($0, "=") + 1)
+      next
+    }
+    !($1 in now) {
+      element = dotted = $1
+      gsub(/[\/= ]/, ".", dotted)
+      if (sub(/ [^ ]*$/, "", element) && element in now) print $1 "\t" (dotted in given ? given[dotted] : $2)
+    }' part=now - part=commands "$work/preboot" "$work/commands" part=before "$work/before"
+}
+
 report_own_settings() {
   kms_report_java_options < "$work/java"
   [ -n "$(chosen HTTPS_ADDRESS)" ] || target_config | sed -n '/<network-listener [^>]*name="http-listener-2"/{
     s/.* address="\([^"]*\)".*/kept: the HTTPS address \1; set HTTPS_ADDRESS for another one/p
   }'
-  domain_settings > "$work/after"
+  domain_settings | with_defaults > "$work/after"
   report_changes "$work/before" "$work/after"
 }

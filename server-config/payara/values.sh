@@ -301,7 +301,7 @@ xml_settings() {
       while (match(rest, /[^ =]+="[^"]*"/)) {
         split(substr(rest, RSTART, RLENGTH), quoted, /=?"/)
         rest = substr(rest, RSTART + RLENGTH)
-        if (quoted[1] !~ /^(xmlns|name$)/) print path[depth] " " quoted[1] "\t" quoted[2]
+        if (depth > 1 && quoted[1] !~ /^(xmlns|name$)/) print path[depth] " " quoted[1] "\t" quoted[2]
       }
       if (rest ~ /\/>/) depth--
     }' "$1"

@@ -227,6 +227,29 @@ class PayaraScriptTest {
     assertThat(configure()).contains("changed: io.novakms.level: FINE -> INFO\n");
   }
 
+  /** Payara saves no attribute that has its default value. */
+  @Test
+  void omittedDefaultIsReportedOnlyIfACommandChangedIt() throws Exception {
+    String saved =
+        """
+        <domain version="%s"><configs><config name="server-config">
+        <microprofile-healthcheck-configuration %s/><connector-service %s/>
+        </config></configs></domain>
+        """;
+    Files.writeString(
+        domain.resolve("config/domain.xml"),
+        saved.formatted("10.0", "endpoint=\"state\"", "shutdown-timeout-in-seconds=\"30\""));
+    Files.writeString(directory.resolve("domain.xml"), saved.formatted("42", "", ""));
+    Files.writeString(
+        directory.resolve("payara/bin/asadmin"),
+        "case $* in *multimode*) cp domain.xml payara/*/*/*/config ;; esac\n",
+        StandardOpenOption.APPEND);
+
+    assertThat(configure())
+        .contains("endpoint: state -> health\n")
+        .doesNotContain("shutdown-timeout", "version:");
+  }
+
   private void addToConfig(String elements) throws IOException {
     Path file = domain.resolve("config/domain.xml");
     Files.writeString(file, Files.readString(file).replace("</config>", elements + "\n</config>"));
