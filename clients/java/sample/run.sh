@@ -46,7 +46,7 @@ build() {
   local maven=(mvn --batch-mode --quiet -Dmaven.test.skip=true) version
   if [ ! -x "$root/target/bin/nova-kms" ]; then
     echo "Building the nova-kms command"
-    "${maven[@]}" --file "$root" -DskipTests -Dsolidity.skip=true package
+    "${maven[@]}" --file "$root" -P '!tests' -Dsolidity.skip=true package
   fi
   if [ -z "${SHOP_WAR:-}" ]; then
     echo "Building the client and the sample"
