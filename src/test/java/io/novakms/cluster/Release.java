@@ -48,6 +48,9 @@ record Release(String name, Path war, Path files) {
   /** The commit of release 1.7.0. */
   static final String V1_7_0 = "87815307";
 
+  /** The commit of release 1.8.0. */
+  static final String V1_8_0 = "c6a0a5c7";
+
   private static final Duration BUILD = Duration.ofMinutes(15);
 
   /** This one, as the build made it. */
@@ -105,7 +108,7 @@ record Release(String name, Path war, Path files) {
   /** Returns whether its nodes keep budgets. */
   boolean hasBudgets() {
     return equals(present())
-        || List.of(V1_2_0, V1_3_0, V1_4_0, V1_5_0, V1_6_0, V1_7_0).contains(name);
+        || List.of(V1_2_0, V1_3_0, V1_4_0, V1_5_0, V1_6_0, V1_7_0, V1_8_0).contains(name);
   }
 
   /** Returns whether its drain fails if a peer's write arrives late, as it did before 1.2.0. */
