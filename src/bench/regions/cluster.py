@@ -139,7 +139,8 @@ class Cluster:
         shutil.copytree(home, self.work / "wildfly")
         script = ROOT / "server-config/wildfly/configure.sh"
         self._run([*self.links.prefix(2), str(script), "wildfly", "node-2"])
-        shutil.copy(ROOT / "target/nova-kms.war", self.work / "wildfly/standalone/deployments")
+        deploy = f'--commands=embed-server,deploy "{ROOT}/target/nova-kms.war"'
+        self._run([*self.links.prefix(2), "wildfly/bin/jboss-cli.sh", deploy])
 
     def _command(self, arguments: str) -> None:
         variables = ["NOVA_KMS_KEY_FILE=owner.key", "NOVA_KMS_SETTINGS=cluster.env"]
