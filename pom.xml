@@ -39,11 +39,11 @@
     <accp.version>2.5.0</accp.version>
     <secp256k1.version>0.23.0</secp256k1.version>
     <slf4j.version>2.0.13</slf4j.version>
-    <jackson.version>2.22.4</jackson.version>
+    <jackson.version>2.23.1</jackson.version>
     <caffeine.version>3.3.1</caffeine.version>
-    <bucket4j.version>8.19.0</bucket4j.version>
-    <micrometer.version>1.17.4</micrometer.version>
-    <prometheus.client.version>1.7.0</prometheus.client.version>
+    <bucket4j.version>8.21.0</bucket4j.version>
+    <micrometer.version>1.18.1</micrometer.version>
+    <prometheus.client.version>1.10.0</prometheus.client.version>
     <picocli.version>4.7.7</picocli.version>
     <tomcat.version>10.1.63</tomcat.version>
     <jersey.version>3.1.12</jersey.version>

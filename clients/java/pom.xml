@@ -24,7 +24,7 @@
     <dependency>
       <groupId>com.fasterxml.jackson.core</groupId>
       <artifactId>jackson-databind</artifactId>
-      <version>2.22.4</version>
+      <version>2.23.1</version>
     </dependency>
     <!-- secp256k1 and keccak256, which Java lacks: pure Java, so it runs on every platform, and in an
          enclave whose /tmp runs no native library. -->
