@@ -99,9 +99,9 @@ class Cluster:
         """Returns the field `node` of a node's status, which is empty if it does not respond."""
         return dict(self._status(node).get("node", {}))
 
-    def stored_megabytes(self) -> float:
-        """Returns the size of the first node's records."""
-        return float(self._status(1)["data_store"]["total_bytes"]) / 1e6
+    def stored_megabytes(self, node: int = 1) -> float:
+        """Returns the size of a node's records."""
+        return float(self._status(node)["data_store"]["total_bytes"]) / 1e6
 
     def _status(self, node: int) -> dict[str, Any]:
         trust = ssl.create_default_context(cafile=self.work / "ca/ca.pem")

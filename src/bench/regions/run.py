@@ -122,6 +122,7 @@ def fill(cluster: Cluster, megabytes: int) -> None:
         while cluster.stored_megabytes() < megabytes:
             for _ in range(max(1, megabytes // 25)):
                 write(STORED_BYTES)(client)
+    wait_until(lambda: cluster.stored_megabytes(3) >= cluster.stored_megabytes(), "the last push")
 
 
 def measure_start(cluster: Cluster, what: str, node: int, distance: Distance) -> None:

@@ -80,6 +80,14 @@ public final class ValueReferences extends AmendingTransport {
     this.requestTime = requestTime;
   }
 
+  /**
+   * Makes {@code request} fail with {@link MissingValueException} instead of fetching a large
+   * value. Its receiver must list the extension.
+   */
+  public static void forbidFetching(ObjectNode request) {
+    request.put(REFER, ALL);
+  }
+
   /** Returns a handler that gives {@code handler} whole requests, and shortens its responses. */
   public SyncHandler around(SyncHandler handler) {
     return request -> {
@@ -145,7 +153,7 @@ public final class ValueReferences extends AmendingTransport {
     }
 
     CompletableFuture<JsonNode> run() {
-      if (!users.contains(peer)) {
+      if (!users.contains(peer) && !body.has(REFER)) {
         return steps.result(ask(body));
       }
       if (isClaim(body)) {
@@ -214,6 +222,9 @@ public final class ValueReferences extends AmendingTransport {
       }
       if (lacking.isEmpty()) {
         return CompletableFuture.completedFuture(response);
+      }
+      if (body.has(REFER)) {
+        throw new MissingValueException();
       }
       boolean isFirst = wanted.isEmpty();
       if (isFirst) {

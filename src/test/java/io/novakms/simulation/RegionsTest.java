@@ -139,6 +139,24 @@ class RegionsTest {
     }
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void restartFetchesNoFurtherCopiesOfRecentlyClaimedValues(boolean keepsJournal) {
+    try (Regions regions = new Regions(Distance.FAR)) {
+      regions.bytesOf(() -> regions.timeOf(regions.begin(ZERO, write("large", LARGE_BYTES, true))));
+      Machine restarted = regions.calls.node(2);
+      restarted.kill();
+      if (!keepsJournal) {
+        restarted.disk().removeAll();
+      }
+      restarted.start();
+
+      long bytes = regions.bytesOf(regions.calls::awaitWell);
+
+      assertThat(bytes).isLessThan(300_000 + (keepsJournal ? 0 : COPY_BYTES));
+    }
+  }
+
   @Test
   void trafficComesToRestAfterFaultsOnSlowLines() {
     runWithFaults(1);

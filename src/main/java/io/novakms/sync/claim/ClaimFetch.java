@@ -1,6 +1,7 @@
 package io.novakms.sync.claim;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.diagnostics.LogContext;
 import io.novakms.message.ClaimPageRequest;
 import io.novakms.message.ClaimPageResponse;
@@ -9,6 +10,7 @@ import io.novakms.message.ClaimRequest;
 import io.novakms.message.NotAcknowledgedException;
 import io.novakms.message.RecordKey;
 import io.novakms.model.Wallet;
+import io.novakms.peer.Failures;
 import io.novakms.peer.Peer;
 import io.novakms.peer.PeerSet;
 import io.novakms.peer.PeerStatus;
@@ -16,8 +18,10 @@ import io.novakms.peer.Probe;
 import io.novakms.quorum.KnownIncarnations;
 import io.novakms.quorum.MemoryState;
 import io.novakms.secret.VerifiedSecret;
+import io.novakms.sync.MissingValueException;
 import io.novakms.sync.PushFailure;
 import io.novakms.sync.SyncContext;
+import io.novakms.sync.ValueReferences;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.List;
@@ -47,6 +51,9 @@ final class ClaimFetch {
   private final KnownIncarnations incarnations;
   private final Function<Wallet, Optional<Probe>> lastProbe;
   private final Set<Wallet> asked = ConcurrentHashMap.newKeySet();
+
+  /** Whether a page has referred to a large value that catching up will bring anyway. */
+  private volatile boolean awaitsRecords;
 
   ClaimFetch(
       SyncContext context,
@@ -131,6 +138,7 @@ final class ClaimFetch {
 
     void next() {
       Optional<PeerStatus> status = lastProbe.apply(peer.wallet()).flatMap(Probe::status);
+
       if (!recovery.missing().contains(peer.wallet())) {
         asked.remove(peer.wallet());
       } else if (status
@@ -138,11 +146,16 @@ final class ClaimFetch {
           .isEmpty()) {
         // It may say so in a moment.
         again();
+      } else if (awaitsRecords && context.catchUp().caughtUpView(secret.hash()).isEmpty()) {
+        // Nothing is lost by waiting, because a node answers no claim before it has caught up.
+        again();
       } else {
         try {
-          context
-              .ask(peer, new ClaimPageRequest(incarnations.own(), last).toJson(), secret)
-              .whenCompleteAsync(this::answered, context.scheduler());
+          ObjectNode request = new ClaimPageRequest(incarnations.own(), last).toJson();
+          if (!awaitsRecords && status.get().protocol().contains(ValueReferences.EXTENSION)) {
+            ValueReferences.forbidFetching(request);
+          }
+          context.ask(peer, request, secret).whenCompleteAsync(this::answered, context.scheduler());
         } catch (RuntimeException e) {
           again();
         }
@@ -152,6 +165,9 @@ final class ClaimFetch {
     private void answered(JsonNode json, Throwable failure) {
       try {
         if (failure != null) {
+          if (Failures.cause(failure) instanceof MissingValueException) {
+            awaitsRecords = true;
+          }
           throw new IllegalStateException(failure);
         }
         take(ClaimPageResponse.of(json, peer.wallet()));
