@@ -39,6 +39,8 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** What one peer is sent next. */
 class PeerReplicatorTest {
@@ -224,6 +226,64 @@ class PeerReplicatorTest {
     next();
     assertThat(replicator.failed(last, new PushFailure(Kind.UNREACHABLE, "no"), time.nanos()))
         .isFalse();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"2, false", "200, true"})
+  void onlyADistantPeerGetsASecondPushEarly(int roundTripMs, boolean isSent) {
+    look("epoch-1");
+    for (int i = 0; i < 30; i++) {
+      pushNew("key-" + i);
+      time.advance(Duration.ofMillis(roundTripMs));
+      acknowledge(0);
+    }
+    pushNew("first");
+    assertThat(pushNew("at once")).isEmpty();
+
+    time.advance(Duration.ofMillis(40));
+
+    assertThat(pushNew("a fifth of the distant round trip later").isPresent()).isEqualTo(isSent);
+  }
+
+  @Test
+  void legacyPeerGetsOnePushAtATime() {
+    Probe legacy = ReportedStatus.serving(true).protocol(List.of()).probe(time.instant());
+    replicator.look(PEER, Optional.of(legacy), store.feed().head(), time.nanos());
+    assertThat(pushNew("a")).isPresent();
+
+    time.advance(DeltaPush.RETRY);
+
+    assertThat(pushNew("b")).isEmpty();
+  }
+
+  @Test
+  void pushesThatFailTogetherCountOnceAndAreFollowedByOneAtATime() {
+    look("epoch-1");
+    BatchPush first = pushNew("a").orElseThrow();
+    time.advance(DeltaPush.RETRY);
+    BatchPush second = pushNew("b").orElseThrow();
+    time.advance(REQUEST_TIME);
+
+    replicator.failed(first, new PushFailure(Kind.TIMED_OUT, "no response"), time.nanos());
+    replicator.failed(second, new PushFailure(Kind.TIMED_OUT, "no response"), time.nanos());
+
+    assertThat(replicator.failures()).isEqualTo(1);
+    assertThat(pushNew("c")).as("a push during the back-off").isEmpty();
+    time.advance(Backoff.HURRIED);
+    assertThat(pushNew("d").orElseThrow().records()).isEqualTo(4);
+    time.advance(DeltaPush.RETRY);
+    assertThat(pushNew("e")).isEmpty();
+  }
+
+  /** Stores a record, and starts a push if one may begin. */
+  private Optional<BatchPush> pushNew(String key) {
+    put(key);
+    replicator.owe(store.feed().head());
+    Optional<BatchPush> batch = replicator.next(signer(), FeedRange.END, time.nanos());
+    batch.ifPresent(push -> push.start((ack, failure) -> {}));
+    last = batch.orElse(last);
+    tasks.runAll();
+    return batch;
   }
 
   private BatchPush nextBatch() {
