@@ -99,6 +99,10 @@ class Cluster:
         """Returns the field `node` of a node's status, which is empty if it does not respond."""
         return dict(self._status(node).get("node", {}))
 
+    def ticks(self, node: int) -> int:
+        """Returns how many ticks a node has finished, or 1 during its first."""
+        return int((self._status(node).get("last_tick") or {"number": 1})["number"])
+
     def stored_megabytes(self, node: int = 1) -> float:
         """Returns the size of a node's records."""
         return float(self._status(node)["data_store"]["total_bytes"]) / 1e6

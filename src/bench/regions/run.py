@@ -133,12 +133,12 @@ def measure_start(cluster: Cluster, what: str, node: int, distance: Distance) ->
     wait_until(lambda: cluster.state(node), "the server's start")
     begun = time.monotonic()
     wait_until(lambda: cluster.state(node).get("service_available"), "the gate")
-    closed = time.monotonic() - begun
+    opened = f"open after {time.monotonic() - begun:.0f} s, at tick {cluster.ticks(node)}"
     cluster.await_caught_up(node)
     await_idle(cluster.links)
     received = cluster.links.megabytes(node) - before
     store = cluster.stored_megabytes()
-    report(what, distance, f"closed {closed:.0f} s, received {received:.2f} of {store:.1f} MB")
+    report(what, distance, f"{opened}, received {received:.2f} of {store:.1f} MB")
 
 
 def measure(cluster: Cluster, parts: list[str], megabytes: int) -> None:
