@@ -11,6 +11,7 @@ import io.novakms.model.Wallet;
 import io.novakms.testing.Members;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -25,7 +26,6 @@ class MalformedMessagesTest {
       strings = {
         "{'digest':'12'}",
         "{'digest':'" + HASH + HASH + "'}",
-        "{'ranges':[0,1,2,3,4]}",
         "{'ranges':[256]}",
         "{'ranges':[-1]}",
         "{'ranges':['1']}",
@@ -37,6 +37,15 @@ class MalformedMessagesTest {
       })
   void comparisonIsRefused(String request) {
     assertRefusedAs(Kind.BAD_REQUEST, () -> RepairRequest.of(json(request), PEER));
+  }
+
+  @Test
+  void comparisonOfMoreThan64RangesIsRefused() {
+    List<Integer> ranges = IntStream.range(0, 65).boxed().toList();
+
+    assertThat(RepairRequest.of(json("{'ranges':" + ranges.subList(0, 64) + "}"), PEER).ranges())
+        .hasSize(64);
+    comparisonIsRefused("{'ranges':" + ranges + "}");
   }
 
   @ParameterizedTest
