@@ -18,6 +18,7 @@ import io.novakms.registry.Instance;
 import io.novakms.registry.Member;
 import io.novakms.secret.SecretStatus.Origin;
 import io.novakms.store.TestStores;
+import io.novakms.sync.FakeNetwork;
 import io.novakms.sync.Replica;
 import io.novakms.sync.TestCluster;
 import io.novakms.testing.Members;
@@ -33,6 +34,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** What a node does with what it has where others may have forgotten deletions meanwhile. */
 class StaleDataTest {
@@ -314,6 +317,23 @@ class StaleDataTest {
     assertThat(missing().orElseThrow().detail())
         .contains("the journal was last used at 2026-01-0", "first asks whether the other members");
     assertThat(c.contents()).hasSize(2);
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"ONE", "MAJORITY"})
+  void oldJournalThatIsKeptIsFollowedByASnapshotAndNoComparison(WriteConcern configured)
+      throws Exception {
+    concern = configured;
+    downForLong();
+    b.restart();
+    cluster.network.sent.clear();
+
+    assertComesBackWithWhatItHas();
+
+    assertThat(cluster.network.sent)
+        .map(FakeNetwork.Sent::type)
+        .contains("snapshot_page")
+        .doesNotContain("repair");
   }
 
   @Test
