@@ -8,8 +8,6 @@ import java.time.Duration;
  * ones. It only saves traffic: no guarantee depends on it. Thread-safe.
  */
 final class BulkTurn {
-  /** The size of a message's records from which its comparison needs the turn. */
-  static final long BULK_BYTES = 32 << 10;
 
   /** How long the turn lasts after its holder's last message. */
   static final Duration IDLE = Duration.ofSeconds(20);

@@ -3,6 +3,7 @@ package io.novakms.sync.repair;
 import io.novakms.message.OfferedRecord;
 import io.novakms.message.RecordData;
 import io.novakms.model.Wallet;
+import io.novakms.peer.Transfers;
 import io.novakms.secret.VerifiedSecret;
 import io.novakms.store.DigestView;
 import io.novakms.store.StoreDigest;
@@ -91,7 +92,7 @@ public final class ReceivedRecords {
   }
 
   static boolean isBulk(RecordData data) {
-    return Payload.jsonBytes(data.json()) >= BulkTurn.BULK_BYTES;
+    return Payload.jsonBytes(data.json()) >= Transfers.BULK_BYTES;
   }
 
   /** The hashes of the records in {@code bucket}. */
