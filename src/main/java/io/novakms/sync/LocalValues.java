@@ -79,23 +79,30 @@ public final class LocalValues {
    */
   List<Name> fill(List<LargeValue> values, LongConsumer memory) {
     List<Name> missing = new ArrayList<>();
-    long chars = 0;
+    long chars = values.stream().mapToLong(LocalValues::chars).sum();
     for (LargeValue value : values) {
       if (value.hex().isEmpty()) {
         recent(value.name())
             .or(() -> stored(value.name()))
             .ifPresentOrElse(value::fill, () -> missing.add(value.name()));
-        int length = value.hex().map(String::length).orElse(0);
-        memory.accept(length / 2);
-        chars += length;
-      }
-      if (chars > maxMessageChars) {
-        throw new KmsException(
-            KmsException.Kind.TOO_LARGE,
-            "the values that the message refers to exceed MAX_SYNC_PAYLOAD_BYTES");
+        memory.accept(chars(value) / 2);
+        chars += chars(value);
+        requireWithinLimit(chars);
       }
     }
     return missing;
+  }
+
+  private static int chars(LargeValue value) {
+    return value.hex().map(String::length).orElse(0);
+  }
+
+  private void requireWithinLimit(long chars) {
+    if (chars > maxMessageChars) {
+      throw new KmsException(
+          KmsException.Kind.TOO_LARGE,
+          "the values that the message refers to exceed MAX_SYNC_PAYLOAD_BYTES");
+    }
   }
 
   private synchronized Optional<String> recent(Name name) {

@@ -135,32 +135,36 @@ public final class ValueReferences extends AmendingTransport {
     private final Peer peer;
     private final ObjectNode body;
     private final Function<ObjectNode, CompletableFuture<JsonNode>> send;
-    private final List<LargeValue> values;
+
     private final AsyncDeadline<JsonNode> steps = new AsyncDeadline<>(scheduler);
+
+    /** The large values of the request. */
+    private List<Name> carried = List.of();
 
     /** The values to which the last response referred, and that this node lacks. */
     private List<Name> wanted = List.of();
 
     private long wantedSince;
     private boolean sendsInFull;
+    private boolean wasMissing;
     private int pauses;
 
     Exchange(Peer peer, ObjectNode body, Function<ObjectNode, CompletableFuture<JsonNode>> send) {
       this.peer = peer;
       this.body = body;
       this.send = send;
-      this.values = LargeValue.in(body, body);
     }
 
     CompletableFuture<JsonNode> run() {
       if (!users.contains(peer) && !body.has(REFER)) {
         return steps.result(ask(body));
       }
+      List<LargeValue> values = LargeValue.in(body, body);
       if (isClaim(body)) {
         local.keep(values);
       }
-      List<Name> names = values.stream().map(LargeValue::name).toList();
-      return steps.result(afterFlightOf(names, this::attempt).orElseGet(this::attempt));
+      carried = values.stream().map(LargeValue::name).toList();
+      return steps.result(afterFlightOf(carried, this::attempt).orElseGet(this::attempt));
     }
 
     /** Runs {@code next} once an exchange that carries one of the values has ended, if one does. */
@@ -177,14 +181,8 @@ public final class ValueReferences extends AmendingTransport {
 
     private CompletableFuture<JsonNode> attempt() {
       CompletableFuture<Void> flight = new CompletableFuture<>();
-      ObjectNode request = values.isEmpty() ? body.objectNode().setAll(body) : body.deepCopy();
-      for (LargeValue value : LargeValue.in(request, request)) {
-        if (!sendsInFull && copies.mayBeAt(peer.wallet(), value.name())) {
-          value.refer();
-        } else {
-          copies.inFlight(peer.wallet(), value.name(), flight, true);
-        }
-      }
+      ObjectNode request =
+          carried.isEmpty() ? body.objectNode().setAll(body) : withReferences(flight);
       wanted.forEach(name -> copies.inFlight(peer.wallet(), name, flight, false));
       if (isClaim(body) || FETCHES.contains(SyncJson.type(body))) {
         request.put(REFER, isClaim(body) && wanted.isEmpty() ? ALL : ARRIVING);
@@ -196,6 +194,35 @@ public final class ValueReferences extends AmendingTransport {
           .thenApply(this::lacking)
           .whenComplete((lacking, failure) -> end(flight, failure))
           .thenCompose(lacking -> next(response.getNow(null), lacking));
+    }
+
+    /**
+     * Returns a copy of the request, and notes that its other values travel with {@code flight}.
+     */
+    private ObjectNode withReferences(CompletableFuture<Void> flight) {
+      ObjectNode request = body.deepCopy();
+      for (LargeValue value : LargeValue.in(request, request)) {
+        if (!sendsInFull && copies.mayBeAt(peer.wallet(), value.name())) {
+          value.refer();
+        } else {
+          copies.inFlight(peer.wallet(), value.name(), flight, true);
+        }
+      }
+      return request;
+    }
+
+    /** Sends the values that the peer lacks. It waits once for a request that already does so. */
+    private CompletableFuture<JsonNode> afterMissingValues() {
+      if (wasMissing) {
+        return attemptInFull();
+      }
+      wasMissing = true;
+      return afterFlightOf(carried, this::attempt).orElseGet(this::attemptInFull);
+    }
+
+    private CompletableFuture<JsonNode> attemptInFull() {
+      sendsInFull = true;
+      return attempt();
     }
 
     private CompletableFuture<JsonNode> ask(ObjectNode request) {
@@ -217,8 +244,7 @@ public final class ValueReferences extends AmendingTransport {
 
     private CompletableFuture<JsonNode> next(JsonNode response, List<Name> lacking) {
       if (MISSING.equals(response.path("status").textValue()) && !sendsInFull) {
-        sendsInFull = true;
-        return attempt();
+        return afterMissingValues();
       }
       if (lacking.isEmpty()) {
         return CompletableFuture.completedFuture(response);

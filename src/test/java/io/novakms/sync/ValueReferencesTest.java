@@ -90,6 +90,18 @@ class ValueReferencesTest {
   }
 
   @Test
+  void twoRequestsThatBothMissAValueSendItOnce() {
+    exchange(delta(record));
+    copies = 0;
+
+    send(proposal(record));
+    exchange(delta(record));
+
+    assertThat(copies).isEqualTo(1);
+    assertThat(handled).last().isEqualTo(delta(record));
+  }
+
+  @Test
   void memberWithoutTheExtensionGetsUnchangedRequests() {
     protocol = List.of();
     receiver = this::handle;
@@ -146,6 +158,17 @@ class ValueReferencesTest {
 
     assertThatThrownBy(this::deliverAll).hasMessageContaining("exceed MAX_SYNC_PAYLOAD_BYTES");
     assertThat(handled).isEmpty();
+  }
+
+  @Test
+  void limitOfAMessageAlsoCountsTheValuesThatWereFilledInEarlier() {
+    LocalValues local = new LocalValues(key -> Optional.of(record), time, MAX_PAYLOAD_BYTES);
+    ObjectNode delta = delta(Collections.nCopies(10, record).toArray(DataRecord[]::new));
+    List<LargeValue> values = LargeValue.in(delta, delta);
+    values.get(0).refer();
+
+    assertThatThrownBy(() -> local.fill(values, bytes -> {}))
+        .hasMessageContaining("exceed MAX_SYNC_PAYLOAD_BYTES");
   }
 
   @ParameterizedTest
