@@ -1,0 +1,53 @@
+package io.novakms.wiring.server;
+
+import java.lang.Thread.UncaughtExceptionHandler;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * Keeps one harmless fault of Payara out of the log. If a connection breaks just before a write,
+ * Payara queues a callback and then recycles the response. The callback fails in Payara's own
+ * thread before it reaches the application, so only a handler of uncaught exceptions can see it.
+ */
+final class StaleWriteCallbacks implements UncaughtExceptionHandler {
+  private static final String CALLBACK =
+      "org.apache.catalina.connector.OutputBuffer$WriteHandlerImpl";
+
+  private final Optional<UncaughtExceptionHandler> former;
+
+  private StaleWriteCallbacks(Optional<UncaughtExceptionHandler> former) {
+    this.former = former;
+  }
+
+  /** Ignores that fault until the result is run. All others are reported as before. */
+  static Runnable ignore() {
+    UncaughtExceptionHandler former = Thread.getDefaultUncaughtExceptionHandler();
+    UncaughtExceptionHandler own = new StaleWriteCallbacks(Optional.ofNullable(former));
+    Thread.setDefaultUncaughtExceptionHandler(own);
+    return () -> {
+      if (Thread.getDefaultUncaughtExceptionHandler() == own) {
+        Thread.setDefaultUncaughtExceptionHandler(former);
+      }
+    };
+  }
+
+  @Override
+  public void uncaughtException(Thread thread, Throwable fault) {
+    if (!isStaleCallback(fault)) {
+      former.orElse(StaleWriteCallbacks::print).uncaughtException(thread, fault);
+    }
+  }
+
+  private static boolean isStaleCallback(Throwable fault) {
+    return fault instanceof NullPointerException
+        && Stream.of(fault.getStackTrace())
+            .limit(1)
+            .anyMatch(top -> CALLBACK.equals(top.getClassName()));
+  }
+
+  /** Prints what the JVM prints without a handler. */
+  private static void print(Thread thread, Throwable fault) {
+    System.err.print("Exception in thread \"" + thread.getName() + "\" ");
+    fault.printStackTrace(System.err);
+  }
+}
