@@ -37,7 +37,11 @@ final class WritesPart implements Part {
       Base64.getEncoder().encodeToString(Samples.bytes(Samples.VALUE_BYTES, 16));
 
   /** What is sent again and again, and to whom. */
-  private record Load(String name, LoadDriver driver, Request request) {}
+  private record Load(String name, WritesStage stage, Request request) {
+    LoadDriver driver() {
+      return new LoadDriver(stage.clients(), stage::cpuTime);
+    }
+  }
 
   @Override
   public String name() {
@@ -48,10 +52,10 @@ final class WritesPart implements Part {
   public void measure(Settings settings, Report report) {
     try (WritesStage stage = new WritesStage(settings, "writes", Optional.empty())) {
       List<Load> loads = new ArrayList<>(plain("", stage));
-      LoadDriver driver = loads.get(0).driver();
-      loads.add(new Load(ONCE, driver, once()));
-      loads.add(new Load(CONDITIONAL, driver, conditional()));
-      loads.add(new Load("GET with consistent=true", driver, get("&consistent=true")));
+
+      loads.add(new Load(ONCE, stage, once()));
+      loads.add(new Load(CONDITIONAL, stage, conditional()));
+      loads.add(new Load("GET with consistent=true", stage, get("&consistent=true")));
       if (settings.former().isPresent()) {
         try (WritesStage former = new WritesStage(settings, "former", settings.former())) {
           loads.addAll(plain("former release: ", former));
@@ -64,11 +68,11 @@ final class WritesPart implements Part {
   }
 
   private static List<Load> plain(String title, WritesStage stage) {
-    LoadDriver driver = new LoadDriver(stage.clients(), stage::cpuTime);
+
     return List.of(
-        new Load(title + LOCAL, driver, put("local")),
-        new Load(title + MAJORITY, driver, put("majority")),
-        new Load(title + "GET", driver, get("")));
+        new Load(title + LOCAL, stage, put("local")),
+        new Load(title + MAJORITY, stage, put("majority")),
+        new Load(title + "GET", stage, get("")));
   }
 
   private void measure(List<Load> all, Settings settings, Report report) {
@@ -127,9 +131,13 @@ final class WritesPart implements Part {
   private void compare(List<Load> loads, int threads, Settings settings, Report report) {
     Duration time = Duration.ofMillis(1_000L * settings.load() / ROUNDS);
     Outcome[][] outcomes = new Outcome[loads.size()][ROUNDS];
+    long[] workNanos = new long[loads.size()];
     for (int round = 0; round < ROUNDS; round++) {
       for (int i = 0; i < loads.size(); i++) {
-        outcomes[i][round] = loads.get(i).driver().run(loads.get(i).request(), threads, time);
+        Load load = loads.get(i);
+        Duration before = load.stage().workOfAllNodes();
+        outcomes[i][round] = load.driver().run(load.request(), threads, time);
+        workNanos[i] += load.stage().workOfAllNodes().minus(before).toNanos();
       }
     }
     for (int i = 0; i < loads.size(); i++) {
@@ -139,6 +147,9 @@ final class WritesPart implements Part {
       report.add(figure(what + "99 %", "ms", rounds, outcome -> outcome.millis(99)));
       report.add(figure(what + "rate", "/s", rounds, Outcome::perSecond));
       report.add(figure(what + "CPU of the node", "µs", rounds, Outcome::cpuMicros));
+      long requests = Arrays.stream(rounds).mapToLong(one -> one.nanos().getTotalCount()).sum();
+      double micros = workNanos[i] / 1e3 / requests;
+      report.add(Figure.of(name(), what + "CPU of all nodes, without compilers", micros, "µs"));
     }
   }
 
