@@ -45,7 +45,7 @@ final class PeerReplicator {
   private final RejectedRetry retry = new RejectedRetry();
   private final BatchSize size;
   private final PushWindow<BatchPush> window = new PushWindow<>();
-  private final PushPace pace = new PushPace();
+  private final PushPace pace;
   private final PushStats stats;
   private Peer peer;
   private boolean seen;
@@ -75,6 +75,7 @@ final class PeerReplicator {
     this.backoff = new Backoff(tools.random());
     this.stats = new PushStats(peer.wallet(), tools.clock());
     this.size = new BatchSize(tools.context().settings());
+    this.pace = new PushPace(now);
     this.sampledAt = now;
     startOver(head, now);
   }
@@ -267,7 +268,7 @@ final class PeerReplicator {
     if (done.records() > 0) {
       isFailing = false;
       if (!done.isBulk()) {
-        pace.measured(now - done.begun());
+        pace.measured(done.begun(), now);
       }
       stats.acknowledged(done.records(), ack);
       backoff.reset();

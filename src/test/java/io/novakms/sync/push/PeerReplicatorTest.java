@@ -228,14 +228,27 @@ class PeerReplicatorTest {
         .isFalse();
   }
 
-  @ParameterizedTest
-  @CsvSource({"2, false", "200, true"})
-  void onlyADistantPeerGetsASecondPushEarly(int roundTripMs, boolean isSent) {
+  @ParameterizedTest(name = "{0}")
+  @CsvSource({
+    "nearby, 2, 2, false",
+    "nearby with pauses, 2, 2 2 2 900, false",
+    "nearby and busy, 2, 25 60 45 90 70 30 80, false",
+    "distant, 200, 200, true",
+    "distant with lost packets, 200, 200 230 210 650, true",
+    "distant and congested, 200, 200 500 700 400, false",
+    "moved away, 2, 200, true",
+    "moved closer, 200, 2, false"
+  })
+  void onlyADistantPeerGetsASecondPushEarly(
+      String peer, String formerMillis, String latestMillis, boolean isSent) {
     look("epoch-1");
-    for (int i = 0; i < 30; i++) {
-      pushNew("key-" + i);
-      time.advance(Duration.ofMillis(roundTripMs));
-      acknowledge(0);
+    for (String millis : List.of(formerMillis, latestMillis)) {
+      String[] cycle = millis.split(" ");
+      for (int i = 0; i < 100; i++) {
+        pushNew("key-" + i);
+        time.advance(Duration.ofMillis(Long.parseLong(cycle[i % cycle.length])));
+        acknowledge(0);
+      }
     }
     pushNew("first");
     assertThat(pushNew("at once")).isEmpty();
