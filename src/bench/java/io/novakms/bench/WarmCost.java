@@ -16,7 +16,8 @@ import java.util.function.ToDoubleFunction;
  * @param part the name under which the figures are reported
  */
 record WarmCost(String part, Settings settings, Report report) {
-  private static final int ROUNDS = 8;
+  /** Turns are short, so that a change in the machine's speed affects all nodes alike. */
+  private static final Duration TURN = Duration.ofMillis(500);
 
   /**
    * Returns the microseconds of each node, by the request's name. They include the collector's
@@ -40,11 +41,11 @@ record WarmCost(String part, Settings settings, Report report) {
 
   private double[] takeTurns(String name, Request request, List<FrontedNode> nodes) {
     System.out.println(part + ": " + name);
-    Duration time = Duration.ofSeconds(settings.load()).dividedBy(ROUNDS);
-    Outcome[][] turns = new Outcome[nodes.size()][ROUNDS];
-    for (int round = 0; round < ROUNDS; round++) {
+    int rounds = (int) Duration.ofSeconds(settings.load()).dividedBy(TURN);
+    Outcome[][] turns = new Outcome[nodes.size()][rounds];
+    for (int round = 0; round < rounds; round++) {
       for (int i = 0; i < nodes.size(); i++) {
-        turns[i][round] = nodes.get(i).run(request, settings.threads(), time, Integer.MAX_VALUE);
+        turns[i][round] = nodes.get(i).run(request, settings.threads(), TURN, Integer.MAX_VALUE);
       }
     }
     double[] micros = new double[nodes.size()];
