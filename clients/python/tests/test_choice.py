@@ -160,6 +160,14 @@ def test_lists_batches_and_weak_writes_stay_with_the_writer(
     assert [writes.holder(read) for read in reads] == [None] * 4
 
 
+def test_only_the_latest_ten_thousand_written_keys_are_remembered() -> None:
+    writes: Any = own_writes.OwnWrites()
+    for number in range(10_001):
+        writes.record(Put(f"k{number}", b"v").request(), {"replicas": 1}, "a", 3)
+
+    assert [writes.holder(Get(key).request()) for key in ("k0", "k1")] == [None, "a"]
+
+
 @pytest.mark.parametrize("is_cut_off", [False, True])
 def test_failed_node_must_reach_a_majority_in_its_probe(
     kms: NovaKms, nodes: list[MockNode], clock: Clock, is_cut_off: bool

@@ -125,6 +125,7 @@ test('a large response stops other attempts, and earns limited time', async (t) 
   void new Race(NODES, new Deadline(30_000), new Choice(true), hold).outcome('a');
   await pass(600);
   attempts[0]?.received(64_000);
+  attempts[1]?.received(64_000);
   await pass(9400);
   assert.deepEqual(
     attempts.map(({ isOvertaken }) => isOvertaken),
@@ -153,4 +154,14 @@ test('lists, batches and weak writes stay with the writer', async (t) => {
   assert.equal(holders(), '---aa');
   await pass(121_000);
   assert.equal(holders(), '-----');
+});
+
+test('only the latest 10,000 written keys are remembered', () => {
+  const writes = new OwnWrites<string>();
+  const list: Request = { method: 'GET', path: '', fields: {} };
+  const of = (op: string, key: string): Request => ({ ...list, op, fields: { key } });
+  for (let i = 0; i <= 10_000; i++) writes.record(of('put', `k${i}`), { replicas: 1 }, 'a', 3);
+
+  assert.equal(writes.holder(of('get', 'k0')), undefined);
+  assert.equal(writes.holder(of('get', 'k1')), 'a');
 });

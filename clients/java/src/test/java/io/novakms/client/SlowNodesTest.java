@@ -157,6 +157,18 @@ class SlowNodesTest {
     assertThat(writes.holder(gets)).isEmpty();
   }
 
+  @Test
+  void onlyTheLatestTenThousandWrittenKeysAreRemembered() {
+    OwnWrites writes = new OwnWrites(() -> now);
+    Optional<JsonNode> weak = Optional.of(json("{'replicas':1}"));
+    for (int i = 0; i <= 10_000; i++) {
+      writes.record(Operation.put("k" + i, new byte[1]).newRequest(0), weak, listed.get(0), 3);
+    }
+
+    assertThat(writes.holder(Operation.get("k0").newRequest(0))).isEmpty();
+    assertThat(writes.holder(Operation.get("k1").newRequest(0))).contains(listed.get(0));
+  }
+
   private static Request batch(String entries) {
     return new Request(
         "POST", Requests.BATCH, Optional.of(json("{'operations':[" + entries + "]}").deepCopy()));
