@@ -52,7 +52,6 @@ final class WritesPart implements Part {
   public void measure(Settings settings, Report report) {
     try (WritesStage stage = new WritesStage(settings, "writes", Optional.empty())) {
       List<Load> loads = new ArrayList<>(plain("", stage));
-
       loads.add(new Load(ONCE, stage, once()));
       loads.add(new Load(CONDITIONAL, stage, conditional()));
       loads.add(new Load("GET with consistent=true", stage, get("&consistent=true")));
@@ -68,7 +67,6 @@ final class WritesPart implements Part {
   }
 
   private static List<Load> plain(String title, WritesStage stage) {
-
     return List.of(
         new Load(title + LOCAL, stage, put("local")),
         new Load(title + MAJORITY, stage, put("majority")),

@@ -135,7 +135,6 @@ public final class ValueReferences extends AmendingTransport {
     private final Peer peer;
     private final ObjectNode body;
     private final Function<ObjectNode, CompletableFuture<JsonNode>> send;
-
     private final AsyncDeadline<JsonNode> steps = new AsyncDeadline<>(scheduler);
 
     /** The large values of the request. */

@@ -8,7 +8,6 @@ import java.time.Duration;
  * ones. It only saves traffic: no guarantee depends on it. Thread-safe.
  */
 final class BulkTurn {
-
   /** How long the turn lasts after its holder's last message. */
   static final Duration IDLE = Duration.ofSeconds(20);
 
