@@ -64,6 +64,8 @@ class Cluster:
             self._install_wildfly(self._wildfly)
         for node in (1, 2, 3):
             self.start(node)
+        if self._wildfly:
+            self._deploy_on_wildfly()
         self.await_caught_up(1, 2, 3)
 
     def add(self, *nodes: int) -> None:
@@ -143,8 +145,12 @@ class Cluster:
         shutil.copytree(home, self.work / "wildfly")
         script = ROOT / "server-config/wildfly/configure.sh"
         self._run([*self.links.prefix(2), str(script), "wildfly", "node-2"])
-        deploy = f'--commands=embed-server,deploy "{ROOT}/target/nova-kms.war"'
-        self._run([*self.links.prefix(2), "wildfly/bin/jboss-cli.sh", deploy])
+
+    def _deploy_on_wildfly(self) -> None:
+        wait_until(lambda: "started in" in (self.work / "host-2.log").read_text(), "WildFly")
+        deploy = f'--command=deploy "{ROOT}/target/nova-kms.war"'
+        cli = ["wildfly/bin/jboss-cli.sh", "--connect", "--timeout=60000"]
+        self._run([*self.links.prefix(2), *cli, deploy])
 
     def _command(self, arguments: str) -> None:
         variables = ["NOVA_KMS_KEY_FILE=owner.key", "NOVA_KMS_SETTINGS=cluster.env"]
