@@ -1172,7 +1172,7 @@ paths:
       requestBody:
         content:
           application/json:
-            schema: {$ref: "#/components/schemas/Envelope"}
+            schema: {$ref: "#/components/schemas/SyncRequestEnvelope"}
             x-sealed-schema:
               anyOf:
                 - {$ref: "#/components/schemas/DeltaRequest"}
@@ -1195,7 +1195,7 @@ paths:
           description: What was asked for.
           content:
             application/json:
-              schema: {$ref: "#/components/schemas/NodeEnvelope"}
+              schema: {$ref: "#/components/schemas/SyncResponseEnvelope"}
               x-sealed-schema:
                 anyOf:
                   - {$ref: "#/components/schemas/DeltaResponse"}
@@ -3267,12 +3267,12 @@ components:
         generation: {$ref: "#/components/schemas/Generation", description: The key's generation}
         latest_generation: {$ref: "#/components/schemas/Generation", description: The newest one}
         bound: {$ref: "#/components/schemas/BoundAnswer", description: What the message belongs to.}
-    Envelope:
+    Envelope: &envelope
       description: >-
         An encrypted body, as callers send it. Hex may be in either case, with or without 0x.
       type: object
       required: [sender_tee_pubkey, nonce]
-      properties:
+      properties: &envelopeFields
         sender_tee_pubkey:
           description: The sender's P-384 key, as it is registered.
           type: string
@@ -3289,11 +3289,6 @@ components:
           description: Another name of `encrypted_data`, which counts where both are there.
           type: string
           pattern: "^(0[xX])?([0-9a-fA-F]{2})*$"
-        packed:
-          description: >-
-            Only between members that list `packed`: the encrypted body in Base64. The envelope's
-            plaintext is then `{"packed_key": hex}`.
-          type: string
       anyOf: [{required: [encrypted_data]}, {required: [ciphertext]}]
     ErrorBody:
       description: Every error's body (protocol, section 6).
@@ -3682,12 +3677,12 @@ components:
           description: The members of former memberships that the pending change waits for
           type: array
           items: {$ref: "#/components/schemas/WalletKey"}
-    NodeEnvelope:
+    NodeEnvelope: &nodeEnvelope
       description: >-
         An encrypted body, as nodes send it: under the name of the ciphertext that the request used.
       type: object
       required: [sender_tee_pubkey, nonce]
-      properties:
+      properties: &nodeEnvelopeFields
         sender_tee_pubkey:
           description: The sender's P-384 key, as it is registered.
           type: string
@@ -3704,11 +3699,6 @@ components:
           description: Another name of `encrypted_data`, which counts where both are there.
           type: string
           pattern: "^([0-9a-f]{2}){16,}$"
-        packed:
-          description: >-
-            Only between members that list `packed`: the encrypted body in Base64. The envelope's
-            plaintext is then `{"packed_key": hex}`.
-          type: string
       anyOf: [{required: [encrypted_data]}, {required: [ciphertext]}]
     NodesResponse:
       description: "`GET /nodes` (protocol, section 6)."
@@ -5246,6 +5236,22 @@ components:
           format: int64
           minimum: 0
           default: 0
+    SyncRequestEnvelope:
+      <<: *envelope
+      description: The encrypted body of a peer's request.
+      properties:
+        <<: *envelopeFields
+        packed: &packed
+          description: >-
+            Only between members that list `packed`: the encrypted body in Base64. The envelope's
+            plaintext is then `{"packed_key": hex}`.
+          type: string
+    SyncResponseEnvelope:
+      <<: *nodeEnvelope
+      description: The encrypted body of a response to a peer.
+      properties:
+        <<: *nodeEnvelopeFields
+        packed: *packed
     UnreachableMember:
       description: The record of a member that does not respond.
       type: object
