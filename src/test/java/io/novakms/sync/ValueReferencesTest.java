@@ -152,6 +152,21 @@ class ValueReferencesTest {
   }
 
   @Test
+  void requestWaitsOnlyOnceForOtherRequestsThatResendAMissingValue() {
+    exchange(delta(record));
+    receiver = request -> handle(request).put("status", "missing_values");
+    send(delta(record));
+    send(delta(record));
+
+    exchange(proposal(record));
+
+    assertThat(handled)
+        .as("two references, and then the value")
+        .filteredOn(json -> SyncJson.type(json).equals("accept"))
+        .hasSize(3);
+  }
+
+  @Test
   void referencesCannotExpandAMessageBeyondItsLimit() {
     theirs.put("k", record);
     send(delta(Collections.nCopies(10, record).toArray(DataRecord[]::new)));
