@@ -200,14 +200,13 @@ public final class Replica implements FakeNetwork.Host {
 
   /** For a part of this replica that a test builds itself, to run it on {@code scheduler}. */
   public SyncContext context(Scheduler scheduler) {
+    return context(scheduler, setup.network().from(wallet));
+  }
+
+  /** Returns such a context, whose requests go through {@code transport}. */
+  public SyncContext context(Scheduler scheduler, PeerTransport transport) {
     return new SyncContext(
-        () -> wallet,
-        setup.network().from(wallet),
-        setup::settings,
-        REQUEST_TIME,
-        scheduler,
-        setup.time(),
-        catchUp);
+        () -> wallet, transport, setup::settings, REQUEST_TIME, scheduler, setup.time(), catchUp);
   }
 
   /** The last step of a tick. */

@@ -16,6 +16,8 @@ import io.novakms.message.SyncJson;
 import io.novakms.model.AppId;
 import io.novakms.peer.HolderStatement;
 import io.novakms.peer.Peer;
+import io.novakms.peer.PeerFaults;
+import io.novakms.registry.SkippedPauses;
 import io.novakms.store.Change;
 import io.novakms.store.DataRecord;
 import io.novakms.store.VectorClock;
@@ -34,6 +36,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -58,6 +61,8 @@ class ValueReferencesTest {
   private final ValueReferences sender = member(ours);
   private SyncHandler receiver = member(theirs).around(this::handle);
   private List<String> protocol = SyncExtensions.NAMES;
+  private Consumer<Duration> duringPause = time::advance;
+  private CompletableFuture<JsonNode> lastCall;
   private int copies;
 
   @BeforeEach
@@ -132,13 +137,8 @@ class ValueReferencesTest {
   @Test
   void memberThatOnlyEverRefersToAValueIsGivenUp() {
     theirs.put("k", record);
-    receiver =
-        request -> {
-          time.advance(TIME);
-          ObjectNode response = handle(request);
-          LargeValue.in(response, request.inner()).forEach(LargeValue::refer);
-          return response;
-        };
+    receiver = this::handleWithReferences;
+    duringPause = pause -> time.advance(TIME);
 
     assertThatThrownBy(() -> exchange(claim())).hasMessageContaining("has not arrived in time");
   }
@@ -210,17 +210,71 @@ class ValueReferencesTest {
         .isInstanceOf(RejectedException.class);
   }
 
+  @Test
+  void requestThatMustNotFetchFailsInsteadOfMovingAValue() {
+    theirs.put("k", record);
+    ObjectNode request = claim();
+    ValueReferences.forbidFetching(request);
+
+    assertThatThrownBy(() -> exchange(request)).hasCauseInstanceOf(MissingValueException.class);
+    assertThat(copies).isZero();
+  }
+
+  @Test
+  void proposerDoesNotFetchItsOwnValueBack() {
+    exchange(proposal(record));
+    theirs.put("k", record);
+
+    assertThat(exchange(claim()).get("record")).isEqualTo(StoredRecord.toJson(record));
+    assertThat(copies).isEqualTo(1);
+  }
+
+  @Test
+  void requestPausesUntilTheValueThatThePeerIsSendingHasArrived() {
+    theirs.put("k", record);
+    receiver = this::handleWithReferences;
+    duringPause =
+        pause -> {
+          if (handled.size() == 3) {
+            ours.put("k", record);
+          }
+        };
+
+    assertThat(exchange(claim()).get("record")).isEqualTo(StoredRecord.toJson(record));
+    assertThat(handled).hasSize(3);
+  }
+
+  @Test
+  void memberThatRefusesARequestGetsNoReferenceInTheNextOne() {
+    exchange(proposal(record));
+    send(delta(record));
+    link.clear();
+    lastCall.completeExceptionally(PeerFaults.refused(400));
+    receiver = this::handle;
+
+    exchange(delta(record));
+
+    assertThat(handled).last().isEqualTo(delta(record));
+  }
+
+  private ObjectNode handleWithReferences(SyncRequest request) {
+    ObjectNode response = handle(request);
+    LargeValue.in(response, request.inner()).forEach(LargeValue::refer);
+    return response;
+  }
+
   private ValueReferences member(Map<String, DataRecord> store) {
     return new ValueReferences(
         ScriptedPeers.answering((peer, body, mac, allowed) -> enqueue(body)),
         new LocalValues(key -> Optional.ofNullable(store.get(key.key())), time, MAX_PAYLOAD_BYTES),
-        new InstantTimeouts(() -> {}),
+        new SkippedPauses(new InstantTimeouts(() -> {}), pause -> duringPause.accept(pause)),
         time,
         TIME);
   }
 
   private CompletableFuture<JsonNode> enqueue(JsonNode body) {
     CompletableFuture<JsonNode> result = new CompletableFuture<>();
+    lastCall = result;
     link.add(
         () -> {
           ObjectNode response =

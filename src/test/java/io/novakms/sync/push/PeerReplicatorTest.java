@@ -56,6 +56,7 @@ class PeerReplicatorTest {
   private final List<BatchPush> ended = new ArrayList<>();
   private CompletableFuture<JsonNode> underWay;
   private BatchPush last;
+  private OptionalLong skippableTo = OptionalLong.empty();
   private final SyncContext context =
       new SyncContext(
           () -> Members.wallet(1),
@@ -83,7 +84,7 @@ class PeerReplicatorTest {
       new PeerReplicator(
           PEER,
           new BatchPush.Tools(
-              context, store.feed(), origin -> false, time, () -> 1, OptionalLong::empty),
+              context, store.feed(), origin -> false, time, () -> 1, () -> skippableTo),
           store.feed().head(),
           time.nanos());
 
@@ -286,6 +287,55 @@ class PeerReplicatorTest {
     assertThat(pushNew("d").orElseThrow().records()).isEqualTo(4);
     time.advance(DeltaPush.RETRY);
     assertThat(pushNew("e")).isEmpty();
+  }
+
+  @Test
+  void recordsThatARestartedPeerIsNotPushedDoNotCountAsAcknowledged() {
+    put("a");
+    look("epoch-1");
+    deliver();
+    acknowledge(0);
+    skippableTo = OptionalLong.of(store.feed().head());
+
+    look("epoch-2");
+
+    assertThat(replicator.mayLack()).isTrue();
+    assertThat(replicator.progress(store.feed().head(), time.nanos()).lag()).isOne();
+  }
+
+  @Test
+  void singleRecordThatThePeerCannotTakeDoesNotHoldBackLaterOnes() {
+    look("epoch-1");
+    pushNew("too large");
+    replicator.failed(last, new PushFailure(Kind.NOT_TAKEN, "too much"), time.nanos());
+
+    pushNew("later");
+
+    assertThat(sent).containsExactly("too large", "later");
+  }
+
+  @Test
+  void recordsOfACancelledPushAreSentAgain() {
+    look("epoch-1");
+    pushNew("a");
+
+    replicator.cancel();
+
+    assertThat(deliver()).containsExactly("a");
+  }
+
+  @Test
+  void changeThatWaitsForThePaceOfADistantPeerIsDueAfterAFifthOfTheRoundTrip() {
+    look("epoch-1");
+    pushNew("measured");
+    time.advance(Duration.ofMillis(200));
+    acknowledge(0);
+    pushNew("first");
+    pushNew("waiting");
+
+    assertThat(replicator.pause(time.nanos())).contains(Duration.ofMillis(40));
+    time.advance(Duration.ofMillis(40));
+    assertThat(replicator.pause(time.nanos())).as("a timer that would fire without end").isEmpty();
   }
 
   /** Stores a record, and starts a push if one may begin. */

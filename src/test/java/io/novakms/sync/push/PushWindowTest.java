@@ -13,6 +13,7 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs a window against a model of the feed, in which each position has one record. */
 class PushWindowTest {
@@ -127,6 +128,68 @@ class PushWindowTest {
     }
 
     assertThat(window.position()).isEqualTo(head);
+  }
+
+  @Test
+  void promptPushesAreLimitedInNumberAndLeaveRoomForTheBacklog() {
+    write(true);
+    deliver(start(0).orElseThrow());
+    write(false);
+    assertThat(window.next(head, 1, false)).contains(new FeedRange(0, 1, Sizes.LARGE));
+
+    for (int i = 0; i < 2 * PushWindow.MAX_PROMPT; i++) {
+      write(false);
+      start(head - 1).ifPresent(push -> push.readUpTo(10));
+    }
+
+    assertThat(window.pushes())
+        .hasSize(PushWindow.MAX_PROMPT + 1)
+        .filteredOn(push -> push.range().sizes() == Sizes.SMALL)
+        .hasSize(PushWindow.MAX_PROMPT);
+  }
+
+  @Test
+  void resetForgetsWhatWasAcknowledged() {
+    write(false);
+    deliver(start(0).orElseThrow());
+
+    window.reset(0);
+
+    assertThat(window.position()).isZero();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void joinedPartsLoseNoRecordOfEitherSize(boolean beginsWithALargeRecord) {
+    head = 100;
+    ModelPush stalled = start(FeedRange.END).orElseThrow();
+    stalled.readUpTo(100);
+    for (int i = 0; i < PushWindow.MAX_PARTS; i++) {
+      head += i == 0 && beginsWithALargeRecord ? 0 : 100;
+      write(true);
+      deliver(start(head - 1).orElseThrow());
+    }
+    end(stalled, true);
+
+    for (int i = 0; i < PushWindow.MAX_PARTS; i++) {
+      start(FeedRange.END).ifPresent(this::deliver);
+    }
+
+    assertThat(new HashSet<>(delivered)).hasSize((int) head);
+  }
+
+  @Test
+  void failedPushesDoNotRepeatAnAcknowledgedOneBetweenThem() {
+    for (int i = 0; i < 3; i++) {
+      write(false);
+      start(head - 1).orElseThrow().readUpTo(1);
+    }
+    window.pushes().forEach(push -> end(push, push.records.contains(2L)));
+
+    deliver(start(0).orElseThrow());
+    deliver(start(0).orElseThrow());
+
+    assertThat(delivered).containsExactly(2L, 1L, 3L);
   }
 
   private void write(boolean isLarge) {

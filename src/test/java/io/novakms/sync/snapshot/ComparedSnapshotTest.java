@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.model.KmsException;
+import io.novakms.peer.PeerFaults;
 import io.novakms.secret.SecretStatus.Origin;
 import io.novakms.store.ChangeFeed;
 import io.novakms.store.TestStores;
@@ -14,6 +15,7 @@ import io.novakms.sync.repair.Repair;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.Random;
+import java.util.stream.Stream;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import org.junit.jupiter.api.Test;
@@ -233,5 +235,28 @@ class ComparedSnapshotTest {
 
     assertThat(start.requests).noneMatch(request -> request.has("ranges"));
     assertThat(node.contents()).isEqualTo(source.contents());
+  }
+
+  @Test
+  void sourceWithoutTheExtensionIsNotAskedToCompare() {
+    source.compares = false;
+
+    assertThat(start.attempt()).isEmpty();
+
+    assertThat(start.requests).hasSize(10).hasSize((int) start.pages());
+  }
+
+  @Test
+  void sourceThatKeepsRefusingToCompareGivesItsSnapshot() {
+    start.onResponse =
+        (request, response) -> {
+          if (!request.has("cursor")) {
+            throw PeerFaults.refused(503);
+          }
+        };
+
+    assertThat(Stream.generate(start::attempt).limit(5).toList()).endsWith(Optional.empty());
+
+    assertThat(start.pages()).isEqualTo(10);
   }
 }

@@ -2,13 +2,21 @@ package io.novakms.sync.snapshot;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.novakms.config.KmsConfig;
+import io.novakms.peer.Peer;
 import io.novakms.peer.PeerException.Fault;
 import io.novakms.peer.PeerFaults;
+import io.novakms.secret.TestSecrets;
+import io.novakms.sync.FakeNetwork;
 import io.novakms.sync.FakeNetwork.Sent;
 import io.novakms.sync.Replica;
 import io.novakms.sync.TestCluster;
+import io.novakms.sync.snapshot.SnapshotTransfer.Outcome;
+import io.novakms.testing.InstantTimeouts;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -122,6 +130,101 @@ class SnapshotTransferTest {
     cluster.time.advance(Duration.ofMinutes(5));
 
     assertThat(start.pull.progress()).isEmpty();
+  }
+
+  @Test
+  void sourceThatStopsDeliveringGetsOneSmallerRequestAndThenLosesItsTurn() {
+    start.onResponse =
+        (request, response) -> failIf(start.received > 0 && sourcesAsked() == 1, Fault.TIMED_OUT);
+
+    assertThat(start.attempt()).isEmpty();
+
+    assertThat(askedKib()).startsWith(1024L, 1024L, 256L, 1024L);
+    assertThat(sourcesAsked()).isEqualTo(2);
+  }
+
+  @Test
+  void pagesGrowAgainAfterATimeOut() {
+    start.onResponse = (request, response) -> failIf(start.requests.size() == 2, Fault.TIMED_OUT);
+
+    assertThat(start.attempt()).isEmpty();
+
+    assertThat(askedKib()).startsWith(1024L, 1024L, 256L, 512L, 1024L);
+  }
+
+  @Test
+  void requestStaysInFlightBetweenTicksAndIsCancelledOnceItHangs() throws InterruptedException {
+    SnapshotTransfer transfer = transferTo(start.node);
+    cluster.network.setTo(FakeNetwork.Weather.HANG, cluster.get(1));
+
+    assertThat(List.of(run(transfer), run(transfer))).containsOnly(Outcome.RUNNING);
+    cluster.time.advance(Duration.ofHours(1));
+
+    assertThat(run(transfer)).isEqualTo(Outcome.FAILED);
+    assertThat(cluster.network.hanging).singleElement().matches(CompletableFuture::isCancelled);
+  }
+
+  @Test
+  void storeWithoutRoomEndsTheTransferAsTooLarge() throws InterruptedException {
+    var limits =
+        new KmsConfig.Store(1L << 24, 200_000, 0, 1 << 20, Duration.ofDays(1), Replica.SKEW);
+    Replica small =
+        new Replica(
+            start.node.wallet,
+            new Replica.Setup(
+                cluster.network, cluster.tasks, cluster.time, Replica.SETTINGS, limits));
+
+    assertThat(run(transferTo(small))).isEqualTo(Outcome.TOO_LARGE);
+  }
+
+  @Test
+  void unreachableSourceEndsTheTransferAsFailed() throws InterruptedException {
+    cluster.network.setTo(FakeNetwork.Weather.DROP, cluster.get(1));
+
+    assertThat(run(transferTo(start.node))).isEqualTo(Outcome.FAILED);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void progressEndsWithTheTransfer(boolean fails) {
+    start.onResponse = (request, response) -> failIf(fails, Fault.UNREACHABLE);
+
+    assertThat(start.attempt().isPresent()).isEqualTo(fails);
+
+    assertThat(start.pull.progress()).isEmpty();
+  }
+
+  @Test
+  void transferUnderAFormerSecretIsNotContinued() {
+    start.onResponse = (request, response) -> cluster.time.advance(Duration.ofSeconds(10));
+    assertThat(start.attempt()).isPresent();
+
+    start.pull.prepare(TestSecrets.verified(2));
+
+    assertThat(start.pull.progress()).isEmpty();
+  }
+
+  private SnapshotTransfer transferTo(Replica node) {
+    return new SnapshotTransfer(
+        node.context(new InstantTimeouts(() -> {})),
+        node.graph.replication().intake,
+        Replica.SECRET,
+        new SnapshotTransfer.Source(firstPeer(), cluster.get(1).status(), true, Replica.INTERVAL),
+        Optional.empty());
+  }
+
+  private Outcome run(SnapshotTransfer transfer) throws InterruptedException {
+    return transfer.run(firstPeer(), cluster.time.nanos() + 1, progress -> {}).outcome();
+  }
+
+  private Peer firstPeer() {
+    return cluster.peersOf(start.node).peer(cluster.get(1).wallet).orElseThrow();
+  }
+
+  private List<Long> askedKib() {
+    return start.requests.stream()
+        .map(request -> request.path("max_bytes").asLong() >> 10)
+        .toList();
   }
 
   private void tickFor(Duration time) {

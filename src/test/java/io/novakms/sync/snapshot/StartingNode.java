@@ -44,16 +44,9 @@ final class StartingNode {
     node.restartWithoutSnapshot(Origin.SYNCED);
     node.serving = false;
     node.verified = true;
-    SyncContext usual = node.context(TestParts.scheduler(Runnable::run));
     context =
-        new SyncContext(
-            usual.self(),
-            observed(usual.transport()),
-            usual.current(),
-            usual.requestTime(),
-            usual.scheduler(),
-            usual.ticker(),
-            usual.catchUp());
+        node.context(
+            TestParts.scheduler(Runnable::run), observed(cluster.network.from(node.wallet)));
     var parts = node.graph.replication();
     pull =
         new SnapshotPull(
