@@ -48,6 +48,7 @@
     <!-- The options of mvn -Pmutation (docs/design/mutation.md). -->
     <mutation.room />
     <mutation.classes />
+    <mutation.since />
     <mutation.tests />
     <mutation.threads />
     <mutation.resume />
@@ -440,6 +441,7 @@
                     <argument>-XX:TieredStopAtLevel=1</argument>
                     <argument>-Dmutation.room=${mutation.room}</argument>
                     <argument>-Dmutation.classes=${mutation.classes}</argument>
+                    <argument>-Dmutation.since=${mutation.since}</argument>
                     <argument>-Dmutation.tests=${mutation.tests}</argument>
                     <argument>-Dmutation.threads=${mutation.threads}</argument>
                     <argument>-Dmutation.resume=${mutation.resume}</argument>

@@ -70,7 +70,7 @@ public final class MutationMain {
         });
     List<Outcome> outcomes = Outcome.read(Outcome.LATEST);
     listSurvivors(outcomes);
-    boolean hasFloors = option("classes", "").isEmpty();
+    boolean hasFloors = option("classes", "").isEmpty() && option("since", "").isEmpty();
     System.exit(hasFloors && !meetFloors(scopes, outcomes) ? 1 : 0);
   }
 
@@ -87,7 +87,7 @@ public final class MutationMain {
         .collect(Collectors.joining("", SLOW_TESTS, ""));
   }
 
-  private static String option(String name, String fallback) {
+  static String option(String name, String fallback) {
     String value = System.getProperty("mutation." + name, "");
     return value.isBlank() ? fallback : value;
   }

@@ -1,6 +1,7 @@
 package io.novakms.mutation;
 
 import java.util.Collection;
+import java.util.function.Predicate;
 import org.pitest.bytecode.analysis.ClassTree;
 import org.pitest.mutationtest.build.InterceptorParameters;
 import org.pitest.mutationtest.build.InterceptorType;
@@ -27,11 +28,17 @@ public final class RemovedChecks implements MutationInterceptorFactory {
 
   @Override
   public MutationInterceptor createInterceptor(InterceptorParameters parameters) {
-    return new Filter();
+    String since = MutationMain.option("since", "");
+    return new Filter(since.isEmpty() ? mutant -> true : new ChangedLines(since));
   }
 
   private static final class Filter implements MutationInterceptor {
+    private final Predicate<MutationDetails> isSelected;
     private ClassTree owner;
+
+    Filter(Predicate<MutationDetails> isSelected) {
+      this.isSelected = isSelected;
+    }
 
     @Override
     public InterceptorType type() {
@@ -45,7 +52,10 @@ public final class RemovedChecks implements MutationInterceptorFactory {
 
     @Override
     public Collection<MutationDetails> intercept(Collection<MutationDetails> all, Mutater mutater) {
-      return all.stream().filter(mutant -> Site.of(owner, mutant).isRemoval()).toList();
+      return all.stream()
+          .filter(isSelected)
+          .filter(mutant -> Site.of(owner, mutant).isRemoval())
+          .toList();
     }
 
     @Override
