@@ -1,5 +1,8 @@
 package io.novakms.acceptance;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.novakms.testing.JvmProcess;
 import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -16,5 +19,13 @@ class PayaraMicroAcceptanceIT extends AcceptanceContract {
   @Override
   public void applicationThatIsDeployedAnewAfterAFailedDeploymentServesAgain() {
     super.applicationThatIsDeployedAnewAfterAFailedDeploymentServesAgain();
+  }
+
+  /** No request provokes a stale callback reliably, so this test looks for the handler itself. */
+  @Test
+  void deploymentInstallsTheHandlerOfStaleWriteCallbacks() {
+    JvmProcess server = new JvmProcess(node().server().process().orElseThrow().pid());
+
+    assertThat(server.holdsInstanceOf("io.novakms.wiring.server.StaleWriteCallbacks")).isTrue();
   }
 }

@@ -60,6 +60,11 @@ public final class JvmProcess {
         .count();
   }
 
+  /** Collects its garbage, and returns whether it still has an object of the named class. */
+  public boolean holdsInstanceOf(String className) {
+    return ask("GC.class_histogram").lines().anyMatch(line -> line.endsWith(" " + className));
+  }
+
   /** Returns the stacks and locks of its threads, or the reason why the JVM gave none. */
   public String threadDump() {
     try {
