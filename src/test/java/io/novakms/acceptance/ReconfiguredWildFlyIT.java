@@ -83,7 +83,7 @@ class ReconfiguredWildFlyIT {
         .until(() -> server.complaints().toString().contains("\"anonymous\""));
     node.get("/kms/data/carol%40example.com");
 
-    reloadWith(commandsIn("SECURITY.md", ACCESS));
+    reloadWith(commandsIn("docs/reference/advisories.md", ACCESS));
     assertRenewalIsLoaded();
     awaitUnmonitored(0);
     assertThat(server.complaints()).filteredOn(line -> line.contains("\"anonymous\"")).hasSize(1);
@@ -113,9 +113,10 @@ class ReconfiguredWildFlyIT {
   }
 
   private static List<String> commandsIn(String page, String prefix) throws IOException {
-    return Files.readAllLines(Path.of(page)).stream()
-        .filter(line -> line.startsWith(prefix))
-        .toList();
+    List<String> commands =
+        Files.readAllLines(Path.of(page)).stream().filter(line -> line.startsWith(prefix)).toList();
+    assertThat(commands).as("the commands in %s", page).isNotEmpty();
+    return commands;
   }
 
   private void reloadWith(List<String> changes) throws IOException {
