@@ -38,9 +38,8 @@ final class ChangedLines implements Predicate<MutationDetails> {
 
   @Override
   public boolean test(MutationDetails mutant) {
-    String source =
-        mutant.getClassName().getPackage().asInternalName() + "/" + mutant.getFilename();
-    return linesBySource.getOrDefault(source, new BitSet()).get(mutant.getLineNumber());
+    BitSet changed = linesBySource.get(Outcome.sourceOf(mutant));
+    return changed != null && changed.get(mutant.getLineNumber());
   }
 
   private static List<String> diff(String commit) {
@@ -59,7 +58,11 @@ final class ChangedLines implements Predicate<MutationDetails> {
               .redirectOutput(DIFF.toFile())
               .redirectError(ProcessBuilder.Redirect.INHERIT)
               .start();
-      if (git.onExit().orTimeout(1, TimeUnit.MINUTES).join().exitValue() != 0) {
+      if (git.onExit().completeOnTimeout(git, 1, TimeUnit.MINUTES).join().isAlive()) {
+        git.destroyForcibly();
+        throw new IllegalStateException("git did not compare the sources within a minute");
+      }
+      if (git.exitValue() != 0) {
         throw new IllegalArgumentException(
             "git cannot compare the sources with '"
                 + commit

@@ -29,11 +29,16 @@ record Outcome(
     MutationDetails mutant = result.getDetails();
     return new Outcome(
         result.getStatus(),
-        mutant.getClassName().getPackage().asInternalName() + "/" + mutant.getFilename(),
+        sourceOf(mutant),
         mutant.getLineNumber(),
         mutant.getDescription(),
         result.getKillingTest().orElse("-").replaceAll("\\s", " "),
         idOf(mutant));
+  }
+
+  /** Returns the path of the mutant's source file below {@code src/main/java}. */
+  static String sourceOf(MutationDetails mutant) {
+    return mutant.getClassName().getPackage().asInternalName() + "/" + mutant.getFilename();
   }
 
   /** Returns a name that stays the same while the mutated method does. */
