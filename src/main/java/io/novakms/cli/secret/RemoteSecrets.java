@@ -75,12 +75,16 @@ final class RemoteSecrets implements AutoCloseable {
     return all.put("complete", isComplete);
   }
 
-  /** The id makes the write take effect once, at however many nodes it is tried. */
+  /**
+   * The id makes the write take effect once, whatever the cluster's write concern. {@code once}
+   * adds the call's time, by which nodes that have lost a key's history still know that it is new.
+   */
   private ObjectNode write(
       ClusterCaller through, String operation, SecretName name, ObjectNode fields) {
     ObjectNode request =
         fields.deepCopy().put("name", name.text()).put("id", UUID.randomUUID().toString());
-    return (ObjectNode) through.change(Change.ofPerson(route(operation), request, route("list")));
+    Change change = Change.ofPerson(route(operation), request, route("list"));
+    return (ObjectNode) through.change(change.once());
   }
 
   private String route(String operation) {

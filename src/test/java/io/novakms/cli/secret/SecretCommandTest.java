@@ -10,6 +10,7 @@ import io.novakms.cli.TestShell.Result;
 import io.novakms.dev.DevCluster;
 import io.novakms.dev.DevSetup;
 import io.novakms.devnet.AppClient;
+import io.novakms.model.AppId;
 import io.novakms.policy.PolicyVectors;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -239,6 +240,27 @@ class SecretCommandTest {
     assertThat(run(instance(index), "admins").err()).contains("not a JSON array", "No wallet");
   }
 
+  @Test
+  void secretsCanBeChangedAtOnceAfterAllNodesHaveRestarted() {
+    DevSetup durable = new DevSetup().withData(directory);
+    try (DevCluster before = durable.start()) {
+      runFor(before.apps().get(0).id(), DevApps.ownerShell(before).piping("old"), "set", "replaced")
+          .ok();
+      runFor(before.apps().get(0).id(), DevApps.ownerShell(before).piping("old"), "set", "deleted")
+          .ok();
+    }
+
+    try (DevCluster after = durable.start()) {
+      runFor(after.apps().get(0).id(), DevApps.ownerShell(after).piping("new"), "set", "replaced")
+          .ok();
+      runFor(after.apps().get(0).id(), DevApps.ownerShell(after), "delete", "deleted").ok();
+
+      AppClient reader = DevApps.app(after, 0);
+      assertThat(secret(reader, "replaced")).contains("new");
+      assertThat(secret(reader, "deleted")).isEmpty();
+    }
+  }
+
   private TestShell instance(int of) {
     return owner().with("NOVA_KMS_APP_KEYS", cluster.apps().get(of).files().directory());
   }
@@ -253,12 +275,20 @@ class SecretCommandTest {
   }
 
   private Result run(TestShell shell, Object... arguments) {
-    Stream<Object> app = Stream.of("--app", cluster.apps().get(index).id());
+    return runFor(cluster.apps().get(index).id(), shell, arguments);
+  }
+
+  private static Result runFor(AppId id, TestShell shell, Object... arguments) {
+    Stream<Object> app = Stream.of("--app", id);
     return shell.run(
         Stream.of(Stream.of("secret"), Stream.of(arguments), app).flatMap(s -> s).toArray());
   }
 
   private Optional<String> secret(String name) {
-    return app.get("nova-kms/secrets/" + name).map(value -> new String(value.bytes(), UTF_8));
+    return secret(app, name);
+  }
+
+  private static Optional<String> secret(AppClient reader, String name) {
+    return reader.get("nova-kms/secrets/" + name).map(value -> new String(value.bytes(), UTF_8));
   }
 }
