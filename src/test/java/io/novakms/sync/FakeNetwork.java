@@ -16,11 +16,13 @@ import io.novakms.peer.PeerTransport;
 import io.novakms.tee.TeeException;
 import io.novakms.testing.ScriptedPeers;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -97,6 +99,9 @@ public final class FakeNetwork {
   public final List<CompletableFuture<JsonNode>> hanging =
       Collections.synchronizedList(new ArrayList<>());
 
+  /** The time since the last long transfer, as every node's transport reports it. */
+  public volatile Optional<Duration> sinceLongTransfer = Optional.empty();
+
   public void add(Host host) {
     hosts.put(host.wallet(), host);
   }
@@ -142,7 +147,8 @@ public final class FakeNetwork {
         (peer, body, mac, time) ->
             peer.fault().isPresent()
                 ? CompletableFuture.failedFuture(PeerFaults.of(Fault.UNREACHABLE))
-                : send(from, peer.wallet(), withoutProcess(body), mac.orElseThrow()));
+                : send(from, peer.wallet(), withoutProcess(body), mac.orElseThrow()),
+        () -> sinceLongTransfer);
   }
 
   /** This network has no URLs at which a process could be confirmed; the simulation has them. */

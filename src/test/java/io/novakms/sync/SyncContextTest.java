@@ -8,7 +8,10 @@ import io.novakms.peer.PeerTransport;
 import io.novakms.testing.ScriptedPeers;
 import io.novakms.testing.TestParts;
 import java.time.Duration;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class SyncContextTest {
   @Test
@@ -35,5 +38,18 @@ class SyncContextTest {
             context.tryAsk(
                 peer, JsonNodeFactory.instance.objectNode(), Replica.SECRET, Duration.ZERO))
         .isCompletedExceptionally();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"4, , 6", "4, 9, 6", "30, 0, 10", "30, 4, 6", "30, 10, 0", "500, 0, -390"})
+  void timeOutCountsFromTheLastLongTransferWithinABound(int waited, Integer since, int left) {
+    TestCluster cluster = new TestCluster(1);
+    SyncContext context = cluster.get(0).context(TestParts.scheduler(Runnable::run));
+    long begun = cluster.time.nanos();
+    cluster.time.advance(Duration.ofSeconds(waited));
+    cluster.network.sinceLongTransfer = Optional.ofNullable(since).map(Duration::ofSeconds);
+
+    assertThat(context.timeLeft(begun, Duration.ofSeconds(10))).hasSeconds(left);
+    assertThat(context.isOver(begun, Duration.ofSeconds(10))).isEqualTo(left <= 0);
   }
 }

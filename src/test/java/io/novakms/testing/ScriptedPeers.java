@@ -10,14 +10,19 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
  * Peers that say what a test says.
  *
  * @param statuses what each answers when it is asked for its status
  * @param answers what each answers to a request of {@code /sync}
+ * @param longTransfer returns the time since the last long transfer
  */
-public record ScriptedPeers(Function<Peer, CompletableFuture<PeerStatus>> statuses, Answers answers)
+public record ScriptedPeers(
+    Function<Peer, CompletableFuture<PeerStatus>> statuses,
+    Answers answers,
+    Supplier<Optional<Duration>> longTransfer)
     implements PeerTransport {
   /** The proof of every request. */
   public static final String SIGNATURE = "0x" + "5a".repeat(65);
@@ -27,6 +32,11 @@ public record ScriptedPeers(Function<Peer, CompletableFuture<PeerStatus>> status
   public interface Answers {
     CompletableFuture<JsonNode> answer(
         Peer peer, ObjectNode body, Optional<SyncMac> mac, Duration deadline);
+  }
+
+  /** Creates peers with which there has been no long transfer. */
+  public ScriptedPeers(Function<Peer, CompletableFuture<PeerStatus>> statuses, Answers answers) {
+    this(statuses, answers, Optional::empty);
   }
 
   /** Peers that tell their status, and answer nothing else. */
@@ -54,5 +64,10 @@ public record ScriptedPeers(Function<Peer, CompletableFuture<PeerStatus>> status
   public CompletableFuture<JsonNode> sync(
       Peer peer, ObjectNode body, Optional<SyncMac> mac, Duration deadline) {
     return answers.answer(peer, body, mac, deadline);
+  }
+
+  @Override
+  public Optional<Duration> sinceLongTransfer() {
+    return longTransfer.get();
   }
 }

@@ -51,6 +51,9 @@ public final class ClaimCluster {
   /** The registered nodes. A node notices a change at its next tick. */
   public final List<ClaimNode> members = new ArrayList<>();
 
+  /** Whether every node's transport reports that a long transfer is running. */
+  boolean isTransferRunning;
+
   /** Creates a cluster whose nodes caught up a minute ago. */
   public ClaimCluster(int size) {
     for (int number = 1; number <= size; number++) {
@@ -137,7 +140,8 @@ public final class ClaimCluster {
   PeerTransport transport(Wallet from) {
     return new ScriptedPeers(
         peer -> call(peer, node -> node.status().status()),
-        (peer, body, mac, deadline) -> call(peer, node -> node.receive(from, body)));
+        (peer, body, mac, deadline) -> call(peer, node -> node.receive(from, body)),
+        () -> Optional.of(Duration.ZERO).filter(since -> isTransferRunning));
   }
 
   private <T> CompletableFuture<T> call(Peer peer, Function<ClaimNode, T> request) {

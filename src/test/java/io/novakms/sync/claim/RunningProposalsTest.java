@@ -10,6 +10,8 @@ import java.util.List;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class RunningProposalsTest {
   private static final RecordKey KEY = new RecordKey(AppId.of(2), "k");
@@ -40,5 +42,44 @@ class RunningProposalsTest {
       time.advance(Duration.ofSeconds(1));
       assertThat(proposals.due(OPEN)).isEqualTo(OPEN);
     }
+  }
+
+  @Test
+  void keyIsNotDueUntilItsLastProposalHasEnded() {
+    CompletableFuture<Void> slow = new CompletableFuture<>();
+    proposals.proposing(KEY, slow);
+
+    proposals.proposing(KEY, CompletableFuture.completedFuture(null));
+
+    assertThat(proposals.due(OPEN)).isEmpty();
+  }
+
+  @Test
+  void severalRoundsOfOneOperationCountAsOneFailure() {
+    CompletableFuture<Void> operation = new CompletableFuture<>();
+    proposals.proposing(KEY, operation);
+    proposals.proposing(KEY, operation);
+
+    operation.cancel(false);
+
+    time.advance(Duration.ofSeconds(2));
+    assertThat(proposals.due(OPEN)).isEqualTo(OPEN);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void failuresAreForgottenAfterADecisionOrAQuietTime(boolean isDecided) {
+    proposals.proposing(KEY, CompletableFuture.failedFuture(new CancellationException()));
+    if (isDecided) {
+      proposals.proposing(KEY, CompletableFuture.completedFuture(null));
+    } else {
+      time.advance(Duration.ofMinutes(2));
+      proposals.due(List.of());
+    }
+
+    proposals.proposing(KEY, CompletableFuture.failedFuture(new CancellationException()));
+
+    time.advance(Duration.ofSeconds(2));
+    assertThat(proposals.due(OPEN)).isEqualTo(OPEN);
   }
 }

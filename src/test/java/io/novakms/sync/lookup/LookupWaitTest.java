@@ -16,6 +16,7 @@ import io.novakms.testing.InstantTimeouts;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -154,6 +155,24 @@ class LookupWaitTest {
             KmsException.Kind.UNAVAILABLE,
             () -> reads.findAll(Replica.SECRET, APP, List.of("never")).get(0).get())
         .isNotInstanceOf(UndecidedException.class);
+  }
+
+  @Test
+  void lookupOutlastsItsTimeOutWhileALongTransferRuns() {
+    cluster.network.setFrom(FakeNetwork.Weather.DELAY, a);
+    cluster.network.sinceLongTransfer = Optional.of(Duration.ZERO);
+    long begun = cluster.time.millis();
+    wait =
+        () -> {
+          cluster.time.advance(TIMEOUT);
+          if (cluster.time.millis() - begun == 3 * TIMEOUT.toMillis()) {
+            cluster.deliver();
+          }
+        };
+
+    assertThat(reads.findAll(Replica.SECRET, APP, List.of("never")).get(0).get()).isEmpty();
+
+    assertThat(ended).containsExactly("ABSENT 300");
   }
 
   private String assertUndecided(String key) {

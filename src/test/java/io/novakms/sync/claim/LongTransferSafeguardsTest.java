@@ -1,0 +1,118 @@
+package io.novakms.sync.claim;
+
+import static io.novakms.sync.Replica.SECRET;
+import static io.novakms.sync.claim.ClaimCluster.KEY;
+import static io.novakms.sync.claim.ClaimCluster.TIMEOUT;
+import static io.novakms.sync.claim.ClaimCluster.assertUndecided;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.novakms.message.ClaimRequest;
+import io.novakms.model.KmsException;
+import io.novakms.peer.Transfers;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Writes and claims wait for a long transfer, within a bound, and repeat nothing meanwhile. */
+class LongTransferSafeguardsTest {
+  private static final Duration SLOW = Duration.ofMillis(4_100);
+
+  private final ClaimCluster cluster = new ClaimCluster(2);
+  private final ClaimNode node = cluster.get(0);
+  private final ClaimNode peer = cluster.get(1);
+
+  @Test
+  void writesOnASlowLinkFailIfNoTransferExplainsTheDelay() {
+    cluster.delay(SLOW);
+
+    assertUndecided(() -> node.write(TestWrite.create("first")));
+    assertThatThrownBy(() -> node.put("second")).isInstanceOf(KmsException.class);
+  }
+
+  @Test
+  void plainWriteOutlastsItsTimeOut() {
+    transferSlowly();
+
+    node.put("v");
+
+    assertThat(peer.stored(KEY)).contains("v");
+  }
+
+  @Test
+  void conditionalWriteOutlastsItsTimeOutAndSendsEachRequestOnce() {
+    transferSlowly();
+
+    assertThat(node.write(TestWrite.create("v"))).isInstanceOf(Outcome.Written.class);
+
+    assertThat(peer.count(ClaimRequest.CLAIM)).isOne();
+    assertThat(peer.count(ClaimRequest.ACCEPT)).isOne();
+  }
+
+  @Test
+  void writesThatWaitForTheSameKeyOutlastTheirTimeOuts() {
+    transferSlowly();
+    Supplier<Outcome> first = cluster.loop.concurrently(() -> node.write(TestWrite.create("a")));
+    Supplier<Outcome> second = cluster.loop.concurrently(() -> node.write(TestWrite.create("b")));
+
+    assertThat(first.get()).isInstanceOf(Outcome.Written.class);
+    assertThat(second.get()).isNotInstanceOf(Outcome.Written.class);
+  }
+
+  @Test
+  void transferThatNeverEndsHoldsAWriteOnlyForTheLongestExtension() {
+    transferSlowly();
+    cluster.delay(Duration.ofHours(1));
+    long begun = cluster.nowMs();
+
+    assertUndecided(() -> node.write(TestWrite.create("v")));
+
+    assertThat(Duration.ofMillis(cluster.nowMs() - begun))
+        .isEqualTo(TIMEOUT.plus(Transfers.MAX_EXTENSION));
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {10, 3_600})
+  void operationWithoutACallerIsGivenUpOnlyAfterTheLongestExtension(int latencySeconds) {
+    transferSlowly();
+    cluster.delay(Duration.ofSeconds(latencySeconds));
+
+    CompletableFuture<Void> read = node.claims.start(SECRET, KEY, new ChangeFunction.Read());
+    cluster.loop.pass(Transfers.MAX_EXTENSION.plusSeconds(10));
+
+    assertThat(read).isDone();
+    assertThat(read.isCompletedExceptionally()).isEqualTo(latencySeconds > 10);
+  }
+
+  @Test
+  void largeProposalIsNotRepeatedWhileItsMessageTravels() {
+    peer.beforeNext(ClaimRequest.CLAIM, () -> cluster.delay(Duration.ofMillis(800)));
+
+    node.write(TestWrite.create("x".repeat(Transfers.BULK_BYTES)));
+    cluster.loop.pass(SLOW);
+
+    assertThat(peer.count(ClaimRequest.ACCEPT)).isOne();
+  }
+
+  @Test
+  void upkeepDoesNotOvertakeAProposalThatIsStillTravelling() {
+    cluster.isTransferRunning = true;
+    peer.beforeNext(ClaimRequest.CLAIM, () -> cluster.delay(Duration.ofSeconds(20)));
+    Supplier<Outcome> write = cluster.loop.concurrently(() -> node.write(TestWrite.create("v")));
+    cluster.loop.pass(Duration.ofSeconds(10));
+    cluster.delay(Duration.ZERO);
+
+    node.tick();
+
+    assertThat(peer.count(ClaimRequest.CLAIM)).isOne();
+    assertThat(write.get()).isInstanceOf(Outcome.Written.class);
+  }
+
+  private void transferSlowly() {
+    cluster.delay(SLOW);
+    cluster.isTransferRunning = true;
+  }
+}
