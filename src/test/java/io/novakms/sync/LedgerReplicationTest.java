@@ -9,9 +9,7 @@ import io.novakms.crypto.SyncMac;
 import io.novakms.message.LedgerJson;
 import io.novakms.model.Wallet;
 import io.novakms.peer.PeerStatus;
-import io.novakms.store.DataRecord;
 import io.novakms.store.LedgerKeys;
-import io.novakms.store.VectorClock;
 import io.novakms.testing.Members;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -62,7 +60,7 @@ class LedgerReplicationTest {
   @Test
   void ledgerIsPushed() {
     cluster.withoutRepair().acquainted();
-    String key = storeLedger(1);
+    String key = holder.putLedger(1);
 
     cluster.pass(Replica.INTERVAL.multipliedBy(2));
 
@@ -73,7 +71,7 @@ class LedgerReplicationTest {
   void comparisonFindsALedgerThatWasNotPushed() {
     cluster.acquainted();
     holder.push.stop();
-    String key = storeLedger(1);
+    String key = holder.putLedger(1);
 
     cluster.pass(Replica.INTERVAL.multipliedBy(2));
 
@@ -86,7 +84,7 @@ class LedgerReplicationTest {
     // The replica would ask for ledgers, which release 1.1.0 does not.
     other.repair.stop();
     cluster.acquainted();
-    storeLedger(1);
+    holder.putLedger(1);
     holder.put("key", "value");
 
     cluster.pass(Replica.INTERVAL.multipliedBy(3));
@@ -101,7 +99,7 @@ class LedgerReplicationTest {
   @ValueSource(strings = {"snapshot_request", "snapshot_page"})
   void snapshotForAnOlderNodeHasNoLedgersAndNoEmptyPage(String type) {
     for (int i = 0; i < 17_000; i++) {
-      storeLedger(i);
+      holder.putLedger(i);
     }
     holder.put("key", "value");
 
@@ -112,7 +110,7 @@ class LedgerReplicationTest {
 
   @Test
   void snapshotHasLedgersOnRequest() {
-    storeLedger(1);
+    holder.putLedger(1);
 
     assertThat(ask(LedgerJson.mark(request("snapshot_page"))).at("/data/0")).hasSize(1);
   }
@@ -130,19 +128,6 @@ class LedgerReplicationTest {
     assertThat(ask(request("claim_page")).path("claims")).isEmpty();
     assertThat(ask(LedgerJson.mark(request("claim_page"))).at("/claims/0/key").asText())
         .isEqualTo(key);
-  }
-
-  private String storeLedger(int number) {
-    String key = LedgerKeys.of(Replica.APP, Members.wallet(number));
-    byte[] sealed =
-        Replica.VALUES.seal(holder.secret.keys().dataKey(LedgerKeys.NAMESPACE), new byte[] {1});
-    VectorClock version = VectorClock.EMPTY.raised(holder.wallet, 1);
-    recordsOf(holder.store)
-        .merge(
-            LedgerKeys.NAMESPACE,
-            new DataRecord(key, sealed, version, holder.clock.millis(), 0),
-            holder.wallet);
-    return key;
   }
 
   private ObjectNode request(String type) {

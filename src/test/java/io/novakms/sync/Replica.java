@@ -31,7 +31,9 @@ import io.novakms.store.Change;
 import io.novakms.store.ChangeFeed;
 import io.novakms.store.DataRecord;
 import io.novakms.store.DataStore;
+import io.novakms.store.LedgerKeys;
 import io.novakms.store.TestStores;
+import io.novakms.store.VectorClock;
 import io.novakms.sync.push.DeltaPush;
 import io.novakms.sync.push.PeerProgress;
 import io.novakms.sync.repair.Repair;
@@ -236,6 +238,17 @@ public final class Replica implements FakeNetwork.Host {
     byte[] plain = value.getBytes(StandardCharsets.UTF_8);
     return TestStores.put(
         store, app, key, VALUES.seal(secret.keys().dataKey(app), plain), ttl.toMillis());
+  }
+
+  /** Stores the ledger of the wallet with this number, and returns its key. */
+  public String putLedger(int number) {
+    String key = LedgerKeys.of(APP, Members.wallet(number));
+    byte[] sealed = VALUES.seal(secret.keys().dataKey(LedgerKeys.NAMESPACE), new byte[] {1});
+    VectorClock version = VectorClock.EMPTY.raised(wallet, 1);
+    recordsOf(store)
+        .merge(
+            LedgerKeys.NAMESPACE, new DataRecord(key, sealed, version, clock.millis(), 0), wallet);
+    return key;
   }
 
   /** Writes so many values, under {@code key-0} and on. */

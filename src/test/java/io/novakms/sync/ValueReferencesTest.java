@@ -36,6 +36,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
@@ -58,6 +59,7 @@ class ValueReferencesTest {
   private final Map<String, DataRecord> theirs = new HashMap<>();
   private final Deque<Runnable> link = new ArrayDeque<>();
   private final List<JsonNode> handled = new ArrayList<>();
+  private final AtomicLong reserved = new AtomicLong();
   private final ValueReferences sender = member(ours);
   private SyncHandler receiver = member(theirs).around(this::handle);
   private List<String> protocol = SyncExtensions.NAMES;
@@ -257,6 +259,16 @@ class ValueReferencesTest {
     assertThat(handled).last().isEqualTo(delta(record));
   }
 
+  @Test
+  void onlyTheValuesThatAreFilledIntoARequestReserveFurtherMemory() {
+    exchange(proposal(record));
+    assertThat(reserved).hasValue(0);
+
+    exchange(delta(record, record));
+
+    assertThat(reserved).hasValue(2 * BYTES);
+  }
+
   private ObjectNode handleWithReferences(SyncRequest request) {
     ObjectNode response = handle(request);
     LargeValue.in(response, request.inner()).forEach(LargeValue::refer);
@@ -286,7 +298,7 @@ class ValueReferencesTest {
                       body,
                       carried(body),
                       Optional.empty(),
-                      bytes -> {}));
+                      reserved::addAndGet));
           HolderStatement.write(response, Replica.SECRET.syncMac(), PEER.wallet(), "", protocol);
           result.complete(carried(response));
         });

@@ -259,4 +259,42 @@ class ComparedSnapshotTest {
 
     assertThat(start.pages()).isEqualTo(10);
   }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"epoch", "life"})
+  void sourceThatDoesNotIdentifyItsStoreGivesItsSnapshot(String field) {
+    start.onResponse = (request, response) -> response.remove(field);
+
+    assertThat(start.attempt()).isEmpty();
+
+    assertThat(start.pages()).isEqualTo(10);
+  }
+
+  @Test
+  void missingLedgerMovesAndAHeldOneDoesNot() {
+    source.putLedger(1);
+    StartingNode.copy(source, node);
+    source.putLedger(2);
+
+    assertThat(start.attempt()).isEmpty();
+
+    assertThat(node.contents()).isEqualTo(source.contents());
+    assertThat(start.received).isOne();
+  }
+
+  @Test
+  void recordOfAnUnfinishedBucketThatLosesTheMergeDoesNotComeAgain() {
+    node.put("key-1", "newer");
+    start.onResponse =
+        (request, response) -> {
+          if (request.has("buckets") && start.received == 0) {
+            response.put("whole", 0);
+          }
+        };
+
+    assertThat(start.attempt()).isEmpty();
+
+    assertThat(start.received).isOne();
+    assertThat(node.get("key-1")).isEqualTo("newer");
+  }
 }

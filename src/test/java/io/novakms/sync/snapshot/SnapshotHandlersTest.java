@@ -12,21 +12,28 @@ import io.novakms.crypto.StrictJson;
 import io.novakms.model.AppId;
 import io.novakms.model.KmsException;
 import io.novakms.model.KmsException.Kind;
+import io.novakms.quorum.CatchUp;
+import io.novakms.quorum.KnownIncarnations;
 import io.novakms.secret.SecretStatus.Origin;
 import io.novakms.store.TestStores;
 import io.novakms.sync.FakeNetwork;
 import io.novakms.sync.Replica;
 import io.novakms.sync.SyncExtensions;
+import io.novakms.sync.SyncRequest;
 import io.novakms.sync.TestCluster;
 import io.novakms.testing.Members;
+import io.novakms.testing.MemoryTrust;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.IntConsumer;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -247,6 +254,34 @@ class SnapshotHandlersTest {
             "claim_batch",
             "packed",
             "value_references");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void pageNamesItsIncarnationOnlyIfThatOutlastedTheReading(boolean keepsEnding) {
+    Supplier<UUID> epoch = keepsEnding ? UUID::randomUUID : replica.store.feed()::epoch;
+    KnownIncarnations incarnations =
+        new KnownIncarnations(
+            () -> replica.wallet,
+            epoch,
+            any -> true,
+            replica.clock,
+            Optional.empty(),
+            Optional.empty());
+    SnapshotPageHandler handler =
+        new SnapshotPageHandler(
+            replica.store.feed(),
+            Replica.SETTINGS,
+            any -> true,
+            new CatchUp(incarnations, new MemoryTrust()));
+    ObjectNode body = json("{'type': 'snapshot_page', 'life': 1, 'lives': {}}");
+
+    ObjectNode page =
+        handler.answer(
+            new SyncRequest(
+                SECRET, Members.wallet(9), "", body, body, Optional.empty(), bytes -> {}));
+
+    assertThat(page.has("life")).isEqualTo(!keepsEnding);
   }
 
   private void assertBadRequest(ObjectNode fields) {

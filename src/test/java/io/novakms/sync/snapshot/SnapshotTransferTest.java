@@ -199,9 +199,29 @@ class SnapshotTransferTest {
     start.onResponse = (request, response) -> cluster.time.advance(Duration.ofSeconds(10));
     assertThat(start.attempt()).isPresent();
 
-    start.pull.prepare(TestSecrets.verified(2));
+    start.requests.clear();
 
+    start.pull.prepare(TestSecrets.verified(2));
     assertThat(start.pull.progress()).isEmpty();
+    start.pull.missing(TestSecrets.verified(2), cluster.peersOf(start.node));
+
+    assertThat(start.requests).isNotEmpty().noneMatch(request -> request.hasNonNull("cursor"));
+  }
+
+  @Test
+  void sourceThatLeavesTheRegistryLosesItsTransfer() {
+    start.onResponse = (request, response) -> cluster.time.advance(Duration.ofSeconds(10));
+    start.attempt();
+    Replica source =
+        cluster.network.sentTo(cluster.get(1)).isEmpty() ? cluster.get(2) : cluster.get(1);
+    cluster.members.remove(source);
+    cluster.network.sent.clear();
+    start.onResponse = (request, response) -> {};
+
+    assertThat(start.attempt()).isEmpty();
+
+    assertThat(cluster.network.sentTo(source)).isEmpty();
+    assertThat(start.node.contents()).hasSize(RECORDS);
   }
 
   private SnapshotTransfer transferTo(Replica node) {
