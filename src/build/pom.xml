@@ -50,6 +50,7 @@
     <mutation.classes />
     <mutation.since />
     <mutation.tests />
+    <mutation.seconds />
     <mutation.threads />
     <mutation.resume />
     <sim.seeds />
@@ -443,6 +444,7 @@
                     <argument>-Dmutation.classes=${mutation.classes}</argument>
                     <argument>-Dmutation.since=${mutation.since}</argument>
                     <argument>-Dmutation.tests=${mutation.tests}</argument>
+                    <argument>-Dmutation.seconds=${mutation.seconds}</argument>
                     <argument>-Dmutation.threads=${mutation.threads}</argument>
                     <argument>-Dmutation.resume=${mutation.resume}</argument>
                     <argument>-classpath</argument>

@@ -21,7 +21,8 @@ import org.pitest.mutationtest.engine.MutationDetails;
  * request's path. Leaving tests out can report a false survivor, but never a false kill.
  */
 public final class TestSelection implements TestPrioritiserFactory {
-  private static final int BUDGET_MILLIS = 2_000;
+  private static final int BUDGET_MILLIS =
+      1_000 * Integer.parseInt(MutationMain.option("seconds", "2"));
   private static final int LAUNCH_MILLIS = 40;
 
   /** Why a test is likely to notice a mutant, from the most likely. */
