@@ -2,10 +2,12 @@ package io.novakms.sync.repair;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.novakms.model.Wallet;
 import io.novakms.store.MergeOutcome;
 import io.novakms.store.TestStores;
 import io.novakms.sync.Replica;
 import io.novakms.sync.TestCluster;
+import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -61,5 +63,48 @@ class BulkTurnTest {
     cluster.time.advance(BulkTurn.IDLE);
 
     assertThat(turn.take("other")).isTrue();
+  }
+
+  @Test
+  void laterTransferGetsATurnOfItsOwn() {
+    BulkTurn turn = new BulkTurn(cluster.time);
+    turn.take("former");
+    cluster.time.advance(BulkTurn.LONGEST);
+
+    turn.take("holder");
+
+    assertThat(turn.take("other")).isFalse();
+  }
+
+  @Test
+  void turnsOfAFormerMemberAreForgotten() {
+    Replica node = cluster.acquainted().get(0);
+    TransferState transfers = node.graph.replication().transfers;
+    List<Wallet> peers = List.of(cluster.get(1).wallet, cluster.get(2).wallet);
+    peers.forEach(peer -> transfers.link(peer).outgoing().take("holder"));
+
+    cluster.members.remove(2);
+    cluster.tick(node);
+
+    assertThat(peers)
+        .map(peer -> transfers.link(peer).outgoing().isHeldAgainst("other"))
+        .containsExactly(true, false);
+  }
+
+  @Test
+  void comparisonThatYieldedIsRepeatedSoon() {
+    cluster.members.remove(2);
+    Replica node = cluster.get(0);
+    Replica peer = cluster.get(1);
+    cluster.settle(node, peer);
+    peer.put("key", "v");
+    node.graph.replication().transfers.incoming.take("another comparison");
+    node.reopen();
+    cluster.tick(node);
+    assertThat(node.get("key")).isNull();
+
+    cluster.tickAfter(BulkTurn.IDLE, node);
+
+    assertThat(node.get("key")).isEqualTo("v");
   }
 }

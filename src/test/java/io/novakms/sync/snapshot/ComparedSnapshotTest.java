@@ -5,7 +5,9 @@ import static io.novakms.sync.Replica.SECRET;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.novakms.message.Hashes;
 import io.novakms.model.KmsException;
+import io.novakms.peer.PeerException.Fault;
 import io.novakms.peer.PeerFaults;
 import io.novakms.secret.SecretStatus.Origin;
 import io.novakms.store.ChangeFeed;
@@ -296,5 +298,53 @@ class ComparedSnapshotTest {
 
     assertThat(start.received).isOne();
     assertThat(node.get("key-1")).isEqualTo("newer");
+  }
+
+  @Test
+  void sourceOfThisReleaseIsAskedForManyRangesAtOnce() {
+    node.put("ballast", "x".repeat(300_000));
+    source.fill(30);
+
+    assertThat(start.attempt()).isEmpty();
+
+    assertThat(start.requests).filteredOn(request -> request.has("ranges")).hasSize(1);
+  }
+
+  @Test
+  void sourceThatKeepsInventingRecordsOfABucketGivesItsSnapshot() {
+    source.put("new", "v");
+    Random random = new Random(1);
+    start.onResponse =
+        (request, response) -> {
+          if (request.has("buckets")) {
+            int bucket = request.at("/buckets/0").intValue();
+            response.put("whole", 0);
+            for (long hash : random.longs(1_000).toArray()) {
+              ObjectNode offered = response.withArrayProperty("offered").addObject();
+              offered.put("bucket", bucket).put("hash", Hashes.of(hash).toString());
+            }
+            assertThat(start.requests).hasSizeLessThan(10);
+          }
+        };
+
+    assertThat(start.attempt()).isEmpty();
+
+    assertThat(start.pages()).isEqualTo(10);
+  }
+
+  @Test
+  void lostResponseDoesNotMakeAComparisonBeginAgain() {
+    source.put("new", "v");
+    start.onResponse =
+        (request, response) -> {
+          if (start.requests.size() == 3) {
+            throw PeerFaults.of(Fault.UNREACHABLE);
+          }
+        };
+    start.attempt();
+
+    assertThat(start.attempt()).isEmpty();
+
+    assertThat(start.requests.get(3)).isEqualTo(start.requests.get(2));
   }
 }

@@ -12,6 +12,7 @@ import io.novakms.sync.FakeNetwork.Weather;
 import io.novakms.sync.Replica;
 import io.novakms.sync.TestCluster;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import org.awaitility.Awaitility;
@@ -107,6 +108,26 @@ class SnapshotOnDemandTest {
     assertThat(first.get(30, TimeUnit.SECONDS).complete()).isFalse();
     cluster.network.allFine();
     assertThat(pull().complete()).isTrue();
+  }
+
+  @Test
+  void nextPullContinuesAnIncompleteOne() throws Exception {
+    b.fill(95);
+    b.onAnswer = () -> cluster.time.advance(TIME.dividedBy(2));
+    assertThat(pull().records()).isEqualTo(20);
+    b.onAnswer = () -> {};
+
+    assertThat(pull().records()).isEqualTo(75);
+  }
+
+  @Test
+  void requestInFlightEndsWithItsPull() throws Exception {
+    b.fill(95);
+    b.onAnswer = () -> cluster.network.set(a, b, Weather.HANG);
+
+    snapshots.pull(SECRET, peer(), Duration.ofMillis(1));
+
+    assertThat(cluster.network.hanging).singleElement().matches(CompletableFuture::isCancelled);
   }
 
   private PullReport pull() throws InterruptedException {

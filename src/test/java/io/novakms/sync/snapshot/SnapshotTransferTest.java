@@ -224,6 +224,69 @@ class SnapshotTransferTest {
     assertThat(start.node.contents()).hasSize(RECORDS);
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"left", "unknown", "other secret"})
+  void requestInFlightIsCancelledOnceItsSourceIsOfNoUse(String change) {
+    cluster.members.remove(2);
+    Replica source = cluster.get(1);
+    start.onResponse =
+        (request, response) -> cluster.network.setTo(FakeNetwork.Weather.HANG, source);
+    start.attempt();
+    cluster.members.add(cluster.get(2));
+    cluster.get(2).up = false;
+
+    switch (change) {
+      case "left" -> cluster.members.remove(source);
+      case "unknown" -> cluster.unknown.add(source.wallet);
+      default -> start.pull.prepare(TestSecrets.verified(2));
+    }
+    start.attempt();
+
+    assertThat(cluster.network.hanging).first().matches(CompletableFuture::isCancelled);
+  }
+
+  @Test
+  void sourceThatLosesAnExtensionGetsANewTransfer() {
+    cluster.members.remove(2);
+    start.onResponse = (request, response) -> failIf(start.received > 0, Fault.UNREACHABLE);
+    start.attempt();
+    start.onResponse = (request, response) -> {};
+    start.requests.clear();
+
+    cluster.get(1).isLegacy = true;
+
+    assertThat(start.attempt()).isEmpty();
+    assertThat(start.requests).singleElement().matches(request -> !request.has("cursor"));
+  }
+
+  @Test
+  void malformedPageDiscardsTheCursor() {
+    cluster.members.remove(2);
+    start.onResponse =
+        (request, response) -> {
+          if (start.requests.size() == 2) {
+            response.remove("next_cursor");
+          }
+        };
+    start.attempt();
+
+    assertThat(start.attempt()).isEmpty();
+
+    assertThat(start.requests.get(2).hasNonNull("cursor")).isFalse();
+  }
+
+  @Test
+  void pagesOfAnEarlierReleaseGrowSlowlyAfterATimeOut() {
+    start.hasEarlierPeers = true;
+    start.onResponse = (request, response) -> failIf(start.requests.size() == 2, Fault.TIMED_OUT);
+
+    start.attempt();
+
+    assertThat(start.requests)
+        .map(request -> request.path("limit").asInt())
+        .startsWith(10, 10, 2, 3, 4);
+  }
+
   private SnapshotTransfer transferTo(Replica node) {
     return new SnapshotTransfer(
         node.context(new InstantTimeouts(() -> {})),

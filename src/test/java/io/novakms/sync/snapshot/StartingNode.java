@@ -12,8 +12,8 @@ import io.novakms.store.TestStores;
 import io.novakms.sync.Replica;
 import io.novakms.sync.SyncContext;
 import io.novakms.sync.TestCluster;
+import io.novakms.testing.InstantTimeouts;
 import io.novakms.testing.ScriptedPeers;
-import io.novakms.testing.TestParts;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,6 +23,8 @@ import java.util.function.BiConsumer;
 
 /** The first member of a cluster, before its gate opens. Pages have ten records. */
 final class StartingNode {
+  private static final Duration ATTEMPT = Duration.ofSeconds(10);
+
   final TestCluster cluster;
   final Replica node;
   final SnapshotPull pull;
@@ -46,15 +48,12 @@ final class StartingNode {
     node.verified = true;
     context =
         node.context(
-            TestParts.scheduler(Runnable::run), observed(cluster.network.from(node.wallet)));
+            new InstantTimeouts(() -> cluster.time.advance(ATTEMPT)),
+            observed(cluster.network.from(node.wallet)));
     var parts = node.graph.replication();
     pull =
         new SnapshotPull(
-            context,
-            parts.intake,
-            parts.transfers,
-            node.graph.secret()::status,
-            Duration.ofSeconds(10));
+            context, parts.intake, parts.transfers, node.graph.secret()::status, ATTEMPT);
     pull.prepare(SECRET);
     node.know(cluster.peersOf(node));
     cluster.network.sent.clear();
@@ -87,7 +86,10 @@ final class StartingNode {
               return CompletableFuture.failedFuture(PeerFaults.refused(400));
             }
           }
-          return real.sync(peer, understood, mac, time).thenApply(json -> arrive(request, json));
+          CompletableFuture<JsonNode> call = real.sync(peer, understood, mac, time);
+          CompletableFuture<JsonNode> seen = call.thenApply(json -> arrive(request, json));
+          seen.whenComplete((json, failure) -> call.cancel(true));
+          return seen;
         });
   }
 
