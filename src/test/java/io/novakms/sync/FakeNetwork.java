@@ -229,6 +229,11 @@ public final class FakeNetwork {
     }
   }
 
+  /** Returns the failure of a request whose response refers to a value that it must not fetch. */
+  public static MissingValueException missingValue() {
+    return new MissingValueException();
+  }
+
   /** What {@code text} takes as the hex of an envelope around it. */
   public static long envelopeBytes(String text) {
     int spkiHex = 240;

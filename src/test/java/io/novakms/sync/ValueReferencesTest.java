@@ -269,6 +269,92 @@ class ValueReferencesTest {
     assertThat(reserved).hasValue(2 * BYTES);
   }
 
+  @Test
+  void valueThatThePeerHasReferredToIsNotSentToIt() {
+    theirs.put("k", record);
+    ours.put("k", record);
+    exchange(claim());
+
+    exchange(delta(record));
+
+    assertThat(copies).isZero();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void peerThatFetchesAValueGetsAReferenceUnlessItsPushHasFailed(boolean hasFailed) {
+    send(delta(record));
+    if (hasFailed) {
+      lastCall.completeExceptionally(PeerFaults.refused(503));
+    }
+    ObjectNode fetch = lookup().put("refer_to", "arriving");
+
+    ObjectNode response =
+        sender
+            .around(request -> delta(record))
+            .answer(
+                new SyncRequest(
+                    Replica.SECRET,
+                    PEER.wallet(),
+                    "",
+                    fetch,
+                    fetch,
+                    Optional.empty(),
+                    bytes -> {}));
+
+    assertThat(LargeValue.in(response, fetch).get(0).hex().isPresent()).isEqualTo(hasFailed);
+  }
+
+  @Test
+  void lookupAllowsReferencesOnlyToArrivingValues() {
+    exchange(lookup());
+
+    assertThat(handled.get(0).path("refer_to").asText()).isEqualTo("arriving");
+  }
+
+  @Test
+  void claimFetchesAMissingValueWithoutAPause() {
+    theirs.put("k", record);
+
+    exchange(claim());
+
+    assertThat(time.nanos()).isZero();
+  }
+
+  @Test
+  void waitForAValueBeginsWithItsFirstReference() {
+    time.advance(TIME);
+    theirs.put("k", record);
+    receiver = this::handleWithReferences;
+    duringPause = pause -> ours.put("k", record);
+
+    assertThat(exchange(claim()).get("record")).isEqualTo(StoredRecord.toJson(record));
+  }
+
+  @Test
+  void valueOfManyClaimsCountsOnceTowardsTheMemoryLimit() {
+    ObjectNode proposal = proposal(record(2));
+    LocalValues local = new LocalValues(key -> Optional.empty(), time, MAX_PAYLOAD_BYTES);
+    local.keep(LargeValue.in(proposal(record), proposal));
+
+    for (int i = 0; i <= LocalValues.MAX_RECENT_CHARS / (2 * BYTES); i++) {
+      local.keep(LargeValue.in(proposal, proposal));
+    }
+
+    assertThat(local.fill(referenceTo(record), bytes -> {})).isEmpty();
+  }
+
+  @Test
+  void newestValueOfAClaimIsKeptEvenAboveTheMemoryLimit() {
+    byte[] value = new byte[(int) LocalValues.MAX_RECENT_CHARS / 2 + 1];
+    DataRecord huge = new DataRecord("k", value, VectorClock.EMPTY, 1, 0);
+    LocalValues local = new LocalValues(key -> Optional.empty(), time, 50 << 20);
+
+    local.keep(LargeValue.in(proposal(huge), claim()));
+
+    assertThat(local.fill(referenceTo(huge), bytes -> {})).isEmpty();
+  }
+
   private ObjectNode handleWithReferences(SyncRequest request) {
     ObjectNode response = handle(request);
     LargeValue.in(response, request.inner()).forEach(LargeValue::refer);
@@ -333,6 +419,16 @@ class ValueReferencesTest {
       assertThat(messages).isLessThan(10);
       link.remove().run();
     }
+  }
+
+  private static List<LargeValue> referenceTo(DataRecord record) {
+    List<LargeValue> values = LargeValue.in(proposal(record), claim());
+    values.forEach(LargeValue::refer);
+    return values;
+  }
+
+  private static ObjectNode lookup() {
+    return JsonNodeFactory.instance.objectNode().put("type", "lookup");
   }
 
   private static ObjectNode claim() {

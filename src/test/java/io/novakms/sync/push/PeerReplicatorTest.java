@@ -11,6 +11,7 @@ import io.novakms.message.UncountedWrites;
 import io.novakms.model.Wallet;
 import io.novakms.peer.Peer;
 import io.novakms.peer.Probe;
+import io.novakms.peer.Transfers;
 import io.novakms.quorum.CatchUp;
 import io.novakms.quorum.KnownIncarnations;
 import io.novakms.store.DataRecord;
@@ -338,6 +339,53 @@ class PeerReplicatorTest {
     assertThat(replicator.pause(time.nanos())).as("a timer that would fire without end").isEmpty();
   }
 
+  @Test
+  void smallRecordsPassALargeOneAtOnceEvenAfterAFailure() {
+    look("epoch-1");
+    putLarge("large");
+    pushNew("beside");
+    acknowledge(0);
+    next();
+    replicator.failed(last, new PushFailure(Kind.TIMED_OUT, "no response"), time.nanos());
+    replicator.retryNow();
+    next();
+
+    pushNew("later");
+
+    assertThat(sent).containsExactly("beside", "large", "large", "later");
+  }
+
+  @Test
+  void pushShrinksAfterAFailureAndGrowsAfterAQuickDelivery() {
+    look("epoch-1");
+    for (int i = 0; i < 100; i++) {
+      TestStores.put(store, APP, "key-" + i, new byte[20_000], 0);
+    }
+    int usual = deliver().size();
+    replicator.failed(last, new PushFailure(Kind.TIMED_OUT, "no response"), time.nanos());
+    replicator.retryNow();
+
+    assertThat(deliver()).hasSize(usual / 4);
+    acknowledge(0);
+    assertThat(deliver()).hasSize(usual / 2);
+  }
+
+  @Test
+  void slowBulkDoesNotMakeAPeerDistant() {
+    look("epoch-1");
+    putLarge("large");
+    deliver();
+    acknowledge(0);
+    assertThat(deliver()).containsExactly("large");
+    time.advance(Duration.ofMillis(200));
+    acknowledge(0);
+
+    pushNew("first");
+    pushNew("waiting");
+
+    assertThat(replicator.pause(time.nanos())).isEmpty();
+  }
+
   /** Stores a record, and starts a push if one may begin. */
   private Optional<BatchPush> pushNew(String key) {
     put(key);
@@ -372,6 +420,10 @@ class PeerReplicatorTest {
 
   private void put(String key) {
     TestStores.put(store, APP, key, new byte[30], 0);
+  }
+
+  private void putLarge(String key) {
+    TestStores.put(store, APP, key, new byte[2 * Transfers.BULK_BYTES], 0);
   }
 
   /** Takes in a record that the peer sent. */

@@ -103,6 +103,20 @@ class RestartedPeerTest {
     assertThat(write.result()).isCompletedWithValue(new WriteResult.Held(2));
   }
 
+  @Test
+  void slowComparisonIsNotAbandonedBeforeItsDeadline() {
+    b.serving = true;
+    cluster.network.set(a, b, Weather.DELAY);
+    cluster.tickAfter(TestCluster.TICK, a);
+    cluster.tickAfter(TestCluster.TICK, a);
+
+    cluster.network.allFine();
+    a.repair.stop();
+    cluster.deliver();
+
+    assertThat(a.push.lacking()).isEmpty();
+  }
+
   private int pushedRecords() {
     return cluster.network.sentTo(b).stream()
         .filter(sent -> sent.type().equals("delta"))
