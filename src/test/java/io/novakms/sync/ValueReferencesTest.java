@@ -289,18 +289,7 @@ class ValueReferencesTest {
     }
     ObjectNode fetch = lookup().put("refer_to", "arriving");
 
-    ObjectNode response =
-        sender
-            .around(request -> delta(record))
-            .answer(
-                new SyncRequest(
-                    Replica.SECRET,
-                    PEER.wallet(),
-                    "",
-                    fetch,
-                    fetch,
-                    Optional.empty(),
-                    bytes -> {}));
+    ObjectNode response = sender.around(request -> delta(record)).answer(fromThePeer(fetch));
 
     assertThat(LargeValue.in(response, fetch).get(0).hex().isPresent()).isEqualTo(hasFailed);
   }
@@ -353,6 +342,31 @@ class ValueReferencesTest {
     local.keep(LargeValue.in(proposal(huge), claim()));
 
     assertThat(local.fill(referenceTo(huge), bytes -> {})).isEmpty();
+  }
+
+  @Test
+  void requestThatMustNotFetchFailsAlsoAsTheFirstOneToAMember() {
+    theirs.put("k", record);
+    ObjectNode request = claim();
+    ValueReferences.forbidFetching(request);
+
+    var response = member(ours).sync(PEER, request, Optional.of(Replica.SECRET.syncMac()), TIME);
+    deliverAll();
+
+    assertThatThrownBy(response::join).hasCauseInstanceOf(MissingValueException.class);
+  }
+
+  @Test
+  void oldValueOfAClaimIsDroppedAlthoughNoFurtherClaimComes() {
+    exchange(proposal(record));
+    time.advance(LocalValues.KEPT);
+    exchange(delta());
+    ObjectNode reference = delta(record);
+    LargeValue.in(reference, reference).forEach(LargeValue::refer);
+
+    ObjectNode response = sender.around(this::handle).answer(fromThePeer(reference));
+
+    assertThat(response.path("status").asText()).isEqualTo("missing_values");
   }
 
   private ObjectNode handleWithReferences(SyncRequest request) {
@@ -419,6 +433,11 @@ class ValueReferencesTest {
       assertThat(messages).isLessThan(10);
       link.remove().run();
     }
+  }
+
+  private static SyncRequest fromThePeer(ObjectNode body) {
+    return new SyncRequest(
+        Replica.SECRET, PEER.wallet(), "", body, body, Optional.empty(), bytes -> {});
   }
 
   private static List<LargeValue> referenceTo(DataRecord record) {

@@ -51,8 +51,8 @@ public final class ClaimCluster {
   /** The registered nodes. A node notices a change at its next tick. */
   public final List<ClaimNode> members = new ArrayList<>();
 
-  /** Whether every node's transport reports that a long transfer is running. */
-  boolean isTransferRunning;
+  /** The time since the last long transfer, as every node's transport reports it. */
+  Optional<Duration> sinceLongTransfer = Optional.empty();
 
   /** Creates a cluster whose nodes caught up a minute ago. */
   public ClaimCluster(int size) {
@@ -141,7 +141,7 @@ public final class ClaimCluster {
     return new ScriptedPeers(
         peer -> call(peer, node -> node.status().status()),
         (peer, body, mac, deadline) -> call(peer, node -> node.receive(from, body)),
-        () -> Optional.of(Duration.ZERO).filter(since -> isTransferRunning));
+        () -> sinceLongTransfer);
   }
 
   private <T> CompletableFuture<T> call(Peer peer, Function<ClaimNode, T> request) {

@@ -40,6 +40,7 @@ class ClaimFetchOfLargeValuesTest {
     node.records.begin(SECRET.hash(), true, false);
     cluster.loop.pass(Duration.ofSeconds(1));
 
+    assertThat(source.count(ClaimPageRequest.TYPE)).isEqualTo(2);
     assertThat(node.claims.memoryState().isCaughtUp()).isTrue();
   }
 

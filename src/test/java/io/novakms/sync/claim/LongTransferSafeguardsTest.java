@@ -8,10 +8,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.novakms.message.ClaimRequest;
+import io.novakms.message.RecordKey;
 import io.novakms.model.KmsException;
 import io.novakms.peer.Transfers;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -99,7 +102,7 @@ class LongTransferSafeguardsTest {
 
   @Test
   void upkeepDoesNotOvertakeAProposalThatIsStillTravelling() {
-    cluster.isTransferRunning = true;
+    cluster.sinceLongTransfer = Optional.of(Duration.ZERO);
     peer.beforeNext(ClaimRequest.CLAIM, () -> cluster.delay(Duration.ofSeconds(20)));
     Supplier<Outcome> write = cluster.loop.concurrently(() -> node.write(TestWrite.create("v")));
     cluster.loop.pass(Duration.ofSeconds(10));
@@ -111,8 +114,38 @@ class LongTransferSafeguardsTest {
     assertThat(write.get()).isInstanceOf(Outcome.Written.class);
   }
 
+  @Test
+  void shortRequestIsRepeatedOnceTheTransferHasEnded() {
+    cluster.sinceLongTransfer = Optional.of(Duration.ofHours(1));
+    cluster.delay(Duration.ofHours(1));
+    cluster.loop.after(Duration.ofMillis(1), () -> cluster.delay(Duration.ZERO));
+
+    assertThat(node.write(TestWrite.create("v"))).isInstanceOf(Outcome.Written.class);
+  }
+
+  @Test
+  void largeProposalsTravelOneAtATimeAndASmallWritePassesThem() {
+    cluster.sinceLongTransfer = Optional.of(Duration.ZERO);
+    cluster.delay(Duration.ofMillis(10));
+    for (RecordKey key : ClaimCluster.keys(2)) {
+      TestWrite large = TestWrite.put(key, "x".repeat(Transfers.BULK_BYTES)).withId("id");
+      cluster.loop.concurrently(() -> node.write(large));
+    }
+    cluster.delay(SLOW);
+    AtomicInteger sent = new AtomicInteger();
+    peer.onSendTo = sent::incrementAndGet;
+    cluster.loop.pass(Duration.ofMillis(20));
+    assertThat(sent).as("proposals in flight").hasValue(1);
+    cluster.delay(Duration.ZERO);
+    long begun = cluster.nowMs();
+
+    node.write(TestWrite.create("small"));
+
+    assertThat(cluster.nowMs()).isEqualTo(begun);
+  }
+
   private void transferSlowly() {
     cluster.delay(SLOW);
-    cluster.isTransferRunning = true;
+    cluster.sinceLongTransfer = Optional.of(Duration.ZERO);
   }
 }

@@ -611,4 +611,22 @@ class DeltaPushTest {
     tick(INTERVAL);
     assertThat(flush()).isTrue();
   }
+
+  @ParameterizedTest
+  @CsvSource({"0, 1, 2", "0, 10, 2", "1, 1, 2", "1, 10, 1"})
+  void peerGetsAFurtherPushAfterItsTimeSliceOnlyIfNoOtherWaits(int waiting, int seconds, int sent) {
+    TestCluster large = new TestCluster(1 + DeltaPush.PARALLEL + waiting).withoutRepair();
+    Replica sender = large.get(0);
+    large.tick(sender);
+    sender.put("first", "v");
+    large.network.setFrom(Weather.HANG, sender);
+    large.tickAfter(INTERVAL, sender);
+    large.time.advance(Duration.ofSeconds(seconds));
+
+    sender.put("second", "v");
+    sender.push.pushSoon();
+    large.tasks.runAll();
+
+    assertThat(large.network.sent).hasSize(sent * DeltaPush.PARALLEL);
+  }
 }

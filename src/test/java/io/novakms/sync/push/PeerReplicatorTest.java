@@ -386,6 +386,17 @@ class PeerReplicatorTest {
     assertThat(replicator.pause(time.nanos())).isEmpty();
   }
 
+  @Test
+  void legacyPeerGetsLargeAndSmallRecordsInTheirOrder() {
+    Probe legacy = ReportedStatus.serving(true).protocol(List.of()).probe(time.instant());
+    replicator.look(PEER, Optional.of(legacy), store.feed().head(), time.nanos());
+    putLarge("large");
+
+    pushNew("small");
+
+    assertThat(sent).containsExactly("large", "small");
+  }
+
   /** Stores a record, and starts a push if one may begin. */
   private Optional<BatchPush> pushNew(String key) {
     put(key);

@@ -10,6 +10,7 @@ import io.novakms.sync.Replica;
 import io.novakms.sync.TestCluster;
 import java.time.Duration;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -106,15 +107,12 @@ class RestartedPeerTest {
   @Test
   void slowComparisonIsNotAbandonedBeforeItsDeadline() {
     b.serving = true;
-    cluster.network.set(a, b, Weather.DELAY);
-    cluster.tickAfter(TestCluster.TICK, a);
+    cluster.network.set(a, b, Weather.HANG);
     cluster.tickAfter(TestCluster.TICK, a);
 
-    cluster.network.allFine();
-    a.repair.stop();
-    cluster.deliver();
+    cluster.tickAfter(TestCluster.TICK, a);
 
-    assertThat(a.push.lacking()).isEmpty();
+    assertThat(cluster.network.hanging).isNotEmpty().noneMatch(CompletableFuture::isDone);
   }
 
   private int pushedRecords() {

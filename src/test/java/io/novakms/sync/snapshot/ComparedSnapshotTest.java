@@ -9,6 +9,8 @@ import io.novakms.message.Hashes;
 import io.novakms.model.KmsException;
 import io.novakms.peer.PeerException.Fault;
 import io.novakms.peer.PeerFaults;
+import io.novakms.quorum.IncarnationView;
+import io.novakms.quorum.Incarnations;
 import io.novakms.secret.SecretStatus.Origin;
 import io.novakms.store.ChangeFeed;
 import io.novakms.store.TestStores;
@@ -346,5 +348,37 @@ class ComparedSnapshotTest {
     assertThat(start.attempt()).isEmpty();
 
     assertThat(start.requests.get(3)).isEqualTo(start.requests.get(2));
+  }
+
+  @Test
+  void moreMissingRecordsThanABucketMayHaveAreStillCompared() {
+    node.put("ballast", "x".repeat(600_000));
+    node.put("more ballast", "x".repeat(600_000));
+    source.fill(4_200);
+
+    assertThat(start.attempt()).isEmpty();
+
+    assertThat(start.pages()).isZero();
+  }
+
+  @Test
+  void nodeWhoseIncarnationTheSourceKnowsToBeOverBeginsALaterOne() {
+    long later = node.catchUp.incarnation() + 1_000;
+    source.catchUp.learn(new IncarnationView(node.wallet, later, Incarnations.NONE));
+
+    assertThat(start.attempt()).isEmpty();
+
+    assertThat(node.catchUp.incarnation()).isGreaterThan(later);
+    assertThat(node.catchUp.status().isCaughtUp()).isTrue();
+  }
+
+  @Test
+  void progressNamesTheMissingRecordsAndTheComparedShare() {
+    node.put("ballast", "x".repeat(600_000));
+    source.fill(30);
+    start.onResponse = (request, response) -> start.cluster.time.advance(Duration.ofSeconds(3));
+
+    assertThat(start.attempt().orElseThrow())
+        .matches("copying the missing records from member .*: 10 received, about [1-9]\\d% done");
   }
 }

@@ -3,9 +3,11 @@ package io.novakms.sync.snapshot;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.novakms.config.KmsConfig;
+import io.novakms.model.Wallet;
 import io.novakms.peer.Peer;
 import io.novakms.peer.PeerException.Fault;
 import io.novakms.peer.PeerFaults;
+import io.novakms.secret.TestGenerations;
 import io.novakms.secret.TestSecrets;
 import io.novakms.sync.FakeNetwork;
 import io.novakms.sync.FakeNetwork.Sent;
@@ -212,8 +214,7 @@ class SnapshotTransferTest {
   void sourceThatLeavesTheRegistryLosesItsTransfer() {
     start.onResponse = (request, response) -> cluster.time.advance(Duration.ofSeconds(10));
     start.attempt();
-    Replica source =
-        cluster.network.sentTo(cluster.get(1)).isEmpty() ? cluster.get(2) : cluster.get(1);
+    Replica source = lastAsked();
     cluster.members.remove(source);
     cluster.network.sent.clear();
     start.onResponse = (request, response) -> {};
@@ -287,6 +288,41 @@ class SnapshotTransferTest {
         .startsWith(10, 10, 2, 3, 4);
   }
 
+  @Test
+  void resumedSourceSkipsWhatAnotherOneHasSentMeanwhile() {
+    start.onResponse =
+        (request, response) -> {
+          boolean isFirstSource = sourcesAsked() == 1;
+          failIf(start.received >= (isFirstSource ? 70 : 140), Fault.UNREACHABLE);
+        };
+    assertThat(start.attempt()).isPresent();
+    cluster.network.setTo(FakeNetwork.Weather.DROP, lastAsked());
+    start.onResponse = (request, response) -> {};
+
+    assertThat(start.attempt()).isEmpty();
+
+    assertThat(start.node.contents()).hasSize(RECORDS).hasSize(start.received);
+  }
+
+  @Test
+  void progressCountsTheRecordsOfTheSource() {
+    start.onResponse = (request, response) -> cluster.time.advance(Duration.ofSeconds(10));
+
+    assertThat(start.attempt().orElseThrow())
+        .startsWith("copying the records from member " + lastAsked().wallet + ": 10 received");
+  }
+
+  @Test
+  void transferBeginsAgainUnderTheNextGenerationOfTheSecret() {
+    start.onResponse =
+        (request, response) -> cluster.network.setFrom(FakeNetwork.Weather.HANG, start.node);
+    start.attempt();
+
+    start.pull.prepare(TestGenerations.verified(1));
+
+    assertThat(cluster.network.hanging).singleElement().matches(CompletableFuture::isCancelled);
+  }
+
   private SnapshotTransfer transferTo(Replica node) {
     return new SnapshotTransfer(
         node.context(new InstantTimeouts(() -> {})),
@@ -315,6 +351,14 @@ class SnapshotTransferTest {
       cluster.time.advance(TestCluster.TICK);
       start.attempt();
     }
+  }
+
+  private Replica lastAsked() {
+    Wallet asked = cluster.network.sent.get(cluster.network.sent.size() - 1).to();
+    return cluster.replicas.stream()
+        .filter(one -> one.wallet.equals(asked))
+        .findAny()
+        .orElseThrow();
   }
 
   private long sourcesAsked() {
