@@ -1,7 +1,9 @@
 package io.novakms.sync;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.config.KmsConfig;
@@ -22,6 +24,7 @@ import io.novakms.secret.HolderChallenge;
 import io.novakms.secret.MasterSecretHolder;
 import io.novakms.secret.TestSecrets;
 import io.novakms.secret.VerifiedSecret;
+import io.novakms.sync.claim.EventLoop;
 import io.novakms.tee.Envelope;
 import io.novakms.tee.Envelopes;
 import io.novakms.tee.KeystoreTee;
@@ -30,6 +33,7 @@ import io.novakms.tee.Tee;
 import io.novakms.tee.TeeKeys;
 import io.novakms.testing.ManualTicker;
 import io.novakms.testing.Members;
+import io.novakms.testing.ScriptedPeers;
 import io.novakms.testing.TestHandovers;
 import io.novakms.testing.TestParts;
 import java.time.Clock;
@@ -42,6 +46,8 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** When a member counts as a holder of the master secret, and how often it is challenged. */
 class HolderProofsTest {
@@ -53,6 +59,8 @@ class HolderProofsTest {
   private final SyncMac mac = secret.syncMac();
   private final Tee tee = new KeystoreTee(TeeKeys.generate(CRYPTO), CRYPTO);
   private final ManualTicker ticker = new ManualTicker();
+  private final EventLoop loop = new EventLoop();
+  private final CompletableFuture<JsonNode> response = new CompletableFuture<>();
 
   @AutoClose("shutdownNow")
   private final ScheduledExecutorService executor = Executors.newSingleThreadScheduledExecutor();
@@ -147,6 +155,39 @@ class HolderProofsTest {
         .succeedsWithin(TIMEOUT)
         .isEqualTo(true);
     assertThat(member.asked()).hasSize(1);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void responseThatOutlastsItsDeadlineCountsOnlyFromAHolder(boolean isHolder) {
+    if (!isHolder) {
+      member.lying(Lie.WRONG_SECRET);
+    }
+    CompletableFuture<JsonNode> counted = askThroughProvenTransport();
+    loop.pass(TIMEOUT.multipliedBy(2));
+
+    response.complete(JsonNodeFactory.instance.objectNode());
+
+    assertThat(counted.handle((json, failure) -> failure == null))
+        .succeedsWithin(TIMEOUT)
+        .isEqualTo(isHolder);
+  }
+
+  @Test
+  void challengeThatHangsFailsTheRequestAfterItsDeadline() {
+    executor.submit(() -> new CountDownLatch(1).await(1, TimeUnit.MINUTES));
+    response.complete(JsonNodeFactory.instance.objectNode());
+    CompletableFuture<JsonNode> counted = askThroughProvenTransport();
+
+    loop.pass(TIMEOUT.plusMillis(1));
+
+    assertThatThrownBy(() -> counted.getNow(null)).hasMessageContaining("before the deadline");
+  }
+
+  private CompletableFuture<JsonNode> askThroughProvenTransport() {
+    ScriptedPeers client = ScriptedPeers.answering((to, body, key, time) -> response);
+    return new ProvenTransport(client, proofs, tee::wallet, loop, TIMEOUT)
+        .sync(peer, JsonNodeFactory.instance.objectNode(), Optional.of(mac), TIMEOUT);
   }
 
   private void assertPasses(Peer challenged, SyncMac key, boolean expected) {

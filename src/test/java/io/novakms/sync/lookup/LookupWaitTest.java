@@ -13,6 +13,7 @@ import io.novakms.sync.Replica;
 import io.novakms.sync.TestCluster;
 import io.novakms.sync.WaitingRequests;
 import io.novakms.testing.InstantTimeouts;
+import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -36,26 +37,7 @@ class LookupWaitTest {
   @BeforeEach
   void membersCompareWithEachOther() {
     cluster.pass(Replica.INTERVAL);
-    reads =
-        new AbsentReads(
-            a.context(new InstantTimeouts(() -> wait.run())),
-            a.store,
-            a.graph.peers()::current,
-            a.graph.replication().legacy,
-            a.graph.replication().intake,
-            (ClaimedKeys) a.graph.claims(),
-            TIMEOUT,
-            new LookupListener() {
-              @Override
-              public void ended(Result result, Duration waited) {
-                ended.add(result + " " + waited.toMillis());
-              }
-
-              @Override
-              public void asked(int keys) {
-                asked.add(keys);
-              }
-            });
+    reads = reads((ClaimedKeys) a.graph.claims());
   }
 
   @Test
@@ -173,6 +155,50 @@ class LookupWaitTest {
     assertThat(reads.findAll(Replica.SECRET, APP, List.of("never")).get(0).get()).isEmpty();
 
     assertThat(ended).containsExactly("ABSENT 300");
+  }
+
+  @Test
+  void keysWithOpenProposalsShareABoundOnTheirTime() {
+    ClaimedKeys slow =
+        (ClaimedKeys)
+            Proxy.newProxyInstance(
+                getClass().getClassLoader(),
+                new Class<?>[] {ClaimedKeys.class},
+                (proxy, method, arguments) -> {
+                  if (method.getName().equals("isOpen")) {
+                    return true;
+                  }
+                  cluster.time.advance(TIMEOUT.plusMillis(1));
+                  return Optional.empty();
+                });
+
+    var found = reads(slow).findAll(Replica.SECRET, APP, List.of("a", "b", "c"));
+
+    assertThat(found.get(1).get()).isEmpty();
+    assertThatExceptionOfType(UndecidedException.class).isThrownBy(found.get(2)::get);
+    assertThat(asked).as("plain lookups").isEmpty();
+  }
+
+  private AbsentReads reads(ClaimedKeys claimed) {
+    return new AbsentReads(
+        a.context(new InstantTimeouts(() -> wait.run())),
+        a.store,
+        a.graph.peers()::current,
+        a.graph.replication().legacy,
+        a.graph.replication().intake,
+        claimed,
+        TIMEOUT,
+        new LookupListener() {
+          @Override
+          public void ended(Result result, Duration waited) {
+            ended.add(result + " " + waited.toMillis());
+          }
+
+          @Override
+          public void asked(int keys) {
+            asked.add(keys);
+          }
+        });
   }
 
   private String assertUndecided(String key) {
