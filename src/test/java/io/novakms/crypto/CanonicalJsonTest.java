@@ -107,6 +107,14 @@ class CanonicalJsonTest {
         .isEqualTo(canonical(ascending));
   }
 
+  @Test
+  void keyAboveTheBasicPlaneSortsLastAlsoIfItComesLast() {
+    ObjectNode json = JsonNodeFactory.instance.objectNode();
+    json.put("\uffff", 1).put("\uD83D\uDD11", 2);
+
+    assertThat(canonical(json)).isEqualTo("{\"\uffff\":1,\"\uD83D\uDD11\":2}");
+  }
+
   private static String canonical(String json) throws IOException {
     return canonical(MAPPER.readTree(json));
   }

@@ -19,11 +19,19 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.bouncycastle.asn1.ASN1ObjectIdentifier;
+import org.bouncycastle.asn1.ASN1OctetString;
+import org.bouncycastle.asn1.DEROctetString;
+import org.bouncycastle.asn1.nist.NISTObjectIdentifiers;
+import org.bouncycastle.asn1.pkcs.ContentInfo;
 import org.bouncycastle.asn1.pkcs.MacData;
+import org.bouncycastle.asn1.pkcs.PKCSObjectIdentifiers;
+import org.bouncycastle.asn1.pkcs.Pfx;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** PKCS#12 files are strongly encrypted, and open only unaltered and with their password. */
 class KeyStoreSafeguardsTest {
@@ -102,5 +110,41 @@ class KeyStoreSafeguardsTest {
           assertThat(KeyStores.isOfPassword(catchException(() -> KeyStores.read(KEY, PASSWORD))))
               .isFalse();
         });
+  }
+
+  /** Each file has a valid MAC, and differs from a readable one only in one identifier. */
+  @ParameterizedTest
+  @MethodSource("identifiers")
+  void keyThatNamesAnotherTypeOrAlgorithmIsRefused(ASN1ObjectIdentifier identifier)
+      throws IOException {
+    byte[] file = Pkcs12Format.ofSecretKeys(Map.of("one", KEY), PASSWORD);
+    byte[] content =
+        ASN1OctetString.getInstance(Pfx.getInstance(file).getAuthSafe().getContent()).getOctets();
+    byte[] encoded = identifier.getEncoded();
+    int start =
+        new String(content, StandardCharsets.ISO_8859_1)
+            .indexOf(new String(encoded, StandardCharsets.ISO_8859_1));
+    assertThat(start).isPositive();
+
+    content[start + encoded.length - 1]++;
+
+    assertThat(Pkcs12Format.secretKeys(withMac(content), PASSWORD)).isEmpty();
+    content[start + encoded.length - 1]--;
+    assertThat(Pkcs12Format.secretKeys(withMac(content), PASSWORD)).isPresent();
+  }
+
+  static List<ASN1ObjectIdentifier> identifiers() {
+    return List.of(
+        PKCSObjectIdentifiers.data,
+        PKCSObjectIdentifiers.secretBag,
+        PKCSObjectIdentifiers.id_PBES2,
+        PKCSObjectIdentifiers.id_PBKDF2,
+        PKCSObjectIdentifiers.id_hmacWithSHA256,
+        NISTObjectIdentifiers.id_aes256_CBC);
+  }
+
+  private static byte[] withMac(byte[] content) throws IOException {
+    ContentInfo info = new ContentInfo(PKCSObjectIdentifiers.data, new DEROctetString(content));
+    return new Pfx(info, new Pkcs12Encryption(PASSWORD).authenticate(content)).getEncoded();
   }
 }

@@ -12,9 +12,11 @@ import org.bouncycastle.asn1.sec.ECPrivateKey;
 import org.bouncycastle.asn1.sec.SECObjectIdentifiers;
 import org.bouncycastle.asn1.x509.AlgorithmIdentifier;
 import org.bouncycastle.asn1.x9.X9ObjectIdentifiers;
+import org.bouncycastle.crypto.ec.CustomNamedCurves;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** Values from other parties are refused if a single field is out of range. */
 class RangeSafeguardsTest {
@@ -55,5 +57,51 @@ class RangeSafeguardsTest {
     byte[] pkcs8 = new PrivateKeyInfo(curve, new ECPrivateKey(384, scalar)).getEncoded();
 
     assertThatIllegalArgumentException().isThrownBy(() -> p384.importPkcs8(pkcs8));
+  }
+
+  @Test
+  void privateKeyOfAnotherCurveIsRefused() throws IOException {
+    AlgorithmIdentifier curve =
+        new AlgorithmIdentifier(X9ObjectIdentifiers.id_ecPublicKey, SECObjectIdentifiers.secp256r1);
+    byte[] pkcs8 = new PrivateKeyInfo(curve, new ECPrivateKey(256, BigInteger.TEN)).getEncoded();
+
+    assertThatIllegalArgumentException().isThrownBy(() -> p384.importPkcs8(pkcs8));
+  }
+
+  /** With R = G and s = 1, the hash 1 recovers to (G - G) / r, which is not a key. */
+  @ParameterizedTest
+  @MethodSource("io.novakms.crypto.Providers#both")
+  void signatureThatRecoversToThePointAtInfinityIsRefused(CryptoProviders providers) {
+    byte[] hash = new byte[32];
+    hash[31] = 1;
+
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> new Eip191(providers).recover(hash, signatureOfTheGenerator()));
+  }
+
+  @ParameterizedTest
+  @MethodSource("io.novakms.crypto.Providers#both")
+  void signatureOfAHashOfAnotherLengthIsRefused(CryptoProviders providers) {
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> new Eip191(providers).recover(new byte[33], signatureOfTheGenerator()))
+        .withMessageContaining("32 bytes");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"31", "33"})
+  void walletKeyOfAnotherLengthIsRefused(int length) {
+    byte[] key = new byte[length];
+    key[length - 1] = 1;
+
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> WalletKey.of(key, CryptoProviders.available()))
+        .withMessageContaining("must be 32 bytes");
+  }
+
+  private static WalletSignature signatureOfTheGenerator() {
+    byte[] x = CustomNamedCurves.getByName("secp256k1").getG().getAffineXCoord().getEncoded();
+    byte[] rs = Arrays.copyOf(x, 64);
+    rs[63] = 1;
+    return new WalletSignature(rs, 0);
   }
 }
