@@ -21,6 +21,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** How an empty node treats slow and failing sources. */
@@ -226,24 +227,23 @@ class SnapshotTransferTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"left", "unknown", "other secret"})
-  void requestInFlightIsCancelledOnceItsSourceIsOfNoUse(String change) {
+  @ValueSource(booleans = {false, true})
+  void requestInFlightIsCancelledIfItsSourceLeavesOrTheSecretChanges(boolean leaves) {
     cluster.members.remove(2);
     Replica source = cluster.get(1);
     start.onResponse =
         (request, response) -> cluster.network.setTo(FakeNetwork.Weather.HANG, source);
     start.attempt();
-    cluster.members.add(cluster.get(2));
-    cluster.get(2).up = false;
 
-    switch (change) {
-      case "left" -> cluster.members.remove(source);
-      case "unknown" -> cluster.unknown.add(source.wallet);
-      default -> start.pull.prepare(TestSecrets.verified(2));
+    if (leaves) {
+      cluster.members.set(1, cluster.get(2));
+      cluster.get(2).up = false;
+      start.attempt();
+    } else {
+      start.pull.prepare(TestSecrets.verified(2));
     }
-    start.attempt();
 
-    assertThat(cluster.network.hanging).first().matches(CompletableFuture::isCancelled);
+    assertThat(cluster.network.hanging).singleElement().matches(CompletableFuture::isCancelled);
   }
 
   @Test
@@ -321,6 +321,24 @@ class SnapshotTransferTest {
     start.pull.prepare(TestGenerations.verified(1));
 
     assertThat(cluster.network.hanging).singleElement().matches(CompletableFuture::isCancelled);
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"HANG", "DROP"})
+  void sourceWithAnUnknownRecordKeepsOnlyATransferThatIsNotRunning(FakeNetwork.Weather weather)
+      throws InterruptedException {
+    SnapshotTransfer transfer = transferTo(start.node);
+    SnapshotSources sources = new SnapshotSources();
+    sources.prepare(firstPeer(), cluster.get(1).status(), () -> transfer);
+    cluster.network.setTo(weather, cluster.get(1));
+    run(transfer);
+    TestCluster unread = new TestCluster(2);
+    unread.unknown.add(unread.members.remove(1).wallet);
+
+    sources.retain(unread.peersOf(unread.get(0)));
+
+    assertThat(sources.transfer(firstPeer()).isPresent())
+        .isEqualTo(weather == FakeNetwork.Weather.DROP);
   }
 
   private SnapshotTransfer transferTo(Replica node) {
