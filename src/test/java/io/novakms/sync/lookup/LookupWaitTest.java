@@ -5,7 +5,10 @@ import static io.novakms.testing.Refusals.assertRefusedAs;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.novakms.message.LookupResponse;
 import io.novakms.model.KmsException;
+import io.novakms.peer.PeerTransport;
 import io.novakms.secret.TestSecrets;
 import io.novakms.sync.ClaimedKeys;
 import io.novakms.sync.FakeNetwork;
@@ -13,6 +16,8 @@ import io.novakms.sync.Replica;
 import io.novakms.sync.TestCluster;
 import io.novakms.sync.WaitingRequests;
 import io.novakms.testing.InstantTimeouts;
+import io.novakms.testing.ScriptedPeers;
+import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -37,7 +42,7 @@ class LookupWaitTest {
   @BeforeEach
   void membersCompareWithEachOther() {
     cluster.pass(Replica.INTERVAL);
-    reads = reads((ClaimedKeys) a.graph.claims());
+    reads = reads((ClaimedKeys) a.graph.claims(), network());
   }
 
   @Test
@@ -159,29 +164,53 @@ class LookupWaitTest {
 
   @Test
   void keysWithOpenProposalsShareABoundOnTheirTime() {
-    ClaimedKeys slow =
-        (ClaimedKeys)
-            Proxy.newProxyInstance(
-                getClass().getClassLoader(),
-                new Class<?>[] {ClaimedKeys.class},
-                (proxy, method, arguments) -> {
-                  if (method.getName().equals("isOpen")) {
-                    return true;
-                  }
-                  cluster.time.advance(TIMEOUT.plusMillis(1));
-                  return Optional.empty();
-                });
-
-    var found = reads(slow).findAll(Replica.SECRET, APP, List.of("a", "b", "c"));
+    var found =
+        reads(slowClaims(true), network()).findAll(Replica.SECRET, APP, List.of("a", "b", "c"));
 
     assertThat(found.get(1).get()).isEmpty();
     assertThatExceptionOfType(UndecidedException.class).isThrownBy(found.get(2)::get);
     assertThat(asked).as("plain lookups").isEmpty();
   }
 
-  private AbsentReads reads(ClaimedKeys claimed) {
+  @Test
+  void keyWithAnOpenProposalAtTheMembersIsReadByAClaim() {
+    PeerTransport claiming =
+        ScriptedPeers.answering(
+            (peer, request, mac, time) ->
+                network()
+                    .sync(peer, request, mac, time)
+                    .whenComplete((json, failure) -> LookupResponse.claim((ObjectNode) json)));
+
+    var found = reads(slowClaims(false), claiming).findAll(Replica.SECRET, APP, List.of("k"));
+
+    assertThat(found.get(0).get()).isEmpty();
+    assertThat(ended).as("the outcomes of plain lookups").isEmpty();
+  }
+
+  /** Returns claims whose reads find no value, and take longer than the time-out. */
+  private ClaimedKeys slowClaims(boolean areOpenHere) {
+    InvocationHandler claims =
+        (proxy, method, arguments) ->
+            switch (method.getName()) {
+              case "isOpen" -> areOpenHere;
+              case "read" -> {
+                cluster.time.advance(TIMEOUT.plusMillis(1));
+                yield Optional.empty();
+              }
+              default -> "";
+            };
+    return (ClaimedKeys)
+        Proxy.newProxyInstance(
+            getClass().getClassLoader(), new Class<?>[] {ClaimedKeys.class}, claims);
+  }
+
+  private PeerTransport network() {
+    return cluster.network.from(a.wallet);
+  }
+
+  private AbsentReads reads(ClaimedKeys claimed, PeerTransport transport) {
     return new AbsentReads(
-        a.context(new InstantTimeouts(() -> wait.run())),
+        a.context(new InstantTimeouts(() -> wait.run()), transport),
         a.store,
         a.graph.peers()::current,
         a.graph.replication().legacy,
