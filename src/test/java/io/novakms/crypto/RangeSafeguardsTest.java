@@ -94,8 +94,8 @@ class RangeSafeguardsTest {
     key[length - 1] = 1;
 
     assertThatIllegalArgumentException()
-        .isThrownBy(() -> WalletKey.of(key, CryptoProviders.available()))
-        .withMessageContaining("must be 32 bytes");
+        .isThrownBy(() -> WalletKey.of(key, CryptoProviders.portable()))
+        .withMessageContaining("a wallet's key must be 32 bytes");
   }
 
   private static WalletSignature signatureOfTheGenerator() {
