@@ -4,7 +4,7 @@ import io.novakms.crypto.CryptoProviders;
 import io.novakms.crypto.DataKey;
 import io.novakms.crypto.MasterSecret;
 import io.novakms.crypto.StoredValues;
-import io.novakms.journal.FileDisk;
+import io.novakms.disk.FileDisk;
 import io.novakms.journal.Journal;
 import io.novakms.journal.JournalSetup;
 import io.novakms.model.AppId;

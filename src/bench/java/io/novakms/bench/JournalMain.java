@@ -3,7 +3,7 @@ package io.novakms.bench;
 import static io.novakms.store.TestStores.recordsOf;
 
 import io.novakms.crypto.MasterSecret;
-import io.novakms.journal.FileDisk;
+import io.novakms.disk.FileDisk;
 import io.novakms.journal.Journal;
 import io.novakms.journal.JournalException;
 import io.novakms.journal.JournalSetup;

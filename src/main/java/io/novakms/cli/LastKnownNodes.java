@@ -6,7 +6,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.caller.NodeAddress;
 import io.novakms.crypto.Keccak;
 import io.novakms.crypto.StrictJson;
-import io.novakms.journal.DurableFiles;
+import io.novakms.disk.DurableFiles;
 import io.novakms.model.Hex;
 import io.novakms.model.KmsException;
 import io.novakms.model.TeePublicKey;

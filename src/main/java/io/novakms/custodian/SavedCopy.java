@@ -2,7 +2,7 @@ package io.novakms.custodian;
 
 import io.novakms.attestation.OriginRecord;
 import io.novakms.crypto.CryptoProviders;
-import io.novakms.journal.DurableFiles;
+import io.novakms.disk.DurableFiles;
 import io.novakms.secret.custody.CustodyFile;
 import io.novakms.secret.custody.CustodyFileReader;
 import io.novakms.secret.custody.CustodyOrigins;

@@ -1,9 +1,9 @@
 package io.novakms.debt;
 
 import io.novakms.diagnostics.LogContext;
-import io.novakms.journal.Disk;
+import io.novakms.disk.Disk;
+import io.novakms.disk.SmallFile;
 import io.novakms.journal.FoundJournals.Found;
-import io.novakms.journal.SmallFile;
 import io.novakms.model.SecretHash;
 import io.novakms.model.Wallet;
 import io.novakms.trust.JournalNote;

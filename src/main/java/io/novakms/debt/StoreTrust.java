@@ -1,7 +1,7 @@
 package io.novakms.debt;
 
 import io.novakms.diagnostics.LogContext;
-import io.novakms.journal.Disk;
+import io.novakms.disk.Disk;
 import io.novakms.journal.FoundJournals;
 import io.novakms.journal.JournalListener;
 import io.novakms.model.SecretHash;

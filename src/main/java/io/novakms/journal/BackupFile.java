@@ -2,6 +2,7 @@ package io.novakms.journal;
 
 import io.novakms.crypto.JournalKey;
 import io.novakms.crypto.MasterSecret;
+import io.novakms.disk.DiskFile;
 import io.novakms.journal.SegmentHeader.Purpose;
 import io.novakms.model.KmsException;
 import io.novakms.model.KmsException.Kind;

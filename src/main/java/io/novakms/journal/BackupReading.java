@@ -1,6 +1,7 @@
 package io.novakms.journal;
 
 import io.novakms.crypto.MasterSecret;
+import io.novakms.disk.DiskFile;
 import io.novakms.model.AppId;
 import io.novakms.model.KmsException;
 import io.novakms.model.SecretHash;

@@ -1,5 +1,6 @@
 package io.novakms.journal;
 
+import io.novakms.disk.DiskFile;
 import java.io.IOException;
 import java.util.Arrays;
 

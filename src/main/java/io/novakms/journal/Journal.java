@@ -1,6 +1,7 @@
 package io.novakms.journal;
 
 import io.novakms.crypto.MasterSecret;
+import io.novakms.disk.DiskWork;
 import io.novakms.journal.JournalException.Problem;
 import io.novakms.model.AppId;
 import io.novakms.model.Wallet;
@@ -85,7 +86,7 @@ public final class Journal {
    *
    * @throws JournalException as {@link #open}
    */
-  static <T> T whileClosed(JournalSetup setup, DiskFault.Work<T> work) {
+  static <T> T whileClosed(JournalSetup setup, DiskWork<T> work) {
     try {
       Closeable diskLock = lock(setup);
       try {

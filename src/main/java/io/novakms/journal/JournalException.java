@@ -1,5 +1,7 @@
 package io.novakms.journal;
 
+import io.novakms.disk.DiskAccessException;
+import io.novakms.disk.DiskFullException;
 import io.novakms.model.KmsException;
 import java.io.IOException;
 

@@ -1,6 +1,7 @@
 package io.novakms.journal;
 
 import io.novakms.config.HeapShares;
+import io.novakms.disk.Disk;
 import java.time.Clock;
 import java.util.Objects;
 import java.util.concurrent.Executor;

@@ -1,6 +1,7 @@
 package io.novakms.journal;
 
 import io.novakms.crypto.JournalKey;
+import io.novakms.disk.DiskFile;
 import java.io.Closeable;
 import java.io.IOException;
 

@@ -2,6 +2,9 @@ package io.novakms.journal;
 
 import io.novakms.crypto.JournalKey;
 import io.novakms.crypto.MasterSecret;
+import io.novakms.disk.Disk;
+import io.novakms.disk.DiskFile;
+import io.novakms.disk.DiskFullException;
 import io.novakms.journal.JournalException.Problem;
 import io.novakms.journal.SegmentHeader.Purpose;
 import io.novakms.model.SecretHash;

@@ -8,7 +8,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** The segments of one journal as they are on the disk. Checks and reads them, and changes none. */
+/** The segments of one journal as they are on disk. Checks and reads them, and changes none. */
 final class SegmentHistory {
   private static final long FIRST = 1;
 

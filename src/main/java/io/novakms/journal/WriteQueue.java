@@ -1,5 +1,6 @@
 package io.novakms.journal;
 
+import io.novakms.disk.DiskFullException;
 import io.novakms.journal.JournalException.Problem;
 import io.novakms.journal.JournalStatus.State;
 import java.nio.ByteBuffer;

@@ -1,8 +1,8 @@
 package io.novakms.node;
 
 import io.novakms.diagnostics.LogContext;
-import io.novakms.journal.Disk;
-import io.novakms.journal.SmallFile;
+import io.novakms.disk.Disk;
+import io.novakms.disk.SmallFile;
 import io.novakms.model.Wallet;
 import java.io.IOException;
 import java.lang.System.Logger.Level;

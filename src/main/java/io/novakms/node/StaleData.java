@@ -1,7 +1,7 @@
 package io.novakms.node;
 
 import io.novakms.diagnostics.LogContext;
-import io.novakms.journal.Disk;
+import io.novakms.disk.Disk;
 import io.novakms.journal.NodeJournal;
 import io.novakms.model.Majority;
 import io.novakms.model.NotReady;

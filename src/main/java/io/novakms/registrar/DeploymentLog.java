@@ -1,6 +1,6 @@
 package io.novakms.registrar;
 
-import io.novakms.journal.DurableFiles;
+import io.novakms.disk.DurableFiles;
 import io.novakms.tool.SettingsFile;
 import io.novakms.tool.ToolException;
 import io.novakms.tool.ToolFiles;

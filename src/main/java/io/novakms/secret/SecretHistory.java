@@ -2,8 +2,8 @@ package io.novakms.secret;
 
 import io.novakms.crypto.MasterSecret;
 import io.novakms.diagnostics.LogContext;
-import io.novakms.journal.Disk;
-import io.novakms.journal.DiskAccessException;
+import io.novakms.disk.Disk;
+import io.novakms.disk.DiskAccessException;
 import io.novakms.model.SecretHash;
 import io.novakms.model.SecretHolding;
 import io.novakms.secret.ServedGenerations.Served;

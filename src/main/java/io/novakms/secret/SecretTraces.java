@@ -1,7 +1,7 @@
 package io.novakms.secret;
 
 import io.novakms.crypto.MasterSecret;
-import io.novakms.journal.Disk;
+import io.novakms.disk.Disk;
 import io.novakms.model.SecretHash;
 import java.io.IOException;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.novakms.tee;
 
-import io.novakms.journal.DurableFiles;
+import io.novakms.disk.DurableFiles;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;

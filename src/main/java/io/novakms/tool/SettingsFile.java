@@ -2,7 +2,7 @@ package io.novakms.tool;
 
 import io.novakms.config.SettingsText;
 import io.novakms.config.TypedText;
-import io.novakms.journal.DurableFiles;
+import io.novakms.disk.DurableFiles;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

@@ -1,7 +1,7 @@
 package io.novakms.tool;
 
-import io.novakms.journal.DiskFault;
-import io.novakms.journal.DurableFiles;
+import io.novakms.disk.DiskFault;
+import io.novakms.disk.DurableFiles;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.FileAlreadyExistsException;

@@ -3,7 +3,7 @@ package io.novakms.wiring;
 import io.novakms.config.KmsConfig;
 import io.novakms.config.LiveSettings;
 import io.novakms.crypto.CryptoProviders;
-import io.novakms.journal.Disk;
+import io.novakms.disk.Disk;
 import io.novakms.metrics.NodeMetrics;
 import io.novakms.model.Scheduler;
 import io.novakms.model.Ticker;

@@ -125,7 +125,7 @@ public class SecretBean implements SecretSteps {
         journal.map(this::pending).orElse(rotation.ticks));
   }
 
-  /** Returns the custody, whose file is copied to the node's disk if there is one. */
+  /** Returns the custody, whose file is copied to the data directory if there is one. */
   private SecretListener custodians() {
     return node.disk
         .<SecretListener>map(disk -> new CustodyCopy(custody, handovers.origins(), disk))

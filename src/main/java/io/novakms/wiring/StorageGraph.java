@@ -4,7 +4,7 @@ import io.novakms.config.KmsConfig;
 import io.novakms.crypto.StoredValues;
 import io.novakms.debt.StoreTrust;
 import io.novakms.diagnostics.LogContext;
-import io.novakms.journal.Disk;
+import io.novakms.disk.Disk;
 import io.novakms.journal.DurableLog;
 import io.novakms.journal.JournalSetup;
 import io.novakms.journal.NodeJournal;

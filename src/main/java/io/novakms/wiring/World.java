@@ -7,7 +7,7 @@ import io.novakms.config.KmsConfig;
 import io.novakms.config.LiveSettings;
 import io.novakms.crypto.CryptoProviders;
 import io.novakms.diagnostics.LogOutput;
-import io.novakms.journal.Disk;
+import io.novakms.disk.Disk;
 import io.novakms.model.Scheduler;
 import io.novakms.model.Ticker;
 import io.novakms.peer.PeerHttp;

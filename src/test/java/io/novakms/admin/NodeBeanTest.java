@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.novakms.auth.CallerKind;
 import io.novakms.diagnostics.BuildVersion;
+import io.novakms.disk.FileDisk;
 import io.novakms.journal.Backups;
-import io.novakms.journal.FileDisk;
 import io.novakms.model.AppId;
 import io.novakms.peer.PeerException;
 import io.novakms.peer.PeerException.Fault;

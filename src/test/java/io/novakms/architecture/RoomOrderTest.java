@@ -33,6 +33,7 @@ class RoomOrderTest {
           "policy",
           "proof",
           "store",
+          "disk",
           "journal",
           "tee",
           "registry.rpc",

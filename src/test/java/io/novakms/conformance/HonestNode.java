@@ -4,7 +4,7 @@ import static io.novakms.store.TestStores.recordsOf;
 
 import io.novakms.config.KmsConfig;
 import io.novakms.crypto.CryptoProviders;
-import io.novakms.journal.Disk;
+import io.novakms.disk.Disk;
 import io.novakms.model.AppId;
 import io.novakms.model.KmsException;
 import io.novakms.model.Scheduler;

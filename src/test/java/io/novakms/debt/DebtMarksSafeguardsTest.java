@@ -9,7 +9,7 @@ import static io.novakms.debt.TrustMachine.SELF;
 import static io.novakms.debt.TrustMachine.journal;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.novakms.journal.FileDisk;
+import io.novakms.disk.FileDisk;
 import io.novakms.journal.FoundJournals.Found;
 import io.novakms.journal.FoundJournals.Reading;
 import io.novakms.quorum.MembershipLog;

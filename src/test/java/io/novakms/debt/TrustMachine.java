@@ -2,8 +2,8 @@ package io.novakms.debt;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.novakms.journal.Disk;
-import io.novakms.journal.FileDisk;
+import io.novakms.disk.Disk;
+import io.novakms.disk.FileDisk;
 import io.novakms.journal.FoundJournals;
 import io.novakms.journal.FoundJournals.Found;
 import io.novakms.journal.FoundJournals.Reading;

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.novakms.crypto.MasterSecret;
+import io.novakms.disk.DiskFullException;
 import io.novakms.model.AppId;
 import io.novakms.model.KmsException.Kind;
 import io.novakms.secret.TestGenerations;

@@ -5,6 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.novakms.crypto.MasterSecret;
+import io.novakms.disk.Disk;
+import io.novakms.disk.DiskAccessException;
+import io.novakms.disk.FileDisk;
 import io.novakms.journal.BackupCalls.Restored;
 import io.novakms.journal.BackupTransfers.Chunk;
 import io.novakms.model.KmsException;

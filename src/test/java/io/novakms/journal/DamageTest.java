@@ -3,6 +3,7 @@ package io.novakms.journal;
 import static io.novakms.journal.Fixtures.endOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.novakms.disk.Disk;
 import io.novakms.journal.JournalException.Problem;
 import io.novakms.store.DataRecord;
 import java.util.ArrayList;

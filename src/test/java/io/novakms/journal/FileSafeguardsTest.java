@@ -3,6 +3,10 @@ package io.novakms.journal;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.novakms.disk.DiskFile;
+import io.novakms.disk.DurableFiles;
+import io.novakms.disk.FileDisk;
+import io.novakms.disk.SmallFile;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.channels.ClosedChannelException;

@@ -1,6 +1,7 @@
 package io.novakms.journal;
 
 import io.novakms.crypto.MasterSecret;
+import io.novakms.disk.Disk;
 import io.novakms.model.AppId;
 import io.novakms.model.Wallet;
 import io.novakms.secret.TestSecrets;

@@ -4,6 +4,7 @@ import static io.novakms.testing.Refusals.assertRefusedAs;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.novakms.crypto.MasterSecret;
+import io.novakms.disk.DiskFullException;
 import io.novakms.model.KmsException.Kind;
 import io.novakms.model.Reason;
 import io.novakms.model.SecretHash;

@@ -2,6 +2,8 @@ package io.novakms.journal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.novakms.disk.Disk;
+import io.novakms.disk.FileDisk;
 import io.novakms.model.AppId;
 import io.novakms.store.DataRecord;
 import java.nio.file.Path;

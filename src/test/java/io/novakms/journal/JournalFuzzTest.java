@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.code_intelligence.jazzer.api.FuzzedDataProvider;
 import com.code_intelligence.jazzer.junit.FuzzTest;
+import io.novakms.disk.Disk;
 import io.novakms.store.DataRecord;
 import java.util.ArrayList;
 import java.util.Arrays;

@@ -1,5 +1,6 @@
 package io.novakms.journal;
 
+import io.novakms.disk.FileDisk;
 import io.novakms.store.DataRecord;
 import java.io.PrintStream;
 import java.nio.file.Path;

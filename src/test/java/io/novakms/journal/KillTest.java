@@ -2,6 +2,7 @@ package io.novakms.journal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.novakms.disk.FileDisk;
 import io.novakms.store.DataRecord;
 import io.novakms.testing.Jvm;
 import java.io.BufferedReader;

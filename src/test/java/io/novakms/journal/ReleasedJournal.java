@@ -1,6 +1,8 @@
 package io.novakms.journal;
 
 import io.novakms.crypto.JournalKey;
+import io.novakms.disk.DiskFile;
+import io.novakms.disk.FileDisk;
 import io.novakms.model.AppId;
 import io.novakms.model.Wallet;
 import io.novakms.store.Change;

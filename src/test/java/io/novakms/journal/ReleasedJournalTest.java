@@ -2,6 +2,8 @@ package io.novakms.journal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.novakms.disk.DiskFile;
+import io.novakms.disk.FileDisk;
 import io.novakms.store.Change;
 import io.novakms.store.DataRecord;
 import java.io.IOException;

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.novakms.crypto.MasterSecret;
+import io.novakms.disk.FileDisk;
 import io.novakms.secret.TestGenerations;
 import io.novakms.store.DataRecord;
 import java.io.IOException;

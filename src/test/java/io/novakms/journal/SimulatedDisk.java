@@ -1,5 +1,8 @@
 package io.novakms.journal;
 
+import io.novakms.disk.Disk;
+import io.novakms.disk.DiskFile;
+import io.novakms.disk.DiskFullException;
 import java.io.Closeable;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -46,6 +49,8 @@ public final class SimulatedDisk implements Disk {
   private int incarnation;
   private double failureRate;
   private DiskWatch watch;
+  private String doomed = "";
+  private boolean isDoomed;
 
   /** Returns the record of operations, which begins with the first call. */
   synchronized DiskWatch watch() {
@@ -59,6 +64,14 @@ public final class SimulatedDisk implements Disk {
   public synchronized void setFailing(double probability, Random outcome) {
     failureRate = probability;
     failing = outcome;
+  }
+
+  /**
+   * Makes the next operation that matches {@code pattern} fail, once. An operation is a verb and a
+   * file's name, such as {@code sync positions}. The directory's name is a dot.
+   */
+  public synchronized void failNext(String pattern) {
+    doomed = pattern;
   }
 
   /** Returns whether operations fail at random. */
@@ -156,7 +169,7 @@ public final class SimulatedDisk implements Disk {
   }
 
   /** The bytes of a file, as they are on the disk. */
-  synchronized byte[] content(String name) {
+  public synchronized byte[] content(String name) {
     FileContent durable = names.get(name).durable;
     byte[] bytes = new byte[(int) durable.length()];
     durable.read(0, bytes, 0, bytes.length);
@@ -172,10 +185,15 @@ public final class SimulatedDisk implements Disk {
   }
 
   /** Flips the lowest bit of a byte of a file, on the disk. */
-  synchronized void flip(String name, int index) {
-    byte[] bytes = content(name);
-    bytes[index] ^= 1;
-    content(name, bytes);
+  public synchronized void flip(String name, int index) {
+    Inode inode = names.get(name);
+    for (FileContent content : List.of(inode.seen, inode.durable)) {
+      byte[] one = new byte[1];
+      if (content.read(index, one, 0, 1) == 1) {
+        one[0] ^= 1;
+        content.write(index, one, 0, 1);
+      }
+    }
   }
 
   /** The names of all segments, sorted. */
@@ -296,6 +314,13 @@ public final class SimulatedDisk implements Disk {
     if (watch != null) {
       watch.note(verb + " " + name);
     }
+    isDoomed = !doomed.isEmpty() && (verb + " " + name).matches(doomed);
+    if (isDoomed) {
+      doomed = "";
+      if (List.of("list", "open", "read").contains(verb)) {
+        throw new IOException("Input/output error");
+      }
+    }
   }
 
   private void requirePower() {
@@ -309,6 +334,9 @@ public final class SimulatedDisk implements Disk {
     requirePower();
     if (++operations == eventAt) {
       event.run();
+    }
+    if (isDoomed) {
+      throw new IOException("Input/output error");
     }
     if (operations == failureAt || isFailing() && failing.nextDouble() < failureRate) {
       if (failing != null) {
@@ -394,7 +422,7 @@ public final class SimulatedDisk implements Disk {
         try {
           operate();
         } catch (IOException e) {
-          settle(inode, 0.5, failing);
+          settle(inode, 0.5, failing != null ? failing : new Random(operations));
           throw e;
         }
         inode.settle(() -> true);

@@ -2,6 +2,7 @@ package io.novakms.journal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.novakms.disk.SmallFile;
 import io.novakms.secret.MasterSecretHolder;
 import io.novakms.secret.TestSecrets;
 import io.novakms.secret.VerifiedSecret;

@@ -1,6 +1,7 @@
 package io.novakms.journal;
 
 import io.novakms.crypto.MasterSecret;
+import io.novakms.disk.FileDisk;
 import io.novakms.model.Wallet;
 import io.novakms.store.Change;
 import java.io.IOException;

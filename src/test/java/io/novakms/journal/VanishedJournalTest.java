@@ -3,6 +3,7 @@ package io.novakms.journal;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.novakms.devnet.Directories;
+import io.novakms.disk.FileDisk;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -2,6 +2,8 @@ package io.novakms.journal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.novakms.disk.DiskFullException;
+import io.novakms.disk.FileDisk;
 import io.novakms.journal.JournalStatus.State;
 import io.novakms.testing.EncryptionStrength;
 import java.io.IOException;

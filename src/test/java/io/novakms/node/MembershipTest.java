@@ -2,7 +2,7 @@ package io.novakms.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.novakms.journal.FileDisk;
+import io.novakms.disk.FileDisk;
 import io.novakms.model.Wallet;
 import io.novakms.node.Membership.Phase;
 import io.novakms.testing.Members;

@@ -6,7 +6,7 @@ import static io.novakms.testing.Members.KEY;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.novakms.journal.FileDisk;
+import io.novakms.disk.FileDisk;
 import io.novakms.model.AppId;
 import io.novakms.model.KmsException;
 import io.novakms.model.NotReady;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.novakms.config.KmsConfig.Continuity;
 import io.novakms.crypto.MasterSecret;
-import io.novakms.journal.FileDisk;
+import io.novakms.disk.FileDisk;
 import io.novakms.model.Reason;
 import io.novakms.model.SecretHash;
 import io.novakms.model.SecretHolding;

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.novakms.crypto.InsecureSecretAccess;
 import io.novakms.crypto.MasterSecret;
+import io.novakms.disk.SmallFile;
 import io.novakms.journal.SimulatedDisk;
-import io.novakms.journal.SmallFile;
 import io.novakms.model.Reason;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

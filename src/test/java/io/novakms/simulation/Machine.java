@@ -48,6 +48,7 @@ final class Machine implements Network.Host {
   private final MachineClock clock;
   private final double slowness;
   private final SimulatedDisk disk = new SimulatedDisk();
+  private final DiskDelays delays = new DiskDelays();
   private final Random diskFaults;
   private final Optional<Keystore> keystore;
 
@@ -371,6 +372,10 @@ final class Machine implements Network.Host {
 
   SimulatedDisk disk() {
     return disk;
+  }
+
+  DiskDelays delays() {
+    return delays;
   }
 
   boolean hasJournalFiles() {

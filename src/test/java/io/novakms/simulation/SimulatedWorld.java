@@ -3,11 +3,12 @@ package io.novakms.simulation;
 import io.novakms.config.KmsConfig;
 import io.novakms.crypto.CryptoProviders;
 import io.novakms.crypto.RepeatableCrypto;
-import io.novakms.journal.Disk;
+import io.novakms.disk.Disk;
 import io.novakms.model.Scheduler;
 import io.novakms.model.Ticker;
 import io.novakms.peer.PeerHttp;
 import io.novakms.registry.rpc.RpcTransport;
+import io.novakms.tee.SealedSecrets;
 import io.novakms.tee.Tee;
 import io.novakms.wiring.Substitutes;
 import io.novakms.wiring.World;
@@ -65,7 +66,9 @@ final class SimulatedWorld implements World {
 
   @Override
   public Optional<Disk> disk(KmsConfig config) {
-    return config.dataDir().map(directory -> machine.disk());
+    return config
+        .dataDir()
+        .map(directory -> new DelayedDisk(machine.disk(), machine.delays(), process));
   }
 
   @Override
@@ -95,8 +98,9 @@ final class SimulatedWorld implements World {
 
   @Override
   public Tee tee(KmsConfig config, CryptoProviders unused) {
-    SimulatedTee tee =
-        machine.equip(new SimulatedTee(machine.keys(), crypto, machine.sealedSecrets()));
+    Optional<SealedSecrets> secrets =
+        machine.sealedSecrets().map(files -> new DelayedKeystore(files, machine.delays(), process));
+    SimulatedTee tee = machine.equip(new SimulatedTee(machine.keys(), crypto, secrets));
     return tee.proving(SimulatedEnclaves.of(config, tee.identityNow(), machine.clock()));
   }
 }

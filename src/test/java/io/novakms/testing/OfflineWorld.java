@@ -1,8 +1,8 @@
 package io.novakms.testing;
 
 import io.novakms.config.KmsConfig;
-import io.novakms.journal.Disk;
-import io.novakms.journal.FileDisk;
+import io.novakms.disk.Disk;
+import io.novakms.disk.FileDisk;
 import io.novakms.model.Scheduler;
 import io.novakms.model.Ticker;
 import io.novakms.peer.PeerException;

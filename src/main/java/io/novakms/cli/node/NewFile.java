@@ -1,7 +1,7 @@
 package io.novakms.cli.node;
 
-import io.novakms.journal.DiskFault;
-import io.novakms.journal.DurableFiles;
+import io.novakms.disk.DiskFault;
+import io.novakms.disk.DurableFiles;
 import io.novakms.tool.ToolException;
 import io.novakms.tool.ToolFiles;
 import java.io.IOException;

@@ -1,7 +1,7 @@
 package io.novakms.cli.setup;
 
-import io.novakms.journal.DiskFault;
-import io.novakms.journal.DurableFiles;
+import io.novakms.disk.DiskFault;
+import io.novakms.disk.DurableFiles;
 import io.novakms.tool.ToolException;
 import java.io.IOException;
 import java.nio.file.Files;

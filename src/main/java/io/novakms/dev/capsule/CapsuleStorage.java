@@ -7,7 +7,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.dev.capsule.CapsuleServer.Response;
-import io.novakms.journal.DurableFiles;
+import io.novakms.disk.DurableFiles;
 import io.novakms.model.Hex;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

@@ -2,9 +2,9 @@ package io.novakms.secret.custody;
 
 import io.novakms.attestation.OriginRecord;
 import io.novakms.diagnostics.LogContext;
+import io.novakms.disk.Disk;
+import io.novakms.disk.SmallFile;
 import io.novakms.handover.OriginRecords;
-import io.novakms.journal.Disk;
-import io.novakms.journal.SmallFile;
 import io.novakms.model.SecretHash;
 import io.novakms.secret.SecretListener;
 import io.novakms.secret.VerifiedSecret;

@@ -2,7 +2,7 @@ package io.novakms.secret.rotation;
 
 import io.novakms.crypto.MasterSecret;
 import io.novakms.diagnostics.LogContext;
-import io.novakms.journal.Disk;
+import io.novakms.disk.Disk;
 import io.novakms.journal.NodeJournal;
 import io.novakms.journal.RewriteState;
 import io.novakms.message.CandidateState;

@@ -1,7 +1,7 @@
 package io.novakms.wiring.server;
 
 import io.novakms.diagnostics.LogContext;
-import io.novakms.journal.DiskFault;
+import io.novakms.disk.DiskFault;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.nio.file.Files;

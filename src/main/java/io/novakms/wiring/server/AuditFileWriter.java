@@ -1,6 +1,6 @@
 package io.novakms.wiring.server;
 
-import io.novakms.journal.DurableFiles;
+import io.novakms.disk.DurableFiles;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.channels.FileChannel;

@@ -1,8 +1,8 @@
 package io.novakms.wiring.server;
 
-import io.novakms.journal.Disk;
-import io.novakms.journal.DiskFault;
-import io.novakms.journal.FileDisk;
+import io.novakms.disk.Disk;
+import io.novakms.disk.DiskFault;
+import io.novakms.disk.FileDisk;
 import io.novakms.model.KmsException;
 import io.novakms.model.KmsException.Kind;
 import java.io.IOException;

@@ -3,7 +3,7 @@ package io.novakms.wiring.server;
 import io.novakms.audit.AuditOutput;
 import io.novakms.diagnostics.LogContext;
 import io.novakms.diagnostics.LogOutput;
-import io.novakms.journal.DiskFault;
+import io.novakms.disk.DiskFault;
 import io.novakms.model.Ticker;
 import java.io.IOException;
 import java.lang.System.Logger.Level;

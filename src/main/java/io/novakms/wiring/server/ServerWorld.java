@@ -5,7 +5,7 @@ import io.novakms.audit.RunWitness;
 import io.novakms.config.Egress;
 import io.novakms.config.KmsConfig;
 import io.novakms.crypto.CryptoProviders;
-import io.novakms.journal.Disk;
+import io.novakms.disk.Disk;
 import io.novakms.model.Scheduler;
 import io.novakms.model.Ticker;
 import io.novakms.peer.PeerHttp;

@@ -1,4 +1,4 @@
-package io.novakms.journal;
+package io.novakms.disk;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
@@ -141,12 +141,8 @@ class FileDiskTest {
                     () -> {
                       throw new AccessDeniedException(file.toString());
                     }))
-        .satisfies(
-            e ->
-                assertThat(JournalException.of(e))
-                    .hasMessageContaining("may not use the directory of its journal")
-                    .hasMessageContaining(Files.getOwner(file).getName())
-                    .hasMessageContaining("lock in it"));
+        .withMessageContaining(Files.getOwner(file).getName())
+        .withMessageContaining("lock in it");
     assertThat(DiskFault.words("KMS_DATA_DIR", "root", "payara"))
         .isEqualTo(
             "KMS_DATA_DIR belongs to user root, and this node runs as user payara: run it as root,"

@@ -1,4 +1,4 @@
-package io.novakms.journal;
+package io.novakms.disk;
 
 import java.io.IOException;
 
@@ -9,7 +9,8 @@ import java.io.IOException;
 public final class DiskAccessException extends IOException {
   private static final long serialVersionUID = 1L;
 
-  DiskAccessException(String message, IOException cause) {
+  /** Creates the failure; {@code cause} may be null. */
+  public DiskAccessException(String message, IOException cause) {
     super(message, cause);
   }
 }

@@ -1,4 +1,4 @@
-package io.novakms.journal;
+package io.novakms.disk;
 
 import java.io.Closeable;
 import java.io.IOException;

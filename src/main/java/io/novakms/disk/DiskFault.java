@@ -1,4 +1,4 @@
-package io.novakms.journal;
+package io.novakms.disk;
 
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -68,19 +68,13 @@ public final class DiskFault {
     }
   }
 
-  /** What is done with files. */
-  @FunctionalInterface
-  interface Work<T> {
-    T run() throws IOException;
-  }
-
   /**
    * Does {@code work} in {@code directory}.
    *
    * @throws DiskAccessException where this process may not, or nobody may write there
    * @throws IOException where it fails otherwise
    */
-  static <T> T named(Path directory, Work<T> work) throws IOException {
+  static <T> T named(Path directory, DiskWork<T> work) throws IOException {
     try {
       return work.run();
     } catch (AccessDeniedException e) {

@@ -1,4 +1,4 @@
-package io.novakms.journal;
+package io.novakms.disk;
 
 import java.io.Closeable;
 import java.io.IOException;
@@ -46,7 +46,7 @@ public final class FileDisk implements Disk {
     }
   }
 
-  private <T> T named(DiskFault.Work<T> work) throws IOException {
+  private <T> T named(DiskWork<T> work) throws IOException {
     return DiskFault.named(directory, work);
   }
 

@@ -1,4 +1,4 @@
-package io.novakms.journal;
+package io.novakms.disk;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;

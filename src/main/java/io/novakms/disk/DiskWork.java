@@ -1,0 +1,10 @@
+package io.novakms.disk;
+
+import java.io.IOException;
+
+/** Work that reads or writes files, and may therefore block for any time. */
+@FunctionalInterface
+public interface DiskWork<T> {
+  /** Does the work, and returns its result. */
+  T run() throws IOException;
+}

@@ -1,0 +1,6 @@
+/**
+ * Files that survive a crash, on a disk that can be slow, hang or fail.
+ *
+ * <p>May import model and diagnostics. Must stay out: what the files mean.
+ */
+package io.novakms.disk;

@@ -1,0 +1,61 @@
+package io.novakms.simulation;
+
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeoutException;
+
+/**
+ * The time that a machine's disk takes, for its data directory and the files beside its keystore.
+ * Patterns match a verb and a file's name, such as {@code sync positions}. A directory's name is a
+ * dot, and the names of the files beside the keystore begin with {@code keystore}.
+ */
+final class DiskDelays {
+  private static final Duration FOREVER = Duration.ofDays(3650);
+
+  private String pattern = "";
+  private Duration delay = Duration.ZERO;
+  private CompletableFuture<Void> ended = new CompletableFuture<>();
+
+  /** Makes each matching operation take {@code time}. Replaces an earlier fault. */
+  void slow(String operations, Duration time) {
+    end();
+    pattern = operations;
+    delay = time;
+  }
+
+  /** Makes each matching operation block until {@link #end}. Replaces an earlier fault. */
+  void hang(String operations) {
+    slow(operations, FOREVER);
+  }
+
+  /** Ends the fault. The operations that it has delayed take effect now. */
+  void end() {
+    pattern = "";
+    ended.complete(null);
+    ended = new CompletableFuture<>();
+  }
+
+  /** Blocks the calling thread of {@code process}. As in a kernel, no interrupt ends the wait. */
+  void before(Process process, String verb, String name) {
+    if (pattern.isEmpty() || !(verb + " " + name).matches(pattern)) {
+      return;
+    }
+    CompletableFuture<Void> end = ended;
+    boolean wasInterrupted = false;
+    boolean isOver = false;
+    while (!isOver) {
+      try {
+        process.await(end, delay);
+        isOver = true;
+      } catch (TimeoutException | ExecutionException e) {
+        isOver = true;
+      } catch (InterruptedException e) {
+        wasInterrupted = true;
+      }
+    }
+    if (wasInterrupted) {
+      Thread.currentThread().interrupt();
+    }
+  }
+}
