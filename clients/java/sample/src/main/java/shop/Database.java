@@ -3,8 +3,10 @@ package shop;
 import io.novakms.client.CachedSecret;
 import io.novakms.client.NovaKms;
 import io.novakms.client.NovaKmsException;
+import jakarta.annotation.PreDestroy;
 import jakarta.annotation.sql.DataSourceDefinition;
 import jakarta.ejb.Singleton;
+import jakarta.ejb.Startup;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -13,6 +15,7 @@ import org.postgresql.ds.PGSimpleDataSource;
 
 /** Declares the server's connection pool. */
 @Singleton
+@Startup
 @DataSourceDefinition(
     name = "java:app/jdbc/shop",
     className = "shop.Database$Source",
@@ -20,6 +23,12 @@ import org.postgresql.ds.PGSimpleDataSource;
     minPoolSize = 0,
     maxPoolSize = 20)
 public class Database {
+  /** An open client in a static field would keep the undeployed app in the server's memory. */
+  @PreDestroy
+  void closeClient() {
+    Source.KMS.close();
+  }
+
   /** Opens the pool's connections with a password from Nova KMS. */
   public static class Source extends PGSimpleDataSource {
     private static final long serialVersionUID = 1L;

@@ -34,6 +34,11 @@ final class AdjustedNodes extends Nodes {
   }
 
   @Override
+  void release() {
+    source.release();
+  }
+
+  @Override
   void noneAnswers() {
     source.noneAnswers();
   }

@@ -14,9 +14,10 @@ final class CapsuleApi {
   static final URI LOCAL = URI.create("http://127.0.0.1:18000");
 
   private final URI url;
-  private final Http http = new Http(Http.client().proxy(HttpClient.Builder.NO_PROXY).build());
+  private final Http http = new Http(Http.client().proxy(HttpClient.Builder.NO_PROXY));
 
   private final Slots slots = new Slots();
+  private final Lifetime lifetime = new Lifetime(this::release);
 
   CapsuleApi(URI url) {
     Http.requireWebUrl(url, "the Capsule API");
@@ -78,6 +79,16 @@ final class CapsuleApi {
           "the enclave's runtime answered /v1/attestation with " + response.statusCode(), null);
     }
     return response.body();
+  }
+
+  /** Returns the lifetime that a client of the KMS routes shares with its views. */
+  Lifetime lifetime() {
+    return lifetime;
+  }
+
+  /** Ends the connections to the runtime. A later call opens new ones. */
+  void release() {
+    http.release();
   }
 
   /** Returns a place in the queue of calls to the KMS routes. */

@@ -79,6 +79,11 @@ final class CapsuleKeys implements InstanceKeys {
     return Optional.of(api.attestation(LIMIT));
   }
 
+  /** Ends the connections to the runtime. A later call opens new ones. */
+  void release() {
+    api.release();
+  }
+
   private ObjectNode call(String path, ObjectNode request) {
     CapsuleApi.Told told = api.call(path, Optional.ofNullable(request), LIMIT);
     if (told.status() != 200) {

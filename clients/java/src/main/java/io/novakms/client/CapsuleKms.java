@@ -63,6 +63,11 @@ final class CapsuleKms implements NovaKms {
   }
 
   @Override
+  public void close() {
+    api.lifetime().close();
+  }
+
+  @Override
   public NovaKms within(Duration deadline) {
     return new CapsuleKms(api, trustsAbsence, deadline, retries, hasChosenGeneration, format);
   }
@@ -246,6 +251,11 @@ final class CapsuleKms implements NovaKms {
 
   /** Returns the runtime's response, or empty if it reports a 404 of a node. */
   private Optional<ObjectNode> call(
+      String path, ObjectNode request, boolean isWrite, Deadline end) {
+    return api.lifetime().call(() -> callRepeatedly(path, request, isWrite, end));
+  }
+
+  private Optional<ObjectNode> callRepeatedly(
       String path, ObjectNode request, boolean isWrite, Deadline end) {
     Pauses pauses = retries.apply(end);
     while (true) {

@@ -116,7 +116,7 @@ final class ClientSettings {
   }
 
   /** Returns a client of {@code given}, with the pin and the fallback that the code left open. */
-  NovaKms cluster(Nodes given, InstanceKeys keys, HttpClient http) {
+  NovaKms cluster(Nodes given, InstanceKeys keys, Http http) {
     Nodes nodes = pin(given.clusterKey()).map(given::pinnedTo).orElse(given);
     if (nodes.fallback().isEmpty()) {
       nodes = nodes.withFallback(setting("fallback-nodes", ClientSettings::urls).orElse(List.of()));
@@ -127,8 +127,7 @@ final class ClientSettings {
               + " NOVA_KMS_CLIENT_CLUSTER_KEY, or call Nodes.pinnedTo";
       throw wrong("fallback-nodes", why, null);
     }
-    return new ClusterKms(
-        new Cluster(nodes, keys, new Http(http)), NovaKms.DEADLINE, ciphertextFormat());
+    return new ClusterKms(new Cluster(nodes, keys, http), NovaKms.DEADLINE, ciphertextFormat());
   }
 
   /** Returns the default format of {@code encrypt}. */
@@ -186,10 +185,10 @@ final class ClientSettings {
         : InstanceKeys.of(wallet.get(), needed("tee-key-file", ClientSettings::read));
   }
 
-  private HttpClient http() {
+  private Http http() {
     HttpClient.Builder http = Http.client();
     setting("ca-file", ClientSettings::trusting).ifPresent(http::sslContext);
-    return http.build();
+    return new Http(http);
   }
 
   private static String address(String text) {

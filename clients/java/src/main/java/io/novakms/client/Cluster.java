@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import java.util.function.DoubleSupplier;
 import java.util.function.Function;
 
@@ -29,6 +30,8 @@ final class Cluster implements Requests {
   private final DoubleSupplier clock;
   private final NodeChoice choice;
   private final OwnWrites writes;
+  private final Lifetime lifetime = new Lifetime(this::release);
+  private final Executor background;
 
   /** One call of the app, over all nodes and rounds. */
   private static final class Call {
@@ -73,10 +76,28 @@ final class Cluster implements Requests {
     this.nodes = nodes.fallback().isEmpty() ? nodes : new FallbackNodes(nodes, http, retries);
     this.keys = keys;
     this.http = http;
+    this.background = lifetime.covering(http::inBackground);
+  }
+
+  @Override
+  public void close() {
+    lifetime.close();
+  }
+
+  private void release() {
+    http.release();
+    nodes.release();
+    if (keys instanceof CapsuleKeys enclave) {
+      enclave.release();
+    }
   }
 
   @Override
   public Outcome ask(Request request, Deadline deadline) {
+    return lifetime.call(() -> askInRounds(request, deadline));
+  }
+
+  private Outcome askInRounds(Request request, Deadline deadline) {
     Call call = new Call(request);
     Failures failures = call.failures;
     deadline.extendDefault(Duration.ofSeconds(call.transferSeconds));
@@ -130,8 +151,7 @@ final class Cluster implements Requests {
     Optional<NodeChoice> early =
         call.mayOverlap() && holder.isEmpty() ? Optional.of(choice) : Optional.empty();
     call.failures.begin(order.size());
-    try (Race race =
-        new Race(order, deadline, early, clock, http::inBackground, at -> send(call, at))) {
+    try (Race race = new Race(order, deadline, early, clock, background, at -> send(call, at))) {
       for (int i = 0; i < order.size() && !deadline.hasPassed(); i++) {
         if (Thread.currentThread().isInterrupted() || call.failures.isMajorityWithoutChain()) {
           break;
@@ -215,7 +235,7 @@ final class Cluster implements Requests {
   private void startProbes(List<Node> members) {
     for (NodeChoice.Probe probe : choice.takeProbes()) {
       if (members.contains(probe.node())) {
-        http.inBackground(() -> choice.probed(probe.node(), passes(probe)));
+        background.execute(() -> choice.probed(probe.node(), passes(probe)));
       }
     }
   }

@@ -57,6 +57,11 @@ sealed class ClusterKms implements NovaKms permits FakeKms {
   }
 
   @Override
+  public void close() {
+    cluster.close();
+  }
+
+  @Override
   public NovaKms within(Duration deadline) {
     return new ClusterKms(this, deadline, false, generation, format, erasableKey);
   }

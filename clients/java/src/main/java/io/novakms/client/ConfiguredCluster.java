@@ -30,4 +30,12 @@ final class ConfiguredCluster implements Supplier<Optional<NovaKms>> {
     }
     return Optional.ofNullable(kms);
   }
+
+  /** Closes the client, if there is one. A later {@link #get} creates another. */
+  synchronized void release() {
+    if (kms != null) {
+      kms.close();
+      kms = null;
+    }
+  }
 }

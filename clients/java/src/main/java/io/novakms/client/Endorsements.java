@@ -22,6 +22,7 @@ final class Endorsements {
   private final String kmsRegistry;
   private final Registry registry;
   private final Http http;
+  private final Lifetime lifetime = new Lifetime(this::release);
 
   /** Never changes once it is set, because the owner of KMSRegistry can name any list. */
   private final AtomicReference<MemberList> list;
@@ -42,6 +43,19 @@ final class Endorsements {
    * @throws Unavailable if the chain or too many members cannot be read
    */
   void requireMajority(KeyStatement statement, String signer, boolean onlyLatest, Deadline end) {
+    lifetime.run(() -> askMembers(statement, signer, onlyLatest, end));
+  }
+
+  void close() {
+    lifetime.close();
+  }
+
+  private void release() {
+    http.release();
+    registry.release();
+  }
+
+  private void askMembers(KeyStatement statement, String signer, boolean onlyLatest, Deadline end) {
     if (!statement.kmsRegistry().equals(kmsRegistry)) {
       throw new InvalidProof(
           "the key proof is invalid: 'proof.kms_registry' must be " + kmsRegistry);

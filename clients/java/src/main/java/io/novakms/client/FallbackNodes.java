@@ -115,6 +115,11 @@ final class FallbackNodes extends Nodes {
   }
 
   @Override
+  void release() {
+    registry.release();
+  }
+
+  @Override
   void noneAnswers() {
     isDoubted = true;
     registry.noneAnswers();

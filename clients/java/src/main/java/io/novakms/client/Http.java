@@ -11,7 +11,6 @@ import java.security.cert.CertificateException;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Future;
 import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -34,14 +33,14 @@ final class Http {
 
   private static final Duration IDLE = Duration.ofSeconds(10);
 
-  private final HttpClient client;
+  private final ClientHolder holder;
 
   /**
    * Runs blocking exchanges, so that the caller can bound all of one, including the DNS lookup and
    * the body. {@code sendAsync} would complete in the common pool: an app can exhaust that pool,
    * and with two cores Java 17 starts a thread for each of its tasks.
    */
-  private final ExecutorService exchanges =
+  private final ThreadPoolExecutor exchanges =
       new ThreadPoolExecutor(
           0,
           Integer.MAX_VALUE,
@@ -59,8 +58,23 @@ final class Http {
     }
   }
 
+  /** Uses the caller's client, and never closes it. */
   Http(HttpClient client) {
-    this.client = client;
+    this.holder = new ClientHolder(client);
+  }
+
+  /** Uses a client of its own. */
+  Http(HttpClient.Builder builder) {
+    this.holder = new ClientHolder(builder);
+  }
+
+  /**
+   * Ends the threads and connections once their exchanges are over. A later exchange opens new
+   * ones, because several clients may share one {@link Nodes} or {@link InstanceKeys}.
+   */
+  void release() {
+    exchanges.setKeepAliveTime(0, TimeUnit.SECONDS);
+    holder.release();
   }
 
   /** To other machines: over the proxy that the environment names, as enclaves have one. */
@@ -95,11 +109,19 @@ final class Http {
   }
 
   private HttpResponse<byte[]> send(HttpRequest request, String label, TimeLimit limit) {
+    if (exchanges.getKeepAliveTime(TimeUnit.SECONDS) == 0) {
+      exchanges.setKeepAliveTime(IDLE.toSeconds(), TimeUnit.SECONDS);
+    }
+    return holder.lend(client -> send(client, request, label, limit));
+  }
+
+  private HttpResponse<byte[]> send(
+      HttpClient client, HttpRequest request, String label, TimeLimit limit) {
     long start = System.nanoTime();
     if (Thread.currentThread().isInterrupted()) {
       throw NodeException.noAnswer(label + ": interrupted", null).beforeRequest();
     }
-    WatchedBody body = new WatchedBody(withProxyPassword(request));
+    WatchedBody body = new WatchedBody(withProxyPassword(client, request));
     Future<HttpResponse<byte[]>> answer =
         exchanges.submit(
             () ->
@@ -149,7 +171,7 @@ final class Http {
     return thread;
   }
 
-  private HttpRequest withProxyPassword(HttpRequest request) {
+  private static HttpRequest withProxyPassword(HttpClient client, HttpRequest request) {
     if (!(client.proxy().orElse(null) instanceof EnvironmentProxy proxy)) {
       return request;
     }

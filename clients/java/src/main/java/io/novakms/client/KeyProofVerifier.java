@@ -21,7 +21,7 @@ import java.util.OptionalInt;
  * the owner of the app registry, who chooses the members. A {@linkplain #pinned pin} trusts
  * neither.
  */
-public final class KeyProofVerifier {
+public final class KeyProofVerifier implements AutoCloseable {
   private final Optional<Endorsements> members;
   private final Optional<String> clusterKey;
   private final Duration deadline;
@@ -48,7 +48,7 @@ public final class KeyProofVerifier {
    */
   public static KeyProofVerifier of(
       URI rpc, String kmsRegistry, String appRegistry, BigInteger kmsAppId) {
-    return of(rpc, kmsRegistry, appRegistry, kmsAppId, Http.client().build());
+    return of(rpc, kmsRegistry, appRegistry, kmsAppId, new Http(Http.client()));
   }
 
   /**
@@ -56,8 +56,13 @@ public final class KeyProofVerifier {
    */
   public static KeyProofVerifier of(
       URI rpc, String kmsRegistry, String appRegistry, BigInteger kmsAppId, HttpClient http) {
+    return of(rpc, kmsRegistry, appRegistry, kmsAppId, new Http(http));
+  }
+
+  private static KeyProofVerifier of(
+      URI rpc, String kmsRegistry, String appRegistry, BigInteger kmsAppId, Http http) {
     MemberList list = new MemberList(Wallets.checked(appRegistry), kmsAppId);
-    return asking(new Endorsements(rpc, kmsRegistry, Optional.of(list), new Http(http)));
+    return asking(new Endorsements(rpc, kmsRegistry, Optional.of(list), http));
   }
 
   /**
@@ -69,7 +74,7 @@ public final class KeyProofVerifier {
    */
   @Deprecated(since = "1.2.0")
   public static KeyProofVerifier of(URI rpc, String kmsRegistry) {
-    return of(rpc, kmsRegistry, Http.client().build());
+    return of(rpc, kmsRegistry, new Http(Http.client()));
   }
 
   /**
@@ -80,12 +85,16 @@ public final class KeyProofVerifier {
    */
   @Deprecated(since = "1.2.0")
   public static KeyProofVerifier of(URI rpc, String kmsRegistry, HttpClient http) {
+    return of(rpc, kmsRegistry, new Http(http));
+  }
+
+  private static KeyProofVerifier of(URI rpc, String kmsRegistry, Http http) {
     ClientSettings.LOG.log(
         Level.WARNING,
         "Nova KMS: KeyProofVerifier.of(rpc, kmsRegistry) accepts proofs that the owner of KMSRegistry"
             + " has forged. Use KeyProofVerifier.of(rpc, kmsRegistry, appRegistry, kmsAppId), or pin"
             + " the cluster key.");
-    return asking(new Endorsements(rpc, kmsRegistry, Optional.empty(), new Http(http)));
+    return asking(new Endorsements(rpc, kmsRegistry, Optional.empty(), http));
   }
 
   /**
@@ -105,6 +114,15 @@ public final class KeyProofVerifier {
   private static KeyProofVerifier asking(Endorsements members) {
     return new KeyProofVerifier(
         Optional.of(members), Optional.empty(), NovaKms.DEADLINE, OptionalInt.empty());
+  }
+
+  /**
+   * Ends the threads and connections of this verifier and its views, as {@link NovaKms#close} does.
+   * A {@link #pinned} verifier has none.
+   */
+  @Override
+  public void close() {
+    members.ifPresent(Endorsements::close);
   }
 
   /** Returns the same verifier with another deadline for each proof. */

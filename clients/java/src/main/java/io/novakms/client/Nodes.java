@@ -91,6 +91,9 @@ public abstract class Nodes {
    */
   void readUnlessKnown(Deadline deadline) {}
 
+  /** Ends the connections to the chain's provider. A later read opens new ones. */
+  void release() {}
+
   /** Returns the address of the pinned cluster key, in lower case. */
   Optional<String> clusterKey() {
     return Optional.empty();

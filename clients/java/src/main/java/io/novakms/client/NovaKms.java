@@ -16,9 +16,9 @@ import java.util.Optional;
  * does no harm: a write that is repeated ends as if it had been sent once. Each way to fail is an
  * exception of its own under {@link NovaKmsException}.
  *
- * <p>Safe for use by many threads. Make one, and keep it.
+ * <p>Safe for use by many threads. Make one, keep it, and {@link #close} it when the app stops.
  */
-public interface NovaKms {
+public interface NovaKms extends AutoCloseable {
   /** The default time limit of a call. A large request to the nodes gets more time. */
   Duration DEADLINE = Duration.ofSeconds(30);
 
@@ -52,16 +52,16 @@ public interface NovaKms {
    * @param keys those of this instance: {@link InstanceKeys#inEnclave} or {@link InstanceKeys#of}
    */
   static NovaKms nodes(Nodes nodes, InstanceKeys keys) {
-    return nodes(nodes, keys, Http.client().build());
+    return ClientSettings.ofProcess().cluster(nodes, keys, new Http(Http.client()));
   }
 
   /**
    * The same with an HTTP client of your own, for instance one that trusts a private authority.
    *
-   * @param http must follow no redirects
+   * @param http must follow no redirects; {@link #close} leaves it open
    */
   static NovaKms nodes(Nodes nodes, InstanceKeys keys, HttpClient http) {
-    return ClientSettings.ofProcess().cluster(nodes, keys, http);
+    return ClientSettings.ofProcess().cluster(nodes, keys, new Http(http));
   }
 
   /**
@@ -73,6 +73,18 @@ public interface NovaKms {
   static NovaKms configured() {
     return ClientSettings.ofProcess().connect();
   }
+
+  /**
+   * Ends this client's threads and connections, so that a server can unload the app. It does not
+   * wait: requests that are running finish, and later ones throw {@link IllegalStateException}. It
+   * is safe to repeat.
+   *
+   * <p>A client and its views, such as the results of {@link #within}, share their connections.
+   * Closing any of them closes all. Other clients that were given the same {@link Nodes} or {@link
+   * InstanceKeys} keep working.
+   */
+  @Override
+  default void close() {}
 
   /** The same cluster, with another deadline for each call. */
   NovaKms within(Duration deadline);

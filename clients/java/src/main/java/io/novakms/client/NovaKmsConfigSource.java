@@ -21,7 +21,7 @@ import org.eclipse.microprofile.config.spi.ConfigSource;
  * the cluster, and only when they are asked for, so a server starts without it. Values are kept for
  * five minutes, and longer while the cluster is away.
  */
-public final class NovaKmsConfigSource implements ConfigSource {
+public final class NovaKmsConfigSource implements ConfigSource, AutoCloseable {
   /** What the names of values begin with. */
   public static final String PREFIX = "nova-kms/";
 
@@ -65,6 +65,14 @@ public final class NovaKmsConfigSource implements ConfigSource {
 
   NovaKmsConfigSource(Supplier<Optional<NovaKms>> cluster) {
     this.cluster = cluster;
+  }
+
+  /** Closes this source's client. MicroProfile Config calls it when it releases the config. */
+  @Override
+  public void close() {
+    if (cluster instanceof ConfiguredCluster own) {
+      own.release();
+    }
   }
 
   @Override

@@ -1,11 +1,12 @@
 package io.novakms.client;
 
 import jakarta.enterprise.context.ApplicationScoped;
+import jakarta.enterprise.inject.Disposes;
 import jakarta.enterprise.inject.Produces;
 
 /**
  * Lets beans write {@code @Inject NovaKms}: the cluster that the app's settings describe. It is not
- * asked for anything before the first call.
+ * asked for anything before the first call, and is closed when the app stops.
  */
 @ApplicationScoped
 public class NovaKmsProducer {
@@ -18,5 +19,9 @@ public class NovaKmsProducer {
   @ApplicationScoped
   public NovaKms cluster() {
     return AppConfig.settings().connect();
+  }
+
+  void close(@Disposes NovaKms kms) {
+    kms.close();
   }
 }

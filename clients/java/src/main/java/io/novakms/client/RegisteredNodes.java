@@ -120,6 +120,11 @@ final class RegisteredNodes extends Nodes {
   }
 
   @Override
+  void release() {
+    registry.release();
+  }
+
+  @Override
   void noneAnswers() {
     if (!isDoubted || notBefore.hasPassed()) {
       isDoubted = true;

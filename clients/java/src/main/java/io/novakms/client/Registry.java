@@ -35,7 +35,7 @@ final class Registry {
   private final Http http;
 
   Registry(URI rpc, String contract) {
-    this(rpc, contract, new Http(Http.client().build()));
+    this(rpc, contract, new Http(Http.client()));
   }
 
   private Registry(URI rpc, String contract, Http http) {
@@ -43,6 +43,11 @@ final class Registry {
     this.rpc = rpc;
     this.contract = Wallets.normal(contract);
     this.http = http;
+  }
+
+  /** Ends the connections to the provider. A later read opens new ones. */
+  void release() {
+    http.release();
   }
 
   /**

@@ -124,4 +124,7 @@ interface Requests {
    * @throws NovaKmsException if it is refused, or has no outcome by {@code deadline}
    */
   Outcome ask(Request request, Deadline deadline);
+
+  /** Refuses later requests, and releases all resources once the running ones have ended. */
+  default void close() {}
 }
