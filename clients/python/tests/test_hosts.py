@@ -48,6 +48,55 @@ except Unavailable:
     print("timed out")
 """
 
+# Each program leaves probes waiting for a node that is silent.
+WITH_PROBES = """
+import asyncio, gc, os, socket, sys, threading, time
+from mock_node import MockNode, app_keys
+from nova_kms import AsyncNovaKms, Node, NovaKms, choice
+
+app = app_keys()
+node, silent = MockNode(app, {}).node, socket.create_server(("127.0.0.1", 0))
+nodes = [node] + [
+    Node(f"{scheme}://localhost:{silent.getsockname()[1]}", node.wallet, node.public_key)
+    for scheme in ("http", "https")
+]
+choice.Choice.take_early_attempt = lambda *_: 60
+choice.Choice.take_probes = lambda _: nodes[1:]
+"""
+FORKS_UNDER_GEVENT = f"""
+from gevent import monkey; monkey.patch_all()
+{WITH_PROBES}
+import gevent, warnings
+warnings.simplefilter("ignore", DeprecationWarning)
+kms = NovaKms.nodes(nodes, app)
+kms.derive("p")
+connections = [silent.accept()[0] for _ in range(2)]
+for connection in connections:
+    connection.recv(1)
+choice.Choice.probed = lambda *_: print("a probe went on", file=sys.stderr)
+if os.fork() == 0:
+    for connection in connections:
+        connection.shutdown(socket.SHUT_RDWR)
+    choice.Choice.take_probes = lambda _: []
+    print(len(kms.derive("p")), flush=True)
+    gevent.idle()
+    os._exit(0)
+choice.Choice.probed = lambda *_: None
+os.wait()
+"""
+CLOSES_ITS_LOOPS = f"""
+{WITH_PROBES}
+kms = AsyncNovaKms.nodes(nodes, app)
+for _ in range(3):
+    loop = asyncio.new_event_loop()
+    key = loop.run_until_complete(kms.derive("p"))
+    loop.close()
+    gc.collect()
+del kms
+gc.collect()
+print(len(key))
+"""
+
 
 def at(url: str, node: MockNode) -> list[Node]:
     return [Node(url, node.node.wallet, node.node.public_key)]
@@ -77,6 +126,20 @@ def test_calls_run_and_time_out_under_gevent() -> None:
     )
 
     assert run.stdout.splitlines() == ["20", "timed out"], run.stderr
+
+
+@pytest.mark.parametrize("program", [FORKS_UNDER_GEVENT, CLOSES_ITS_LOOPS], ids=["fork", "loop"])
+def test_probes_end_silently(program: str) -> None:
+    run = subprocess.run(
+        [sys.executable, "-c", program],
+        cwd=Path(__file__).parent,
+        capture_output=True,
+        text=True,
+        timeout=120,
+        check=False,
+    )
+
+    assert (run.stdout, run.stderr) == ("32\n", "")
 
 
 @pytest.mark.filterwarnings("ignore::DeprecationWarning")

@@ -5,36 +5,19 @@ from __future__ import annotations
 import asyncio
 import concurrent.futures
 import contextlib
-import threading
-from collections.abc import Callable, Collection, Coroutine
+from collections.abc import Collection, Coroutine
 from typing import Any, Generic, TypeVar
 
+from .background import in_thread, start_background_task
 from .runtime import blocking_call
 
 T = TypeVar("T")
 
 
-def in_thread(work: Callable[[], T]) -> concurrent.futures.Future[T] | None:
-    """Starts ``work``. Returns None if no thread can start, as while the interpreter exits."""
-    future: concurrent.futures.Future[T] = concurrent.futures.Future()
-
-    def run() -> None:
-        try:
-            future.set_result(work())
-        except Exception as e:
-            future.set_exception(e)
-
-    try:
-        threading.Thread(target=run, name="nova-kms", daemon=True).start()
-    except RuntimeError:
-        return None
-    return future
-
-
 class Job(Generic[T]):
     """A running coroutine, which must limit its own time."""
 
-    def __init__(self, future: asyncio.Task[T] | concurrent.futures.Future[T]) -> None:
+    def __init__(self, future: asyncio.Future[T] | concurrent.futures.Future[T]) -> None:
         self._future = future
 
     @classmethod
@@ -42,10 +25,7 @@ class Job(Generic[T]):
         """Starts ``work`` in the running call's session, or returns None if it can't."""
         call = blocking_call()
         if call is None:
-            task = asyncio.ensure_future(work)
-            # An error that nobody awaits any more must not be logged.
-            task.add_done_callback(lambda _: task.cancelled() or task.exception())
-            return cls(task)
+            return cls(start_background_task(work))
         if future := in_thread(lambda: call.session.run(work)):
             return cls(future)
         work.close()
@@ -66,13 +46,21 @@ class Job(Generic[T]):
         """Whether :meth:`result` is ready."""
         return self._future.done()
 
+    @property
+    def is_over(self) -> bool:
+        """Whether the job is done, or its loop was closed."""
+        future = self._future
+        return future.done() or (
+            isinstance(future, asyncio.Future) and future.get_loop().is_closed()
+        )
+
     def result(self) -> T:
         """Returns what the coroutine returned, or raises its error."""
         return self._future.result()
 
     async def wait(self, seconds: float) -> None:
         """Waits until the job is done, or for ``seconds`` at most."""
-        if isinstance(self._future, asyncio.Task):
+        if isinstance(self._future, asyncio.Future):
             await asyncio.wait([self._future], timeout=seconds)
         else:
             with contextlib.suppress(concurrent.futures.TimeoutError):

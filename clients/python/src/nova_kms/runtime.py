@@ -19,6 +19,7 @@ from collections.abc import Awaitable, Callable, Coroutine, Iterable, Iterator, 
 from contextvars import ContextVar
 from typing import Any, Generic, NamedTuple, Protocol, TypeVar
 
+from .background import start_task
 from .errors import Unavailable
 from .turns import Turns
 
@@ -203,9 +204,7 @@ async def watched(watch: Watch, work: Awaitable[T]) -> T:
 
 
 async def _as_task(waits: Iterable[float], work: Awaitable[T]) -> T:
-    task = asyncio.ensure_future(work)
-    # An error that nobody awaits any more must not be logged.
-    task.add_done_callback(lambda _: task.cancelled() or task.exception())
+    task = start_task(work)
     try:
         for seconds in waits:
             await _session().wait(seconds, task)

@@ -13,13 +13,12 @@ import encodings.idna  # noqa: F401 - a lazy import can deadlock a process that 
 import ipaddress
 import socket
 import ssl
-import threading
 from collections.abc import Callable, Iterable
 from typing import Any
 
 import httpcore
 
-from .jobs import in_thread
+from .background import in_thread
 from .runtime import BlockingCall, TimeUp, blocking_call, current_watch
 
 _WRITE_BYTES = 16 * 1024
@@ -125,11 +124,10 @@ def _addresses(host: str, call: BlockingCall) -> list[str]:
             records = socket.getaddrinfo(host, None, type=socket.SOCK_STREAM)
             found.extend(str(record[4][0]) for record in records)
 
-    # The thread ends with the look-up. Under gevent it is a greenlet.
-    resolver = threading.Thread(target=look_up, name="nova-kms-dns", daemon=True)
-    resolver.start()
-    resolver.join(call.remaining())
-    if resolver.is_alive():
+    resolver = in_thread(look_up)
+    if resolver is None:
+        look_up()
+    elif not concurrent.futures.wait([resolver], call.remaining()).done:
         raise TimeUp
     if not found:
         raise httpcore.ConnectError(socket.gaierror(socket.EAI_NONAME, "unknown host"))
