@@ -41,8 +41,12 @@ def test_rule_is_that_of_all_clients(case: Any, clock: Clock) -> None:
                 rule.probed(nodes, verb == "passed")
             case "order":
                 assert "".join(rule.order("abc")) == nodes
+            case "reads":
+                assert "".join(rule.order("abc", is_plain_read=True)) == nodes
+            case "overtaken":
+                rule.failed(nodes, is_overtaken=True)
             case "probes":
-                assert ("".join(node for node, _ in rule.take_probes()) or "-") == nodes
+                assert ("".join(rule.take_probes()) or "-") == nodes
             case "early":
                 assert rule.early_attempt_at(nodes) - clock.now == pytest.approx(seconds)
             case "burst":
@@ -133,6 +137,71 @@ def test_own_write_is_read_consistently_at_another_node(
     assert ["consistent" in asked.fields for asked in nodes[1].asked] == [True, True, False]
 
 
+def cut_off(node: MockNode) -> None:
+    """Leaves a node with a copy of the store, and without its peers."""
+    node.store = dict(node.store)
+    node.refuse = lambda asked: Refusal(503, "undecided") if "consistent" in asked.fields else None
+
+
+@pytest.mark.parametrize(("read", "expected"), [(("get", "k"), b"new"), (("keys",), ["k", "l"])])
+def test_read_never_overtakes_at_a_node_that_is_cut_off(
+    connect: Any,
+    nodes: list[MockNode],
+    monkeypatch: pytest.MonkeyPatch,
+    read: tuple[str, ...],
+    expected: object,
+) -> None:
+    writer, call = (connect([node.node for node in nodes], timeout=HOUR) for _ in range(2))
+    writer("put", "k", b"old")
+    cut_off(nodes[1])
+    writer("put", "k", b"new")
+    writer("put", "l", b"new")
+    over, due = threading.Event(), [0]
+    monkeypatch.setattr(choice.Choice, "take_early_attempt", lambda *_: due.pop() if due else 0.01)
+    nodes[0].refuse = lambda asked: over.wait(60) and None
+    nodes[1].lie = lambda asked, reply: (reply.status == 503 and due.append(0)) or reply
+
+    results = [call(*read), call(*read)]
+    over.set()
+
+    assert [r if read[0] == "get" else list(r) for r in results] == [expected, expected]
+
+
+def test_slow_derivation_does_not_move_reads_to_a_node_that_is_cut_off(
+    connect: Any, nodes: list[MockNode], silence: Any
+) -> None:
+    writer, call = (connect([node.node for node in nodes], timeout=HOUR) for _ in range(2))
+    writer("put", "k", b"old")
+    cut_off(nodes[1])
+    writer("put", "k", b"new")
+    nodes[0].refuse = lambda asked: silence(asked) if "path" in asked.fields else None
+
+    call("derive", "p")
+
+    assert call("get", "k") == b"new"
+
+
+def test_read_stops_waiting_for_a_majority_once_its_node_has_failed(
+    connect: Any, nodes: list[MockNode], monkeypatch: pytest.MonkeyPatch
+) -> None:
+    connect([nodes[0].node])("put", "k", b"v")
+    call = connect([node.node for node in nodes[:2]], timeout=HOUR)
+    waits, over, due = threading.Event(), threading.Event(), [0]
+    monkeypatch.setattr(choice.Choice, "take_early_attempt", lambda *_: due.pop() if due else 0.01)
+
+    def wait_for_peers(asked: Asked) -> None:
+        if "consistent" in asked.fields:
+            waits.set()
+            over.wait(60)
+
+    nodes[0].refuse = lambda asked: Refusal(503, "service_unavailable") if waits.wait(60) else None
+    nodes[1].refuse = wait_for_peers
+
+    assert call("get", "k") == b"v"
+    over.set()
+    assert ["consistent" in asked.fields for asked in nodes[1].asked] == [True, False]
+
+
 def test_read_needs_no_majority_after_the_writer_has_failed(
     kms: NovaKms, nodes: list[MockNode]
 ) -> None:
@@ -169,19 +238,19 @@ def test_only_the_latest_ten_thousand_written_keys_are_remembered() -> None:
 
 
 @pytest.mark.parametrize("is_cut_off", [False, True])
-def test_failed_node_must_reach_a_majority_in_its_probe(
+def test_node_must_reach_a_majority_in_its_probe(
     kms: NovaKms, nodes: list[MockNode], clock: Clock, is_cut_off: bool
 ) -> None:
     nodes[0].refuse = lambda asked: Refusal(503, "undecided")
     kms.get("k")
-    if not is_cut_off:
-        nodes[0].refuse = lambda asked: None
+    if is_cut_off:
+        cut_off(nodes[2])
     clock.now += 11
     kms.get("k")
     for probe in kms._client._way._probes:
         probe.result()
 
-    assert bool(nodes[0].probes) != is_cut_off
+    assert bool(nodes[2].probes) != is_cut_off
 
 
 @pytest.mark.parametrize("options", [{}, {"timeout": 30.0}])

@@ -2,7 +2,7 @@ import { IN_DOUBT, unlessInDoubt } from './doubt.js';
 import { NotReplicated, Unavailable, Undecided, type NovaKmsError } from './errors.js';
 import type { NodeClient } from './exchange.js';
 import type { Json } from './json.js';
-import { doubtsOf, isInDoubt, isPlainGet, transferMs, type Request } from './request.js';
+import { doubtsOf, isInDoubt, isPlainGet, isPlainRead, transferMs, type Request } from './request.js';
 
 /** Why one node did not help, although another one may. */
 export interface Failure {
@@ -33,12 +33,15 @@ export class Call {
   isFirstRound = true;
   /** Whether an attempt of this round has made a plain read consistent. */
   isAdapted = false;
+  /** Until the first node fails, the other nodes must show that they reach a majority. */
+  isGuarded: boolean;
   readonly #errors: Error[] = [];
   readonly #reasons = new Map<string, string>();
   readonly #withoutChain = new Set<string>();
 
   constructor(readonly request: Request) {
     this.transferMs = transferMs(request);
+    this.isGuarded = isPlainRead(request);
   }
 
   /** Whether the next round may have several attempts at once. */

@@ -22,6 +22,7 @@ class Standing {
   isSpared = false;
   hasFailed = false;
   failedAt = -Infinity;
+  passedAt = -Infinity;
   rest = 0;
   samples = 0;
   // The least response times of two periods, so that a short stall does not count.
@@ -52,6 +53,10 @@ export class Choice<N> {
   readonly #isOrdered: boolean;
   #nodes = new Map<N, Standing>();
   #current = new Standing(0);
+  /** The node in use. While it counts as failed, the current one only stands in for it. */
+  #home = this.#current;
+  #isHomeOnlySlow = false;
+  #searchAt = -Infinity;
   #switchedAt = -Infinity;
   #earlySpentUntil = -Infinity;
 
@@ -61,7 +66,7 @@ export class Choice<N> {
   }
 
   /** Returns the nodes in the order in which a call tries them, and forgets all others. */
-  order(nodes: readonly N[]): N[] {
+  order(nodes: readonly N[], isPlainRead = false): N[] {
     const known = nodes.map((node, rank): [N, Standing] => {
       const standing = this.#nodes.get(node) ?? new Standing(performance.now());
       if (this.#isOrdered) standing.rank = rank;
@@ -75,12 +80,18 @@ export class Choice<N> {
         (a.latency === b.latency ? a.rank - b.rank : a.latency - b.latency),
     );
     this.#current = known[0]?.[1] ?? this.#current;
+    if (!known.some(([, standing]) => standing === this.#home)) this.#home = this.#current;
+    if (isPlainRead && this.#isHomeOnlySlow) {
+      known.sort(([, a], [, b]) => Number(b === this.#home) - Number(a === this.#home));
+    }
     return known.map(([node]) => node);
   }
 
   /** Records that a call had to go on to another node. */
-  failed(node: N): void {
+  failed(node: N, isOvertaken = false): void {
     const [standing, now] = [this.#nodes.get(node), performance.now()];
+    if (standing === this.#home && standing.hasFailed) this.#isHomeOnlySlow &&= isOvertaken;
+    else if (standing === this.#home) [this.#isHomeOnlySlow, this.#searchAt] = [isOvertaken, now];
     if (!standing || standing.hasFailed) return;
     const isRepeated = now - standing.failedAt < FORGIVEN_AFTER_MS;
     standing.rest = isRepeated ? Math.min(2 * standing.rest, MAX_REST_MS) : PERIOD_MS;
@@ -104,12 +115,16 @@ export class Choice<N> {
     this.#reconsider();
   }
 
-  /** Records the end of a probe. */
+  /** Records whether a node has shown that it reaches a majority, as a probe requires. */
   probed(node: N, hasPassed: boolean): void {
     const standing = this.#nodes.get(node);
     if (!standing) return;
-    if (hasPassed || standing !== this.#current) {
-      standing.hasFailed = !hasPassed;
+    if (hasPassed) {
+      if (this.#home.hasFailed) this.#current = this.#home = standing;
+      standing.hasFailed = false;
+      standing.passedAt = performance.now();
+    } else if (standing !== this.#home || standing.hasFailed) {
+      standing.hasFailed = true;
     } else {
       // The process may have been suspended, so one probe does not end a node's use.
       standing.addSample(PROBE_MS, performance.now());
@@ -118,18 +133,24 @@ export class Choice<N> {
   }
 
   /** Returns the nodes to probe now. */
-  takeProbes(): { node: N; hasFailed: boolean }[] {
+  takeProbes(): N[] {
     const [now, current] = [performance.now(), this.#current];
     const marginMs = current.samples >= MIN_SAMPLES ? STAY.marginMs : FIRST_SAMPLE_MARGIN_MS;
     const due = [];
+    const isSearching = this.#home.hasFailed && now > this.#searchAt;
+    if (isSearching) this.#searchAt = now + PROBE_INTERVAL_MS;
     for (const [node, standing] of this.#nodes) {
+      if (isSearching && standing !== this.#home) {
+        standing.probeAt = now + PROBE_INTERVAL_MS;
+        due.push(node);
+      }
       if (now <= standing.probeAt || this.#nodes.size === 1) continue;
       if (standing === current && !standing.isSpared) {
         // The call that is starting may measure it.
         standing.isSpared = true;
       } else if (standing.rank <= current.rank || current.latency > marginMs) {
         standing.probeAt = now + PROBE_INTERVAL_MS;
-        due.push({ node, hasFailed: standing.hasFailed });
+        due.push(node);
       }
     }
     return due;
@@ -158,7 +179,7 @@ export class Choice<N> {
     // A node's first response includes a handshake and a look-up in the registry.
     if (current.samples < MIN_SAMPLES || now - this.#switchedAt < PERIOD_MS) return;
     const usable = [...this.#nodes.values()].filter(
-      (node) => !node.hasFailed && (node === current || now - node.periodStart < FRESH_MS),
+      (node) => !node.hasFailed && (node === current || now - node.passedAt < FRESH_MS),
     );
     const best = Math.min(...usable.map((node) => node.latency));
     const isNear = (node: Standing) => {
@@ -166,6 +187,6 @@ export class Choice<N> {
       return node.latency <= factor * best + marginMs;
     };
     const [first = current] = usable.filter(isNear).sort((a, b) => a.rank - b.rank);
-    if (first !== current) [this.#current, this.#switchedAt] = [first, now];
+    if (first !== current) [this.#current, this.#home, this.#switchedAt] = [first, first, now];
   }
 }

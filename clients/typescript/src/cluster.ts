@@ -22,9 +22,12 @@ import { NOT_CERTIFIED, NotCertified } from './pin.js';
 import { Race, type Attempt } from './race.js';
 import { Registry } from './registry.js';
 import {
+  asConsistent,
   BATCH,
   extensionsOf,
   ignored,
+  isPlainGet,
+  isPlainRead,
   mayBeAbsent,
   NoBatches,
   writesOf,
@@ -83,7 +86,7 @@ export class Cluster implements Way {
       const nodes = await this.#directory.nodes(deadline, maxAge);
       const failures = await this.#round(call, nodes, deadline);
       if ('response' in failures) return failures.response;
-      call.isFirstRound = false;
+      call.isFirstRound = call.isGuarded = false;
       if (call.isAdapted) {
         // The plain read may succeed although the consistent one did not.
         call.isAdapted = false;
@@ -122,11 +125,11 @@ export class Cluster implements Way {
     deadline: Deadline,
   ): Promise<Failure[] | { response: Json | undefined }> {
     const clients = this.#clientsOf(nodes);
-    for (const { node, hasFailed } of call.isFirstRound ? this.#choice.takeProbes() : []) {
-      if (clients.includes(node)) void this.#probe(node, hasFailed);
+    for (const node of call.isFirstRound ? this.#choice.takeProbes() : []) {
+      if (clients.includes(node)) void this.#probe(node);
     }
     const holder = this.#writes.holder(call.request);
-    const order = this.#choice.order(clients);
+    const order = this.#choice.order(clients, isPlainRead(call.request));
     order.sort((a, b) => Number(b === holder) - Number(a === holder));
     const choice = call.mayOverlap && order[0] !== holder ? this.#choice : undefined;
     const race = new Race(order, deadline, choice, (client, attempt) =>
@@ -139,14 +142,20 @@ export class Cluster implements Way {
         const outcome = await race.outcome(client);
         if ('response' in outcome) {
           this.#choice.answered(client);
+          if (call.isGuarded && client !== order[0]) this.#choice.probed(client, true);
           this.#writes.forget([...call.failedNodes].filter((failed) => failed !== client));
           this.#writes.record(call.request, outcome.response, client, order.length);
           return outcome;
         }
-        this.#choice.failed(client);
+        this.#choice.failed(client, outcome.isOvertaken);
         call.add(client, outcome);
         failures.push(outcome);
         if (call.lacksMajority(order.length)) throw call.outage();
+        if (call.isGuarded && client === order[0] && !outcome.isOvertaken) {
+          call.isGuarded = false;
+          // The early attempts may wait for a majority, which the read no longer needs.
+          if (race.started > 1) return this.#round(call, nodes, deadline);
+        }
       }
     } finally {
       race.stop();
@@ -166,12 +175,11 @@ export class Cluster implements Way {
     return [...this.#clients.values()];
   }
 
-  async #probe(client: NodeClient, hasFailed: boolean): Promise<void> {
+  async #probe(client: NodeClient): Promise<void> {
     const session = this.#probes;
     const passes = async (signal: AbortSignal) => {
       // A node that is cut off from its peers still derives keys.
-      const needsMajority = hasFailed || this.#writes.areRecent;
-      if (needsMajority && !(await client.reachesMajority(signal))) return false;
+      if (!(await client.reachesMajority(signal))) return false;
       // The first request may have to open a connection.
       return (await client.serves(signal)) && client.serves(signal);
     };
@@ -185,12 +193,18 @@ export class Cluster implements Way {
     client: NodeClient,
     attempt: Attempt,
   ): Promise<Outcome> {
-    const request = call.isFirstRound
+    let request = call.isFirstRound
       ? this.#writes.adapt(call.request, [client, ...call.failedNodes])
       : call.request;
     call.isAdapted ||= request !== call.request;
     try {
       return await attempt.run(async (signal) => {
+        if (call.isGuarded && client !== order[0]) {
+          if (isPlainGet(call.request)) request = asConsistent(request);
+          else if (!(await client.reachesMajority(signal))) {
+            return { error: new NoAnswer('it does not reach a majority') };
+          }
+        }
         if (call.transferMs > attempt.shareMs / 2 && client !== order.at(-1)) {
           // A silent node must not get the time that the other nodes would need.
           await client.serves(signal);

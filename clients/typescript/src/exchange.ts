@@ -101,8 +101,10 @@ export class NodeClient {
 
   /** Returns whether the node can read consistently. */
   async reachesMajority(signal: AbortSignal): Promise<boolean> {
-    const { isProven, status } = await this.ask(MAJORITY_PROBE, signal);
-    return isProven === true && (status === 200 || status === 404);
+    const { isProven, isSigned, status } = await this.ask(MAJORITY_PROBE, signal);
+    if (status !== 200 && status !== 404) return false;
+    // An older node has no consistent reads, so its signature must do.
+    return isProven === true || (isSigned === true && this.isOlder(signal));
   }
 
   /** Returns whether the node is one that seals no refusals. Its own envelopes prove that. */

@@ -1,6 +1,6 @@
 // Lets a plain read see the client's own writes, although calls move between nodes.
 import { isObject, type Json } from './json.js';
-import { isList, isPlainGet, isWrite, type Request } from './request.js';
+import { asConsistent, isList, isPlainGet, isWrite, type Request } from './request.js';
 
 // Members agree within two sync intervals, which are a minute each by default.
 const KEPT_MS = 120_000;
@@ -18,11 +18,6 @@ export class OwnWrites<N> {
   readonly #writes = new Map<unknown, Write<N>>();
   #latest?: Write<N>;
   #pushedAt = -Infinity;
-
-  /** Whether some node may still lack a write. */
-  get areRecent(): boolean {
-    return unlessOld(this.#latest) !== undefined;
-  }
 
   /** Remembers the writes that `node` has acknowledged in `response`. */
   record(request: Request, response: Json | undefined, node: N, members: number): void {
@@ -83,7 +78,7 @@ export class OwnWrites<N> {
     }
     const write = this.#readBy(request);
     if (!write || exempt.includes(write.node)) return request;
-    return { ...request, fields: { ...request.fields, consistent: true } };
+    return asConsistent(request);
   }
 
   #readBy(request: Request): Write<N> | undefined {

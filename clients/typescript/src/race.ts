@@ -94,6 +94,11 @@ export class Race<N> {
     this.#ask = ask;
   }
 
+  /** How many attempts have started. */
+  get started(): number {
+    return this.#attempts.length;
+  }
+
   /** Returns the outcome at a node. The caller must have those of all earlier nodes. */
   outcome(node: N): Promise<Outcome> {
     return this.#outcomes.get(node) ?? this.#start(node);

@@ -124,6 +124,16 @@ export function isList({ method, op }: Request): boolean {
   return method === 'GET' && op !== 'get';
 }
 
+/** Returns whether it is a list or has a plain get, which a node that is cut off answers too. */
+export function isPlainRead(request: Request): boolean {
+  return isList(request) || (request.entries ?? [request]).some(isPlainGet);
+}
+
+/** Returns a get as one that sees every acknowledged write. */
+export function asConsistent(get: Request): Request {
+  return { ...get, fields: { ...get.fields, consistent: true } };
+}
+
 /** Returns whether the request is one operation that a node can carry out without its peers. */
 export function isLocal(request: Request): boolean {
   const { method, entries, doubt, fields } = request;

@@ -39,17 +39,18 @@ for (const { name, steps } of CASES) {
     const pass = stopTime(t);
     const choice = new Choice<string>(true);
     choice.order(NODES);
-    const probes = () => choice.takeProbes().map(({ node }) => node);
     const burst = () => Array.from({ length: 99 }, () => choice.takeEarlyAttempt(0));
     const verbs: Record<string, (nodes: string, number: number) => unknown> = {
       wait: (_, ms) => pass(ms),
       measured: (node, ms) => choice.measured(node, ms),
       failed: (node) => choice.failed(node),
+      overtaken: (node) => choice.failed(node, true),
+      reads: (nodes) => assert.equal(choice.order(NODES, true).join(''), nodes),
       answered: (node) => choice.answered(node),
       passed: (node) => choice.probed(node, true),
       missed: (node) => choice.probed(node, false),
       order: (nodes) => assert.equal(choice.order(NODES).join(''), nodes),
-      probes: (nodes) => assert.equal(probes().join('') || '-', nodes),
+      probes: (nodes) => assert.equal(choice.takeProbes().join('') || '-', nodes),
       early: (node, ms) => assert.equal(choice.earlyAttemptAt(node) - performance.now(), ms),
       burst: (_, count) => assert.equal(burst().filter((wait) => wait === 0).length, count),
     };
@@ -63,19 +64,22 @@ for (const { name, steps } of CASES) {
 function cluster(t: TestContext, timeoutMs?: number) {
   const delays: Record<string, number> = {};
   const asked: string[] = [];
+  const refusals = new Set<string>();
   t.mock.method(Choice.prototype, 'takeProbes', () => []);
   t.mock.method(NodeClient.prototype, 'ask', async function (this: NodeClient, request: Request) {
     const name = new URL(this.node.url).pathname.slice(1);
-    const call = `${name} ${request.op ?? 'probe'}${request.fields.consistent ? ' consistent' : ''}`;
+    const op = request.op ?? (request.method === 'GET' && !request.fields.key ? 'list' : 'probe');
+    const call = `${name} ${op}${request.fields.consistent ? ' consistent' : ''}`;
     asked.push(call);
     if (delays[call]) await new Promise((resolve) => setTimeout(resolve, delays[call]));
-    const fields = { value: 'dg==', version: '1', updated_at_ms: 1, replicas: 2 };
+    if (refusals.has(call)) return { status: 503, isProven: true, fields: { code: 'undecided' } };
+    const fields = { value: 'dg==', version: '1', updated_at_ms: 1, replicas: 2, keys: [], key: 'dg==' };
     return { status: 200, isProven: true, fields };
   });
   const teePubkey = JSON.parse(vectors('protocol.json')).envelope[0].receiver_tee_pubkey;
   const wallet = `0x${'11'.repeat(20)}`;
   const nodes = NODES.map((name) => ({ url: `http://127.0.0.1/${name}`, wallet, teePubkey }));
-  return { kms: NovaKms.nodes(nodes, { timeoutMs }), delays, asked, pass: stopTime(t) };
+  return { kms: NovaKms.nodes(nodes, { timeoutMs }), delays, refusals, asked, pass: stopTime(t) };
 }
 
 test('a read overtakes a silent node, and still sees an own write', async (t) => {
@@ -90,10 +94,42 @@ test('a read overtakes a silent node, and still sees an own write', async (t) =>
 
 test('a slow node still wins against a silent second one', async (t) => {
   const { kms, delays, asked, pass } = cluster(t);
-  Object.assign(delays, { 'a get': 700, 'b get': 9000 });
+  Object.assign(delays, { 'a get': 700, 'b get consistent': 9000 });
   await Promise.all([kms.get('k'), pass(600).then(() => pass(100))]);
   await kms.put('k', 'v');
-  assert.deepEqual(asked, ['a get', 'b get', 'a put']);
+  assert.deepEqual(asked, ['a get', 'b get consistent', 'a put']);
+});
+
+test('a get never overtakes at a node that is cut off', async (t) => {
+  const { kms, delays, refusals, asked, pass } = cluster(t);
+  delays['a get'] = 9000;
+  refusals.add('b get consistent');
+  await Promise.all([kms.get('k'), pass(600).then(() => pass(600))]);
+  await kms.get('k');
+  assert.deepEqual(asked, ['a get', 'b get consistent', 'c get consistent', 'c get']);
+});
+
+test('a list never overtakes at a node that is cut off', async (t) => {
+  const { kms, delays, refusals, asked, pass } = cluster(t);
+  delays['a list'] = 9000;
+  refusals.add('b get consistent');
+  await Promise.all([kms.keys(), pass(600).then(() => pass(600))]);
+  assert.deepEqual(asked, ['a list', 'b get consistent', 'c get consistent', 'c list']);
+});
+
+test('a slow derivation does not move reads', async (t) => {
+  const { kms, delays, asked, pass } = cluster(t);
+  delays['a derive'] = 9000;
+  await Promise.all([kms.derive('p'), pass(600)]);
+  await kms.get('k');
+  assert.deepEqual(asked, ['a derive', 'b derive', 'a get']);
+});
+
+test('a read stops waiting for a majority once its node has failed', async (t) => {
+  const { kms, delays, asked, pass } = cluster(t);
+  Object.assign(delays, { 'a get': 99_000, 'b get consistent': 99_000, 'c get consistent': 99_000 });
+  await Promise.all([kms.get('k'), pass(600).then(() => pass(600)).then(() => pass(8800))]);
+  assert.deepEqual(asked, ['a get', 'b get consistent', 'c get consistent', 'b get']);
 });
 
 test('a write gets no early attempt', async (t) => {

@@ -28,7 +28,7 @@ _EARLY_DELAY = 0.3
 _EARLY_BURST = 32
 
 
-@dataclass(slots=True)
+@dataclass(slots=True, eq=False)
 class _Standing:
     """What the client knows about one node. Times are in seconds."""
 
@@ -37,6 +37,7 @@ class _Standing:
     is_spared: bool = False
     has_failed: bool = False
     failed_at: float = -math.inf
+    passed_at: float = -math.inf
     rest: float = 0
     samples: int = 0
     # The least response times of two periods, so that a short stall does not count.
@@ -58,10 +59,14 @@ class Choice:
         self._lock = PerProcess(threading.Lock)
         self._nodes: dict[Node, _Standing] = {}
         self._current = _Standing(0, 0, has_failed=True)
+        # The node in use. While it counts as failed, the current one only stands in for it.
+        self._home = self._current
+        self._is_home_only_slow = False
+        self._search_at = -math.inf
         self._switched_at = -math.inf
         self._early_spent_until = -math.inf
 
-    def order(self, nodes: Sequence[Node]) -> list[Node]:
+    def order(self, nodes: Sequence[Node], *, is_plain_read: bool = False) -> list[Node]:
         """Returns the nodes in the order in which a call tries them, and forgets all others."""
         with self._lock.get():
             known = self._nodes = {
@@ -74,15 +79,23 @@ class Choice:
             order = sorted(known, key=lambda node: self._precedence(known[node]))
             if order:
                 self._current = known[order[0]]
+            if self._home not in known.values():
+                self._home = self._current
+            if is_plain_read and self._is_home_only_slow:
+                order.sort(key=lambda node: known[node] is not self._home)
             return order
 
     def _precedence(self, node: _Standing) -> tuple[bool, bool, float, float]:
         return node.has_failed, node is not self._current, node.latency, node.rank
 
-    def failed(self, node: Node) -> None:
+    def failed(self, node: Node, *, is_overtaken: bool = False) -> None:
         """Records that a call had to go on to another node."""
         with self._lock.get():
             standing, now = self._nodes.get(node), monotonic()
+            if standing is self._home and standing.has_failed:
+                self._is_home_only_slow &= is_overtaken
+            elif standing is self._home:
+                self._is_home_only_slow, self._search_at = is_overtaken, now
             if standing is None or standing.has_failed:
                 return
             is_repeated = now - standing.failed_at < _FORGIVEN_AFTER
@@ -106,23 +119,33 @@ class Choice:
                 self._reconsider()
 
     def probed(self, node: Node, has_passed: bool) -> None:
-        """Records the end of a probe."""
+        """Records whether a node has shown that it reaches a majority, as a probe requires."""
         with self._lock.get():
             if (standing := self._nodes.get(node)) is None:
                 return
-            if has_passed or standing is not self._current:
-                standing.has_failed = not has_passed
+            if has_passed:
+                if self._home.has_failed:
+                    self._current = self._home = standing
+                standing.has_failed, standing.passed_at = False, monotonic()
+            elif standing is not self._home or standing.has_failed:
+                standing.has_failed = True
             else:
                 # The process may have been suspended, so one probe does not end a node's use.
                 self._add_sample(standing, PROBE_SECONDS)
             self._reconsider()
 
-    def take_probes(self) -> list[tuple[Node, bool]]:
-        """Returns the nodes to probe now, each with whether it has failed."""
+    def take_probes(self) -> list[Node]:
+        """Returns the nodes to probe now."""
         with self._lock.get():
             due, now, current = [], monotonic(), self._current
             margin = _STAY_MARGIN if current.samples >= _MIN_SAMPLES else _FIRST_SAMPLE_MARGIN
+            is_searching = self._home.has_failed and now > self._search_at
+            if is_searching:
+                self._search_at = now + _PROBE_INTERVAL
             for node, standing in self._nodes.items():
+                if is_searching and standing is not self._home:
+                    standing.probe_at = now + _PROBE_INTERVAL
+                    due.append(node)
                 if now <= standing.probe_at or len(self._nodes) == 1:
                     continue
                 if standing is current and not standing.is_spared:
@@ -130,7 +153,7 @@ class Choice:
                     standing.is_spared = True
                 elif standing.rank <= current.rank or current.latency > margin:
                     standing.probe_at = now + _PROBE_INTERVAL
-                    due.append((node, standing.has_failed))
+                    due.append(node)
             return due
 
     def early_attempt_at(self, node: Node) -> float:
@@ -167,11 +190,11 @@ class Choice:
         usable = [
             node
             for node in self._nodes.values()
-            if not node.has_failed and (node is current or now - node.period_start < _FRESH)
+            if not node.has_failed and (node is current or now - node.passed_at < _FRESH)
         ]
         best = min((node.latency for node in usable), default=math.inf)
         stay, join = _STAY_FACTOR * best + _STAY_MARGIN, _JOIN_FACTOR * best + _JOIN_MARGIN
         near = (node for node in usable if node.latency <= (stay if node is current else join))
         first = min(near, key=lambda node: node.rank, default=current)
         if first is not current:
-            self._current, self._switched_at = first, now
+            self._current, self._home, self._switched_at = first, first, now

@@ -112,6 +112,8 @@ class _Call:
         self.transfer_seconds = request.transfer_seconds()
         self.is_first_round = True
         self.is_adapted = False
+        # Until the first node fails, the other nodes must show that they reach a majority.
+        self.is_guarded = request.is_plain_read
         self._failures: list[_Failure] = []
         self._without_value: set[Node] = set()
 
@@ -242,7 +244,7 @@ class Cluster:
             failures = await self._round(call, nodes, deadline)
             if not isinstance(failures, list):
                 return failures
-            call.is_first_round = False
+            call.is_first_round = call.is_guarded = False
             if call.is_adapted:
                 # The plain read may succeed although the consistent one did not.
                 call.is_adapted = False
@@ -269,7 +271,7 @@ class Cluster:
         """Returns the first response that decides the call, or else each node's failure."""
         if call.is_first_round:
             self._start_probes(nodes)
-        order = self._choice.order(nodes)
+        order = self._choice.order(nodes, is_plain_read=call.request.is_plain_read)
         if len(self._clients) > len(order):
             self._clients = {node: self._client(node) for node in order}
         holder = self._writes.holder(call.request)
@@ -289,17 +291,26 @@ class Cluster:
                 result = await race.outcome(position)
                 if not isinstance(result, _Failure):
                     self._choice.answered(node)
+                    if call.is_guarded and position > 0:
+                        self._choice.probed(node, has_passed=True)
                     self._writes.forget(call.failed_nodes - {node})
                     self._writes.record(call.request, result, node, len(order))
                     return result
-                self._choice.failed(node)
+                self._choice.failed(node, is_overtaken=result.is_overtaken)
                 call.add(result)
                 failures.append(result)
                 if call.has_majority_in_outage(len(order)):
                     raise call.outage()
+                if call.is_guarded and position == 0 and not result.is_overtaken:
+                    call.is_guarded = False
+                    if race.has_overlapped:
+                        break
+            else:
+                return failures
         finally:
             await race.close()
-        return failures
+        # The early attempts may wait for a majority, which the read no longer needs.
+        return await self._round(call, nodes, deadline)
 
     def _client(self, node: Node) -> NodeClient:
         return self._clients.get(node) or self._clients.setdefault(
@@ -307,16 +318,16 @@ class Cluster:
         )
 
     def _start_probes(self, members: Sequence[Node]) -> None:
-        for node, has_failed in self._choice.take_probes():
-            if node in members and (job := Job.start(self._probe(node, has_failed))):
-                self._probes = [job, *(other for other in self._probes if not other.is_done)]
+        for node in self._choice.take_probes():
+            if node in members and (job := Job.start(self._probe(node))):
+                self._probes = [job, *(other for other in self._probes if not other.is_over)]
 
-    async def _probe(self, node: Node, has_failed: bool) -> None:
+    async def _probe(self, node: Node) -> None:
         client, has_passed = self._client(node), False
 
         async def passes() -> bool:
             # A node that is cut off from its peers still derives keys.
-            if (has_failed or self._writes.are_recent) and not await client.reaches_majority():
+            if not await client.reaches_majority():
                 return False
             # The first request may have to open a connection.
             return await client.serves() and await client.serves()
@@ -334,6 +345,11 @@ class Cluster:
             if request is not call.request:
                 call.is_adapted = True
         try:
+            if call.is_guarded and node != order[0]:
+                if call.request.is_plain_get:
+                    request = request.as_consistent()
+                elif not await watched(attempt, client.reaches_majority()):
+                    return _Failure(node, Unavailable, "it does not reach a majority")
             if call.transfer_seconds > attempt.share / 2 and node != order[-1]:
                 # A silent node must not get the time that the other nodes would need.
                 await watched(attempt, client.serves())

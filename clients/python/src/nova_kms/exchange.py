@@ -85,7 +85,10 @@ class NodeClient:
     async def reaches_majority(self) -> bool:
         """Returns whether the node can read consistently."""
         answer = await self.ask(_MAJORITY_PROBE)
-        return answer.is_proven and answer.status in (OK, NOT_FOUND)
+        if answer.status not in (OK, NOT_FOUND):
+            return False
+        # An older node has no consistent reads, so its signature must do.
+        return answer.is_proven or (answer.is_signed and await self.is_older())
 
     async def _probe(self) -> Answer | None:
         """Returns the node's refusal of a read, if the node does not accept this instance now.

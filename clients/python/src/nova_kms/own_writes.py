@@ -34,11 +34,6 @@ class OwnWrites:
         self._writes: OrderedDict[str, _Write] = OrderedDict()
         self._pushed_at = -math.inf
 
-    @property
-    def are_recent(self) -> bool:
-        """Whether some node may still lack a write."""
-        return self._latest() is not None
-
     def record(
         self, request: Request, response: Mapping[str, Any] | None, node: Node, members: int
     ) -> None:
@@ -92,7 +87,7 @@ class OwnWrites:
         write = self._read_by(request)
         if write is None or write.node in exempt:
             return request
-        return dataclasses.replace(request, fields={**request.fields, "consistent": "true"})
+        return request.as_consistent()
 
     def _read_by(self, request: Request) -> _Write | None:
         if not request.is_plain_get:

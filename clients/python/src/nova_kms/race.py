@@ -88,6 +88,11 @@ class Race(Generic[T]):
         self._early: dict[int, Job[T]] = {}
         self._due_at: float | None = None
 
+    @property
+    def has_overlapped(self) -> bool:
+        """Whether an attempt has started early."""
+        return bool(self._early)
+
     async def outcome(self, position: int) -> T:
         """Returns the outcome at a node. The caller must have those of all earlier nodes."""
         job = self._early.get(position)

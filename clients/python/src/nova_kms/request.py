@@ -7,7 +7,7 @@ import re
 import secrets
 import time
 from collections.abc import Mapping, Sequence
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from typing import Any, Protocol
 from urllib.parse import quote, urlencode, urlsplit
 
@@ -93,6 +93,15 @@ class Request:
     def is_list(self) -> bool:
         """Whether it lists keys."""
         return self.method == "GET" and "key" not in self.fields
+
+    @property
+    def is_plain_read(self) -> bool:
+        """Whether it is a list or has a plain get, which a node that is cut off answers too."""
+        return self.is_list or any(operation.is_plain_get for operation in self.operations)
+
+    def as_consistent(self) -> Request:
+        """Returns this get as one that sees every acknowledged write."""
+        return replace(self, fields={**self.fields, "consistent": "true"})
 
     @property
     def is_local(self) -> bool:

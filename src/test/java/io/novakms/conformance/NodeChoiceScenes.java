@@ -84,7 +84,11 @@ final class NodeChoiceScenes {
         should(
             "the second node lacks the client's own write",
             "After a write, read its key at the same node, or read it consistently.",
-            NodeChoiceScenes::readsItsOwnWrite));
+            NodeChoiceScenes::readsItsOwnWrite),
+        should(
+            "the second node lacks another client's write",
+            "Make an early read consistent, and read plainly only at a node with a majority.",
+            NodeChoiceScenes::staysOffAStaleNode));
   }
 
   private static Scene should(String title, String lesson, Consumer<NodeChoiceScenes> plot) {
@@ -197,6 +201,23 @@ final class NodeChoiceScenes {
     stage.put("k", "new");
     stage.get("k").isValue("new");
     stage.get("k").isValue("new");
+  }
+
+  private void staysOffAStaleNode() {
+    stage.knowsNodes(0, 1);
+    stage.put("k", "old");
+    stage.cluster().cutRequestsTo(1);
+    stage.knowsNodes(0);
+    stage.put("k", "new");
+    // A new client remembers no write. From the registry, it may take either node.
+    for (int client = 0; client < MAX_CLIENTS; client++) {
+      stage.knowsNodes(0, 1);
+      if (derive() == 0) {
+        delays.put(0, SLOW);
+        stage.get("k").isValue("new");
+        return;
+      }
+    }
   }
 
   /** Calls until several calls in a row begin at a wanted node. */

@@ -47,7 +47,11 @@ final class Cluster implements Requests {
     /** Whether an attempt has made a plain read consistent. */
     private volatile boolean isAdapted;
 
+    /** Until the first node fails, the other nodes must show that they reach a majority. */
+    private volatile boolean isGuarded;
+
     Call(Request request) {
+      this.isGuarded = request.isPlainRead();
       this.request = request;
       this.transferSeconds = request.transferSeconds();
       this.failures = new Failures(request);
@@ -145,14 +149,15 @@ final class Cluster implements Requests {
       startProbes(members);
     }
     clients.keySet().retainAll(members);
-    List<Node> order = choice.order(members);
+    List<Node> order = choice.order(members, call.request.isPlainRead());
     Optional<Node> holder = writes.holder(call.request).filter(order::contains);
     holder.ifPresent(first -> order.sort(Comparator.comparing(node -> !node.equals(first))));
     Optional<NodeChoice> early =
         call.mayOverlap() && holder.isEmpty() ? Optional.of(choice) : Optional.empty();
     call.failures.begin(order.size());
+    boolean startsAgain = false;
     try (Race race = new Race(order, deadline, early, clock, background, at -> send(call, at))) {
-      for (int i = 0; i < order.size() && !deadline.hasPassed(); i++) {
+      for (int i = 0; i < order.size() && !startsAgain && !deadline.hasPassed(); i++) {
         if (Thread.currentThread().isInterrupted() || call.failures.isMajorityWithoutChain()) {
           break;
         }
@@ -160,13 +165,25 @@ final class Cluster implements Requests {
         if (outcome.isPresent()) {
           Node node = order.get(i);
           choice.answered(node);
+          if (call.isGuarded && i > 0) {
+            choice.probed(node, true);
+          }
           call.failedNodes.remove(node);
           writes.forget(call.failedNodes);
           writes.record(call.request, outcome.get().content(), node, order.size());
           return outcome;
         }
+        if (call.isGuarded && call.failedNodes.contains(order.get(0))) {
+          call.isGuarded = false;
+          startsAgain = race.hasOverlapped();
+        }
       }
     }
+    if (startsAgain) {
+      // The early attempts may wait for a majority, which the read no longer needs.
+      return askEach(members, call, deadline);
+    }
+    call.isGuarded = false;
     call.isFirstRound = false;
     return Optional.empty();
   }
@@ -192,7 +209,7 @@ final class Cluster implements Requests {
       }
       failures.add(node, e);
       if (!Thread.currentThread().isInterrupted()) {
-        choice.failed(node);
+        choice.failed(node, attempt.isOvertaken());
       }
       if (!attempt.isOvertaken()) {
         call.failedNodes.add(node);
@@ -211,6 +228,13 @@ final class Cluster implements Requests {
             : Optional.empty();
     if (adapted.isPresent()) {
       call.isAdapted = true;
+    }
+    if (call.isGuarded && !attempt.isFirst()) {
+      if (call.request.isPlainGet()) {
+        adapted = Optional.of(call.request.asConsistent());
+      } else if (!client.reachesMajority(attempt)) {
+        throw NodeException.noAnswer("it does not reach a majority", null, false);
+      }
     }
     if (call.transferSeconds > attempt.share() / 2 && !attempt.isLast()) {
       // A silent node must not get the time that the other nodes would need.
@@ -233,19 +257,19 @@ final class Cluster implements Requests {
   }
 
   private void startProbes(List<Node> members) {
-    for (NodeChoice.Probe probe : choice.takeProbes()) {
-      if (members.contains(probe.node())) {
-        background.execute(() -> choice.probed(probe.node(), passes(probe)));
+    for (Node node : choice.takeProbes()) {
+      if (members.contains(node)) {
+        background.execute(() -> choice.probed(node, passesProbe(node)));
       }
     }
   }
 
-  private boolean passes(NodeChoice.Probe probe) {
-    NodeClient client = client(probe.node());
+  private boolean passesProbe(Node node) {
+    NodeClient client = client(node);
     Deadline end = Deadline.in(Duration.ofSeconds(NodeChoice.PROBE_SECONDS));
     try {
       // A node that is cut off from its peers still derives keys.
-      if ((probe.hasFailed() || writes.areRecent()) && !client.reachesMajority(end)) {
+      if (!client.reachesMajority(end)) {
         return false;
       }
       // The first request may have to open a connection.

@@ -36,11 +36,14 @@ final class NodeChoice {
   private final DoubleSupplier clock;
   private final Map<Node, Standing> nodes = new LinkedHashMap<>();
   private Standing current = new Standing(0);
+
+  /** The node in use. While it counts as failed, the current one only stands in for it. */
+  private Standing home = current;
+
+  private boolean isHomeOnlySlow;
+  private double searchAt = NEVER;
   private double switchedAt = NEVER;
   private double earlySpentUntil = NEVER;
-
-  /** A probe that is due. */
-  record Probe(Node node, boolean hasFailed) {}
 
   /** What the client knows about one node. */
   private static final class Standing {
@@ -49,6 +52,7 @@ final class NodeChoice {
     private boolean isSpared;
     private boolean hasFailed;
     private double failedAt = NEVER;
+    private double passedAt = NEVER;
     private double rest;
     private long samples;
 
@@ -86,7 +90,7 @@ final class NodeChoice {
   }
 
   /** Returns the nodes in the order in which a call tries them, and forgets all others. */
-  synchronized List<Node> order(List<Node> all) {
+  synchronized List<Node> order(List<Node> all, boolean isPlainRead) {
     nodes.keySet().retainAll(all);
     for (Node node : all) {
       Standing standing = nodes.computeIfAbsent(node, added -> new Standing(clock.getAsDouble()));
@@ -102,16 +106,28 @@ final class NodeChoice {
     List<Node> order = new ArrayList<>(nodes.keySet());
     order.sort(Comparator.comparing(nodes::get, precedence));
     current = nodes.get(order.get(0));
+    if (!nodes.containsValue(home)) {
+      home = current;
+    }
+    if (isPlainRead && isHomeOnlySlow) {
+      order.sort(Comparator.comparing(node -> nodes.get(node) != home));
+    }
     return order;
   }
 
   /** Records that a call had to go on to another node. */
-  synchronized void failed(Node node) {
+  synchronized void failed(Node node, boolean isOvertaken) {
     Standing standing = nodes.get(node);
+    double now = clock.getAsDouble();
+    if (standing == home && standing.hasFailed) {
+      isHomeOnlySlow &= isOvertaken;
+    } else if (standing == home) {
+      isHomeOnlySlow = isOvertaken;
+      searchAt = now;
+    }
     if (standing == null || standing.hasFailed) {
       return;
     }
-    double now = clock.getAsDouble();
     boolean isRepeated = now - standing.failedAt < FORGIVEN_AFTER;
     standing.rest = isRepeated ? Math.min(2 * standing.rest, MAX_REST) : PERIOD;
     standing.hasFailed = true;
@@ -138,14 +154,21 @@ final class NodeChoice {
     }
   }
 
-  /** Records the end of a probe. */
+  /** Records whether a node has shown that it reaches a majority, as a probe requires. */
   synchronized void probed(Node node, boolean hasPassed) {
     Standing standing = nodes.get(node);
     if (standing == null) {
       return;
     }
-    if (hasPassed || standing != current) {
-      standing.hasFailed = !hasPassed;
+    if (hasPassed) {
+      if (home.hasFailed) {
+        home = standing;
+        current = standing;
+      }
+      standing.hasFailed = false;
+      standing.passedAt = clock.getAsDouble();
+    } else if (standing != home || standing.hasFailed) {
+      standing.hasFailed = true;
     } else {
       // The process may have been suspended, so one probe does not end a node's use.
       standing.addSample(PROBE_SECONDS, clock.getAsDouble());
@@ -153,13 +176,21 @@ final class NodeChoice {
     reconsider();
   }
 
-  /** Returns the probes to start now. */
-  synchronized List<Probe> takeProbes() {
+  /** Returns the nodes to probe now. */
+  synchronized List<Node> takeProbes() {
     double now = clock.getAsDouble();
     double margin = current.samples >= MIN_SAMPLES ? STAY_MARGIN : FIRST_SAMPLE_MARGIN;
-    List<Probe> due = new ArrayList<>();
+    List<Node> due = new ArrayList<>();
+    boolean isSearching = home.hasFailed && now > searchAt;
+    if (isSearching) {
+      searchAt = now + PROBE_INTERVAL;
+    }
     for (Map.Entry<Node, Standing> entry : nodes.entrySet()) {
       Standing standing = entry.getValue();
+      if (isSearching && standing != home) {
+        standing.probeAt = now + PROBE_INTERVAL;
+        due.add(entry.getKey());
+      }
       if (now <= standing.probeAt || nodes.size() == 1) {
         continue;
       }
@@ -168,7 +199,7 @@ final class NodeChoice {
         standing.isSpared = true;
       } else if (standing.rank <= current.rank || current.latency() > margin) {
         standing.probeAt = now + PROBE_INTERVAL;
-        due.add(new Probe(entry.getKey(), standing.hasFailed));
+        due.add(entry.getKey());
       }
     }
     return due;
@@ -201,7 +232,7 @@ final class NodeChoice {
     }
     List<Standing> usable =
         nodes.values().stream()
-            .filter(node -> !node.hasFailed && (node == current || now - node.periodStart < FRESH))
+            .filter(node -> !node.hasFailed && (node == current || now - node.passedAt < FRESH))
             .toList();
     double best = usable.stream().mapToDouble(Standing::latency).min().orElse(UNKNOWN);
     double stay = STAY_FACTOR * best + STAY_MARGIN;
@@ -213,6 +244,7 @@ final class NodeChoice {
             .orElse(current);
     if (first != current) {
       current = first;
+      home = first;
       switchedAt = now;
     }
   }

@@ -36,11 +36,6 @@ final class OwnWrites {
     this.clock = clock;
   }
 
-  /** Returns whether some node may still lack a write. */
-  synchronized boolean areRecent() {
-    return unlessOld(latest).isPresent();
-  }
-
   /** Remembers the writes that {@code node} has acknowledged in {@code response}. */
   synchronized void record(Request request, Optional<JsonNode> response, Node node, int members) {
     if (!request.isWrite()) {
@@ -106,9 +101,7 @@ final class OwnWrites {
   synchronized Optional<Request> adapt(Request request, Predicate<Node> isExempt) {
     Predicate<Receipt> isElsewhere = write -> !isExempt.test(write.node());
     if (!request.isBatch()) {
-      return readBy(request)
-          .filter(isElsewhere)
-          .map(write -> new Request("GET", request.route() + Requests.CONSISTENT, request.body()));
+      return readBy(request).filter(isElsewhere).map(write -> request.asConsistent());
     }
     ObjectNode body = Json.object();
     ArrayNode entries = body.putArray("operations");
@@ -129,7 +122,7 @@ final class OwnWrites {
   }
 
   private Optional<Receipt> readBy(JsonNode entry) {
-    return entry.path("op").asText().equals("get") && !entry.path("consistent").asBoolean()
+    return Request.isPlainGet(entry)
         ? unlessOld(receipts.get(entry.path("key").asText()))
         : Optional.empty();
   }

@@ -67,6 +67,11 @@ final class Race implements AutoCloseable {
     return attempts.get(position);
   }
 
+  /** Returns whether an attempt has started early. */
+  synchronized boolean hasOverlapped() {
+    return hasOverlapped;
+  }
+
   /** Stops the attempts that are still running. */
   @Override
   public synchronized void close() {
@@ -123,6 +128,10 @@ final class Race implements AutoCloseable {
 
     Node node() {
       return nodes.get(position);
+    }
+
+    boolean isFirst() {
+      return position == 0;
     }
 
     boolean isLast() {

@@ -66,8 +66,22 @@ interface Requests {
           : Optional.empty();
     }
 
-    private boolean isPlainGet() {
+    boolean isPlainGet() {
       return route.startsWith(GET) && !route.endsWith(CONSISTENT);
+    }
+
+    static boolean isPlainGet(JsonNode entry) {
+      return entry.path("op").asText().equals("get") && !entry.path("consistent").asBoolean();
+    }
+
+    /** Returns whether this is a list or has a plain get, which a cut-off node answers too. */
+    boolean isPlainRead() {
+      return isList() || isPlainGet() || operations().stream().anyMatch(entry -> isPlainGet(entry));
+    }
+
+    /** Returns this plain get as one that sees every acknowledged write. */
+    Request asConsistent() {
+      return new Request(method, route + CONSISTENT, body);
     }
 
     boolean isList() {

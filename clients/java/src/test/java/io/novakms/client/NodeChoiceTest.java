@@ -27,7 +27,7 @@ class NodeChoiceTest {
   @ParameterizedTest
   @MethodSource("cases")
   void ruleIsThatOfAllClients(JsonNode steps) {
-    choice.order(nodes("abc"));
+    choice.order(nodes("abc"), false);
     for (JsonNode step : steps) {
       String[] words = step.asText().split(" ");
       play(words[0], nodes(words[1]), Integer.parseInt(words[2]));
@@ -39,11 +39,12 @@ class NodeChoiceTest {
     switch (verb) {
       case "wait" -> now += seconds;
       case "measured" -> choice.measured(nodes.get(0), seconds);
-      case "failed" -> choice.failed(nodes.get(0));
+      case "failed", "overtaken" -> choice.failed(nodes.get(0), verb.equals("overtaken"));
       case "answered" -> choice.answered(nodes.get(0));
       case "passed", "missed" -> choice.probed(nodes.get(0), verb.equals("passed"));
-      case "order" -> assertThat(choice.order(nodes("abc"))).isEqualTo(nodes);
-      case "probes" -> assertThat(choice.takeProbes()).map(NodeChoice.Probe::node).isEqualTo(nodes);
+      case "order", "reads" ->
+          assertThat(choice.order(nodes("abc"), verb.equals("reads"))).isEqualTo(nodes);
+      case "probes" -> assertThat(choice.takeProbes()).isEqualTo(nodes);
       case "early" ->
           assertThat(choice.earlyAttemptAt(nodes.get(0)) - now).isCloseTo(seconds, within(1e-6));
       case "burst" ->

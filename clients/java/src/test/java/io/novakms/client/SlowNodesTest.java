@@ -73,6 +73,70 @@ class SlowNodesTest {
   }
 
   @Test
+  void earlyAttemptOfAGetIsConsistentAndMovesTheClient() {
+    fallsSilent(nodes.get(0));
+
+    kms.get("k");
+    kms.get("k");
+
+    assertThat(nodes.get(1).requests).containsExactly("GET /nonce", GET + Requests.CONSISTENT, GET);
+  }
+
+  @Test
+  void earlyAttemptOfAListFirstAsksForAMajority() {
+    fallsSilent(nodes.get(0));
+
+    cluster.ask(new Request("GET", Requests.DATA, Optional.empty()), Deadline.in(HOUR));
+
+    assertThat(nodes.get(1).requests)
+        .containsExactly(
+            "GET /nonce",
+            "GET /kms/data?key=nova-kms%2Fversion" + Requests.CONSISTENT,
+            "GET /kms/data");
+  }
+
+  @Test
+  void slowDerivationDoesNotMoveReadsToANodeThatIsCutOff() {
+    fallsSilent(nodes.get(0));
+    cluster.ask(Operation.derive("p").newRequest(0), Deadline.in(HOUR));
+    nodes.get(1).errorStatus = 503;
+    nodes.get(0).beforeAnswer = () -> {};
+    over.complete(null);
+
+    kms.get("k");
+
+    assertThat(nodes.get(1).requests).doesNotContain(GET);
+  }
+
+  @Test
+  void readStopsWaitingForAMajorityOnceItsNodeHasFailed() {
+    fallsSilent(nodes.get(0));
+    FakeNode second = nodes.get(1);
+    CompletableFuture<Void> readsPlainly = new CompletableFuture<>();
+    second.beforeAnswer =
+        () -> {
+          if (second.requests.contains(GET)) {
+            readsPlainly.complete(null);
+          }
+          nodes.get(0).errorStatus = 503;
+          over.complete(null);
+          readsPlainly.orTimeout(3, TimeUnit.MINUTES).join();
+        };
+
+    assertThat(kms.get("k")).isPresent();
+    assertThat(second.requests).containsSubsequence(GET + Requests.CONSISTENT, GET);
+  }
+
+  /** Holds a call's second exchange, when the client has surely begun to wait. */
+  private void fallsSilent(FakeNode node) {
+    node.beforeAnswer =
+        () -> {
+          now = 1;
+          over.join();
+        };
+  }
+
+  @Test
   void readNeedsNoMajorityAfterTheWriterHasFailed() {
     kms.put("k", new byte[1]);
     nodes.get(0).errorStatus = 503;
