@@ -3,10 +3,10 @@ package io.novakms.cli.secret;
 import io.novakms.config.TypedText;
 import io.novakms.model.SecretName;
 import io.novakms.tool.ToolException;
-import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
@@ -20,16 +20,23 @@ final class DotEnv {
   private static final String TYPOGRAPHIC_QUOTES = "\u201c\u201e\u2018\u201a\u00ab";
   private static final String ESCAPES = "nrt\"\\$";
   private static final String ESCAPED = "\n\r\t\"\\$";
-  private static final char REPLACEMENT = 0xfffd;
+
+  private static final String CHOOSE =
+      "Pass --format properties, or --format env to keep the backslashes";
 
   private final String text;
   private final Map<SecretName, String> values = new LinkedHashMap<>();
   private final Map<SecretName, Integer> lines = new HashMap<>();
   private final Consumer<String> ambiguities;
+  private final boolean isDeclared;
   private int position;
   private int line = 1;
 
-  private DotEnv(String text, Consumer<String> ambiguities) {
+  /** The indentation of the previous entry, if it has a blank before its equals sign. */
+  private int spacedIndentation = Integer.MAX_VALUE;
+
+  private DotEnv(String text, boolean isDeclared, Consumer<String> ambiguities) {
+    this.isDeclared = isDeclared;
     this.ambiguities = ambiguities;
     this.text = text.replace("\r\n", "\n").replace('\r', '\n') + "\n";
   }
@@ -41,15 +48,25 @@ final class DotEnv {
    * @throws ToolException with the line number, if any part of the file is invalid
    */
   static Map<SecretName, String> parse(byte[] file, Consumer<String> ambiguities) {
-    DotEnv parser =
-        new DotEnv(SavedText.decode(file).orElseThrow(() -> notUtf8(file)), ambiguities);
-    if (parser.text.indexOf(0) >= 0) {
-      throw error(lineOf(parser.text, 0), "it has a NUL character. Save the file as UTF-8");
+    return new DotEnv(SavedText.require(file), true, ambiguities).entries();
+  }
+
+  /** As {@link #parse}, for a file of unknown format. It refuses what Java's properties escape. */
+  static Map<SecretName, String> parseIfUnmistakable(byte[] file, Consumer<String> ambiguities) {
+    DotEnv parser = new DotEnv(SavedText.require(file), false, ambiguities);
+    if (LookAlikes.hasJavaHeader(parser.text)
+        && parser.text.matches("(?s).*([\\\\\"'`]|\\p{Z}\n).*")) {
+      throw new ToolException(
+          "The file has the date line of Java's properties. " + CHOOSE + ". Nothing was stored");
     }
-    while (parser.position < parser.text.length()) {
-      parser.entry();
+    return parser.entries();
+  }
+
+  private Map<SecretName, String> entries() {
+    while (position < text.length()) {
+      entry();
     }
-    return parser.values;
+    return values;
   }
 
   private void entry() {
@@ -59,18 +76,39 @@ final class DotEnv {
     if (content.isEmpty() || content.startsWith("#")) {
       return;
     }
+    Optional<String> otherFormat = LookAlikes.adviceFor(content);
+    if (otherFormat.isPresent()) {
+      throw error(first, "expected NAME=value, but " + otherFormat.get());
+    }
     int equals = content.indexOf('=');
     if (equals < 0) {
       throw error(first, "expected NAME=value. A value of several lines must be in quotes");
     }
     SecretName name = name(content.substring(0, equals), first);
+    checkIndentation(start, content.substring(0, equals), first);
     position = text.indexOf('=', start) + 1;
     line = first;
-    String earlier = values.put(name, value(first));
+    String earlier = values.put(name, value(content.substring(0, equals), first));
     if (earlier != null && !earlier.equals(values.get(name))) {
       throw error(first, name + " has another value in line " + lines.get(name) + ". Remove one");
     }
     lines.put(name, first);
+  }
+
+  /** In INI, an indented line continues a value. Its "name" would then be a part of a secret. */
+  private void checkIndentation(int start, String name, int first) {
+    int indentation = 0;
+    while (" \t".indexOf(text.charAt(start + indentation)) >= 0) {
+      indentation++;
+    }
+    if (!isDeclared && indentation > spacedIndentation) {
+      throw error(
+          first,
+          "this looks like a continued value of INI. "
+              + LookAlikes.CONVERT
+              + ". If it really is .env, pass --format env");
+    }
+    spacedIndentation = name.endsWith(" ") ? indentation : Integer.MAX_VALUE;
   }
 
   private static SecretName name(String typed, int line) {
@@ -81,7 +119,7 @@ final class DotEnv {
     }
   }
 
-  private String value(int first) {
+  private String value(String name, int first) {
     int start = position;
     while (text.charAt(position) == '\t' || Character.isSpaceChar(text.charAt(position))) {
       position++;
@@ -92,7 +130,7 @@ final class DotEnv {
     }
     if (QUOTES.indexOf(opening) < 0) {
       position = start;
-      return unquoted(first);
+      return unquoted(name, first);
     }
     int open = position;
     String value = quoted(opening, first);
@@ -112,19 +150,29 @@ final class DotEnv {
     return value;
   }
 
-  private String unquoted(int first) {
+  private String unquoted(String name, int first) {
     String written = restOfLine();
     String value = TypedText.stripped(written.replaceFirst("(?s)[\\s\\p{Z}]#.*", ""));
+    if (!isDeclared && LookAlikes.hasJavaEscape(value)) {
+      throw error(first, "the value has an escape of Java's properties. " + CHOOSE);
+    }
     if (value.endsWith("\\")) {
-      throw error(first, "the value ends with a backslash. Put the value in single quotes");
+      throw error(
+          first,
+          "the value ends with a backslash. Put the value in single quotes, or pass --format properties for Java's properties");
     }
     if (value.contains("${")) {
       throw variable(first);
     }
-    if (DotEnvSpelling.keepsExportedEscape(value, false)) {
+    if (DotEnvSpelling.keepsExportedEscape(value, false) || LookAlikes.hasJavaEscape(value)) {
       reportBackslash(first);
     } else if (DotEnvSpelling.isAmbiguousUnquoted(written)) {
       report(first, value);
+    } else if (!isDeclared && LookAlikes.meansSomethingElse(name, written)) {
+      ambiguities.accept(
+          "Line "
+              + first
+              + ": this is read as .env, but has another value in Java's properties, INI or TOML; pass --format, or import the file as JSON");
     }
     return value;
   }
@@ -173,22 +221,12 @@ final class DotEnv {
     return rest;
   }
 
-  private static ToolException notUtf8(byte[] file) {
-    int line = lineOf(new String(file, StandardCharsets.UTF_8), REPLACEMENT);
-    return error(line, "it is not valid UTF-8. Save the file as UTF-8");
-  }
-
-  private static int lineOf(String text, int character) {
-    String before = text.substring(0, Math.max(0, text.indexOf(character)));
-    return 1 + (int) before.chars().filter(c -> c == '\n').count();
-  }
-
   private static ToolException variable(int line) {
     return error(
         line, "variables such as ${NAME} are not expanded. Write the value out, in single quotes");
   }
 
   private static ToolException error(int line, String problem) {
-    return new ToolException("Line " + line + ": " + problem + ". Nothing was stored");
+    return SavedText.error(line, problem);
   }
 }

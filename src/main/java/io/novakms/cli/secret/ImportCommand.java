@@ -23,19 +23,25 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "import",
     description =
-        "Store every entry of a .env file, or of a flat JSON object, as a secret. If any entry is"
-            + " invalid, nothing is stored.",
+        "Store every entry of a .env file, a Java properties file or a flat JSON object as a secret."
+            + " If any entry is invalid, nothing is stored.",
     footer = {
       "  nova-kms secret import .env --app 2 --key owner.json",
       "  nova-kms secret import secrets.json --app 2 --key owner.json"
     })
 final class ImportCommand extends SecretSubcommand {
-  @Parameters(paramLabel = "FILE", description = "The .env or JSON file, or - for standard input.")
+  @Parameters(paramLabel = "FILE", description = "The file, or - for standard input.")
   private Path file;
 
   @Option(
+      names = "--format",
+      paramLabel = "NAME",
+      description = "env or properties. Default: what the file's name says, or else env.")
+  private SecretsFormat format;
+
+  @Option(
       names = "--strict",
-      description = "Store nothing if other tools would read a .env value differently.")
+      description = "Store nothing if a value may not be what was meant, instead of warning.")
   private boolean isStrict;
 
   @Mixin private PolicyOption policyOption;
@@ -46,7 +52,7 @@ final class ImportCommand extends SecretSubcommand {
     List<String> ambiguities = new ArrayList<>();
     byte[] content = input().bytes(file, SetCommand.MAX_VALUE_BYTES);
     Map<SecretName, String> values =
-        JsonSecrets.parse(content).orElseGet(() -> DotEnv.parse(content, ambiguities::add));
+        SecretsFormat.read(file, Optional.ofNullable(format), content, ambiguities::add);
     if (isStrict && !ambiguities.isEmpty()) {
       throw new ToolException(String.join("\n", ambiguities) + "\nNothing was stored");
     }

@@ -39,7 +39,7 @@ final class JsonSecrets {
 
   private static boolean isJson(String text) {
     String content = TypedText.stripped(text);
-    return content.startsWith("{") || content.startsWith("[");
+    return content.startsWith("{") || (content.startsWith("[") && !LookAlikes.isSection(content));
   }
 
   private static Map<SecretName, String> read(String text) {
@@ -108,7 +108,6 @@ final class JsonSecrets {
   }
 
   private static ToolException error(JsonParser parser, String problem) {
-    return new ToolException(
-        "Line " + parser.currentLocation().getLineNr() + ": " + problem + ". Nothing was stored");
+    return SavedText.error(parser.currentLocation().getLineNr(), problem);
   }
 }

@@ -1,5 +1,6 @@
 package io.novakms.cli.secret;
 
+import io.novakms.tool.ToolException;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.Charset;
@@ -9,6 +10,7 @@ import java.util.Optional;
 /** Decodes text as editors and shells save it, without ever replacing a character of a secret. */
 final class SavedText {
   private static final char BYTE_ORDER_MARK = 0xfeff;
+  private static final char REPLACEMENT = 0xfffd;
 
   private SavedText() {}
 
@@ -23,5 +25,31 @@ final class SavedText {
     } catch (CharacterCodingException e) {
       return Optional.empty();
     }
+  }
+
+  /**
+   * Returns the text of a file to import.
+   *
+   * @throws ToolException with the line number, if it has another encoding
+   */
+  static String require(byte[] file) {
+    Optional<String> text = decode(file);
+    if (text.isEmpty()) {
+      int line = lineOf(new String(file, StandardCharsets.UTF_8), REPLACEMENT);
+      throw error(line, "it is not valid UTF-8. Save the file as UTF-8");
+    }
+    if (text.get().indexOf(0) >= 0) {
+      throw error(lineOf(text.get(), 0), "it has a NUL character. Save the file as UTF-8");
+    }
+    return text.get();
+  }
+
+  /** Returns the refusal of a file because of one line. */
+  static ToolException error(int line, String problem) {
+    return new ToolException("Line " + line + ": " + problem + ". Nothing was stored");
+  }
+
+  private static int lineOf(String text, int character) {
+    return (int) (text.substring(0, Math.max(0, text.indexOf(character))) + " ").lines().count();
   }
 }

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.abort;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.novakms.model.SecretName;
 import java.io.IOException;
@@ -11,6 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -40,13 +42,37 @@ class ManagerExportsTest {
                 "a\\n!&\"\u00e9"));
   }
 
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '~',
+      value = {
+        "secrets.yaml | shop:;  Pin: 0123;  Key: 'a%b # c=='",
+        "secrets.toml | [shop];Pin = '0123';Key = \"a%b \\u0023 c==\"",
+        "secrets.ini | [shop];Pin = 0123;Key: a%b # c=="
+      })
+  void conversionOfAnotherFormatYieldsTheExactValues(String name, String lines, @TempDir Path temp)
+      throws IOException {
+    // Debian's Python, for which .ci/run installs PyYAML.
+    String python = "/usr/bin/python3";
+    Path file = Files.writeString(temp.resolve(name), lines.replace(';', '\n'));
+    String program = guideLine("< " + name).split("'")[1];
+    List<String> probe = List.of(python, "-c", "import tomllib, yaml; print()");
+    assumeTrue(run(probe, file).length > 0, "needs Python 3.11 with PyYAML");
+
+    assertThat(JsonSecrets.parse(run(List.of(python, "-c", program), file)))
+        .contains(Map.of(new SecretName("Pin"), "0123", new SecretName("Key"), "a%b # c=="));
+  }
+
+  private static String guideLine(String part) throws IOException {
+    return Files.readAllLines(Path.of("docs/guide/secrets.md"), UTF_8).stream()
+        .filter(line -> line.contains(part))
+        .findFirst()
+        .orElseThrow();
+  }
+
   private static List<String> conversionAfter(String command) throws IOException {
-    String pipeline =
-        Files.readAllLines(Path.of("docs/guide/secrets.md"), UTF_8).stream()
-            .filter(line -> line.contains(command))
-            .findFirst()
-            .orElseThrow();
-    return List.of(pipeline.split(" \\| ")[1].replace("'", "").split(" "));
+    return List.of(guideLine(command).split(" \\| ")[1].replace("'", "").split(" "));
   }
 
   private static byte[] run(List<String> conversion, Path export) {
@@ -57,7 +83,7 @@ class ManagerExportsTest {
           .getInputStream()
           .readAllBytes();
     } catch (IOException e) {
-      return abort("needs jq");
+      return abort("needs " + conversion.get(0));
     }
   }
 }

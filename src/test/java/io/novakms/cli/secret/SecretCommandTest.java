@@ -109,6 +109,20 @@ class SecretCommandTest {
   }
 
   @Test
+  void importFollowsTheAdviceForAFileOfAnotherFormat() throws IOException {
+    String line = "A=c2VjcmV0\\=\\=";
+    assertThat(run(owner().piping(line), "import", "-").err()).contains("--format properties");
+    assertThat(app.keys()).isEmpty();
+
+    run(owner().piping(line), "import", "-", "--format", "properties", "--strict").ok();
+    run(owner(), "import", Files.writeString(directory.resolve("a.ini"), "B=1"), "--format", "env")
+        .ok();
+
+    assertThat(secret("A")).contains("c2VjcmV0==");
+    assertThat(secret("B")).contains("1");
+  }
+
+  @Test
   void importOfAFileWithAMistakeStoresNothing() throws IOException {
     Path file = Files.writeString(directory.resolve(".env"), "A=1\nB=\"2\n");
 
