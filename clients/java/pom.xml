@@ -103,6 +103,12 @@
       <version>3.14.1</version>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>com.nimbusds</groupId>
+      <artifactId>nimbus-jose-jwt</artifactId>
+      <version>10.3</version>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 
   <build>

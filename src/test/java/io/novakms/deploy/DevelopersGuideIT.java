@@ -11,6 +11,9 @@ class DevelopersGuideIT {
   @Test
   void commandsRunAsTheyStand() throws Exception {
     String pages = GuideCommands.pages("develop", "secrets", "run", "signing", "app-in-enclave");
+    String exported =
+        "test \"$(cat secrets/SMTP_PORT)\" = 587 && test \"$(ls secrets | wc -l)\" = 3";
+    pages += GuideCommands.block(exported);
 
     String printed = GuideCommands.run("develop", pages, "nova-kms", "dev", "--port", "0", "--");
 
@@ -19,6 +22,7 @@ class DevelopersGuideIT {
             "hello",
             "postgres://db.example/shop\nsk-example",
             "DB_PASSWORD",
+            "Verified OK",
             "\"success\":true",
             "\"found\":true",
             "\"value\":\"aGVsbG8=\"");

@@ -7,6 +7,7 @@ import io.novakms.caller.ClusterCaller;
 import io.novakms.cli.Output;
 import io.novakms.cli.keys.GenerationOption;
 import io.novakms.cli.keys.JsonFile;
+import io.novakms.model.Hex;
 import io.novakms.tool.ToolException;
 import java.nio.file.Path;
 import java.util.Base64;
@@ -46,6 +47,9 @@ public final class SignCommand extends AppCommand {
   @Option(names = "--policy", paramLabel = "FILE", description = "The key's policy, in JSON.")
   private Path policy;
 
+  @Option(names = "--raw", description = "Write only the signature's bytes, as OpenSSL reads them.")
+  private boolean isRaw;
+
   @Mixin private GenerationOption generation;
 
   /** What to sign. */
@@ -53,7 +57,10 @@ public final class SignCommand extends AppCommand {
     @Option(names = "--message", paramLabel = "TEXT", description = "A text.")
     private String message;
 
-    @Option(names = "--file", paramLabel = "FILE", description = "The bytes of a file.")
+    @Option(
+        names = "--file",
+        paramLabel = "FILE",
+        description = "The bytes of a file. For a large one, sign its hash with --digest.")
     private Path file;
 
     @Option(names = "--digest", paramLabel = "HEX", description = "A hash of 32 bytes.")
@@ -74,6 +81,9 @@ public final class SignCommand extends AppCommand {
 
   @Override
   void run(ClusterCaller nodes) {
+    if (isRaw && output().isJson()) {
+      throw new ToolException("--raw writes bytes, and --json text. Choose one of them");
+    }
     ObjectNode identity =
         generation.addTo(Output.object().put("key", key).put("algorithm", algorithm));
     if (policy != null) {
@@ -89,6 +99,10 @@ public final class SignCommand extends AppCommand {
                 : nodes.call("POST", "/kms/sign", Optional.of(request)));
     if (policy != null && !(signer.has("policy_hash") && signed.has("policy_hash"))) {
       throw new ToolException("A node ignored the policy and used another key. Upgrade the nodes");
+    }
+    if (isRaw) {
+      output().bytes(Hex.decode(signed.required("signature").asText()));
+      return;
     }
     ObjectNode result = shown(signer).without("policy");
     output().result(result.setAll(shown(signed)));

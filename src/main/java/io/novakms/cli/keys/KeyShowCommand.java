@@ -14,6 +14,8 @@ import io.novakms.crypto.SigningAlgorithm;
 import io.novakms.model.AppId;
 import io.novakms.policy.Policy;
 import io.novakms.proof.AppKeyStatement;
+import io.novakms.tool.ToolException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -32,7 +34,8 @@ import picocli.CommandLine.Parameters;
     },
     footer = {
       "  nova-kms key show treasury --app 2 --key owner.json",
-      "  nova-kms key show treasury --app 2 --policy policy.json --json > proof.json"
+      "  nova-kms key show treasury --app 2 --policy policy.json --json > proof.json",
+      "  nova-kms key show release --app 2 --algorithm p256 --pem > release.pem"
     })
 final class KeyShowCommand extends Subcommand {
   @Parameters(paramLabel = "NAME", description = "The name of the signing key.")
@@ -50,6 +53,11 @@ final class KeyShowCommand extends Subcommand {
   @Option(names = "--policy", paramLabel = "FILE", description = "The key's policy.")
   private Path policyFile;
 
+  @Option(
+      names = "--pem",
+      description = "Print only the public key, as PEM for OpenSSL and others.")
+  private boolean isPem;
+
   @Mixin private GenerationOption generation;
   @Mixin private ClusterOptions cluster;
   @Mixin private PinOption pin;
@@ -57,6 +65,9 @@ final class KeyShowCommand extends Subcommand {
 
   @Override
   protected ExitCode run() {
+    if (isPem && output().isJson()) {
+      throw new ToolException("--pem prints the key, and --json its proof. Choose one of them");
+    }
     Optional<Policy> policy =
         Optional.ofNullable(policyFile).map(path -> Policy.parse(JsonFile.read(input(), path)));
     ObjectNode request =
@@ -78,6 +89,10 @@ final class KeyShowCommand extends Subcommand {
                     + " The latest key is that of --generation "
                     + latest
                     + ".");
+      }
+      if (isPem) {
+        output().bytes(PublicKeyPem.of(key.statement()).getBytes(StandardCharsets.US_ASCII));
+        return ExitCode.OK;
       }
       JsonNode publishable = response.<ObjectNode>deepCopy().without("bound");
       ObjectNode usage = request.deepCopy().put("proof", false).put("usage", true);

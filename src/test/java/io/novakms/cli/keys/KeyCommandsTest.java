@@ -1,23 +1,29 @@
 package io.novakms.cli.keys;
 
 import static io.novakms.policy.PolicyVectors.SPECIFIED;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.cli.TestShell;
 import io.novakms.cli.TestShell.Result;
+import io.novakms.config.Pem;
 import io.novakms.crypto.CryptoProviders;
 import io.novakms.crypto.StrictJson;
 import io.novakms.crypto.WalletKey;
 import io.novakms.dev.DevCluster;
 import io.novakms.dev.DevSetup;
+import io.novakms.model.Hex;
 import io.novakms.model.Wallet;
 import io.novakms.testing.Payments;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Objects;
+import org.bouncycastle.asn1.x509.AlgorithmIdentifier;
+import org.bouncycastle.asn1.x509.SubjectPublicKeyInfo;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -146,6 +152,30 @@ class KeyCommandsTest {
                 .json()
                 .has("budgets"))
         .isFalse();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"secp256k1, 1.3.132.0.10", "p256, 1.2.840.10045.3.1.7", "ed25519, 1.3.101.112"})
+  void pemHoldsTheKeyAndNamesItsCurve(String algorithm, String curve) {
+    JsonNode proof =
+        owner().run("key", "show", "k", "--app", 2, "--algorithm", algorithm, "--json").json();
+
+    String pem =
+        owner().run("key", "show", "k", "--app", 2, "--algorithm", algorithm, "--pem").ok().out();
+
+    SubjectPublicKeyInfo key =
+        SubjectPublicKeyInfo.getInstance(Pem.blocks(pem.getBytes(UTF_8)).get(0).der());
+    AlgorithmIdentifier kind = key.getAlgorithm();
+    assertThat(Objects.requireNonNullElse(kind.getParameters(), kind.getAlgorithm()))
+        .hasToString(curve);
+    assertThat(key.getPublicKeyData().getBytes())
+        .isEqualTo(Hex.decode(proof.get("public_key").asText()));
+  }
+
+  @Test
+  void pemAndJsonExcludeEachOther() {
+    assertThat(owner().run("key", "show", "k", "--app", 2, "--pem", "--json").err())
+        .contains("Choose one");
   }
 
   @Test

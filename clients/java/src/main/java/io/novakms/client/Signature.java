@@ -11,7 +11,10 @@ import java.util.Optional;
  */
 public record Signature(
     String signature, Optional<String> digest, Optional<SignedTransaction> transaction) {
-  /** Returns the signature's bytes, as {@code java.security.Signature} verifies them. */
+  /**
+   * Returns the signature's bytes, in the form that {@link Algorithm} states. For a token, use
+   * {@link JwtSigner}.
+   */
   public byte[] bytes() {
     return Hex.decode(signature);
   }

@@ -1,0 +1,21 @@
+package io.novakms.cli.keys;
+
+import io.novakms.config.Pem;
+import io.novakms.model.Hex;
+import io.novakms.proof.AppKeyStatement;
+
+/** Writes a signing key as OpenSSL and JWT libraries read it. */
+final class PublicKeyPem {
+  private PublicKeyPem() {}
+
+  /** Returns the SubjectPublicKeyInfo of RFC 5480 or RFC 8410, which is fixed up to the point. */
+  static String of(AppKeyStatement key) {
+    String prefix =
+        switch (key.algorithm()) {
+          case SECP256K1 -> "3056301006072a8648ce3d020106052b8104000a034200";
+          case P256 -> "3059301306072a8648ce3d020106082a8648ce3d030107034200";
+          case ED25519 -> "302a300506032b6570032100";
+        };
+    return new Pem("PUBLIC KEY", Hex.decode(prefix + key.publicKey())).text();
+  }
+}
