@@ -2,6 +2,7 @@
 #
 #   docker build --platform linux/amd64 -f server-config/enclave/Dockerfile \
 #     --build-arg NOVA_APP_REGISTRY_ADDRESS=0x... --build-arg KMS_REGISTRY_ADDRESS=0x... --build-arg KMS_APP_ID=... \
+#     --build-arg NODE_URL=https://...,https://...,https://... \
 #     --build-arg BASE_IMAGE=...@sha256:... --build-arg BUILD_IMAGE=...@sha256:... -t nova-kms:enclave .
 #
 # The settings are in the image, so they are measured with it, and everybody can read them: no secret may be
@@ -46,6 +47,10 @@ RUN [ -s /etc/ssl/certs/ca-certificates.crt ] \
 ARG NOVA_APP_REGISTRY_ADDRESS
 ARG KMS_REGISTRY_ADDRESS
 ARG KMS_APP_ID
+# The chain's providers, separated by commas, of which a majority must agree. Name three independent https URLs.
+# They are public, with any API key in them. The default is Capsule's light client alone, which stops at a fork
+# that it does not know: see docs/guide/enclave.md#the-chain.
+ARG NODE_URL=http://127.0.0.1:18545
 ARG KMS_CUSTODIANS
 ARG KMS_CUSTODY_THRESHOLD
 # The wallets that may drain, back up and restore a node over HTTP; an enclave has no JMX.
@@ -74,6 +79,7 @@ ARG JAVA_QUICK_START=false
 ENV NOVA_APP_REGISTRY_ADDRESS=${NOVA_APP_REGISTRY_ADDRESS} \
   KMS_REGISTRY_ADDRESS=${KMS_REGISTRY_ADDRESS} \
   KMS_APP_ID=${KMS_APP_ID} \
+  NODE_URL=${NODE_URL} \
   KMS_CUSTODIANS=${KMS_CUSTODIANS} \
   KMS_CUSTODY_THRESHOLD=${KMS_CUSTODY_THRESHOLD} \
   KMS_OPERATORS=${KMS_OPERATORS} \
@@ -90,6 +96,7 @@ ENV NOVA_APP_REGISTRY_ADDRESS=${NOVA_APP_REGISTRY_ADDRESS} \
   KMS_TRUSTED_PROXIES=${KMS_TRUSTED_PROXIES} \
   JAVA_QUICK_START=${JAVA_QUICK_START} \
   JAVA_MAX_HEAP=${JAVA_MAX_HEAP}
+RUN /opt/nova-kms/server-config/enclave/check-providers.sh "${NODE_URL}"
 
 # All nodes have the same image: whichever is first makes the secret, and the chain takes one.
 ENV IN_ENCLAVE=true KMS_BOOTSTRAP=generate
@@ -101,7 +108,7 @@ ENV KMS_NEW_SECRET=ask
 # Without KMS_OPERATORS nobody could do either, so the setting stays blank and the nodes open empty.
 ENV KMS_EMPTY_START=${KMS_OPERATORS:+ask}
 
-# A node closes if its light client shows no newer block than this: see docs/design/chain.md.
+# A node closes if its providers show no newer block than this: see docs/design/chain.md.
 ENV CHAIN_MAX_AGE_SECONDS=120
 
 # How long nodes keep serving keys and stored values while none of them can read the chain. A
@@ -111,8 +118,8 @@ ENV KMS_CHAIN_GRACE_SECONDS=3600
 # It opens warm: the first requests of apps would take many times as long as later ones.
 ENV KMS_WARM_UP_SECONDS=10
 
-# The ports of capsule.yaml: the way in, the Capsule API, and the chain's light client.
-ENV HTTP_PORT=8000 CAPSULE_API_URL=http://127.0.0.1:18000 NODE_URL=http://127.0.0.1:18545
+# The ports of capsule.yaml: the way in, and the Capsule API.
+ENV HTTP_PORT=8000 CAPSULE_API_URL=http://127.0.0.1:18000
 
 ENV JAVA_HOME=/opt/java
 RUN mkdir -p /var/lib/nova-kms

@@ -55,6 +55,8 @@ cli=$(command -v capsule-cli) || fail "capsule-cli is not on the PATH; install v
 
 app_id=$(docker image inspect --format '{{.Id}}' nova-kms:enclave) ||
   fail "there is no image nova-kms:enclave; build it first, as docs/guide/enclave.md describes"
+settings=$(docker image inspect --format '{{range .Config.Env}}{{println .}}{{end}}' "$app_id")
+providers=$(printf '%s\n' "$settings" | sed -n 's/^NODE_URL=//p')
 runtime_id=$(use_image "$runtime")
 kernel_id=$(use_image "$kernel")
 # The manifest's mode is measured, and would otherwise depend on the umask of the checkout.
@@ -64,3 +66,10 @@ require_source App "$app_id"
 require_source CapsuleRuntime "$runtime_id"
 require_source NitroCLI "$kernel_id"
 printf '%s\n' "$output"
+# Docker hides the output of a step that succeeds, so the Dockerfile's warnings are repeated here.
+sh "$enclave/check-providers.sh" "$providers"
+if printf '%s\n' "$providers" | grep -qF '127.0.0.1:18545' &&
+  ! sed -n '/^helios_rpc:/,/^[a-z]/p' "$enclave/capsule.yaml" | grep -q 'enabled: *true'; then
+  echo "WARNING: NODE_URL lists the light client, but helios_rpc in capsule.yaml is not enabled, so that" \
+    "source will never answer. Enable it, or list another provider." >&2
+fi

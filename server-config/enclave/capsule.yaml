@@ -13,7 +13,7 @@ ingress:                          # ports of 127.0.0.1 in the enclave that the h
   - listen_port: 18001            # attestation for everybody, which the platform asks for
 egress:                           # the only way out is a proxy, which Capsule announces to the node
   allow:
-    - "**"                        # names of any kind, since peers may be anywhere; no address is a name
+    - "**"                        # names of any kind, for peers and the providers in NODE_URL; no address is a name
   deny:
     - "*"                         # names without a dot: "host" and "localhost" are the host itself
     - "**.internal"               # names inside the provider's network
@@ -21,8 +21,10 @@ api:
   listen_port: 18000              # the node's keys: CAPSULE_API_URL
 aux_api:
   listen_port: 18001
-helios_rpc:                       # a light client; on an OP Stack chain it trusts the sequencer's key and one relay
-  enabled: true
+# Helios, a light client. It is unreliable on Base, and stops at Base's Everest and Ethereum's Glamsterdam fork, so
+# never make it the only source. On an OP Stack chain it trusts the sequencer's key and one relay.
+helios_rpc:
+  enabled: true                   # for an image built without NODE_URL; set it to false unless NODE_URL lists Helios
   chains:
     - name: L2-base-sepolia       # any name
       network_id: "84532"         # the chain's id, as text
@@ -30,7 +32,7 @@ helios_rpc:                       # a light client; on an OP Stack chain it trus
       network: base-sepolia       # as Helios calls it
       execution_rpc: https://sepolia.base.org
       consensus_rpc: https://base-sepolia.operationsolarstorm.org
-      local_rpc_port: 18545       # NODE_URL
+      local_rpc_port: 18545       # http://127.0.0.1:18545 in NODE_URL
 clock_sync:
   interval_secs: 60               # a node closes when its clock is 30 seconds off; the default is 300
 # The journal, for capsule-cli run --mount journal=DIRECTORY, with KMS_DATA_DIR=/mnt/journal in the image. On the

@@ -4,6 +4,7 @@ import io.novakms.model.AddressBlock;
 import java.net.Inet4Address;
 import java.net.URI;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -47,12 +48,17 @@ public final class Networks {
 
   /** Returns whether requests to {@code url} leave the machine without TLS. */
   public static boolean isUnencrypted(URI url) {
-    return "http".equalsIgnoreCase(url.getScheme())
-        && address(url).filter(host -> host.network().isLoopbackAddress()).isEmpty();
+    return "http".equalsIgnoreCase(url.getScheme()) && !isLoopback(url);
+  }
+
+  /** Returns whether the host of {@code url} is this machine. */
+  static boolean isLoopback(URI url) {
+    return address(url).filter(host -> host.network().isLoopbackAddress()).isPresent();
   }
 
   private static Optional<AddressBlock> address(URI url) {
-    String host = url.getHost().replace("[", "").replace("]", "");
+    // URI has no host for a name with an underscore, which is not an address either.
+    String host = Objects.requireNonNullElse(url.getHost(), "").replace("[", "").replace("]", "");
     try {
       return Optional.of(AddressBlock.parse(host.equalsIgnoreCase("localhost") ? "::1" : host));
     } catch (IllegalArgumentException e) {

@@ -6,15 +6,12 @@ import io.novakms.model.Wallet;
 import io.novakms.model.WriteConcern;
 import io.novakms.node.Finding;
 import io.novakms.node.NodeFindings;
-import java.net.URI;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Stream;
 
 /** Finds the unsafe settings of one node. No finding quotes a secret or a provider's URL. */
 public final class SettingRules {
-  private static final int MIN_PROVIDERS = 3;
   private static final long MIB = 1 << 20;
   private static final String CHAIN_PAGE = "docs/design/chain.md#settings-for-a-public-chain.";
 
@@ -182,22 +179,10 @@ public final class SettingRules {
 
   private void checkChain() {
     KmsConfig.Chain chain = config.chain();
-    List<URI> remote = chain.urls().stream().filter(url -> !Networks.isPrivate(url)).toList();
-    long hosts =
-        chain.urls().stream().map(url -> url.getHost().toLowerCase(Locale.ROOT)).distinct().count();
-    if (!remote.isEmpty() && hosts < MIN_PROVIDERS) {
-      found.warn(
-          "few_providers",
-          "NODE_URL has fewer than three different hosts.",
-          "One provider can stop the node, and a sole provider can invent members and apps.",
-          "Use three independent providers, unless this is your own chain node or light client.");
-    }
-    if (remote.stream().anyMatch(Networks::isUnencrypted)) {
-      found.warn(
-          "provider_without_tls",
-          "NODE_URL has a remote provider without TLS.",
-          "Anyone on the network path can answer in that provider's place.",
-          "Use its https URL.");
+    if (config.inEnclave()) {
+      ProviderRules.checkInEnclave(chain.urls(), found);
+    } else {
+      ProviderRules.checkOutsideEnclave(chain.urls(), found);
     }
     if (chain.maxAge().isZero()) {
       found.warn(

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.dataformat.yaml.YAMLFactory;
+import io.novakms.testing.ImageSettings;
 import io.novakms.testing.TestSettings;
 import java.io.IOException;
 import java.net.URI;
@@ -75,7 +76,7 @@ class EnclaveFilesTest {
         .contains(image.get("HTTP_PORT"), manifest.at("/aux_api/listen_port").asText());
     assertThat(port(image.get("CAPSULE_API_URL")))
         .isEqualTo(manifest.at("/api/listen_port").asInt());
-    assertThat(port(image.get("NODE_URL")))
+    assertThat(port(ImageSettings.of(ServerConfig.ROOT, Map.of()).get("NODE_URL")))
         .isEqualTo(manifest.at("/helios_rpc/chains/0/local_rpc_port").asInt());
   }
 

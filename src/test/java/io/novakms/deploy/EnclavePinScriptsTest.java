@@ -22,8 +22,8 @@ class EnclavePinScriptsTest {
 
   /**
    * The file "published" has the digest of every image in the registry, and "tags" has the local
-   * tags. An image's id is its digest, or else its name. Like buildx, it prints a table unless it
-   * is asked for JSON.
+   * tags. "settings" has the environment of the node's image. An image's id is its digest, or else
+   * its name. Like buildx, it prints a table unless it is asked for JSON.
    */
   private static final String DOCKER =
       """
@@ -32,6 +32,7 @@ class EnclavePinScriptsTest {
         *'{{json .Manifest.Digest}}'*) echo "\\"$(cat published)\\"" ;;
         buildx*) echo 'Name: debian' ;;
         tag*) echo "$3 ${2#*@}" >> tags ;;
+        *.Config.Env*) cat settings ;;
         'image inspect'*) echo "${last#*@}" ;;
       esac
       """;
@@ -75,7 +76,14 @@ class EnclavePinScriptsTest {
   @BeforeEach
   void copyTheScripts() throws IOException {
     enclave = Files.createDirectories(clone.resolve("server-config/enclave"));
-    for (String file : List.of("pin.sh", "build.sh", "package.sh", "Dockerfile", "capsule.yaml")) {
+    for (String file :
+        List.of(
+            "pin.sh",
+            "build.sh",
+            "check-providers.sh",
+            "package.sh",
+            "Dockerfile",
+            "capsule.yaml")) {
       Files.writeString(enclave.resolve(file), ServerConfig.read("enclave/" + file));
     }
     String pins = ServerConfig.read("enclave/capsule.env");
@@ -84,6 +92,7 @@ class EnclavePinScriptsTest {
     Tool.install(clone.resolve("bin/capsule-cli"), CAPSULE_CLI);
     Files.createFile(clone.resolve("tags"));
     publish(FIRST);
+    setProviders("https://a.example,https://b.example,https://c.example");
   }
 
   @Test
@@ -123,6 +132,32 @@ class EnclavePinScriptsTest {
     assertThat(output)
         .containsSubsequence("CapsuleRuntime", FIRST, "NitroCLI", FIRST, "CapsuleShell", LATER);
     assertThat(Measurements.image(output).pcr2().hex()).endsWith("03");
+  }
+
+  @Test
+  void buildSucceedsWithAWarningIfTheImageHasOneSourceOfTheChain() throws Exception {
+    succeed("pin.sh", "capsule");
+    assertThat(succeed("build.sh")).doesNotContain("WARNING");
+
+    setProviders("http://127.0.0.1:18545");
+
+    assertThat(succeed("build.sh")).containsSubsequence("PCR0", "WARNING", "one source");
+  }
+
+  @Test
+  void buildWarnsIfTheImageListsTheLightClientThatTheManualTurnsOff() throws Exception {
+    succeed("pin.sh", "capsule");
+    setProviders("http://127.0.0.1:18545,https://a.example,https://b.example");
+    assertThat(succeed("build.sh")).doesNotContain("WARNING");
+
+    String turnOff =
+        Files.readAllLines(Path.of("docs/guide/enclave.md")).stream()
+            .filter(line -> line.startsWith("sed ") && line.contains("helios_rpc"))
+            .findFirst()
+            .orElseThrow();
+    Tool.run(new ProcessBuilder("sh", "-c", turnOff).directory(clone.toFile()));
+
+    assertThat(succeed("build.sh")).containsSubsequence("WARNING", "helios_rpc", "not enabled");
   }
 
   @Test
@@ -174,6 +209,10 @@ class EnclavePinScriptsTest {
 
   private void publish(String digest) throws IOException {
     Files.writeString(clone.resolve("published"), digest + "\n");
+  }
+
+  private void setProviders(String urls) throws IOException {
+    Files.writeString(clone.resolve("settings"), "KMS_APP_ID=49\nNODE_URL=" + urls + "\n\n");
   }
 
   private void replaceIn(String name, String from, String to) throws IOException {

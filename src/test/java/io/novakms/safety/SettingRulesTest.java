@@ -39,7 +39,7 @@ class SettingRulesTest {
           dev_identity | KMS_DEV_IDENTITY=yes
           no_custodians | KMS_CUSTODIANS= KMS_CUSTODY_THRESHOLD=
           seed_set | MASTER_SECRET_HEX=5a5a5a5a5a5a5a5a5a5a5a5a5a5a5a5a5a5a5a5a5a5a5a5a5a5a5a5a5a5a5a5a
-          trust_not_strict | IN_ENCLAVE=true KMS_KEYSTORE_PASSWORD=
+          trust_not_strict | IN_ENCLAVE=true KMS_KEYSTORE_PASSWORD= NODE_URL=https://a,https://b,https://c
           no_keystore_password | KMS_KEYSTORE_PASSWORD=
           new_secret_accepted | KMS_NEW_SECRET=
           empty_start_accepted | KMS_EMPTY_START=
@@ -54,6 +54,7 @@ class SettingRulesTest {
           metrics_open | KMS_METRICS_ALLOW=127.0.0.1,::/0
           private_peers | KMS_ALLOW_PRIVATE_PEERS=true
           few_providers | NODE_URL=https://a.example/hidden,https://A.example/2,https://b.example
+          few_providers | NODE_URL=https://chain_node/hidden
           provider_without_tls | NODE_URL=http://a.example/hidden,https://b.example,https://c.example
           no_max_block_age | CHAIN_MAX_AGE_SECONDS=0
           no_confirmations | CHAIN_CONFIRMATIONS=0

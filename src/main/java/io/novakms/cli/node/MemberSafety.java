@@ -49,4 +49,14 @@ record MemberSafety(String url, JsonNode report, String problem) {
   boolean isChecked() {
     return report.path("findings").isArray();
   }
+
+  /** Returns whether the member reports that it runs in an enclave. */
+  boolean isEnclave() {
+    for (JsonNode setting : report.path("settings")) {
+      if (setting.path("name").asText().equals("IN_ENCLAVE")) {
+        return setting.path("value").asBoolean();
+      }
+    }
+    return false;
+  }
 }

@@ -220,6 +220,21 @@ class ClusterCheckTest {
         .contains("other applications", "node-1");
   }
 
+  @ParameterizedTest
+  @CsvSource({"3, true, 1", "3, false, 0", "4, true, 0"})
+  void enclaveThatIsTooOldToCheckItsProvidersHasASingleSource(
+      int revision, String inEnclave, int findings) {
+    MemberSafety member = reporting(0, "MAX_NONCES", "9", "IN_ENCLAVE", inEnclave);
+    ((ObjectNode) member.report()).put("revision", revision);
+
+    Inspection found = compare(member);
+
+    assertThat(found.findings())
+        .hasSize(findings)
+        .allMatch(finding -> finding.code().equals("single_chain_source"));
+    assertThat(found.unchecked()).isEmpty();
+  }
+
   @Test
   void unreportedSettingsAreUncheckedAndNotADifference() {
     MemberSafety older = reporting(1, "IN_ENCLAVE", "false");
