@@ -341,6 +341,24 @@ tests:
           - labels: 'ALERTS{alertname="KmsChainGrace",alertstate="firing",severity="critical",cluster="c",instance="a"}'
             value: 1
 
+  - name: one provider stops while another answers
+    interval: 1m
+    input_series:
+      - series: 'nova_kms_chain_provider_requests_total{cluster="c",instance="a",provider="up",result="answered"}'
+        values: '0+8x45'
+      - series: 'nova_kms_chain_provider_requests_total{cluster="c",instance="a",provider="down",result="answered"}'
+        values: '0+8x10 80x35'
+      - series: 'nova_kms_chain_provider_requests_total{cluster="c",instance="a",provider="down",result="timed_out"}'
+        values: '0x10 0+2x35'
+    promql_expr_test:
+      - expr: ALERTS{alertname="KmsProviderDown",alertstate="firing"}
+        eval_time: 35m
+      - expr: ALERTS{alertname="KmsProviderDown",alertstate="firing"}
+        eval_time: 42m
+        exp_samples:
+          - labels: 'ALERTS{alertname="KmsProviderDown",alertstate="firing",severity="warning",cluster="c",instance="a",provider="down",result="answered"}'
+            value: 1
+
   - name: a chain that fails, and one that stands still
     interval: 15s
     input_series:

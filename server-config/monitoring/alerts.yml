@@ -269,6 +269,21 @@ groups:
             of its requests fail for a whole lease.
           runbook: docs/guide/outage.md
 
+      # Nodes seldom ask a provider that keeps failing, so the alert above can miss it.
+      - alert: KmsProviderDown
+        expr: >-
+          nova_kms_chain_provider_requests_total{result="answered"}
+          == nova_kms_chain_provider_requests_total{result="answered"} offset 15m
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: '{{ $labels.provider }} has not answered {{ $labels.instance }} for half an hour.'
+          description: >-
+            The node serves only while a majority of the providers in NODE_URL answers. Repair or
+            replace this one before another fails. An enclave needs a new image for that.
+          runbook: docs/guide/outage.md
+
       # Fit the ten minutes to the chain: a few times what passes between two blocks.
       - alert: KmsChainStale
         expr: time() - nova_kms_chain_head_timestamp_seconds > 600
