@@ -224,5 +224,5 @@ def test_refusal_names_the_variable_and_the_manifest_entries(
     runtime.answer = lambda: (200, '{"key": "AAEC"}')
 
     for call in (kms.address, kms.keys, lambda text: kms.encrypt(text.encode())):
-        with pytest.raises(Refused, match=r"NOVA_KMS_CLIENT_VIA=nodes.*helios_rpc.*egress\.allow"):
+        with pytest.raises(Refused, match=r"NOVA_KMS_CLIENT_VIA=nodes.*provider.*egress\.allow"):
             call("k")

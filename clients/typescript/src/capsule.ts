@@ -18,7 +18,7 @@ const UNREADABLE_KEY = / |(^|\/)\.\.?(\/|$)/;
 
 /** The way out of each limit of Capsule mode. */
 export const USE_NODES =
-  "To call the nodes directly, set NOVA_KMS_CLIENT_VIA=nodes, NOVA_KMS_CLIENT_RPC_URL, NOVA_KMS_CLIENT_REGISTRY and NOVA_KMS_CLIENT_KMS_APP_ID, or use NovaKms.nodes(). The enclave's manifest then needs 'api', 'helios_rpc', and the nodes' hosts in 'egress.allow'";
+  "To call the nodes directly, set NOVA_KMS_CLIENT_VIA=nodes, NOVA_KMS_CLIENT_RPC_URL, NOVA_KMS_CLIENT_REGISTRY and NOVA_KMS_CLIENT_KMS_APP_ID, or use NovaKms.nodes(). The enclave's manifest then needs 'api', and the hosts of the provider and the nodes in 'egress.allow'";
 
 const NO_VALUE = `the Capsule runtime found no value, but only a node can prove that there is none. To believe the runtime, set NOVA_KMS_CLIENT_TRUSTS_ABSENCE=true or the option trustsAbsence. ${USE_NODES}`;
 const NOT_CONFIRMED =

@@ -84,7 +84,7 @@ test('what the runtime cannot do is refused without a request', async (t) => {
     await assert.rejects(call, {
       name: 'Refused',
       code: 'unsupported',
-      message: /NOVA_KMS_CLIENT_VIA=nodes.*helios_rpc.*egress\.allow/,
+      message: /NOVA_KMS_CLIENT_VIA=nodes.*provider.*egress\.allow/,
     });
   }
 });

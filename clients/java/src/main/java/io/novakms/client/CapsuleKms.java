@@ -24,8 +24,8 @@ final class CapsuleKms implements NovaKms {
   static final String USE_NODES =
       "To call the nodes directly, set NOVA_KMS_CLIENT_VIA=nodes, NOVA_KMS_CLIENT_RPC_URL,"
           + " NOVA_KMS_CLIENT_REGISTRY and NOVA_KMS_CLIENT_KMS_APP_ID, or use NovaKms.nodes(...)."
-          + " The enclave's manifest then needs 'api', 'helios_rpc', and the nodes' hosts in"
-          + " 'egress.allow'";
+          + " The enclave's manifest then needs 'api', and the hosts of the provider and the nodes"
+          + " in 'egress.allow'";
 
   private final CapsuleApi api;
   private final boolean trustsAbsence;

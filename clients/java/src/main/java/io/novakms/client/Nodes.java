@@ -26,8 +26,7 @@ public abstract class Nodes {
    * Those that the registry lists as active and verified members of the cluster. They are read when
    * they are first needed, every five minutes, and when none of them answers.
    *
-   * @param rpc a provider of the chain (JSON-RPC), whose word is taken; in an enclave that is
-   *     Helios at {@code http://127.0.0.1:18545}
+   * @param rpc a provider of the chain (JSON-RPC), whose word is taken
    * @param novaAppRegistry the contract's address
    * @param kmsAppId the cluster's app id
    */

@@ -203,7 +203,7 @@ class CapsuleKmsTest {
   void whatTheRuntimeDoesNotKnowIsSaidAtOnce() {
     assertThatThrownBy(() -> kms.address("treasury"))
         .isInstanceOf(Refused.class)
-        .hasMessageContainingAll("NOVA_KMS_CLIENT_VIA=nodes", "helios_rpc", "egress.allow");
+        .hasMessageContainingAll("NOVA_KMS_CLIENT_VIA=nodes", "provider", "egress.allow");
     assertThatThrownBy(() -> kms.put("k", new byte[1], Write.ifAbsent()))
         .isInstanceOf(Refused.class);
     assertThat(asked).isEmpty();
