@@ -25,6 +25,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
@@ -143,10 +144,21 @@ public final class Devnet implements AutoCloseable {
    * {@code nova-kms init} and that server, and this method waits for their deployment.
    */
   public List<DevnetNode> addNodes(List<NodePlan> plans, Map<String, ServerKind> servers) {
-    List<DevnetNode> added =
-        plans.stream()
-            .map(plan -> prepare(plan, Optional.ofNullable(servers.get(plan.name()))))
-            .toList();
+    return launchAll(
+        plans,
+        plan ->
+            servers.containsKey(plan.name())
+                ? inDirectory(plan, servers.get(plan.name()))
+                : withCapsule(plan, options.war(), Path.of("server-config")));
+  }
+
+  /** Starts enclaves with the WAR and the scripts of any release; returns before they listen. */
+  List<DevnetNode> addEnclaves(List<NodePlan> plans, Path war, Path serverConfig) {
+    return launchAll(plans, plan -> withCapsule(plan, war.toAbsolutePath(), serverConfig));
+  }
+
+  private List<DevnetNode> launchAll(List<NodePlan> plans, Function<NodePlan, DevnetNode> create) {
+    List<DevnetNode> added = plans.stream().map(plan -> enlist(plan, create.apply(plan))).toList();
     chain.mineEachSecond();
     await(forAll(added, node -> node.process().start()));
     writeFile();
@@ -243,6 +255,11 @@ public final class Devnet implements AutoCloseable {
     return enclaves.map(host -> "http://127.0.0.1:" + host.egressPort());
   }
 
+  /** Returns the machine that runs the enclaves; empty without enclaves. */
+  Optional<EnclaveHost> enclaveHost() {
+    return enclaves;
+  }
+
   /** Where {@code devnet.json} is. */
   public Path file() {
     return options.directory().resolve("devnet.json");
@@ -275,8 +292,7 @@ public final class Devnet implements AutoCloseable {
     }
   }
 
-  private DevnetNode prepare(NodePlan plan, Optional<ServerKind> kind) {
-    DevnetNode node = kind.map(own -> inDirectory(plan, own)).orElseGet(() -> withCapsule(plan));
+  private DevnetNode enlist(NodePlan plan, DevnetNode node) {
     nodes.add(node);
     if (plan.registered()) {
       node.register();
@@ -284,7 +300,7 @@ public final class Devnet implements AutoCloseable {
     return node;
   }
 
-  private DevnetNode withCapsule(NodePlan plan) {
+  private DevnetNode withCapsule(NodePlan plan, Path war, Path serverConfig) {
     AtomicReference<CapsuleEmulator> tee = new AtomicReference<>(newTee(plan.image()));
     Map<String, String> own = new HashMap<>(Map.of("IN_ENCLAVE", "true"));
     if (enclaves.isEmpty()) {
@@ -292,10 +308,11 @@ public final class Devnet implements AutoCloseable {
       own.putAll(onThisMachine());
       own.put("CAPSULE_API_URL", tee.get().url().toString());
     }
-    NodeLaunch launch = launch(plan, own);
+    NodeLaunch launch = launch(plan, war, own);
     NodePlace place =
         enclaves
-            .<NodePlace>map(host -> host.build(launch, () -> tee.get().url().getPort()))
+            .<NodePlace>map(
+                host -> host.build(launch, serverConfig, () -> tee.get().url().getPort()))
             .orElseGet(
                 () ->
                     new LocalPlace(await(server), authority, launch, FreePorts.next(), plan.tls()));
@@ -303,7 +320,7 @@ public final class Devnet implements AutoCloseable {
   }
 
   private DevnetNode inDirectory(NodePlan plan, ServerKind kind) {
-    NodeLaunch launch = launch(plan, onThisMachine());
+    NodeLaunch launch = launch(plan, options.war(), onThisMachine());
     InitializedNode directory = InitializedNode.create(launch, authority);
     NodeProcess process = new NodeProcess(launch, new DirectoryPlace(directory, kind));
     // The node uses its key store. The emulator only offers the same identity to the devnet.
@@ -315,13 +332,13 @@ public final class Devnet implements AutoCloseable {
     return Map.of("NODE_URL", chain().rpc().url().toString(), "KMS_ALLOW_PRIVATE_PEERS", "true");
   }
 
-  private NodeLaunch launch(NodePlan plan, Map<String, String> ofPlace) {
+  private NodeLaunch launch(NodePlan plan, Path war, Map<String, String> ofPlace) {
     Map<String, String> settings = new HashMap<>(usualSettings());
     settings.putAll(ofPlace);
     settings.putAll(options.settings());
     settings.putAll(plan.settings());
     Path directory = options.directory().resolve(plan.name());
-    return new NodeLaunch(plan.name(), directory, options.war(), plan.javaOptions(), settings);
+    return new NodeLaunch(plan.name(), directory, war, plan.javaOptions(), settings);
   }
 
   private Map<String, String> usualSettings() {

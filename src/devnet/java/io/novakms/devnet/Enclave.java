@@ -15,10 +15,10 @@ import java.util.function.IntSupplier;
  * directory each time. It ends without a signal, with everything in it.
  */
 final class Enclave implements NodePlace {
-  private static final Path SCRIPTS = Path.of("server-config", "enclave").toAbsolutePath();
   private static final String DATA_DIR = "KMS_DATA_DIR";
 
   private final NodeLaunch launch;
+  private final Path scripts;
   private final Path shared;
   private final EnclaveHost host;
   private final int port = FreePorts.next();
@@ -28,11 +28,14 @@ final class Enclave implements NodePlace {
   /**
    * Opens the ways; they lead nowhere until something runs inside.
    *
+   * @param serverConfig the {@code server-config} of the node's release
    * @param shared the directory that is {@code /mnt} inside
    * @param capsule the port of 127.0.0.1 where the Capsule API is now
    */
-  Enclave(NodeLaunch launch, Path shared, EnclaveHost host, IntSupplier capsule) {
+  Enclave(
+      NodeLaunch launch, Path serverConfig, Path shared, EnclaveHost host, IntSupplier capsule) {
     this.launch = launch;
+    this.scripts = serverConfig.resolve("enclave").toAbsolutePath();
     this.shared = shared;
     this.host = host;
     int published = FreePorts.next();
@@ -110,8 +113,8 @@ final class Enclave implements NodePlace {
   }
 
   private List<String> entryPoint(Path server) {
-    List<String> command = new ArrayList<>(List.of("sh", SCRIPTS.resolve("limits.sh").toString()));
-    command.addAll(List.of("sh", SCRIPTS.resolve("start.sh").toString()));
+    List<String> command = new ArrayList<>(List.of("sh", scripts.resolve("limits.sh").toString()));
+    command.addAll(List.of("sh", scripts.resolve("start.sh").toString()));
     command.add(server.toString());
     command.add(launch.war().toString());
     // As every node of the local network: several of them share this machine.

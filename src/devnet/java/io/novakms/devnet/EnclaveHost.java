@@ -76,11 +76,12 @@ final class EnclaveHost implements AutoCloseable {
   /**
    * Builds one more enclave. Nothing runs in it yet.
    *
+   * @param serverConfig the {@code server-config} of the node's release
    * @param capsule the port of 127.0.0.1 where its Capsule API is now
    */
-  Enclave build(NodeLaunch launch, IntSupplier capsule) {
+  Enclave build(NodeLaunch launch, Path serverConfig, IntSupplier capsule) {
     Path shared = makeShared(launch.directory().resolve("mnt"));
-    Enclave enclave = new Enclave(launch, shared, this, capsule);
+    Enclave enclave = new Enclave(launch, serverConfig, shared, this, capsule);
     publish(enclave.registeredUrl().getHost(), enclave.url().getPort());
     return enclave;
   }
@@ -88,6 +89,11 @@ final class EnclaveHost implements AutoCloseable {
   /** Lets enclaves reach {@code port} of 127.0.0.1 as the HTTPS server {@code name}. */
   void publish(String name, int port) {
     egress.lead(name + ":" + HTTPS, port);
+  }
+
+  /** Leaves new connections to the HTTPS server {@code name} unanswered, until it is published. */
+  void silence(String name) {
+    egress.silence(name + ":" + HTTPS);
   }
 
   /**

@@ -26,7 +26,7 @@ import java.util.concurrent.TimeUnit;
  * @param war the application
  * @param files where its {@code docs} and its {@code server-config} are
  */
-record Release(String name, Path war, Path files) {
+public record Release(String name, Path war, Path files) {
   /** The commit of release 1.1.0. */
   static final String V1_1_0 = "8e86855d";
 
@@ -51,10 +51,13 @@ record Release(String name, Path war, Path files) {
   /** The commit of release 1.8.0. */
   static final String V1_8_0 = "c6a0a5c7";
 
+  /** The commit of release 1.9.0. */
+  public static final String V1_9_0 = "07ac12df";
+
   private static final Duration BUILD = Duration.ofMinutes(15);
 
   /** This one, as the build made it. */
-  static Release present() {
+  public static Release present() {
     return new Release("present", BuiltWar.path(), Path.of("").toAbsolutePath());
   }
 
@@ -64,7 +67,7 @@ record Release(String name, Path war, Path files) {
    *
    * @param commit in the history of this clone
    */
-  static Release of(String commit) {
+  public static Release of(String commit) {
     Path cache = Directories.make(cache());
     Path log = cache.resolve(commit + ".log");
     if (!run(log, Path.of(""), "git", "cat-file", "-e", commit + "^{commit}")) {
@@ -108,7 +111,7 @@ record Release(String name, Path war, Path files) {
   /** Returns whether its nodes keep budgets. */
   boolean hasBudgets() {
     return equals(present())
-        || List.of(V1_2_0, V1_3_0, V1_4_0, V1_5_0, V1_6_0, V1_7_0, V1_8_0).contains(name);
+        || List.of(V1_2_0, V1_3_0, V1_4_0, V1_5_0, V1_6_0, V1_7_0, V1_8_0, V1_9_0).contains(name);
   }
 
   /** Returns whether its drain fails if a peer's write arrives late, as it did before 1.2.0. */

@@ -230,6 +230,8 @@ class EnclaveImageIT {
             "BUILD_IMAGE", withDigest(BUILDER),
             "NOVA_APP_REGISTRY_ADDRESS", chain.contracts().appRegistry().address().address(),
             "KMS_REGISTRY_ADDRESS", chain.contracts().kmsRegistry().address().address(),
+            // Both must answer, so Java and the light client each need the image's authorities.
+            "NODE_URL", "http://127.0.0.1:18545,https://" + LightClient.PROVIDER,
             "KMS_OPERATORS", DevChain.OWNER.address(),
             "KMS_APP_ID", chain.contracts().kmsAppId().toString())
         .forEach((argument, value) -> line.add("--build-arg=" + argument + "=" + value));
