@@ -5,12 +5,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.novakms.cli.setup.ChainTiming;
 import io.novakms.model.AppId;
+import io.novakms.testing.ImageSettings;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -41,6 +44,28 @@ class CallsADayTest {
 
     assertThat(idle).isBetween(8_000.0, (double) ChainTiming.IDLE_CALLS_A_DAY);
     assertThat(busy / idle).isBetween(1.01, 1.25);
+  }
+
+  /** These are the figures of {@code docs/guide/enclave.md}. */
+  @Test
+  void enclaveImageCallsEachOfThreeProvidersAsOftenAsItsPageSays() {
+    Map<String, String> image = ImageSettings.of(Path.of("server-config"), Map.of());
+    Stream.of("CHAIN_MAX_AGE_SECONDS", "KMS_CHAIN_GRACE_SECONDS")
+        .forEach(name -> settings.put(name, image.get(name)));
+    // The image keeps the defaults of these, which the simulation would replace.
+    assertThat(image).doesNotContainKeys("KMS_NODE_TICK_SECONDS", "REGISTRY_CACHE_TTL_SECONDS");
+    settings.put("KMS_NODE_TICK_SECONDS", "15");
+    settings.put("REGISTRY_CACHE_TTL_SECONDS", "60");
+    startWithProviders(3);
+    List<AppClient> apps =
+        IntStream.range(0, APPS).mapToObj(i -> cluster.nodes().app(AppId.of(10 + i))).toList();
+
+    double idle = callsADay(List.of());
+    callsADay(apps);
+    double busy = callsADay(apps);
+
+    assertThat(idle).isBetween(17_000.0, 23_500.0);
+    assertThat(busy).isBetween(idle, 41_000.0);
   }
 
   @Test
@@ -77,6 +102,10 @@ class CallsADayTest {
   private void start(int providers) {
     settings.putAll(ChainTiming.forPublicChain(SimulatedChain.BLOCK, providers));
     settings.put("KMS_CHAIN_GRACE_SECONDS", "3600");
+    startWithProviders(providers);
+  }
+
+  private void startWithProviders(int providers) {
     settings.put(
         "NODE_URL",
         IntStream.rangeClosed(1, providers)
