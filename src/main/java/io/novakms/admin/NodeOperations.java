@@ -15,7 +15,6 @@ import io.novakms.node.NodeObserver;
 import io.novakms.quorum.CatchUp;
 import io.novakms.secret.SecretChoice;
 import io.novakms.sync.snapshot.PullReport;
-import io.novakms.trust.TrustEvent;
 import jakarta.enterprise.context.Dependent;
 import jakarta.inject.Inject;
 import java.time.Duration;
@@ -128,7 +127,7 @@ final class NodeOperations {
     }
     catchUp.lost(named(wallets));
     if (SELF.equals(wallets)) {
-      trust.apply(TrustEvent.Simple.LOSS_ACCEPTED);
+      restore.acceptLoss();
     }
     maintenance.tickNow();
     return catchUp.status().waitingFor();

@@ -35,7 +35,7 @@ final class LossMessages {
   }
 
   private static String step(Trust trust) {
-    if (trust.directory().isEmpty()) {
+    if (trust.directory().isEmpty() || trust.lostBytes() > 0) {
       return START;
     }
     return trust.awaitsJournal() ? MOUNT : NEWER + START;
@@ -46,6 +46,10 @@ final class LossMessages {
       case STARTING, NO_SOURCE ->
           "this node started empty, and has found no member with the cluster's data";
       case MISSING -> "this node has had a journal, but KMS_DATA_DIR has none";
+      case DAMAGED ->
+          "this node's journal was damaged, and about "
+              + debt.lostBytes()
+              + " bytes of it could not be used";
       case EARLIER -> "this node lost its journal before its last restart";
       case OLD_COPY ->
           debt.witness()
@@ -63,6 +67,9 @@ final class LossMessages {
     if (event instanceof TrustEvent.Restored backup) {
       return "a complete backup was restored"
           + backup.at().map(at -> " at member " + at).orElse("");
+    }
+    if (event instanceof TrustEvent.DamageAccepted consent) {
+      return "an operator accepted the loss at member " + consent.at();
     }
     if (event instanceof TrustEvent.Read) {
       return "the lost journal is back";

@@ -97,8 +97,12 @@ public final class StoreTrust implements TrustKeeper, JournalListener {
 
   @Override
   public void apply(TrustEvent event) {
+    long lostBytes = lostBytes();
     if (step(event)) {
       parts.incarnations().end();
+    } else if (lostBytes() != lostBytes) {
+      // The journal's last incarnation says whether this debt lasts.
+      parts.incarnations().saveAgain();
     }
   }
 
@@ -184,6 +188,11 @@ public final class StoreTrust implements TrustKeeper, JournalListener {
   @Override
   public boolean lacksData() {
     return state.isLost() || state.needsData();
+  }
+
+  @Override
+  public long lostBytes() {
+    return state.lostBytes();
   }
 
   /** Returns whether the node reports a loss to its operator. */

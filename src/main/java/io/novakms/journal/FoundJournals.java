@@ -2,13 +2,20 @@ package io.novakms.journal;
 
 import io.novakms.model.Wallet;
 import java.util.List;
+import java.util.Map;
 
 /**
  * The journals that a node has read from its data directory, of any wallet and generation.
  *
  * @param generation the newest generation of the master secret
+ * @param afterDamage for each wallet whose journal was last written in the debt of a damaged one,
+ *     its last incarnation
  */
-public record FoundJournals(Reading reading, int generation, List<Found> journals) {
+public record FoundJournals(
+    Reading reading,
+    int generation,
+    List<Found> journals,
+    Map<Wallet, IncarnationMark> afterDamage) {
   /** How much of the directory was read. */
   public enum Reading {
     /** Every journal that is needed. */
@@ -26,8 +33,14 @@ public record FoundJournals(Reading reading, int generation, List<Found> journal
    */
   public record Found(Wallet wallet, JournalPosition position, boolean isRewritten) {}
 
-  /** Copies the list. */
+  /** Copies the collections. */
   public FoundJournals {
     journals = List.copyOf(journals);
+    afterDamage = Map.copyOf(afterDamage);
+  }
+
+  /** Creates the journals of a directory without traces of damage. */
+  public FoundJournals(Reading reading, int generation, List<Found> journals) {
+    this(reading, generation, journals, Map.of());
   }
 }

@@ -3,6 +3,7 @@ package io.novakms.journal;
 import io.novakms.disk.DiskFile;
 import java.io.IOException;
 import java.util.Arrays;
+import java.util.Optional;
 
 /**
  * The file of a segment that this process has created. It refuses every change once another program
@@ -14,6 +15,9 @@ import java.util.Arrays;
  * thread may call {@link #isOverwritten}.
  */
 final class GuardedFile implements DiskFile {
+  /** Another program changes about half of the bits of a sample, and decay only a few. */
+  private static final int MAX_DECAYED_BITS = 8;
+
   private final String name;
   private final DiskFile file;
   private final long length;
@@ -22,6 +26,7 @@ final class GuardedFile implements DiskFile {
   private volatile Sample synced;
   private volatile boolean isFinished;
   private volatile boolean isOverwritten;
+  private volatile DamagedException decay;
 
   /** Guards {@code file}, which holds only {@code header} so far. */
   GuardedFile(String name, DiskFile file, SegmentHeader header) {
@@ -35,10 +40,24 @@ final class GuardedFile implements DiskFile {
 
   /** Returns whether the file was overwritten before this process finished writing it. */
   boolean isOverwritten() throws IOException {
-    if (!isFinished && (file.size() != length || !header.isIn(file) || !synced.isIn(file))) {
+    if (!isFinished && (file.size() != length || !has(header) || !has(synced))) {
       isOverwritten = true;
     }
     return isOverwritten;
+  }
+
+  /** Returns the flipped bits that {@link #isOverwritten} has found, if any. */
+  Optional<DamagedException> decay() {
+    return Optional.ofNullable(decay);
+  }
+
+  private boolean has(Sample sample) throws IOException {
+    int bits = sample.bitsChangedIn(file);
+    if (bits > 0 && bits <= MAX_DECAYED_BITS) {
+      decay =
+          new DamagedException(name, sample.position(), "bits have changed since it was written");
+    }
+    return bits <= MAX_DECAYED_BITS;
   }
 
   /** Returns the failure for a file that another program has written. */
@@ -95,10 +114,16 @@ final class GuardedFile implements DiskFile {
   /** Bytes that this process wrote at a position. */
   @SuppressWarnings("ArrayRecordComponent")
   private record Sample(long position, byte[] bytes) {
-    boolean isIn(DiskFile file) throws IOException {
+    int bitsChangedIn(DiskFile file) throws IOException {
       byte[] found = new byte[bytes.length];
-      return file.read(position, found, 0, found.length) == found.length
-          && Arrays.equals(found, bytes);
+      if (file.read(position, found, 0, found.length) < found.length) {
+        return Integer.MAX_VALUE;
+      }
+      int bits = 0;
+      for (int i = 0; i < found.length; i++) {
+        bits += Integer.bitCount(Byte.toUnsignedInt(found[i]) ^ Byte.toUnsignedInt(bytes[i]));
+      }
+      return bits;
     }
   }
 }

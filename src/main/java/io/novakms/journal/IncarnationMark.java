@@ -16,13 +16,18 @@ import java.util.TreeMap;
  *     before that incarnation began
  * @param known the latest incarnation of each other member that it knew of, each from 1 on
  * @param atMs when this was so, by the node's clock, in Unix milliseconds
+ * @param lostBytes about how much of a damaged journal the node could not use, while that debt
+ *     lasts; otherwise 0
  */
 public record IncarnationMark(
-    long incarnation, boolean isComplete, Map<Wallet, Long> known, long atMs) {
+    long incarnation, boolean isComplete, Map<Wallet, Long> known, long atMs, long lostBytes) {
   private static final byte FORMAT = 1;
   private static final byte COMPLETE = 1;
   private static final int FIXED_BYTES = 2 + 2 * Long.BYTES;
   private static final int MEMBER_BYTES = Wallet.BYTES + Long.BYTES;
+
+  /** Stands for {@link #lostBytes} among the members, where earlier releases ignore it. */
+  private static final Wallet LOST_BYTES = new Wallet("0x" + "ff".repeat(Wallet.BYTES));
 
   /** Copies the map, and checks the incarnations. */
   public IncarnationMark {
@@ -32,11 +37,24 @@ public record IncarnationMark(
     }
   }
 
+  /** Creates the mark of a node that has no debt from a damaged journal. */
+  public IncarnationMark(long incarnation, boolean isComplete, Map<Wallet, Long> known, long atMs) {
+    this(incarnation, isComplete, known, atMs, 0);
+  }
+
+  IncarnationMark withLostBytes(long bytes) {
+    return new IncarnationMark(incarnation, isComplete, known, atMs, bytes);
+  }
+
   /** The plaintext of a frame that says it (docs/design/journal.md). */
   byte[] encoded() {
-    ByteBuffer buffer = ByteBuffer.allocate(FIXED_BYTES + known.size() * MEMBER_BYTES);
+    Map<Wallet, Long> entries = new TreeMap<>(known);
+    if (lostBytes > 0) {
+      entries.put(LOST_BYTES, lostBytes);
+    }
+    ByteBuffer buffer = ByteBuffer.allocate(FIXED_BYTES + entries.size() * MEMBER_BYTES);
     buffer.put(FORMAT).put(isComplete ? COMPLETE : 0).putLong(incarnation).putLong(atMs);
-    new TreeMap<>(known).forEach((wallet, other) -> buffer.put(wallet.bytes()).putLong(other));
+    entries.forEach((wallet, other) -> buffer.put(wallet.bytes()).putLong(other));
     return buffer.array();
   }
 
@@ -61,7 +79,9 @@ public record IncarnationMark(
         buffer.get(wallet);
         known.put(Wallet.of(wallet), buffer.getLong());
       }
-      return new IncarnationMark(incarnation, complete == COMPLETE, known, atMs);
+      long lostBytes = known.getOrDefault(LOST_BYTES, 0L);
+      known.remove(LOST_BYTES);
+      return new IncarnationMark(incarnation, complete == COMPLETE, known, atMs, lostBytes);
     } catch (BufferUnderflowException e) {
       throw new IllegalArgumentException("an incarnation that is too short", e);
     }

@@ -10,7 +10,9 @@ import java.lang.System.Logger.Level;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
@@ -129,6 +131,15 @@ final class InheritedJournals {
     return evidence().flatMap(history -> history.found().stream()).toList();
   }
 
+  /** Returns {@link FoundJournals#afterDamage} of those that were read, whole or not. */
+  Map<Wallet, IncarnationMark> afterDamage() {
+    Map<Wallet, IncarnationMark> marks = new TreeMap<>();
+    all.stream()
+        .filter(left -> left.isRead && left.history.lostBytes() > 0)
+        .forEach(left -> marks.put(left.files.wallet(), left.history.incarnation().orElseThrow()));
+    return marks;
+  }
+
   /** Returns whether one that was read has lost segments. */
   boolean isAnyIncomplete() {
     return all.stream().anyMatch(left -> left.isRead && left.isIncomplete());
@@ -169,7 +180,8 @@ final class InheritedJournals {
 
   private void deliver(SegmentFiles own, JournalReader records) throws IOException {
     List<SegmentHistory> later = new ArrayList<>(all.stream().map(left -> left.history).toList());
-    if (later.stream().anyMatch(this::isOld)) {
+    // Damage in this wallet's journal must be found before any record reaches the store.
+    if (!all.isEmpty()) {
       later.add(SegmentHistory.of(own));
     }
     for (Inherited left : all) {

@@ -12,6 +12,8 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.LongSupplier;
 
 /**
  * A log of sealed records on disk (docs/design/journal.md).
@@ -38,14 +40,19 @@ public final class Journal {
   private final LoadedSegments loaded;
   private final JournalWriter writer;
   private final Compactor compactor;
+  private final SegmentFiles files;
+  private final AtomicReference<Closeable> diskLock;
   private volatile boolean isRewritten;
+  private volatile LongSupplier lostBytes = () -> 0;
 
   private Journal(JournalSetup setup, SegmentFiles files, Closeable diskLock, LoadedSegments loaded)
       throws IOException {
     this.others = files.underOtherSecrets();
     this.loaded = loaded;
+    this.files = files;
+    this.diskLock = new AtomicReference<>(diskLock);
     this.isRewritten = loaded.isRewritten();
-    this.writer = new JournalWriter(setup, files, loaded, () -> letGo(diskLock));
+    this.writer = new JournalWriter(setup, files, loaded, this::letGo);
     this.compactor = new Compactor(files, writer);
   }
 
@@ -65,10 +72,7 @@ public final class Journal {
       Closeable diskLock = lock(setup);
       boolean opened = false;
       try {
-        SegmentFiles files = new SegmentFiles(setup, wallet, secret);
-        LoadedSegments loaded = new JournalLoader(files).load(records);
-        Journal journal = new Journal(setup, files, diskLock, loaded);
-        journal.writer.begin();
+        Journal journal = open(setup, new SegmentFiles(setup, wallet, secret), diskLock, records);
         opened = true;
         return journal;
       } finally {
@@ -79,6 +83,16 @@ public final class Journal {
     } catch (IOException e) {
       throw JournalException.of(e);
     }
+  }
+
+  /**
+   * Opens the journal of a directory that is locked. It takes over the lock only if it succeeds.
+   */
+  static Journal open(JournalSetup setup, SegmentFiles files, Closeable lock, JournalReader records)
+      throws IOException {
+    Journal journal = new Journal(setup, files, lock, new JournalLoader(files).load(records));
+    journal.writer.begin();
+    return journal;
   }
 
   /**
@@ -99,7 +113,7 @@ public final class Journal {
     }
   }
 
-  private static Closeable lock(JournalSetup setup) throws IOException {
+  static Closeable lock(JournalSetup setup) throws IOException {
     return setup.disk().lock("lock").orElseThrow(() -> new JournalException(Problem.LOCKED, null));
   }
 
@@ -121,7 +135,13 @@ public final class Journal {
    * DataRecord)}, but in what is left of a full disk, too.
    */
   public CompletableFuture<Void> append(IncarnationMark incarnation) {
-    return writer.append(FrameKind.INCARNATION, incarnation.encoded(), true).copy();
+    byte[] mark = incarnation.withLostBytes(lostBytes.getAsLong()).encoded();
+    return writer.append(FrameKind.INCARNATION, mark, true).copy();
+  }
+
+  /** Takes {@link IncarnationMark#lostBytes} of all further incarnations from {@code bytes}. */
+  void markDamageWith(LongSupplier bytes) {
+    lostBytes = bytes;
   }
 
   /** Notes that a record was forgotten; as {@link #append(AppId, DataRecord)}. */
@@ -205,6 +225,35 @@ public final class Journal {
     }
   }
 
+  /** Returns why the journal takes no records and must be replaced, if that is so. */
+  Optional<JournalException> failure() {
+    return writer.failure();
+  }
+
+  /** Fails the journal because its files were removed or replaced. */
+  void failAsReplaced() {
+    writer.fail(new JournalException(Problem.REPLACED, null));
+  }
+
+  /** Fails the journal if a segment has turned out to be damaged, or can't be compacted. */
+  void failIfDecayed() {
+    files
+        .decay()
+        .map(Throwable.class::cast)
+        .or(() -> compactor.problem().map(Throwable::getCause))
+        .map(
+            cause ->
+                cause instanceof DamagedException
+                    ? new JournalException(Problem.DECAYED, cause, cause.getMessage())
+                    : cause)
+        .ifPresent(writer::fail);
+  }
+
+  /** Returns the directory's lock, which {@link #close} then leaves to the caller. */
+  Closeable surrenderLock() {
+    return diskLock.getAndSet(null);
+  }
+
   /** How it is now. */
   public JournalStatus status() {
     return writer.status(compactor.problem(), others);
@@ -220,8 +269,8 @@ public final class Journal {
     return writer.close().copy();
   }
 
-  private void letGo(Closeable diskLock) {
+  private void letGo() {
     compactor.stop();
-    JournalWriter.closeQuietly(diskLock);
+    JournalWriter.closeQuietly(surrenderLock());
   }
 }

@@ -23,18 +23,35 @@ public final class JournalException extends KmsException {
     BUSY(Kind.UNAVAILABLE, "this node's disk is slower than the writes to it: try again"),
     /** The record is longer than a segment. */
     TOO_LARGE(Kind.TOO_LARGE, "a record must take at most %s bytes in the journal"),
-    /** A write or a sync failed; the journal takes nothing more until it is opened again. */
+    /** A write or a sync failed; the journal takes nothing more, and is replaced. */
     FAILED(
         Kind.UNAVAILABLE,
-        "the disk of this node's journal failed to write: look at the disk, and restart the node"),
+        "the disk of this node's journal failed to write: look at the disk. Once it works, the node"
+            + " writes a new journal by itself"),
+    /** Another program removed or replaced its files; it takes nothing more, and is replaced. */
+    REPLACED(
+        Kind.UNAVAILABLE,
+        "files of this node's journal were removed from KMS_DATA_DIR, or replaced, while it ran. It"
+            + " refuses writes until it has written the journal anew from memory. Do not restart it"
+            + " before that, and find out what changed the directory"),
+    /** A running node found damage; the journal takes nothing more, and is replaced. */
+    DECAYED(
+        Kind.UNAVAILABLE,
+        "this node's journal is damaged (%s). It refuses writes until it has written the journal"
+            + " anew from memory. Do not restart it before that, and check the disk"),
+    /** Too many journals are set aside. Ends by itself once there are fewer. */
+    CROWDED(
+        Kind.UNAVAILABLE,
+        "this node must set its journal aside, but KMS_DATA_DIR already has %s such journals:"
+            + " check the disk, and move the files named former-* elsewhere"),
     /** The journal was closed. */
     CLOSED(Kind.UNAVAILABLE, "this node's journal was closed"),
     /** What is on the disk is not what was written. */
     DAMAGED(
         Kind.UNAVAILABLE,
-        "this node's journal is damaged (%s). Move its files away, keep them, and "
-            + "restart the node: it gets the data from the other members. If none has it, "
-            + "restore the files from a copy"),
+        "this node's journal is damaged (%s). Wait a minute, because the node usually heals by"
+            + " itself. If it stays closed, put back any missing file and restart the node. Move its"
+            + " files away only as a last resort: see 'A damaged journal' in docs/guide/recover.md"),
     /** A later release wrote it. */
     LATER(
         Kind.UNAVAILABLE,
@@ -56,8 +73,8 @@ public final class JournalException extends KmsException {
     /** The disk could not be read. */
     UNREADABLE(
         Kind.UNAVAILABLE,
-        "this node's journal could not be read or repaired, as its disk failed: look at the disk,"
-            + " and restart the node");
+        "this node's journal could not be read or repaired, as its disk failed: look at the disk."
+            + " The node tries again by itself");
 
     private final Kind kind;
     private final String message;

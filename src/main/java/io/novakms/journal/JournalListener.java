@@ -16,8 +16,13 @@ public interface JournalListener {
    */
   default void found(SecretHash origin, FoundJournals found) throws IOException {}
 
-  /** Reports that files of the open journal were removed or replaced. */
+  /** Reports that the open journal is gone, or is about to be replaced from memory. */
   default void vanished() {}
+
+  /** Returns about how much of a damaged journal was not used, while that debt lasts; else 0. */
+  default long lostBytes() {
+    return 0;
+  }
 
   /** Returns whether the store lacks data that a missing journal could bring back. */
   default boolean lacksData() {

@@ -57,7 +57,8 @@ final class JournalLoader {
       if (!new SegmentScan(segment).run(frame -> {}).equals(end)) {
         throw GuardedFile.overwritten(segment.name());
       }
-      rewrite(segment.file(), end.keptEnd());
+      // A copy can be long, and was synced before it got its name.
+      rewrite(segment.file(), segment.header().isCopy() ? end.offset() : 0, end.keptEnd());
       if (end.kind() == SegmentEnd.Kind.UNFINISHED) {
         segment.mark(end.isCut() ? FrameKind.CUT : FrameKind.CLOSED, end.offset());
       }
@@ -70,10 +71,10 @@ final class JournalLoader {
     return end.nextMustFollow() ? 0 : end.offset();
   }
 
-  private static void rewrite(DiskFile file, long to) throws IOException {
+  private static void rewrite(DiskFile file, long from, long to) throws IOException {
     byte[] bytes = new byte[COPY_BYTES];
     int length;
-    for (long at = 0; at < to; at += length) {
+    for (long at = from; at < to; at += length) {
       length = file.read(at, bytes, 0, (int) Math.min(bytes.length, to - at));
       file.write(at, bytes, 0, length);
     }
@@ -95,7 +96,10 @@ final class JournalLoader {
     files.sync();
     files.deleteUnfinished();
     for (long number : history.numbers()) {
-      if (number <= history.released() || number > history.last() + 1) {
+      if (number <= history.released() && history.lostBytes() > 0) {
+        // A crash has interrupted the replacement of these damaged files.
+        files.setAside(number, history.latestMs());
+      } else if (number <= history.released() || number > history.last() + 1) {
         files.delete(number);
       }
     }

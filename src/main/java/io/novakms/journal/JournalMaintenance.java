@@ -15,7 +15,8 @@ import java.util.function.Supplier;
 
 /**
  * Looks after the journal in use, every second: has it cleaned, has the node's incarnation told to
- * it, and tells the log where it takes no records any more. Safe for use by many threads.
+ * it, tells the log where it takes no records any more, and has it healed. Safe for use by many
+ * threads.
  */
 final class JournalMaintenance {
   private static final System.Logger LOG = LogContext.logger("io.novakms.journal");
@@ -30,13 +31,16 @@ final class JournalMaintenance {
   private final IncarnationKeeper incarnations;
   private final Scheduler scheduler;
   private final Executor executor;
+  private final Consumer<JournalOpening> heal;
   private final Consumer<JournalOpening> vanished;
   private final BooleanSupplier isLost;
   private volatile boolean ended;
   private boolean begun;
 
   // For the one thread that maintains.
+  private final HealingPauses pauses = new HealingPauses();
   private Journal last;
+  private boolean isReplaced;
   private State reported = State.OPEN;
 
   /**
@@ -45,7 +49,8 @@ final class JournalMaintenance {
    * @param current the journal that was opened last; it is left alone while {@code log} does not
    *     write to it
    * @param executor the threads of the disk
-   * @param vanished is told of a journal whose files were removed or replaced
+   * @param heal tries once to replace a journal that has failed
+   * @param vanished is told that the files of the journal were removed or replaced
    * @param isLost whether the node waits for a lost journal
    */
   JournalMaintenance(
@@ -55,6 +60,7 @@ final class JournalMaintenance {
       IncarnationKeeper incarnations,
       Scheduler scheduler,
       Executor executor,
+      Consumer<JournalOpening> heal,
       Consumer<JournalOpening> vanished,
       BooleanSupplier isLost) {
     this.current = current;
@@ -63,6 +69,7 @@ final class JournalMaintenance {
     this.incarnations = incarnations;
     this.scheduler = scheduler;
     this.executor = executor;
+    this.heal = heal;
     this.vanished = vanished;
     this.isLost = isLost;
   }
@@ -112,22 +119,38 @@ final class JournalMaintenance {
   }
 
   private void maintain(JournalOpening opening, Journal journal, CurrentRecords held) {
-    if (journal.hasVanished()) {
-      vanished.accept(opening);
-      return;
-    }
-    // An inherited journal must stay while its missing files may be put back.
-    if (journal.status().state() != State.FAILED && !isLost.getAsBoolean()) {
-      opening.tidyInherited(store);
-    }
-    compact(journal, held);
-    opening.advanceRewrite(executor);
-    incarnations.goesOn();
     if (journal != last) {
       last = journal;
       reported = State.OPEN;
+      isReplaced = false;
+    }
+    if (!isReplaced && opening.replacement().isEmpty()) {
+      noticeRemoval(opening, journal);
+    }
+    if (journal.failure().isEmpty()) {
+      // An inherited journal must stay while its missing files may be put back.
+      if (!isLost.getAsBoolean()) {
+        opening.tidyInherited(store);
+      }
+      compact(journal, held);
+      opening.advanceRewrite(executor);
+      incarnations.goesOn();
+      journal.failIfDecayed();
     }
     logStatus(journal.status());
+    if (journal.failure().isEmpty()) {
+      pauses.healthy();
+    } else if (pauses.isDue()) {
+      heal.accept(opening);
+    }
+  }
+
+  private void noticeRemoval(JournalOpening opening, Journal journal) {
+    if (journal.hasVanished()) {
+      isReplaced = true;
+      journal.failAsReplaced();
+      vanished.accept(opening);
+    }
   }
 
   private void compact(Journal journal, CurrentRecords held) {
@@ -147,6 +170,7 @@ final class JournalMaintenance {
       reported = status.state();
       LOG.log(
           reported == State.OPEN ? Level.INFO : Level.ERROR,
+          "{0}",
           status.problem().orElse("the journal takes records again"));
     }
   }

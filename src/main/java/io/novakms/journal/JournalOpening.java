@@ -13,9 +13,11 @@ import io.novakms.model.Wallet;
 import io.novakms.store.DataRecord;
 import io.novakms.store.DataStore;
 import io.novakms.store.RecordsUnderSecret;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -24,7 +26,12 @@ import java.util.concurrent.Executor;
 /** The journal under one master secret, from the moment it begins to be read until it is closed. */
 final class JournalOpening {
   private static final Set<Problem> LASTING =
-      EnumSet.of(Problem.DAMAGED, Problem.LATER, Problem.UNREADABLE, Problem.HEAP);
+      EnumSet.of(Problem.DAMAGED, Problem.LATER, Problem.HEAP);
+
+  /** These failures may end, but each attempt can read the whole journal. */
+  private static final Set<Problem> COSTLY = EnumSet.of(Problem.UNREADABLE, Problem.CROWDED);
+
+  private static final Duration COSTLY_PAUSE = Duration.ofSeconds(15);
 
   /** What to do with the files that are there. */
   enum Mode {
@@ -62,6 +69,8 @@ final class JournalOpening {
   private volatile Source source;
 
   private volatile JournalRewrite rewrite;
+  private volatile JournalReplacement replacement;
+  private volatile long failedAtMs;
 
   /**
    * One that was not begun.
@@ -110,14 +119,60 @@ final class JournalOpening {
    * Whether it failed for a reason that may be over now. To read all of a damaged journal again and
    * again is of no use.
    */
-  boolean mayBeRepeated() {
-    return failure != null
-        && !(failure instanceof JournalException known && LASTING.contains(known.problem()));
+  boolean mayBeRepeated(long nowMs) {
+    if (!(failure instanceof JournalException known)) {
+      return failure != null;
+    }
+    boolean isPaused =
+        COSTLY.contains(known.problem()) && Math.abs(nowMs - failedAtMs) < COSTLY_PAUSE.toMillis();
+    return !isPaused && !LASTING.contains(known.problem());
+  }
+
+  /** Returns the damage that kept the journal from being read, or that has failed it since. */
+  Optional<DamagedException> damage() {
+    Throwable found =
+        journal().flatMap(Journal::failure).map(Throwable.class::cast).orElse(failure);
+    return found instanceof JournalException known
+            && (known.problem() == Problem.DAMAGED || known.problem() == Problem.DECAYED)
+        ? Optional.of((DamagedException) known.getCause())
+        : Optional.empty();
+  }
+
+  /**
+   * Returns whether a {@link DamageRemedy} applies. It does not if the damage appeared after the
+   * check, because the store then has a part of the journal.
+   */
+  boolean awaitsRemedy() {
+    return failure != null && damage().isPresent() && records == 0 && mode != Mode.READ_OLDER;
   }
 
   /** Completes when the journal can be used; fails with the reason where it can't. */
   CompletableFuture<Journal> done() {
-    return done.copy();
+    return done.thenApply(first -> journal);
+  }
+
+  /** Returns the replacement of the present journal, if one has begun. */
+  Optional<JournalReplacement> replacement() {
+    return Optional.ofNullable(replacement).filter(begun -> begun.isOf(journal));
+  }
+
+  /** Lets {@link #close} end {@code begun}, which has taken over the present journal. */
+  void beginReplacement(JournalReplacement begun) {
+    replacement = begun;
+  }
+
+  /** Continues with the journal that the {@link #replacement} has opened. */
+  void replaceWith(Journal next) {
+    journal = next;
+  }
+
+  /** Replaces the damaged journals, so that {@link #read} finds a whole one. */
+  void applyRemedy(
+      DamageRemedy remedy, JournalSetup setup, SegmentFiles own, Succession succession) {
+    RecordsUnderSecret store = target.under(hash);
+    StoreReplay replay = new StoreReplay(target, store, setup.heap(), () -> records++);
+    Journal.whileClosed(
+        setup, () -> new DamagedJournals(setup, own, succession).replace(remedy, replay, store));
   }
 
   /** Returns the journals that {@link #read} has read; {@code own} is its result. */
@@ -130,7 +185,31 @@ final class JournalOpening {
     }
     older.incompleteGenerations().forEach(incomplete -> dropDependentsOfGap(all, incomplete));
     Reading reading = isUnread(own) ? Reading.WITHOUT_OLDER : Reading.COMPLETE;
-    return new FoundJournals(mode == Mode.AFRESH ? Reading.SET_ASIDE : reading, generation, all);
+    Map<Wallet, IncarnationMark> afterDamage = othersAfterDamage();
+    own.formerIncarnation()
+        .filter(mark -> mark.lostBytes() > 0)
+        .ifPresent(mark -> afterDamage.put(self, mark));
+    return new FoundJournals(
+        mode == Mode.AFRESH ? Reading.SET_ASIDE : reading, generation, all, afterDamage);
+  }
+
+  private Map<Wallet, IncarnationMark> othersAfterDamage() {
+    Map<Wallet, IncarnationMark> marks = older.afterDamage();
+    marks.putAll(inherited.afterDamage());
+    return marks;
+  }
+
+  /** Marks a new journal before it gets salvaged records, so that they never appear unmarked. */
+  private void inheritDamage(Journal read) {
+    if (read.formerIncarnation().isEmpty()) {
+      othersAfterDamage().values().stream()
+          .findFirst()
+          .ifPresent(
+              mark -> {
+                read.markDamageWith(mark::lostBytes);
+                read.append(mark);
+              });
+    }
   }
 
   /**
@@ -206,6 +285,7 @@ final class JournalOpening {
     Journal read = Journal.open(setup, self, secret, replay);
     try {
       replay.requireComplete();
+      inheritDamage(read);
       new UnwrittenRecords(store, read, scheduler).write();
       return read;
     } catch (RuntimeException e) {
@@ -239,7 +319,8 @@ final class JournalOpening {
     end();
   }
 
-  void fail(Throwable cause) {
+  void fail(Throwable cause, long nowMs) {
+    failedAtMs = nowMs;
     failure = cause;
     done.completeExceptionally(cause);
     end();
@@ -253,6 +334,10 @@ final class JournalOpening {
 
   /** Closes the journal, once it was read; completes when that is done, and fails as it does. */
   CompletableFuture<Void> close(Executor executor) {
+    JournalReplacement begun = replacement;
+    if (begun != null) {
+      return begun.cancel().thenComposeAsync(Journal::close, executor);
+    }
     return done.handleAsync(
             (read, failed) ->
                 failed == null ? read.close() : CompletableFuture.<Void>completedFuture(null),

@@ -43,7 +43,7 @@ public record JournalStatus(
     FULL,
     /** Not until the disk makes files again. */
     NO_SEGMENT,
-    /** Not until it is opened again. */
+    /** Not until it is replaced: a write failed, or its files are damaged or gone. */
     FAILED,
     /** It was closed. */
     CLOSED
@@ -52,5 +52,22 @@ public record JournalStatus(
   /** Copies the list. */
   public JournalStatus {
     others = List.copyOf(others);
+  }
+
+  JournalStatus withProblem(String text) {
+    return new JournalStatus(
+        state,
+        Optional.of(text),
+        segments,
+        bytes,
+        queuedRecords,
+        queuedBytes,
+        writtenRecords,
+        syncs,
+        lastSync,
+        releasedSegments,
+        loadedRecords,
+        tornBytes,
+        others);
   }
 }

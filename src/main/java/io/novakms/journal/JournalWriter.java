@@ -123,6 +123,11 @@ final class JournalWriter {
     change(() -> queue.table().release(number));
   }
 
+  /** Returns why the journal has failed, if it has. */
+  Optional<JournalException> failure() {
+    return Optional.ofNullable(queue.failure());
+  }
+
   /** Fails what waits, and all that comes. */
   void fail(Throwable cause) {
     List<Pending> lost = new ArrayList<>();
@@ -309,8 +314,8 @@ final class JournalWriter {
     } catch (IOException e) {
       problem = new JournalException(Problem.FAILED, e);
     }
-    closeQuietly(tail.segment());
-    closeQuietly(tail.spare());
+    // After a failure, segments before the tail can be open too.
+    files.closeCreated();
     closeQuietly(sealed);
     letGo.run();
     if (problem == null) {

@@ -2,6 +2,7 @@ package io.novakms.journal;
 
 import io.novakms.crypto.MasterSecret;
 import io.novakms.diagnostics.LogContext;
+import io.novakms.disk.DiskFault;
 import io.novakms.journal.JournalOpening.Memory;
 import io.novakms.journal.JournalOpening.Mode;
 import io.novakms.model.KmsException;
@@ -15,8 +16,6 @@ import io.novakms.store.DataStore;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
@@ -33,6 +32,10 @@ import java.util.function.Supplier;
  * <p>After a rotation, the node writes to a new journal at once, and a {@link JournalRewrite} makes
  * it replace the old one. A node that starts before that is complete reads the old journal only
  * with an operator's consent, because anyone with the old secret could have forged it.
+ *
+ * <p>If the journal fails, is damaged or is removed while the node runs, a {@link
+ * JournalReplacement} writes a new one from memory. The gate stays open meanwhile. Damage that is
+ * found while the journal is read waits for a {@link DamageRemedy}.
  *
  * <p>Nothing here keeps a tick waiting for longer than a moment: a journal is read on the threads
  * of the disk. Safe for use by many threads.
@@ -62,6 +65,15 @@ public final class NodeJournal {
   private volatile Wallet lastUser;
   private SecretHash aside;
   private boolean isOutdated;
+
+  /** The master secret of {@link #current}. */
+  private MasterSecret openedWith;
+
+  /** What the next opening does about the damage that {@link #current} has found. */
+  private Optional<DamageRemedy> remedy = Optional.empty();
+
+  /** Why the latest attempt to replace the journal failed; empty once one has succeeded. */
+  private volatile Optional<String> healingProblem = Optional.empty();
 
   /** The secret under which an operator has allowed to read older journals. */
   private SecretHash consent;
@@ -110,6 +122,7 @@ public final class NodeJournal {
             incarnations,
             scheduler,
             setup.executor(),
+            this::heal,
             this::vanished,
             () -> listener.lacksData());
   }
@@ -200,6 +213,30 @@ public final class NodeJournal {
     isOutdated = true;
   }
 
+  /** Returns which file is damaged and how, until the journal has been replaced. Does no I/O. */
+  public Optional<String> damage() {
+    return Optional.ofNullable(current).flatMap(JournalOpening::damage).map(Throwable::getMessage);
+  }
+
+  /** Returns whether the journal was found damaged, and stays unread until {@link #apply}. */
+  public boolean awaitsRemedy() {
+    return Optional.ofNullable(current).filter(JournalOpening::awaitsRemedy).isPresent();
+  }
+
+  /**
+   * Lets the next call of {@link #missing} apply {@code chosen}, if the journal {@link
+   * #awaitsRemedy}. A journal that lacks a file is not salvaged, because putting the file back
+   * would lose nothing.
+   */
+  public synchronized void apply(DamageRemedy chosen) {
+    if (awaitsRemedy()
+        && (chosen == DamageRemedy.DISCARD
+            || !(current.damage().orElseThrow() instanceof MissingSegmentException))) {
+      remedy = Optional.of(chosen);
+      isOutdated = true;
+    }
+  }
+
   /** Returns whether the journal has replaced those of older generations. */
   public RewriteState rewriteState() {
     JournalOpening now = current;
@@ -220,7 +257,17 @@ public final class NodeJournal {
 
   /** The journal now; empty while it is not open. */
   public Optional<JournalStatus> status() {
-    return Optional.ofNullable(current).flatMap(JournalOpening::journal).map(Journal::status);
+    return Optional.ofNullable(current)
+        .flatMap(JournalOpening::journal)
+        .map(Journal::status)
+        .map(this::withHealingProblem);
+  }
+
+  private JournalStatus withHealingProblem(JournalStatus status) {
+    return healingProblem
+        .filter(any -> status.state() == JournalStatus.State.FAILED)
+        .map(why -> status.withProblem(status.problem().orElseThrow() + ". " + why))
+        .orElse(status);
   }
 
   /**
@@ -239,25 +286,84 @@ public final class NodeJournal {
     return last == null ? CompletableFuture.completedFuture(null) : last.close(setup.executor());
   }
 
-  /** Refuses all records at once, and has the next tick write the journal anew from memory. */
   private void vanished(JournalOpening opening) {
-    synchronized (this) {
-      if (ended || current != opening) {
-        return;
+    if (!ended && current == opening) {
+      listener.vanished();
+    }
+  }
+
+  /** Tries once to replace the failed journal of {@code opening}. Runs on a thread of the disk. */
+  private void heal(JournalOpening opening) {
+    try {
+      replacement(opening)
+          .flatMap(begun -> begun.attempt(scheduler))
+          .ifPresent(next -> continueWith(next, opening));
+    } catch (KmsException e) {
+      Optional<String> problem =
+          Optional.of("The latest attempt to write a new journal failed: " + cause(e));
+      if (!problem.equals(healingProblem)) {
+        LOG.log(Level.WARNING, "{0}", problem.get());
       }
+      healingProblem = problem;
+    }
+  }
+
+  private static String cause(KmsException failure) {
+    return failure.getCause() instanceof IOException system
+        ? DiskFault.reason(system)
+        : failure.getMessage();
+  }
+
+  /** Returns the replacement to attempt; empty if the next tick opens the journal again instead. */
+  private Optional<JournalReplacement> replacement(JournalOpening opening) {
+    synchronized (this) {
+      Journal broken = opening.journal().orElseThrow();
+      if (ended || current != opening || isOutdated || !log.isOf(broken)) {
+        return Optional.empty();
+      }
+      if (opening.replacement().isPresent()) {
+        return opening.replacement();
+      }
+      if (!listener.lacksData() && !opening.isUnread(broken)) {
+        opening.beginReplacement(new JournalReplacement(replacementParts(), broken));
+        return opening.replacement();
+      }
+      // A store that lacks data replaces nothing: the files may be a volume that mounted late.
       log.shut();
       isOutdated = true;
-      // A store that lacks data replaces nothing: the new files may be a volume that mounted late.
-      if (!listener.lacksData() && opening.rewriteState() != RewriteState.UNREAD) {
-        aside = opening.hash();
-      }
     }
-    LOG.log(
-        Level.ERROR,
-        "files of the journal were removed from KMS_DATA_DIR, or replaced, while this node ran. It"
-            + " refuses writes until it has written the journal anew from memory. Do not restart it"
-            + " before it is ready, and find out what changed the directory");
-    listener.vanished();
+    opened.run();
+    return Optional.empty();
+  }
+
+  private JournalReplacement.Parts replacementParts() {
+    return new JournalReplacement.Parts(
+        setup,
+        self.get(),
+        openedWith,
+        succession,
+        store.under(current.hash()),
+        incarnations,
+        listener::vanished);
+  }
+
+  private void continueWith(Journal next, JournalOpening opening) {
+    next.markDamageWith(listener::lostBytes);
+    synchronized (this) {
+      Journal broken = opening.journal().orElseThrow();
+      opening.replaceWith(next);
+      healingProblem = Optional.empty();
+      store.whileUnder(
+          opening.hash(),
+          () -> {
+            if (log.isOf(broken)) {
+              incarnations.keepIn(next::append);
+              openLog(next, opening);
+            }
+          });
+    }
+    LOG.log(Level.WARNING, "wrote a new journal from memory; this node takes writes again");
+    // The tick compares the data with the other members, whose pushes were refused.
     opened.run();
   }
 
@@ -270,7 +376,12 @@ public final class NodeJournal {
 
   private synchronized JournalOpening opening(MasterSecret secret) {
     JournalOpening now = current;
-    if (now == null || !now.hash().equals(secret.hash()) || now.mayBeRepeated() || isOutdated) {
+    if (now == null
+        || !now.hash().equals(secret.hash())
+        || now.mayBeRepeated(setup.clock().millis())
+        || isOutdated
+        // The memory that was being copied has been set aside.
+        || now.replacement().isPresent() && !store.feed().epoch().equals(usedBy)) {
       now = begin(secret, now);
       current = now;
     }
@@ -283,12 +394,15 @@ public final class NodeJournal {
     JournalOpening next = new JournalOpening(secret.hash(), mode(secret), store, opened);
     boolean isHandedOver = former != null && handOver(former, secret);
     usedBy = null;
+    openedWith = secret;
+    Optional<DamageRemedy> chosen = remedy.filter(any -> former.hash().equals(secret.hash()));
+    remedy = Optional.empty();
     CompletableFuture<Boolean> isSealed =
         former == null
             ? CompletableFuture.completedFuture(false)
             : former.close(setup.executor()).handle((none, failure) -> failure == null);
     isSealed.thenAcceptAsync(
-        isClosed -> open(secret, next, isHandedOver && isClosed), setup.executor());
+        isClosed -> open(secret, next, chosen, isHandedOver && isClosed), setup.executor());
     return next;
   }
 
@@ -326,14 +440,19 @@ public final class NodeJournal {
     return isDurable ? Memory.DURABLE : Memory.COMPLETE;
   }
 
-  private void open(MasterSecret secret, JournalOpening opening, boolean isDurable) {
+  private void open(
+      MasterSecret secret,
+      JournalOpening opening,
+      Optional<DamageRemedy> chosen,
+      boolean isDurable) {
     try {
-      if (opening.mode() == Mode.AFRESH) {
+      if (chosen.isPresent()) {
         SegmentFiles own = new SegmentFiles(setup, self.get(), secret);
-        List<String> files = new ArrayList<>(InheritedJournals.setAside(setup, own, succession));
-        files.addAll(new OlderJournals(setup, self.get(), secret, succession).setAside());
+        opening.applyRemedy(chosen.get(), setup, own, succession);
+      }
+      if (opening.mode() == Mode.AFRESH) {
+        FormerFiles.setAside(setup, self.get(), secret, succession);
         forgetAside(opening);
-        LOG.log(Level.WARNING, "set aside the journal in KMS_DATA_DIR: {0}", files);
       }
       Journal journal =
           opening.read(
@@ -375,10 +494,10 @@ public final class NodeJournal {
       opening.complete(journal);
     } catch (KmsException e) {
       LOG.log(Level.ERROR, e.getMessage(), e.getCause());
-      opening.fail(e);
+      opening.fail(e, setup.clock().millis());
     } catch (RuntimeException | LinkageError e) {
       LOG.log(Level.ERROR, "the journal could not be opened", e);
-      opening.fail(e);
+      opening.fail(e, setup.clock().millis());
     }
   }
 
@@ -409,7 +528,8 @@ public final class NodeJournal {
 
   /** Unless the node ended, or the secret changed, while it was read. */
   private synchronized void use(Journal journal, JournalOpening opening) {
-    if (ended || current != opening || isOutdated) {
+    boolean isReplaced = opening.journal().filter(now -> now != journal).isPresent();
+    if (ended || current != opening || isOutdated || isReplaced) {
       return;
     }
     store.whileUnder(opening.hash(), () -> writeTo(journal, opening));
@@ -420,6 +540,7 @@ public final class NodeJournal {
     if (log.isOf(journal)) {
       return;
     }
+    journal.markDamageWith(listener::lostBytes);
     usedBy = store.feed().epoch();
     consent = opening.mode() == Mode.READ_OLDER ? null : consent;
     // Before any record of this incarnation, so that none is there without it.
@@ -432,6 +553,10 @@ public final class NodeJournal {
       incarnations.begin(
           opening.hash(), journal.formerIncarnation(), opening.isWhole(journal), journal::append);
     }
+    openLog(journal, opening);
+  }
+
+  private void openLog(Journal journal, JournalOpening opening) {
     log.open(journal);
     opening.beginRewrite(
         journal, store.under(opening.hash()), incarnations, scheduler, setup.executor());

@@ -28,6 +28,7 @@ final class OlderJournals {
   private final List<FoundJournals.Found> found = new ArrayList<>();
 
   private final List<Integer> incompleteGenerations = new ArrayList<>();
+  private final Map<Wallet, IncarnationMark> afterDamage = new LinkedHashMap<>();
 
   /** How many calls of {@link #delete} in a row found that a journal's wallet is not a member. */
   private Map<SegmentFiles, Integer> absences;
@@ -83,6 +84,11 @@ final class OlderJournals {
                   incompleteGenerations.add(files.generation());
                 }
                 history.found().ifPresent(found::add);
+                inherited.afterDamage().forEach(afterDamage::putIfAbsent);
+                history
+                    .incarnation()
+                    .filter(mark -> mark.lostBytes() > 0)
+                    .ifPresent(mark -> afterDamage.putIfAbsent(files.wallet(), mark));
                 return !history.isRewritten() && areNeeded(older, inherited);
               });
     }
@@ -91,6 +97,11 @@ final class OlderJournals {
   /** Returns the journals that {@link #read} has read. */
   List<FoundJournals.Found> found() {
     return List.copyOf(found);
+  }
+
+  /** Returns {@link FoundJournals#afterDamage} of the journals that {@link #read} has read. */
+  Map<Wallet, IncarnationMark> afterDamage() {
+    return new LinkedHashMap<>(afterDamage);
   }
 
   /** Returns the generations in which {@link #read} found a journal that has lost segments. */

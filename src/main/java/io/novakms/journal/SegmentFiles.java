@@ -12,6 +12,7 @@ import io.novakms.model.Wallet;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
@@ -22,6 +23,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.random.RandomGenerator;
+import java.util.stream.Collectors;
 
 /** The segments of one identity as files of a disk. */
 final class SegmentFiles {
@@ -40,6 +42,9 @@ final class SegmentFiles {
 
   /** The segments that this object has created and not deleted, by number. */
   private final Map<Long, Created> created = new ConcurrentHashMap<>();
+
+  /** Whether another program has put a file in the place of the next segment. */
+  private volatile boolean isObstructed;
 
   /** A segment's file, and its {@link Disk#identity} when it was created. */
   private record Created(GuardedFile file, Optional<Object> identity) {}
@@ -101,6 +106,33 @@ final class SegmentFiles {
     return List.copyOf(found.values());
   }
 
+  /** Returns the sorted names of each wallet's segments under this secret. Opens no file. */
+  Collection<List<String>> namesByWallet() throws IOException {
+    int prefix = identity.filePrefix().length();
+    return disk.list().stream()
+        .filter(name -> isSegment(name) && isUnderSecret(name))
+        .sorted()
+        .collect(
+            Collectors.groupingBy(
+                name -> name.substring(0, prefix), TreeMap::new, Collectors.toList()))
+        .values();
+  }
+
+  /** Returns the number in a segment's name. */
+  static long numberOf(String name) {
+    int end = name.length() - SUFFIX.length();
+    return Long.parseLong(name.substring(end - DIGITS, end));
+  }
+
+  /** Returns {@code file} as a segment; empty if its header is lost, or is that of another file. */
+  Optional<Segment> ofAnyWallet(String name, DiskFile file) throws IOException {
+    return SegmentHeader.decodeDamaged(encodedHeader(file, name))
+        .filter(header -> header.purpose() == Purpose.SEGMENT)
+        .filter(header -> header.identity().secret().equals(identity.secret()))
+        .filter(header -> of(header.identity()).name(header.number()).equals(name))
+        .map(header -> new Segment(name, header, file, key));
+  }
+
   private static boolean isSegment(String name) {
     return name.matches(ANY);
   }
@@ -129,7 +161,7 @@ final class SegmentFiles {
           return true;
         }
       }
-      return false;
+      return isObstructed;
     } catch (NoSuchFileException e) {
       return true;
     }
@@ -139,6 +171,16 @@ final class SegmentFiles {
     Created own = created.get(number);
     return own != null
         && (!disk.identity(name(number)).equals(own.identity()) || own.file().isOverwritten());
+  }
+
+  /** Returns the damage that a check of a segment in use has found, if any. */
+  Optional<DamagedException> decay() {
+    return created.values().stream().flatMap(own -> own.file().decay().stream()).findFirst();
+  }
+
+  /** Closes the segments that this object has created. */
+  void closeCreated() {
+    created.values().forEach(own -> JournalWriter.closeQuietly(own.file()));
   }
 
   /** Returns the generation of the master secret that seals the segments. */
@@ -171,7 +213,7 @@ final class SegmentFiles {
     String prefix = identity.filePrefix();
     for (String name : disk.list()) {
       if (name.startsWith(prefix) && isSegment(name)) {
-        numbers.add(Long.parseLong(name.substring(prefix.length(), prefix.length() + DIGITS)));
+        numbers.add(numberOf(name));
       }
     }
     return numbers;
@@ -198,19 +240,42 @@ final class SegmentFiles {
   Segment create(long number) throws IOException {
     // Only the first segment replaces a file: the unused one that the loader has checked.
     if (!created.isEmpty() && !created.containsKey(number) && exists(number)) {
+      isObstructed = true;
       throw GuardedFile.overwritten(name(number));
     }
+    SegmentHeader header = newHeader(number, bytes);
+    GuardedFile file = new GuardedFile(name(number), prepare(header), header);
+    try {
+      commit(number);
+      created.put(number, new Created(file, disk.identity(name(number))));
+    } catch (IOException e) {
+      JournalWriter.closeQuietly(file);
+      throw e;
+    }
+    return new Segment(name(number), header, file, key);
+  }
+
+  /**
+   * Creates the draft of a {@link JournalCopy}, which grows as it is written.
+   *
+   * @throws JournalException as {@link #create}
+   */
+  Segment draftCopy(long number) {
+    SegmentHeader header = newHeader(number, 0);
+    return new Segment(name(number), header, prepare(header), key);
+  }
+
+  /** Gives the draft of a segment its final name, and returns once that is on the disk. */
+  void commit(long number) throws IOException {
+    disk.rename(name(number) + UNFINISHED, name(number));
+    disk.sync();
+  }
+
+  private SegmentHeader newHeader(long number, long length) {
     byte[] salt = new byte[JournalKey.SALT_BYTES];
     random.nextBytes(salt);
     short format = earlier.isEmpty() ? SegmentHeader.FIRST_FORMAT : SegmentHeader.ROTATED_FORMAT;
-    SegmentHeader header =
-        new SegmentHeader(Purpose.SEGMENT, number, bytes, identity, salt, format);
-    GuardedFile file =
-        new GuardedFile(name(number), prepare(name(number) + UNFINISHED, header.encoded()), header);
-    disk.rename(name(number) + UNFINISHED, name(number));
-    disk.sync();
-    created.put(number, new Created(file, disk.identity(name(number))));
-    return new Segment(name(number), header, file, key);
+    return new SegmentHeader(Purpose.SEGMENT, number, length, identity, salt, format);
   }
 
   private boolean exists(long number) {
@@ -221,11 +286,12 @@ final class SegmentFiles {
     }
   }
 
-  private DiskFile prepare(String name, byte[] header) {
+  private DiskFile prepare(SegmentHeader header) {
+    String name = name(header.number()) + UNFINISHED;
     try {
-      DiskFile file = disk.create(name, bytes);
+      DiskFile file = disk.create(name, header.bytes());
       try {
-        file.write(0, header, 0, header.length);
+        file.write(0, header.encoded(), 0, SegmentHeader.BYTES);
         // The file is thrown away where this fails, so no other sync of it will hide that.
         file.sync();
         return file;
@@ -266,13 +332,17 @@ final class SegmentFiles {
   }
 
   private static SegmentHeader header(DiskFile file, String name) throws IOException {
+    return SegmentHeader.decode(encodedHeader(file, name))
+        .orElseThrow(() -> new DamagedException(name, 0, "its header is damaged"));
+  }
+
+  private static byte[] encodedHeader(DiskFile file, String name) throws IOException {
     byte[] encoded = new byte[SegmentHeader.BYTES];
     file.read(0, encoded, 0, encoded.length);
     if (SegmentHeader.isOfLaterFormat(encoded)) {
       throw new LaterFormatException(name, 0);
     }
-    return SegmentHeader.decode(encoded)
-        .orElseThrow(() -> new DamagedException(name, 0, "its header is damaged"));
+    return encoded;
   }
 
   /** Deletes the segment {@code number}; it may come back until the disk is synced. */
@@ -285,12 +355,17 @@ final class SegmentFiles {
   List<String> setAside(long atMs) throws IOException {
     List<String> names = new ArrayList<>();
     for (long number : numbers()) {
-      String name = "former-" + atMs + "-" + name(number);
-      disk.rename(name(number), name);
-      names.add(name);
+      names.add(setAside(number, atMs));
     }
     disk.sync();
     return names;
+  }
+
+  /**
+   * Sets one segment aside, and returns its new name. It may come back until the disk is synced.
+   */
+  String setAside(long number, long atMs) throws IOException {
+    return FormerFiles.rename(disk, name(number), atMs);
   }
 
   /**

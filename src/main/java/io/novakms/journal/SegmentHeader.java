@@ -78,6 +78,25 @@ record SegmentHeader(
         new SegmentHeader(Purpose.values()[purpose], number, bytes, identity, salt, format));
   }
 
+  /**
+   * As {@link #decode}, but corrects one flipped bit, which would otherwise cost the whole segment.
+   * A wrong correction gives a key that opens no frame.
+   */
+  static Optional<SegmentHeader> decodeDamaged(byte[] encoded) {
+    Optional<SegmentHeader> header = decode(encoded);
+    for (int bit = 0; header.isEmpty() && bit < BYTES * Byte.SIZE; bit++) {
+      byte[] flipped = encoded.clone();
+      flipped[bit / Byte.SIZE] ^= (byte) (1 << bit % Byte.SIZE);
+      header = decode(flipped);
+    }
+    return header;
+  }
+
+  /** Returns whether this segment is a {@link JournalCopy}, which has no length in advance. */
+  boolean isCopy() {
+    return bytes == 0;
+  }
+
   /** Returns whether these {@link #BYTES} bytes are a header as a later release writes it. */
   static boolean isOfLaterFormat(byte[] encoded) {
     ByteBuffer buffer = ByteBuffer.wrap(encoded);

@@ -95,6 +95,11 @@ final class SegmentHistory {
         .map(position -> new FoundJournals.Found(files.wallet(), position, isRewritten));
   }
 
+  /** Returns {@link IncarnationMark#lostBytes} of the last incarnation; 0 if there is none. */
+  long lostBytes() {
+    return incarnation == null ? 0 : incarnation.lostBytes();
+  }
+
   /** The segment that says so; 0 where none does. */
   long incarnationSegment() {
     return incarnationSegment;
@@ -178,7 +183,7 @@ final class SegmentHistory {
   }
 
   private DamagedException missing(long number) {
-    return new DamagedException(files.name(number), 0, "the file is missing");
+    return new MissingSegmentException(files.name(number), "the file is missing");
   }
 
   private void check(long number) throws IOException {
@@ -231,8 +236,8 @@ final class SegmentHistory {
       // Incarnations only grow, so the later segments were copied over another journal.
       gap =
           Optional.of(
-              new DamagedException(
-                  segment.name(), 0, "it belongs to a later journal than the files after it"));
+              new MissingSegmentException(
+                  segment.name(), "it belongs to a later journal than the files after it"));
     }
   }
 

@@ -69,7 +69,6 @@ final class SegmentScan {
   }
 
   private SegmentEnd unfinished(long offset) throws IOException {
-    requireLength(segment.header().bytes());
     long tornEnd = reader.endOfBytes(offset);
     Frame later = reader.next(offset, tornEnd);
     while (later != null) {
@@ -77,6 +76,10 @@ final class SegmentScan {
         throw damaged(offset, "a record is damaged, but later ones are intact");
       }
       later = reader.next(later.offset(), tornEnd);
+    }
+    if (limit != segment.header().bytes()) {
+      throw damaged(
+          offset, "the segment's end is damaged or missing; the file has " + limit + " bytes");
     }
     boolean unused = offset == SegmentHeader.BYTES && tornEnd == offset;
     Kind kind = unused ? Kind.UNUSED : Kind.UNFINISHED;

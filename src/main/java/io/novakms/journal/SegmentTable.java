@@ -76,7 +76,9 @@ final class SegmentTable {
     // Each restart leaves a short one.
     boolean crowded = count() > 2 * (SLACK + bytes / segmentBytes);
     boolean hopeful = noRoom && bytes > currentBytes + segmentBytes;
-    return wasteful || crowded || hopeful ? bytesByNumber.firstKey() : 0;
+    // A long copy is split at once, while the space of the journal that it replaced is still free.
+    boolean oversized = bytesByNumber.firstEntry().getValue() > slack;
+    return wasteful || crowded || hopeful || oversized ? bytesByNumber.firstKey() : 0;
   }
 
   void release(long number) {

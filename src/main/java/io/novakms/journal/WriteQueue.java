@@ -177,7 +177,12 @@ final class WriteQueue {
 
   /** Takes nothing more, and gives out what will not be written. */
   List<Pending> fail(Throwable cause) {
-    failure = failure != null ? failure : new JournalException(Problem.FAILED, cause);
+    if (failure == null) {
+      failure =
+          cause instanceof JournalException named
+              ? named
+              : new JournalException(Problem.FAILED, cause);
+    }
     List<Pending> lost = new ArrayList<>(unwritten);
     lost.addAll(pending);
     unwritten = List.of();

@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
@@ -33,6 +34,8 @@ public final class ClusterRestore {
   private static final Duration MAJORITY_TIME = Duration.ofSeconds(40);
 
   private static final Duration MAJORITY_POLL = Duration.ofSeconds(2);
+
+  private static final Duration CONSENT_TIME = Duration.ofSeconds(5);
 
   private final StoreTrust trust;
   private final Gate gate;
@@ -96,7 +99,30 @@ public final class ClusterRestore {
     }
   }
 
+  /**
+   * Accepts the loss of this node's data. If a damaged journal caused it, the consent also applies
+   * to the members that report a damaged journal now: no volume can bring their data back either.
+   */
+  public void acceptLoss() {
+    boolean isDamage = trust.lostBytes() > 0;
+    trust.apply(TrustEvent.Simple.LOSS_ACCEPTED);
+    if (isDamage) {
+      afterTheirReports(
+          context.ticker().nanos() + CONSENT_TIME.toNanos(),
+          (secret, peer) -> {
+            cluster.losses().acceptDamage(peer.wallet());
+            return cluster.process().push(peer, secret);
+          });
+    }
+  }
+
   private void recoverMembers(long end) {
+    afterTheirReports(end, (secret, peer) -> recover(secret, peer, end));
+  }
+
+  /** Asks each member for its present loss, and then runs {@code step} with it. */
+  private void afterTheirReports(
+      long end, BiFunction<VerifiedSecret, Peer, CompletableFuture<?>> step) {
     List<CompletableFuture<?>> calls = new ArrayList<>();
     for (Peer peer : cluster.peers().get().peers()) {
       gate.lastVerifiedSecret()
@@ -105,7 +131,7 @@ public final class ClusterRestore {
                   cluster
                       .process()
                       .push(peer, secret)
-                      .thenCompose(none -> recover(secret, peer, end)))
+                      .thenCompose(none -> step.apply(secret, peer)))
           .ifPresent(calls::add);
     }
     await(CompletableFuture.allOf(calls.toArray(CompletableFuture<?>[]::new)), left(end));

@@ -1,7 +1,6 @@
 package io.novakms.node;
 
 import io.novakms.debt.TrustDuties;
-import io.novakms.journal.NodeJournal;
 import io.novakms.model.NotReady;
 import io.novakms.peer.PeerSet;
 import io.novakms.secret.SecondHolder;
@@ -19,7 +18,7 @@ import java.util.Optional;
 public final class OpeningConditions {
   private final LegacyMembers members;
   private final StaleData stale;
-  private final Optional<NodeJournal> journal;
+  private final Optional<JournalReading> journal;
   private final SecondHolder second;
   private final SnapshotPull pull;
   private final TrustDuties trust;
@@ -35,7 +34,7 @@ public final class OpeningConditions {
   public OpeningConditions(
       LegacyMembers members,
       StaleData stale,
-      Optional<NodeJournal> journal,
+      Optional<JournalReading> journal,
       SecondHolder second,
       SnapshotPull pull,
       TrustDuties trust,
@@ -57,11 +56,7 @@ public final class OpeningConditions {
     return stale
         .missing(secret, peers)
         .or(() -> pull.prepare(secret))
-        .or(
-            () ->
-                journal.flatMap(
-                    own ->
-                        own.missing(secret.secret(), () -> stale.withUnreadJournal(secret, peers))))
+        .or(() -> journal.flatMap(own -> own.missing(secret, peers)))
         .or(() -> process.introduce(secret, peers))
         .or(() -> second.missing(secret, peers))
         .or(() -> trust.missingSnapshot(secret, peers))

@@ -226,6 +226,17 @@ public final class StaleData {
                 + " node's disk, run 'nova-kms node read-older-journal'"));
   }
 
+  /** Returns whether a journal can be the only holder of a write, whatever other members do. */
+  boolean isJournalIrreplaceable(PeerSet members) {
+    return !isReplaceable || members.isAlone();
+  }
+
+  /** Returns whether enough other members confirm that they have every acknowledged write. */
+  boolean canOthersReplaceJournal(VerifiedSecret secret, PeerSet members) {
+    PeerReports others = reported(members);
+    return areEnoughCaughtUp(others) && unconfirmed(secret, others, "").isEmpty();
+  }
+
   private boolean areEnoughCaughtUp(PeerReports others) {
     Set<Wallet> askable = askable();
     return others.caughtUp(askable).size() >= needed(askable);

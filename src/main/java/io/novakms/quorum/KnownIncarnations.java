@@ -214,6 +214,11 @@ public final class KnownIncarnations implements IncarnationKeeper {
     become(now.after(now.others(), Math.max(clock.millis(), now.incarnation() + 1)));
   }
 
+  /** Appends the present incarnation to the journal again. */
+  public synchronized void saveAgain() {
+    become(current());
+  }
+
   /** Returns whether members have ended an incarnation that they knew this process to be in. */
   boolean wasSuperseded() {
     return wasSuperseded;

@@ -9,8 +9,9 @@ import java.util.Optional;
  * @param witness the member that reported the loss, if one did
  * @param limit only a journal whose last incarnation is below this number can end the debt. A later
  *     one was written during the debt
+ * @param lostBytes about how much of a damaged journal was not used; 0 for other causes
  */
-public record Debt(Cause cause, Optional<Wallet> witness, long limit) {
+public record Debt(Cause cause, Optional<Wallet> witness, long limit, long lostBytes) {
   /**
    * The limit of a debt that no journal can end, because an earlier release acknowledged writes
    * during it.
@@ -30,8 +31,15 @@ public record Debt(Cause cause, Optional<Wallet> witness, long limit) {
     MISSING,
     /** The journal ends before the noted or reported position. */
     OLD_COPY,
+    /** The journal was damaged, and the present one has at most its intact records. */
+    DAMAGED,
     /** An earlier process found the loss. */
     EARLIER
+  }
+
+  /** Creates a debt that no damage has caused. */
+  public Debt(Cause cause, Optional<Wallet> witness, long limit) {
+    this(cause, witness, limit, 0);
   }
 
   static Debt of(Cause cause, long limit) {
@@ -39,6 +47,10 @@ public record Debt(Cause cause, Optional<Wallet> witness, long limit) {
   }
 
   Debt because(Cause next) {
-    return new Debt(next, witness, limit);
+    return new Debt(next, witness, limit, lostBytes);
+  }
+
+  Debt withLostBytes(long bytes) {
+    return new Debt(cause, witness, limit, bytes);
   }
 }

@@ -59,6 +59,24 @@ public record Directory(FoundJournals found, Set<Found> marked, long incarnation
             || generation > noted.generation() && journal.isRewritten());
   }
 
+  /**
+   * Returns about how much was lost to damage; 0 if no journal shows that. A journal that followed
+   * damage is evidence of a loss, unless it is inherited, and the note shows that the debt has
+   * ended since.
+   */
+  long lostBytes(Wallet self, JournalNote note) {
+    long provenIn =
+        note.reach()
+            .filter(at -> at.wallet().equals(self) && !note.isLost())
+            .map(at -> at.position().incarnation())
+            .orElse(0L);
+    return found.afterDamage().entrySet().stream()
+        .filter(mark -> mark.getKey().equals(self) || mark.getValue().incarnation() > provenIn)
+        .mapToLong(mark -> mark.getValue().lostBytes())
+        .max()
+        .orElse(0);
+  }
+
   /** Returns whether the noted journal may be one of those that were not read. */
   boolean mayHide(JournalNote note) {
     return is(Reading.WITHOUT_OLDER)
@@ -71,7 +89,9 @@ public record Directory(FoundJournals found, Set<Found> marked, long incarnation
 
   /** Returns this directory once other members have replaced the journals that were not read. */
   Directory replaced() {
-    FoundJournals all = new FoundJournals(Reading.COMPLETE, found.generation(), found.journals());
+    FoundJournals all =
+        new FoundJournals(
+            Reading.COMPLETE, found.generation(), found.journals(), found.afterDamage());
     return new Directory(all, marked, incarnation);
   }
 }

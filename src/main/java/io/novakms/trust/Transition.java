@@ -39,6 +39,8 @@ final class Transition {
       searched(search);
     } else if (event instanceof TrustEvent.Restored backup) {
       settleIf(backup.loss() == before.currentLoss(), Outcome.RESTORED);
+    } else if (event instanceof TrustEvent.DamageAccepted consent) {
+      settleIf(before.lostBytes() > 0 && consent.loss() == before.currentLoss(), Outcome.SETTLED);
     } else {
       happened((TrustEvent.Simple) event);
     }
@@ -58,6 +60,11 @@ final class Transition {
 
   /** The first way out of a debt: the journal is back. */
   private void read(Directory found) {
+    long lostBytes = found.lostBytes(self, note.orElse(JournalNote.UNKNOWN));
+    if (lostBytes > 0) {
+      damaged(found, lostBytes);
+      return;
+    }
     if (isProven() && !found.is(Reading.WITHOUT_OLDER)) {
       // The memory has everything, and the node writes a new journal from it.
       return;
@@ -76,9 +83,18 @@ final class Transition {
     }
   }
 
+  /** Damage shows that a journal existed, so this is never an empty start that settings accept. */
+  private void damaged(Directory found, long lostBytes) {
+    directory = Optional.of(found);
+    JournalNote unnoted = new JournalNote(before.subject().origin(), Optional.empty(), false);
+    owe(note.orElse(unnoted), Cause.DAMAGED, Optional.empty());
+    debt = debt.map(open -> open.withLostBytes(lostBytes));
+  }
+
   private Cause cause(Directory found) {
     if (before.owesJournal() && (before.isLost() || found.hasJournalOf(self))) {
-      return before.isLost() ? debt.orElseThrow().cause() : Cause.EARLIER;
+      boolean staysTheSame = before.isLost() && before.lostBytes() == 0;
+      return staysTheSame ? debt.orElseThrow().cause() : Cause.EARLIER;
     }
     return found.hasJournalOf(self) || found.is(Reading.WITHOUT_OLDER)
         ? Cause.OLD_COPY

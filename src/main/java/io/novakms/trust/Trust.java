@@ -95,6 +95,11 @@ public record Trust(
     return debt.filter(open -> open.cause() != Cause.STARTING).isPresent();
   }
 
+  /** Returns about how much of a damaged journal was not used, while that debt lasts; else 0. */
+  public long lostBytes() {
+    return debt.map(Debt::lostBytes).orElse(0L);
+  }
+
   /** Returns whether an empty store is the only evidence for the debt. */
   public boolean isEmptyStart() {
     return debt.isPresent() && !owesJournal();

@@ -34,6 +34,13 @@ public sealed interface TrustEvent {
    */
   record Restored(Optional<Wallet> at, long loss) implements TrustEvent {}
 
+  /**
+   * An operator has accepted, at another member, the loss of what was in damaged journals.
+   *
+   * @param loss the {@link Trust#currentLoss} that this node had reported to that member
+   */
+  record DamageAccepted(Wallet at, long loss) implements TrustEvent {}
+
   /** The events without details. */
   enum Simple implements TrustEvent {
     /** A member without debt has given its snapshot. */

@@ -2,6 +2,7 @@ package io.novakms.wiring;
 
 import io.novakms.debt.StoreTrust;
 import io.novakms.debt.TrustDuties;
+import io.novakms.node.JournalReading;
 import io.novakms.node.OpeningConditions;
 import io.novakms.node.StaleData;
 import io.novakms.node.WarmUp;
@@ -48,7 +49,7 @@ final class OpeningGraph {
         new OpeningConditions(
             replication.legacy,
             stale,
-            storage.journal,
+            storage.journal.map(journal -> new JournalReading(journal, stale, node.ticker)),
             secret.secondHolder,
             pull,
             trustDuties,

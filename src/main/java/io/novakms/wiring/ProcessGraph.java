@@ -1,5 +1,6 @@
 package io.novakms.wiring;
 
+import io.novakms.peer.Probe;
 import io.novakms.peer.ProcessProbe;
 import io.novakms.sync.process.MemberPositions;
 import io.novakms.sync.process.OwnProcess;
@@ -22,6 +23,7 @@ final class ProcessGraph {
                 node.tee::wallet,
                 node.config.inEnclave(),
                 probe,
+                wallet -> peers.health.of(wallet).flatMap(Probe::status),
                 node.urls,
                 peers.proofs::secret,
                 storage.journal,

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.zip.CRC32C;
 
 /** Alters a segment or a backup as its host can: without a key, but with correct checksums. */
-final class Forgery {
+public final class Forgery {
   private static final int NUMBER_AT = 16;
   private static final int KIND_AT = 6;
 
@@ -22,6 +22,11 @@ final class Forgery {
       at += sizeAt(file, at);
     }
     return offsets;
+  }
+
+  /** Returns the offsets of the frames in {@code file} that have more than {@code bytes}. */
+  public static List<Integer> framesOver(int bytes, byte[] file) {
+    return frames(file).stream().filter(offset -> sizeAt(file, offset) > bytes).toList();
   }
 
   /** Returns a copy in which the frame at {@code offset} has the kind with that code. */

@@ -182,7 +182,7 @@ class NodeJournalTest {
   }
 
   @Test
-  void failedSyncIsNoAnswerAndEndsWritesUntilARestart() {
+  void failedSyncIsNoAnswerAndEndsWritesToThatJournal() {
     node.open();
     node.putDurably("key", "kept");
     disk.failsAt(2, new Random(1));

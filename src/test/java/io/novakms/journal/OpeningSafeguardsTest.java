@@ -183,12 +183,14 @@ class OpeningSafeguardsTest {
   void vanishedJournalRefusesWritesUntilItIsWrittenAgainFromMemory() throws IOException {
     disk.delete(disk.segments().get(0));
 
+    disk.setFull(true);
     node.pass(1);
 
     assertRefusesWrites();
     assertThat(listener.events).containsExactly("vanished");
-    assertThat(node.journal.position()).isEmpty();
-    node.serve(OLD);
+    disk.setFull(false);
+    node.pass(2);
+    node.putDurably("key", "healed");
     restart();
     node.serve(OLD);
     assertThat(node.values()).containsOnlyKeys("key");

@@ -57,6 +57,7 @@ final class Machine implements Network.Host {
 
   private final Set<String> refusedTypes = new HashSet<>();
   private boolean isEarlier;
+  private boolean isListening = true;
   private boolean takesClaimBatches = true;
   private int openedIn;
   private TeeKeys keys;
@@ -151,6 +152,11 @@ final class Machine implements Network.Host {
 
   boolean isEarlier() {
     return isEarlier;
+  }
+
+  /** Opens or closes its port, as a server does independently of the node. */
+  void setListening(boolean listens) {
+    isListening = listens;
   }
 
   /** Where it is. */
@@ -424,7 +430,7 @@ final class Machine implements Network.Host {
 
   @Override
   public Optional<Process> listening() {
-    return Optional.ofNullable(process).filter(Process::isAlive);
+    return Optional.ofNullable(process).filter(Process::isAlive).filter(any -> isListening);
   }
 
   @Override

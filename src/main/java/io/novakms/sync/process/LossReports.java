@@ -24,15 +24,18 @@ public final class LossReports {
   private static final String BEHIND = "behind";
   private static final String POSITION = "position";
   private static final String RESTORED = "restored";
+  private static final String DAMAGED = "damaged";
+  private static final String CONSENTED = "consented";
 
   private final String process;
   private final MemberPositions positions;
   private final Map<Wallet, Loss> reported = new ConcurrentHashMap<>();
   private final Map<Wallet, Loss> restored = new ConcurrentHashMap<>();
+  private final Map<Wallet, Loss> consented = new ConcurrentHashMap<>();
   private final TrustKeeper trust;
 
-  /** One loss of one process of a member. */
-  public record Loss(String process, long number) {}
+  /** One loss of one process of a member, and whether a damaged journal caused it. */
+  public record Loss(String process, long number, boolean isDamage) {}
 
   LossReports(String process, MemberPositions positions, TrustKeeper trust) {
     this.trust = trust;
@@ -50,6 +53,11 @@ public final class LossReports {
     restored.put(member, loss);
   }
 
+  /** Passes an operator's consent on to {@code member}, if it reports a damaged journal now. */
+  public void acceptDamage(Wallet member) {
+    of(member).filter(Loss::isDamage).ifPresent(loss -> consented.put(member, loss));
+  }
+
   /** Adds the reports for {@code receiver} to {@code field}, and returns it. */
   ObjectNode write(Wallet receiver, ObjectNode field) {
     Trust own = trust.current();
@@ -58,13 +66,20 @@ public final class LossReports {
       if (own.mayVouch()) {
         field.put(ACCEPTED, true);
       }
+      if (own.lostBytes() > 0) {
+        field.put(DAMAGED, true);
+      }
     }
     positions.objection(receiver).ifPresent(objection -> add(objection, field));
-    Loss ended = restored.get(receiver);
-    if (ended != null) {
-      field.putObject(RESTORED).put(ID, ended.process()).put(LOSS, ended.number());
-    }
+    addEnd(RESTORED, restored.get(receiver), field);
+    addEnd(CONSENTED, consented.get(receiver), field);
     return field;
+  }
+
+  private static void addEnd(String name, Loss ended, ObjectNode field) {
+    if (ended != null) {
+      field.putObject(name).put(ID, ended.process()).put(LOSS, ended.number());
+    }
   }
 
   /**
@@ -93,13 +108,22 @@ public final class LossReports {
     if (process.equals(backup.path(ID).textValue())) {
       trust.apply(new TrustEvent.Restored(Optional.of(sender), backup.path(LOSS).asLong()));
     }
+    JsonNode consent = field.path(CONSENTED);
+    if (process.equals(consent.path(ID).textValue())) {
+      trust.apply(new TrustEvent.DamageAccepted(sender, consent.path(LOSS).asLong()));
+    }
   }
 
   /** Records the loss that {@code member} states in a response. */
   void answered(Wallet member, JsonNode response) {
-    Loss loss = new Loss(response.path(ID).asText(), response.path(LOSS).asLong());
+    Loss loss =
+        new Loss(
+            response.path(ID).asText(),
+            response.path(LOSS).asLong(),
+            response.path(DAMAGED).asBoolean());
     reported.compute(member, (wallet, before) -> loss.number() == 0 ? null : loss);
     restored.computeIfPresent(member, (wallet, ended) -> ended.equals(loss) ? ended : null);
+    consented.computeIfPresent(member, (wallet, ended) -> ended.equals(loss) ? ended : null);
   }
 
   /** Stops repeating the objection in {@code request}, if its process has responded. */
@@ -114,5 +138,6 @@ public final class LossReports {
   void retain(PeerSet peers) {
     reported.keySet().removeIf(wallet -> !peers.mayBePeer(wallet));
     restored.keySet().removeIf(wallet -> !peers.mayBePeer(wallet));
+    consented.keySet().retainAll(reported.keySet());
   }
 }

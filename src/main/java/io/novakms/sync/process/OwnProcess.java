@@ -5,12 +5,14 @@ import io.novakms.diagnostics.LogContext;
 import io.novakms.journal.JournalPosition;
 import io.novakms.journal.NodeJournal;
 import io.novakms.model.KmsException;
+import io.novakms.model.Majority;
 import io.novakms.model.NotReady;
 import io.novakms.model.Reason;
 import io.novakms.model.Scheduler;
 import io.novakms.model.Ticker;
 import io.novakms.model.Wallet;
 import io.novakms.peer.PeerSet;
+import io.novakms.peer.PeerStatus;
 import io.novakms.peer.ProcessProbe;
 import io.novakms.peer.UrlPolicy;
 import io.novakms.quorum.KnownIncarnations;
@@ -21,8 +23,10 @@ import io.novakms.trust.TrustKeeper;
 import java.lang.System.Logger.Level;
 import java.net.URI;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
@@ -56,6 +60,7 @@ public final class OwnProcess {
       Supplier<Wallet> self,
       boolean inEnclave,
       ProcessProbe probe,
+      Function<Wallet, Optional<PeerStatus>> statuses,
       UrlPolicy urls,
       Supplier<Optional<VerifiedSecret>> secret,
       Optional<NodeJournal> journal,
@@ -123,11 +128,27 @@ public final class OwnProcess {
                         + ". Check the context root, the port and any proxy, or run 'nova-kms registry update'")
             .or(() -> disputed(shown)),
         Level.WARNING);
-    if (fault.isPresent() && url.says(Verdict.UNCONFIRMED) && isContinued()) {
+    if (fault.isPresent()
+        && url.says(Verdict.UNCONFIRMED)
+        && isContinued()
+        && canCatchUp(members)) {
       parts.incarnations().end();
     }
     isCaughtUpAnew = !isContinued() && parts.incarnations().hasCaughtUp();
     return Optional.empty();
+  }
+
+  /**
+   * Returns whether a new incarnation could catch up now. Otherwise it would not clear this
+   * process, and would keep it from confirming absences even if its port only opens late.
+   */
+  private boolean canCatchUp(PeerSet members) {
+    List<PeerStatus> known =
+        members.wallets().stream().map(parts.statuses()).flatMap(Optional::stream).toList();
+    long caughtUp = known.stream().filter(one -> one.details().isCaughtUp().orElse(false)).count();
+    int others = members.wallets().size();
+    return caughtUp >= new Majority(others + 1).recovery()
+        || known.stream().filter(PeerStatus::servesPeers).count() == others;
   }
 
   private Optional<String> disputed(String shown) {

@@ -190,7 +190,7 @@ public final class SnapshotPull {
     if (completeUnder != null) {
       return Optional.empty();
     }
-    if (peers.isAlone() && !reliesOnOthers && !context.catchUp().trust().needsData()) {
+    if (peers.isAlone() && !lacksData(context.catchUp().trust())) {
       return open(Level.INFO, "no snapshot is needed: the registry lists no other member");
     }
     sources.retain(peers);
@@ -216,7 +216,7 @@ public final class SnapshotPull {
         !reliesOnOthers
             && sources.noneServes(peers)
             && (hasOwnSecret() || sources.allWait(peers) || sources.someLostData());
-    if (reliesOnOthers || own.needsData()) {
+    if (lacksData(own)) {
       return peers.isAlone()
           ? awaiting(
               "this node set its data aside because other members had caught up, and the"
@@ -232,6 +232,12 @@ public final class SnapshotPull {
       return open(Level.WARNING, "no snapshot is available: all other members wait for one, too");
     }
     return Optional.of(sources.endOfAttempt(peers));
+  }
+
+  /** The intact records of a damaged journal are served like those of a whole one, but in debt. */
+  private boolean lacksData(Trust own) {
+    boolean hasSalvaged = own.lostBytes() > 0 && intake.storedBytes() > 0;
+    return reliesOnOthers || own.needsData() && !hasSalvaged;
   }
 
   private static Optional<NotReady> awaiting(String why) {

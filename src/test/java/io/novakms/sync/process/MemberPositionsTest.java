@@ -51,6 +51,7 @@ class MemberPositionsTest {
               () -> MEMBER,
               false,
               new ProcessProbe(null, new SecureRandom(), Duration.ZERO),
+              wallet -> Optional.empty(),
               new UrlPolicy(true, false),
               Optional::empty,
               Optional.empty(),

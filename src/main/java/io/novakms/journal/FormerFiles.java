@@ -1,0 +1,57 @@
+package io.novakms.journal;
+
+import io.novakms.crypto.MasterSecret;
+import io.novakms.diagnostics.LogContext;
+import io.novakms.disk.Disk;
+import io.novakms.journal.JournalException.Problem;
+import io.novakms.model.Wallet;
+import java.io.IOException;
+import java.lang.System.Logger.Level;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** The segments that were set aside. No node reads them, and only an operator deletes them. */
+final class FormerFiles {
+  /** With this many journals set aside, a node sets no further one aside in order to heal. */
+  static final int MAX_JOURNALS = 4;
+
+  private static final System.Logger LOG = LogContext.logger("io.novakms.journal");
+  private static final Pattern NAME = Pattern.compile("former-([0-9]+)-journal-.*\\.segment");
+
+  private FormerFiles() {}
+
+  /** Sets one file aside, and returns its new name. The directory must be synced afterwards. */
+  static String rename(Disk disk, String name, long atMs) throws IOException {
+    String former = "former-" + atMs + "-" + name;
+    disk.rename(name, former);
+    return former;
+  }
+
+  /**
+   * Sets aside the closed journals of all generations of {@code secret}, except those of members.
+   *
+   * @throws JournalException as {@link Journal#open}; some files may have their new names then
+   */
+  static void setAside(JournalSetup setup, Wallet self, MasterSecret secret, Succession others) {
+    SegmentFiles own = new SegmentFiles(setup, self, secret);
+    List<String> files = new ArrayList<>(InheritedJournals.setAside(setup, own, others));
+    files.addAll(new OlderJournals(setup, self, secret, others).setAside());
+    LOG.log(Level.WARNING, "set aside the journal in KMS_DATA_DIR: {0}", files);
+  }
+
+  /** Throws a {@link JournalException} if {@link #MAX_JOURNALS} journals are already set aside. */
+  static void requireRoom(Disk disk) throws IOException {
+    long journals =
+        disk.list().stream()
+            .map(NAME::matcher)
+            .filter(Matcher::matches)
+            .map(name -> name.group(1))
+            .distinct()
+            .count();
+    if (journals >= MAX_JOURNALS) {
+      throw new JournalException(Problem.CROWDED, null, journals);
+    }
+  }
+}

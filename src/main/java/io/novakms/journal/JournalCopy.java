@@ -1,0 +1,99 @@
+package io.novakms.journal;
+
+import io.novakms.disk.DiskFile;
+import io.novakms.store.Change;
+import io.novakms.store.RecordsUnderSecret;
+import io.novakms.store.StoreWalk;
+import java.io.ByteArrayOutputStream;
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+
+/**
+ * Writes a whole journal from memory into one sealed segment, which releases all earlier ones. The
+ * segment is a draft until {@link #commit}, so a crash leaves either the former journal or this
+ * one. No existing file is written to. Not thread-safe.
+ */
+final class JournalCopy implements Closeable {
+  /** Maximum size of one write and its sync, so that a large copy does not look like a stall. */
+  private static final int CHUNK_BYTES = 1 << 22;
+
+  private final SegmentFiles files;
+  private final Segment draft;
+  private final ByteArrayOutputStream chunk = new ByteArrayOutputStream();
+  private long written = SegmentHeader.BYTES;
+  private boolean isCommitted;
+
+  /** Begins the draft of segment {@code number}, in place of any earlier draft. */
+  JournalCopy(SegmentFiles files, long number) throws IOException {
+    this.files = files;
+    files.deleteUnfinished();
+    this.draft = files.draftCopy(number);
+  }
+
+  /** Adds every record of {@code store}, which must accept no records meanwhile, and syncs them. */
+  void addRecords(RecordsUnderSecret store) throws IOException {
+    StoreWalk walk = store.walk();
+    while (walk.hasNext()) {
+      for (Change change : walk.next()) {
+        add(FrameKind.ENTRY, EntryCodec.encode(change.app(), change.record()));
+      }
+    }
+    // A store that was set aside looks empty.
+    store.requireOpen();
+    flush();
+  }
+
+  void addIncarnation(IncarnationMark mark) throws IOException {
+    add(FrameKind.INCARNATION, mark.encoded());
+  }
+
+  /**
+   * Ends the draft, and returns once it is on the disk.
+   *
+   * @param replacesOlderGenerations whether to add the completion mark of a rotation
+   */
+  void seal(boolean replacesOlderGenerations) throws IOException {
+    if (replacesOlderGenerations) {
+      add(FrameKind.REWRITTEN, new byte[0]);
+    }
+    add(FrameKind.RELEASED, ByteBuffer.allocate(Long.BYTES).putLong(draft.number() - 1).array());
+    add(FrameKind.CLOSED, new byte[0]);
+    chunk.writeBytes(new byte[Frame.MARK_BYTES]);
+    flush();
+  }
+
+  /** Makes the sealed draft the journal. */
+  void commit() throws IOException {
+    draft.close();
+    files.commit(draft.number());
+    isCommitted = true;
+  }
+
+  private void add(FrameKind kind, byte[] plaintext) throws IOException {
+    byte[] frame = new byte[Frame.sizeOf(plaintext.length)];
+    long offset = written + chunk.size();
+    draft.codec().write(kind, offset, offset, plaintext, frame, 0);
+    chunk.writeBytes(frame);
+    if (chunk.size() >= CHUNK_BYTES) {
+      flush();
+    }
+  }
+
+  private void flush() throws IOException {
+    DiskFile file = draft.file();
+    file.write(written, chunk.toByteArray(), 0, chunk.size());
+    file.sync();
+    written += chunk.size();
+    chunk.reset();
+  }
+
+  /** Deletes a draft that was not committed, so that failed attempts take no space. */
+  @Override
+  public void close() throws IOException {
+    if (!isCommitted) {
+      JournalWriter.closeQuietly(draft);
+      files.deleteUnfinished();
+    }
+  }
+}
