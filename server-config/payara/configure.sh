@@ -74,6 +74,23 @@ check_files() {
   audit_directory=$(dirname "$(value AUDIT_LOG)")
   [ -w "$audit_directory" ] || fail "the directory of AUDIT_LOG, $audit_directory, must exist and be writable"
 }
+
+# Adds the module that keeps Payara from losing an application. Another domain may have the former file open.
+install_module() {
+  extension=$here/nova-kms-payara.jar
+  if [ ! -r "$extension" ]; then
+    echo "configure.sh: Payara may run without the node, because $extension is missing;" \
+      "copy all of server-config from a release, or from a clone after mvn package" >&2
+  elif ! cmp -s "$extension" "$module"; then
+    if { cp "$extension" "$module.part" && chmod 644 "$module.part" && mv "$module.part" "$module"; } 2> /dev/null; then
+      echo "installed: $module"
+    else
+      echo "configure.sh: Payara may run without the node, because this user can't write $module;" \
+        "copy $extension there before you start the server" >&2
+    fi
+  fi
+}
+
 management_port=$(admin_port)
 if [ "$target" = server ]; then
   check_files
@@ -101,6 +118,7 @@ if [ ! -d "$original" ]; then
 fi
 [ "$target" = server ] || [ -f "$original/$settings.logging" ] || cp -p "$logging" "$original/$settings.logging"
 [ -z "$node_dir" ] || protect_aliases
+install_module
 domain_settings > "$work/before"
 cp "$config/domain.xml" "$work/domain.before"
 [ "$target" != server ] || replace_java_options "$work/java"

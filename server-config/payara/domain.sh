@@ -12,13 +12,15 @@ fail() {
   exit 1
 }
 
-# Sets payara, domain, config (the domain's directory of configuration) and original (the copy).
+# Sets payara, domain, config (the domain's directory of configuration), original (the copy), and module (the place
+# of nova-kms-payara.jar, which all domains of the server share).
 open_domain() {
   [ -n "$1" ] && [ -x "$1/bin/asadmin" ] || fail "there is no bin/asadmin in '$1'"
   payara=$(cd "$1" && pwd)
   domain=${2:-domain1}
   config=$payara/glassfish/domains/$domain/config
   original=$config/nova-kms.original
+  module=$payara/glassfish/modules/nova-kms-payara.jar
   [ -f "$config/domain.xml" ] || fail "there is no domain '$domain' in $payara"
 }
 

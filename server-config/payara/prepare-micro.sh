@@ -57,15 +57,22 @@ case ${LC_ALL:-${LC_CTYPE:-${LANG:-C}}} in C | POSIX) export LC_ALL=C.UTF-8 ;; e
 [ ! -e "$home" ] || [ -f "$home/java.options" ] || fail "$home exists, but this script did not create it; move it away"
 rm -rf "$home"
 mkdir "$home"
+extension=$here/nova-kms-payara.jar
 {
   cat "$here/micro-java.options"
   echo --enable-native-access=ALL-UNNAMED
   quoted "-Dfish.payara.micro.BootJar=$(file_uri "$home/launch-micro.jar")"
   quoted "-Dfish.payara.micro.UnpackDir=$home"
   echo -cp
-  quoted "$home/launch-micro.jar"
+  quoted "$home/launch-micro.jar:$home/nova-kms-payara.jar"
   echo fish.payara.micro.impl.PayaraMicroImpl
 } > "$home/java.options"
+if [ -r "$extension" ]; then
+  cp "$extension" "$home"
+else
+  echo "prepare-micro.sh: Payara may run without the node, because $extension is missing;" \
+    "copy all of server-config from a release, or from a clone after mvn package" >&2
+fi
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 "$java" -jar "$jar" --rootdir "$home" --outputlauncher > "$work/log" 2>&1 || {
@@ -101,8 +108,7 @@ mv "$work/default-web.xml" "$home/config"
 mv "$work/cacerts.p12" "$home/config"
 [ -n "$war" ] || exit 0
 
-# Nothing listens on port 9, the discard port. The heap begins in a size with which Payara does not lose the
-# application, as in start-micro.sh.
+# Nothing listens on port 9, the discard port.
 mkdir "$work/root"
 cp -R "$home/config" "$home/docroot" "$home/lib" "$work/root"
 # The server ends where the machine's own name has no address, as in some builds of images; it looks up no other.

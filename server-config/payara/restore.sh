@@ -40,4 +40,7 @@ take_back domain.xml
 rm -rf "$original.done"
 mv "$original" "$original.done"
 rm -r "$original.done"
+# The module stays while another domain is configured.
+set -- "$payara"/glassfish/domains/*/config/nova-kms.original
+[ -d "$1" ] || rm -f "$module" 2> /dev/null || echo "restore.sh: this user can't delete $module, which remains" >&2
 echo "restored: $domain of $payara"

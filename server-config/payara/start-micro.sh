@@ -102,6 +102,11 @@ was_moved() {
   [ -n "$original" ] && [ ! "$original" -ef "$1" ]
 }
 
+# Keeps Payara from losing the application, and ends a server that has none. A prepared server has its own copy,
+# and so has the runnable jar, whose copy of this script is not a file.
+extension=
+[ ! -f "$0" ] || extension=$(cd "$(dirname "$0")" && pwd)/nova-kms-payara.jar
+
 # Has Java give back once a minute what its compiler took while the node started. Not every Java 17 can.
 trim=-XX:TrimNativeHeapInterval=60000
 trims=
@@ -136,6 +141,11 @@ while [ "$left" -gt 0 ]; do
     set -- "$@" -jar "$jar"
     continue
   fi
+  if [ -r "$jar" ] && [ -r "$extension" ] && [ ! -f "$home/nova-kms-payara.jar" ]; then
+    echo "start-micro.sh: $home was prepared without nova-kms-payara.jar, and is not used: run prepare-micro.sh again" >&2
+    set -- "$@" -jar "$jar"
+    continue
+  fi
   if was_moved "$home"; then
     echo "start-micro.sh: $home was prepared in $original: run prepare-micro.sh again" >&2
     if [ -r "$jar" ]; then
@@ -149,14 +159,15 @@ while [ "$left" -gt 0 ]; do
   cp -R "$home/config" "$home/docroot" "$home/lib" "$root"
   # Java ignores an archive of another Java or another server, but crashes on a damaged one.
   archive=-XX:SharedArchiveFile=$home/classes.jsa
+  classes=$home/launch-micro.jar:$home/nova-kms-payara.jar
   # shellcheck disable=SC2086 # Two options.
   if watches_classes "$@"; then
     echo "start-micro.sh: $home/classes.jsa is not used, since Java may crash on it with an agent or a recording" >&2
-  elif runs_with "$trim" $quiet "$archive" -cp "$home/launch-micro.jar"; then
+  elif runs_with "$trim" $quiet "$archive" -cp "$classes"; then
     # Asked together: each start of Java takes a tenth of a second.
     trims=yes
     set -- "$@" $quiet "$archive"
-  elif runs_with $quiet "$archive" -cp "$home/launch-micro.jar"; then
+  elif runs_with $quiet "$archive" -cp "$classes"; then
     set -- "$@" $quiet "$archive"
   else
     echo "start-micro.sh: $home/classes.jsa is damaged, and not used: run prepare-micro.sh again" >&2
@@ -192,9 +203,17 @@ case " $* $inherited" in
     ;;
 esac
 
+if [ -n "$jar" ] && [ -z "$root" ] && [ -n "$extension" ]; then
+  # Java would take an equals sign for the end of the path.
+  if [ -r "$extension" ] && [ "${extension#*=}" = "$extension" ]; then
+    set -- "-javaagent:$extension" "$@"
+  else
+    echo "start-micro.sh: Payara may run without the node, because $extension is missing or has = in its path;" \
+      "copy all of server-config from a release, or from a clone after mvn package" >&2
+  fi
+fi
+
 # Options of the operator come later, and win. The heap begins small, since what it once took it keeps.
-# Payara loses the application if garbage is collected just after it has created its first class loader.
-# A minimum size for the young generation makes that rare.
 set -- -Xms109m -XX:NewSize=45m "$@"
 # The cryptographic libraries are native. Java 24 and newer warn about them unless they are allowed.
 set -- --enable-native-access=ALL-UNNAMED "$@"

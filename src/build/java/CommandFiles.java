@@ -18,8 +18,8 @@ import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
 
 /**
- * Lays out the {@code nova-kms} command in {@code target/bin} and {@code target/lib}. The same
- * inputs give the same bytes.
+ * Lays out the {@code nova-kms} command in {@code target/bin} and {@code target/lib}, and its
+ * extension of Payara in {@code server-config/payara}. The same inputs give the same bytes.
  *
  * <pre>
  * CommandFiles.java BASEDIR TARGET TIMESTAMP CLASSPATH
@@ -28,6 +28,17 @@ import java.util.zip.ZipOutputStream;
 final class CommandFiles {
   /** Libraries that only the build needs, and bundles of API jars that are also there singly. */
   private static final List<String> UNUSED = List.of("rxjava-", "snakeyaml-", "jakarta.jakartaee-");
+
+  private static final String EXTENSION = "io.novakms.cli.payara.PayaraExtension";
+
+  /** Has HK2 create the extension before run level 10, at which Payara loads applications. */
+  private static final String EXTENSION_SERVICE =
+      """
+      [%s]
+      scope=org.glassfish.hk2.runlevel.RunLevel
+      metadata=runLevelValue={9},runLevelMode={0}
+      """
+          .formatted(EXTENSION);
 
   private CommandFiles() {}
 
@@ -47,10 +58,10 @@ final class CommandFiles {
     Map<String, Path> content = files(target.resolve("classes"), "");
     content.putAll(files(base.resolve("src/main/webapp"), "webapp/"));
     // The runnable jar has no server-config directory, but starts its node with this script too.
-    // The enclave's image builds only the WAR, and has no such file at this point.
     Path startScript = base.resolve("server-config/payara/start-micro.sh");
     if (Files.exists(startScript)) {
       content.put("start-micro.sh", startScript);
+      writeExtension(startScript.resolveSibling("nova-kms-payara.jar"), target, time);
     }
     writeJar(lib.resolve("nova-kms-command.jar"), manifest(libraries), content, time);
 
@@ -61,6 +72,26 @@ final class CommandFiles {
           script, Files.readString(base.resolve("src/main/sh/" + name)).replace("\r\n", "\n"));
       script.toFile().setExecutable(true, false);
     }
+  }
+
+  /** The jar lies beside the scripts that use it, because operators and images copy only those. */
+  private static void writeExtension(Path jar, Path target, LocalDateTime time) throws IOException {
+    String classes = "io/novakms/cli/payara/";
+    Map<String, Path> content = files(target.resolve("classes").resolve(classes), classes);
+    content.put(
+        "META-INF/hk2-locator/default",
+        Files.writeString(target.resolve("payara-extension.hk2"), EXTENSION_SERVICE));
+    Manifest manifest = new Manifest();
+    Attributes main = manifest.getMainAttributes();
+    main.put(Attributes.Name.MANIFEST_VERSION, "1.0");
+    main.putValue("Premain-Class", EXTENSION);
+    // Payara Server loads it as an OSGi bundle.
+    main.putValue("Bundle-ManifestVersion", "2");
+    main.putValue("Bundle-SymbolicName", "io.novakms.payara");
+    main.putValue("DynamicImport-Package", "*");
+    // A server that runs from the former jar keeps its file.
+    Files.deleteIfExists(jar);
+    writeJar(jar, manifest, content, time);
   }
 
   private static Map<String, Path> libraries(String classPath) throws IOException {

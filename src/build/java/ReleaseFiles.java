@@ -62,6 +62,7 @@ final class ReleaseFiles {
   private static final Pattern EXAMPLE = Pattern.compile("(?s)```python\\R(.*?)```");
 
   private static final String WAR = "nova-kms.war";
+  private static final String EXTENSION = "nova-kms-payara.jar";
   private static final String SBOM = "nova-kms.cdx.json";
   private static final String SUMS = "SHA256SUMS";
 
@@ -233,6 +234,7 @@ final class ReleaseFiles {
             new ZipOutputStream(Files.newOutputStream(target.resolve(name + ".jar")))) {
       copy(in, out);
       append(out, LAUNCHER_FILE, target.resolve("classes").resolve(LAUNCHER_FILE));
+      append(out, "MICRO-INF/lib/" + EXTENSION, payara.resolve(EXTENSION));
       for (Path jar : commandLibraries()) {
         append(out, "COMMAND-INF/" + jar.getFileName(), jar);
       }

@@ -13,6 +13,7 @@ public final class JvmRules {
   private static final String DEBUGGER = "-agentlib:jdwp.*|-Xrunjdwp.*|-agentpath:[^=]*jdwp\\..*";
   private static final String JMX_PASSWORD = "com.sun.management.jmxremote.authenticate";
   private static final String ANY_HOST = "jdk.internal.httpclient.disableHostnameVerification";
+  private static final String OWN_AGENT = "-javaagent:[^=]*/nova-kms-payara\\.jar";
   private static final List<String> HEAP_DUMPS =
       List.of("HeapDumpOnOutOfMemoryError", "HeapDumpBeforeFullGC", "HeapDumpAfterFullGC");
   private static final String REMOVE =
@@ -26,7 +27,7 @@ public final class JvmRules {
       String name = option.split(":", 2)[0];
       if (option.matches(DEBUGGER)) {
         found.add(unguarded("debugger_on", "The JVM accepts a debugger (JDWP, by " + name + ")."));
-      } else if (name.matches("-javaagent|-agentlib|-agentpath")) {
+      } else if (name.matches("-javaagent|-agentlib|-agentpath") && !option.matches(OWN_AGENT)) {
         found.skip("The code that " + name + " loads, which can read the master secret.");
       }
     }

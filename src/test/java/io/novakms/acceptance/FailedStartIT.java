@@ -31,6 +31,8 @@ class FailedStartIT {
   private static final String QUICK = "-XX:TieredStopAtLevel=1";
   private static final String NO_DIRECTORY = "KMS_DATA_DIR can't be used";
 
+  private static final String NOT_DEPLOYED = "The application was not deployed";
+
   private ServerPlan plan;
 
   @BeforeEach
@@ -44,6 +46,19 @@ class FailedStartIT {
   @Test
   void microEndsIfItsDataDirectoryCannotBeCreated() throws IOException {
     assertEnds(new PayaraMicro(plan).launch(unusableDirectory()), NO_DIRECTORY);
+  }
+
+  @Test
+  void microEndsIfNoCodeOfItsWarRuns() throws IOException {
+    assertEnds(new PayaraMicro(withDamagedWar()).launch(Map.of()), NOT_DEPLOYED);
+  }
+
+  /** Payara's main class catches this failure, and would exit with 0. */
+  @Test
+  void microEndsIfItCannotBoot() throws IOException {
+    Path options = Files.writeString(plan.file("options"), withoutHostNames());
+
+    assertEnds(new PayaraMicro(plan).withJavaOption("@" + options).launch(Map.of()), NOT_DEPLOYED);
   }
 
   @Test
@@ -103,6 +118,10 @@ class FailedStartIT {
     environment.put("DEPLOY", withTheWar("deploy.asadmin"));
 
     assertEnds(startImage("payara-server.sh", plan.file("payara6"), environment), NO_DIRECTORY);
+
+    plan = withDamagedWar();
+    Map<String, String> damaged = Map.of("DEPLOY", withTheWar("deploy.asadmin"));
+    assertEnds(startImage("payara-server.sh", plan.file("payara6"), damaged), NOT_DEPLOYED);
   }
 
   @Test
@@ -121,6 +140,11 @@ class FailedStartIT {
     assertEnds(
         startImage("wildfly.sh", home, Map.of("KMS_NODE_TICK_SECONDS", "abc")),
         "KMS_NODE_TICK_SECONDS is 'abc'");
+  }
+
+  private ServerPlan withDamagedWar() throws IOException {
+    Path war = Files.writeString(plan.file("damaged.war"), "an interrupted download");
+    return new ServerPlan(plan.javaHome(), plan.directory(), war, plan.tls(), plan.settings());
   }
 
   private Process serverCommand(String setting, String javaOption) throws IOException {

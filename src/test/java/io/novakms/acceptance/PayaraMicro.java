@@ -13,6 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -44,6 +45,7 @@ final class PayaraMicro implements ServerUnderTest {
   private final int healthPort = FreePorts.next();
   private final int jmxPort = FreePorts.next();
   private BiFunction<Command, Path, Process> launcher = Command::start;
+  private final List<String> javaOptions = new ArrayList<>();
   private Process process;
 
   /** Installs it, which for Payara Micro is to write the files that it is started with. */
@@ -103,6 +105,12 @@ final class PayaraMicro implements ServerUnderTest {
   /** Makes the server write to a pipe, which {@code collector} copies to the log. */
   PayaraMicro writingTo(LogCollector collector) {
     launcher = collector::start;
+    return this;
+  }
+
+  /** Adds an option for the server's Java alone, which the script's other runs of Java lack. */
+  PayaraMicro withJavaOption(String option) {
+    javaOptions.add(option);
     return this;
   }
 
@@ -195,9 +203,10 @@ final class PayaraMicro implements ServerUnderTest {
   }
 
   private Command command() {
-    List<String> line =
+    List<String> line = new ArrayList<>(List.of(FILES.resolve("start-micro.sh").toString()));
+    line.addAll(javaOptions);
+    line.addAll(
         List.of(
-            FILES.resolve("start-micro.sh").toString(),
             "-Xmx512m",
             "-XX:TieredStopAtLevel=1",
             "-Dkms.https.port=" + port,
@@ -220,7 +229,7 @@ final class PayaraMicro implements ServerUnderTest {
             "--contextroot",
             "/",
             "--deploy",
-            plan.war().toString());
+            plan.war().toString()));
     return Command.of(plan, line.toArray(String[]::new))
         .with(Map.of("HTTP_PORT", Integer.toString(frontPort)))
         .with(Map.of("HEALTH_PORT", Integer.toString(healthPort)));

@@ -23,9 +23,9 @@ class PayaraMicroAcceptanceIT extends AcceptanceContract {
 
   /** No request provokes a stale callback reliably, so this test looks for the handler itself. */
   @Test
-  void deploymentInstallsTheHandlerOfStaleWriteCallbacks() {
+  void extensionInstallsTheHandlerOfStaleWriteCallbacks() {
     JvmProcess server = new JvmProcess(node().server().process().orElseThrow().pid());
 
-    assertThat(server.holdsInstanceOf("io.novakms.wiring.server.StaleWriteCallbacks")).isTrue();
+    assertThat(server.holdsInstanceOf("io.novakms.cli.payara.StaleWriteCallbacks")).isTrue();
   }
 }

@@ -266,6 +266,15 @@ class ReleaseIT {
   }
 
   @Test
+  void oneFileContainsTheExtensionForPayara() throws IOException {
+    try (ZipFile jar = new ZipFile(made.resolve(name + ".jar").toFile())) {
+      assertThat(jar.getInputStream(jar.getEntry("MICRO-INF/lib/nova-kms-payara.jar")))
+          .hasBinaryContent(
+              Files.readAllBytes(made.resolveSibling("server-config/payara/nova-kms-payara.jar")));
+    }
+  }
+
+  @Test
   void withoutSettingsThatFileSaysWhatItNeeds() throws IOException {
     assumeIsolation();
     Path empty = Directories.make(DIRECTORY.resolve("empty"));

@@ -87,6 +87,7 @@ class DeadCodeTest {
         || member.getName().equals("main")
             && Set.of("CustodianTool", "JarLauncher", "Main", "RegistryTool")
                 .contains(type.getSimpleName())
+        || member.getName().equals("premain")
         || name(member).equals(BY_REFLECTION)
         || type.isAnnotation()
         || type.isEnum()

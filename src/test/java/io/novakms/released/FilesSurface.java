@@ -21,10 +21,10 @@ final class FilesSurface {
     return files().flatMap(file -> Stream.concat(Stream.of(slashed(file)), names(file)));
   }
 
-  /** All files, in an order. */
+  /** All files but the jar that the build adds, in an order. */
   static Stream<Path> files() {
     try (Stream<Path> all = Files.walk(ROOT)) {
-      return all.filter(Files::isRegularFile).sorted().toList().stream();
+      return all.filter(Files::isRegularFile).filter(file -> !file.toString().endsWith(".jar")).sorted().toList().stream();
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

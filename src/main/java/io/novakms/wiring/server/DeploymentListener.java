@@ -33,7 +33,6 @@ public class DeploymentListener implements ServletContextListener {
   private final LogAtStop log = new LogAtStop();
   private Optional<WildFlyCheck> check = Optional.empty();
   private List<Runnable> usualFormatters = List.of();
-  private Optional<Runnable> usualFaultHandler = Optional.empty();
 
   @Override
   public void contextInitialized(ServletContextEvent event) {
@@ -54,9 +53,6 @@ public class DeploymentListener implements ServletContextListener {
         Stream.of(LogManager.getLogManager().getLogger("").getHandlers())
             .map(QuickFormatter::install)
             .toList();
-    if (PayaraProperties.isPayara()) {
-      usualFaultHandler = Optional.of(StaleWriteCallbacks.ignore());
-    }
   }
 
   /**
@@ -72,7 +68,6 @@ public class DeploymentListener implements ServletContextListener {
       }
     } finally {
       usualFormatters.forEach(Runnable::run);
-      usualFaultHandler.ifPresent(Runnable::run);
       if (isLast) {
         ports.close();
       }

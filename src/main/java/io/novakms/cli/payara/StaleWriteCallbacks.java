@@ -1,4 +1,4 @@
-package io.novakms.wiring.server;
+package io.novakms.cli.payara;
 
 import java.lang.Thread.UncaughtExceptionHandler;
 import java.util.Optional;
@@ -19,16 +19,10 @@ final class StaleWriteCallbacks implements UncaughtExceptionHandler {
     this.former = former;
   }
 
-  /** Ignores that fault until the result is run. All others are reported as before. */
-  static Runnable ignore() {
-    UncaughtExceptionHandler former = Thread.getDefaultUncaughtExceptionHandler();
-    UncaughtExceptionHandler own = new StaleWriteCallbacks(Optional.ofNullable(former));
-    Thread.setDefaultUncaughtExceptionHandler(own);
-    return () -> {
-      if (Thread.getDefaultUncaughtExceptionHandler() == own) {
-        Thread.setDefaultUncaughtExceptionHandler(former);
-      }
-    };
+  /** Ignores that fault for the life of the server. All others are reported as before. */
+  static void ignore() {
+    Thread.setDefaultUncaughtExceptionHandler(
+        new StaleWriteCallbacks(Optional.ofNullable(Thread.getDefaultUncaughtExceptionHandler())));
   }
 
   @Override

@@ -1,4 +1,4 @@
-package io.novakms.wiring.server;
+package io.novakms.cli.payara;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -57,25 +57,6 @@ class StaleWriteCallbacksTest {
     assertThat(printed.toString(UTF_8))
         .contains(
             "Exception in thread \"worker\" ", "IllegalStateException: broken", "Listener.java:1");
-  }
-
-  @Test
-  void undeploymentRestoresTheFormerHandler() {
-    Thread.setDefaultUncaughtExceptionHandler(other);
-
-    StaleWriteCallbacks.ignore().run();
-
-    assertThat(Thread.getDefaultUncaughtExceptionHandler()).isSameAs(other);
-  }
-
-  @Test
-  void undeploymentKeepsAHandlerThatWasSetLater() {
-    Runnable undo = StaleWriteCallbacks.ignore();
-    Thread.setDefaultUncaughtExceptionHandler(other);
-
-    undo.run();
-
-    assertThat(Thread.getDefaultUncaughtExceptionHandler()).isSameAs(other);
   }
 
   private static Throwable endThread(RuntimeException fault, StackTraceElement... trace)
