@@ -13,6 +13,7 @@ final class Products {
       Set.of(
           "nova-kms age",
           "nova-kms audit",
+          "nova-kms cluster timing",
           "nova-kms completion",
           "nova-kms custodian attest",
           "nova-kms custodian new-key",

@@ -30,6 +30,7 @@ public final class ClockSkewMonitor {
   /** Blocks and dates have a resolution of one second, and arrive with a delay. */
   private static final long LEAST_MS = 5_000;
 
+  private static final long TIMESTAMP_MS = 1_000;
   private static final long NANOS_PER_MS = 1_000_000;
   private static final double MS_PER_SECOND = 1_000;
 
@@ -134,7 +135,9 @@ public final class ClockSkewMonitor {
     if (seen == null || block.number() < seen.number()) {
       seen = new Seen(block.number(), epochMs, now, UNBOUNDED_MS);
     } else if (block.number() > seen.number()) {
-      long paceMs = (epochMs - seen.epochMs()) / (block.number() - seen.number()) + 1;
+      // Timestamps have whole seconds, so several blocks of a fast chain can seem to take no time.
+      long spanMs = epochMs - seen.epochMs() + TIMESTAMP_MS;
+      long paceMs = spanMs / (block.number() - seen.number()) + 1;
       long slackMs = (now - lastRead) / NANOS_PER_MS + confirmations * Math.max(0, paceMs);
       seen = new Seen(block.number(), epochMs, now, slackMs);
     }

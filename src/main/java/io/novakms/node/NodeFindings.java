@@ -5,6 +5,7 @@ import io.novakms.config.KmsConfig;
 import io.novakms.config.SettingsStatus;
 import io.novakms.journal.JournalStatus;
 import io.novakms.model.Reason;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
@@ -66,6 +67,8 @@ public final class NodeFindings {
     // These findings are public. Only the node's page tells outsiders about this setting anyway.
     boolean showsDevIdentity =
         isProduction && config.auth().devIdentity() && config.http().console();
+    Optional<Duration> interval = node.vitals().blockInterval().get();
+    KmsConfig.Chain chain = config.chain();
     return Stream.of(
             node.dataProblem().map(NodeFindings::lostJournal),
             when(now.standing().replaced().isPresent(), SECRET_REPLACED),
@@ -82,6 +85,8 @@ public final class NodeFindings {
             SettingsFindings.pendingRestart(settings),
             SettingsFindings.overridden(settings),
             SettingsFindings.ignored(settings),
+            interval.flatMap(time -> BlockFindings.confirmations(time, chain.confirmations())),
+            interval.flatMap(time -> BlockFindings.maxAge(time, chain.maxAge())),
             store(now.store()),
             when(showsDevIdentity, DEV_IDENTITY),
             when(needsCustodians, NO_CUSTODIANS))

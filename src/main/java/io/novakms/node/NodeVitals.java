@@ -2,6 +2,7 @@ package io.novakms.node;
 
 import io.novakms.audit.AuditStatus;
 import java.math.BigInteger;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -13,9 +14,11 @@ import java.util.function.Supplier;
  * @param lastBackup returns when this process last completed a backup
  * @param balance returns the wei in the node's wallet, without waiting; empty if that is unknown
  * @param audit returns the state of the audit log
+ * @param blockInterval returns the time between the chain's blocks; empty until it is measured
  */
 public record NodeVitals(
     boolean isDevelopment,
     Supplier<Optional<Instant>> lastBackup,
     Supplier<Optional<BigInteger>> balance,
-    Supplier<AuditStatus> audit) {}
+    Supplier<AuditStatus> audit,
+    Supplier<Optional<Duration>> blockInterval) {}

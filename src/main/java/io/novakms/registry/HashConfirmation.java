@@ -56,9 +56,9 @@ final class HashConfirmation {
     first = null;
   }
 
-  /** Whether {@code hash} counts already, whatever else is read. */
-  synchronized boolean isConfirmed(SecretHash hash) {
-    if (confirmations >= PinnedReads.DEPTH) {
+  /** Whether {@code hash}, which was read at {@code block}, counts without a further request. */
+  synchronized boolean isConfirmed(SecretHash hash, ChainBlock block, ChainBlock head) {
+    if (confirmations >= PinnedReads.DEPTH && spansMinAge(block, head)) {
       confirmed = hash;
     }
     return hash.equals(confirmed);
@@ -101,8 +101,11 @@ final class HashConfirmation {
 
   /** Returns whether a hash that {@code block} had is at least {@link #MIN_AGE} old. */
   private boolean isOldEnough(ChainBlock block, ChainBlock head, long now) {
-    return !block.timestamp().plus(MIN_AGE).isAfter(head.timestamp())
-        || now - first.since >= MIN_AGE.toNanos();
+    return spansMinAge(block, head) || now - first.since >= MIN_AGE.toNanos();
+  }
+
+  private static boolean spansMinAge(ChainBlock block, ChainBlock head) {
+    return !block.timestamp().plus(MIN_AGE).isAfter(head.timestamp());
   }
 
   private boolean standsStill(long now) {

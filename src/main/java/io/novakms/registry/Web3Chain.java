@@ -67,6 +67,7 @@ public final class Web3Chain
   private final SnapshotAssembler assembler;
   private final RegistryBinding binding;
   private final HashConfirmation confirmation;
+  private final BlockMeter meter = new BlockMeter();
   private final HashSubmitter submitter;
   private final Permits submitting;
   private final Duration patience;
@@ -136,6 +137,7 @@ public final class Web3Chain
     LastKnown former = before == null ? LastKnown.NONE : before.former;
     Reading reading =
         reads.read(membership, Optional.ofNullable(before).map(Known::reading), former);
+    meter.saw(reading.head());
     LastKnown now = former.after(reading.answers(), start);
     ChainSnapshot snapshot =
         reading.unchanged()
@@ -179,7 +181,7 @@ public final class Web3Chain
       confirmation.none();
       return snapshot.awaiting(Optional.empty(), 0);
     }
-    if (confirmation.isConfirmed(hash.get())) {
+    if (confirmation.isConfirmed(hash.get(), reading.block(), reading.head())) {
       return snapshot.awaiting(Optional.empty(), 0);
     }
     int more = 0;
@@ -254,6 +256,11 @@ public final class Web3Chain
   public String registryDigest() {
     Known last = known;
     return last == null ? "" : last.snapshot.digest();
+  }
+
+  /** Returns the time between blocks, once the readings have shown it. Sends no request. */
+  public Optional<Duration> blockInterval() {
+    return meter.interval();
   }
 
   /** Returns whether {@link #chainId} answers without a request. */

@@ -55,6 +55,10 @@ public final class StatusGraph {
         new WalletBalance(
             () -> registry.chain.balance(node.tee.wallet()), node.scheduler, node.ticker);
     return new NodeVitals(
-        node.world.isDevelopment(), backups::lastCompleted, balance::wei, audit::describe);
+        node.world.isDevelopment(),
+        backups::lastCompleted,
+        balance::wei,
+        audit::describe,
+        registry.chain::blockInterval);
   }
 }

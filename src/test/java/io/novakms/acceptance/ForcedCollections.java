@@ -45,7 +45,8 @@ final class ForcedCollections {
   }
 
   String javaOption() {
-    return "-agentlib:jdwp=transport=dt_socket,server=y,suspend=y,quiet=y,address=127.0.0.1:" + port;
+    return "-agentlib:jdwp=transport=dt_socket,server=y,suspend=y,quiet=y,address=127.0.0.1:"
+        + port;
   }
 
   /** Fails unless all collections have happened. Call it once the server has started. */
@@ -94,7 +95,11 @@ final class ForcedCollections {
 
   private static Location endOfCreation(ClassPrepareEvent loaded) throws Exception {
     List<Location> lines =
-        loaded.referenceType().methodsByName("createDeploymentClassLoader").get(0).allLineLocations();
+        loaded
+            .referenceType()
+            .methodsByName("createDeploymentClassLoader")
+            .get(0)
+            .allLineLocations();
     return lines.get(lines.size() - 1);
   }
 

@@ -50,7 +50,8 @@ class LostApplicationIT {
       ForcedCollections collections = new ForcedCollections();
       Path domain = server.config().resolve("domain.xml");
       String option = "<jvm-options>" + collections.javaOption() + "</jvm-options>";
-      Files.writeString(domain, Files.readString(domain).replaceFirst("<jvm-options>", option + "$0"));
+      Files.writeString(
+          domain, Files.readString(domain).replaceFirst("<jvm-options>", option + "$0"));
 
       server.boot();
 

@@ -11,6 +11,7 @@ import io.novakms.tool.SettingsFile;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -44,7 +45,13 @@ class InitOnChainsTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"250, 0.25, 48, 60", "1000, 1, 12, 60", "2000, 2, 6, 60", "12000, 12, 2, 120"})
+  @CsvSource({
+    "200, 0.2, 60, 60",
+    "250, 0.25, 48, 60",
+    "1000, 1, 12, 60",
+    "2000, 2, 6, 60",
+    "12000, 12, 2, 120"
+  })
   void settingsFollowTheTimeBetweenBlocks(
       long blockMillis, String seconds, String confirmations, String maxAge) {
     chain.blockMillis = blockMillis;
@@ -122,7 +129,7 @@ class InitOnChainsTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"8453, 6", "42161, 48", "987654, 2"})
+  @CsvSource({"8453, 60", "84532, 60", "10, 6", "42161, 48", "987654, 2"})
   void publicChainWhoseBlocksCannotBeReadStillGetsConfirmations(long id, String confirmations) {
     chain.chainId = id;
     chain.methods.put("eth_getBlockByNumber", ScriptedProvider.error(-32601, "not found", ""));
@@ -159,6 +166,43 @@ class InitOnChainsTest {
     assertThat(init("--set=" + CONFIRMATIONS + "=3").ok().err())
         .contains("A removed instance keeps its access without limit")
         .doesNotContain("takes up to");
+  }
+
+  @Test
+  void ownConfirmationsThatAreTooFewForTheChainAreReported() {
+    chain.blockMillis = 200;
+
+    assertThat(init("--set=" + CONFIRMATIONS + "=6").ok().err()).contains("covers only 1.2 s");
+  }
+
+  @Test
+  void timingPrintsWhatInitWrites() {
+    chain.blockMillis = 200;
+    init("--json").ok();
+
+    assertThat(shell.run("cluster", "timing").ok().out().lines())
+        .containsExactlyElementsOf(
+            Stream.of(TICK, CONFIRMATIONS, MAX_AGE, TTL)
+                .map(name -> name + "=" + written().get(name))
+                .toList());
+  }
+
+  @Test
+  void timingPrintsDefaultsToReplaceTheValuesOfAFormerChain() {
+    chain.minesOnDemand = true;
+
+    assertThat(shell.run("cluster", "timing").ok().out().lines())
+        .containsExactly(TICK + "=5", CONFIRMATIONS + "=0", MAX_AGE + "=0", TTL + "=60");
+  }
+
+  @Test
+  void timingGuessesNothingIfTheBlocksCannotBeRead() {
+    chain.methods.put("eth_getBlockByNumber", ScriptedProvider.error(-32601, "not found", ""));
+
+    TestShell.Result result = shell.run("cluster", "timing");
+
+    assertThat(result.status()).isEqualTo(ExitCode.UNAVAILABLE.number());
+    assertThat(result.out()).isEmpty();
   }
 
   private TestShell.Result init(String option) {

@@ -54,7 +54,8 @@ class PayaraExtensionScriptsTest {
       Files.createDirectories(directory.resolve("micro").resolve(part));
     }
     Files.createFile(directory.resolve("micro/classes.jsa"));
-    Files.writeString(directory.resolve("micro/jar.size"), Tool.run("sh", "-c", "wc -c < /dev/null").printed());
+    Files.writeString(
+        directory.resolve("micro/jar.size"), Tool.run("sh", "-c", "wc -c < /dev/null").printed());
 
     assertThat(start()).contains("run prepare-micro.sh again", "-javaagent", "-jar\n");
 

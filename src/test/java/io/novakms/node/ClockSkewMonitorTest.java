@@ -105,6 +105,18 @@ class ClockSkewMonitorTest {
   }
 
   @Test
+  void confirmationsAreNoFaultIfTwoReadingsShowBlocksOfTheSameSecond() {
+    int confirmations = (int) MAX.toSeconds() * 10;
+    monitor = monitor(confirmations);
+    Instant made = START.minusMillis(200L * confirmations);
+    monitor.check(new ChainBlock(1_000, "0x" + "0".repeat(64), made), Members.peers());
+    passed = Duration.ofMillis(600);
+
+    assertThat(monitor.check(new ChainBlock(1_003, "0x" + "0".repeat(64), made), Members.peers()))
+        .isEmpty();
+  }
+
+  @Test
   void providerThatLagsIsNoFaultWherePeersAgreeWithTheClock() {
     assertNoFault(3);
     providerLag = Duration.ofMinutes(5);

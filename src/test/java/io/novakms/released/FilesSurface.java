@@ -24,7 +24,12 @@ final class FilesSurface {
   /** All files but the jar that the build adds, in an order. */
   static Stream<Path> files() {
     try (Stream<Path> all = Files.walk(ROOT)) {
-      return all.filter(Files::isRegularFile).filter(file -> !file.toString().endsWith(".jar")).sorted().toList().stream();
+      return all
+          .filter(Files::isRegularFile)
+          .filter(file -> !file.toString().endsWith(".jar"))
+          .sorted()
+          .toList()
+          .stream();
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

@@ -26,6 +26,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
@@ -100,6 +101,39 @@ class MoveToAnotherChainTest {
     target.chain.setAppStatus(retired, AppStatus.ACTIVE);
     assertThat(until(target, "derive", "database", "--app-keys", instance(target, retired)))
         .isEqualTo(retiredKey);
+  }
+
+  @Test
+  @Tag("long")
+  void serverGetsTheTimingOfAFastChainAndPassesItsChecks() throws Exception {
+    Map<String, String> settings = settings();
+    Path home = directory.resolve("a");
+    useAndRotate(former.server(home, settings).serving());
+    former.stop();
+
+    try (Anvil base =
+        Anvil.start(Anvil.Options.DEFAULT.withChainId(84_532).withArguments("--block-time=0.2"))) {
+      target = new Platform(base.url(), Files.createDirectory(directory.resolve("base")));
+      instance(target, target.app, keys);
+      await().atMost(PATIENCE).until(() -> timing().get("CHAIN_CONFIRMATIONS").matches("[56]\\d"));
+      settings.putAll(timing());
+      settings.put("KMS_SECRET_ORIGIN", hash);
+      target.server(home, settings);
+
+      assertEverythingIsKept();
+      assertThat(run(target, "cluster", "check").out())
+          .contains("Checked 1 of 1")
+          .doesNotContain("_confirmations", "_max_block_age");
+    }
+  }
+
+  private Map<String, String> timing() {
+    return run(target, "cluster", "timing")
+        .ok()
+        .out()
+        .lines()
+        .map(line -> line.split("="))
+        .collect(Collectors.toMap(parts -> parts[0], parts -> parts[1]));
   }
 
   @Test

@@ -75,11 +75,13 @@ final class Cluster implements LegacyMember.Surroundings {
     this.faults = new Faults(chance.of("faults"));
     plan.rates().forEach(faults::set);
     this.network = new Network(timeline, world, faults, chance.of("network"), plan.latencyMs());
-    this.chain = new SimulatedChain(timeline);
+    this.chain = new SimulatedChain(timeline, plan.blockInterval());
     this.providers = new SimulatedProvider[plan.providers()];
     for (int i = 0; i < providers.length; i++) {
       providers[i] =
           new SimulatedProvider(chain, timeline, world, faults, chance.of("provider " + i));
+      // On a fast chain, even healthy providers are at different heads.
+      providers[i].lag(plan.blockInterval().equals(SimulatedChain.FAST_BLOCK) ? i : 0);
     }
     this.lease = settings(1, false).tick().lease();
     for (int i = 1; i <= plan.nodes(); i++) {

@@ -118,6 +118,12 @@ record Plan(
     return Duration.ofSeconds(new Chance(seed).of("grace").oneOf(List.of(0, 120, 3_600)));
   }
 
+  /** Returns the time between blocks, which is that of Base in one run of four. */
+  Duration blockInterval() {
+    boolean isFast = new Chance(seed).of("blocks").once(0.25);
+    return isFast ? SimulatedChain.FAST_BLOCK : SimulatedChain.BLOCK;
+  }
+
   /** Whether members leave, or come with other keys. */
   boolean changesMembers() {
     return rates.containsKey(Faults.Kind.MEMBER_LEAVES)

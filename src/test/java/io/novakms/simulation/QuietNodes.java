@@ -62,12 +62,17 @@ final class QuietNodes implements AutoCloseable, LegacyMember.Surroundings {
    * @param settings beside those that each node of a simulation needs
    */
   QuietNodes(long seed, int count, Map<String, String> settings) {
+    this(seed, count, settings, SimulatedChain.BLOCK);
+  }
+
+  /** The same on a chain with {@code interval} between its blocks. */
+  QuietNodes(long seed, int count, Map<String, String> settings, Duration interval) {
     this.chance = new Chance(seed);
     this.timeline = new Timeline(chance.of("order"), new Trace(null));
     this.world = new Process("world", timeline, chance.of("world"), 0);
     Faults faults = new Faults(chance.of("faults"));
     this.network = new Network(timeline, world, faults, chance.of("network"), 5);
-    this.chain = new SimulatedChain(timeline);
+    this.chain = new SimulatedChain(timeline, interval);
     this.providers = new SimulatedProvider[PROVIDERS];
     for (int i = 0; i < PROVIDERS; i++) {
       Chance own = chance.of(i == 0 ? "provider" : "provider " + i);

@@ -42,7 +42,11 @@ final class SimulatedChain {
 
   static final Wallet KMS_REGISTRY = Structs.wallet(902);
   static final AppId KMS = AppId.of(1);
+
+  /** The time between blocks on Ethereum, which is the default, and on Base. */
   static final Duration BLOCK = Duration.ofSeconds(12);
+
+  static final Duration FAST_BLOCK = Duration.ofMillis(200);
 
   private static final long FIRST = 100;
   private static final int WORD_CHARS = 64;
@@ -51,6 +55,7 @@ final class SimulatedChain {
   private final AppRegistryContract apps = new AppRegistryContract(REGISTRY);
   private final KmsRegistryContract kms = new KmsRegistryContract(KMS_REGISTRY);
   private final Timeline timeline;
+  private final Duration interval;
 
   /** By call data, and by the block from which on they hold; empty where it reverts. */
   private final Map<String, TreeMap<Long, Optional<String>>> state = new HashMap<>();
@@ -84,7 +89,12 @@ final class SimulatedChain {
   }
 
   SimulatedChain(Timeline timeline) {
+    this(timeline, BLOCK);
+  }
+
+  SimulatedChain(Timeline timeline, Duration interval) {
     this.timeline = timeline;
+    this.interval = interval;
     set(0, kms.masterSecretHash(), NO_HASH);
     set(0, apps.getApp(KMS), Structs.newerApp(1, 1, 0, Structs.wallet(900)));
     version(KMS, VersionStatus.ENROLLED);
@@ -172,7 +182,7 @@ final class SimulatedChain {
 
   /** What the chain showed as the hash within {@code past}; empty for none. */
   Set<Optional<SecretHash>> hashesSince(Duration past) {
-    long begin = Math.max(0, head() - past.toNanos() / BLOCK.toNanos() - 1);
+    long begin = Math.max(0, head() - past.toNanos() / interval.toNanos() - 1);
     TreeMap<Long, Optional<String>> all = state.get(kms.masterSecretHash().data());
     long first = Optional.ofNullable(all.floorKey(begin)).orElse(0L);
     Set<Optional<SecretHash>> hashes = new HashSet<>();
@@ -221,7 +231,7 @@ final class SimulatedChain {
 
   /** The number of the newest block. */
   long head() {
-    return FIRST + timeline.now() / BLOCK.toNanos();
+    return FIRST + timeline.now() / interval.toNanos();
   }
 
   /**
@@ -379,11 +389,11 @@ final class SimulatedChain {
     return tag.startsWith("0x") ? Long.parseLong(tag.substring(2), 16) : view.head();
   }
 
-  private static JsonNode block(long number, View view) {
+  private JsonNode block(long number, View view) {
     if (number > view.head()) {
       return JsonNodeFactory.instance.nullNode();
     }
-    long time = MachineClock.BEGINNING.getEpochSecond() + (number - FIRST) * BLOCK.toSeconds();
+    long time = MachineClock.BEGINNING.plus(interval.multipliedBy(number - FIRST)).getEpochSecond();
     return JsonNodeFactory.instance
         .objectNode()
         .put("number", "0x" + Long.toHexString(number))

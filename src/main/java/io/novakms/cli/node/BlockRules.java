@@ -1,5 +1,7 @@
 package io.novakms.cli.node;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import io.novakms.node.BlockFindings;
 import io.novakms.registry.rpc.ChainException;
 import io.novakms.registry.rpc.ChainPace;
 import io.novakms.registry.rpc.RpcCall;
@@ -8,6 +10,7 @@ import io.novakms.safety.ChainRules;
 import io.novakms.safety.Inspection;
 import java.math.BigInteger;
 import java.time.Clock;
+import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
 
@@ -38,11 +41,35 @@ record BlockRules(List<MemberSafety> members, Inspection found) {
       ChainRules.checkBlocks(
               pace, mayUse(member, "no_confirmations"), mayUse(member, "no_max_block_age"))
           .ifPresent(found::add);
+      pace.interval().ifPresent(interval -> checkSettings(interval, member));
     }
+  }
+
+  /** A member reports these findings itself, unless it has just started or is older than 1.10.0. */
+  private void checkSettings(Duration interval, MemberSafety member) {
+    int confirmations = setting(member, "CHAIN_CONFIRMATIONS");
+    Duration maxAge = Duration.ofSeconds(setting(member, "CHAIN_MAX_AGE_SECONDS"));
+    BlockFindings.of(interval, confirmations, maxAge).stream()
+        .filter(finding -> !reports(member, finding.code()))
+        .forEach(found::add);
+  }
+
+  /** Returns 0 if the member has not reported the setting, which leads to no finding. */
+  private static int setting(MemberSafety member, String name) {
+    for (JsonNode setting : member.report().path("settings")) {
+      if (setting.path("name").asText().equals(name)) {
+        return setting.path("value").asInt();
+      }
+    }
+    return 0;
   }
 
   /** A setting counts as used unless the member reports the finding that says that it is 0. */
   private static boolean mayUse(MemberSafety member, String findingIfZero) {
-    return !member.report().path("findings").findValuesAsText("code").contains(findingIfZero);
+    return !reports(member, findingIfZero);
+  }
+
+  private static boolean reports(MemberSafety member, String code) {
+    return member.report().path("findings").findValuesAsText("code").contains(code);
   }
 }

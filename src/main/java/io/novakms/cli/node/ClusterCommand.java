@@ -1,5 +1,6 @@
 package io.novakms.cli.node;
 
+import io.novakms.cli.setup.ClusterTimingCommand;
 import picocli.CommandLine.Command;
 
 /** The group {@code nova-kms cluster}. */
@@ -7,6 +8,11 @@ import picocli.CommandLine.Command;
     name = "cluster",
     description = "Inspect all nodes together, and replace one safely.",
     synopsisSubcommandLabel = "COMMAND",
-    subcommands = {ClusterStatusCommand.class, ClusterCheckCommand.class, ReplaceCommand.class},
+    subcommands = {
+      ClusterStatusCommand.class,
+      ClusterCheckCommand.class,
+      ClusterTimingCommand.class,
+      ReplaceCommand.class
+    },
     footer = "  nova-kms cluster status --settings cluster.env")
 public final class ClusterCommand {}

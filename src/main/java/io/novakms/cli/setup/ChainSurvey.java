@@ -3,6 +3,7 @@ package io.novakms.cli.setup;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.cli.Output;
 import io.novakms.config.KmsConfig;
+import io.novakms.node.BlockFindings;
 import io.novakms.node.Finding;
 import io.novakms.registry.rpc.ChainException;
 import io.novakms.registry.rpc.ChainPace;
@@ -67,6 +68,11 @@ final class ChainSurvey {
     return new ChainSurvey(providers, unmeasured, failure, Optional.empty());
   }
 
+  /** Returns why no provider returned the chain's blocks; empty if one did. */
+  Optional<String> failure() {
+    return Optional.of(failure).filter(text -> !text.isEmpty());
+  }
+
   /** Returns the same findings for nodes that read the chain through {@code others}. */
   ChainSurvey forProviders(List<URI> others) {
     return new ChainSurvey(others, pace, failure, contractFault);
@@ -81,6 +87,9 @@ final class ChainSurvey {
             known ->
                 ChainRules.checkBlocks(known, chain.confirmations() > 0, !chain.maxAge().isZero()))
         .ifPresent(findings::add);
+    interval()
+        .map(time -> BlockFindings.of(time, chain.confirmations(), chain.maxAge()))
+        .ifPresent(findings::addAll);
     findings.addAll(SettingRules.check(config, false));
     return findings;
   }
@@ -142,17 +151,9 @@ final class ChainSurvey {
     KmsConfig.Chain chain = config.chain();
     List<String> lines = new ArrayList<>(List.of(finding()));
     lines.add(
-        String.format(
-            Locale.ROOT,
-            "Settings: %s=%d %s=%d %s=%d %s=%d. Use the same on all nodes.",
-            ChainTiming.TICK,
-            config.tick().interval().toSeconds(),
-            ChainTiming.CONFIRMATIONS,
-            chain.confirmations(),
-            ChainTiming.MAX_AGE,
-            chain.maxAge().toSeconds(),
-            ChainTiming.CACHE_TTL,
-            chain.registryCacheTtl().toSeconds()));
+        "Settings: "
+            + String.join(" ", ChainTiming.lines(config))
+            + ". Use the same on all nodes.");
     lines.add(
         String.format(
             Locale.ROOT,

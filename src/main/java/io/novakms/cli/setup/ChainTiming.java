@@ -1,10 +1,12 @@
 package io.novakms.cli.setup;
 
 import io.novakms.config.KmsConfig;
+import io.novakms.registry.BlockInterval;
 import io.novakms.registry.rpc.ChainPace;
 import java.math.BigInteger;
 import java.time.Duration;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
@@ -28,8 +30,8 @@ public final class ChainTiming {
   private static final Map<BigInteger, Duration> USUAL_INTERVALS =
       Map.of(
           BigInteger.valueOf(10), Duration.ofSeconds(2),
-          BigInteger.valueOf(8_453), Duration.ofSeconds(2),
-          BigInteger.valueOf(84_532), Duration.ofSeconds(2),
+          BigInteger.valueOf(8_453), Duration.ofMillis(200),
+          BigInteger.valueOf(84_532), Duration.ofMillis(200),
           BigInteger.valueOf(42_161), Duration.ofMillis(250));
 
   /** The ids of anvil and Hardhat, and of geth's development mode. */
@@ -49,15 +51,6 @@ public final class ChainTiming {
   private static final int TICK_STEP_SECONDS = 6;
 
   private static final long MAX_TICK_SECONDS = 300;
-
-  private static final Duration CONFIRMATION_TIME = Duration.ofSeconds(12);
-  private static final int MIN_CONFIRMATIONS = 2;
-
-  /** Providers keep the state of about 128 blocks, and the chain moves on during a reading. */
-  private static final int MAX_CONFIRMATIONS = 64;
-
-  private static final int MAX_AGE_BLOCKS = 10;
-  private static final long MIN_MAX_AGE_SECONDS = 60;
 
   /**
    * A node renews permissions four ticks before they expire, a lease and one tick. With this
@@ -96,14 +89,22 @@ public final class ChainTiming {
     // A tick that is shorter than a block would read the same block twice.
     long needed = Math.max(affordable, Math.min(interval.toSeconds(), MAX_TICK_SECONDS));
     long tick = divideUp(needed, TICK_STEP_SECONDS) * TICK_STEP_SECONDS;
-    long blocks = Math.round((double) CONFIRMATION_TIME.toMillis() / interval.toMillis());
-    long maxAge = interval.multipliedBy(MAX_AGE_BLOCKS).toSeconds();
+    BlockInterval blocks = new BlockInterval(interval);
     Map<String, String> settings = new LinkedHashMap<>();
     settings.put(TICK, Long.toString(tick));
-    settings.put(CONFIRMATIONS, clamped(blocks, MIN_CONFIRMATIONS, MAX_CONFIRMATIONS));
-    settings.put(MAX_AGE, clamped(maxAge, MIN_MAX_AGE_SECONDS, DAY_SECONDS));
+    settings.put(CONFIRMATIONS, Integer.toString(blocks.confirmations()));
+    settings.put(MAX_AGE, Long.toString(blocks.maxAge().toSeconds()));
     settings.put(CACHE_TTL, cacheTtl(Duration.ofSeconds(tick)));
     return settings;
+  }
+
+  /** Returns the four settings of {@code config} as lines of a settings file. */
+  static List<String> lines(KmsConfig config) {
+    return List.of(
+        TICK + "=" + config.tick().interval().toSeconds(),
+        CONFIRMATIONS + "=" + config.chain().confirmations(),
+        MAX_AGE + "=" + config.chain().maxAge().toSeconds(),
+        CACHE_TTL + "=" + config.chain().registryCacheTtl().toSeconds());
   }
 
   /** Returns the lifetime of permissions that suits {@code tick}, in seconds. */

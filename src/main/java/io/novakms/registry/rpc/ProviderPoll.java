@@ -34,6 +34,7 @@ public final class ProviderPoll {
   private final List<Provider> providers;
   private final Map<Provider, Permits> permits;
   private final Scheduler scheduler;
+  private final Duration timeout;
   private final Duration time;
   private final Ticker ticker;
 
@@ -53,6 +54,7 @@ public final class ProviderPoll {
     this.permits =
         providers.stream().collect(Collectors.toMap(p -> p, p -> new Permits(AT_ONCE, scheduler)));
     this.scheduler = scheduler;
+    this.timeout = timeout;
     this.time = timeout.multipliedBy(TIMES);
     this.ticker = ticker;
   }
@@ -68,6 +70,11 @@ public final class ProviderPoll {
     }
   }
 
+  /** Returns the limit of one request. */
+  Duration timeout() {
+    return timeout;
+  }
+
   int size() {
     return providers.size();
   }
@@ -77,24 +84,64 @@ public final class ProviderPoll {
    * or the time is over. One that has not replied by then has failed, unless the rest is enough.
    */
   <T> List<Reply<T>> ask(Function<Provider, T> question, Predicate<List<Reply<T>>> enough) {
+    return start(question).await(enough);
+  }
+
+  /** Asks all of them, and returns at once. */
+  <T> Pending<T> start(Function<Provider, T> question) {
     AwaitableQueue<Reply<T>> inbox = new AwaitableQueue<>(scheduler);
     providers.forEach(provider -> start(provider, question, inbox));
-    List<Reply<T>> replies = new ArrayList<>();
-    long end = ticker.nanos() + time.toNanos();
-    try {
-      while (replies.size() < providers.size() && !enough.test(replies)) {
-        Optional<Reply<T>> next = inbox.poll(Duration.ofNanos(end - ticker.nanos()));
+    return new Pending<>(inbox);
+  }
+
+  /** The replies to one question, which one thread collects in one or more waits. */
+  final class Pending<T> {
+    private final AwaitableQueue<Reply<T>> inbox;
+    private final List<Reply<T>> replies = new ArrayList<>();
+    private final long end = ticker.nanos() + time.toNanos();
+    private boolean isOver;
+
+    private Pending(AwaitableQueue<Reply<T>> inbox) {
+      this.inbox = inbox;
+    }
+
+    /** Waits as {@link #ask} does, and returns all replies so far. */
+    List<Reply<T>> await(Predicate<List<Reply<T>>> enough) {
+      return await(enough, time);
+    }
+
+    /** The same, for at most {@code limit}. A provider may still reply after that. */
+    List<Reply<T>> await(Predicate<List<Reply<T>>> enough, Duration limit) {
+      long now = ticker.nanos();
+      boolean isLast = limit.compareTo(Duration.ofNanos(end - now)) >= 0;
+      long until = isLast ? end : now + limit.toNanos();
+      while (isOpen() && !enough.test(replies)) {
+        Optional<Reply<T>> next = poll(until);
         if (next.isEmpty()) {
-          addSilent(replies);
+          if (isLast) {
+            isOver = true;
+            addSilent(replies);
+          }
           break;
         }
         replies.add(next.get());
       }
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new ChainException("interrupted while asking " + JsonRpc.NAME, e);
+      return List.copyOf(replies);
     }
-    return replies;
+
+    /** Returns whether a provider may still reply. */
+    boolean isOpen() {
+      return !isOver && replies.size() < providers.size();
+    }
+
+    private Optional<Reply<T>> poll(long until) {
+      try {
+        return inbox.poll(Duration.ofNanos(until - ticker.nanos()));
+      } catch (InterruptedException e) {
+        Thread.currentThread().interrupt();
+        throw new ChainException("interrupted while asking " + JsonRpc.NAME, e);
+      }
+    }
   }
 
   private <T> void start(

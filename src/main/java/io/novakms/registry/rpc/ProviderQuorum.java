@@ -4,6 +4,8 @@ import io.novakms.model.Majority;
 import io.novakms.registry.rpc.ProviderPoll.Reply;
 import io.novakms.registry.rpc.RpcResponse.Result;
 import java.math.BigInteger;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -14,6 +16,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
@@ -24,6 +27,15 @@ import java.util.stream.Collectors;
 public final class ProviderQuorum implements ChainSource {
   /** At how many of the heads that providers gave agreement is sought. */
   private static final int HEADS = 3;
+
+  /**
+   * If a majority has answered at different heads, the others get this fraction of a request's
+   * time-out: by default a quarter of a second.
+   */
+  private static final int TIMEOUT_DIVISOR = 20;
+
+  /** They get this fraction of the time between those heads, if that is longer. */
+  private static final int LAG_DIVISOR = 4;
 
   private final ProviderPoll poll;
   private final int all;
@@ -36,10 +48,52 @@ public final class ProviderQuorum implements ChainSource {
     this.needed = new Majority(all).size();
   }
 
+  /**
+   * On a fast chain, healthy providers are rarely at the same head. Once a majority has given the
+   * same answers, the others therefore get only a short time to show a newer block.
+   */
   @Override
   public Round newest(Set<ContractRead> reads, RetryDeadline patience) {
-    List<Reply<Round>> replies =
-        poll.ask(provider -> provider.newest(reads, patience), some -> isEnough(some, reads));
+    Predicate<List<Reply<Round>>> enough = some -> isEnough(some, reads);
+    ProviderPoll.Pending<Round> pending = poll.start(provider -> provider.newest(reads, patience));
+    List<Reply<Round>> replies = pending.await(some -> hasMajorityForAnswers(some, reads));
+    if (pending.isOpen()) {
+      replies = pending.await(enough, waitForOthers(replies));
+    }
+    if (pending.isOpen() && agreed(replies, reads).isEmpty()) {
+      try {
+        return newestAmong(replies, reads, patience);
+      } catch (ChainException e) {
+        // One of this majority may be on another fork, which the other replies will show.
+        return newestAmong(pending.await(enough), reads, patience);
+      }
+    }
+    return newestAmong(pending.await(enough), reads, patience);
+  }
+
+  private boolean hasMajorityForAnswers(List<Reply<Round>> replies, Set<ContractRead> reads) {
+    List<Reply<Round>> given = replies.stream().filter(one -> one.value().isPresent()).toList();
+    return given.size() >= needed && answers(given, reads).areComplete();
+  }
+
+  /** The wait grows with the lag, so that a fast provider that has stalled can't set the head. */
+  private Duration waitForOthers(List<Reply<Round>> replies) {
+    ChainBlock shared = candidates(replies).get(0);
+    Instant newest =
+        replies.stream()
+            .flatMap(reply -> reply.value().stream())
+            .map(Round::block)
+            .filter(head -> head.number() > shared.number() + 1)
+            .map(ChainBlock::timestamp)
+            .max(Comparator.naturalOrder())
+            .orElse(shared.timestamp());
+    Duration wait = Duration.between(shared.timestamp(), newest).dividedBy(LAG_DIVISOR);
+    Duration shortest = poll.timeout().dividedBy(TIMEOUT_DIVISOR);
+    return wait.compareTo(shortest) > 0 ? wait : shortest;
+  }
+
+  private Round newestAmong(
+      List<Reply<Round>> replies, Set<ContractRead> reads, RetryDeadline patience) {
     Optional<Round> agreed = agreed(replies, reads);
     if (agreed.isPresent()) {
       return agreed.get();
@@ -90,17 +144,21 @@ public final class ProviderQuorum implements ChainSource {
 
   @Override
   public boolean minesOnDemand() {
-    return majority(poll.ask(Provider::minesOnDemand, some -> false), mines -> mines)
+    return majority(askUntilAgreed(Provider::minesOnDemand), mines -> mines)
         .filter(Map.Entry::getKey)
         .isPresent();
   }
 
   @Override
   public BigInteger chainId() {
-    List<Reply<BigInteger>> replies = poll.ask(Provider::chainId, some -> false);
+    List<Reply<BigInteger>> replies = askUntilAgreed(Provider::chainId);
     return majority(replies, id -> id)
         .map(Map.Entry::getKey)
         .orElseThrow(() -> disagreement("the chain's id", replies));
+  }
+
+  private <T> List<Reply<T>> askUntilAgreed(Function<Provider, T> question) {
+    return poll.ask(question, some -> majority(some, answer -> answer).isPresent());
   }
 
   private boolean isEnough(List<Reply<Round>> replies, Set<ContractRead> reads) {

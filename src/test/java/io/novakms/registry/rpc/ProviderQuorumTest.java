@@ -56,8 +56,9 @@ class ProviderQuorumTest {
     ChainSettings settings =
         ChainSettings.at(
             nodes.stream().limit(providers).map(node -> URI.create(node.url() + KEY)).toList());
+    // The wait for a third provider follows from the time-out, and must outlast a loaded machine.
     return new Web3Chain(
-        settings.build(),
+        settings.with(Duration.ofMinutes(10)).build(),
         null,
         Clock.systemUTC(),
         System::nanoTime,
@@ -144,8 +145,7 @@ class ProviderQuorumTest {
 
     assertThat(chain.read().members()).hasSize(3);
 
-    // It would take its time-out of 10 s for each of three requests.
-    assertThat(Duration.ofNanos(System.nanoTime() - start)).isLessThan(Duration.ofSeconds(9));
+    assertThat(Duration.ofNanos(System.nanoTime() - start)).isLessThan(Duration.ofSeconds(25));
   }
 
   @Test
@@ -153,8 +153,9 @@ class ProviderQuorumTest {
     nodes.get(0).follow(RealReply.meaning("quota").findFirst().orElseThrow()::to);
 
     try (LogLines log = new LogLines("io.novakms.registry")) {
-      // This question waits for every provider, and a reading only for a majority.
-      chain.chainId();
+      // Without a majority among the other two, this question waits for every provider.
+      registries.get(1).chainId++;
+      catchThrowableOfType(ChainException.class, chain::chainId);
       assertThat(chain.read().members()).hasSize(3);
 
       assertThat(log.lines())
