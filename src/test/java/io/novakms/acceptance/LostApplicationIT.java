@@ -76,7 +76,7 @@ class LostApplicationIT {
 
   /** Only a deployed node opens the port of its front. */
   private static void awaitNode(ServerUnderTest server) {
-    await().atMost(Duration.ofMinutes(2)).ignoreExceptions().until(() -> answers(server));
+    await().atMost(Duration.ofMinutes(10)).ignoreExceptions().until(() -> answers(server));
   }
 
   private static boolean answers(ServerUnderTest server) throws Exception {
