@@ -18,8 +18,12 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /** The Java client's sample as Maven has packaged it, started by its documented command. */
 final class SampleApp {
@@ -104,6 +108,23 @@ final class SampleApp {
                     && line.contains("route=\"/kms/"))
         .mapToLong(line -> Long.parseLong(line.substring(line.lastIndexOf(' ') + 1)))
         .sum();
+  }
+
+  /** Returns the names of the threads of Java's HTTP clients in WildFly. */
+  Set<String> httpClientThreads() {
+    long wildfly =
+        script
+            .descendants()
+            .filter(process -> process.info().commandLine().orElse("").contains("jboss-modules"))
+            .findFirst()
+            .orElseThrow()
+            .pid();
+    String jcmd = Jdks.ofThisTest().resolve("bin/jcmd").toString();
+    return Pattern.compile("HttpClient-\\d+-SelectorManager")
+        .matcher(command(jcmd, Long.toString(wildfly), "Thread.print").run(DEADLINE))
+        .results()
+        .map(MatchResult::group)
+        .collect(Collectors.toSet());
   }
 
   /** Stops the script, and returns the processes that it has left running. */

@@ -9,10 +9,16 @@ import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
 import java.util.function.UnaryOperator;
+import org.jboss.shrinkwrap.api.Archive;
 import org.jboss.shrinkwrap.api.ShrinkWrap;
+import org.jboss.shrinkwrap.api.asset.ArchiveAsset;
 import org.jboss.shrinkwrap.api.asset.StringAsset;
 import org.jboss.shrinkwrap.api.exporter.ZipExporter;
+import org.jboss.shrinkwrap.api.spec.EnterpriseArchive;
 import org.jboss.shrinkwrap.api.spec.JavaArchive;
 import org.jboss.shrinkwrap.api.spec.WebArchive;
 import org.junit.jupiter.api.Tag;
@@ -40,6 +46,11 @@ class SampleOnWildFlyIT extends SampleContract {
   /** Is added to an app that uses Jackson without annotations. */
   static class JacksonCaller {
     final ObjectMapper mapper = new ObjectMapper();
+  }
+
+  /** Is added to an app without its superclass, as a library's optional adapter is. */
+  static class OptionalAdapter extends JacksonCaller {
+    @JsonIgnore String ignored;
   }
 
   @Override
@@ -90,6 +101,58 @@ class SampleOnWildFlyIT extends SampleContract {
         withJars(war().addClass(JacksonCaller.class), "(?!jackson).*"));
   }
 
+  @Test
+  void annotationInTheLibrariesOfAnEarLeavesJsonB() throws IOException {
+    assertEarAnswer(BY_JSON_B, "lib/model.jar");
+  }
+
+  @Test
+  @Tag("long")
+  void annotationOnTheClassPathOfAWarKeepsJackson() throws IOException {
+    assertEarAnswer(BY_JACKSON, "model.jar");
+  }
+
+  @Test
+  void appDeploysAlthoughAnAnnotatedClassLacksItsSuperclass() throws IOException {
+    JavaArchive library = ShrinkWrap.create(JavaArchive.class).addClass(OptionalAdapter.class);
+
+    assertKeepsJackson(war -> war.addAsLibrary(library));
+  }
+
+  @Test
+  void undeployedSampleLeavesNoThreadOfItsClients() throws IOException {
+    assertThat(app.get("/shop/customers").join().statusCode()).isEqualTo(200);
+    Set<String> before = app.httpClientThreads();
+    Files.move(Files.copy(SampleApp.WAR, app.file("copy")), deployed("copy.war"));
+    awaitDeployed("copy.war");
+    assertThat(app.get("/copy/customers").join().statusCode()).isEqualTo(200);
+    assertThat(app.httpClientThreads()).hasSizeGreaterThan(before.size());
+
+    Files.delete(deployed("copy.war.deployed"));
+
+    await()
+        .atMost(SampleApp.DEADLINE)
+        .pollInterval(Duration.ofSeconds(2))
+        .untilAsserted(() -> assertThat(app.httpClientThreads()).isSubsetOf(before));
+  }
+
+  /** Puts an annotated class at {@code path} of an EAR, and on the class path of its WAR. */
+  private void assertEarAnswer(String expected, String path) throws IOException {
+    JavaArchive model = ShrinkWrap.create(JavaArchive.class).addClass(JacksonAnnotated.class);
+    for (WebArchive war : List.of(war(), withJars(war(), "(jackson|nova).*"))) {
+      String name = "json" + deployments++;
+      war.setManifest(
+          new StringAsset("Manifest-Version: 1.0\nClass-Path: absent.jar " + path + "\n"));
+      deploy(
+          ShrinkWrap.create(EnterpriseArchive.class)
+              .add(new ArchiveAsset(war, ZipExporter.class), name + ".war")
+              .add(new ArchiveAsset(model, ZipExporter.class), path),
+          name + ".ear");
+
+      assertThat(answer(name + ".ear")).as(name).isEqualTo(expected);
+    }
+  }
+
   private void assertKeepsJackson(UnaryOperator<WebArchive> change) throws IOException {
     assertAnswer(
         BY_JACKSON, change.apply(war()), withJars(change.apply(war()), "(jackson|nova).*"));
@@ -97,27 +160,29 @@ class SampleOnWildFlyIT extends SampleContract {
 
   private void assertAnswer(String expected, WebArchive without, WebArchive with)
       throws IOException {
-    String first = deploy(without);
-    String second = deploy(with);
+    String first = deploy(without, "json" + deployments++ + ".war");
+    String second = deploy(with, "json" + deployments++ + ".war");
 
     assertThat(answer(first)).as("without the client").isEqualTo(expected);
     assertThat(answer(second)).as("with the client").isEqualTo(expected);
   }
 
-  private String deploy(WebArchive war) throws IOException {
-    String name = "json" + deployments++;
-    war.as(ZipExporter.class).exportTo(app.file(name).toFile());
-    Files.move(app.file(name), deployed(name + ".war"));
+  private String deploy(Archive<?> archive, String name) throws IOException {
+    archive.as(ZipExporter.class).exportTo(app.file(name).toFile());
+    Files.move(app.file(name), deployed(name));
     return name;
   }
 
   private String answer(String name) {
+    awaitDeployed(name);
+    return app.get("/" + name.split("\\.")[0] + "/user").join().body();
+  }
+
+  private void awaitDeployed(String name) {
     await()
         .atMost(SampleApp.DEADLINE)
-        .failFast(
-            "see " + app.file("server.log"), () -> Files.exists(deployed(name + ".war.failed")))
-        .until(() -> Files.exists(deployed(name + ".war.deployed")));
-    return app.get("/" + name + "/user").join().body();
+        .failFast("see " + app.file("server.log"), () -> Files.exists(deployed(name + ".failed")))
+        .until(() -> Files.exists(deployed(name + ".deployed")));
   }
 
   private Path deployed(String file) {

@@ -35,10 +35,9 @@ record JacksonPreference(ServletContext app, Properties system) {
   /**
    * Returns why the app has Jackson, or empty if this library is the only cause.
    *
-   * @param annotated the classes in the WAR that have Jackson's annotations
+   * @param names the classes in the WAR that have Jackson's annotations
    */
-  Optional<String> reason(Set<Class<?>> annotated) throws IOException {
-    List<String> names = annotated.stream().map(Class::getName).sorted().toList();
+  Optional<String> reason(List<String> names) throws IOException {
     for (String name : names) {
       if (LIBRARY_PACKAGES.stream().noneMatch(name::startsWith)) {
         return Optional.of(name + " has a Jackson annotation");
@@ -98,7 +97,7 @@ record JacksonPreference(ServletContext app, Properties system) {
   }
 
   /** Returns a file without its comments, and without the zero bytes of UTF-16. */
-  private static String xml(InputStream file) throws IOException {
+  static String xml(InputStream file) throws IOException {
     return text(file).replace("\0", "").replaceAll("(?s)<!--.*?-->", "");
   }
 

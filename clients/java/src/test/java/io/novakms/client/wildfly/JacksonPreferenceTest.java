@@ -10,9 +10,9 @@ import java.lang.reflect.Proxy;
 import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 import java.util.Properties;
-import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -67,6 +67,6 @@ class JacksonPreferenceTest {
                 method.getName().equals("getClassLoader") ? loader : null);
     system.setProperty("jboss.server.config.dir", directory.toString());
     return new JacksonPreference((ServletContext) emptyWar, system)
-        .reason(Set.of(Value.class, JsonMappingException.class));
+        .reason(List.of(Value.class.getName(), JsonMappingException.class.getName()));
   }
 }
