@@ -135,7 +135,8 @@ final class DotEnv {
     int open = position;
     String value = quoted(opening, first);
     String written = text.substring(open + 1, position - 1);
-    if (DotEnvSpelling.keepsExportedEscape(written, opening == '"')) {
+    if (DotEnvSpelling.keepsExportedEscape(written, opening == '"')
+        || (!isDeclared && opening == '"' && LookAlikes.hasJavaEscape(written))) {
       reportBackslash(first);
     } else if (DotEnvSpelling.isAmbiguousIn(opening, written)) {
       report(first, value);

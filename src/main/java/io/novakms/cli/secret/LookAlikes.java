@@ -39,8 +39,8 @@ final class LookAlikes {
     return line.startsWith("<") ? Optional.of("this looks like XML. " + CONVERT) : Optional.empty();
   }
 
-  static boolean hasJavaEscape(String unquoted) {
-    return JAVA_ESCAPE.matcher(unquoted.replace("\\\\", "_")).find();
+  static boolean hasJavaEscape(String value) {
+    return JAVA_ESCAPE.matcher(value.replace("\\\\", "_")).find();
   }
 
   static boolean hasJavaHeader(String file) {

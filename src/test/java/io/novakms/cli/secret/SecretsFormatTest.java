@@ -100,6 +100,7 @@ class SecretsFormatTest {
   static Stream<Arguments> doubts() {
     return Stream.of(
         arguments(".env", "A=hunter2\\=", "keeps a backslash"),
+        arguments(STDIN, "A=\"hunter2\\=\"", "keeps a backslash"),
         arguments(STDIN, "A = hunter2 ; comment", "INI or TOML"),
         arguments(STDIN, "A = [\"hunter2\"]", "INI or TOML"),
         arguments(STDIN, "a.b=hunter2\\\\x", "Java's properties"),
