@@ -2,6 +2,7 @@ package io.novakms.node;
 
 import io.novakms.diagnostics.LogContext;
 import io.novakms.model.NotReady;
+import io.novakms.model.Plural;
 import io.novakms.model.Reason;
 import io.novakms.model.TeePublicKey;
 import io.novakms.model.Ticker;
@@ -167,7 +168,8 @@ public final class NodeTick {
       node.outage().end(members);
       node.sync().probePeers(members);
       node.outage().prepare();
-      return Ended.ok(members.peers().size() + " peers at block " + snapshot.block().number());
+      return Ended.ok(
+          Plural.of(members.peers().size(), "peer") + " at block " + snapshot.block().number());
     }
 
     /** Why this node's own record can't be used; empty where it can, or there is none. */

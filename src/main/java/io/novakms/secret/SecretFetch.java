@@ -6,6 +6,7 @@ import io.novakms.crypto.MasterSecret;
 import io.novakms.crypto.SecretSealing;
 import io.novakms.handover.Handovers;
 import io.novakms.model.AwaitableQueue;
+import io.novakms.model.Plural;
 import io.novakms.model.Scheduler;
 import io.novakms.model.SecretHash;
 import io.novakms.model.Ticker;
@@ -308,7 +309,7 @@ public final class SecretFetch {
       if (silent > 0) {
         parts.add(silent + " gave no answer in time");
       }
-      return "of " + order.size() + " peers, " + String.join(", ", parts);
+      return "of " + Plural.of(order.size(), "peer") + ", " + String.join(", ", parts);
     }
   }
 }

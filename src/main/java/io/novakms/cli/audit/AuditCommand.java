@@ -6,6 +6,7 @@ import io.novakms.cli.ClusterOptions;
 import io.novakms.cli.CommandException;
 import io.novakms.cli.ExitCode;
 import io.novakms.cli.Subcommand;
+import io.novakms.model.Plural;
 import io.novakms.tool.ProcessOutput;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -50,7 +51,7 @@ public final class AuditCommand extends Subcommand {
     if (coverage.events() == 0) {
       problem("The logs have no audit events. See docs/reference/audit.md#where-the-log-goes");
     } else if (printed == 0) {
-      output().progress("No match among " + NodeReport.counted(coverage.events(), "event") + ".");
+      output().progress("No match among " + Plural.of(coverage.events(), "event") + ".");
     }
     filter.advice().ifPresent(output()::progress);
     for (NodeReport report : coverage.reports(members.witnesses().with(noted))) {

@@ -6,6 +6,7 @@ import io.novakms.cli.ClusterNodes;
 import io.novakms.cli.ClusterOptions;
 import io.novakms.cli.Shell;
 import io.novakms.cli.node.MemberStatuses;
+import io.novakms.model.Plural;
 import io.novakms.model.Wallet;
 import io.novakms.registry.ChainSnapshot;
 import io.novakms.registry.Member;
@@ -88,11 +89,7 @@ final class MemberCheck {
               .asLong();
       if (lost > 0) {
         remark.accept(
-            "Node "
-                + member
-                + " reports "
-                + NodeReport.counted(lost, "lost line")
-                + " since its start");
+            "Node " + member + " reports " + Plural.of(lost, "lost line") + " since its start");
       }
     }
   }

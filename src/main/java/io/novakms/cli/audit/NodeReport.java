@@ -2,6 +2,7 @@ package io.novakms.cli.audit;
 
 import io.novakms.audit.AuditOutput.Position;
 import io.novakms.audit.Predecessor;
+import io.novakms.model.Plural;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
@@ -67,31 +68,27 @@ final class NodeReport {
     Instant last = runs.stream().map(Run::last).max(Instant::compareTo).orElseThrow();
     List<String> parts = new ArrayList<>();
     parts.add(
-        counted(events, "event")
+        Plural.of(events, "event")
             + " in "
-            + counted(runs.size(), "run")
+            + Plural.of(runs.size(), "run")
             + " from "
             + shown(runs.get(0).first())
             + " to "
             + shown(last));
     parts.addAll(shownGaps);
     if (gaps > MAX_SHOWN) {
-      parts.add(counted(gaps - MAX_SHOWN, "more gap"));
+      parts.add(Plural.of(gaps - MAX_SHOWN, "more gap"));
     }
     if (gapsOutsidePeriod > 0) {
-      parts.add(counted(gapsOutsidePeriod, "gap") + " outside the requested time");
+      parts.add(Plural.of(gapsOutsidePeriod, "gap") + " outside the requested time");
     } else if (gaps == 0 && unproven == 0) {
       parts.add("no gap");
     }
     if (unproven > 0) {
-      parts.add(counted(unproven, "possible gap") + ", which --since would name");
+      parts.add(Plural.of(unproven, "possible gap") + ", which --since would name");
     }
     parts.addAll(remarks);
     return name + ": " + String.join("; ", parts);
-  }
-
-  static String counted(long count, String noun) {
-    return count + " " + noun + (count == 1 ? "" : "s");
   }
 
   private Run newest() {
@@ -244,7 +241,7 @@ final class NodeReport {
             .toList();
     if (!unknownEnds.isEmpty()) {
       remarks.add(
-          counted(unknownEnds.size(), "run")
+          Plural.of(unknownEnds.size(), "run")
               + " ended without a stop, most recently after "
               + unknownEnds.get(unknownEnds.size() - 1));
     }

@@ -4,6 +4,7 @@ import io.novakms.diagnostics.LogContext;
 import io.novakms.message.DeltaResponse;
 import io.novakms.message.RecordKey;
 import io.novakms.model.AppId;
+import io.novakms.model.Plural;
 import io.novakms.model.Ticker;
 import io.novakms.model.Wallet;
 import io.novakms.model.WriteConcern;
@@ -391,7 +392,7 @@ public final class DeltaPush {
     Collection<PeerReplicator> all = replicators.all();
     long behind = all.stream().filter(PeerReplicator::isOverdue).count();
     long failing = all.stream().filter(one -> one.failures() > 0).count();
-    return (all.size() + " peers, " + behind + " behind, ")
+    return (Plural.of(all.size(), "peer") + ", " + behind + " behind, ")
         + (queue.running() + " being pushed to, " + failing + " failing");
   }
 

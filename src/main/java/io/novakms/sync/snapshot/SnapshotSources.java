@@ -1,6 +1,7 @@
 package io.novakms.sync.snapshot;
 
 import io.novakms.model.NotReady;
+import io.novakms.model.Plural;
 import io.novakms.model.Reason;
 import io.novakms.model.Wallet;
 import io.novakms.peer.Peer;
@@ -150,8 +151,8 @@ final class SnapshotSources {
     String asked =
         tried.size()
             + " of "
-            + peers.peers().size()
-            + " peers tried"
+            + Plural.of(peers.peers().size(), "peer")
+            + " tried"
             + lastFailure
             + (unknown == 0
                 ? ""
