@@ -1039,6 +1039,26 @@ tests:
           - labels: 'ALERTS{alertname="KmsJournalLagging",alertstate="firing",severity="warning",cluster="main",instance="slow"}'
             value: 1
 
+  - interval: 15s
+    name: disks that hang or are slow
+    input_series:
+      - series: 'nova_kms_disk_state{cluster="main",instance="hung",state="stalled"}'
+        values: '1x48'
+      - series: 'nova_kms_disk_state{cluster="main",instance="slow",state="slow"}'
+        values: '1x48'
+      - series: 'nova_kms_disk_state{cluster="main",instance="brief",state="stalled"}'
+        values: '0x22 1x1 0x24'
+      - series: 'nova_kms_disk_state{cluster="main",instance="good",state="working"}'
+        values: '1x48'
+    promql_expr_test:
+      - expr: ALERTS{alertname=~"KmsDiskStalled|KmsDiskSlow",alertstate="firing"}
+        eval_time: 6m
+        exp_samples:
+          - labels: 'ALERTS{alertname="KmsDiskStalled",alertstate="firing",severity="critical",cluster="main",instance="hung"}'
+            value: 1
+          - labels: 'ALERTS{alertname="KmsDiskSlow",alertstate="firing",severity="warning",cluster="main",instance="slow"}'
+            value: 1
+
   - name: certificates that expire, and a key store that cannot be loaded
     interval: 1m
     input_series:

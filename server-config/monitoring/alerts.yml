@@ -881,6 +881,30 @@ groups:
             the disk and restart the node.
           runbook: docs/guide/recover.md#a-journal-that-cant-be-used
 
+      - alert: KmsDiskStalled
+        expr: max by (cluster, instance) (nova_kms_disk_state{state="stalled"}) == 1
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: The disk of {{ $labels.instance }} does not respond, so the node refuses writes.
+          description: >-
+            The node's page names the file. Repair the volume, and the node continues by itself. Do
+            not restart the node, because its memory may be the only good copy.
+          runbook: docs/guide/operate.md#the-journals-disk
+
+      - alert: KmsDiskSlow
+        expr: max by (cluster, instance) (nova_kms_disk_state{state="slow"}) == 1
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: The disk of {{ $labels.instance }} needs more than a second for a sync.
+          description: >-
+            Each write at the node waits that long. Find out what else uses the volume, or move the
+            node to a faster one.
+          runbook: docs/guide/operate.md#the-journals-disk
+
       - alert: KmsJournalLagging
         expr: >-
           nova_kms_journal_queued_records > 0

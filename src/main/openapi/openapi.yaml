@@ -4004,6 +4004,7 @@ components:
         - secret_needs_consent
         - secret_wrong_origin
         - secret_unreadable
+        - disk_stalled
         - journal_loading
         - journal_unusable
         - journal_needs_consent
@@ -5043,7 +5044,7 @@ components:
         takes_writes:
           description: >-
             Whether it stores what apps write: not while it is closed, while the disk of its journal
-            is full or failed, or while it reaches too few members for its write concern
+            is full, stalled or failed, or while it reaches too few members for its write concern
           type: boolean
         reason:
           description: Why the gate is closed

@@ -66,6 +66,10 @@ export const REASONS = {
     means: 'all other members responded, and none has the secret with the chain\'s hash',
     todo: 'start a node that has the secret, or have the custodians give their shares; the detail says how many shares have arrived and how many are needed',
   },
+  disk_stalled: {
+    means: 'this node needs its disk before it can serve, and an operation on the disk hangs',
+    todo: 'repair the volume; the node then continues',
+  },
   journal_loading: {
     means: 'this node is reading its journal',
     todo: 'wait; the detail shows the progress',

@@ -23,7 +23,8 @@ import java.util.regex.Pattern;
 /**
  * Marks the journals that are written in debt, so that they do not pass for the cluster's data
  * after a restart. A mark's name begins with {@code journal-}, so it moves with the journal's other
- * files. The file {@code started-empty} says the same to release 1.5.0. Not thread-safe.
+ * files. The file {@code started-empty} says the same to release 1.5.0. Only the tasks of one lane
+ * may use it.
  */
 final class DebtMarks {
   private static final System.Logger LOG = LogContext.logger("io.novakms.journal");

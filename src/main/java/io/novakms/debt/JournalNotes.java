@@ -1,95 +1,37 @@
 package io.novakms.debt;
 
-import io.novakms.crypto.MasterSecret;
-import io.novakms.diagnostics.LogContext;
 import io.novakms.model.SecretHash;
 import io.novakms.model.Wallet;
 import io.novakms.quorum.MembershipLog;
-import io.novakms.tee.SealedSecrets;
-import io.novakms.tee.TeeException;
 import io.novakms.trust.Debt;
 import io.novakms.trust.JournalNote;
 import io.novakms.trust.Trust;
-import java.io.IOException;
-import java.lang.System.Logger.Level;
 import java.util.Optional;
 
 /**
- * Keeps the {@link JournalNote} and the {@link TrustNote} beside the keystore. An enclave has no
- * such place. Not thread-safe.
+ * The {@link JournalNote} and the {@link TrustNote} as they should be on the disk, where {@link
+ * NoteFiles} follow them. Not thread-safe.
  */
 final class JournalNotes {
-  private static final System.Logger LOG = LogContext.logger("io.novakms.journal");
-
-  private final Optional<SealedSecrets> place;
   private final boolean keepsJournal;
   private Optional<TrustNote> supplement = Optional.empty();
   private Optional<MembershipLog> memberships = Optional.empty();
   private Optional<JournalNote> note = Optional.empty();
   private String stored = "";
-  private boolean isLoaded;
-  private boolean isReported;
 
-  JournalNotes(Optional<SealedSecrets> place, boolean keepsJournal) {
-    this.place = place;
+  JournalNotes(boolean keepsJournal) {
     this.keepsJournal = keepsJournal;
   }
 
-  /** Reads the note once. Must be called before this process stores a master secret. */
-  void load() {
-    if (isLoaded || place.isEmpty()) {
-      return;
-    }
-    isLoaded = true;
-    supplement = keepsJournal ? readSupplement() : Optional.empty();
-    try {
-      Optional<String> text = place.get().journalNote();
-      stored = text.orElse("");
-      if (text.isPresent()) {
-        note = text.filter(line -> !line.equals(JournalNote.NONE)).map(JournalNote::parse);
-      } else if (keepsJournal) {
-        note = place.get().latest().map(JournalNotes::ofEarlierRelease);
-      }
-    } catch (IOException | TeeException e) {
-      LOG.log(
-          Level.WARNING,
-          "can't read from the keystore's directory whether this node has had a journal",
-          e);
-      note = Optional.of(JournalNote.UNKNOWN);
-    }
-    if (note.isEmpty()) {
-      store(JournalNote.NONE, Optional.empty());
-    } else if (!keepsJournal) {
-      LOG.log(
-          Level.WARNING,
-          "this node has had a journal, but KMS_DATA_DIR is not set: it starts without its data");
-    }
+  /** Continues with the notes of the previous process. */
+  void restore(NoteFiles.Found found) {
+    note = found.note();
+    stored = found.content().text();
+    supplement = found.content().supplement();
   }
 
-  /** Releases before 1.4.0 wrote no note, but they began a journal as soon as they had a secret. */
-  private static JournalNote ofEarlierRelease(MasterSecret secret) {
-    try {
-      return new JournalNote(Optional.of(secret.firstHash()), Optional.empty(), false);
-    } finally {
-      secret.destroy();
-    }
-  }
-
-  private Optional<TrustNote> readSupplement() {
-    String problem =
-        "can't read the .trust file beside the keystore, so this node takes the last settled"
-            + " membership from the registry and the other members";
-    try {
-      Optional<String> text = place.orElseThrow().trustNote();
-      Optional<TrustNote> read = text.flatMap(TrustNote::parse);
-      if (text.isPresent() && read.isEmpty()) {
-        LOG.log(Level.WARNING, problem);
-      }
-      return read;
-    } catch (IOException e) {
-      LOG.log(Level.WARNING, problem, e);
-      return Optional.empty();
-    }
+  NoteFiles.Content content() {
+    return new NoteFiles.Content(stored, supplement);
   }
 
   /** Returns the note; empty if this node keeps no journal, or has had none under that secret. */
@@ -114,13 +56,13 @@ final class JournalNotes {
         .orElse(MembershipLog.EMPTY);
   }
 
-  /** Sets the memberships for the next {@link #store}. */
+  /** Sets the memberships for the next {@link #follow}. */
   void know(MembershipLog known) {
     memberships = Optional.of(known);
   }
 
-  /** Stores what a restart must know. A failure is logged once, and the next call tries again. */
-  void store(Trust trust) {
+  /** Notes what a restart must know. */
+  void follow(Trust trust) {
     if (!keepsJournal || trust.subject().origin().isEmpty()) {
       return;
     }
@@ -140,30 +82,9 @@ final class JournalNotes {
             .map(limit -> new TrustNote.Limit(text, limit));
     TrustNote next =
         new TrustNote(origin, self, memberships.orElseGet(() -> memberships(origin, self)), debt);
-    store(text, Optional.of(next).filter(any -> supplement.filter(next::saysTheSameAs).isEmpty()));
-  }
-
-  private void store(String text, Optional<TrustNote> changed) {
-    if (place.isEmpty()) {
-      return;
-    }
-    try {
-      if (!text.equals(stored)) {
-        place.get().keepJournalNote(text);
-        stored = text;
-      }
-      if (changed.isPresent()) {
-        place.get().keepTrustNote(changed.get().text());
-        supplement = changed;
-      }
-      isReported = false;
-    } catch (IOException e) {
-      LOG.log(
-          isReported ? Level.DEBUG : Level.WARNING,
-          "can't write the .journal file beside the keystore, so this node may not notice a lost"
-              + " journal: let it write to that directory",
-          e);
-      isReported = true;
+    stored = text;
+    if (supplement.filter(next::saysTheSameAs).isEmpty()) {
+      supplement = Optional.of(next);
     }
   }
 }

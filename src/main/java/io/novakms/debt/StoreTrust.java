@@ -1,14 +1,17 @@
 package io.novakms.debt;
 
 import io.novakms.diagnostics.LogContext;
-import io.novakms.disk.Disk;
+import io.novakms.disk.FileLane;
+import io.novakms.disk.NodeFiles;
 import io.novakms.journal.FoundJournals;
 import io.novakms.journal.JournalListener;
+import io.novakms.journal.JournalPosition;
 import io.novakms.model.SecretHash;
 import io.novakms.quorum.KnownIncarnations;
 import io.novakms.quorum.MembershipLog;
 import io.novakms.tee.Tee;
 import io.novakms.trust.Directory;
+import io.novakms.trust.JournalNote;
 import io.novakms.trust.Trust;
 import io.novakms.trust.TrustEvent;
 import io.novakms.trust.TrustKeeper;
@@ -23,13 +26,20 @@ import java.util.function.LongSupplier;
 
 /**
  * Holds the {@link Trust} of a node's store, and keeps it on the disk. It makes no decision itself.
- * Thread-safe. Under its lock it only reads and writes files, so callers may hold other locks.
+ * Thread-safe.
+ *
+ * <p>A change takes effect at once, and the files follow on a thread of the disk, so callers may
+ * hold other locks. The journal writes nothing until they have followed, unless only its position
+ * has advanced.
  */
 public final class StoreTrust implements TrustKeeper, JournalListener {
   private static final System.Logger LOG = LogContext.logger("io.novakms.journal");
 
   private final Parts parts;
+  private final FileLane lane;
+  private final Optional<NoteFiles> files;
   private volatile Trust state = Trust.NO_STORE;
+  private volatile boolean isLoaded;
 
   // Guarded by the lock of this object.
   private final JournalNotes notes;
@@ -40,14 +50,13 @@ public final class StoreTrust implements TrustKeeper, JournalListener {
   /**
    * The parts and settings of the node.
    *
-   * @param disk empty if it keeps no journal
    * @param isReady whether the last tick found the node ready, even if it is drained
    * @param openings how often the gate has opened to apps
    * @param asks {@code KMS_EMPTY_START=ask}
    */
   public record Parts(
       Tee tee,
-      Optional<Disk> disk,
+      NodeFiles files,
       KnownIncarnations incarnations,
       BooleanSupplier isReady,
       LongSupplier openings,
@@ -56,12 +65,32 @@ public final class StoreTrust implements TrustKeeper, JournalListener {
   /** Creates an instance that has read nothing yet. It must listen to the journal. */
   public StoreTrust(Parts parts) {
     this.parts = parts;
-    this.notes = new JournalNotes(parts.tee().sealedSecrets(), parts.disk().isPresent());
+    boolean keepsJournal = parts.files().hasDirectory();
+    this.notes = new JournalNotes(keepsJournal);
+    this.lane = parts.files().newLane("the notes about its journal");
+    this.files = parts.tee().sealedSecrets().map(place -> new NoteFiles(place, lane, keepsJournal));
   }
 
-  /** Reads the notes, once. Must be called before the master secret is checked. */
-  public synchronized void load() {
-    notes.load();
+  /**
+   * Reads the notes, once. Must be called before the master secret is checked, and without a lock.
+   *
+   * @throws io.novakms.disk.DiskStalledException if the disk hangs
+   */
+  public void load() {
+    if (!isLoaded && files.isPresent()) {
+      try {
+        restore(lane.call(files.get()::read));
+      } catch (IOException e) {
+        throw new IllegalStateException("the notes handle their own failures", e);
+      }
+    }
+  }
+
+  private synchronized void restore(NoteFiles.Found found) {
+    if (!isLoaded) {
+      notes.restore(found);
+      isLoaded = true;
+    }
   }
 
   /**
@@ -81,7 +110,10 @@ public final class StoreTrust implements TrustKeeper, JournalListener {
     state =
         formerSecrets.getOrDefault(
             origin, Trust.start(subject, notes.about(origin), notes.limit(origin), isNew, number));
-    marks = parts.disk().map(disk -> new DebtMarks(disk, origin));
+    marks =
+        parts.files().hasDirectory()
+            ? Optional.of(new DebtMarks(lane.directory(), origin))
+            : Optional.empty();
     openingsBefore = parts.openings().getAsLong();
     return Optional.of(notes.memberships(origin, subject.self()));
   }
@@ -106,6 +138,11 @@ public final class StoreTrust implements TrustKeeper, JournalListener {
     }
   }
 
+  @Override
+  public void awaitStored() {
+    parts.files().awaitNotes();
+  }
+
   /**
    * Returns whether the incarnation must end. Its acknowledgements must not count once its journal
    * is lost, and the journal of the debt must look old once the lost one is back.
@@ -115,7 +152,7 @@ public final class StoreTrust implements TrustKeeper, JournalListener {
     Trust after = before.after(event);
     boolean isRead = event instanceof TrustEvent.Read;
     if (isRead || !after.equals(before)) {
-      store(after);
+      store(after, event instanceof TrustEvent.Reached && isSameJournal(before, after));
       state = after;
     }
     if (after.isLost() && !before.isLost()) {
@@ -129,15 +166,43 @@ public final class StoreTrust implements TrustKeeper, JournalListener {
     return before.owesJournal() ? isRead : after.owesJournal();
   }
 
-  private void store(Trust trust) {
-    notes.store(trust);
-    marks.ifPresent(files -> files.store(trust));
+  /** Returns whether both states have noted a position in the same incarnation and generation. */
+  private static boolean isSameJournal(Trust before, Trust after) {
+    Optional<JournalPosition> from = reach(before);
+    Optional<JournalPosition> to = reach(after);
+    return from.isPresent()
+        && to.isPresent()
+        && from.get().incarnation() == to.get().incarnation()
+        && from.get().generation() == to.get().generation();
+  }
+
+  private static Optional<JournalPosition> reach(Trust trust) {
+    return trust.note().flatMap(JournalNote::reach).map(JournalNote.Reach::position);
+  }
+
+  /** Has the files follow; {@code mayLag} if the trust is unchanged but for the position. */
+  private void store(Trust trust, boolean mayLag) {
+    if (marks.isEmpty()) {
+      return;
+    }
+    Optional<TrustNote> former = notes.content().supplement();
+    notes.follow(trust);
+    NoteFiles.Content content = notes.content();
+    DebtMarks ofSecret = marks.get();
+    lane.update(
+        mayLag && content.supplement().equals(former)
+            ? FileLane.Order.ANY
+            : FileLane.Order.BEFORE_JOURNAL,
+        () -> {
+          files.ifPresent(both -> both.write(content));
+          ofSecret.store(trust);
+        });
   }
 
   /** Notes the memberships, and repeats any write of a note or a mark that has failed. */
   synchronized void keep(MembershipLog memberships) {
     notes.know(memberships);
-    store(state);
+    store(state, true);
   }
 
   /** Applies what the gate has done, and returns the resulting state. */
@@ -165,18 +230,23 @@ public final class StoreTrust implements TrustKeeper, JournalListener {
 
   @Override
   public void found(SecretHash origin, FoundJournals found) throws IOException {
-    if (read(origin, found, parts.incarnations().incarnation())) {
+    Optional<DebtMarks> ofSecret = marksOf(origin);
+    if (ofSecret.isEmpty()) {
+      return;
+    }
+    Set<FoundJournals.Found> marked =
+        lane.callWithoutLimit(() -> ofSecret.get().among(found.journals(), state.note()));
+    if (read(origin, new Directory(found, marked, parts.incarnations().incarnation()))) {
       parts.incarnations().end();
     }
   }
 
-  private synchronized boolean read(SecretHash origin, FoundJournals found, long incarnation)
-      throws IOException {
-    if (!isAbout(origin)) {
-      return false;
-    }
-    Set<FoundJournals.Found> marked = marks.orElseThrow().among(found.journals(), state.note());
-    return step(new TrustEvent.Read(new Directory(found, marked, incarnation)));
+  private synchronized Optional<DebtMarks> marksOf(SecretHash origin) {
+    return marks.filter(any -> isAbout(origin));
+  }
+
+  private synchronized boolean read(SecretHash origin, Directory directory) {
+    return isAbout(origin) && step(new TrustEvent.Read(directory));
   }
 
   @Override
@@ -193,6 +263,18 @@ public final class StoreTrust implements TrustKeeper, JournalListener {
   @Override
   public long lostBytes() {
     return state.lostBytes();
+  }
+
+  /**
+   * Returns whether this node counts as a holder of writes, once a restart would agree. Waits and
+   * throws as {@link #awaitStored} does.
+   */
+  public boolean isHolder() {
+    boolean mayVouch = state.mayVouch();
+    if (mayVouch) {
+      awaitStored();
+    }
+    return mayVouch;
   }
 
   /** Returns whether the node reports a loss to its operator. */

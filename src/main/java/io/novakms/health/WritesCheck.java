@@ -1,5 +1,6 @@
 package io.novakms.health;
 
+import io.novakms.node.JournalSnapshot;
 import io.novakms.node.NodeObserver;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;
@@ -9,9 +10,9 @@ import org.eclipse.microprofile.health.HealthCheckResponse;
 import org.eclipse.microprofile.health.Readiness;
 
 /**
- * DOWN while this node takes no writes, as the disk of its journal is full or failed, and another
- * member does: a load balancer then sends apps there. Where no other member takes writes, this one
- * is still good for reads. It says in each case how the journal is.
+ * DOWN while this node takes no writes, as the disk of its journal is full, failed or stalled, and
+ * another member does: a load balancer then sends apps there. Where no other member takes writes,
+ * this one is still good for reads. It says in each case how the journal is.
  */
 @Readiness
 @ApplicationScoped
@@ -31,9 +32,11 @@ public class WritesCheck implements HealthCheck {
 
   @Override
   public HealthCheckResponse call() {
+    JournalSnapshot journal = node.journal();
     return HealthCheckResponse.named("writes")
         .status(!node.leavesWritesToOthers())
-        .withData("journal", node.journal().state().name().toLowerCase(Locale.ROOT))
+        .withData("journal", journal.state().name().toLowerCase(Locale.ROOT))
+        .withData("disk", journal.disk().state().code())
         .build();
   }
 }

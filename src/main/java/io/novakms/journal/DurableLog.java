@@ -8,9 +8,11 @@ import io.novakms.store.DataRecord;
 import io.novakms.store.Forgotten;
 import io.novakms.store.RecordLog;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
 
 /**
  * The log of a node's store: its journal, while that is open. While it is not, no record is stored,
@@ -22,21 +24,39 @@ public final class DurableLog implements RecordLog, IncarnationLog {
 
   private final boolean isKept;
   private final Scheduler scheduler;
+  private final Supplier<Optional<String>> stall;
   private volatile Journal open;
 
-  private DurableLog(boolean isKept, Scheduler scheduler) {
+  private DurableLog(boolean isKept, Scheduler scheduler, Supplier<Optional<String>> stall) {
+    this.stall = stall;
     this.isKept = isKept;
     this.scheduler = scheduler;
   }
 
   /** The log of a node that keeps no journal: memory is all there is. */
   public static DurableLog none(Scheduler scheduler) {
-    return new DurableLog(false, scheduler);
+    return new DurableLog(false, scheduler, Optional::empty);
   }
 
-  /** The log of a node whose journal is not open yet. */
-  public static DurableLog closed(Scheduler scheduler) {
-    return new DurableLog(true, scheduler);
+  /**
+   * The log of a node whose journal is not open yet.
+   *
+   * @param stall describes the operation on the disk that hangs, if there is one
+   */
+  public static DurableLog closed(Scheduler scheduler, Supplier<Optional<String>> stall) {
+    return new DurableLog(true, scheduler, stall);
+  }
+
+  /**
+   * Refuses a write that could not reach the disk anyway, before it has any effect.
+   *
+   * @throws JournalException {@link JournalException.Problem#STALLED} while the disk hangs
+   */
+  public void requireResponsiveDisk() {
+    Optional<String> cause = stall.get();
+    if (cause.isPresent()) {
+      throw new JournalException(JournalException.Problem.STALLED, null, cause.get());
+    }
   }
 
   /** From now on, records go to {@code journal}, which holds all that the store does. */
@@ -57,6 +77,7 @@ public final class DurableLog implements RecordLog, IncarnationLog {
   @Override
   public void append(AppId app, DataRecord record) {
     if (isKept) {
+      requireResponsiveDisk();
       journal().append(app, record);
     }
   }
@@ -127,7 +148,8 @@ public final class DurableLog implements RecordLog, IncarnationLog {
   @Override
   public void await(CompletableFuture<Void> durable) {
     try {
-      scheduler.await(durable, LONGEST_WAIT);
+      boolean isFutile = !durable.isDone() && stall.get().isPresent();
+      scheduler.await(durable, isFutile ? Duration.ZERO : LONGEST_WAIT);
     } catch (TimeoutException e) {
       throw new KmsException(
           Kind.UNAVAILABLE,

@@ -21,6 +21,8 @@ public final class JournalException extends KmsException {
     NO_SEGMENT(Kind.UNAVAILABLE, "this node's journal cannot create a new file: check the disk"),
     /** Writes come faster than the disk takes them. Ends by itself. */
     BUSY(Kind.UNAVAILABLE, "this node's disk is slower than the writes to it: try again"),
+    /** An operation on the disk hangs. Ends by itself once that operation does. */
+    STALLED(Kind.UNAVAILABLE, "this node's disk does not respond: %s. Ask another node"),
     /** The record is longer than a segment. */
     TOO_LARGE(Kind.TOO_LARGE, "a record must take at most %s bytes in the journal"),
     /** A write or a sync failed; the journal takes nothing more, and is replaced. */

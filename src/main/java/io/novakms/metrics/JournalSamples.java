@@ -1,5 +1,6 @@
 package io.novakms.metrics;
 
+import io.novakms.disk.DiskState;
 import io.novakms.journal.JournalStatus;
 import io.novakms.node.JournalSnapshot;
 import io.novakms.node.JournalSnapshot.State;
@@ -14,6 +15,12 @@ final class JournalSamples {
 
   static void add(JournalSnapshot now, Samples samples) {
     samples
+        .gauges(
+            "disk_state",
+            "1 for the state that the node's disk is in, else 0",
+            List.of(DiskState.values()),
+            state -> Labels.of("state", state.code()),
+            state -> state == now.disk().state() ? 1 : 0)
         .gauges(
             "journal_state",
             "1 for the state that the journal is in, else 0",

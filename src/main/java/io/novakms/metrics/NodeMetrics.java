@@ -14,6 +14,7 @@ import io.novakms.crypto.CryptoProviders;
 import io.novakms.diagnostics.CacheCounts;
 import io.novakms.diagnostics.Counts;
 import io.novakms.diagnostics.LogOutput;
+import io.novakms.disk.DiskListener;
 import io.novakms.handover.Handovers;
 import io.novakms.handover.Handovers.Judged;
 import io.novakms.journal.Backups;
@@ -57,6 +58,7 @@ public final class NodeMetrics implements AutoCloseable {
   private final JvmGcMetrics collections = new JvmGcMetrics();
   private final TickMeters ticks = new TickMeters(meters);
   private final ChainMeters chain = new ChainMeters(meters);
+  private final DiskMeters disk = new DiskMeters(meters);
   private final WriteMeters writes = new WriteMeters(meters);
   private final LookupMeters lookups = new LookupMeters(meters);
   private final RefusalMeters refusals = new RefusalMeters(meters);
@@ -88,6 +90,11 @@ public final class NodeMetrics implements AutoCloseable {
   /** To be notified of requests to the chain. */
   public ChainListener chain() {
     return chain;
+  }
+
+  /** Returns the listener for operations on the node's files. */
+  public DiskListener disk() {
+    return disk;
   }
 
   /** To be notified of how lookups end. */

@@ -47,6 +47,8 @@ public enum Reason {
   SECRET_WRONG_ORIGIN("secret_wrong_origin"),
   /** The node's secrets file exists, and can't be read. */
   SECRET_UNREADABLE("secret_unreadable"),
+  /** The node needs its disk before it can serve, and an operation on the disk hangs. */
+  DISK_STALLED("disk_stalled"),
   /** The node reads its journal. */
   JOURNAL_LOADING("journal_loading"),
   /** The node's journal can't be used; see the detail. */

@@ -142,19 +142,24 @@ public final class Heartbeat {
   }
 
   /** Starts no further tick, interrupts the one that runs, and closes the gate. */
-  public synchronized void stop() {
-    stopped = true;
-    if (running != null) {
-      running.task.cancel();
-    }
-    gate.stop();
+  public void stop() {
+    stopTicks().ifPresent(Scheduler.Task::cancel);
   }
 
-  private synchronized boolean beat(boolean atOnce) {
+  private synchronized Optional<Scheduler.Task> stopTicks() {
+    stopped = true;
+    gate.stop();
+    return Optional.ofNullable(running).map(run -> run.task);
+  }
+
+  private boolean beat(boolean atOnce) {
+    // An interrupt blocks while its target hangs in a channel, and the probes need the lock.
+    giveUpIfHung().ifPresent(Scheduler.Task::cancel);
+    return startIfDue(atOnce);
+  }
+
+  private synchronized boolean startIfDue(boolean atOnce) {
     long now = ticker.nanos();
-    if (running != null && now - running.start >= settings.timeout().toNanos()) {
-      giveUp();
-    }
     if (stopped || running != null || !mayStart() || (!atOnce && now - nextStart < 0)) {
       return false;
     }
@@ -171,7 +176,11 @@ public final class Heartbeat {
     return true;
   }
 
-  private void giveUp() {
+  /** Returns the task of a tick that has just been abandoned. */
+  private synchronized Optional<Scheduler.Task> giveUpIfHung() {
+    if (running == null || ticker.nanos() - running.start < settings.timeout().toNanos()) {
+      return Optional.empty();
+    }
     LOG.log(
         Level.WARNING,
         "tick {0} has hung for {1} s and is abandoned",
@@ -180,9 +189,10 @@ public final class Heartbeat {
     Gate.Control control = gate.takeControl();
     control.doubt(Reason.LEASE_EXPIRED, "tick " + running.number + " hung and was given up");
     failed();
-    running.task.cancel();
+    Scheduler.Task task = running.task;
     givenUp.add(running);
     running = null;
+    return Optional.of(task);
   }
 
   private synchronized void finish(Run run, TickReport report) {

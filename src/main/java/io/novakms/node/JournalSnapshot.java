@@ -1,5 +1,7 @@
 package io.novakms.node;
 
+import io.novakms.disk.DiskState;
+import io.novakms.disk.DiskStatus;
 import io.novakms.journal.JournalStatus;
 import io.novakms.journal.NodeJournal;
 import io.novakms.journal.RewriteState;
@@ -12,13 +14,11 @@ import java.util.Optional;
  * @param state whether it takes records
  * @param journal the rest; empty where it is off, or not open
  * @param rewrite whether it has been rewritten under the newest generation; empty if it is off
+ * @param disk the condition of the disk, which has the files beside the keystore even without a
+ *     journal
  */
 public record JournalSnapshot(
-    State state, Optional<JournalStatus> journal, Optional<RewriteState> rewrite) {
-  /** No journal is kept. */
-  public static final JournalSnapshot NONE =
-      new JournalSnapshot(State.OFF, Optional.empty(), Optional.empty());
-
+    State state, Optional<JournalStatus> journal, Optional<RewriteState> rewrite, DiskStatus disk) {
   /** Whether a journal takes records. */
   public enum State {
     /** None is kept: {@code KMS_DATA_DIR} is not set. */
@@ -44,10 +44,27 @@ public record JournalSnapshot(
 
   /** Whether records can be stored: also where no journal is kept. */
   public boolean takesRecords() {
-    return state == State.OFF || state == State.OPEN;
+    return state == State.OFF || state == State.OPEN && !disk.isStalled();
   }
 
-  static JournalSnapshot of(NodeJournal journal) {
+  /** Returns what {@code journal} knows about its disk. */
+  public static DiskStatus diskStatusOf(NodeJournal journal) {
+    DiskState state =
+        switch (journal.status().map(JournalStatus::state).orElse(JournalStatus.State.OPEN)) {
+          case FULL -> DiskState.FULL;
+          case NO_SEGMENT, FAILED -> DiskState.FAILED;
+          case OPEN, CLOSED -> DiskState.WORKING;
+        };
+    // A damaged journal fails until it is replaced, but the damage is the cause.
+    Optional<String> damage = journal.damage();
+    return new DiskStatus(damage.isPresent() ? DiskState.DAMAGED : state, damage);
+  }
+
+  static JournalSnapshot off(DiskStatus disk) {
+    return new JournalSnapshot(State.OFF, Optional.empty(), Optional.empty(), disk);
+  }
+
+  static JournalSnapshot of(NodeJournal journal, DiskStatus disk) {
     Optional<JournalStatus> status = journal.status();
     State state =
         status
@@ -61,6 +78,6 @@ public record JournalSnapshot(
                       case CLOSED -> State.NOT_OPEN;
                     })
             .orElse(State.NOT_OPEN);
-    return new JournalSnapshot(state, status, Optional.of(journal.rewriteState()));
+    return new JournalSnapshot(state, status, Optional.of(journal.rewriteState()), disk);
   }
 }

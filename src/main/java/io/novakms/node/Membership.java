@@ -1,7 +1,8 @@
 package io.novakms.node;
 
 import io.novakms.diagnostics.LogContext;
-import io.novakms.disk.Disk;
+import io.novakms.disk.DiskStalledException;
+import io.novakms.disk.FileLane;
 import io.novakms.disk.SmallFile;
 import io.novakms.model.Wallet;
 import java.io.IOException;
@@ -34,7 +35,7 @@ record Membership(long lastMs, Phase phase, long usedMs, boolean isEmptied) {
     ALL_REMOVED
   }
 
-  /** Keeps it in {@code KMS_DATA_DIR} (docs/design/journal.md). Not thread-safe. */
+  /** Keeps it in {@code KMS_DATA_DIR} (docs/design/journal.md). For the tick alone. */
   static final class Store {
     private static final System.Logger LOG = LogContext.logger("io.novakms.node");
     private static final String FILE = "membership";
@@ -46,23 +47,50 @@ record Membership(long lastMs, Phase phase, long usedMs, boolean isEmptied) {
     private static final int FORMAT_AT = 4;
     private static final int WALLET_AT = 5;
 
+    private final FileLane lane;
     private final SmallFile file;
     private final Supplier<Wallet> self;
     private final Duration mostAge;
-    private Membership written;
+    private Membership submitted;
     private Optional<Wallet> formerWriter = Optional.empty();
-    private boolean isOfOther;
+    private volatile boolean isOfOther;
+
+    // Used only by the lane.
+    private Membership written;
     private boolean isReported;
 
     /**
-     * On {@code disk}, where it is to be older than what is true by {@code mostAge} at most.
+     * On {@code lane}, where it is to be older than what is true by {@code mostAge} at most.
      *
      * @param self this node's wallet, which stands in the file
      */
-    Store(Disk disk, Supplier<Wallet> self, Duration mostAge) {
-      this.file = new SmallFile(disk, FILE);
+    Store(FileLane lane, Supplier<Wallet> self, Duration mostAge) {
+      this.lane = lane;
+      this.file = new SmallFile(lane.directory(), FILE);
       this.self = self;
       this.mostAge = mostAge;
+    }
+
+    /**
+     * Begins to write {@code now}. The journal waits for that unless only the times have changed.
+     */
+    void update(Membership now) {
+      boolean mayLag =
+          submitted != null
+              && submitted.phase() == now.phase()
+              && submitted.isEmptied() == now.isEmptied();
+      submitted = now;
+      lane.update(mayLag ? FileLane.Order.ANY : FileLane.Order.BEFORE_JOURNAL, () -> store(now));
+    }
+
+    /** Writes {@code now}, and returns whether it has reached the disk in time. */
+    boolean write(Membership now) {
+      submitted = null;
+      try {
+        return lane.call(() -> store(now));
+      } catch (IOException | DiskStalledException e) {
+        return false;
+      }
     }
 
     /**
@@ -70,7 +98,7 @@ record Membership(long lastMs, Phase phase, long usedMs, boolean isEmptied) {
      *
      * @return whether it is there; a disk that takes no file is notified of once
      */
-    boolean write(Membership now) {
+    private boolean store(Membership now) {
       if (written != null
           && written.phase() == now.phase()
           && written.isEmptied() == now.isEmptied()
@@ -107,7 +135,7 @@ record Membership(long lastMs, Phase phase, long usedMs, boolean isEmptied) {
     /** What a former process wrote; empty where that can't be read, or nothing is there. */
     Optional<Membership> read() {
       try {
-        return file.read(MOST_BYTES)
+        return lane.call(() -> file.read(MOST_BYTES))
             .map(bytes -> new String(bytes, StandardCharsets.US_ASCII).strip().split(" "))
             .map(this::parsed);
       } catch (IOException | IllegalArgumentException | ArrayIndexOutOfBoundsException e) {

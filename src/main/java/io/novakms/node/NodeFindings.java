@@ -73,6 +73,7 @@ public final class NodeFindings {
             node.dataProblem().map(NodeFindings::lostJournal),
             when(now.standing().replaced().isPresent(), SECRET_REPLACED),
             copying(node, now),
+            DiskFindings.of(now.journal()),
             journal(now.journal()),
             writes(now),
             AuditFindings.notWritten(audit),
@@ -131,13 +132,16 @@ public final class NodeFindings {
   private static Optional<Finding> journal(JournalSnapshot journal) {
     return journal
         .journal()
-        .filter(any -> !journal.takesRecords() && journal.state() != JournalSnapshot.State.NOT_OPEN)
+        .filter(
+            any ->
+                journal.state() != JournalSnapshot.State.OPEN
+                    && journal.state() != JournalSnapshot.State.NOT_OPEN)
         .flatMap(JournalStatus::problem)
         .map(
             problem ->
                 Finding.critical(
                     "journal_not_writing",
-                    "The journal can't be written.",
+                    "The journal can't be written." + DiskFindings.failure(journal.disk()),
                     "The node refuses writes, and does not count in their majority.",
                     sentence(problem)));
   }

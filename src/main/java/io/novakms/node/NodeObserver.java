@@ -3,6 +3,8 @@ package io.novakms.node;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.config.LiveSettings;
 import io.novakms.debt.StoreTrust;
+import io.novakms.disk.DiskStatus;
+import io.novakms.disk.NodeFiles;
 import io.novakms.handover.Handovers;
 import io.novakms.journal.NodeJournal;
 import io.novakms.peer.PeerCache;
@@ -40,6 +42,7 @@ public final class NodeObserver {
   /** The data of this node; {@code journal} is empty if it keeps none. */
   public record Data(
       DataStore store,
+      NodeFiles files,
       Optional<NodeJournal> journal,
       KnownIncarnations incarnations,
       StoreTrust trust,
@@ -150,7 +153,10 @@ public final class NodeObserver {
 
   /** The journal now. Cheap, so that probes can ask for it. */
   public JournalSnapshot journal() {
-    return data.journal().map(JournalSnapshot::of).orElse(JournalSnapshot.NONE);
+    DiskStatus disk = data.files().status();
+    return data.journal()
+        .map(kept -> JournalSnapshot.of(kept, disk))
+        .orElseGet(() -> JournalSnapshot.off(disk));
   }
 
   /**

@@ -1,6 +1,7 @@
 package io.novakms.node;
 
 import io.novakms.diagnostics.LogContext;
+import io.novakms.disk.DiskStalledException;
 import io.novakms.model.NotReady;
 import io.novakms.model.Plural;
 import io.novakms.model.Reason;
@@ -106,6 +107,7 @@ public final class NodeTick {
   private final class Run {
     private final long number;
     private final Gate.Control gate;
+    private final TickGuard guard;
     private final Instant startedAt = clock.instant();
     private final long start = ticker.nanos();
     private final List<StepReport> steps = new ArrayList<>();
@@ -119,6 +121,7 @@ public final class NodeTick {
     Run(long number, Gate.Control gate) {
       this.number = number;
       this.gate = gate;
+      this.guard = new TickGuard(gate::isCurrent);
     }
 
     TickReport run() {
@@ -140,10 +143,7 @@ public final class NodeTick {
 
     private Ended discover() {
       Wallet wallet = tee.wallet();
-      snapshot = node.registry().read();
-      if (!gate.isCurrent()) {
-        return givenUp();
-      }
+      snapshot = guard.get(node.registry()::read);
       members = node.peers().refresh(snapshot);
       Optional<Member> record = snapshot.member(wallet);
       Optional<String> unknown = whyUnknown(wallet);
@@ -159,15 +159,16 @@ public final class NodeTick {
         if (wasMember) {
           node.operator().handOverRecords();
         }
-        node.sync().noteAbsence(members);
+        guard.run(() -> node.sync().noteAbsence(members));
         return closed;
       }
       self = record.get();
       wasRegistered = true;
-      node.sync().readJournalNote();
-      node.outage().end(members);
-      node.sync().probePeers(members);
-      node.outage().prepare();
+      guard.run(
+          node.sync()::readJournalNote,
+          () -> node.outage().end(members),
+          () -> node.sync().probePeers(members),
+          node.outage()::prepare);
       return Ended.ok(
           Plural.of(members.peers().size(), "peer") + " at block " + snapshot.block().number());
     }
@@ -181,7 +182,7 @@ public final class NodeTick {
     }
 
     private Ended verifySelf() {
-      TeeIdentity now = tee.identityNow();
+      TeeIdentity now = guard.get(tee::identityNow);
       if (!now.equals(new TeeIdentity(tee.wallet(), tee.publicKey()))) {
         return close(
             Reason.TEE_KEY_MISMATCH,
@@ -199,10 +200,7 @@ public final class NodeTick {
     }
 
     private Ended checkSecret() {
-      if (!gate.isCurrent()) {
-        return givenUp();
-      }
-      SecretCheck check = node.secret().check(snapshot, self, members);
+      SecretCheck check = guard.get(() -> node.secret().check(snapshot, self, members));
       if (check instanceof SecretCheck.NotYet notYet) {
         return close(notYet.reason(), notYet.detail());
       }
@@ -213,11 +211,8 @@ public final class NodeTick {
 
     private Ended openGate() {
       // An abandoned tick may hold a former secret, and must not restore it.
-      if (!gate.isCurrent()) {
-        return givenUp();
-      }
-      gate.closeToOthersThan(secret);
-      Optional<String> wrong = node.clocks().check(snapshot.block(), members);
+      guard.run(() -> gate.closeToOthersThan(secret));
+      Optional<String> wrong = guard.get(() -> node.clocks().check(snapshot.block(), members));
       if (wrong.isPresent()) {
         gate.closeToApps(Reason.CLOCK_SKEW, wrong.get());
         return stopped(Reason.CLOCK_SKEW, wrong.get());
@@ -237,19 +232,15 @@ public final class NodeTick {
     private Optional<NotReady> prepareToServe() {
       // Claims come before the catch-up, because a claim that this node forgot blocks the others'
       // writes for as long as the catch-up takes.
-      Optional<NotReady> missing = node.sync().joinMembers(secret, members);
-      node.outage().exchangeCallers(secret, members);
-      node.secret().completeOrigins(secret, members);
-      return node.sync().catchUp(secret, members, missing);
+      Optional<NotReady> missing = node.sync().joinMembers(secret, members, guard);
+      guard.run(
+          () -> node.outage().exchangeCallers(secret, members),
+          () -> node.secret().completeOrigins(secret, members));
+      return guard.get(() -> node.sync().catchUp(secret, members, missing, guard));
     }
 
     private Ended pushDeltas() {
-      return Ended.ok(node.sync().pushDeltas(secret, members));
-    }
-
-    /** An abandoned tick may be late by any time: its findings are not used. */
-    private Ended givenUp() {
-      return new Ended(Outcome.FAILED, "this tick was given up");
+      return Ended.ok(guard.get(() -> node.sync().pushDeltas(secret, members, guard)));
     }
 
     private Ended close(Reason reason, String detail) {
@@ -270,6 +261,10 @@ public final class NodeTick {
       Ended ended;
       try {
         ended = body.get();
+      } catch (TickGuard.AbandonedException e) {
+        ended = new Ended(Outcome.FAILED, e.getMessage());
+      } catch (DiskStalledException e) {
+        ended = failed(step, Reason.DISK_STALLED, e.getMessage());
       } catch (ChainException e) {
         ended = failed(step, Reason.CHAIN_UNREACHABLE, e.getMessage());
       } catch (TeeException e) {

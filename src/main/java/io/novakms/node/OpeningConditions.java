@@ -8,6 +8,7 @@ import io.novakms.secret.VerifiedSecret;
 import io.novakms.sync.legacy.LegacyMembers;
 import io.novakms.sync.process.ProcessWatch;
 import io.novakms.sync.snapshot.SnapshotPull;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -51,15 +52,16 @@ public final class OpeningConditions {
   }
 
   /** Tries once, in bounded time. Returns what is missing, or empty if the node may open. */
-  public Optional<NotReady> missing(VerifiedSecret secret, PeerSet peers) {
+  public Optional<NotReady> missing(VerifiedSecret secret, PeerSet peers, TickGuard guard) {
     members.classify(peers);
-    return stale
-        .missing(secret, peers)
-        .or(() -> pull.prepare(secret))
-        .or(() -> journal.flatMap(own -> own.missing(secret, peers)))
-        .or(() -> process.introduce(secret, peers))
-        .or(() -> second.missing(secret, peers))
-        .or(() -> trust.missingSnapshot(secret, peers))
-        .or(warmUp::missing);
+    return guard.firstMissing(
+        List.of(
+            () -> stale.missing(secret, peers),
+            () -> pull.prepare(secret),
+            () -> journal.flatMap(own -> own.missing(secret, peers)),
+            () -> process.introduce(secret, peers),
+            () -> second.missing(secret, peers),
+            () -> trust.missingSnapshot(secret, peers),
+            warmUp::missing));
   }
 }

@@ -1,7 +1,7 @@
 package io.novakms.node;
 
 import io.novakms.diagnostics.LogContext;
-import io.novakms.disk.Disk;
+import io.novakms.disk.NodeFiles;
 import io.novakms.journal.NodeJournal;
 import io.novakms.model.Majority;
 import io.novakms.model.NotReady;
@@ -68,6 +68,7 @@ public final class StaleData {
   private boolean hasOldJournal;
   private boolean hasLeft;
   private boolean hasReturned;
+  private boolean hasServed;
 
   /**
    * What the decision is about.
@@ -95,20 +96,22 @@ public final class StaleData {
    *     answered write, and is never set aside for its age
    * @param retention {@code TOMBSTONE_RETENTION_MS}
    * @param clock one that does not jump ahead
-   * @param disk keeps it over a restart
+   * @param files keep it over a restart
    */
   public StaleData(
-      Parts parts, WriteConcern concern, Duration retention, Clock clock, Optional<Disk> disk) {
+      Parts parts, WriteConcern concern, Duration retention, Clock clock, NodeFiles files) {
     this.parts = parts;
     this.isReplaceable = concern.compareTo(WriteConcern.MAJORITY) >= 0;
     this.retention = retention;
     this.clock = clock;
     this.startedMs = clock.millis();
     this.kept =
-        disk.map(
-            found ->
-                new Membership.Store(
-                    found, () -> parts.catchUp().own().member(), retention.dividedBy(MARGIN)));
+        files
+            .newDirectoryLane("membership")
+            .map(
+                lane ->
+                    new Membership.Store(
+                        lane, () -> parts.catchUp().own().member(), retention.dividedBy(MARGIN)));
   }
 
   /** A tick verified everything, and data of the others is here. */
@@ -118,6 +121,7 @@ public final class StaleData {
     hasLeft = false;
     hasReturned = false;
     hasOldJournal = false;
+    hasServed = true;
     if (isCurrent) {
       become(member(clock.millis(), false));
     } else {
@@ -345,7 +349,8 @@ public final class StaleData {
   }
 
   private Membership last() {
-    if (last == null) {
+    // A volume may be mounted late, but an open gate must not depend on the disk.
+    if (last == null && !hasServed) {
       last = kept.flatMap(Membership.Store::read).orElse(null);
       hasOldJournal = last != null && isLong(last.usedMs(), startedMs);
       // The file is about to get this node's wallet, before the journal is read.
@@ -375,6 +380,6 @@ public final class StaleData {
   private void become(Membership now) {
     last = now;
     parts.pull().relyOnOthers(now.isEmptied());
-    kept.ifPresent(file -> file.write(now));
+    kept.ifPresent(file -> file.update(now));
   }
 }

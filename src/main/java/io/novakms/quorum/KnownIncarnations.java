@@ -240,7 +240,12 @@ public final class KnownIncarnations implements IncarnationKeeper {
     boolean isDue =
         longestAway.filter(most -> since > most.toMillis() / REPORTED_AGAIN).isPresent();
     if (isDue && current().isDecided()) {
+      CompletableFuture<Void> before = saved;
       save();
+      // Only the time is new, so no statement has to wait for it.
+      if (before.isDone() && !before.isCompletedExceptionally()) {
+        saved = before;
+      }
     }
   }
 

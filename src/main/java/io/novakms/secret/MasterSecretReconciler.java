@@ -1,5 +1,6 @@
 package io.novakms.secret;
 
+import io.novakms.disk.DiskStalledException;
 import io.novakms.model.Reason;
 import io.novakms.model.SecretHash;
 import io.novakms.peer.Peer;
@@ -71,18 +72,29 @@ public final class MasterSecretReconciler {
    */
   public SecretCheck check(ChainSnapshot chain, Member self, PeerSet peers) {
     SecretCheck check;
+    boolean isKept;
     try {
-      continuity.history().load();
-      check = reconcile(chain, self, peers);
-    } catch (SecretSeal.UnreadableException e) {
-      check = new SecretCheck.NotYet(Reason.SECRET_UNREADABLE, e.getMessage());
+      check = loadAndReconcile(chain, self, peers);
+      isKept = continuity.checked(check);
+    } catch (DiskStalledException e) {
+      // Only a secret that the node does not serve yet needs the disk, so the gate must close.
+      check = new SecretCheck.NotYet(Reason.DISK_STALLED, e.getMessage());
+      isKept = continuity.checked(check);
     }
-    boolean isKept = continuity.checked(check);
     if (check instanceof SecretCheck.Verified verified) {
       listener.verified(verified.secret());
     }
     rotation.checked(chain, peers, check, isKept);
     return check;
+  }
+
+  private SecretCheck loadAndReconcile(ChainSnapshot chain, Member self, PeerSet peers) {
+    try {
+      continuity.history().load();
+      return reconcile(chain, self, peers);
+    } catch (SecretSeal.UnreadableException e) {
+      return new SecretCheck.NotYet(Reason.SECRET_UNREADABLE, e.getMessage());
+    }
   }
 
   private SecretCheck reconcile(ChainSnapshot chain, Member self, PeerSet peers) {

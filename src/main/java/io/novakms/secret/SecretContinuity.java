@@ -2,6 +2,7 @@ package io.novakms.secret;
 
 import io.novakms.crypto.MasterSecret;
 import io.novakms.diagnostics.LogContext;
+import io.novakms.disk.DiskStalledException;
 import io.novakms.model.Reason;
 import io.novakms.model.SecretHash;
 import io.novakms.model.SecretHolding;
@@ -35,7 +36,7 @@ public final class SecretContinuity {
     this.origin = choice.settings().origin();
     try {
       history.load();
-    } catch (SecretSeal.UnreadableException e) {
+    } catch (SecretSeal.UnreadableException | DiskStalledException e) {
       LOG.log(Level.WARNING, "this node stays closed: {0}", e.getMessage());
     }
   }

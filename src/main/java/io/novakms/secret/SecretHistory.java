@@ -2,8 +2,8 @@ package io.novakms.secret;
 
 import io.novakms.crypto.MasterSecret;
 import io.novakms.diagnostics.LogContext;
-import io.novakms.disk.Disk;
 import io.novakms.disk.DiskAccessException;
+import io.novakms.disk.FileLane;
 import io.novakms.model.SecretHash;
 import io.novakms.model.SecretHolding;
 import io.novakms.secret.ServedGenerations.Served;
@@ -15,7 +15,8 @@ import java.util.Optional;
 /**
  * What this node knows of the master secrets that it has served, from its memory, its secrets file
  * and its data directory. Only the tick changes it. Methods that read the secrets file throw {@link
- * SecretSeal.UnreadableException}.
+ * SecretSeal.UnreadableException}, or {@link io.novakms.disk.DiskStalledException} if the disk
+ * hangs.
  */
 public final class SecretHistory {
   private static final System.Logger LOG = LogContext.logger("io.novakms.secret");
@@ -23,7 +24,7 @@ public final class SecretHistory {
   private final MasterSecretHolder holder;
   private final SecretSeal seal;
   private final ServedGenerations generations;
-  private final Optional<Disk> disk;
+  private final Optional<FileLane> lane;
   private volatile Latest latest;
   private volatile Directory directory = new Directory(SecretTraces.NONE, Optional.empty());
   private volatile boolean isSealRead;
@@ -35,11 +36,11 @@ public final class SecretHistory {
 
   /** Creates a history that has not read anything yet. */
   public SecretHistory(
-      MasterSecretHolder holder, Optional<SealedSecrets> sealed, Optional<Disk> disk) {
+      MasterSecretHolder holder, Optional<SealedSecrets> sealed, Optional<FileLane> lane) {
     this.holder = holder;
     this.seal = new SecretSeal(sealed);
     this.generations = new ServedGenerations(seal);
-    this.disk = disk;
+    this.lane = lane;
   }
 
   /**
@@ -50,8 +51,8 @@ public final class SecretHistory {
     if (latest != null) {
       return;
     }
-    directory = readDirectory();
     isSealRead = false;
+    directory = readDirectory();
     Optional<MasterSecret> kept = seal.latest();
     if (kept.isPresent()) {
       LOG.log(Level.INFO, "loaded the master secret with the hash {0}", kept.get().hash());
@@ -63,7 +64,7 @@ public final class SecretHistory {
 
   private Directory readDirectory() {
     try {
-      SecretTraces traces = disk.isPresent() ? SecretTraces.on(disk.get()) : SecretTraces.NONE;
+      SecretTraces traces = lane.isPresent() ? SecretTraces.on(lane.get()) : SecretTraces.NONE;
       return new Directory(traces, Optional.empty());
     } catch (IOException e) {
       String why = e instanceof DiskAccessException ? e.getMessage() : "check the disk";

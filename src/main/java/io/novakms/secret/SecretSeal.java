@@ -2,6 +2,7 @@ package io.novakms.secret;
 
 import io.novakms.crypto.MasterSecret;
 import io.novakms.diagnostics.LogContext;
+import io.novakms.disk.DiskStalledException;
 import io.novakms.model.SecretHash;
 import io.novakms.tee.SealedSecrets;
 import io.novakms.tee.TeeException;
@@ -20,6 +21,7 @@ final class SecretSeal {
 
   private final Optional<SealedSecrets> secrets;
   private SecretHash kept;
+  private SecretHash failed;
   private String reported = "";
 
   /** The kept secrets could not be read. The message says why, and what to do. */
@@ -71,7 +73,12 @@ final class SecretSeal {
     }
   }
 
-  /** Keeps {@code secret}, and returns false if that failed. */
+  /**
+   * Keeps {@code secret}, and returns false if that failed.
+   *
+   * @throws DiskStalledException if the first attempt hangs, so that the secret is not served
+   *     before it is kept
+   */
   boolean keep(VerifiedSecret secret) {
     if (secrets.isEmpty() || secret.hash().equals(kept)) {
       return true;
@@ -81,8 +88,15 @@ final class SecretSeal {
       kept = secret.hash();
       return true;
     } catch (TeeException e) {
+      failed = secret.hash();
       logFailure(e);
       return false;
+    } catch (DiskStalledException e) {
+      // After a failure the node serves without the file, and only tries again.
+      if (secret.hash().equals(failed)) {
+        return false;
+      }
+      throw e;
     }
   }
 

@@ -1,7 +1,7 @@
 package io.novakms.secret;
 
 import io.novakms.crypto.MasterSecret;
-import io.novakms.disk.Disk;
+import io.novakms.disk.FileLane;
 import io.novakms.model.SecretHash;
 import java.io.IOException;
 import java.util.List;
@@ -32,19 +32,19 @@ public record SecretTraces(List<String> prefixes) {
     prefixes = List.copyOf(prefixes);
   }
 
-  /** Returns the secrets of all journals, custody files and backups on {@code disk}. */
-  static SecretTraces on(Disk disk) throws IOException {
-    return matching(ALL, disk);
+  /** Returns the secrets of all journals, custody files and backups in the data directory. */
+  static SecretTraces on(FileLane lane) throws IOException {
+    return matching(ALL, lane);
   }
 
-  /** Returns the secrets of the journals on {@code disk} that have not been set aside. */
-  public static SecretTraces ofJournals(Disk disk) throws IOException {
-    return matching(List.of(JOURNAL), disk);
+  /** Returns the secrets of the journals that have not been set aside. */
+  public static SecretTraces ofJournals(FileLane lane) throws IOException {
+    return matching(List.of(JOURNAL), lane);
   }
 
-  private static SecretTraces matching(List<Pattern> names, Disk disk) throws IOException {
+  private static SecretTraces matching(List<Pattern> names, FileLane lane) throws IOException {
     return new SecretTraces(
-        disk.list().stream()
+        lane.call(lane.directory()::list).stream()
             .flatMap(file -> names.stream().map(name -> name.matcher(file)))
             .filter(Matcher::matches)
             .map(name -> name.group(1))

@@ -17,8 +17,8 @@ final class BackupFileGraph {
     World world = node.world;
     this.backups =
         new Backups(
-            node.disk,
-            new Backups.DiskThreads(world.diskExecutor(), node.scheduler),
+            node.files.backupDirectory(),
+            new Backups.DiskThreads(node.files.backupThreads(), node.scheduler),
             world.random(),
             node.clock,
             node.tee::wallet,

@@ -44,7 +44,7 @@ final class BackupGraph {
                 node.gate,
                 secret.holder,
                 storage.store,
-                node.disk.isPresent(),
+                node.files.hasDirectory(),
                 concern,
                 opening.trust),
             new BackupPreparation.Cluster(

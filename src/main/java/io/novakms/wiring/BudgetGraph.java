@@ -22,7 +22,7 @@ final class BudgetGraph {
     KmsConfig config = node.config;
     Duration timeout = config.writes().timeout();
     LedgerRegisters registers =
-        new LedgerRegisters(quorum.keptClaims, quorum.writes, node.disk.isPresent(), timeout);
+        new LedgerRegisters(quorum.keptClaims, quorum.writes, node.files.hasDirectory(), timeout);
     LedgerClock clock =
         new LedgerClock(
             node.clock,

@@ -4,6 +4,8 @@ import io.novakms.config.KmsConfig;
 import io.novakms.config.LiveSettings;
 import io.novakms.crypto.CryptoProviders;
 import io.novakms.disk.Disk;
+import io.novakms.disk.FileLane;
+import io.novakms.disk.NodeFiles;
 import io.novakms.metrics.NodeMetrics;
 import io.novakms.model.Scheduler;
 import io.novakms.model.Ticker;
@@ -13,6 +15,8 @@ import io.novakms.peer.UrlPolicy;
 import io.novakms.tee.Envelopes;
 import io.novakms.tee.PackedBodies;
 import io.novakms.tee.ReplayGuard;
+import io.novakms.tee.SealedSecrets;
+import io.novakms.tee.SecretsOnLane;
 import io.novakms.tee.Tee;
 import jakarta.enterprise.inject.Produces;
 import jakarta.inject.Inject;
@@ -34,7 +38,11 @@ public final class LocalGraph {
   final Scheduler scheduler;
   final CryptoProviders crypto;
   final Tee tee;
-  final Optional<Disk> disk;
+  final NodeFiles files;
+
+  /** Lists the data directory and reads its free space; empty if there is none. */
+  final Optional<FileLane> listings;
+
   final UrlPolicy urls;
   @Produces @Singleton final LiveSettings settings;
   @Produces @Singleton final Clock clock;
@@ -56,9 +64,11 @@ public final class LocalGraph {
     this.scheduler = world.scheduler();
     this.crypto = world.crypto().withRandom(world.random());
     this.tee = world.tee(config, crypto);
-    this.disk = world.disk(config);
+    Optional<Disk> directory = world.disk(config);
     this.urls = new UrlPolicy(config.inEnclave(), config.peers().allowPrivateAddresses());
     this.metrics = new NodeMetrics(crypto, ticker);
+    this.files = new NodeFiles(directory, world.diskExecutor(), scheduler, ticker, metrics.disk());
+    this.listings = files.newDirectoryLane("KMS_DATA_DIR");
     this.envelopes =
         new Envelopes(
             tee,
@@ -68,7 +78,13 @@ public final class LocalGraph {
     this.members =
         new PeerCache(
             tee::wallet, config.chain().kmsAppId(), urls, ticker, clock, config.tick().lease());
+    shutdown.register(NodeShutdown.Part.FILES, () -> files.close(NodeShutdown.FLUSH));
     shutdown.register(NodeShutdown.Part.METRICS, metrics::close);
+  }
+
+  /** Returns the files beside the keystore, on a new lane; empty if the TEE keeps no secrets. */
+  Optional<SealedSecrets> secretFiles(String name) {
+    return tee.sealedSecrets().map(found -> new SecretsOnLane(found, files.newLane(name)));
   }
 
   /** Returns the time limit for one request to a peer. */

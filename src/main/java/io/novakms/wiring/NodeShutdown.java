@@ -26,6 +26,7 @@ public final class NodeShutdown implements AutoCloseable {
     REPAIR,
     JOURNAL,
     JOURNAL_NOTE,
+    FILES,
     PEER_CONNECTIONS,
     CHAIN_CONNECTIONS,
     CUSTODY,

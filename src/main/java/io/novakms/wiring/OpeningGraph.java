@@ -68,6 +68,6 @@ final class OpeningGraph {
         node.config.writes().concern(),
         node.config.store().tombstoneRetention(),
         storage.forgetting,
-        node.disk);
+        node.files);
   }
 }

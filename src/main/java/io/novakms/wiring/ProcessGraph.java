@@ -31,7 +31,7 @@ final class ProcessGraph {
                 storage.trust,
                 node.scheduler,
                 node.ticker));
-    this.positions = new MemberPositions(storage.incarnations, node.disk);
+    this.positions = new MemberPositions(storage.incarnations, node.files);
     this.fence =
         new ProcessFence(
             peers.references,

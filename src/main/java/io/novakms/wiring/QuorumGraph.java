@@ -51,7 +51,8 @@ final class QuorumGraph {
             store.clock(),
             node.world.random());
     this.keptClaims = new Claims(context, store, replication.intake, push, around, node.config);
-    ClaimedWrites claimed = new ClaimedWrites(keptClaims, decided, node.disk.isPresent(), settings);
+    ClaimedWrites claimed =
+        new ClaimedWrites(keptClaims, decided, node.files.hasDirectory(), settings);
     this.claims = claimed;
     this.writes = decided.respecting(claimed);
     this.createOnly = new CreateOnlyKeys(settings, claims);

@@ -50,8 +50,7 @@ final class RecordHandlers {
     Map<String, SyncHandler> all = new HashMap<>(claims.handlers());
     all.put(
         DeltaRequest.TYPE,
-        new DeltaHandler(
-            replication.intake, store, storage.incarnations, () -> catchUp.trust().mayVouch()));
+        new DeltaHandler(replication.intake, store, storage.incarnations, storage.trust::isHolder));
     all.put(LookupRequest.TYPE, new LookupHandler(store, catchUp, batch));
     all.put(
         SnapshotPageRequest.TYPE,

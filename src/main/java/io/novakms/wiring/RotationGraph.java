@@ -52,7 +52,9 @@ final class RotationGraph {
     this.health = peers.health;
     this.fetch =
         new SecretFetch(peers.transport, sealing, handovers, scheduler, ticker, node.requestTime());
-    this.candidates = new Candidates(node.tee.sealedSecrets(), access.audit, node.clock);
+    this.candidates =
+        new Candidates(
+            node.secretFiles("the candidates of a rotation"), access.audit, node.clock, scheduler);
     this.ticks =
         new RotationTicks(candidates, node.tee::wallet, node.ticks::tickNow, scheduler, ticker);
     this.member = new RotationMember(candidates, ticks, fetch, secret.custody::custodiansDigest);

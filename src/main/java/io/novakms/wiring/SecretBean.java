@@ -72,7 +72,8 @@ public class SecretBean implements SecretSteps {
     this.custody = secret.custody;
     this.handovers = attestation.handovers;
     KmsConfig.Secret settings = node.config.secret();
-    SecretHistory history = new SecretHistory(secret.holder, node.tee.sealedSecrets(), node.disk);
+    SecretHistory history =
+        new SecretHistory(secret.holder, node.secretFiles("its master secrets"), node.listings);
     this.holders = new HolderSearch(peers.transport, node.scheduler, HOLDER_SEARCH);
     this.choice = new SecretChoice(settings.generate(), settings.continuity(), node.ticker);
     this.continuity = new SecretContinuity(secret.holder, history, choice);
@@ -87,7 +88,10 @@ public class SecretBean implements SecretSteps {
             node.requestTime(),
             node.scheduler,
             node.ticker);
-    storage.journal.ifPresent(rotation.member::watch);
+    storage.journal.ifPresent(
+        journal ->
+            rotation.member.watch(
+                () -> node.listings.orElseThrow().call(journal::spaceMissingForRewrite)));
   }
 
   @Override
@@ -127,8 +131,9 @@ public class SecretBean implements SecretSteps {
 
   /** Returns the custody, whose file is copied to the data directory if there is one. */
   private SecretListener custodians() {
-    return node.disk
-        .<SecretListener>map(disk -> new CustodyCopy(custody, handovers.origins(), disk))
+    return node.files
+        .newDirectoryLane("the custody file")
+        .<SecretListener>map(lane -> new CustodyCopy(custody, handovers.origins(), lane))
         .orElse(custody);
   }
 
@@ -136,7 +141,7 @@ public class SecretBean implements SecretSteps {
     InterruptedCommit.Node parts =
         new InterruptedCommit.Node(
             journal,
-            node.disk.orElseThrow(),
+            node.listings.orElseThrow(),
             node.members::current,
             holders,
             this::journalNeedsConsent);

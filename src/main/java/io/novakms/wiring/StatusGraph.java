@@ -36,6 +36,7 @@ public final class StatusGraph {
             secret.facts,
             new NodeObserver.Data(
                 storage.store,
+                node.files,
                 storage.journal,
                 storage.incarnations,
                 opening.trust,

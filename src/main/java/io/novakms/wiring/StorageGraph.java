@@ -10,6 +10,7 @@ import io.novakms.journal.JournalSetup;
 import io.novakms.journal.NodeJournal;
 import io.novakms.model.Scheduler;
 import io.novakms.model.Wallet;
+import io.novakms.node.JournalSnapshot;
 import io.novakms.peer.ClusterClock;
 import io.novakms.quorum.KnownIncarnations;
 import io.novakms.store.DataStore;
@@ -44,12 +45,15 @@ final class StorageGraph {
     KmsConfig config = node.config;
     Predicate<Wallet> mayBePeer = wallet -> node.members.current().mayBePeer(wallet);
     StoreLimits limits = StoreLimits.of(config.store()).except(config.apps().storageExceptions());
+    Optional<Disk> directory = node.files.journalDirectory();
     this.values = new StoredValues(node.crypto);
     this.forgetting = new SteadyClock(node.clock, node.ticker);
     this.agreed =
         new ClusterClock(node.clock, node.ticker, config.store().maxClockSkew(), mayBePeer);
     this.log =
-        node.disk.isPresent() ? DurableLog.closed(node.scheduler) : DurableLog.none(node.scheduler);
+        node.files.hasDirectory()
+            ? DurableLog.closed(node.scheduler, node.files::stall)
+            : DurableLog.none(node.scheduler);
     this.store =
         new DataStore(node.tee::wallet, limits, agreed, forgetting, node.world.random(), log);
     node.settings.onChange(
@@ -60,11 +64,12 @@ final class StorageGraph {
             store.feed()::epoch,
             mayBePeer,
             node.clock,
-            node.disk.map(found -> log),
+            directory.map(found -> log),
             config.longestAway());
-    this.journal = node.disk.map(disk -> newJournal(node, disk));
+    this.journal = directory.map(disk -> newJournal(node, disk));
     this.trust = newTrust(node);
     journal.ifPresent(kept -> kept.reportTo(trust));
+    journal.ifPresent(kept -> node.files.follow(() -> JournalSnapshot.diskStatusOf(kept)));
     node.shutdown.register(NodeShutdown.Part.JOURNAL, () -> closeJournal(node.scheduler));
   }
 
@@ -72,14 +77,14 @@ final class StorageGraph {
     boolean asks = node.config.secret().continuity().asksIfEmpty();
     return new StoreTrust(
         new StoreTrust.Parts(
-            node.tee, node.disk, incarnations, node.gate::isReady, node.gate::openings, asks));
+            node.tee, node.files, incarnations, node.gate::isReady, node.gate::openings, asks));
   }
 
   private NodeJournal newJournal(LocalGraph node, Disk disk) {
     int segmentBytes = JournalSetup.segmentBytesFor(node.config.store().maxValueBytes());
     JournalSetup setup =
         new JournalSetup(
-            disk, node.world.diskExecutor(), node.world.random(), node.clock, segmentBytes);
+            disk, node.files.journalThreads(), node.world.random(), node.clock, segmentBytes);
     return new NodeJournal(
         setup, node.tee::wallet, store, log, incarnations, node.scheduler, node.ticks::tickNow);
   }

@@ -4,6 +4,7 @@ import io.novakms.budget.LedgerSweeper;
 import io.novakms.model.NotReady;
 import io.novakms.node.ReplicationSnapshot;
 import io.novakms.node.SyncSteps;
+import io.novakms.node.TickGuard;
 import io.novakms.peer.PeerHealthMonitor;
 import io.novakms.peer.PeerSet;
 import io.novakms.quorum.CatchUp;
@@ -13,6 +14,7 @@ import io.novakms.sync.SyncService;
 import jakarta.enterprise.inject.Produces;
 import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -63,6 +65,7 @@ public class SyncBean implements SyncSteps {
   @Override
   public void readJournalNote() {
     opening.trust.load();
+    opening.process.load();
   }
 
   @Override
@@ -71,39 +74,41 @@ public class SyncBean implements SyncSteps {
   }
 
   @Override
-  public Optional<NotReady> joinMembers(VerifiedSecret secret, PeerSet members) {
+  public Optional<NotReady> joinMembers(VerifiedSecret secret, PeerSet members, TickGuard guard) {
     // The debt and the settled membership must be recalled before the membership is read.
-    opening.trustDuties.begin(secret);
+    guard.run(() -> opening.trustDuties.begin(secret));
     // If another process answers at this node's registered URL, this one must not act as a member.
     Optional<NotReady> missing =
-        opening.process.duplicate(secret, members).or(() -> quorum.change.read(members));
-    quorum.keptClaims.tick(secret, members);
-    ledgers.tick(secret);
+        guard.firstMissing(
+            List.of(
+                () -> opening.process.duplicate(secret, members),
+                () -> quorum.change.read(members)));
+    guard.run(() -> quorum.keptClaims.tick(secret, members), () -> ledgers.tick(secret));
     return missing;
   }
 
   @Override
   public Optional<NotReady> catchUp(
-      VerifiedSecret secret, PeerSet members, Optional<NotReady> missing) {
-    Optional<NotReady> stillMissing = missing.or(() -> opening.conditions.missing(secret, members));
+      VerifiedSecret secret, PeerSet members, Optional<NotReady> missing, TickGuard guard) {
+    Optional<NotReady> stillMissing =
+        missing.or(() -> opening.conditions.missing(secret, members, guard));
     if (stillMissing.isEmpty()) {
       // A new journal's position must be noted before the journal takes an app's write.
-      opening.trustDuties.awaitPosition();
+      guard.run(opening.trustDuties::awaitPosition);
     }
-    opening.trustDuties.note();
+    guard.run(opening.trustDuties::note);
     return stillMissing;
   }
 
   @Override
-  public String pushDeltas(VerifiedSecret secret, PeerSet members) {
-    expiry.run();
-    opening.trustDuties.gateOpened();
-    opening.stale.member(members);
+  public String pushDeltas(VerifiedSecret secret, PeerSet members, TickGuard guard) {
+    guard.run(expiry::run, opening.trustDuties::gateOpened, () -> opening.stale.member(members));
     String summary = replication.push.push(secret, members);
-    opening.process.exchangePositions(secret, members);
-    replication.legacy.pull(secret, members);
-    replication.repair.run(secret, members);
-    quorum.change.advance(secret, members);
+    guard.run(
+        () -> opening.process.exchangePositions(secret, members),
+        () -> replication.legacy.pull(secret, members),
+        () -> replication.repair.run(secret, members),
+        () -> quorum.change.advance(secret, members));
     return summary;
   }
 

@@ -45,7 +45,8 @@ final class SyncHandlers {
     Function<VerifiedSecret, HolderStatement.State> state =
         secret ->
             new HolderStatement.State(
-                node.disk.isPresent(), membership.catchUp.caughtUpView(secret.hash()).isPresent());
+                node.files.hasDirectory(),
+                membership.catchUp.caughtUpView(secret.hash()).isPresent());
     // Only the request for the secret comes without an HMAC, so it proves nothing.
     Predicate<String> hasHmac = type -> !type.equals(MasterSecretRequest.TYPE);
     Predicate<String> isAboutRecords = records.byType::containsKey;

@@ -1,6 +1,7 @@
 package io.novakms.wiring;
 
 import io.novakms.audit.AuditLog;
+import io.novakms.disk.NodeFiles;
 import io.novakms.node.DrainSwitch;
 import io.novakms.node.Heartbeat;
 import io.novakms.node.Maintenance;
@@ -25,6 +26,7 @@ public class TickBean implements OperatorSteps {
   private final DrainSwitch drain;
   private final SettingsReload reload;
   private final AuditLog audit;
+  private final NodeFiles files;
 
   @Inject
   TickBean(
@@ -39,6 +41,7 @@ public class TickBean implements OperatorSteps {
     this.secret = secret;
     this.sync = sync;
     this.audit = access.audit;
+    this.files = node.files;
     this.drain = new DrainSwitch(node.settings::drainText, access.audit::write);
     this.reload =
         new SettingsReload(node.settings, access.audit::write, node.scheduler, node.ticker);
@@ -90,6 +93,7 @@ public class TickBean implements OperatorSteps {
     sync.reportWriteOnceKeys();
     secret.learnImage();
     audit.maintain();
+    files.logChange();
   }
 
   private Heartbeat newHeartbeat(LocalGraph node, NodeTick tick) {

@@ -63,8 +63,8 @@ public interface World {
   Optional<Disk> disk(KmsConfig config);
 
   /**
-   * Runs what reads and writes that directory, a few tasks at a time, each for as long as the disk
-   * takes. Never interrupts them.
+   * Runs each task that reads or writes the node's files, for as long as the disk takes, and never
+   * interrupts it. {@link io.novakms.disk.NodeFiles} bounds their number.
    */
   default Executor diskExecutor() {
     return scheduler();

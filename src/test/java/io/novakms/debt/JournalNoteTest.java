@@ -3,6 +3,7 @@ package io.novakms.debt;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.novakms.crypto.MasterSecret;
+import io.novakms.disk.TestFiles;
 import io.novakms.journal.FoundJournals;
 import io.novakms.journal.JournalPosition;
 import io.novakms.model.Hex;
@@ -79,8 +80,9 @@ class JournalNoteTest {
   }
 
   private static Optional<JournalNote> loaded(SealedSecretFile secrets) {
-    JournalNotes notes = new JournalNotes(Optional.of(secrets), true);
-    notes.load();
+    JournalNotes notes = new JournalNotes(true);
+    notes.restore(
+        new NoteFiles(secrets, TestFiles.of(Optional.empty()).newLane("notes"), true).read());
     return notes.about(MasterSecret.of(Hex.decode("33".repeat(32))).hash());
   }
 

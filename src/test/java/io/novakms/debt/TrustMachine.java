@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.disk.Disk;
 import io.novakms.disk.FileDisk;
+import io.novakms.disk.TestFiles;
 import io.novakms.journal.FoundJournals;
 import io.novakms.journal.FoundJournals.Found;
 import io.novakms.journal.FoundJournals.Reading;
@@ -88,7 +89,8 @@ final class TrustMachine {
     gate = new Gate(time, time, Duration.ZERO);
     trust =
         new StoreTrust(
-            new StoreTrust.Parts(tee, disk, incarnations, gate::isReady, gate::openings, asks));
+            new StoreTrust.Parts(
+                tee, TestFiles.of(disk), incarnations, gate::isReady, gate::openings, asks));
     trust.load();
   }
 

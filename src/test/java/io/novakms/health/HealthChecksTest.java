@@ -37,7 +37,7 @@ class HealthChecksTest {
       new TestNode(TestSettings.with(Map.of()), time, time, Runnable::run);
   private final GateCheck gate = gated.graph.bean(GateCheck.class);
   private final FirstTickCheck firstTick = new FirstTickCheck(heart.heartbeat());
-  private final HeartbeatCheck heartbeat = new HeartbeatCheck(heart.heartbeat());
+  private final HeartbeatCheck heartbeat = new HeartbeatCheck(heart.heartbeat(), gated.observer);
 
   @Test
   void isNotStartedUntilTheFirstTickHasEnded() {

@@ -48,7 +48,7 @@ class BackupSafeguardsTest {
   private final DiskScheduler threads = new DiskScheduler();
   private final SettableClock clock = new SettableClock(Fixtures.NOW_MS);
   private final Random random = new Random(1);
-  private final DurableLog log = DurableLog.closed(threads);
+  private final DurableLog log = DurableLog.closed(threads, Optional::empty);
   private final DataStore store =
       TestStores.inMemory(
           Fixtures.WALLET, new StoreLimits(QUOTA, 1 << 24, Duration.ofDays(1)), clock, random);

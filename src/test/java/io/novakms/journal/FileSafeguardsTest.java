@@ -3,10 +3,13 @@ package io.novakms.journal;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.novakms.disk.Disk;
 import io.novakms.disk.DiskFile;
 import io.novakms.disk.DurableFiles;
 import io.novakms.disk.FileDisk;
 import io.novakms.disk.SmallFile;
+import io.novakms.disk.SystemCalls;
+import io.novakms.disk.TestFiles;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.channels.ClosedChannelException;
@@ -20,6 +23,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import jdk.jfr.Recording;
 import jdk.jfr.consumer.RecordedEvent;
 import jdk.jfr.consumer.RecordingFile;
@@ -63,6 +67,23 @@ class FileSafeguardsTest {
             .toList();
     assertThat(String.join(" ", synced))
         .isEqualTo("content directory ".repeat(6) + "directory directory");
+  }
+
+  @Test
+  void recordIsAcknowledgedAfterExactlyOneRealSync() throws IOException {
+    Disk disk = TestFiles.of(Optional.of(new FileDisk(directory))).journalDirectory().orElseThrow();
+    Journal journal = Fixtures.open(disk, Runnable::run, 1);
+    journal.append(Fixtures.APP, Fixtures.value("key", 1, "begins the segment"));
+
+    List<String> calls =
+        SystemCalls.during(
+            directory,
+            () ->
+                assertThat(journal.append(Fixtures.APP, Fixtures.value("key", 2, "a")))
+                    .isCompleted());
+
+    journal.close();
+    assertThat(calls).containsOnlyOnce("sync").endsWith("sync");
   }
 
   @Test

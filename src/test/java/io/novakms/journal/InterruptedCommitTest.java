@@ -2,6 +2,7 @@ package io.novakms.journal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.novakms.disk.TestFiles;
 import io.novakms.model.Reason;
 import io.novakms.model.SecretHash;
 import io.novakms.secret.SecretCluster;
@@ -156,7 +157,7 @@ class InterruptedCommitTest {
     storage = JournaledNode.started(disk, node.wallet, 2);
     InterruptedCommit.Node parts =
         new InterruptedCommit.Node(
-            storage.journal, disk, node::peers, node.search, () -> needsConsent);
+            storage.journal, TestFiles.lane(disk), node::peers, node.search, () -> needsConsent);
     node.aroundRotation =
         ticks -> new InterruptedCommit(ticks, node.candidates, parts, cluster.time);
     node.restart();

@@ -109,7 +109,7 @@ final class JournaledNode {
 
   private JournaledNode start() {
     threads = new DiskScheduler();
-    log = DurableLog.closed(threads);
+    log = DurableLog.closed(threads, Optional::empty);
     RecordLog used = logsForgetting ? log : log::append;
     Random random = new Random(disk.operations());
     store = new DataStore(() -> wallet, limits, clock, clock, random, used);

@@ -17,7 +17,7 @@ class RotationMemberSpaceTest {
   void fullDiskPreventsARotationButNotAnAbort() {
     SimulatedDisk disk = new SimulatedDisk();
     SecretNode node = new SecretCluster().joinServing(RotatedSecrets.of(1));
-    node.member.watch(JournaledNode.started(disk, node.wallet, 1).journal);
+    node.member.watch(JournaledNode.started(disk, node.wallet, 1).journal::spaceMissingForRewrite);
     assertThat(node.rotations.check().problems()).isEmpty();
 
     disk.capacity(0);

@@ -3,6 +3,7 @@ package io.novakms.journal;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.novakms.disk.SmallFile;
+import io.novakms.disk.TestFiles;
 import io.novakms.secret.MasterSecretHolder;
 import io.novakms.secret.TestSecrets;
 import io.novakms.secret.VerifiedSecret;
@@ -30,7 +31,8 @@ class SmallFilePowerCutTest {
     Random outcomes = new Random(1);
     for (int cut = 0; cut < 20; cut++) {
       SimulatedDisk disk = new SimulatedDisk();
-      new CustodyCopy(custody, TestHandovers.off().origins(), disk).verified(secret);
+      new CustodyCopy(custody, TestHandovers.off().origins(), TestFiles.lane(disk))
+          .verified(secret);
 
       disk.powerFails(outcomes);
 

@@ -30,7 +30,7 @@ class WriteDurabilityTest {
   private final Scheduler scheduler = TestParts.scheduler(threads);
   private final QueuedExecutor disk = new QueuedExecutor(new Random(1));
   private final Journal journal = Fixtures.open(new SimulatedDisk(), disk, 1);
-  private final DurableLog log = DurableLog.closed(scheduler);
+  private final DurableLog log = DurableLog.closed(scheduler, Optional::empty);
   private final ReplicatedWrites writes =
       new ReplicatedWrites(
           self.push,

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.novakms.config.KmsConfig;
 import io.novakms.model.Reason;
+import io.novakms.model.Scheduler;
 import io.novakms.node.GateState.Serving;
 import io.novakms.node.GateState.Unavailable;
 import io.novakms.secret.TestSecrets;
@@ -25,6 +26,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -113,6 +115,44 @@ class HeartbeatTest {
     awaitRan(2);
     Awaitility.await().until(() -> interrupted.getCount() == 0);
     Awaitility.await().until(() -> gate.state() instanceof Serving);
+  }
+
+  /** An interrupt blocks while its target hangs in a file's channel. */
+  @Test
+  void hungTickIsInterruptedWithoutTheLockThatProbesNeed() {
+    List<Boolean> heldLock = new ArrayList<>();
+    AtomicReference<Heartbeat> heart = new AtomicReference<>();
+    Scheduler neverStarts =
+        new Scheduler() {
+          @Override
+          public Task start(Runnable task) {
+            return () -> heldLock.add(Thread.holdsLock(heart.get()));
+          }
+
+          @Override
+          public <T> T await(CompletableFuture<T> future, Duration limit) {
+            throw new AssertionError("a beat waits for nothing");
+          }
+
+          @Override
+          public Task after(Duration delay, Runnable task) {
+            throw new AssertionError("a beat delays nothing");
+          }
+
+          @Override
+          public void execute(Runnable task) {
+            throw new AssertionError("a beat needs no worker");
+          }
+        };
+    KmsConfig.Tick settings = new KmsConfig.Tick(INTERVAL, LEASE, TIMEOUT);
+    heart.set(new Heartbeat(this::opens, gate, settings, time, neverStarts, ticks, () -> {}));
+    heart.get().beat();
+    time.advance(TIMEOUT);
+
+    heart.get().beat();
+    heart.get().stop();
+
+    assertThat(heldLock).containsExactly(false, false);
   }
 
   @Test

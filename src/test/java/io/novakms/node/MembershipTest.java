@@ -3,6 +3,7 @@ package io.novakms.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.novakms.disk.FileDisk;
+import io.novakms.disk.TestFiles;
 import io.novakms.model.Wallet;
 import io.novakms.node.Membership.Phase;
 import io.novakms.testing.Members;
@@ -119,6 +120,7 @@ class MembershipTest {
   }
 
   private Membership.Store restarted(Wallet wallet) throws IOException {
-    return new Membership.Store(new FileDisk(directory), () -> wallet, Duration.ofSeconds(1));
+    return new Membership.Store(
+        TestFiles.lane(new FileDisk(directory)), () -> wallet, Duration.ofSeconds(1));
   }
 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.novakms.auth.CallerKind;
 import io.novakms.crypto.StrictJson;
+import io.novakms.disk.DiskStatus;
 import io.novakms.node.PeerSnapshot.State;
 import io.novakms.peer.Peer;
 import io.novakms.peer.PeerStatus;
@@ -124,7 +125,7 @@ class NodeSnapshotTest {
 
   @Test
   void journalTakesRecordsOnceItIsOpen(@TempDir Path directory) {
-    assertThat(node.observer.journal()).isEqualTo(JournalSnapshot.NONE);
+    assertThat(node.observer.journal()).isEqualTo(JournalSnapshot.off(DiskStatus.WORKING));
     TestNode other =
         new TestNode(
             TestSettings.with(Map.of("KMS_DATA_DIR", directory.toString())),

@@ -121,7 +121,18 @@ class NodeTickSafeguardsTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"watch", "prepare", "check"})
+  @ValueSource(
+      strings = {
+        "watch",
+        "readJournalNote",
+        "end",
+        "probePeers",
+        "prepare",
+        "check",
+        "joinMembers",
+        "exchangeCallers",
+        "catchUp"
+      })
   void abandonedTickTakesNoFurtherStep(String last) {
     abandonedAt = last;
 
@@ -136,8 +147,9 @@ class NodeTickSafeguardsTest {
     RecordedSteps steps =
         new RecordedSteps((chain, self, members) -> new SecretCheck.Verified(SECRET), this::did) {
           @Override
-          public Optional<NotReady> joinMembers(VerifiedSecret secret, PeerSet members) {
-            return super.joinMembers(secret, members).or(() -> membershipFault);
+          public Optional<NotReady> joinMembers(
+              VerifiedSecret secret, PeerSet members, TickGuard guard) {
+            return super.joinMembers(secret, members, guard).or(() -> membershipFault);
           }
         };
     new NodeTick(

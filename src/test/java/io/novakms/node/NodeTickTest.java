@@ -807,13 +807,13 @@ class NodeTickTest {
 
       @Override
       public Optional<NotReady> catchUp(
-          VerifiedSecret secret, PeerSet members, Optional<NotReady> missing) {
+          VerifiedSecret secret, PeerSet members, Optional<NotReady> missing, TickGuard guard) {
         order.add("catch up, " + gateWord());
         return missingData;
       }
 
       @Override
-      public String pushDeltas(VerifiedSecret secret, PeerSet members) {
+      public String pushDeltas(VerifiedSecret secret, PeerSet members, TickGuard guard) {
         order.add("push, " + gateWord());
         if (pushFault != null) {
           throw pushFault;

@@ -82,7 +82,7 @@ class RecordedSteps implements SecretSteps, SyncSteps, OutageSteps, OperatorStep
   }
 
   @Override
-  public Optional<NotReady> joinMembers(VerifiedSecret secret, PeerSet members) {
+  public Optional<NotReady> joinMembers(VerifiedSecret secret, PeerSet members, TickGuard guard) {
     calls.accept("joinMembers");
     return Optional.empty();
   }
@@ -99,13 +99,13 @@ class RecordedSteps implements SecretSteps, SyncSteps, OutageSteps, OperatorStep
 
   @Override
   public Optional<NotReady> catchUp(
-      VerifiedSecret secret, PeerSet members, Optional<NotReady> missing) {
+      VerifiedSecret secret, PeerSet members, Optional<NotReady> missing, TickGuard guard) {
     calls.accept("catchUp");
     return missing;
   }
 
   @Override
-  public String pushDeltas(VerifiedSecret secret, PeerSet members) {
+  public String pushDeltas(VerifiedSecret secret, PeerSet members, TickGuard guard) {
     calls.accept("pushDeltas");
     return "";
   }

@@ -287,7 +287,10 @@ class RecoveryTest {
           new RecordedSteps(reconciler::check) {
             @Override
             public Optional<NotReady> catchUp(
-                VerifiedSecret secret, PeerSet members, Optional<NotReady> earlier) {
+                VerifiedSecret secret,
+                PeerSet members,
+                Optional<NotReady> earlier,
+                TickGuard guard) {
               return missing;
             }
           };

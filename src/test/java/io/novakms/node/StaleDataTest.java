@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.novakms.disk.FileDisk;
+import io.novakms.disk.TestFiles;
 import io.novakms.model.AppId;
 import io.novakms.model.KmsException;
 import io.novakms.model.NotReady;
@@ -156,7 +157,8 @@ class StaleDataTest {
 
   @Test
   void nodeThatWasNeverAMemberWasNotOut() {
-    stale = new StaleData(parts(), concern, RETENTION, cluster.time, Optional.empty());
+    stale =
+        new StaleData(parts(), concern, RETENTION, cluster.time, TestFiles.of(Optional.empty()));
     outForLong();
 
     assertComesBackWithWhatItHas();
@@ -416,7 +418,11 @@ class StaleDataTest {
   /** As of a process that has just begun. */
   private StaleData fresh() throws Exception {
     return new StaleData(
-        parts(), concern, RETENTION, cluster.time, Optional.of(new FileDisk(directory)));
+        parts(),
+        concern,
+        RETENTION,
+        cluster.time,
+        TestFiles.of(Optional.of(new FileDisk(directory))));
   }
 
   private StaleData.Parts parts() {

@@ -8,6 +8,7 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.config.KmsConfig.Continuity;
 import io.novakms.disk.FileDisk;
+import io.novakms.disk.TestFiles;
 import io.novakms.model.Reason;
 import io.novakms.model.SecretHash;
 import io.novakms.model.SecretHolding;
@@ -195,7 +196,8 @@ class SecretBootstrapTest {
     continuity =
         new SecretContinuity(
             holder,
-            new SecretHistory(holder, Optional.empty(), Optional.of(new FileDisk(data))),
+            new SecretHistory(
+                holder, Optional.empty(), Optional.of(TestFiles.lane(new FileDisk(data)))),
             new SecretChoice(true, settings, time));
     FakeTee tee = new FakeTee(Members.wallet(1), KEY);
     bootstrap =

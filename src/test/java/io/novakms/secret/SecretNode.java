@@ -10,6 +10,7 @@ import io.novakms.crypto.CryptoProviders;
 import io.novakms.crypto.MasterSecret;
 import io.novakms.crypto.SecretSealing;
 import io.novakms.disk.Disk;
+import io.novakms.disk.TestFiles;
 import io.novakms.handover.Handovers;
 import io.novakms.handover.OriginRecords;
 import io.novakms.message.RotationRequest;
@@ -120,9 +121,13 @@ public final class SecretNode {
     choice = new SecretChoice(true, rules, time);
     continuity =
         new SecretContinuity(
-            holder, new SecretHistory(holder, Optional.of(keystore), disk), choice);
+            holder,
+            new SecretHistory(holder, Optional.of(keystore), disk.map(TestFiles::lane)),
+            choice);
     custody = CustodyFiles.custody(custodians, SIGNER, holder, () -> {}, time);
-    candidates = new Candidates(Optional.of(keystore), TestParts.auditLog(true, time, time), time);
+    candidates =
+        new Candidates(
+            Optional.of(keystore), TestParts.auditLog(true, time, time), time, TestFiles.NO_WAITS);
     ticks = new RotationTicks(candidates, () -> wallet, this::requestedTick, scheduler, time);
     member = new RotationMember(candidates, ticks, fetch, custody::custodiansDigest);
     MemberPoll poll =

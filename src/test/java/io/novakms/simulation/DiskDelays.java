@@ -3,7 +3,9 @@ package io.novakms.simulation;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
 
 /**
  * The time that a machine's disk takes, for its data directory and the files beside its keystore.
@@ -13,6 +15,8 @@ import java.util.concurrent.TimeoutException;
 final class DiskDelays {
   private static final Duration FOREVER = Duration.ofDays(3650);
 
+  private final ThreadLocal<Boolean> isDiskThread = ThreadLocal.withInitial(() -> false);
+  private boolean isDeploying;
   private String pattern = "";
   private Duration delay = Duration.ZERO;
   private CompletableFuture<Void> ended = new CompletableFuture<>();
@@ -36,9 +40,42 @@ final class DiskDelays {
     ended = new CompletableFuture<>();
   }
 
+  /** Builds a node. That happens outside of virtual time, so its disk takes none meanwhile. */
+  <T> T deploy(Supplier<T> node) {
+    isDeploying = true;
+    try {
+      return node.get();
+    } finally {
+      isDeploying = false;
+    }
+  }
+
+  /** Returns the only threads of {@code process} that may touch a file. */
+  Executor threads(Process process) {
+    return task -> {
+      if (isDeploying) {
+        runAsDiskThread(task);
+      } else {
+        process.execute(() -> runAsDiskThread(task));
+      }
+    };
+  }
+
+  private void runAsDiskThread(Runnable task) {
+    isDiskThread.set(true);
+    try {
+      task.run();
+    } finally {
+      isDiskThread.set(false);
+    }
+  }
+
   /** Blocks the calling thread of {@code process}. As in a kernel, no interrupt ends the wait. */
   void before(Process process, String verb, String name) {
-    if (pattern.isEmpty() || !(verb + " " + name).matches(pattern)) {
+    if (!isDiskThread.get()) {
+      throw new AssertionError(verb + " " + name + " ran outside the disk's threads");
+    }
+    if (isDeploying || pattern.isEmpty() || !(verb + " " + name).matches(pattern)) {
       return;
     }
     CompletableFuture<Void> end = ended;

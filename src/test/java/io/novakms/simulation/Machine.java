@@ -365,7 +365,7 @@ final class Machine implements Network.Host {
     process = new Process(name, timeline, own.of("threads"), slowness);
     SimulatedWorld world =
         new SimulatedWorld(this, process, network, providers, own.of("randomness"));
-    node = new NodeGraph(config, world);
+    node = delays.deploy(() -> new NodeGraph(config, world));
     entry = new Entry(node, clock, audit);
     timeline.trace(name + " starts, life " + incarnations);
     process.execute(this::beat);

@@ -15,6 +15,7 @@ import io.novakms.wiring.World;
 import java.security.SecureRandom;
 import java.time.Clock;
 import java.util.Optional;
+import java.util.concurrent.Executor;
 
 /** The world of one process of a node. */
 final class SimulatedWorld implements World {
@@ -69,6 +70,11 @@ final class SimulatedWorld implements World {
     return config
         .dataDir()
         .map(directory -> new DelayedDisk(machine.disk(), machine.delays(), process));
+  }
+
+  @Override
+  public Executor diskExecutor() {
+    return machine.delays().threads(process);
   }
 
   @Override

@@ -2,7 +2,7 @@ package io.novakms.secret.custody;
 
 import io.novakms.attestation.OriginRecord;
 import io.novakms.diagnostics.LogContext;
-import io.novakms.disk.Disk;
+import io.novakms.disk.FileLane;
 import io.novakms.disk.SmallFile;
 import io.novakms.handover.OriginRecords;
 import io.novakms.model.SecretHash;
@@ -25,26 +25,25 @@ public final class CustodyCopy implements SecretListener {
 
   private final Custody custody;
   private final OriginRecords origins;
-  private final Disk disk;
+  private final FileLane lane;
+
+  // Used only by the lane.
   private CustodyFile kept;
   private List<OriginRecord> keptRecords = List.of();
   private boolean isReported;
 
-  /** Copies the file of {@code custody} to {@code disk}, and tells it everything. */
-  public CustodyCopy(Custody custody, OriginRecords origins, Disk disk) {
+  /** Copies the file of {@code custody} on {@code lane}, and tells it everything. */
+  public CustodyCopy(Custody custody, OriginRecords origins, FileLane lane) {
     this.origins = origins;
     this.custody = custody;
-    this.disk = disk;
+    this.lane = lane;
   }
 
   @Override
   public void verified(VerifiedSecret secret) {
     custody.verified(secret);
     List<OriginRecord> records = origins.from(secret.hash());
-    custody
-        .file()
-        .filter(file -> file != kept || !records.equals(keptRecords))
-        .ifPresent(file -> keep(file, records));
+    custody.file().ifPresent(file -> lane.update(FileLane.Order.ANY, () -> keep(file, records)));
   }
 
   @Override
@@ -58,9 +57,12 @@ public final class CustodyCopy implements SecretListener {
   }
 
   private void keep(CustodyFile file, List<OriginRecord> records) {
+    if (file == kept && records.equals(keptRecords)) {
+      return;
+    }
     String name = name(file.cluster().secretHash());
     try {
-      new SmallFile(disk, name).write(CustodyOrigins.copyOf(file, records));
+      new SmallFile(lane.directory(), name).write(CustodyOrigins.copyOf(file, records));
       keptRecords = records;
       kept = file;
       isReported = false;

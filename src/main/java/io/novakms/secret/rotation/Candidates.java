@@ -5,18 +5,24 @@ import io.novakms.audit.AuditEvent;
 import io.novakms.audit.AuditLog;
 import io.novakms.crypto.MasterSecret;
 import io.novakms.diagnostics.LogContext;
+import io.novakms.disk.DiskStalledException;
+import io.novakms.disk.NodeFiles;
 import io.novakms.message.CandidateState;
 import io.novakms.message.RotationRefusal;
 import io.novakms.model.KmsException;
+import io.novakms.model.Permits;
+import io.novakms.model.Scheduler;
 import io.novakms.model.SecretHash;
 import io.novakms.model.Wallet;
 import io.novakms.tee.SealedSecrets;
 import io.novakms.tee.TeeException;
 import java.lang.System.Logger.Level;
 import java.time.Clock;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /**
  * The candidates that this node holds: at most one active one, and those of cancelled rotations.
@@ -39,13 +45,22 @@ public final class Candidates {
   private final AuditLog audit;
   private final Clock clock;
   private volatile List<KeptCandidate> kept = List.of();
-  private boolean isLoaded;
-  private boolean isUnsaved;
-  private boolean isDestroyed;
+  private volatile boolean isLoaded;
+  private volatile boolean isUnsaved;
+  private volatile boolean isDestroyed;
+
+  /**
+   * Held by the thread that changes the candidates. It is no lock, as that thread waits for the
+   * disk.
+   */
+  private final Permits turn;
+
   private String reported = "";
 
   /** Creates the candidates of a node; {@code sealed} is empty if nothing survives a restart. */
-  public Candidates(Optional<SealedSecrets> sealed, AuditLog audit, Clock clock) {
+  public Candidates(
+      Optional<SealedSecrets> sealed, AuditLog audit, Clock clock, Scheduler scheduler) {
+    this.turn = new Permits(1, scheduler);
     this.sealed = sealed;
     this.audit = audit;
     this.clock = clock;
@@ -69,7 +84,7 @@ public final class Candidates {
   }
 
   /** Destroys all candidates, now and later: the node is stopping. */
-  public synchronized void destroy() {
+  public void destroy() {
     isDestroyed = true;
     kept.forEach(one -> one.secret().destroy());
     kept = List.of();
@@ -90,7 +105,13 @@ public final class Candidates {
   }
 
   /** Reads the stored candidates if that has not succeeded yet, and repeats a failed write. */
-  synchronized void synchronize() {
+  void synchronize() {
+    if (!isLoaded || isUnsaved) {
+      inTurnIfFree(this::loadOrSave);
+    }
+  }
+
+  private void loadOrSave() {
     try {
       if (!isLoaded && !isDestroyed) {
         kept =
@@ -118,7 +139,11 @@ public final class Candidates {
   }
 
   /** Makes {@code secret} the active candidate. Destroys it if it is refused or already held. */
-  synchronized Optional<RotationRefusal> hold(
+  Optional<RotationRefusal> hold(MasterSecret secret, List<Wallet> recipients, Wallet from) {
+    return inTurn(() -> holdInTurn(secret, recipients, from), secret::destroy);
+  }
+
+  private Optional<RotationRefusal> holdInTurn(
       MasterSecret secret, List<Wallet> recipients, Wallet from) {
     Optional<RotationRefusal> refusal = obstacle(secret.hash());
     if (refusal.isEmpty() && active().isEmpty()) {
@@ -149,7 +174,11 @@ public final class Candidates {
   }
 
   /** Marks the active candidate as prepared, if it has this hash. */
-  synchronized Optional<RotationRefusal> confirm(SecretHash hash, Wallet from) {
+  Optional<RotationRefusal> confirm(SecretHash hash, Wallet from) {
+    return inTurn(() -> confirmInTurn(hash, from), () -> {});
+  }
+
+  private Optional<RotationRefusal> confirmInTurn(SecretHash hash, Wallet from) {
     Optional<RotationRefusal> refusal = obstacle(hash);
     if (refusal.isPresent() || active().isEmpty()) {
       return refusal.or(() -> Optional.of(RotationRefusal.UNKNOWN_CANDIDATE));
@@ -169,7 +198,11 @@ public final class Candidates {
    * Cancels the active candidate, unless {@code hash} names another one. It takes effect even if it
    * can't be stored; the refusal then says that a restart would undo it.
    */
-  synchronized Optional<RotationRefusal> cancel(Optional<SecretHash> hash, Wallet by, String why) {
+  Optional<RotationRefusal> cancel(Optional<SecretHash> hash, Wallet by, String why) {
+    return inTurn(() -> cancelInTurn(hash, by, why), () -> {});
+  }
+
+  private Optional<RotationRefusal> cancelInTurn(Optional<SecretHash> hash, Wallet by, String why) {
     Optional<Candidate> cancelled =
         active()
             .map(KeptCandidate::facts)
@@ -187,7 +220,11 @@ public final class Candidates {
    *
    * @param isKept whether {@code verified} is stored in its own right; until then its entry stays
    */
-  synchronized void settle(MasterSecret verified, boolean isKept) {
+  void settle(MasterSecret verified, boolean isKept) {
+    inTurnIfFree(() -> settleInTurn(verified, isKept));
+  }
+
+  private void settleInTurn(MasterSecret verified, boolean isKept) {
     List<KeptCandidate> obsolete =
         kept.stream()
             .filter(one -> verified.earlierHashes().contains(one.base()))
@@ -222,6 +259,37 @@ public final class Candidates {
             Optional.empty()));
   }
 
+  private Optional<RotationRefusal> inTurn(
+      Supplier<Optional<RotationRefusal>> change, Runnable ifRefused) {
+    if (!turn.tryAcquire(NodeFiles.TIME_LIMIT)) {
+      ifRefused.run();
+      return Optional.of(RotationRefusal.NOT_STORED);
+    }
+    try {
+      return change.get();
+    } finally {
+      endTurn();
+    }
+  }
+
+  /** Skips a duty that the next tick repeats, so that no tick waits for another thread's write. */
+  private void inTurnIfFree(Runnable duty) {
+    if (turn.tryAcquire(Duration.ZERO)) {
+      try {
+        duty.run();
+      } finally {
+        endTurn();
+      }
+    }
+  }
+
+  private void endTurn() {
+    if (isDestroyed) {
+      destroy();
+    }
+    turn.release();
+  }
+
   private List<KeptCandidate> withLatestIn(CandidateState state) {
     List<KeptCandidate> next = new ArrayList<>(kept);
     next.add(next.remove(next.size() - 1).in(state, clock.instant()));
@@ -238,6 +306,11 @@ public final class Candidates {
           file -> file.keepCandidates(all.stream().map(KeptCandidate::sealed).toList()));
       return true;
     } catch (TeeException e) {
+      report(e);
+      return false;
+    } catch (DiskStalledException e) {
+      // The write may still complete, and must then be replaced by what this node really holds.
+      isUnsaved = true;
       report(e);
       return false;
     }

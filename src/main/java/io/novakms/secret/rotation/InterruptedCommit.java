@@ -2,7 +2,7 @@ package io.novakms.secret.rotation;
 
 import io.novakms.crypto.MasterSecret;
 import io.novakms.diagnostics.LogContext;
-import io.novakms.disk.Disk;
+import io.novakms.disk.FileLane;
 import io.novakms.journal.NodeJournal;
 import io.novakms.journal.RewriteState;
 import io.novakms.message.CandidateState;
@@ -61,7 +61,7 @@ public final class InterruptedCommit implements PendingRotation {
   /** The parts of the node; {@code needsConsent} says whether it is closed for its journal. */
   public record Node(
       NodeJournal journal,
-      Disk disk,
+      FileLane lane,
       Supplier<PeerSet> peers,
       SecretBootstrap.Search search,
       BooleanSupplier needsConsent) {}
@@ -135,7 +135,7 @@ public final class InterruptedCommit implements PendingRotation {
     List<SecretHash> retiredBefore = secret.earlierHashes().subList(0, secret.generation() - 1);
     try {
       // A journal of a generation that an earlier rotation retired still needs consent.
-      SecretTraces journals = SecretTraces.ofJournals(node.disk());
+      SecretTraces journals = SecretTraces.ofJournals(node.lane());
       if (node.journal().rewriteState() == RewriteState.UNREAD
           && retiredBefore.stream().noneMatch(journals::include)) {
         LOG.log(

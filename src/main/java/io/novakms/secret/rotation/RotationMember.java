@@ -2,7 +2,7 @@ package io.novakms.secret.rotation;
 
 import io.novakms.crypto.MasterSecret;
 import io.novakms.diagnostics.LogContext;
-import io.novakms.journal.NodeJournal;
+import io.novakms.disk.DiskWork;
 import io.novakms.message.RotationRefusal;
 import io.novakms.message.RotationRequest;
 import io.novakms.message.RotationResponse;
@@ -29,7 +29,7 @@ public final class RotationMember {
   private final RotationTicks ticks;
   private final SecretFetch fetch;
   private final Supplier<String> custodians;
-  private volatile NodeJournal journal;
+  private volatile DiskWork<Long> spaceMissingForRewrite = () -> 0L;
 
   /** Creates a member; {@code custodians} gives the digest of this node's custodians. */
   public RotationMember(
@@ -40,9 +40,9 @@ public final class RotationMember {
     this.custodians = custodians;
   }
 
-  /** Makes the disk space for rewriting {@code rewritten} a condition of every later rotation. */
-  public void watch(NodeJournal rewritten) {
-    journal = rewritten;
+  /** Makes the disk space for rewriting the journal a condition of every later rotation. */
+  public void watch(DiskWork<Long> missingBytes) {
+    spaceMissingForRewrite = missingBytes;
   }
 
   /**
@@ -71,7 +71,7 @@ public final class RotationMember {
 
   private long missingSpace() {
     try {
-      long missing = journal == null ? 0 : journal.spaceMissingForRewrite();
+      long missing = spaceMissingForRewrite.run();
       if (missing > 0) {
         LOG.log(Level.WARNING, "KMS_DATA_DIR lacks {0} bytes for a rotation", missing);
       }

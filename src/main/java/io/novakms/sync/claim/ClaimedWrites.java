@@ -82,6 +82,7 @@ public final class ClaimedWrites implements ConditionalWrites, ClaimedKeys {
 
   @Override
   public List<Attempt<Outcome>> writeAll(VerifiedSecret secret, List<ConditionalWrite> all) {
+    writes.requireResponsiveDisk();
     requireAble();
     RecordsUnderSecret stored = claims.member.current(secret);
     List<Attempt<Job<Outcome>>> jobs = new ArrayList<>();

@@ -94,6 +94,7 @@ public final class LedgerRegisters {
       if (wouldKeep(secret, key, update)) {
         operation.look();
       } else {
+        writes.requireResponsiveDisk();
         operation.claim();
       }
       decided = await(operation);

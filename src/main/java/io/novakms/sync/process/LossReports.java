@@ -114,6 +114,15 @@ public final class LossReports {
     }
   }
 
+  /**
+   * Waits until an objection in {@code field} is stored, because a response ends its repetition.
+   */
+  void awaitStored(JsonNode field) {
+    if (field.has(BEHIND)) {
+      trust.awaitStored();
+    }
+  }
+
   /** Records the loss that {@code member} states in a response. */
   void answered(Wallet member, JsonNode response) {
     Loss loss =

@@ -1,7 +1,8 @@
 package io.novakms.sync.process;
 
 import io.novakms.diagnostics.LogContext;
-import io.novakms.disk.Disk;
+import io.novakms.disk.FileLane;
+import io.novakms.disk.NodeFiles;
 import io.novakms.disk.SmallFile;
 import io.novakms.journal.JournalPosition;
 import io.novakms.model.SecretHash;
@@ -35,17 +36,17 @@ public final class MemberPositions {
       Pattern.compile("1 (0x[0-9a-f]{40}) ([0-9a-f]{32}) ([0-9/]+)");
 
   private final KnownIncarnations incarnations;
-  private final Optional<SmallFile> file;
+  private final Optional<FileLane> lane;
+  private volatile boolean isLoaded;
 
   // Guarded by the lock of this object.
   private final Map<Wallet, Heard> heard = new TreeMap<>();
   private final Map<Wallet, Objection> objections = new HashMap<>();
   private SecretHash secret;
   private String secretLine = "";
-  private boolean isLoaded;
 
-  // Used only by the tick.
-  private volatile String saved = "";
+  // Used only by the lane.
+  private String saved = "";
 
   /** The last position that a process has stated, and the phase of that statement. */
   record Heard(String process, JournalPosition position, long phase) {}
@@ -53,10 +54,10 @@ public final class MemberPositions {
   /** The finding that {@code process} started behind an {@code earlier} one. */
   record Objection(String process, Heard earlier) {}
 
-  /** Creates an instance that keeps the positions on {@code disk}, if there is one. */
-  public MemberPositions(KnownIncarnations incarnations, Optional<Disk> disk) {
+  /** Creates an instance that keeps the positions in the data directory, if there is one. */
+  public MemberPositions(KnownIncarnations incarnations, NodeFiles files) {
     this.incarnations = incarnations;
-    this.file = disk.map(found -> new SmallFile(found, FILE));
+    this.lane = files.newDirectoryLane(FILE);
   }
 
   /**
@@ -68,7 +69,6 @@ public final class MemberPositions {
     if (statement.position().isEmpty()) {
       return true;
     }
-    load();
     JournalPosition now = statement.position().get();
     Heard last = heard.get(member);
     boolean isSame = last != null && last.process().equals(statement.id());
@@ -99,7 +99,6 @@ public final class MemberPositions {
 
   /** Returns the objection to a process of {@code member}, if any, and records nothing. */
   synchronized Optional<Objection> objectionTo(Wallet member, ProcessStatement statement) {
-    load();
     return Optional.ofNullable(heard.get(member))
         .filter(last -> !last.process().equals(statement.id()))
         // An objection that the last process has not read passes to its successor.
@@ -132,7 +131,6 @@ public final class MemberPositions {
     if (origin.equals(secret)) {
       return;
     }
-    load();
     String line = SECRET + origin;
     if (!secretLine.isEmpty() && !secretLine.equals(line)) {
       heard.clear();
@@ -142,37 +140,58 @@ public final class MemberPositions {
     secretLine = line;
   }
 
-  private void load() {
-    if (isLoaded || file.isEmpty()) {
+  /**
+   * Reads the positions of the previous process, once. Must be called before any other method.
+   *
+   * @throws io.novakms.disk.DiskStalledException if the disk hangs
+   */
+  void load() {
+    if (isLoaded || lane.isEmpty()) {
       return;
     }
     try {
-      String text =
-          new String(
-              file.get().read(MAX_FILE_BYTES).orElse(new byte[0]), StandardCharsets.US_ASCII);
-      secretLine = text.lines().filter(line -> line.startsWith(SECRET)).findFirst().orElse("");
-      text.lines()
-          .map(LINE::matcher)
-          .filter(Matcher::matches)
-          .forEach(
-              line ->
-                  JournalPosition.parse(line.group(3))
-                      .ifPresent(
-                          at ->
-                              heard.put(
-                                  Wallet.parse(line.group(1)), new Heard(line.group(2), at, 0))));
+      byte[] content = lane.get().call(() -> file().read(MAX_FILE_BYTES)).orElse(new byte[0]);
+      restore(new String(content, StandardCharsets.US_ASCII));
     } catch (IOException | IllegalArgumentException e) {
       LOG.log(Level.WARNING, "can't read " + FILE + " in KMS_DATA_DIR", e);
     }
     isLoaded = true;
   }
 
-  /** Forgets former members, and writes the positions to the disk if they have changed. */
+  private SmallFile file() {
+    return new SmallFile(lane.orElseThrow().directory(), FILE);
+  }
+
+  private synchronized void restore(String text) {
+    if (isLoaded) {
+      return;
+    }
+    secretLine = text.lines().filter(line -> line.startsWith(SECRET)).findFirst().orElse("");
+    text.lines()
+        .map(LINE::matcher)
+        .filter(Matcher::matches)
+        .forEach(
+            line ->
+                JournalPosition.parse(line.group(3))
+                    .ifPresent(
+                        at ->
+                            heard.put(
+                                Wallet.parse(line.group(1)), new Heard(line.group(2), at, 0))));
+    isLoaded = true;
+  }
+
+  /** Forgets former members, and begins to write the positions if they have changed. */
   void save(PeerSet members) {
     String text = text(members);
-    if (file.isPresent() && !text.isEmpty() && !text.equals(saved)) {
+    if (!text.isEmpty()) {
+      lane.ifPresent(files -> files.update(FileLane.Order.ANY, () -> write(text)));
+    }
+  }
+
+  private void write(String text) {
+    if (!text.equals(saved)) {
       try {
-        file.get().write(text.getBytes(StandardCharsets.US_ASCII));
+        file().write(text.getBytes(StandardCharsets.US_ASCII));
         saved = text;
       } catch (IOException e) {
         // The journal reports a disk that is full or failing, and the next tick tries again.
@@ -182,7 +201,6 @@ public final class MemberPositions {
   }
 
   private synchronized String text(PeerSet members) {
-    load();
     heard.keySet().removeIf(wallet -> !members.mayBePeer(wallet));
     objections.keySet().retainAll(heard.keySet());
     if (heard.isEmpty()) {

@@ -107,6 +107,7 @@ public final class ProcessFence extends AmendingTransport {
       if (verdict.counts()) {
         positions.accept(request.caller(), sender.get());
         losses.read(request.caller(), request.inner().path(ProcessStatement.FIELD));
+        losses.awaitStored(request.inner().path(ProcessStatement.FIELD));
       }
       boolean passes =
           verdict.counts()

@@ -39,6 +39,11 @@ public final class ProcessWatch {
     this.context = context;
   }
 
+  /** Reads how far the members' journals have reached, once. It waits for the disk. */
+  public void load() {
+    positions.load();
+  }
+
   /** Returns why this process must stay closed; empty unless another one answers at its URL. */
   public Optional<NotReady> duplicate(VerifiedSecret secret, PeerSet peers) {
     positions.useSecret(secret.secret().firstHash());

@@ -141,6 +141,11 @@ public final class ReplicatedWrites {
     return new ReplicatedWrites(this, keys);
   }
 
+  /** Refuses a write while this node's disk hangs, before any member has accepted it. */
+  public void requireResponsiveDisk() {
+    log.requireResponsiveDisk();
+  }
+
   /** Returns the queue in which an app's batch waits before it writes anything. */
   public BatchQueue batches() {
     return batches;

@@ -6,6 +6,7 @@ import io.novakms.crypto.CryptoProviders;
 import io.novakms.dev.capsule.AttestationAuthority;
 import io.novakms.dev.capsule.EnclaveImage;
 import io.novakms.disk.FileDisk;
+import io.novakms.disk.TestFiles;
 import io.novakms.handover.OriginRecords;
 import io.novakms.model.SecretHash;
 import io.novakms.secret.MasterSecretHolder;
@@ -92,7 +93,7 @@ class CustodyCopyTest {
     Tee enclave =
         new TestEnclave(TeeKeys.generate(CustodyFiles.CRYPTO), nitro, EnclaveImage.named("image"));
     OriginRecords origins = TestHandovers.of("observe", nitro, enclave).origins();
-    copy = new CustodyCopy(custody, origins, new FileDisk(directory));
+    copy = new CustodyCopy(custody, origins, TestFiles.lane(new FileDisk(directory)));
     copy.verified(ONE);
 
     origins.generatedHere(ONE.secret());
@@ -109,7 +110,9 @@ class CustodyCopyTest {
             new MasterSecretHolder(),
             () -> {},
             new ManualTime());
-    copy = new CustodyCopy(custody, TestHandovers.off().origins(), new FileDisk(directory));
+    copy =
+        new CustodyCopy(
+            custody, TestHandovers.off().origins(), TestFiles.lane(new FileDisk(directory)));
   }
 
   private Path path(SecretHash hash) {

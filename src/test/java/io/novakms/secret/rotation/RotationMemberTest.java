@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.crypto.InsecureSecretAccess;
 import io.novakms.crypto.MasterSecret;
 import io.novakms.crypto.StrictJson;
+import io.novakms.disk.TestFiles;
 import io.novakms.message.CandidateState;
 import io.novakms.message.RotationRefusal;
 import io.novakms.message.RotationRequest;
@@ -253,7 +254,9 @@ class RotationMemberTest {
   }
 
   private void restart() {
-    candidates = new Candidates(Optional.of(disk), TestParts.auditLog(true, time, time), time);
+    candidates =
+        new Candidates(
+            Optional.of(disk), TestParts.auditLog(true, time, time), time, TestFiles.NO_WAITS);
     ticks =
         new RotationTicks(
             candidates, () -> SELF, () -> {}, TestParts.scheduler(Runnable::run), time);

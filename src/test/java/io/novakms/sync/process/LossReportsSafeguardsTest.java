@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.novakms.disk.TestFiles;
 import io.novakms.journal.JournalPosition;
 import io.novakms.journal.SimulatedDisk;
 import io.novakms.model.Hex;
@@ -140,7 +141,8 @@ class LossReportsSafeguardsTest {
   }
 
   private void restart() {
-    positions = new MemberPositions(incarnations, Optional.of(disk));
+    positions = new MemberPositions(incarnations, TestFiles.of(Optional.of(disk)));
+    positions.load();
     reports = new LossReports("0".repeat(32), positions, new MemoryTrust());
   }
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.novakms.disk.TestFiles;
 import io.novakms.message.RepairRequest;
 import io.novakms.quorum.KnownIncarnations;
 import io.novakms.testing.ManualTime;
@@ -26,7 +27,8 @@ class LossReportsTest {
           new ManualTime(),
           Optional.empty(),
           Optional.empty());
-  private final MemberPositions positions = new MemberPositions(incarnations, Optional.empty());
+  private final MemberPositions positions =
+      new MemberPositions(incarnations, TestFiles.of(Optional.empty()));
 
   /** The message has no {@code in_debt}, as if the debt began after its body was written. */
   @ParameterizedTest

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.novakms.disk.TestFiles;
 import io.novakms.journal.FoundJournals;
 import io.novakms.journal.JournalPosition;
 import io.novakms.model.Wallet;
@@ -43,7 +44,8 @@ class MemberPositionsTest {
           time,
           Optional.empty(),
           Optional.empty());
-  private final MemberPositions positions = new MemberPositions(incarnations, Optional.empty());
+  private final MemberPositions positions =
+      new MemberPositions(incarnations, TestFiles.of(Optional.empty()));
   private final MemoryTrust trust = new MemoryTrust();
   private final OwnProcess sender =
       new OwnProcess(

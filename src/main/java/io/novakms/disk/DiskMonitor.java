@@ -1,0 +1,111 @@
+package io.novakms.disk;
+
+import io.novakms.model.Ticker;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.LinkedHashSet;
+import java.util.Optional;
+import java.util.Set;
+
+/** Times file operations, and knows those that hang, are slow or have failed. Thread-safe. */
+final class DiskMonitor {
+  private static final Duration SLOW_SYNC = Duration.ofSeconds(1);
+  private static final Duration SLOW_WINDOW = Duration.ofMinutes(1);
+
+  /** A single slow sync is common on a healthy disk. */
+  private static final int MIN_SLOW_SYNCS = 3;
+
+  private final Ticker ticker;
+  private final DiskListener listener;
+  private volatile Optional<String> lastFailure = Optional.empty();
+
+  // Guarded by the lock of this object. Both are in the order of their start.
+  private final Set<Operation> running = new LinkedHashSet<>();
+  private final Deque<SlowSync> slowSyncs = new ArrayDeque<>();
+
+  /** Not a record, because two operations may agree in everything. */
+  private static final class Operation {
+    private final DiskOperation kind;
+    private final String file;
+    private final long start;
+
+    Operation(DiskOperation kind, String file, long start) {
+      this.kind = kind;
+      this.file = file;
+      this.start = start;
+    }
+  }
+
+  private record SlowSync(String file, long end, long nanos) {}
+
+  DiskMonitor(Ticker ticker, DiskListener listener) {
+    this.ticker = ticker;
+    this.listener = listener;
+  }
+
+  /** Does {@code work} on the calling thread, and holds no lock meanwhile. */
+  <T> T measure(DiskOperation kind, String file, DiskWork<T> work) throws IOException {
+    Operation operation = begin(kind, file);
+    boolean hasFailed = true;
+    try {
+      T result = work.run();
+      hasFailed = false;
+      return result;
+    } catch (IOException e) {
+      if (kind == DiskOperation.WRITE || kind == DiskOperation.SYNC) {
+        lastFailure = Optional.of(kind.on(file) + " failed: " + DiskFault.reason(e));
+      }
+      throw e;
+    } finally {
+      listener.ended(kind, end(operation), hasFailed);
+    }
+  }
+
+  private synchronized Operation begin(DiskOperation kind, String file) {
+    Operation operation = new Operation(kind, file, ticker.nanos());
+    running.add(operation);
+    return operation;
+  }
+
+  private synchronized long end(Operation operation) {
+    running.remove(operation);
+    long now = ticker.nanos();
+    long nanos = now - operation.start;
+    if (operation.kind == DiskOperation.SYNC && nanos > SLOW_SYNC.toNanos()) {
+      slowSyncs.addLast(new SlowSync(operation.file, now, nanos));
+      if (slowSyncs.size() > MIN_SLOW_SYNCS) {
+        slowSyncs.removeFirst();
+      }
+    }
+    return nanos;
+  }
+
+  /** Describes the oldest running operation, if it has exceeded the time limit. */
+  synchronized Optional<String> stall() {
+    if (running.isEmpty()) {
+      return Optional.empty();
+    }
+    Operation oldest = running.iterator().next();
+    return ticker.nanos() - oldest.start < NodeFiles.TIME_LIMIT.toNanos()
+        ? Optional.empty()
+        : Optional.of(oldest.kind.on(oldest.file) + NodeFiles.TOO_LONG);
+  }
+
+  /** Describes the latest slow sync, if there were several of them recently. */
+  synchronized Optional<String> slowness() {
+    if (slowSyncs.size() < MIN_SLOW_SYNCS
+        || ticker.nanos() - slowSyncs.getFirst().end() > SLOW_WINDOW.toNanos()) {
+      return Optional.empty();
+    }
+    SlowSync latest = slowSyncs.getLast();
+    long millis = Duration.ofNanos(latest.nanos()).toMillis();
+    return Optional.of(DiskOperation.SYNC.on(latest.file()) + " took " + millis + " ms");
+  }
+
+  /** Describes the latest write or sync that has failed. */
+  Optional<String> lastFailure() {
+    return lastFailure;
+  }
+}

@@ -1,0 +1,24 @@
+package io.novakms.disk;
+
+import java.util.Locale;
+
+/** The condition of a node's disk. */
+public enum DiskState {
+  /** Nothing is known to be wrong. */
+  WORKING,
+  /** Several recent syncs were slow. */
+  SLOW,
+  /** An operation has exceeded {@link NodeFiles#TIME_LIMIT}, and has not ended yet. */
+  STALLED,
+  /** The journal takes no records until there is free space. */
+  FULL,
+  /** The journal takes no records, because an operation has failed. */
+  FAILED,
+  /** A file of the journal differs from what was written. */
+  DAMAGED;
+
+  /** Returns the name that probes and metrics show. */
+  public String code() {
+    return name().toLowerCase(Locale.ROOT);
+  }
+}

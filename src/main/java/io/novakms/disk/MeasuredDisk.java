@@ -1,0 +1,138 @@
+package io.novakms.disk;
+
+import java.io.Closeable;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+
+/** A directory whose operations a {@link DiskMonitor} times. They run on the calling thread. */
+final class MeasuredDisk implements Disk {
+  private static final String DIRECTORY = "KMS_DATA_DIR";
+
+  private final Disk disk;
+  private final DiskMonitor monitor;
+  private final Action beforeChange;
+
+  /** An operation without a result. */
+  @FunctionalInterface
+  interface Action {
+    void run() throws IOException;
+  }
+
+  /** Wraps {@code disk}; {@code beforeChange} may delay or refuse each change of a file. */
+  MeasuredDisk(Disk disk, DiskMonitor monitor, Action beforeChange) {
+    this.disk = disk;
+    this.monitor = monitor;
+    this.beforeChange = beforeChange;
+  }
+
+  @Override
+  public List<String> list() throws IOException {
+    return monitor.measure(DiskOperation.READ, DIRECTORY, disk::list);
+  }
+
+  @Override
+  public DiskFile create(String name, long bytes) throws IOException {
+    beforeChange.run();
+    return new MeasuredFile(
+        name, monitor.measure(DiskOperation.WRITE, name, () -> disk.create(name, bytes)));
+  }
+
+  @Override
+  public DiskFile open(String name) throws IOException {
+    return new MeasuredFile(name, monitor.measure(DiskOperation.READ, name, () -> disk.open(name)));
+  }
+
+  @Override
+  public DiskFile openForReading(String name) throws IOException {
+    return new MeasuredFile(
+        name, monitor.measure(DiskOperation.READ, name, () -> disk.openForReading(name)));
+  }
+
+  @Override
+  public Optional<Object> identity(String name) throws IOException {
+    return monitor.measure(DiskOperation.READ, name, () -> disk.identity(name));
+  }
+
+  @Override
+  public void rename(String from, String to) throws IOException {
+    change(from, () -> disk.rename(from, to));
+  }
+
+  @Override
+  public long freeBytes() throws IOException {
+    return monitor.measure(DiskOperation.READ, DIRECTORY, disk::freeBytes);
+  }
+
+  @Override
+  public void delete(String name) throws IOException {
+    change(name, () -> disk.delete(name));
+  }
+
+  @Override
+  public void sync() throws IOException {
+    measure(DiskOperation.SYNC, DIRECTORY, disk::sync);
+  }
+
+  @Override
+  public Optional<Closeable> lock(String name) throws IOException {
+    return monitor.measure(DiskOperation.WRITE, name, () -> disk.lock(name));
+  }
+
+  private void change(String name, Action action) throws IOException {
+    beforeChange.run();
+    measure(DiskOperation.WRITE, name, action);
+  }
+
+  private void measure(DiskOperation kind, String name, Action action) throws IOException {
+    monitor.measure(
+        kind,
+        name,
+        () -> {
+          action.run();
+          return null;
+        });
+  }
+
+  private final class MeasuredFile implements DiskFile {
+    private final String name;
+    private final DiskFile file;
+
+    MeasuredFile(String name, DiskFile file) {
+      this.name = name;
+      this.file = file;
+    }
+
+    @Override
+    public long size() throws IOException {
+      return monitor.measure(DiskOperation.READ, name, file::size);
+    }
+
+    @Override
+    public int read(long position, byte[] target, int offset, int length) throws IOException {
+      return monitor.measure(
+          DiskOperation.READ, name, () -> file.read(position, target, offset, length));
+    }
+
+    @Override
+    public void write(long position, byte[] source, int offset, int length) throws IOException {
+      change(name, () -> file.write(position, source, offset, length));
+    }
+
+    @Override
+    public void truncate(long bytes) throws IOException {
+      change(name, () -> file.truncate(bytes));
+    }
+
+    @Override
+    public void sync() throws IOException {
+      measure(DiskOperation.SYNC, name, file::sync);
+    }
+
+    @Override
+    public void close() throws IOException {
+      // A network file system writes back when a file is closed.
+      measure(DiskOperation.WRITE, name, file::close);
+    }
+  }
+}

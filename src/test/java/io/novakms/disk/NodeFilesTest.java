@@ -1,0 +1,225 @@
+package io.novakms.disk;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
+import static org.assertj.core.api.Assertions.assertThatIOException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
+
+import io.novakms.disk.FileLane.Order;
+import io.novakms.journal.SimulatedDisk;
+import io.novakms.model.Scheduler;
+import io.novakms.testing.ManualTime;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeoutException;
+import org.junit.jupiter.api.Test;
+
+/** The owner on a disk whose threads run only when a test lets them. */
+class NodeFilesTest {
+  private static final Duration SLOW = Duration.ofMillis(1001);
+
+  private final ManualTime time = new ManualTime();
+  private final Queue<Runnable> started = new ArrayDeque<>();
+  private final List<String> done = new ArrayList<>();
+  private final SimulatedDisk disk = new SimulatedDisk();
+  private final Waits waits = new Waits();
+  private final NodeFiles files =
+      new NodeFiles(Optional.of(disk), started::add, waits, time, (kind, nanos, hasFailed) -> {});
+  private final FileLane lane = files.newLane("notes");
+
+  @Test
+  void newerUpdateReplacesOneThatHasNotBegun() {
+    lane.update(Order.ANY, () -> done.add("old"));
+    lane.update(Order.ANY, () -> done.add("new"));
+
+    runAll();
+
+    assertThat(done).containsExactly("new");
+  }
+
+  @Test
+  void updateWaitsForAWriteThatCompletesLate() {
+    lane.update(
+        Order.ANY,
+        () -> {
+          lane.update(Order.ANY, () -> done.add("new"));
+          runAll();
+          done.add("late");
+        });
+
+    runAll();
+
+    assertThat(done).containsExactly("late", "new");
+  }
+
+  @Test
+  void updateDoesNotOvertakeACall() throws IOException {
+    lane.update(Order.ANY, () -> done.add("first"));
+    waits.meanwhile =
+        () -> {
+          lane.update(Order.ANY, () -> done.add("third"));
+          runAll();
+        };
+
+    lane.call(() -> done.add("second"));
+
+    assertThat(done).containsExactly("first", "second", "third");
+  }
+
+  @Test
+  void callThatTimedOutBeforeItBeganHasNoEffect() {
+    assertThatThrownBy(() -> lane.call(() -> done.add("late")))
+        .isInstanceOf(DiskStalledException.class)
+        .hasMessageContaining("notes has taken more than 9 s");
+
+    runAll();
+
+    assertThat(done).isEmpty();
+  }
+
+  @Test
+  void callBehindAStalledTaskIsRefusedWithoutWaiting() {
+    lane.update(
+        Order.ANY,
+        () -> {
+          time.advance(NodeFiles.TIME_LIMIT);
+          done.add(catchThrowable(() -> lane.call(() -> "unused")).getClass().getSimpleName());
+        });
+
+    runAll();
+
+    assertThat(done).containsExactly("DiskStalledException");
+    assertThat(waits.count).isZero();
+  }
+
+  @Test
+  void journalWaitsOnlyForTheNotesThatMustComeFirst() throws IOException {
+    Disk journal = files.journalDirectory().orElseThrow();
+    waits.meanwhile = this::runAll;
+    lane.update(Order.ANY, () -> done.add("position"));
+    journal.create("first", 1).close();
+    assertThat(done).isEmpty();
+
+    lane.update(Order.BEFORE_JOURNAL, () -> done.add("debt beside " + disk.files()));
+    journal.create("second", 1).close();
+
+    assertThat(done).containsExactly("debt beside [first]");
+  }
+
+  @Test
+  void acknowledgementIsRefusedWhileItsNoteIsNotStored() {
+    lane.update(Order.BEFORE_JOURNAL, () -> {});
+    assertThatThrownBy(files::awaitNotes).isInstanceOf(DiskStalledException.class);
+
+    runAll();
+
+    assertThatCode(files::awaitNotes).doesNotThrowAnyException();
+  }
+
+  @Test
+  void diskThatHangsHoldsABoundedNumberOfThreads() {
+    for (int i = 0; i < 100; i++) {
+      files.journalThreads().execute(() -> done.add("task"));
+    }
+    assertThat(started).hasSize(8);
+
+    runAll();
+
+    assertThat(done).hasSize(100);
+  }
+
+  @Test
+  void stoppedNodeReplacesNoFileOfItsSuccessor() {
+    files.close(Duration.ZERO);
+
+    assertThatIOException()
+        .isThrownBy(() -> new SmallFile(lane.directory(), "a").write(new byte[1]));
+    assertThatIOException().isThrownBy(() -> lane.besideKeystore(".journal", () -> done.add("a")));
+  }
+
+  @Test
+  void operationIsStalledFromTheTimeLimitUntilItEnds() throws IOException {
+    lane.besideKeystore(
+        ".journal",
+        () -> {
+          time.advance(NodeFiles.TIME_LIMIT.minusNanos(1));
+          assertThat(files.status()).isEqualTo(DiskStatus.WORKING);
+          time.advance(Duration.ofNanos(1));
+          assertThat(files.status().cause())
+              .contains("an access to KEYSTORE.journal has taken more than 9 s");
+          return null;
+        });
+
+    assertThat(files.status()).isEqualTo(DiskStatus.WORKING);
+  }
+
+  @Test
+  void diskIsSlowOnlyAfterThreeSlowSyncsWithinAMinute() throws IOException {
+    DiskMonitor monitor = new DiskMonitor(time, (kind, nanos, hasFailed) -> {});
+    take(monitor, DiskOperation.SYNC, SLOW);
+    take(monitor, DiskOperation.SYNC, SLOW);
+    take(monitor, DiskOperation.SYNC, Duration.ofSeconds(1));
+    take(monitor, DiskOperation.KEYSTORE, SLOW);
+    assertThat(monitor.slowness()).isEmpty();
+
+    take(monitor, DiskOperation.SYNC, SLOW);
+    assertThat(monitor.slowness()).contains("a sync of file took 1001 ms");
+
+    time.advance(Duration.ofMinutes(1));
+    assertThat(monitor.slowness()).isEmpty();
+  }
+
+  private void take(DiskMonitor monitor, DiskOperation kind, Duration duration) throws IOException {
+    monitor.measure(
+        kind,
+        "file",
+        () -> {
+          time.advance(duration);
+          return null;
+        });
+  }
+
+  private void runAll() {
+    while (!started.isEmpty()) {
+      started.remove().run();
+    }
+  }
+
+  /** Lets a test act during each wait, which then times out unless it is over. */
+  private static final class Waits implements Scheduler {
+    private Runnable meanwhile = () -> {};
+    private int count;
+
+    @Override
+    public <T> T await(CompletableFuture<T> future, Duration time) throws TimeoutException {
+      count++;
+      meanwhile.run();
+      if (!future.isDone()) {
+        throw new TimeoutException();
+      }
+      return future.join();
+    }
+
+    @Override
+    public Task after(Duration delay, Runnable task) {
+      throw new AssertionError("the owner delays nothing");
+    }
+
+    @Override
+    public Task start(Runnable task) {
+      throw new AssertionError("the owner uses only the disk's threads");
+    }
+
+    @Override
+    public void execute(Runnable task) {
+      throw new AssertionError("the owner uses only the disk's threads");
+    }
+  }
+}
