@@ -1,24 +1,43 @@
 package io.novakms.simulation;
 
 import io.novakms.auth.CallerKind;
+import io.novakms.model.Permits;
 import io.novakms.peer.PeerHttp;
 import io.novakms.testing.NodeEntry;
 import io.novakms.wiring.NodeGraph;
+import io.novakms.wiring.World;
 import java.time.Clock;
+import java.time.Duration;
 
 /** The HTTP entry of one node, which writes one line to the audit log for each answer to an app. */
 final class Entry {
+  /** The size of the pool that {@code server-config} sets on each server. */
+  private static final int REQUEST_THREADS = 64;
+
+  private final Permits threads;
   private final NodeEntry routes;
   private final AuditLines audit;
 
   /** The entry of {@code node}; {@code audit} counts what it writes to the audit log. */
   Entry(NodeGraph node, Clock clock, AuditLines audit) {
+    this.threads = new Permits(REQUEST_THREADS, node.bean(World.class).scheduler());
     this.routes = new NodeEntry(node, clock);
     this.audit = audit;
   }
 
   /** Answers a request from the address {@code client}. */
   PeerHttp.Answer answer(String client, PeerHttp.Request request) {
+    if (!threads.tryAcquire(Duration.ofHours(1))) {
+      throw new IllegalStateException("a request has waited an hour for a thread");
+    }
+    try {
+      return handle(client, request);
+    } finally {
+      threads.release();
+    }
+  }
+
+  private PeerHttp.Answer handle(String client, PeerHttp.Request request) {
     int before = audit.written();
     PeerHttp.Answer answer = routes.answer(client, request);
     boolean isOfApp = request.url().getPath().startsWith("/kms/");

@@ -85,10 +85,15 @@ final class QuietNodes implements AutoCloseable, LegacyMember.Surroundings {
 
   /** A further node, which is registered, and does not run yet. */
   Machine add(KmsConfig config) {
+    return add(config, config);
+  }
+
+  /** Adds a node that {@link Machine#reconfigure} switches between two configurations. */
+  Machine add(KmsConfig config, KmsConfig other) {
     int number = machines.size() + 1;
     Chance own = chance.of("node " + number);
     Machine machine =
-        new Machine(number, config, config, timeline, network, providers, audit, own, SLOWNESS);
+        new Machine(number, config, other, timeline, network, providers, audit, own, SLOWNESS);
     machines.add(machine);
     register(machine);
     return machine;
