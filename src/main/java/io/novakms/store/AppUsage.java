@@ -117,8 +117,7 @@ final class AppUsage {
     if (isExempt || growth.memory() <= 0) {
       return;
     }
-    if (isOver(held.ofApp(), growth.ofApp(), limits.get().maxReplicatedBytesOf(app))
-        || isOver(held.live(), growth.live(), limits.get().maxReplicatedValuesOf(app))) {
+    if (isOver(held.ofApp(), growth.ofApp(), limits.get().maxReplicatedBytesOf(app))) {
       throw StoreFullException.ofAppForMembers();
     }
     Charge next = held.plus(growth);

@@ -64,25 +64,15 @@ public record StoreLimits(
 
   /**
    * Returns how much memory the records of one app may take if members send some of them. A member
-   * may have another quota for the app, so this is at least the main part and the history part. The
-   * reserve then remains for other apps. Members that were cut off from each other may each have
-   * filled a quota, so it is also at least twice the quota, plus the history part and the reserve.
+   * may have any quota for the app, so this is at least all that it could have accepted with a
+   * store of the same size. The reserve then remains for other apps. Members that were cut off from
+   * each other may each have filled a quota, so it is also at least twice the quota, plus the
+   * history part and the reserve.
    */
   long maxReplicatedBytesOf(AppId app) {
     long quota = Math.max(maxAppBytes, quotaOf(app));
     long ofSeparated = plusRoom(Math.max(DataRecord.saturatedSum(quota, quota), maxStoreBytes / 4));
     return Math.max(ofSeparated, DataRecord.saturatedSum(maxStoreBytes, maxHistoryBytes));
-  }
-
-  /**
-   * Returns how much of {@link #maxReplicatedBytesOf} may be live values. A quota that is too large
-   * at another member must leave a quarter of the main part to the other apps. Three separated
-   * members may still each have filled this node's quota.
-   */
-  long maxReplicatedValuesOf(AppId app) {
-    long quota = Math.max(maxAppBytes, quotaOf(app));
-    long ofSeparated = DataRecord.saturatedSum(quota, DataRecord.saturatedSum(quota, quota));
-    return Math.max(ofSeparated, maxStoreBytes - maxStoreBytes / 4);
   }
 
   /** Returns how much memory all records may take, including those from other members. */

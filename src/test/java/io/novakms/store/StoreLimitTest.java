@@ -13,12 +13,10 @@ import io.novakms.model.KmsException.Kind;
 import io.novakms.testing.SettableClock;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
-import java.util.function.IntConsumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -74,32 +72,14 @@ class StoreLimitTest {
   }
 
   @Test
-  void largerQuotaOfAMemberLeavesAQuarterOfTheStoreToOtherApps() {
+  void takesAllThatAMemberWithAnyQuotaCouldAcceptAndKeepsTheReserveForOtherApps() {
     StoreLimits limits = new StoreLimits(EACH, 8L * EACH, Duration.ofDays(1)).withRoom(EACH, EACH);
     DataStore store = Samples.store(limits, time);
 
-    IntStream.range(0, 6).forEach(i -> merge(store, 1, Integer.toString(i)));
+    IntStream.range(0, 9).forEach(i -> merge(store, 1, Integer.toString(i)));
 
     assertThat(full(() -> merge(store, 1, "x")).isOfApp()).isTrue();
-    put(store, 2);
-    put(store, 3);
-    store.setQuotas(EACH, Map.of(AppId.of(1), 3L * EACH));
-    merge(store, 1, "x");
-  }
-
-  @Test
-  void historyFromMembersLeavesTheReserveToOtherApps() {
-    StoreLimits limits = new StoreLimits(EACH, 8L * EACH, Duration.ofDays(1)).withRoom(EACH, EACH);
-    DataStore store = Samples.store(limits, time);
-    IntConsumer mergeDeletion =
-        i ->
-            recordsOf(store)
-                .merge(
-                    AppId.of(1), DataRecord.tombstone("k".repeat(99) + i, clock(B, NOW), NOW), B);
-
-    IntStream.range(0, 9).forEach(mergeDeletion);
-
-    assertThat(full(() -> mergeDeletion.accept(9)).isOfApp()).isTrue();
+    assertThat(full(() -> put(store, 1)).isOfApp()).isTrue();
     merge(store, 2, "x");
   }
 
