@@ -41,24 +41,30 @@ public final class SettingRules {
   }
 
   /**
-   * Returns a finding if one quota, or the exceptions together, can fill the store. Only the node's
-   * own process can tell, because the store's default size depends on the heap.
+   * Returns a finding if one quota, or the exceptions and one more app, can fill the store. Only
+   * the node's own process can tell, because the store's default size depends on the heap.
    */
   public static Optional<Finding> checkQuotas(KmsConfig config) {
     long usual = config.store().maxAppBytes();
     long exceptions = config.apps().storageExceptions().values().stream().reduce(0L, Long::sum);
     long granted = Math.max(usual, exceptions);
-    if (granted < config.store().maxStoreBytes()) {
+    long room = config.store().maxStoreBytes();
+    if (usual < room && exceptions <= room - usual) {
       return Optional.empty();
     }
     String name = granted == usual ? "MAX_APP_STORAGE_BYTES" : "KMS_APP_STORAGE_EXCEPTIONS";
-    String store = mebibytes(config.store().maxStoreBytes());
+    String store = mebibytes(room);
     // The serial collector offers a little less than -Xmx.
     String heap = mebibytes(HeapShares.forStore(granted + usual).heap() * 17 / 16);
     return Optional.of(
         Finding.warning(
             "quota_exceeds_store",
-            name + " grants " + mebibytes(granted) + ", but the store holds " + store + ".",
+            name
+                + " grants "
+                + mebibytes(granted)
+                + ", but the store holds "
+                + store
+                + " for all apps.",
             "Apps within their quotas can fill the store, which then refuses every app's new values.",
             "Lower the quota. Or make room for it and one more app, with a heap of "
                 + heap

@@ -155,6 +155,7 @@ class SettingRulesTest {
   @CsvSource({
     "KMS_APP_STORAGE_EXCEPTIONS=7=200MB, 549",
     "'KMS_APP_STORAGE_EXCEPTIONS=7=100MB,8=100MB', 549",
+    "KMS_APP_STORAGE_EXCEPTIONS=7=130MB, 400",
     "MAX_APP_STORAGE_BYTES=138MB, 689"
   })
   void quotaThatCanFillTheStoreIsReportedWithTheHeapThatItNeeds(String quota, int heap) {
