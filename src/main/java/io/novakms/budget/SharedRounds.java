@@ -62,24 +62,14 @@ final class SharedRounds<J, R> {
    * @throws UndecidedException if the wait is too long; the jobs may still run
    */
   List<R> run(String key, List<J> jobs, Function<List<J>, List<R>> round) {
-    if (!waiting.begin()) {
-      throw new UndecidedException(
-          "too many requests already wait for the other members. Nothing was charged or signed");
+    Caller caller = new Caller(jobs);
+    if (!enter(key, caller)) {
+      waiting.await(caller.woken, maxWait);
     }
-    try {
-      Caller caller = new Caller(jobs);
-      if (!enter(key, caller)) {
-        waiting.await(caller.woken, maxWait);
-      }
-      if (leave(key, caller)) {
-        lead(key, caller, round);
-      }
-      List<R> results = resultsOf(caller).get();
-      waiting.answered();
-      return results;
-    } finally {
-      waiting.end();
+    if (leave(key, caller)) {
+      lead(key, caller, round);
     }
+    return resultsOf(caller).get();
   }
 
   /** Queues the caller, and returns whether it can run a round at once. */

@@ -23,7 +23,7 @@ public record LookupRequest(MemoryState memory, List<RecordKey> keys) {
   /** How many keys a request may ask for. */
   public static final int MOST_KEYS = 128;
 
-  private static final String KEYS = "keys";
+  static final String KEYS = "keys";
 
   /** Takes a copy of the keys. */
   public LookupRequest {

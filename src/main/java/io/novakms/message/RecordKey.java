@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.model.AppId;
 import io.novakms.store.LedgerKeys;
+import java.util.stream.Stream;
 
 /**
  * The key of a record: an app, and a key of it.
@@ -23,6 +24,27 @@ public record RecordKey(AppId app, String key) {
   /** Returns the app that is accountable for the record, which differs from app for a ledger. */
   public AppId owner() {
     return isLedger() ? LedgerKeys.owner(key).orElse(app) : app;
+  }
+
+  /** Returns the keys that this node's own push, lookup or claims name in {@code request}. */
+  public static Stream<RecordKey> namedBy(JsonNode request) {
+    Stream<RecordKey> asked =
+        Stream.of(
+                Stream.of(request),
+                request.path(LookupRequest.KEYS).valueStream(),
+                request.path(ClaimBatch.CLAIMS).valueStream())
+            .flatMap(entries -> entries)
+            .flatMap(entry -> named(entry.path(APP_ID).asText(), entry));
+    Stream<RecordKey> pushed =
+        request
+            .path(SyncJson.DATA)
+            .propertyStream()
+            .flatMap(app -> app.getValue().valueStream().flatMap(one -> named(app.getKey(), one)));
+    return Stream.concat(asked, pushed);
+  }
+
+  private static Stream<RecordKey> named(String app, JsonNode entry) {
+    return RecordData.app(app).map(id -> new RecordKey(id, entry.path(KEY).asText())).stream();
   }
 
   /**

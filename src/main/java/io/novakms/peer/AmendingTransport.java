@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.crypto.SyncMac;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -55,6 +56,11 @@ public abstract class AmendingTransport implements PeerTransport {
   public final CompletableFuture<JsonNode> syncProven(
       Peer peer, Function<String, ObjectNode> body, Duration deadline) {
     return transport.syncProven(peer, body, deadline);
+  }
+
+  @Override
+  public final List<JsonNode> longTransfers() {
+    return transport.longTransfers();
   }
 
   @Override

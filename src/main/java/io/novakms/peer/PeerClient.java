@@ -18,6 +18,7 @@ import io.novakms.tee.PackedBodies;
 import java.net.URI;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -123,6 +124,11 @@ public final class PeerClient implements PeerTransport {
         steps
             .step(() -> http.send(request, limits.requestTime(), head -> MAX_STATUS_BYTES))
             .thenApply(answer -> status(peer, answer, asked)));
+  }
+
+  @Override
+  public List<JsonNode> longTransfers() {
+    return transfers.longRequests();
   }
 
   @Override
@@ -295,6 +301,7 @@ public final class PeerClient implements PeerTransport {
     private Prepared prepare(String nonce) {
       Signed signed = proof.sign(peer.wallet(), nonce);
       ObjectNode sent = bound(body.apply(signed.signature()), signed);
+      transfer.sends(sent);
       ObjectNode envelope =
           mac.isPresent() && envelopes.canPack() && packing.contains(peer)
               ? envelopes.sealPacked(

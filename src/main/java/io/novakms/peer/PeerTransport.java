@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.crypto.SyncMac;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -70,6 +71,14 @@ public interface PeerTransport {
   default CompletableFuture<JsonNode> syncFromWorker(
       Peer peer, ObjectNode body, Optional<SyncMac> mac, Duration deadline) {
     return sync(peer, body, mac, deadline);
+  }
+
+  /**
+   * Returns the requests of the {@linkplain Transfers#LONG long} transfers that are running with
+   * any peer. The caller must not change them.
+   */
+  default List<JsonNode> longTransfers() {
+    return List.of();
   }
 
   /**

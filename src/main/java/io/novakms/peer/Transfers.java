@@ -1,8 +1,11 @@
 package io.novakms.peer;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.MissingNode;
 import io.novakms.model.Ticker;
 import java.time.Duration;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
@@ -48,6 +51,11 @@ public final class Transfers {
     return new Transfer();
   }
 
+  /** See {@link PeerTransport#longTransfers}. */
+  synchronized List<JsonNode> longRequests() {
+    return bulk.stream().filter(Transfer::isLong).map(transfer -> transfer.request).toList();
+  }
+
   /** See {@link PeerTransport#sinceLongTransfer}. */
   synchronized Optional<Duration> sinceLong() {
     return bulk.stream().anyMatch(Transfer::isLong)
@@ -59,7 +67,12 @@ public final class Transfers {
   final class Transfer {
     private final long begun = ticker.nanos();
     private final AtomicLong bytes = new AtomicLong();
+    private volatile JsonNode request = MissingNode.getInstance();
     private boolean hasEnded;
+
+    void sends(JsonNode body) {
+      request = body;
+    }
 
     void moved(long more) {
       if (bytes.addAndGet(more) > BULK_BYTES) {

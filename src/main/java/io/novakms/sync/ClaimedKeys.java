@@ -50,8 +50,10 @@ public interface ClaimedKeys {
    *
    * @param earlier the names under which a retry may have taken effect before a rotation
    * @param concern at least a majority
+   * @param askedAt when its request began, by the ticker
    */
-  record Unsettled(AppId app, DataRecord record, EarlierSeals earlier, WriteConcern concern) {}
+  record Unsettled(
+      AppId app, DataRecord record, EarlierSeals earlier, WriteConcern concern, long askedAt) {}
 
   /**
    * A plain write that was decided.

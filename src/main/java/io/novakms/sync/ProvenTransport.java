@@ -88,6 +88,11 @@ public final class ProvenTransport implements PeerTransport {
   }
 
   @Override
+  public List<JsonNode> longTransfers() {
+    return client.longTransfers();
+  }
+
+  @Override
   public Optional<Duration> sinceLongTransfer() {
     return client.sinceLongTransfer();
   }

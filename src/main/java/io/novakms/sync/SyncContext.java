@@ -58,28 +58,14 @@ public record SyncContext(
   }
 
   /**
-   * Returns how much longer to wait for members; zero or less if the wait is over. The time-out
-   * counts from the end of this node's last long transfer, which may carry the awaited value or be
-   * ahead of it in a queue. That adds at most {@link Transfers#MAX_EXTENSION}.
-   *
-   * @param begun when the wait began, by the ticker
+   * Returns whether a request that was sent at {@code begun} should have ended by itself. It may
+   * have been queued behind this node's last long transfer, so its time counts from the end of that
+   * one, which adds at most {@link Transfers#MAX_EXTENSION}.
    */
-  public Duration timeLeft(long begun, Duration timeout) {
-    Duration waited = Duration.ofNanos(ticker.nanos() - begun);
-    long excused =
-        transport.sinceLongTransfer().map(since -> waited.minus(since).toNanos()).orElse(0L);
-    return timeout
-        .minus(waited)
-        .plusNanos(Math.max(0, Math.min(excused, Transfers.MAX_EXTENSION.toNanos())));
-  }
-
-  /** Returns whether {@link #timeLeft} has run out. */
-  public boolean isOver(long begun, Duration timeout) {
-    return timeLeft(begun, timeout).compareTo(Duration.ZERO) <= 0;
-  }
-
-  /** Returns whether a request that was sent at {@code begun} should have ended by itself. */
   public boolean hangs(long begun) {
-    return isOver(begun, requestTime.multipliedBy(2));
+    long waited = ticker.nanos() - begun;
+    long excused = transport.sinceLongTransfer().map(since -> waited - since.toNanos()).orElse(0L);
+    long extension = Math.max(0, Math.min(excused, Transfers.MAX_EXTENSION.toNanos()));
+    return waited - extension >= 2 * requestTime.toNanos();
   }
 }

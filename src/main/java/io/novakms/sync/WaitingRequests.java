@@ -13,41 +13,23 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 
 /**
- * Requests of apps that wait for other members, each on a thread that it holds meanwhile. Where
- * {@value #MOST_STALLED} wait and none was answered for half of the time that each may wait,
- * further ones are refused, so that members which can't be reached take no thread from other
- * requests. Safe for use by many threads.
+ * Waits for other members on the threads of requests, and counts those requests. Safe for use by
+ * many threads.
  */
 public final class WaitingRequests {
-  /** How many may wait while none is answered. */
-  public static final int MOST_STALLED = 32;
-
-  private final Duration timeout;
   private final Scheduler scheduler;
   private final Ticker ticker;
   private final AtomicInteger waiting = new AtomicInteger();
-  private volatile long lastAnswered;
 
-  /** None yet; each may wait for {@code timeout}. */
-  public WaitingRequests(Duration timeout, Scheduler scheduler, Ticker ticker) {
-    this.timeout = timeout;
+  /** Creates the waits of a node. */
+  public WaitingRequests(Scheduler scheduler, Ticker ticker) {
     this.scheduler = scheduler;
     this.ticker = ticker;
   }
 
-  /** Begins a request, which {@link #end} has to follow; returns false where it is refused. */
-  public boolean begin() {
-    long now = ticker.nanos();
-    int others = waiting.getAndIncrement();
-    if (others == 0) {
-      lastAnswered = now;
-    }
-    boolean stalled = now - lastAnswered > timeout.dividedBy(2).toNanos();
-    if (others >= MOST_STALLED && stalled) {
-      waiting.decrementAndGet();
-      return false;
-    }
-    return true;
+  /** Counts a request until {@link #end} is called. */
+  public void begin() {
+    waiting.incrementAndGet();
   }
 
   /**
@@ -73,27 +55,24 @@ public final class WaitingRequests {
   /**
    * As above, for a deadline that may move.
    *
-   * @param timeLeft returns the remaining time, and must reach zero eventually
+   * @param timeLeft returns the remaining time, and must reach zero eventually. It is called once
+   *     in each {@link MemberWait#CHECK_INTERVAL}
    */
   public <T> Optional<T> await(CompletableFuture<T> answer, Supplier<Duration> timeLeft) {
-    Duration left = timeLeft.get();
-    while (true) {
-      long deadline = ticker.nanos() + left.toNanos();
-      Optional<T> result = await(answer, left);
+    long left = timeLeft.get().toNanos();
+    long deadline = ticker.nanos() + left;
+    do {
+      long step = Math.min(left, MemberWait.CHECK_INTERVAL.toNanos());
+      Optional<T> result = await(answer, Duration.ofNanos(step));
       if (result.isPresent() || answer.isCancelled() || Thread.currentThread().isInterrupted()) {
         return result;
       }
-      left = timeLeft.get();
-      boolean hasMoved = ticker.nanos() + left.toNanos() - deadline > 0;
-      if (!hasMoved || left.compareTo(Duration.ZERO) <= 0) {
-        return Optional.empty();
-      }
-    }
-  }
-
-  /** A request was answered with what it waited for. */
-  public void answered() {
-    lastAnswered = ticker.nanos();
+      long reported = timeLeft.get().toNanos();
+      long moved = ticker.nanos() + reported;
+      left = moved - deadline > 0 ? reported : Math.min(reported, left - step);
+      deadline = moved;
+    } while (left > 0);
+    return Optional.empty();
   }
 
   /** A request that had begun is over. */

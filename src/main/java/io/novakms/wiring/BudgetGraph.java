@@ -30,7 +30,7 @@ final class BudgetGraph {
             registry.facts::newestBlockTime,
             config.store().maxClockSkew(),
             config.tick().interval());
-    WaitingRequests waiting = new WaitingRequests(timeout, node.scheduler, node.ticker);
+    WaitingRequests waiting = new WaitingRequests(node.scheduler, node.ticker);
     this.ledgers = new Ledgers(registers, storage.values, clock, waiting, node.ticker);
     this.sweeper = new LedgerSweeper(registers, storage.values, clock, node.ticker);
   }

@@ -179,20 +179,6 @@ class BudgetSafeguardsTest {
   }
 
   @Test
-  void chargeIsRefusedOnlyWhileTooManyCallersAreStalled() {
-    cluster.drop(ClaimRequest.LEDGER_CLAIM);
-    for (int i = 0; i < WaitingRequests.MOST_STALLED; i++) {
-      loop.concurrently(this::used);
-    }
-    loop.pass(Duration.ofMillis(600));
-    cluster.drop();
-
-    assertUndecided(() -> charge(spending(1, 60)));
-    loop.pass(TIMEOUT.multipliedBy(3));
-    assertThat(charge(spending(2, 100))).isEqualTo(100);
-  }
-
-  @Test
   void ledgerIsDeletedByTheFirstPassAnHourAfterItsChargesHaveEnded() {
     charge(spending(1, 60));
 
@@ -244,19 +230,6 @@ class BudgetSafeguardsTest {
   }
 
   @Test
-  void waitingCallersDoNotCountAsStalledWhileOthersAreAnswered() {
-    cluster.drop(ClaimRequest.LEDGER_ACCEPT);
-    for (int i = 0; i < WaitingRequests.MOST_STALLED; i++) {
-      loop.concurrently(() -> charge(new Spending(Members.wallet(2), BigInteger.ONE, charges(1))));
-    }
-
-    for (int i = 0; i < 8; i++) {
-      loop.pass(Duration.ofMillis(400));
-      assertThat(used()).isZero();
-    }
-  }
-
-  @Test
   void appWithTheMaximumOfLedgersGetsNoFurtherOne() {
     byte[] empty = LedgerCodec.encode(new Ledger());
     for (int number = 3; number <= Ledgers.MAX_PER_APP + 1; number++) {
@@ -304,7 +277,7 @@ class BudgetSafeguardsTest {
   }
 
   private WaitingRequests waiting() {
-    return new WaitingRequests(TIMEOUT, loop, loop.time);
+    return new WaitingRequests(loop, loop.time);
   }
 
   private void offset(long ownMs, long majorityMs, long chainMs) {

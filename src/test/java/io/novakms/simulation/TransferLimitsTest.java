@@ -4,13 +4,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.crypto.CryptoProviders;
 import io.novakms.crypto.RepeatableCrypto;
+import io.novakms.message.RecordKey;
+import io.novakms.model.AppId;
 import io.novakms.peer.Peer;
 import io.novakms.peer.PeerClient;
 import io.novakms.peer.PeerHttp;
 import io.novakms.peer.PeerProof;
 import io.novakms.peer.Transfers;
+import io.novakms.sync.MemberWait;
 import io.novakms.sync.SyncContext;
 import io.novakms.tee.Envelopes;
 import io.novakms.tee.ReplayGuard;
@@ -19,8 +23,10 @@ import io.novakms.testing.Members;
 import io.novakms.testing.TestParts;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongConsumer;
 import java.util.function.ToIntFunction;
@@ -68,24 +74,36 @@ class TransferLimitsTest {
   @Test
   void waitForMembersHasATotalBoundWhileTransfersContinue() {
     PeerClient client = client(100_000, 999);
-    SyncContext context = context(client);
-    long begun = clock.nanos();
+    MemberWait wait = waitForLargeValue(client);
     timeline.run(SECOND);
     ask(client);
 
     timeline.run(Transfers.MAX_EXTENSION);
-    assertThat(context.isOver(begun, WRITE_TIME)).isFalse();
+    assertThat(wait.left(WRITE_TIME)).isPositive();
     timeline.run(WRITE_TIME);
 
-    assertThat(client.sinceLongTransfer()).contains(Duration.ZERO);
-    assertThat(context.isOver(begun, WRITE_TIME)).isTrue();
+    assertThat(client.longTransfers()).hasSize(1);
+    assertThat(wait.left(WRITE_TIME)).isNegative();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"2, key, true", "2, other, false", "3, key, false"})
+  void transferExtendsOnlyTheWaitsForItsOwnKey(int app, String key, boolean isExtended) {
+    PeerClient client = client(100_000, 999);
+    Set<RecordKey> keys = Set.of(new RecordKey(AppId.of(app), key));
+    MemberWait wait = new MemberWait(context(client), keys, () -> false);
+    ask(client);
+
+    timeline.run(WRITE_TIME.plus(SECOND));
+
+    assertThat(wait.left(WRITE_TIME).isNegative()).isNotEqualTo(isExtended);
   }
 
   @Test
   void shortOrAbandonedExchangesExtendNoWait() {
     PeerClient slow = client(1_000, 999);
     PeerClient abandoning = client(100_000, 999);
-    long begun = clock.nanos();
+    List<MemberWait> waits = List.of(waitForLargeValue(slow), waitForLargeValue(abandoning));
     ask(slow);
     CompletableFuture<JsonNode> exchange = ask(abandoning);
     timeline.run(WRITE_TIME);
@@ -93,8 +111,11 @@ class TransferLimitsTest {
     exchange.cancel(true);
     timeline.run(SECOND);
 
-    assertThat(context(slow).isOver(begun, WRITE_TIME)).isTrue();
-    assertThat(context(abandoning).isOver(begun, WRITE_TIME)).isTrue();
+    assertThat(waits).allMatch(wait -> wait.left(WRITE_TIME).isNegative());
+  }
+
+  private MemberWait waitForLargeValue(PeerClient client) {
+    return new MemberWait(context(client), Set.of(), () -> true);
   }
 
   private SyncContext context(PeerClient client) {
@@ -104,7 +125,9 @@ class TransferLimitsTest {
 
   private static CompletableFuture<JsonNode> ask(PeerClient client) {
     Peer peer = Members.peer(Members.wallet(2), Members.KEY, "https://node-2.example");
-    return client.sync(peer, JsonNodeFactory.instance.objectNode(), Optional.empty(), REQUEST_TIME);
+    ObjectNode push = JsonNodeFactory.instance.objectNode();
+    push.putObject("data").putArray("2").addObject().put("key", "key");
+    return client.sync(peer, push, Optional.empty(), REQUEST_TIME);
   }
 
   private PeerClient client(int bytesPerSecond, int seconds) {

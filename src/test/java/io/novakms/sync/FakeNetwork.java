@@ -102,6 +102,9 @@ public final class FakeNetwork {
   /** The time since the last long transfer, as every node's transport reports it. */
   public volatile Optional<Duration> sinceLongTransfer = Optional.empty();
 
+  /** The requests of the long transfers that every node reports as running. */
+  public volatile List<JsonNode> longTransfers = List.of();
+
   public void add(Host host) {
     hosts.put(host.wallet(), host);
   }
@@ -148,7 +151,8 @@ public final class FakeNetwork {
             peer.fault().isPresent()
                 ? CompletableFuture.failedFuture(PeerFaults.of(Fault.UNREACHABLE))
                 : send(from, peer.wallet(), withoutProcess(body), mac.orElseThrow()),
-        () -> sinceLongTransfer);
+        () -> sinceLongTransfer,
+        () -> longTransfers);
   }
 
   /** This network has no URLs at which a process could be confirmed; the simulation has them. */

@@ -41,15 +41,15 @@ class SyncContextTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"4, , 6", "4, 9, 6", "30, 0, 10", "30, 4, 6", "30, 10, 0", "500, 0, -390"})
-  void timeOutCountsFromTheLastLongTransferWithinABound(int waited, Integer since, int left) {
+  @CsvSource({"-1, , false", "0, , true", "0, 999, true", "30, 0, false", "100, 0, true"})
+  void requestHangsOnlyAfterTheLastLongTransferWithinABound(
+      int overdueSeconds, Integer since, boolean hangs) {
     TestCluster cluster = new TestCluster(1);
     SyncContext context = cluster.get(0).context(TestParts.scheduler(Runnable::run));
     long begun = cluster.time.nanos();
-    cluster.time.advance(Duration.ofSeconds(waited));
+    cluster.time.advance(context.requestTime().multipliedBy(2).plusSeconds(overdueSeconds));
     cluster.network.sinceLongTransfer = Optional.ofNullable(since).map(Duration::ofSeconds);
 
-    assertThat(context.timeLeft(begun, Duration.ofSeconds(10))).hasSeconds(left);
-    assertThat(context.isOver(begun, Duration.ofSeconds(10))).isEqualTo(left <= 0);
+    assertThat(context.hangs(begun)).isEqualTo(hangs);
   }
 }

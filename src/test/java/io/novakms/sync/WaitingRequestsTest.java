@@ -19,7 +19,7 @@ class WaitingRequestsTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
   private final WaitingRequests requests =
-      new WaitingRequests(TIMEOUT, TestParts.scheduler(Runnable::run), System::nanoTime);
+      new WaitingRequests(TestParts.scheduler(Runnable::run), System::nanoTime);
   private final EventLoop loop = new EventLoop();
   private Duration deadline = TIMEOUT;
 
@@ -38,7 +38,7 @@ class WaitingRequestsTest {
     loop.after(Duration.ofSeconds(20), () -> deadline = Duration.ofSeconds(50));
     loop.after(Duration.ofSeconds(answeredAt), () -> answer.complete("v"));
 
-    var result = new WaitingRequests(TIMEOUT, loop, loop.time).await(answer, this::timeLeft);
+    var result = new WaitingRequests(loop, loop.time).await(answer, this::timeLeft);
 
     assertThat(result.isPresent()).isEqualTo(isTaken);
     assertThat(Duration.ofNanos(loop.time.nanos())).hasSeconds(endsAt);
@@ -66,7 +66,7 @@ class WaitingRequestsTest {
               }
             });
 
-    var result = new WaitingRequests(TIMEOUT, scheduler, loop.time).await(answer, moving);
+    var result = new WaitingRequests(scheduler, loop.time).await(answer, moving);
 
     assertThat(Thread.interrupted()).isEqualTo(end.equals("interrupted"));
     assertThat(result).isEmpty();

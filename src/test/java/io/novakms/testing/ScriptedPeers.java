@@ -1,12 +1,15 @@
 package io.novakms.testing;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.crypto.SyncMac;
+import io.novakms.message.RecordKey;
 import io.novakms.peer.Peer;
 import io.novakms.peer.PeerStatus;
 import io.novakms.peer.PeerTransport;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -18,11 +21,13 @@ import java.util.function.Supplier;
  * @param statuses what each answers when it is asked for its status
  * @param answers what each answers to a request of {@code /sync}
  * @param longTransfer returns the time since the last long transfer
+ * @param travelling returns the requests of the long transfers that are running
  */
 public record ScriptedPeers(
     Function<Peer, CompletableFuture<PeerStatus>> statuses,
     Answers answers,
-    Supplier<Optional<Duration>> longTransfer)
+    Supplier<Optional<Duration>> longTransfer,
+    Supplier<List<JsonNode>> travelling)
     implements PeerTransport {
   /** The proof of every request. */
   public static final String SIGNATURE = "0x" + "5a".repeat(65);
@@ -36,7 +41,7 @@ public record ScriptedPeers(
 
   /** Creates peers with which there has been no long transfer. */
   public ScriptedPeers(Function<Peer, CompletableFuture<PeerStatus>> statuses, Answers answers) {
-    this(statuses, answers, Optional::empty);
+    this(statuses, answers, Optional::empty, List::of);
   }
 
   /** Peers that tell their status, and answer nothing else. */
@@ -64,6 +69,18 @@ public record ScriptedPeers(
   public CompletableFuture<JsonNode> sync(
       Peer peer, ObjectNode body, Optional<SyncMac> mac, Duration deadline) {
     return answers.answer(peer, body, mac, deadline);
+  }
+
+  /** Returns what a transport reports while a lookup of {@code key} is a long transfer. */
+  public static List<JsonNode> transferOf(RecordKey key) {
+    ObjectNode lookup = JsonNodeFactory.instance.objectNode();
+    lookup.putArray("keys").addObject().put("app_id", key.app().toString()).put("key", key.key());
+    return List.of(lookup);
+  }
+
+  @Override
+  public List<JsonNode> longTransfers() {
+    return travelling.get();
   }
 
   @Override

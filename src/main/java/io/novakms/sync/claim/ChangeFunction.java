@@ -22,7 +22,12 @@ interface ChangeFunction {
   record End(Result result) implements Step {}
 
   /** A proposal; {@code result} holds once a majority accepted it. */
-  record Propose(Optional<DataRecord> record, RecentWrites past, Result result) implements Step {}
+  record Propose(Optional<DataRecord> record, RecentWrites past, Result result) implements Step {
+    /** Returns whether it is the operation's own write, which takes effect at {@code ballotMs}. */
+    boolean writesAt(long ballotMs) {
+      return result instanceof Written written && written.effect().atMs() == ballotMs;
+    }
+  }
 
   /** How an operation ends. */
   sealed interface Result {}

@@ -17,6 +17,7 @@ import io.novakms.quorum.Quorum;
 import io.novakms.secret.VerifiedSecret;
 import io.novakms.store.DataRecord;
 import io.novakms.store.VectorClock;
+import io.novakms.sync.MemberWait;
 import io.novakms.sync.Payload;
 import io.novakms.sync.SyncContext;
 import io.novakms.sync.SyncHandler;
@@ -25,6 +26,8 @@ import io.novakms.sync.claim.Operation.Reply;
 import io.novakms.sync.claim.Operation.Round;
 import java.time.Clock;
 import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.LongAdder;
@@ -113,19 +116,20 @@ final class ClaimNetwork implements Operation.Network {
     sender.gather(work);
   }
 
-  /** Bounds an operation that no request waits for; see {@link SyncContext#timeLeft}. */
+  /** Bounds an operation that no request waits for; see {@link MemberWait}. */
   void giveUpAfter(Duration time, Operation operation) {
-    long begun = context.ticker().nanos();
-    context.scheduler().after(time, () -> giveUpIfOver(begun, time, operation));
+    MemberWait wait =
+        new MemberWait(context, Set.of(operation.recordKey()), operation::proposesLargeValue);
+    giveUpIfOver(wait, time, operation);
   }
 
-  private void giveUpIfOver(long begun, Duration time, Operation operation) {
-    if (operation.result().isDone() || context.isOver(begun, time)) {
+  private void giveUpIfOver(MemberWait wait, Duration time, Operation operation) {
+    Duration left = operation.result().isDone() ? Duration.ZERO : wait.left(time);
+    if (left.compareTo(Duration.ZERO) <= 0) {
       operation.giveUp();
     } else {
-      context
-          .scheduler()
-          .after(context.timeLeft(begun, time), () -> giveUpIfOver(begun, time, operation));
+      Duration next = Collections.min(List.of(left, MemberWait.CHECK_INTERVAL));
+      context.scheduler().after(next, () -> giveUpIfOver(wait, time, operation));
     }
   }
 

@@ -6,6 +6,7 @@ import io.novakms.diagnostics.LogContext;
 import io.novakms.message.ClaimBatch;
 import io.novakms.message.ClaimRequest;
 import io.novakms.message.ClaimResponse;
+import io.novakms.message.RecordKey;
 import io.novakms.model.AppId;
 import io.novakms.model.Wallet;
 import io.novakms.peer.Peer;
@@ -97,7 +98,7 @@ final class ClaimSender {
   void submit(Wallet peer, Call call) {
     Lanes both = lanes.computeIfAbsent(peer, none -> new Lanes());
     ClaimLane<Call> lane = Payload.isBulk(call.bytes()) ? both.large() : both.small();
-    if (isStillTravelling(lane.bytesInFlight(call.round()))) {
+    if (isStillTravelling(call, lane.bytesInFlight(call.round()))) {
       return;
     }
     lane.add(call);
@@ -122,12 +123,14 @@ final class ClaimSender {
 
   /**
    * A short request without a response may be lost, and is cheap to repeat. A large one, or one
-   * whose response may be the long transfer that is running, only needs more time.
+   * whose key is in a long transfer, only needs more time.
    */
-  private boolean isStillTravelling(long bytesInFlight) {
+  private boolean isStillTravelling(Call call, long bytesInFlight) {
     return Payload.isBulk(bytesInFlight)
         || bytesInFlight > 0
-            && context.transport().sinceLongTransfer().filter(Duration::isZero).isPresent();
+            && context.transport().longTransfers().stream()
+                .flatMap(RecordKey::namedBy)
+                .anyMatch(call.request().recordKey()::equals);
   }
 
   private void flush() {

@@ -111,7 +111,7 @@ public final class ClaimedWrites implements ConditionalWrites, ClaimedKeys {
     }
     WriteConcern awaited = concern.atLeast(write.concern());
     return new Job<>(
-        new Turn(recordKey, change),
+        new Turn(recordKey, change, claims.context.ticker().nanos()),
         awaited,
         awaited == WriteConcern.ALL,
         (decided, replicas) -> outcome(secret, recordKey, decided, replicas));
@@ -154,7 +154,7 @@ public final class ClaimedWrites implements ConditionalWrites, ClaimedKeys {
   public Optional<DataRecord> read(VerifiedSecret secret, AppId app, String key) {
     requireAble();
     RecordKey recordKey = new RecordKey(app, key);
-    Turn turn = new Turn(recordKey, new ChangeFunction.Read());
+    Turn turn = new Turn(recordKey, new ChangeFunction.Read(), claims.context.ticker().nanos());
     decide(secret, List.of(turn));
     Decided decided = turn.decided();
     decided.record().ifPresent(record -> claims.commitIfThereIsRoom(secret, recordKey, record));
@@ -214,7 +214,8 @@ public final class ClaimedWrites implements ConditionalWrites, ClaimedKeys {
     Turn turn =
         new Turn(
             new RecordKey(write.app(), record.key()),
-            new ChangeFunction.Replace(record, write.earlier()));
+            new ChangeFunction.Replace(record, write.earlier()),
+            write.askedAt());
     return new Job<>(
         turn, write.concern(), true, (decided, replicas) -> settled(record, decided, replicas));
   }

@@ -4,6 +4,7 @@ import io.novakms.message.RecordKey;
 import io.novakms.model.Attempt;
 import io.novakms.model.KmsException;
 import io.novakms.secret.VerifiedSecret;
+import io.novakms.sync.MemberWait;
 import io.novakms.sync.SyncContext;
 import io.novakms.sync.WaitingRequests;
 import io.novakms.sync.claim.ChangeFunction.Seen;
@@ -16,7 +17,9 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 
 /**
  * Runs the operations of this node's requests until they are decided. Operations on different keys
@@ -25,7 +28,10 @@ import java.util.function.Function;
  * Thread-safe.
  */
 final class KeyTurns {
-  /** Maximum time of a request whose operations keep being decided, in time-outs. */
+  /**
+   * Maximum time of a request whose operations keep being decided, in time-outs. It is also the
+   * time in which a write may take effect, however long its request waits for a transfer.
+   */
   private static final int MAX_TIMEOUTS = 3;
 
   private final SyncContext context;
@@ -44,11 +50,14 @@ final class KeyTurns {
   static final class Turn {
     final RecordKey recordKey;
     private final ChangeFunction change;
+    private final long askedAt;
     private final CompletableFuture<Void> end = new CompletableFuture<>();
     private Operation operation;
     private Attempt<Decided> outcome;
 
-    Turn(RecordKey recordKey, ChangeFunction change) {
+    /** Creates the turn of a request that began at {@code askedAt}, by the ticker. */
+    Turn(RecordKey recordKey, ChangeFunction change, long askedAt) {
+      this.askedAt = askedAt;
       this.recordKey = recordKey;
       this.change = change;
     }
@@ -56,6 +65,10 @@ final class KeyTurns {
     /** Returns the decision after {@link KeyTurns#run}, or throws the reason why there is none. */
     Decided decided() {
       return outcome.get();
+    }
+
+    private boolean proposesLargeValue() {
+      return outcome == null && operation != null && operation.proposesLargeValue();
     }
   }
 
@@ -69,25 +82,19 @@ final class KeyTurns {
     this.network = network;
     this.timeout = timeout;
     this.undecided = undecided;
-    this.waiting = new WaitingRequests(timeout, context.scheduler(), context.ticker());
+    this.waiting = new WaitingRequests(context.scheduler(), context.ticker());
   }
 
   /** Gives each turn an outcome. It gives up once none has been decided for a whole time-out. */
   void run(VerifiedSecret secret, List<Turn> turns) {
-    if (!waiting.begin()) {
-      String why = waiting.count() + " conditional writes are already waiting for other members";
-      turns.forEach(turn -> fail(turn, why));
-      return;
-    }
     try {
-      Request request = new Request(secret);
+      Request request = new Request(secret, turns);
       for (List<Turn> open = turns; !open.isEmpty(); open = unfinished(open)) {
         request.runFree(open);
         request.awaitTaken(unfinished(open));
       }
     } finally {
       turns.forEach(this::release);
-      waiting.end();
     }
   }
 
@@ -111,10 +118,16 @@ final class KeyTurns {
   private final class Request {
     private final VerifiedSecret secret;
     private final long begun = context.ticker().nanos();
+    private final MemberWait members;
     private long lastDecided = begun;
 
-    Request(VerifiedSecret secret) {
+    Request(VerifiedSecret secret, List<Turn> turns) {
       this.secret = secret;
+      this.members =
+          new MemberWait(
+              context,
+              turns.stream().map(turn -> turn.recordKey).collect(Collectors.toSet()),
+              () -> turns.stream().anyMatch(Turn::proposesLargeValue));
     }
 
     /** Runs the operations whose keys are free. */
@@ -133,7 +146,9 @@ final class KeyTurns {
     }
 
     private void start(Turn turn) {
-      turn.operation = new Operation(secret, turn.recordKey, turn.change, network);
+      BooleanSupplier mayWrite =
+          () -> context.ticker().nanos() - turn.askedAt <= MAX_TIMEOUTS * timeout.toNanos();
+      turn.operation = new Operation(secret, turn.recordKey, turn.change, network, mayWrite);
       try {
         if (turn.change instanceof ChangeFunction.Read) {
           turn.operation.look();
@@ -189,7 +204,6 @@ final class KeyTurns {
 
     private void succeed(Turn turn, Decided decided) {
       turn.outcome = Attempt.of(() -> decided);
-      waiting.answered();
       // A decision that is only collected after a time-out must not begin another wait.
       if (left().compareTo(Duration.ZERO) > 0) {
         lastDecided = context.ticker().nanos();
@@ -198,7 +212,7 @@ final class KeyTurns {
 
     private Duration left() {
       long extension = Math.min(lastDecided - begun, (MAX_TIMEOUTS - 1) * timeout.toNanos());
-      return context.timeLeft(begun, timeout.plusNanos(extension));
+      return members.left(timeout.plusNanos(extension));
     }
 
     /** Returns the read that begins once {@code before} has ended. */

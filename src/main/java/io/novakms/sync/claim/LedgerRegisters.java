@@ -50,10 +50,13 @@ public final class LedgerRegisters {
     this.isJournalled = isJournalled;
     this.journals = claims.journals;
     this.timeout = timeout;
-    this.waiting = new WaitingRequests(timeout, context.scheduler(), context.ticker());
+    this.waiting = new WaitingRequests(context.scheduler(), context.ticker());
   }
 
-  /** Returns the longest time that {@link #update} waits. */
+  /**
+   * Returns the longest time that {@link #update} takes if it succeeds. No transfer or slow disk
+   * lengthens it, because a charge begins to expire when it is made.
+   */
   public Duration maxWait() {
     return timeout.multipliedBy(MAX_TIMEOUTS + 1L);
   }
@@ -85,6 +88,7 @@ public final class LedgerRegisters {
    */
   public <T> T update(VerifiedSecret secret, String key, LedgerUpdate<T> update) {
     requireMajority();
+    long deadline = context.ticker().nanos() + maxWait().toNanos();
     RecordKey recordKey = new RecordKey(LedgerKeys.NAMESPACE, key);
     LedgerChange<T> change = new LedgerChange<>(key, context.self().get(), update);
     Operation operation = registers.operation(secret, recordKey, change);
@@ -103,13 +107,20 @@ public final class LedgerRegisters {
     }
     if (decided.result() instanceof ChangeFunction.Written
         && (isJournalled || journals.mayExist())) {
-      hold(secret, recordKey, decided.record().orElseThrow());
+      hold(secret, recordKey, decided.record().orElseThrow(), timeUntil(deadline));
     } else {
       decided
           .record()
           .ifPresent(record -> registers.commitIfThereIsRoom(secret, recordKey, record));
     }
+    if (timeUntil(deadline).isNegative()) {
+      throw undecided("this node stood still for too long");
+    }
     return change.result();
+  }
+
+  private Duration timeUntil(long deadline) {
+    return Duration.ofNanos(deadline - context.ticker().nanos());
   }
 
   /** Starts an update that at most deletes the ledger, and neither waits nor reports a failure. */
@@ -134,10 +145,11 @@ public final class LedgerRegisters {
   }
 
   /** Waits for the journals, because members keep what they accepted in memory only. */
-  private void hold(VerifiedSecret secret, RecordKey recordKey, DataRecord record) {
+  private void hold(
+      VerifiedSecret secret, RecordKey recordKey, DataRecord record, Duration maxWait) {
     Runnable store = () -> registers.commitForAcknowledgement(secret, recordKey, record);
     try {
-      writes.hold(recordKey.app(), record, WriteConcern.MAJORITY, store);
+      writes.hold(recordKey.app(), record, WriteConcern.MAJORITY, store, maxWait);
     } catch (KmsException e) {
       throw undecided(e.getMessage());
     }

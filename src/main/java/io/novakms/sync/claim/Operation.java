@@ -6,6 +6,7 @@ import io.novakms.message.RecordKey;
 import io.novakms.message.WriteName;
 import io.novakms.model.Majority;
 import io.novakms.model.Wallet;
+import io.novakms.peer.Transfers;
 import io.novakms.quorum.CrashConsistentQuorum;
 import io.novakms.quorum.IncarnationView;
 import io.novakms.quorum.Quorum;
@@ -25,6 +26,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 
 /**
  * One operation on its way to a decision: it asks the members for a promise, has a majority accept
@@ -37,6 +39,7 @@ final class Operation {
   private final ChangeFunction change;
   private final Network network;
   private final WriteName name;
+  private final BooleanSupplier mayWrite;
   private final CompletableFuture<Decided> result = new CompletableFuture<>();
 
   // Guarded by the lock of this object.
@@ -48,6 +51,7 @@ final class Operation {
   private int attempts;
   private boolean isFull;
   private boolean wasOvertaken;
+  private boolean isLate;
   private Set<Wallet> against = Set.of();
 
   /**
@@ -151,6 +155,20 @@ final class Operation {
   }
 
   Operation(VerifiedSecret secret, RecordKey recordKey, ChangeFunction change, Network network) {
+    this(secret, recordKey, change, network, () -> true);
+  }
+
+  /**
+   * Creates an operation whose own write takes effect only under a ballot that it chose while
+   * {@code mayWrite} held. Later ballots can only confirm what the members have.
+   */
+  Operation(
+      VerifiedSecret secret,
+      RecordKey recordKey,
+      ChangeFunction change,
+      Network network,
+      BooleanSupplier mayWrite) {
+    this.mayWrite = mayWrite;
     this.secret = secret;
     this.recordKey = recordKey;
     this.change = change;
@@ -201,6 +219,19 @@ final class Operation {
     return wasOvertaken;
   }
 
+  /** Returns whether the present round proposes a large value. Takes no lock. */
+  boolean proposesLargeValue() {
+    return Optional.ofNullable(round)
+        .flatMap(asked -> asked.proposal)
+        .flatMap(Proposal::record)
+        .filter(record -> record.ciphertextBytes() > Transfers.BULK_BYTES)
+        .isPresent();
+  }
+
+  private synchronized boolean isLate() {
+    return isLate;
+  }
+
   /** Explains to a client why there is no decision. */
   String whyUndecided() {
     if (isAhead()) {
@@ -229,7 +260,13 @@ final class Operation {
         latest = latestMs;
         most = mostMs;
       }
-      begin(Optional.of(network.ballot(secret, recordKey, latest, most)), Optional.empty(), null);
+      Ballot ballot = network.ballot(secret, recordKey, latest, most);
+      // After the ballot, so that a pause in between can't give a late write a new time.
+      boolean isInTime = mayWrite.getAsBoolean();
+      synchronized (this) {
+        isLate = !isInTime;
+      }
+      begin(Optional.of(ballot), Optional.empty(), null);
     }
   }
 
@@ -354,6 +391,8 @@ final class Operation {
       // Else it is what one member accepted, maybe: nobody may see that yet.
       Optional<DataRecord> decided = found.isSettled() ? found.record() : Optional.empty();
       result.complete(new Decided(end.result(), decided, 0));
+    } else if (step instanceof Propose next && next.writesAt(timeMs) && isLate()) {
+      giveUp();
     } else if (step instanceof Propose next && ballot.isPresent()) {
       Proposal proposal = new Proposal(ballot.get(), next.record(), next.past());
       begin(Optional.empty(), Optional.of(proposal), next.result());

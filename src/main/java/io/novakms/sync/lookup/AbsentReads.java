@@ -20,6 +20,7 @@ import io.novakms.secret.VerifiedSecret;
 import io.novakms.store.DataRecord;
 import io.novakms.store.DataStore;
 import io.novakms.sync.ClaimedKeys;
+import io.novakms.sync.MemberWait;
 import io.novakms.sync.PushFailure;
 import io.novakms.sync.RecordIntake;
 import io.novakms.sync.SyncContext;
@@ -33,6 +34,7 @@ import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -50,9 +52,8 @@ import java.util.function.Supplier;
  * Those that do not answer must be fewer than a majority of all.
  *
  * <p>Every member that can be asked is asked at once; questions that arrive while a member answers
- * go to it together. A question waits for {@code KMS_WRITE_TIMEOUT_MS} ({@link
- * SyncContext#timeLeft}), and no longer than an answer is to be expected. Where too many wait
- * ({@link WaitingRequests}), further ones are refused at once.
+ * go to it together. A question waits for {@code KMS_WRITE_TIMEOUT_MS} ({@link MemberWait}), and no
+ * longer than an answer is to be expected.
  */
 public final class AbsentReads {
   private static final System.Logger LOG = LogContext.logger("io.novakms.sync");
@@ -103,7 +104,7 @@ public final class AbsentReads {
     this.claimed = claimed;
     this.timeout = timeout;
     this.listener = listener;
-    this.waiting = new WaitingRequests(timeout, context.scheduler(), ticker);
+    this.waiting = new WaitingRequests(context.scheduler(), ticker);
   }
 
   /**
@@ -117,29 +118,24 @@ public final class AbsentReads {
   public List<Attempt<Optional<DataRecord>>> findAll(
       VerifiedSecret secret, AppId app, List<String> keys) {
     long begun = ticker.nanos();
+    Set<RecordKey> asked = new HashSet<>();
+    keys.forEach(key -> asked.add(new RecordKey(app, key)));
+    MemberWait wait = new MemberWait(context, asked, () -> false);
     List<String> unclaimed =
         keys.stream().distinct().filter(key -> !claimed.isOpen(secret, app, key)).toList();
     Map<String, Attempt<Optional<DataRecord>>> found =
-        unclaimed.isEmpty() ? new HashMap<>() : lookUp(secret, app, unclaimed, begun);
+        unclaimed.isEmpty() ? new HashMap<>() : lookUp(secret, app, unclaimed, begun, wait);
     for (String key : keys) {
-      found.computeIfAbsent(key, open -> Attempt.of(() -> readClaimed(secret, app, open, begun)));
+      found.computeIfAbsent(
+          key, open -> Attempt.of(() -> readClaimed(secret, app, open, begun, wait)));
     }
     return keys.stream().map(found::get).toList();
   }
 
   private Map<String, Attempt<Optional<DataRecord>>> lookUp(
-      VerifiedSecret secret, AppId app, List<String> keys, long begun) {
+      VerifiedSecret secret, AppId app, List<String> keys, long begun, MemberWait wait) {
     Map<String, Attempt<Optional<DataRecord>>> found = new HashMap<>();
-    if (!waiting.begin()) {
-      UndecidedException stalled =
-          new UndecidedException(
-              waiting.count() + " lookups are already waiting for other members; try again");
-      for (String key : keys) {
-        count(Duration.ZERO);
-        found.put(key, Attempt.failed(stalled));
-      }
-      return found;
-    }
+    waiting.begin();
     try {
       LegacyHoldings holdings = legacy.holdings(app);
       Quorum quorum = catchUp.memberships().quorum();
@@ -150,7 +146,7 @@ public final class AbsentReads {
       ask(questions);
       legacy.fetch(secret, holdings, change -> apply(change, questions));
       for (KeyLookup question : questions) {
-        found.put(question.recordKey().key(), Attempt.of(() -> await(question, begun)));
+        found.put(question.recordKey().key(), Attempt.of(() -> await(question, begun, wait)));
       }
       return found;
     } finally {
@@ -158,29 +154,26 @@ public final class AbsentReads {
     }
   }
 
-  private Optional<DataRecord> await(KeyLookup question, long begun) {
+  private Optional<DataRecord> await(KeyLookup question, long begun, MemberWait wait) {
     Answer answer =
-        waiting
-            .await(question.result(), () -> context.timeLeft(begun, timeout))
-            .orElse(Answer.UNDECIDED);
+        waiting.await(question.result(), () -> wait.left(timeout)).orElse(Answer.UNDECIDED);
     Duration waited = since(begun);
     if (!answer.isKnown() && question.isClaimed()) {
       RecordKey asked = question.recordKey();
-      return readClaimed(question.secret(), asked.app(), asked.key(), begun);
+      return readClaimed(question.secret(), asked.app(), asked.key(), begun, wait);
     }
     if (!answer.isKnown()) {
       count(waited);
       throw undecided(question);
     }
-    waiting.answered();
     listener.ended(answer.record().isPresent() ? Result.FOUND : Result.ABSENT, waited);
     return answer.record();
   }
 
   /** Each claimed key needs quorum rounds of its own, so their total time needs a bound. */
   private Optional<DataRecord> readClaimed(
-      VerifiedSecret secret, AppId app, String key, long begun) {
-    if (context.timeLeft(begun, timeout.multipliedBy(2)).isNegative()) {
+      VerifiedSecret secret, AppId app, String key, long begun, MemberWait wait) {
+    if (wait.left(timeout.multipliedBy(2)).isNegative()) {
       count(since(begun));
       throw new UndecidedException("the other members did not answer in time: read the key again");
     }

@@ -214,9 +214,9 @@ public final class DeltaPush {
         peers.stream().map(health::renew).toArray(CompletableFuture<?>[]::new));
   }
 
-  /** See {@link SyncContext#timeLeft}. */
-  Duration timeLeft(long begun, Duration timeout) {
-    return context.timeLeft(begun, timeout);
+  /** Begins the wait of a request's writes; see {@link WriteDeadlines}. */
+  WriteDeadlines deadlines(Duration timeout, long askedAt, Optional<Duration> maxWait) {
+    return new WriteDeadlines(context, timeout, askedAt, maxWait);
   }
 
   /** Returns the position of the latest change. */

@@ -32,8 +32,8 @@ import java.util.function.Supplier;
  * members hold it as its write concern demands, and it is on this node's disk, where that keeps a
  * journal. Safe for use by many threads.
  *
- * <p>A write waits for {@code KMS_WRITE_TIMEOUT_MS}, not counting long transfers. Where too many
- * wait ({@link WaitingRequests}), further ones are refused before anything is stored.
+ * <p>A write waits for {@code KMS_WRITE_TIMEOUT_MS}, not counting the long transfers of its
+ * request's values ({@link WriteDeadlines}).
  */
 public final class ReplicatedWrites {
   /** The code of a write that too few members hold in time (protocol, section 6). */
@@ -114,7 +114,7 @@ public final class ReplicatedWrites {
     this.settings = settings;
     this.listener = listener;
     this.ticker = ticker;
-    this.waiting = new WaitingRequests(settings.timeout(), scheduler, ticker);
+    this.waiting = new WaitingRequests(scheduler, ticker);
     this.batches = new BatchQueue(scheduler, ticker);
     this.notReplicated = new LongAdder();
     this.claimed = Optional.empty();
@@ -161,40 +161,60 @@ public final class ReplicatedWrites {
    *     did not take it in time, and with whatever its {@code store} throws
    */
   public List<Attempt<Optional<Replicated>>> writeAll(List<Write> writes) {
-    return writeAll(writes, false);
+    return writeAll(writes, ticker.nanos());
   }
 
   /**
-   * As {@link #writeAll}, for {@code record}, which a majority of the members accepted: no promise
-   * stands against it.
+   * As {@link #writeAll(List)}, for a request that may have waited for other things already.
+   *
+   * @param askedAt when the request began, by the ticker. If that is too long ago, its caller may
+   *     have given up, so nothing is stored and each write fails with UNAVAILABLE
+   */
+  public List<Attempt<Optional<Replicated>>> writeAll(List<Write> writes, long askedAt) {
+    WriteDeadlines deadlines = push.deadlines(settings.timeout(), askedAt, Optional.empty());
+    if (!deadlines.mayStamp()) {
+      writes.forEach(write -> count(Duration.ZERO));
+      KmsException late = refused("the request took too long; nothing was stored, so repeat it");
+      return Collections.nCopies(writes.size(), Attempt.failed(late));
+    }
+    return run(writes, false, deadlines);
+  }
+
+  /**
+   * As {@link #writeAll(List)}, for {@code record}, which a majority of the members accepted: no
+   * promise stands against it.
    *
    * @param store has it in the store afterwards, or what replaced it
+   * @param maxWait ends the waits for the members and for the journal, whatever is travelling
    */
-  public Replicated hold(AppId app, DataRecord record, WriteConcern asked, Runnable store) {
-    return holdAll(List.of(Write.decided(app, record, asked, store))).get(0).get().orElseThrow();
+  public Replicated hold(
+      AppId app, DataRecord record, WriteConcern asked, Runnable store, Duration maxWait) {
+    return runDecided(List.of(Write.decided(app, record, asked, store)), Optional.of(maxWait))
+        .get(0)
+        .get()
+        .orElseThrow();
   }
 
   /** Like {@link #hold} for several {@linkplain Write#decided decided records}. */
   public List<Attempt<Optional<Replicated>>> holdAll(List<Write> writes) {
-    return writeAll(writes, true);
+    return runDecided(writes, Optional.empty());
   }
 
-  private List<Attempt<Optional<Replicated>>> writeAll(List<Write> writes, boolean isDecided) {
+  private List<Attempt<Optional<Replicated>>> runDecided(
+      List<Write> writes, Optional<Duration> maxWait) {
+    return run(writes, true, push.deadlines(settings.timeout(), ticker.nanos(), maxWait));
+  }
+
+  private List<Attempt<Optional<Replicated>>> run(
+      List<Write> writes, boolean isDecided, WriteDeadlines deadlines) {
     long begun = ticker.nanos();
-    if (!waiting.begin()) {
-      writes.forEach(write -> count(Duration.ZERO));
-      KmsException stalled =
-          refused(
-              waiting.count()
-                  + " writes are already waiting for members that do not respond; nothing was stored");
-      return Collections.nCopies(writes.size(), Attempt.failed(stalled));
-    }
     List<Started> started = new ArrayList<>();
+    waiting.begin();
     try {
-      writes.forEach(write -> started.add(new Started(write, isDecided, begun)));
-      replicate(started);
-      restamp(unfinished(started));
-      settle(unfinished(started));
+      writes.forEach(write -> started.add(new Started(write, isDecided, begun, deadlines)));
+      replicate(started, deadlines);
+      restamp(stillInTime(started, deadlines), deadlines);
+      settle(stillInTime(started, deadlines));
       return started.stream().map(Started::response).toList();
     } finally {
       started.forEach(write -> push.forget(write.pending));
@@ -202,16 +222,24 @@ public final class ReplicatedWrites {
     }
   }
 
+  /** Returns the unfinished writes, or fails them if it is too late for another timestamp. */
+  private static List<Started> stillInTime(List<Started> writes, WriteDeadlines deadlines) {
+    if (!deadlines.mayStamp()) {
+      unfinished(writes).forEach(write -> write.finish(Attempt.failed(write.notHeld())));
+    }
+    return unfinished(writes);
+  }
+
   private static List<Started> unfinished(List<Started> writes) {
     return writes.stream().filter(write -> write.progress instanceof Progress.Unfinished).toList();
   }
 
   /** Stores and pushes writes. Those that meet a promise or an objection remain unfinished. */
-  private void replicate(List<Started> writes) {
+  private void replicate(List<Started> writes, WriteDeadlines deadlines) {
     Map<PendingWrite, DataRecord> records = new LinkedHashMap<>();
     log.gather(() -> writes.forEach(write -> write.store(records)));
     // Asked for now: later it would be that of what others have written meanwhile, too.
-    JournalSync sync = new JournalSync(log.durable());
+    JournalSync sync = new JournalSync(log.durable(), deadlines);
     if (!records.isEmpty()) {
       push.stored(records);
     }
@@ -229,14 +257,14 @@ public final class ReplicatedWrites {
    * The first push has then served as the query of a two-round write (Attiya, Bar-Noy, Dolev), so
    * the second one meets no objection that counts.
    */
-  private void restamp(List<Started> writes) {
+  private void restamp(List<Started> writes, WriteDeadlines deadlines) {
     Map<Started, Started> repeated = new LinkedHashMap<>();
     try {
       for (Started write : writes) {
         write.restamped().ifPresent(again -> repeated.put(write, again));
       }
       if (!repeated.isEmpty()) {
-        replicate(List.copyOf(repeated.values()));
+        replicate(List.copyOf(repeated.values()), deadlines);
         repeated.forEach(Started::continueAs);
       }
     } finally {
@@ -266,9 +294,11 @@ public final class ReplicatedWrites {
   /** The journal sync that writes share. It is waited for once, also if that fails. */
   private final class JournalSync {
     private final CompletableFuture<Void> durable;
+    private final WriteDeadlines deadlines;
     private Attempt<Void> outcome;
 
-    JournalSync(CompletableFuture<Void> durable) {
+    JournalSync(CompletableFuture<Void> durable, WriteDeadlines deadlines) {
+      this.deadlines = deadlines;
       this.durable = durable;
     }
 
@@ -280,6 +310,11 @@ public final class ReplicatedWrites {
     }
 
     private Void awaitOnce() {
+      Optional<Duration> left = deadlines.leftInAll();
+      if (left.isPresent()
+          && waiting.await(durable.handle((done, failure) -> true), left.get()).isEmpty()) {
+        throw new KmsException(Kind.UNAVAILABLE, "this node's disk did not store it in time");
+      }
       log.await(durable);
       return null;
     }
@@ -298,6 +333,7 @@ public final class ReplicatedWrites {
   private final class Started {
     private final Write write;
     private final long begun;
+    private final WriteDeadlines deadlines;
     private final WriteConcern concern;
     private final boolean heeds;
     private final PendingWrite pending;
@@ -305,8 +341,9 @@ public final class ReplicatedWrites {
     private boolean isClaimed;
     private Progress progress = new Progress.Unfinished();
 
-    Started(Write write, boolean isDecided, long begun) {
+    Started(Write write, boolean isDecided, long begun, WriteDeadlines deadlines) {
       this.write = write;
+      this.deadlines = deadlines;
       this.begun = begun;
       // Not every member keeps ledgers, so the configured concern does not apply to them.
       this.concern =
@@ -329,6 +366,7 @@ public final class ReplicatedWrites {
                 Optional<DataRecord> record = write.store().get();
                 if (record.isPresent()) {
                   records.put(pending, record.get());
+                  deadlines.stored(write.app(), record.get());
                   isClaimed = heeds && claimed.orElseThrow().isClaimed(write.app(), record.get());
                 }
                 return record;
@@ -346,22 +384,23 @@ public final class ReplicatedWrites {
           isClaimed
               ? new WriteResult.Claimed()
               : waiting
-                  .await(pending.result(), () -> push.timeLeft(begun, settings.timeout()))
+                  .await(pending.result(), deadlines::leftForMembers)
                   .orElseGet(WriteResult.Ended::new);
       Duration waited = elapsed();
-      // A claim has a time-out of its own, so the total time needs a bound.
-      boolean isLate = push.timeLeft(begun, settings.timeout().multipliedBy(2)).isNegative();
       if (result instanceof WriteResult.Held held) {
         sync.await();
-        waiting.answered();
         listener.replicated(waited);
         finish(Attempt.of(() -> Optional.of(new Replicated(record.get(), held.holders()))));
-      } else if (result instanceof WriteResult.Ended || isLate) {
-        count(waited);
-        String remedy = claimed.map(ClaimedKeys::awaitedConsent).orElse("");
-        throw refused(
-            push.holders(pending) + "; the write may survive, and repeating it is safe" + remedy);
+      } else if (result instanceof WriteResult.Ended) {
+        throw notHeld();
       }
+    }
+
+    KmsException notHeld() {
+      count(elapsed());
+      String remedy = claimed.map(ClaimedKeys::awaitedConsent).orElse("");
+      return refused(
+          push.holders(pending) + "; the write may survive, and repeating it is safe" + remedy);
     }
 
     void finish(Attempt<Optional<Replicated>> response) {
@@ -389,7 +428,8 @@ public final class ReplicatedWrites {
           new Started(
               new Write(write.app(), write.key(), concern, store, Long.MAX_VALUE, write.earlier()),
               false,
-              begun);
+              begun,
+              deadlines);
       again.pending.ignoreObjections();
       return Optional.of(again);
     }
@@ -405,7 +445,11 @@ public final class ReplicatedWrites {
 
     ClaimedKeys.Unsettled unsettled() {
       return new ClaimedKeys.Unsettled(
-          write.app(), stored.get().orElseThrow(), write.earlier().get(), concern);
+          write.app(),
+          stored.get().orElseThrow(),
+          write.earlier().get(),
+          concern,
+          deadlines.askedAt());
     }
 
     Replicated settled(Supplier<ClaimedKeys.Settled> result) {

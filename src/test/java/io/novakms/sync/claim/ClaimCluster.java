@@ -4,6 +4,7 @@ import static io.novakms.sync.Replica.APP;
 import static io.novakms.sync.Replica.SECRET;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.config.KmsConfig;
 import io.novakms.message.RecentWrites;
 import io.novakms.message.RecordKey;
@@ -51,8 +52,8 @@ public final class ClaimCluster {
   /** The registered nodes. A node notices a change at its next tick. */
   public final List<ClaimNode> members = new ArrayList<>();
 
-  /** The time since the last long transfer, as every node's transport reports it. */
-  Optional<Duration> sinceLongTransfer = Optional.empty();
+  /** The requests of the long transfers that every node's transport reports as running. */
+  List<JsonNode> longTransfers = List.of();
 
   /** Creates a cluster whose nodes caught up a minute ago. */
   public ClaimCluster(int size) {
@@ -141,7 +142,8 @@ public final class ClaimCluster {
     return new ScriptedPeers(
         peer -> call(peer, node -> node.status().status()),
         (peer, body, mac, deadline) -> call(peer, node -> node.receive(from, body)),
-        () -> sinceLongTransfer);
+        Optional::empty,
+        () -> longTransfers);
   }
 
   private <T> CompletableFuture<T> call(Peer peer, Function<ClaimNode, T> request) {

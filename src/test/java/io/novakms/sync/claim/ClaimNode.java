@@ -210,7 +210,8 @@ public final class ClaimNode {
   /** Continues a plain write that met a promise, and returns its final record. */
   DataRecord settle(DataRecord record) {
     ClaimedKeys.Unsettled write =
-        new ClaimedKeys.Unsettled(APP, record, EarlierSeals.NONE, WriteConcern.MAJORITY);
+        new ClaimedKeys.Unsettled(
+            APP, record, EarlierSeals.NONE, WriteConcern.MAJORITY, claims.context.ticker().nanos());
     return writes.settleAll(List.of(write)).get(0).get().record();
   }
 

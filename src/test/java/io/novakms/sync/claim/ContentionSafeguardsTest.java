@@ -21,7 +21,6 @@ import io.novakms.secret.TestSecrets;
 import io.novakms.secret.VerifiedSecret;
 import io.novakms.store.DataRecord;
 import io.novakms.store.VectorClock;
-import io.novakms.sync.WaitingRequests;
 import io.novakms.testing.RotatedSecrets;
 import java.time.Duration;
 import java.util.List;
@@ -59,21 +58,6 @@ class ContentionSafeguardsTest {
     cluster.loop.concurrently(() -> a.write(delete()));
 
     assertThat(a.write(create("new"))).isInstanceOf(Outcome.Written.class);
-  }
-
-  @Test
-  void requestIsRefusedAtOnceOnlyWhileTooManyAreStalled() {
-    cluster.delay(TIMEOUT.multipliedBy(2));
-    for (int i = 0; i < WaitingRequests.MOST_STALLED; i++) {
-      cluster.loop.concurrently(a::read);
-    }
-    cluster.loop.pass(Duration.ofMillis(600));
-
-    assertUndecidedAfter(Duration.ZERO, a::read);
-
-    cluster.delay(Duration.ZERO);
-    cluster.loop.pass(TIMEOUT.multipliedBy(3));
-    assertThat(a.read()).isEmpty();
   }
 
   @Test
@@ -181,19 +165,6 @@ class ContentionSafeguardsTest {
     c.latency = Duration.ofMinutes(1);
 
     assertThat(a.write(put("value"))).isInstanceOf(Outcome.Written.class);
-  }
-
-  @Test
-  void waitingRequestsDoNotCountAsStalledWhileOthersAreAnswered() {
-    cluster.drop(ClaimRequest.ACCEPT);
-    for (int i = 0; i < WaitingRequests.MOST_STALLED; i++) {
-      cluster.loop.concurrently(() -> a.write(put("value")));
-    }
-
-    for (int i = 0; i < 3; i++) {
-      cluster.loop.pass(Duration.ofMillis(400));
-      assertThat(a.writes.read(SECRET, APP, "other")).isEmpty();
-    }
   }
 
   @Test

@@ -15,6 +15,7 @@ import io.novakms.message.RecentWrites;
 import io.novakms.model.KmsException.Kind;
 import io.novakms.store.DataRecord;
 import io.novakms.sync.SyncHandler;
+import io.novakms.testing.ScriptedPeers;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -95,6 +96,32 @@ class LedgerRegistersSafeguardsTest {
 
     assertUndecided(() -> append(a, "2"));
     assertThat(read(a)).isEqualTo("12");
+  }
+
+  @Test
+  void noTransferLetsAnUpdateWaitLongerThanItsMaximum() {
+    a.keepJournal();
+    cluster.drop(DeltaRequest.TYPE);
+    cluster.longTransfers = ScriptedPeers.transferOf(LEDGER);
+    long startMs = cluster.nowMs();
+
+    assertUndecided(() -> append(a, "1"));
+
+    assertThat(cluster.nowMs() - startMs).isEqualTo(a.registers.maxWait().toMillis());
+  }
+
+  @Test
+  void updateIsNotAcknowledgedAfterItsNodeStoodStill() {
+    ClaimCluster alone = new ClaimCluster(1);
+    LedgerRegisters registers = alone.get(0).registers;
+    LedgerUpdate<String> paused =
+        (present, agreedMs) -> {
+          alone.loop.time.advance(registers.maxWait());
+          return new LedgerUpdate.Write<>(ClaimCluster.seal(LEDGER.app(), "1"), "1");
+        };
+
+    assertThatThrownBy(() -> registers.update(SECRET, LEDGER.key(), paused))
+        .hasMessageContaining("stood still");
   }
 
   @Test

@@ -11,8 +11,8 @@ import io.novakms.message.ClaimRequest;
 import io.novakms.message.RecordKey;
 import io.novakms.model.KmsException;
 import io.novakms.peer.Transfers;
+import io.novakms.testing.ScriptedPeers;
 import java.time.Duration;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
@@ -23,6 +23,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Writes and claims wait for a long transfer, within a bound, and repeat nothing meanwhile. */
 class LongTransferSafeguardsTest {
   private static final Duration SLOW = Duration.ofMillis(4_100);
+  private static final RecordKey OTHER_KEY = new RecordKey(KEY.app(), "other");
 
   private final ClaimCluster cluster = new ClaimCluster(2);
   private final ClaimNode node = cluster.get(0);
@@ -34,6 +35,74 @@ class LongTransferSafeguardsTest {
 
     assertUndecided(() -> node.write(TestWrite.create("first")));
     assertThatThrownBy(() -> node.put("second")).isInstanceOf(KmsException.class);
+  }
+
+  @Test
+  void transferOfAnotherKeyExtendsNoWaitOfASmallWrite() {
+    cluster.delay(SLOW);
+    cluster.longTransfers = ScriptedPeers.transferOf(OTHER_KEY);
+    long begun = cluster.nowMs();
+
+    assertUndecided(() -> node.write(TestWrite.create("first")));
+    assertThatThrownBy(() -> node.put("second")).isInstanceOf(KmsException.class);
+    assertUndecided(node::read);
+
+    assertThat(cluster.nowMs() - begun).isEqualTo(3 * TIMEOUT.toMillis());
+  }
+
+  @Test
+  void largeValuesWaitBehindTheTransferOfAnotherKey() {
+    String large = "x".repeat(Transfers.BULK_BYTES);
+    cluster.longTransfers = ScriptedPeers.transferOf(OTHER_KEY);
+    peer.beforeNext(ClaimRequest.CLAIM, () -> cluster.delay(SLOW));
+
+    assertThat(node.write(TestWrite.create(large))).isInstanceOf(Outcome.Written.class);
+    node.put(large + "later");
+
+    assertThat(peer.stored(KEY)).contains(large + "later");
+  }
+
+  @Test
+  void plainWriteThatMeetsAnObjectionLateIsNotStampedAgain() {
+    ClaimCluster three = new ClaimCluster(3);
+    three.delay(SLOW);
+    three.longTransfers = ScriptedPeers.transferOf(KEY);
+    Supplier<Boolean> abandoned = three.loop.concurrently(() -> putOld(three.get(0)));
+    three.loop.pass(TIMEOUT.multipliedBy(2));
+    three.delay(Duration.ZERO);
+    three.get(1).put("new");
+
+    assertThatThrownBy(abandoned::get).hasMessageContaining("may survive");
+
+    three.loop.pass(SLOW.multipliedBy(2));
+    assertThat(three.get(1).stored(KEY)).contains("new");
+  }
+
+  @Test
+  void plainWriteThatMeetsAPromiseLateDoesNotBecomeAClaim() {
+    transferSlowly();
+    Supplier<Boolean> abandoned = cluster.loop.concurrently(() -> putOld(node));
+    cluster.loop.pass(TIMEOUT);
+    peer.prepare(KEY, cluster.nowMs());
+
+    assertThatThrownBy(abandoned::get).hasMessageContaining("may survive");
+
+    assertThat(node.writes.counts().rounds()).isZero();
+  }
+
+  @Test
+  void claimThatIsOvertakenLateDoesNotWriteUnderANewBallot() {
+    transferSlowly();
+    Supplier<Outcome> abandoned =
+        cluster.loop.concurrently(() -> node.write(TestWrite.put(KEY, "old").withId("id")));
+    cluster.loop.pass(TIMEOUT.multipliedBy(3));
+    peer.merge(cluster.record(KEY, "new"));
+    peer.prepare(KEY, cluster.nowMs());
+
+    assertUndecided(abandoned::get);
+
+    cluster.delay(Duration.ZERO);
+    assertThat(node.read()).contains("new");
   }
 
   @Test
@@ -102,7 +171,7 @@ class LongTransferSafeguardsTest {
 
   @Test
   void upkeepDoesNotOvertakeAProposalThatIsStillTravelling() {
-    cluster.sinceLongTransfer = Optional.of(Duration.ZERO);
+    cluster.longTransfers = ScriptedPeers.transferOf(KEY);
     peer.beforeNext(ClaimRequest.CLAIM, () -> cluster.delay(Duration.ofSeconds(20)));
     Supplier<Outcome> write = cluster.loop.concurrently(() -> node.write(TestWrite.create("v")));
     cluster.loop.pass(Duration.ofSeconds(10));
@@ -115,8 +184,8 @@ class LongTransferSafeguardsTest {
   }
 
   @Test
-  void shortRequestIsRepeatedOnceTheTransferHasEnded() {
-    cluster.sinceLongTransfer = Optional.of(Duration.ofHours(1));
+  void shortRequestIsRepeatedDuringTheTransferOfAnotherKey() {
+    cluster.longTransfers = ScriptedPeers.transferOf(OTHER_KEY);
     cluster.delay(Duration.ofHours(1));
     cluster.loop.after(Duration.ofMillis(1), () -> cluster.delay(Duration.ZERO));
 
@@ -125,7 +194,7 @@ class LongTransferSafeguardsTest {
 
   @Test
   void largeProposalsTravelOneAtATimeAndASmallWritePassesThem() {
-    cluster.sinceLongTransfer = Optional.of(Duration.ZERO);
+    cluster.longTransfers = ScriptedPeers.transferOf(KEY);
     cluster.delay(Duration.ofMillis(10));
     for (RecordKey key : ClaimCluster.keys(2)) {
       TestWrite large = TestWrite.put(key, "x".repeat(Transfers.BULK_BYTES)).withId("id");
@@ -144,8 +213,13 @@ class LongTransferSafeguardsTest {
     assertThat(cluster.nowMs()).isEqualTo(begun);
   }
 
+  private static boolean putOld(ClaimNode writer) {
+    writer.put("old");
+    return true;
+  }
+
   private void transferSlowly() {
     cluster.delay(SLOW);
-    cluster.sinceLongTransfer = Optional.of(Duration.ZERO);
+    cluster.longTransfers = ScriptedPeers.transferOf(KEY);
   }
 }

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.message.LookupResponse;
+import io.novakms.message.RecordKey;
 import io.novakms.model.KmsException;
 import io.novakms.peer.PeerTransport;
 import io.novakms.secret.TestSecrets;
@@ -14,7 +15,6 @@ import io.novakms.sync.ClaimedKeys;
 import io.novakms.sync.FakeNetwork;
 import io.novakms.sync.Replica;
 import io.novakms.sync.TestCluster;
-import io.novakms.sync.WaitingRequests;
 import io.novakms.testing.InstantTimeouts;
 import io.novakms.testing.ScriptedPeers;
 import java.lang.reflect.InvocationHandler;
@@ -83,45 +83,6 @@ class LookupWaitTest {
   }
 
   @Test
-  void furtherQuestionsAreRefusedWhereManyWaitAndNoneIsDecidedForHalfOfTheTime() {
-    cluster.network.setFrom(FakeNetwork.Weather.HANG, a);
-    List<String> refused = new ArrayList<>();
-    wait =
-        () -> {
-          if (reads.waiting() == 1) {
-            cluster.time.advance(TIMEOUT.dividedBy(2).plusNanos(1));
-          }
-          refused.add(assertUndecided("another"));
-        };
-
-    assertUndecided("first");
-
-    assertThat(refused).hasSize(WaitingRequests.MOST_STALLED);
-    assertThat(refused.get(0))
-        .isEqualTo("32 lookups are already waiting for other members; try again");
-    assertThat(refused.subList(1, refused.size())).noneMatch(refused.get(0)::equals);
-    assertThat(reads.waiting()).isZero();
-    assertThat(reads.undecided()).isEqualTo(WaitingRequests.MOST_STALLED + 1);
-    assertThat(ended).hasSize(WaitingRequests.MOST_STALLED + 1);
-  }
-
-  @Test
-  void howeverManyMayWaitForHalfOfTheTime() {
-    cluster.network.setFrom(FakeNetwork.Weather.HANG, a);
-    wait =
-        () -> {
-          if (reads.waiting() == 1) {
-            cluster.time.advance(TIMEOUT.dividedBy(2));
-          }
-          if (reads.waiting() <= 2 * WaitingRequests.MOST_STALLED) {
-            assertThat(assertUndecided("another")).contains("members confirm");
-          }
-        };
-
-    assertThat(assertUndecided("first")).contains("members confirm");
-  }
-
-  @Test
   void aThreadThatIsInterruptedStaysSo() {
     cluster.network.setFrom(FakeNetwork.Weather.HANG, a);
     wait =
@@ -145,9 +106,9 @@ class LookupWaitTest {
   }
 
   @Test
-  void lookupOutlastsItsTimeOutWhileALongTransferRuns() {
+  void lookupOutlastsItsTimeOutWhileItsValueTravels() {
     cluster.network.setFrom(FakeNetwork.Weather.DELAY, a);
-    cluster.network.sinceLongTransfer = Optional.of(Duration.ZERO);
+    cluster.network.longTransfers = ScriptedPeers.transferOf(new RecordKey(APP, "never"));
     long begun = cluster.time.millis();
     wait =
         () -> {

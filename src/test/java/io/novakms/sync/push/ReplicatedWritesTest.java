@@ -18,10 +18,8 @@ import io.novakms.store.TestStores;
 import io.novakms.sync.FakeNetwork.Weather;
 import io.novakms.sync.Replica;
 import io.novakms.sync.TestCluster;
-import io.novakms.sync.WaitingRequests;
 import io.novakms.testing.TestParts;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
@@ -65,6 +63,25 @@ class ReplicatedWritesTest {
   @AfterEach
   void stop() {
     threads.shutdownNow();
+  }
+
+  @Test
+  void requestThatHasAlreadyWaitedForTwoTimeOutsStoresNothing() {
+    long askedAt = cluster.time.nanos();
+    cluster.time.advance(TIMEOUT.multipliedBy(2).plusMillis(1));
+    AtomicInteger stored = new AtomicInteger();
+    Supplier<Optional<DataRecord>> store =
+        () -> {
+          stored.incrementAndGet();
+          return Optional.empty();
+        };
+
+    var results =
+        writes.writeAll(
+            List.of(new ReplicatedWrites.Write(APP, "k", WriteConcern.MAJORITY, store)), askedAt);
+
+    assertRefusedAs(Kind.UNAVAILABLE, results.get(0)::get);
+    assertThat(stored).hasValue(0);
   }
 
   @Test
@@ -123,38 +140,6 @@ class ReplicatedWritesTest {
         Kind.STORAGE_FULL, () -> TestParts.write(writes, APP, "k", WriteConcern.ALL, full));
     assertThat(writes.waiting()).isZero();
     assertThat(notReplicated).hasValue(0);
-  }
-
-  @Test
-  void manyThatWaitWhileNoneIsAnsweredTakeNoFurtherThread() throws Exception {
-    cluster.network.setTo(Weather.HANG, cluster.get(1));
-    List<Future<Integer>> stalled = new ArrayList<>();
-    for (int i = 0; i < WaitingRequests.MOST_STALLED; i++) {
-      String key = "key-" + i;
-      stalled.add(threads.submit(() -> write(key)));
-    }
-    await().atMost(TIMEOUT).until(() -> a.contents().size() == WaitingRequests.MOST_STALLED);
-    cluster.time.advance(TIMEOUT.dividedBy(2).plusMillis(1));
-
-    assertThatExceptionOfType(KmsException.class)
-        .isThrownBy(() -> write("one too many"))
-        .satisfies(e -> assertThat(e.code()).isEqualTo("not_replicated"));
-    assertThat(a.get("one too many")).isNull();
-
-    await()
-        .atMost(TIMEOUT)
-        .until(
-            () -> {
-              a.push.endWrites();
-              return stalled.stream().allMatch(Future::isDone);
-            });
-    for (Future<Integer> write : stalled) {
-      assertThatExceptionOfType(ExecutionException.class)
-          .isThrownBy(() -> write.get(60, TimeUnit.SECONDS))
-          .withMessageContaining("1 of the 2");
-    }
-    assertThat(notReplicated).hasValue(WaitingRequests.MOST_STALLED + 1);
-    assertThat(writes.waiting()).isZero();
   }
 
   @Test
