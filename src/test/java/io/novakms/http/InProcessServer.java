@@ -22,6 +22,7 @@ import io.novakms.http.guard.Bindings;
 import io.novakms.http.guard.CallerPolicies;
 import io.novakms.http.guard.PersonGuard;
 import io.novakms.http.guard.RequestGuard;
+import io.novakms.http.guard.WaitingCalls;
 import io.novakms.http.warmup.OwnRequests;
 import io.novakms.http.warmup.ScratchEntries;
 import io.novakms.metrics.NodeMetrics;
@@ -230,7 +231,8 @@ final class InProcessServer implements BeforeAllCallback, AfterAllCallback {
         node.repair,
         node.graph.claims(),
         node.graph.catchUp(),
-        node.config);
+        node.config,
+        node.graph.ticker());
   }
 
   private Bindings bindings() {
@@ -247,6 +249,7 @@ final class InProcessServer implements BeforeAllCallback, AfterAllCallback {
         node.signer,
         node.nonces,
         node.audit,
-        node.metrics);
+        node.metrics,
+        node.graph.bean(WaitingCalls.class));
   }
 }

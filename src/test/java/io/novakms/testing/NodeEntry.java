@@ -14,6 +14,7 @@ import io.novakms.http.exchange.RequestClient;
 import io.novakms.http.guard.Bindings;
 import io.novakms.http.guard.CallerPolicies;
 import io.novakms.http.guard.RequestGuard;
+import io.novakms.http.guard.WaitingCalls;
 import io.novakms.http.message.Errors;
 import io.novakms.http.message.Json;
 import io.novakms.model.KmsException;
@@ -66,7 +67,8 @@ public final class NodeEntry {
             node.repair(),
             node.claims(),
             node.catchUp(),
-            node.config());
+            node.config(),
+            node.ticker());
     KeyOperations keys =
         new KeyOperations(
             node.chainFacts(), node.attested(), node.ledgers(), node.metrics(), clock);
@@ -88,7 +90,8 @@ public final class NodeEntry {
         node.signer(),
         node.nonces(),
         node.audit(),
-        node.metrics());
+        node.metrics(),
+        node.bean(WaitingCalls.class));
   }
 
   /** Answers a request from the address {@code client}. */

@@ -8,6 +8,7 @@ import io.novakms.http.api.AppSecrets;
 import io.novakms.http.api.BackupChunks;
 import io.novakms.http.guard.Bindings;
 import io.novakms.http.guard.PersonGuard;
+import io.novakms.http.guard.WaitingCalls;
 import io.novakms.wiring.NodeGraph;
 
 /** Builds the beans behind the wallet-signed routes of {@code node}, as CDI does in a server. */
@@ -24,7 +25,8 @@ public record PersonBeans(NodeGraph node) {
         node.nonces(),
         node.audit(),
         node.metrics(),
-        node.bean(LiveSettings.class));
+        node.bean(LiveSettings.class),
+        node.bean(WaitingCalls.class));
   }
 
   /** Returns the check of an app's admins. */

@@ -10,6 +10,7 @@ import io.novakms.http.message.Json;
 import io.novakms.model.AppId;
 import io.novakms.model.KmsException;
 import io.novakms.model.KmsException.Kind;
+import io.novakms.model.Ticker;
 import io.novakms.model.WriteConcern;
 import io.novakms.quorum.CatchUp;
 import io.novakms.registry.AppCaller;
@@ -64,12 +65,13 @@ public class AppData {
       Repair repair,
       ConditionalWrites claims,
       CatchUp catchUp,
-      KmsConfig config) {
+      KmsConfig config,
+      Ticker ticker) {
     this.store = store;
     this.values = values;
     this.writes = writes;
     this.maxResponseBytes = config.http().exchange().maxResponseBytes();
-    this.steps = new DataSteps(writes, claims, absent, config.writes().timeout());
+    this.steps = new DataSteps(writes, claims, absent, config.writes().timeout(), ticker);
     this.lists = new KeyLists(store, repair, maxResponseBytes);
     this.conditional = new ConditionalData(claims, catchUp, values, config.writes());
     this.maxValueBytes = config.store().maxValueBytes();

@@ -16,10 +16,11 @@ import io.novakms.model.Attempt;
 import io.novakms.model.KmsException;
 import io.novakms.registry.AppCaller;
 import jakarta.ws.rs.core.Response;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Deque;
+import java.util.EnumMap;
+import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Supplier;
 
 /**
@@ -36,6 +37,23 @@ final class BatchOperations {
   private final KeyOperations keys;
   private final NodeMetrics metrics;
 
+  /** The groups of a batch's operations, in the order in which they run. */
+  private enum Phase {
+    VALUES_AND_DERIVED_KEYS,
+    SIGNATURES,
+    PUBLIC_KEYS
+  }
+
+  private record Single(BatchOperation operation, AuthenticatedRequest<AppCaller> request) {
+    Phase phase() {
+      return switch (operation) {
+        case DERIVE, GET, PUT, DELETE -> Phase.VALUES_AND_DERIVED_KEYS;
+        case SIGN -> Phase.SIGNATURES;
+        case PUBLIC_KEY -> Phase.PUBLIC_KEYS;
+      };
+    }
+  }
+
   BatchOperations(AppData data, KeyOperations keys, NodeMetrics metrics) {
     this.data = data;
     this.keys = keys;
@@ -45,11 +63,14 @@ final class BatchOperations {
   /**
    * Returns {@code {app_id, results}}.
    *
-   * @throws KmsException if there is no memory for the results, or the app's other batches leave no
-   *     room for its writes. No operation has started then
+   * @throws KmsException if there is no memory for the results, the app's other batches leave no
+   *     room for its writes, or too many requests are waiting. Nothing has changed then
    */
   JsonNode execute(AuthenticatedRequest<AppCaller> request, BatchRequest batch) {
     AppId app = request.caller().appId();
+    if (batch.writes() > 0) {
+      request.reserveWait();
+    }
     return data.batches()
         .run(app, batch.writes(), () -> runAll(request, batch))
         .orElseThrow(
@@ -63,35 +84,32 @@ final class BatchOperations {
     // Reserved first, because the result of an executed write must never be dropped.
     request.reserveTexts((long) RESULT_BYTES * batch.entries().size());
     ReadAllowance reads = new ReadAllowance(data.maxResponseBytes(), request::reserveTexts);
-    List<RequestAudit> audits = new ArrayList<>();
-    List<Supplier<DataStep>> operations = new ArrayList<>();
-    List<AuthenticatedRequest<AppCaller>> toSign = new ArrayList<>();
-    Deque<Attempt<JsonNode>> signatures = new ArrayDeque<>();
+    List<Single> singles = new ArrayList<>();
     for (BatchRequest.Entry entry : batch.entries()) {
-      AuthenticatedRequest<AppCaller> single =
-          request.operation(
-              entry.body(),
-              auditAction(entry.operation()),
-              entry.operation() == BatchOperation.GET ? reads : request::reserveTexts);
-      audits.add(single.audit());
-      operations.add(() -> firstStep(entry.operation(), single, signatures));
-      if (entry.operation() == BatchOperation.SIGN) {
-        toSign.add(single);
-      }
+      singles.add(
+          new Single(
+              entry.operation(),
+              request.operation(
+                  entry.body(),
+                  auditAction(entry.operation()),
+                  entry.operation() == BatchOperation.GET ? reads : request::reserveTexts)));
     }
-    // Together, so that the charges of one key share one write of its ledger.
-    signatures.addAll(keys.signAll(request, toSign));
-    List<Attempt<JsonNode>> attempts =
-        data.steps().runAll(request, operations, metrics.requests()::now);
+    // A charge begins to expire when it is made, so no signature waits for a value's transfer.
+    // The usage of a budget includes the batch's own charges.
+    Map<Phase, Iterator<Attempt<JsonNode>>> attempts = new EnumMap<>(Phase.class);
+    for (Phase phase : Phase.values()) {
+      List<Single> due = singles.stream().filter(single -> single.phase() == phase).toList();
+      attempts.put(phase, run(phase, request, due).iterator());
+    }
 
     ObjectNode response = JsonNodeFactory.instance.objectNode();
     ArrayNode results =
         response.put("app_id", request.caller().appId().value()).putArray("results");
     int worst = 0;
-    for (int i = 0; i < attempts.size(); i++) {
-      ObjectNode result = result(attempts.get(i), audits.get(i));
+    for (Single single : singles) {
+      ObjectNode result = result(attempts.get(single.phase()).next(), single.request().audit());
       int status = result.get(STATUS).intValue();
-      metrics.batches().countOperation(batch.entries().get(i).operation(), status);
+      metrics.batches().countOperation(single.operation(), status);
       worst = Math.max(worst, status);
       results.add(result);
     }
@@ -101,17 +119,25 @@ final class BatchOperations {
     return response;
   }
 
-  private DataStep firstStep(
-      BatchOperation operation,
-      AuthenticatedRequest<AppCaller> request,
-      Deque<Attempt<JsonNode>> signatures) {
+  private List<Attempt<JsonNode>> run(
+      Phase phase, AuthenticatedRequest<AppCaller> request, List<Single> singles) {
+    if (phase == Phase.SIGNATURES) {
+      // Together, so that the charges of one key share one write of its ledger.
+      return keys.signAll(request, singles.stream().map(Single::request).toList());
+    }
+    List<Supplier<DataStep>> operations = new ArrayList<>();
+    singles.forEach(one -> operations.add(() -> firstStep(one.operation(), one.request())));
+    return data.steps().runAll(request, operations);
+  }
+
+  private DataStep firstStep(BatchOperation operation, AuthenticatedRequest<AppCaller> request) {
     return switch (operation) {
       case DERIVE -> new DataStep.Done(keys.derive(request));
       case PUBLIC_KEY ->
           new Fields(request.body()).flag("usage")
               ? new DataStep.Alone(() -> keys.publicKey(request))
               : new DataStep.Done(keys.publicKey(request));
-      case SIGN -> new DataStep.Done(signatures.remove().get());
+      case SIGN -> throw new IllegalArgumentException("signatures have a phase of their own");
       case PUT -> data.beginWrite(request);
       case DELETE -> data.beginDelete(request);
       case GET -> {

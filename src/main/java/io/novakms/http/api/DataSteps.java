@@ -29,12 +29,15 @@ final class DataSteps {
   private final ConditionalWrites claims;
   private final AbsentReads absent;
   private final long timeoutNanos;
+  private final Ticker ticker;
 
   DataSteps(
       ReplicatedWrites writes,
       ConditionalWrites claims,
       AbsentReads absent,
-      Duration writeTimeout) {
+      Duration writeTimeout,
+      Ticker ticker) {
+    this.ticker = ticker;
     this.claims = claims;
     this.writes = writes;
     this.absent = absent;
@@ -43,8 +46,7 @@ final class DataSteps {
 
   /** Runs the operation of a single request, and returns its response. */
   JsonNode run(AuthenticatedRequest<AppCaller> request, DataStep first) {
-    // One operation is bounded by its own time-outs, so no time needs to be measured.
-    return runAll(request, List.of(() -> first), () -> 0).get(0).get();
+    return runAll(request, List.of(() -> first)).get(0).get();
   }
 
   /**
@@ -53,16 +55,20 @@ final class DataSteps {
    *
    * @param operations each yields its first step, or throws if the operation is invalid
    * @return the response or the failure of each operation, in the same order
+   * @throws KmsException if too many requests are waiting. No operation has changed anything then
    */
   List<Attempt<JsonNode>> runAll(
-      AuthenticatedRequest<AppCaller> request, List<Supplier<DataStep>> operations, Ticker ticker) {
-    long begun = ticker.nanos();
+      AuthenticatedRequest<AppCaller> request, List<Supplier<DataStep>> operations) {
     List<Progress> all = operations.stream().map(Progress::new).toList();
+    if (all.stream().anyMatch(Progress::hasToWait)) {
+      request.reserveWait();
+    }
+    long begun = ticker.nanos();
     while (all.stream().anyMatch(Progress::awaitsSharedStep)) {
       share(
           all,
           DataStep.Write.class,
-          steps -> writes.writeAll(steps.stream().map(DataStep.Write::write).toList()),
+          steps -> writes.writeAll(steps.stream().map(DataStep.Write::write).toList(), begun),
           (step, stored) -> step.next().apply(stored));
       share(
           all,
@@ -74,7 +80,7 @@ final class DataSteps {
                   steps.stream().map(DataStep.Lookup::key).toList()),
           (step, found) -> step.next().apply(found));
     }
-    runRemaining(request, all, begun, ticker);
+    runRemaining(request, all, begun);
     return all.stream().map(Progress::result).toList();
   }
 
@@ -102,7 +108,7 @@ final class DataSteps {
    * wait has timed out. Otherwise a batch could hold its thread for a hundred time-outs.
    */
   private void runRemaining(
-      AuthenticatedRequest<AppCaller> request, List<Progress> all, long begun, Ticker ticker) {
+      AuthenticatedRequest<AppCaller> request, List<Progress> all, long begun) {
     long lastStart = begun;
     boolean isLate = false;
     for (List<Progress> group : groups(all)) {
@@ -172,6 +178,10 @@ final class DataSteps {
         step = null;
         failure = e;
       }
+    }
+
+    boolean hasToWait() {
+      return step != null && !(step instanceof DataStep.Done);
     }
 
     boolean awaitsSharedStep() {

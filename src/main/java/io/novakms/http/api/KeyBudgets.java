@@ -49,6 +49,9 @@ record KeyBudgets(Ledgers ledgers, SignatureMeters meters) {
         signatures.stream()
             .flatMap(signature -> signature.result().flatMap(Withheld::spending).stream())
             .toList();
+    if (!spendings.isEmpty() && !request.isInGrace()) {
+      request.reserveWait();
+    }
     Iterator<Attempt<Map<String, BigInteger>>> charges =
         request.isInGrace()
             ? Collections.emptyIterator()
@@ -93,6 +96,7 @@ record KeyBudgets(Ledgers ledgers, SignatureMeters meters) {
       List<Budget> budgets,
       ObjectNode json) {
     request.requireChain("to read a budget's usage");
+    request.reserveWait();
     Map<String, BigInteger> used =
         ledgers.used(request.secret(), request.caller().appId(), address, budgets);
     for (Budget budget : budgets) {

@@ -58,6 +58,9 @@ public class SyncResource {
           OriginRequest.TYPE,
           OutageReport.TYPE);
 
+  /** The requests whose responses wait for this node's journal. */
+  private static final Set<String> STORING = Set.of(DeltaRequest.TYPE, RepairRequest.TYPE);
+
   private final RequestGuard guard;
   private final SyncService service;
 
@@ -87,6 +90,9 @@ public class SyncResource {
     audit(request.audit(), type);
     if (!type.equals(OutageReport.TYPE)) {
       request.requireChain("every request of a member but the one about the outage");
+    }
+    if (STORING.contains(type)) {
+      request.reserveWait();
     }
     return service.answer(
         new SyncRequest(

@@ -35,6 +35,7 @@ public final class AuthenticatedRequest<C> {
   private final RequestAudit audit;
   private final IntConsumer cost;
   private final LongConsumer texts;
+  private final WaitingCalls.Place place;
 
   AuthenticatedRequest(
       C caller,
@@ -43,7 +44,8 @@ public final class AuthenticatedRequest<C> {
       JsonNode envelope,
       JsonNode body,
       RequestAudit audit,
-      IntConsumer cost) {
+      IntConsumer cost,
+      WaitingCalls.Place place) {
     this.caller = caller;
     this.permit = permit;
     this.request = request;
@@ -51,6 +53,7 @@ public final class AuthenticatedRequest<C> {
     this.body = body;
     this.audit = audit;
     this.cost = cost;
+    this.place = place;
     this.texts = bytes -> request.memory().add(BYTES_OF_A_TEXTS_BYTE * bytes);
   }
 
@@ -63,6 +66,7 @@ public final class AuthenticatedRequest<C> {
     this.body = body;
     this.audit = audit;
     this.cost = batch.cost;
+    this.place = batch.place;
     this.texts = texts;
   }
 
@@ -90,6 +94,17 @@ public final class AuthenticatedRequest<C> {
    */
   public void countAs(int requests) {
     cost.accept(requests);
+  }
+
+  /**
+   * Lets this request wait for other members or the disk; see {@link WaitingCalls}. The first call
+   * must precede every change, because a refusal tells the client that nothing was executed.
+   *
+   * @throws io.novakms.model.KmsException if too many requests are waiting. Once a call has
+   *     succeeded, later ones do too
+   */
+  public void reserveWait() {
+    place.take();
   }
 
   /** Returns the refusal of this request; see {@link MemoryBudget.Reservation#overload}. */

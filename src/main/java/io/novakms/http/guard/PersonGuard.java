@@ -65,6 +65,7 @@ public class PersonGuard {
   private final RefusalMeters refusals;
   private final BodyLimit bodyLimit;
   private final LiveSettings settings;
+  private final WaitingCalls waiting;
 
   /**
    * An operator's request that has passed every check.
@@ -111,7 +112,9 @@ public class PersonGuard {
       NonceStore nonces,
       AuditLog log,
       NodeMetrics metrics,
-      LiveSettings settings) {
+      LiveSettings settings,
+      WaitingCalls waiting) {
+    this.waiting = waiting;
     this.gate = gate;
     this.authentication = authentication;
     this.limits = limits;
@@ -164,12 +167,13 @@ public class PersonGuard {
     RequestAudit audit = new RequestAudit(log, Actor.Kind.APP_ADMIN, request, action);
     return audit.of(
         () -> {
-          try (GatePermit open = enter()) {
+          try (GatePermit open = enter();
+              WaitingCalls.Place place = waiting.ofApp(app, request.memory())) {
             open.requireChain("requests of an app's admins");
             Consumer<Proof> permission = proof -> admit(requireAdmin, open.secret(), proof);
             return answer(
                 permit(request, audit, Optional.of(app), permission),
-                (permitted, body) -> audited(handler, asApp(permitted, body, app, open)));
+                (permitted, body) -> audited(handler, asApp(permitted, body, app, open, place)));
           } catch (SignedRefusal e) {
             audit.refused(e);
             return Response.fromResponse(Errors.answer(e))
@@ -186,7 +190,8 @@ public class PersonGuard {
    */
   private void admit(
       BiConsumer<VerifiedSecret, Wallet> requireAdmin, VerifiedSecret secret, Proof proof) {
-    try {
+    try (WaitingCalls.Place place = waiting.ofUnknownPerson()) {
+      place.take();
       requireAdmin.accept(secret, proof.wallet());
     } catch (NotAdminException e) {
       throw new SignedRefusal(e, signer.notAdmin(proof));
@@ -305,7 +310,7 @@ public class PersonGuard {
   }
 
   private AuthenticatedRequest<AppCaller> asApp(
-      Permitted permitted, JsonNode body, AppId app, GatePermit permit) {
+      Permitted permitted, JsonNode body, AppId app, GatePermit permit, WaitingCalls.Place place) {
     Wallet wallet = permitted.proof().wallet();
     // A person has no instance, so the instance id is 0.
     return new AuthenticatedRequest<>(
@@ -315,7 +320,8 @@ public class PersonGuard {
         permitted.envelope(),
         body,
         permitted.audit(),
-        cost -> limits.checkCost(permitted.request().client(), wallet, cost));
+        cost -> limits.checkCost(permitted.request().client(), wallet, cost),
+        place);
   }
 
   private KmsException counted(GuardStep step, KmsException error) {

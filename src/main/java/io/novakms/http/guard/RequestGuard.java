@@ -61,6 +61,7 @@ public class RequestGuard {
   private final AuditLog log;
   private final RefusalMeters refusals;
   private final AppLoads loads;
+  private final WaitingCalls waiting;
 
   /** The guard of this node. */
   @Inject
@@ -73,7 +74,9 @@ public class RequestGuard {
       ResponseSigner signer,
       NonceStore nonces,
       AuditLog log,
-      NodeMetrics metrics) {
+      NodeMetrics metrics,
+      WaitingCalls waiting) {
+    this.waiting = waiting;
     this.gate = gate;
     this.callers = callers;
     this.authentication = authentication;
@@ -207,10 +210,13 @@ public class RequestGuard {
         }
         IntConsumer cost =
             requests -> policy.rates().weighed(request, proof.wallet(), caller, requests);
-        JsonNode plain =
-            handler.answer(
-                new AuthenticatedRequest<>(
-                    caller, permit, request, envelope, opened.body(), audit, cost));
+        JsonNode plain;
+        try (WaitingCalls.Place place = place(app, proof.wallet(), request)) {
+          plain =
+              handler.answer(
+                  new AuthenticatedRequest<>(
+                      caller, permit, request, envelope, opened.body(), audit, cost, place));
+        }
         audit.handled();
 
         step = GuardStep.ANSWER;
@@ -244,6 +250,10 @@ public class RequestGuard {
       app.ifPresent(id -> loads.record(id, Errors.answer(e).getStatus()));
       throw e;
     }
+  }
+
+  private WaitingCalls.Place place(Optional<AppId> app, Wallet caller, InboundRequest request) {
+    return app.isPresent() ? waiting.ofApp(app.get(), request.memory()) : waiting.ofMember(caller);
   }
 
   private Envelopes.Opened open(CallerKind kind, TeePublicKey key, JsonNode envelope) {

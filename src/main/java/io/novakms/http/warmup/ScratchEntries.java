@@ -11,6 +11,7 @@ import io.novakms.http.api.KeyOperations;
 import io.novakms.http.guard.Bindings;
 import io.novakms.http.guard.CallerPolicies;
 import io.novakms.http.guard.RequestGuard;
+import io.novakms.http.guard.WaitingCalls;
 import io.novakms.node.Gate;
 import io.novakms.peer.PeerCache;
 import io.novakms.quorum.CatchUp;
@@ -86,10 +87,20 @@ public class ScratchEntries {
             new ResponseSigner(parts.tee()),
             parts.nonces(),
             parts.audit(),
-            parts.metrics());
+            parts.metrics(),
+            new WaitingCalls(world));
     // Only misses and conditions reach the node's own parts, and the caller causes neither.
     AppData data =
-        new AppData(parts.store(), values, parts.writes(), absent, repair, claims, catchUp, config);
+        new AppData(
+            parts.store(),
+            values,
+            parts.writes(),
+            absent,
+            repair,
+            claims,
+            catchUp,
+            config,
+            world.ticker());
     KeyOperations keys =
         new KeyOperations(chainFacts, attested, ledgers, parts.metrics(), world.clock());
     return new ScratchEntry(
