@@ -17,7 +17,7 @@ import java.util.function.Supplier;
  * reads and the status must still get a request thread within a second.
  */
 final class CrowdEpisode {
-  private static final int SECONDS = 8;
+  private static final int SECONDS = 6;
   private static final int FIRST_APP = 10;
   private static final Duration MAX_TIME = Duration.ofSeconds(1);
 
@@ -40,10 +40,10 @@ final class CrowdEpisode {
     apps.forEach(app -> calls.nodes.within(app.process(), () -> derive(app)));
     ImpatientRun.warmUp(calls, node);
     ImpatientRun.cutOff(calls, node);
-    if (chance.once(0.5)) {
+    if (chance.once(0.7)) {
       ImpatientRun.beginLargeWrite(calls, node);
     }
-    for (int i = SECONDS * chance.oneOf(List.of(15, 60)); i > 0; i--) {
+    for (int i = SECONDS * chance.between(30, 60); i > 0; i--) {
       AppClient app = chance.oneOf(apps);
       Duration delay = Duration.ofMillis(chance.below(SECONDS * 1_000));
       calls.nodes.begin(app.process(), delay, waitingCall(app, "key-" + i));

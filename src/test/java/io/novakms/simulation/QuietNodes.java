@@ -190,6 +190,14 @@ final class QuietNodes implements AutoCloseable, LegacyMember.Surroundings {
 
   /** Sends {@code POST /sync} with the keys of {@code from}, and returns the HTTP status. */
   int syncStatus(Machine from, Machine to, ObjectNode body, Optional<SyncMac> mac) {
+    CompletableFuture<Integer> status = beginSync(from, to, body, mac);
+    becomes(status::isDone);
+    return status.join();
+  }
+
+  /** As {@link #syncStatus}, without letting time pass. */
+  CompletableFuture<Integer> beginSync(
+      Machine from, Machine to, ObjectNode body, Optional<SyncMac> mac) {
     CryptoProviders crypto = RepeatableCrypto.of(chance.secure());
     SimulatedTee tee = new SimulatedTee(from.keys(), crypto);
     Duration time = Duration.ofSeconds(10);
@@ -203,15 +211,13 @@ final class QuietNodes implements AutoCloseable, LegacyMember.Surroundings {
             from.clock(),
             TestParts.peerClocks(from.clock(), from.clock()));
     Peer peer = Members.peer(to.wallet(), to.keys().envelopeKeys().publicKey(), to.url());
-    CompletableFuture<Integer> status =
-        within(world, () -> client.sync(peer, body, mac, time))
-            .handle(
-                (answer, failure) ->
-                    failure == null
-                        ? PeerHttp.Head.OK
-                        : ((PeerException) Failures.cause(failure)).status().orElse(0));
-    becomes(status::isDone);
-    return status.join();
+    return begin(world, Duration.ZERO, () -> client.sync(peer, body, mac, time))
+        .thenCompose(response -> response)
+        .handle(
+            (answer, failure) ->
+                failure == null
+                    ? PeerHttp.Head.OK
+                    : ((PeerException) Failures.cause(failure)).status().orElse(0));
   }
 
   /** Lets {@code time} pass. */

@@ -70,7 +70,7 @@ final class QuotaRun {
     Reply read = calls.nodes.within(other.process(), () -> other.get(machine, "/kms/data?key=k"));
     return read.status() == 404
         ? Optional.empty()
-        : Optional.of("standing: another app's read of a missing key got " + read);
+        : Optional.of("standing: another app's read of a missing key got " + read.message());
   }
 
   private Optional<String> restoreAfterTotalLoss(DataCalls calls) {
@@ -84,7 +84,7 @@ final class QuotaRun {
       machine.start();
     }
     calls.nodes.pass(RECOVERY);
-    calls.nodes.within(node.process(), () -> BackupCalls.restore(node.node(), backup));
+    new Remedies(calls.nodes).restore(node, backup);
     calls.nodes.pass(RECOVERY);
     return calls.nodes.machines().stream()
         .filter(machine -> machine.contents().size() < backup.records().size())

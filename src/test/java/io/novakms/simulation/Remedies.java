@@ -11,7 +11,11 @@ final class Remedies {
   private final QuietNodes nodes;
 
   Remedies(ChangingCluster cluster) {
-    this.nodes = cluster.nodes();
+    this(cluster.nodes());
+  }
+
+  Remedies(QuietNodes nodes) {
+    this.nodes = nodes;
   }
 
   BackupCalls.Backup backUp(Machine node) {
