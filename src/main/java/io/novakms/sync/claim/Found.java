@@ -107,6 +107,13 @@ record Found(
     return new Found(record, past, clock, isSettled && !hasExpired, proposedMs, trace, nowMs);
   }
 
+  /** Returns a text that every write of the key changes for good. */
+  String state() {
+    return record
+        .map(found -> found.isTombstone() ? "deleted " + found.updatedAtMs() : found.valueVersion())
+        .orElse("never written");
+  }
+
   /** The value that is valid at {@code nowMs}. */
   Optional<DataRecord> live(long nowMs) {
     return record.filter(found -> found.isLive(Math.min(nowMs, clockMs)));

@@ -30,7 +30,7 @@ import java.util.stream.Collectors;
 final class KeyTurns {
   /**
    * Maximum time of a request whose operations keep being decided, in time-outs. It is also the
-   * time in which a write may take effect, however long its request waits for a transfer.
+   * time in which a write may replace another one, however long its request waits for a transfer.
    */
   private static final int MAX_TIMEOUTS = 3;
 
@@ -146,9 +146,9 @@ final class KeyTurns {
     }
 
     private void start(Turn turn) {
-      BooleanSupplier mayWrite =
+      BooleanSupplier isAwaited =
           () -> context.ticker().nanos() - turn.askedAt <= MAX_TIMEOUTS * timeout.toNanos();
-      turn.operation = new Operation(secret, turn.recordKey, turn.change, network, mayWrite);
+      turn.operation = new Operation(secret, turn.recordKey, turn.change, network, isAwaited);
       try {
         if (turn.change instanceof ChangeFunction.Read) {
           turn.operation.look();

@@ -39,7 +39,7 @@ final class Operation {
   private final ChangeFunction change;
   private final Network network;
   private final WriteName name;
-  private final BooleanSupplier mayWrite;
+  private final BooleanSupplier isAwaited;
   private final CompletableFuture<Decided> result = new CompletableFuture<>();
 
   // Guarded by the lock of this object.
@@ -52,6 +52,7 @@ final class Operation {
   private boolean isFull;
   private boolean wasOvertaken;
   private boolean isLate;
+  private Optional<String> stateInTime = Optional.empty();
   private Set<Wallet> against = Set.of();
 
   /**
@@ -159,16 +160,16 @@ final class Operation {
   }
 
   /**
-   * Creates an operation whose own write takes effect only under a ballot that it chose while
-   * {@code mayWrite} held. Later ballots can only confirm what the members have.
+   * Creates an operation whose caller may have given up once {@code isAwaited} is false. Under a
+   * later ballot, its write takes effect only if the key has not been written since.
    */
   Operation(
       VerifiedSecret secret,
       RecordKey recordKey,
       ChangeFunction change,
       Network network,
-      BooleanSupplier mayWrite) {
-    this.mayWrite = mayWrite;
+      BooleanSupplier isAwaited) {
+    this.isAwaited = isAwaited;
     this.secret = secret;
     this.recordKey = recordKey;
     this.change = change;
@@ -228,8 +229,12 @@ final class Operation {
         .isPresent();
   }
 
-  private synchronized boolean isLate() {
-    return isLate;
+  /** Returns whether the operation's own write may follow {@code found} under the last ballot. */
+  private synchronized boolean mayReplace(Found found) {
+    if (!isLate) {
+      stateInTime = Optional.of(found.state());
+    }
+    return stateInTime.filter(found.state()::equals).isPresent();
   }
 
   /** Explains to a client why there is no decision. */
@@ -262,7 +267,7 @@ final class Operation {
       }
       Ballot ballot = network.ballot(secret, recordKey, latest, most);
       // After the ballot, so that a pause in between can't give a late write a new time.
-      boolean isInTime = mayWrite.getAsBoolean();
+      boolean isInTime = isAwaited.getAsBoolean();
       synchronized (this) {
         isLate = !isInTime;
       }
@@ -391,9 +396,11 @@ final class Operation {
       // Else it is what one member accepted, maybe: nobody may see that yet.
       Optional<DataRecord> decided = found.isSettled() ? found.record() : Optional.empty();
       result.complete(new Decided(end.result(), decided, 0));
-    } else if (step instanceof Propose next && next.writesAt(timeMs) && isLate()) {
-      giveUp();
     } else if (step instanceof Propose next && ballot.isPresent()) {
+      if (next.writesAt(timeMs) && !mayReplace(found)) {
+        giveUp();
+        return;
+      }
       Proposal proposal = new Proposal(ballot.get(), next.record(), next.past());
       begin(Optional.empty(), Optional.of(proposal), next.result());
     } else {

@@ -8,11 +8,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.novakms.message.ClaimRequest;
+import io.novakms.message.RecentWrites;
 import io.novakms.message.RecordKey;
 import io.novakms.model.KmsException;
 import io.novakms.peer.Transfers;
+import io.novakms.store.DataRecord;
+import io.novakms.store.VectorClock;
 import io.novakms.testing.ScriptedPeers;
 import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
@@ -103,6 +108,28 @@ class LongTransferSafeguardsTest {
 
     cluster.delay(Duration.ZERO);
     assertThat(node.read()).contains("new");
+  }
+
+  @Test
+  void claimThatIsOvertakenLateStillWritesIfTheKeyIsUnchanged() {
+    DataRecord first = cluster.record(KEY, "first");
+
+    Supplier<Outcome> write = overtakenWrite(first, Optional.of(first.ciphertext()));
+
+    assertThat(write.get()).isInstanceOf(Outcome.Written.class);
+    cluster.delay(Duration.ZERO);
+    assertThat(node.read()).contains("v");
+  }
+
+  @Test
+  void claimThatIsOvertakenLateDoesNotUndoALaterDeletion() {
+    DataRecord deleted = DataRecord.tombstone(KEY.key(), VectorClock.EMPTY, cluster.nowMs());
+
+    Supplier<Outcome> write = overtakenWrite(deleted, Optional.empty());
+
+    assertUndecided(write::get);
+    cluster.delay(Duration.ZERO);
+    assertThat(node.read()).isEmpty();
   }
 
   @Test
@@ -211,6 +238,23 @@ class LongTransferSafeguardsTest {
     node.write(TestWrite.create("small"));
 
     assertThat(cluster.nowMs()).isEqualTo(begun);
+  }
+
+  /** Begins a write from {@code before}, whose proposal another one of {@code later} overtakes. */
+  private Supplier<Outcome> overtakenWrite(DataRecord before, Optional<byte[]> later) {
+    cluster.storeEverywhere(before);
+    transferSlowly();
+    Supplier<Outcome> write =
+        cluster.loop.concurrently(() -> node.write(TestWrite.put(KEY, "v").withId("id")));
+    cluster.loop.pass(SLOW.plus(TIMEOUT));
+    long nowMs = cluster.nowMs();
+    VectorClock clock = VectorClock.EMPTY.raised(peer.wallet, nowMs);
+    peer.prepare(KEY, nowMs);
+    peer.propose(
+        KEY,
+        new DataRecord(KEY.key(), later.orElse(null), clock, nowMs, 0),
+        new RecentWrites(0, Map.of()));
+    return write;
   }
 
   private static boolean putOld(ClaimNode writer) {
