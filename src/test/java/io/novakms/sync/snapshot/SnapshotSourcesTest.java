@@ -20,6 +20,13 @@ class SnapshotSourcesTest {
   private final SnapshotSources sources = new SnapshotSources();
 
   @Test
+  void singlePeerIsNamedInTheSingular() {
+    TestCluster pair = new TestCluster(2);
+
+    assertThat(sources.endOfAttempt(pair.peersOf(pair.get(0))).detail()).contains("of 1 peer tried");
+  }
+
+  @Test
   void aNewRoundBeginsWhenAllWereTried() {
     sources.failed(one, "down");
     assertThat(sources.endOfAttempt(peers).detail()).contains("1 of 2 peers tried", "down");
