@@ -9,7 +9,9 @@ import io.novakms.model.KmsException;
 import jakarta.enterprise.context.Dependent;
 import jakarta.inject.Inject;
 import java.lang.System.Logger.Level;
+import java.time.Duration;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /**
  * Runs operations for JMX. Each is an audit event when it has ended. Failures become exceptions of
@@ -22,6 +24,8 @@ final class JmxRunner {
   private final Operations operations;
   private final AuditLog audit;
 
+  private record Call(String action, Optional<Target> target, Supplier<Duration> elapsed) {}
+
   @Inject
   JmxRunner(Operations operations, AuditLog audit) {
     this.operations = operations;
@@ -33,39 +37,45 @@ final class JmxRunner {
    */
   Object run(String action, Action<?> work, Object[] arguments) {
     Arguments given = Arguments.ofJmx(work.parameters(), arguments);
-    Optional<Target> target = given.target();
+    Call call = new Call(action, given.target(), audit.stopwatch());
     try {
       Action.Done done = work.run(operations, given);
-      write(action, target, Outcome.OK, done.detail());
+      write(call, Outcome.OK, done.detail());
       return done.value();
     } catch (UnfitArgument e) {
-      write(action, target, Outcome.REFUSED, e.getMessage());
+      write(call, Outcome.REFUSED, e.getMessage());
       throw new IllegalArgumentException(e.getMessage());
     } catch (KmsException e) {
       if (e.kind() == KmsException.Kind.INTERNAL) {
-        throw fault(action, target, e);
+        throw fault(call, e);
       }
-      write(action, target, Outcome.REFUSED, e.getMessage());
+      write(call, Outcome.REFUSED, e.getMessage());
       throw new IllegalStateException(e.getMessage());
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      write(action, target, Outcome.FAILED, "interrupted");
+      write(call, Outcome.FAILED, "interrupted");
       throw new IllegalStateException("it was interrupted");
     } catch (RuntimeException e) {
-      throw fault(action, target, e);
+      throw fault(call, e);
     }
   }
 
   /** An unexpected exception: its class and message go to the log only. */
-  private IllegalStateException fault(String action, Optional<Target> target, RuntimeException e) {
-    LOG.log(Level.ERROR, action + " failed", e);
-    write(action, target, Outcome.FAILED, KmsException.Kind.INTERNAL.code());
+  private IllegalStateException fault(Call call, RuntimeException e) {
+    LOG.log(Level.ERROR, call.action() + " failed", e);
+    write(call, Outcome.FAILED, KmsException.Kind.INTERNAL.code());
     return new IllegalStateException("internal error; see this node's log");
   }
 
-  private void write(String action, Optional<Target> target, Outcome outcome, String detail) {
+  private void write(Call call, Outcome outcome, String detail) {
     audit.write(
         new AuditEvent(
-            action, JmxCaller.current(), target, outcome, Optional.of(detail), Optional.empty()));
+                call.action(),
+                JmxCaller.current(),
+                call.target(),
+                outcome,
+                Optional.of(detail),
+                Optional.empty())
+            .taking(call.elapsed().get()));
   }
 }

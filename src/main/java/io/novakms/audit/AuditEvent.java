@@ -1,5 +1,6 @@
 package io.novakms.audit;
 
+import java.time.Duration;
 import java.util.Optional;
 
 /**
@@ -14,6 +15,7 @@ import java.util.Optional;
  *     in this node's own words
  * @param request names the request in all logs
  * @param signature what was signed
+ * @param duration how long the node worked on the call
  */
 public record AuditEvent(
     String action,
@@ -22,8 +24,9 @@ public record AuditEvent(
     Outcome outcome,
     Optional<String> detail,
     Optional<String> request,
-    Optional<SignatureFacts> signature) {
-  /** Creates an event that is not about a signature. */
+    Optional<SignatureFacts> signature,
+    Optional<Duration> duration) {
+  /** Creates an event that is not about a signature, and has no duration. */
   public AuditEvent(
       String action,
       Actor actor,
@@ -31,7 +34,13 @@ public record AuditEvent(
       Outcome outcome,
       Optional<String> detail,
       Optional<String> request) {
-    this(action, actor, target, outcome, detail, request, Optional.empty());
+    this(action, actor, target, outcome, detail, request, Optional.empty(), Optional.empty());
+  }
+
+  /** Returns this event as that of a call which took {@code time}. */
+  public AuditEvent taking(Duration time) {
+    return new AuditEvent(
+        action, actor, target, outcome, detail, request, signature, Optional.of(time));
   }
 
   /** What came of it. */

@@ -13,6 +13,7 @@ import io.novakms.model.Ticker;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.time.Clock;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -21,6 +22,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import java.util.logging.Handler;
 import java.util.logging.Level;
 import java.util.logging.Logger;
@@ -55,6 +57,7 @@ public final class AuditLog {
   private final boolean isRequired;
   private final boolean plainNames;
   private final boolean showsSignatures;
+  private final Ticker ticker;
   private final RefusalAllowance unregistered;
   private final LongAdder allLeftOut = new LongAdder();
   private final AtomicLong leftOut = new AtomicLong();
@@ -95,6 +98,7 @@ public final class AuditLog {
     this.isRequired = isRequired;
     this.plainNames = plainNames;
     this.showsSignatures = showsSignatures;
+    this.ticker = ticker;
     this.unregistered = new RefusalAllowance(ticker);
   }
 
@@ -133,6 +137,12 @@ public final class AuditLog {
         run.settled(),
         allLeftOut.sum(),
         output.fullSince());
+  }
+
+  /** Starts to time a call. The result returns the time since then. */
+  public Supplier<Duration> stopwatch() {
+    long start = ticker.nanos();
+    return () -> Duration.ofNanos(ticker.nanos() - start);
   }
 
   /** Writes {@code event}. */
@@ -218,6 +228,7 @@ public final class AuditLog {
     event.target().ifPresent(target -> name(line, target));
     event.signature().ifPresent(facts -> facts.writeTo(line));
     event.request().ifPresent(request -> line.put("request", request));
+    event.duration().ifPresent(time -> line.put("duration_ms", time.toMillis()));
     long missing = leftOut.getAndSet(0);
     if (missing > 0) {
       line.put("left_out", missing);

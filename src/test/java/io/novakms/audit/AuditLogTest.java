@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
 import java.util.logging.Level;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
@@ -51,6 +52,16 @@ class AuditLogTest {
                 + "\"detail\":\"storage_full\",\"by\":\"app\",\"wallet\":\""
                 + Members.wallet(9)
                 + "\",\"app_id\":5,\"address\":\"192.0.2.7\",\"key\":\"greeting\",\"request\":\"00ab\"}");
+  }
+
+  @Test
+  void lineHasTheWholeMillisecondsOfItsCall() {
+    Supplier<Duration> elapsed = log.stopwatch();
+    time.advance(Duration.ofNanos(1_234_900_000));
+
+    log.write(event("derive", APP).taking(elapsed.get()));
+
+    assertThat(written.lines()).singleElement().asString().endsWith(",\"duration_ms\":1234}");
   }
 
   @Test

@@ -91,6 +91,13 @@ class AuditEventsTest extends ServedApp {
   }
 
   @Test
+  void eventHasTheDurationOfItsCall() {
+    app.get(DATA);
+
+    assertThat(log.last().path("duration_ms").asLong(-1)).isBetween(0L, 60_000L);
+  }
+
+  @Test
   void requestThatIsRefusedIsAnEventWithTheCodeOfItsAnswer() {
     // The other member can't be asked, so that nobody knows.
     app.get(DATA + "/absent");

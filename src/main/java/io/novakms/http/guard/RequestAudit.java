@@ -13,6 +13,7 @@ import io.novakms.model.KmsException;
 import io.novakms.model.Wallet;
 import jakarta.ws.rs.WebApplicationException;
 import jakarta.ws.rs.core.Response;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -28,6 +29,7 @@ public final class RequestAudit {
 
   private final AuditLog log;
   private final String requestId;
+  private final Supplier<Duration> elapsed;
   private final List<RequestAudit> operations = new ArrayList<>();
   private String action;
   private Actor actor;
@@ -50,6 +52,7 @@ public final class RequestAudit {
     String address = log.isOn() ? request.client().address().getHostAddress() : "";
     this.log = log;
     this.requestId = RequestId.of(request.servletRequest());
+    this.elapsed = log.stopwatch();
     this.action = action;
     this.actor = Actor.unproven(kind, address);
   }
@@ -57,6 +60,7 @@ public final class RequestAudit {
   private RequestAudit(RequestAudit batch, String action) {
     this.log = batch.log;
     this.requestId = batch.requestId;
+    this.elapsed = batch.elapsed;
     this.action = action;
     this.actor = batch.actor;
   }
@@ -210,7 +214,8 @@ public final class RequestAudit {
               outcome,
               Optional.ofNullable(code),
               Optional.of(requestId),
-              Optional.ofNullable(signature).filter(facts -> outcome != Outcome.REFUSED)));
+              Optional.ofNullable(signature).filter(facts -> outcome != Outcome.REFUSED),
+              Optional.of(elapsed.get())));
     }
   }
 }
