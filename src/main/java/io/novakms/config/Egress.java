@@ -43,7 +43,7 @@ public record Egress(
 
   private static <T> Optional<T> variable(Map<String, String> environment, Setting<T> setting) {
     return Stream.concat(setting.alias().stream(), Stream.of(setting.name()))
-        .filter(name -> !environment.getOrDefault(name, "").isBlank())
+        .filter(name -> !TypedText.unquoted(environment.getOrDefault(name, "")).isBlank())
         .findFirst()
         .map(name -> read(setting, name, setting.type().cleaned(environment.get(name))));
   }

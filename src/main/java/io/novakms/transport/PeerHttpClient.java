@@ -89,6 +89,7 @@ public final class PeerHttpClient implements PeerHttp {
     Dispatcher dispatcher = new Dispatcher(requestThreads());
     dispatcher.setMaxRequests(atOnce);
     dispatcher.setMaxRequestsPerHost(atOnce);
+    NextAddress addresses = new NextAddress(lookup::addresses);
     OkHttpClient client =
         HttpClients.builder(
                 settings.connectTimeout(),
@@ -102,7 +103,8 @@ public final class PeerHttpClient implements PeerHttp {
             .retryOnConnectionFailure(false)
             .dispatcher(dispatcher)
             .addNetworkInterceptor(RoundTrip::measure)
-            .dns(lookup::addresses)
+            .dns(addresses)
+            .addInterceptor(addresses)
             .sslSocketFactory(outbound.tls().sockets(), outbound.tls().trust())
             .build();
     return new PeerHttpClient(

@@ -15,6 +15,7 @@ final class ProxyException extends IOException {
   private static final long serialVersionUID = 1L;
 
   private static final int UNAUTHORIZED = 401;
+  private static final int FORBIDDEN = 403;
   private static final int CREDENTIALS_NEEDED = 407;
   private static final int BAD_GATEWAY = 502;
   private static final int GATEWAY_TIMEOUT = 504;
@@ -23,6 +24,8 @@ final class ProxyException extends IOException {
   private static final String POLICY = "blocked by egress security policy";
 
   private static final String ENCLAVES_FAILURE = "os_err:";
+
+  private static final String ALLOW = ": have it allow this host and port, or add it to no_proxy";
 
   /** Kinds of failures, by what operating systems and proxies call them. */
   private static final List<Reason> REASONS =
@@ -93,7 +96,7 @@ final class ProxyException extends IOException {
         proxy,
         status >= BAD_GATEWAY && status <= GATEWAY_TIMEOUT
             ? "can't connect to it" + with + reason(body)
-            : "refuses to connect to it" + with);
+            : "refuses to connect to it" + with + (status == FORBIDDEN ? ALLOW : ""));
   }
 
   /**
@@ -104,6 +107,11 @@ final class ProxyException extends IOException {
   static Optional<ProxyException> ofAnswer(HttpProxy proxy, int status, String body) {
     boolean isProxys =
         status == CREDENTIALS_NEEDED || body.equals(POLICY) || body.startsWith(ENCLAVES_FAILURE);
+    // Nodes and providers refuse in JSON.
+    if (status == FORBIDDEN && !body.strip().startsWith("{")) {
+      return Optional.of(
+          refusal(proxy, "or the host behind it refuses the request (HTTP status 403)" + ALLOW));
+    }
     return isProxys ? Optional.of(refused(proxy, status, body)) : Optional.empty();
   }
 

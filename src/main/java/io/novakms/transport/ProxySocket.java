@@ -4,6 +4,7 @@ import io.novakms.config.HttpProxy;
 import io.novakms.config.SensitiveText;
 import java.io.IOException;
 import java.io.InputStream;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.SocketAddress;
@@ -30,6 +31,7 @@ final class ProxySocket extends Socket {
   private static final int MAX_HEAD_BYTES = 16_384;
   private static final int MAX_BODY_BYTES = 1_024;
   private static final int SUCCESS = 2;
+  private static final int MILLIS_PER_ADDRESS = 1_000;
 
   private final HttpProxy proxy;
 
@@ -49,8 +51,7 @@ final class ProxySocket extends Socket {
   public void connect(SocketAddress host, int timeout) throws IOException {
     long end = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeout);
     try {
-      super.connect(
-          new InetSocketAddress(proxy.host().replaceAll("[\\[\\]]", ""), proxy.port()), timeout);
+      super.connect(proxyAddress(timeout), timeout);
     } catch (IOException e) {
       throw ProxyException.unreachable(proxy, e);
     }
@@ -62,6 +63,27 @@ final class ProxySocket extends Socket {
       throw ProxyException.silent(proxy, timeout);
     }
     setSoTimeout(usual);
+  }
+
+  /** A socket can't connect twice, so other sockets find an address that accepts connections. */
+  private InetSocketAddress proxyAddress(int timeout) throws IOException {
+    InetAddress[] all = InetAddress.getAllByName(proxy.host());
+    for (int i = 0; all.length > 1 && i < all.length; i++) {
+      InetSocketAddress address = new InetSocketAddress(all[i], proxy.port());
+      if (accepts(address, Math.min(timeout / (all.length + 1) + 1, MILLIS_PER_ADDRESS))) {
+        return address;
+      }
+    }
+    return new InetSocketAddress(all[0], proxy.port());
+  }
+
+  private static boolean accepts(InetSocketAddress address, int millis) {
+    try (Socket trial = new Socket()) {
+      trial.connect(address, millis);
+      return true;
+    } catch (IOException e) {
+      return false;
+    }
   }
 
   private byte[] request(InetSocketAddress to) {

@@ -50,9 +50,11 @@ public final class RpcHttp implements RpcTransport {
    * @param outbound the way out, and whom to trust
    */
   public RpcHttp(Outbound outbound, URI url, Duration timeout, long maxAnswerBytes) {
+    // Less than the whole, so that a second address is tried, and a proxy's failure is reported.
+    Duration connecting = timeout.multipliedBy(CONNECTING).dividedBy(WHOLE);
     OkHttpClient.Builder builder =
         HttpClients.builder(
-                timeout,
+                connecting,
                 timeout,
                 new ConnectionPool(IDLE_CONNECTIONS, IDLE_MINUTES, TimeUnit.MINUTES))
             .sslSocketFactory(outbound.tls().sockets(), outbound.tls().trust());
@@ -60,8 +62,6 @@ public final class RpcHttp implements RpcTransport {
       // Else the JVM's own settings count (https.proxyHost), as they do for other programs.
       builder.proxy(Proxy.NO_PROXY);
     }
-    // Less than the whole, so that what a proxy could not do is told.
-    Duration connecting = timeout.multipliedBy(CONNECTING).dividedBy(WHOLE);
     this.client = new ProxiedClient(outbound.egress(), builder.build(), connecting);
     this.template = new Request.Builder().url(HttpUrl.get(url.toString()));
     this.maxAnswerBytes = maxAnswerBytes;

@@ -6,18 +6,52 @@ import static io.novakms.config.TestConfigs.loaded;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import java.io.File;
+import java.io.IOException;
+import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The variables for proxies, as other tools write and read them. */
 class EgressTest {
+  /** Nodes and the command read no {@code all_proxy}, and take an empty variable for unset. */
+  static Stream<JsonNode> casesOfTheClients() throws IOException {
+    return new ObjectMapper()
+        .readTree(new File("src/test/resources/vectors/proxies.json"))
+        .path("cases")
+        .valueStream()
+        .filter(known -> !known.path("name").asText().matches("(?i).*all_proxy.*|empty lower.*"));
+  }
+
+  @ParameterizedTest
+  @MethodSource("casesOfTheClients")
+  void commandChoosesTheSameProxyAsTheClients(JsonNode known) {
+    Map<String, String> environment = new HashMap<>();
+    known.path("environment").forEachEntry((name, value) -> environment.put(name, value.asText()));
+    URI url = URI.create(known.path("url").asText());
+    boolean isHttps = url.getScheme().equals("https");
+    int usualPort = isHttps ? 443 : 80;
+
+    Optional<HttpProxy> proxy =
+        Egress.ofProgram(environment)
+            .proxyFor(isHttps, url.getHost(), url.getPort() < 0 ? usualPort : url.getPort());
+
+    assertThat(proxy.map(address -> "http://" + address))
+        .isEqualTo(Optional.ofNullable(known.path("proxy").textValue()));
+  }
+
   @ParameterizedTest
   @CsvSource({
     "http://proxy.example:3128, proxy.example:3128,",
