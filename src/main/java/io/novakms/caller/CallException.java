@@ -3,6 +3,8 @@ package io.novakms.caller;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import io.novakms.model.Wallet;
+import io.novakms.peer.PeerHttp;
+import io.novakms.tool.RequestIds;
 
 /** A call to a node failed: the node refused it, or no trustworthy response arrived. */
 public final class CallException extends RuntimeException {
@@ -18,6 +20,7 @@ public final class CallException extends RuntimeException {
   private final int status;
   private final String code;
   private final transient JsonNode sealed;
+  private String requestLabel = "";
   private boolean isUnsent;
   private boolean provesNotAdmin;
 
@@ -58,6 +61,17 @@ public final class CallException extends RuntimeException {
         error.path("message").asText("HTTP " + status),
         isSealed ? error : MissingNode.getInstance(),
         null);
+  }
+
+  /** Adds the id of the request that {@code response} answers, and returns this exception. */
+  CallException in(PeerHttp.Answer response) {
+    requestLabel = RequestIds.label(response.head());
+    return this;
+  }
+
+  @Override
+  public String getMessage() {
+    return super.getMessage() + requestLabel;
   }
 
   /** Returns the same failure with another message. */

@@ -169,7 +169,7 @@ public final class NodeCaller {
         transport.send(PeerHttp.Request.get(URI.create(node.url() + "/nonce")), limit);
     JsonNode body = ResponseCheck.json(response.body());
     if (response.status() != PeerHttp.Head.OK) {
-      throw ResponseCheck.nonceFailure(response.status(), body);
+      throw ResponseCheck.nonceFailure(response.status(), body).in(response);
     }
     String nonce = body.path("nonce").asText();
     if (!isNonce(nonce)) {
@@ -217,6 +217,14 @@ public final class NodeCaller {
             timeLeft(deadline));
     ResponseCheck check =
         new ResponseCheck(node, keys, Binding.of(method, route, signature), signature);
+    try {
+      return verified(response, check);
+    } catch (CallException e) {
+      throw e.in(response);
+    }
+  }
+
+  private JsonNode verified(PeerHttp.Answer response, ResponseCheck check) {
     if (check.isSigned(response)) {
       response
           .head()

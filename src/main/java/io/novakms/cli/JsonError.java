@@ -2,6 +2,7 @@ package io.novakms.cli;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.caller.CallException;
+import io.novakms.tool.RequestIds;
 import io.novakms.tool.Terminal;
 import java.util.Locale;
 import java.util.stream.Collectors;
@@ -17,9 +18,12 @@ final class JsonError {
   static ObjectNode of(Exception failure, ExitCode exit) {
     // The message of a library's exception may quote a secret.
     String message = exit == ExitCode.INTERNAL ? exit.meaning() : failure.getMessage();
-    return Output.object()
-        .put("code", code(failure, exit))
-        .put("message", message.lines().map(Terminal::shown).collect(Collectors.joining("\n")));
+    ObjectNode error =
+        Output.object()
+            .put("code", code(failure, exit))
+            .put("message", message.lines().map(Terminal::shown).collect(Collectors.joining("\n")));
+    RequestIds.lastIn(message).ifPresent(id -> error.put("request_id", id));
+    return error;
   }
 
   private static String code(Exception failure, ExitCode exit) {

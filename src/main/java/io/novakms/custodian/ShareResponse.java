@@ -16,8 +16,9 @@ import io.novakms.tool.Terminal;
  * @param content the plaintext
  * @param isAccepted whether the content is a verdict, and not a refusal
  * @param isBound whether it names this request. The verdicts of older nodes do not
+ * @param requestLabel the request's id, as it ends a message
  */
-record ShareResponse(JsonNode content, boolean isAccepted, boolean isBound) {
+record ShareResponse(JsonNode content, boolean isAccepted, boolean isBound, String requestLabel) {
   /**
    * Opens the response of {@code node} to {@code request}.
    *
@@ -28,6 +29,7 @@ record ShareResponse(JsonNode content, boolean isAccepted, boolean isBound) {
     if (!answer.isGood() && !answer.body().has("sealed")) {
       throw new UnknownOutcomeException(
           error(answer.body())
+              + answer.requestLabel()
               + ". That error is not authenticated, so it may come from a proxy instead of the node");
     }
     JsonNode content;
@@ -40,7 +42,7 @@ record ShareResponse(JsonNode content, boolean isAccepted, boolean isBound) {
     if (!isBound && (content.has(Binding.FIELD) || !answer.isGood())) {
       throw new UnknownOutcomeException("the response belongs to another request");
     }
-    return new ShareResponse(content, answer.isGood(), isBound);
+    return new ShareResponse(content, answer.isGood(), isBound, answer.requestLabel());
   }
 
   /**
@@ -51,7 +53,7 @@ record ShareResponse(JsonNode content, boolean isAccepted, boolean isBound) {
    */
   boolean show(Report report, boolean isImageProven) {
     if (!isAccepted) {
-      report.line("refused", error(content));
+      report.line("refused", error(content) + requestLabel);
       return false;
     }
     ShareVerdict verdict = verdict();

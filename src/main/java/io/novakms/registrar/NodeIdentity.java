@@ -68,7 +68,8 @@ record NodeIdentity(Wallet wallet, TeePublicKey key) {
           "the node does not prove who it is: it answered "
               + answer.status()
               + " "
-              + Terminal.shown(answer.body().path("message").asText()));
+              + Terminal.shown(answer.body().path("message").asText())
+              + answer.requestLabel());
     }
     return checked(nonce, answer.body(), crypto);
   }

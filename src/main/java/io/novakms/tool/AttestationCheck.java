@@ -99,7 +99,8 @@ public final class AttestationCheck {
     if (!answer.isGood()) {
       throw new ToolException(
           "the node did not prove which image it runs: it answered with HTTP status "
-              + answer.status());
+              + answer.status()
+              + RequestIds.label(answer.head()));
     }
     return Optional.of(
         new Response(

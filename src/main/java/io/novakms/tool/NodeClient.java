@@ -39,8 +39,8 @@ public final class NodeClient {
   /** What a node reports of itself. */
   public record ReportedIdentity(Wallet wallet, TeePublicKey key) {}
 
-  /** What a node answered: the status and the body. */
-  public record Answer(int status, ObjectNode body) {
+  /** What a node answered: the status, the body, and the request's id as it ends a message. */
+  public record Answer(int status, ObjectNode body, String requestLabel) {
     /** Whether the node did it. */
     public boolean isGood() {
       return status == OK;
@@ -130,7 +130,9 @@ public final class NodeClient {
   public Answer json(Content content) {
     try {
       return new Answer(
-          content.status(), StrictJson.object(new ByteArrayInputStream(content.bytes())));
+          content.status(),
+          StrictJson.object(new ByteArrayInputStream(content.bytes())),
+          RequestIds.label(content.head()));
     } catch (IOException | KmsException e) {
       throw new ToolException(base + " did not answer with JSON: is it a node?");
     }

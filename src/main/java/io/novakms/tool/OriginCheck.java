@@ -85,7 +85,10 @@ public record OriginCheck(AttestationVerifier verifier, List<Measurement> images
         return Optional.empty();
       }
       if (!response.isGood()) {
-        throw new ToolException("a node answered with HTTP status " + response.status());
+        throw new ToolException(
+            "a node answered with HTTP status "
+                + response.status()
+                + RequestIds.label(response.head()));
       }
       return OriginRecord.parse(node.json(response).body());
     };

@@ -11,6 +11,7 @@ import io.novakms.secret.custody.CustodyFile;
 import io.novakms.secret.custody.CustodyFileReader;
 import io.novakms.secret.custody.CustodyOrigins;
 import io.novakms.tool.NodeClient;
+import io.novakms.tool.RequestIds;
 import io.novakms.tool.ToolException;
 import io.novakms.tool.ToolFiles;
 import java.nio.charset.StandardCharsets;
@@ -73,7 +74,10 @@ record CurrentCustodyFile(Path target, Output output) {
     // Nodes before release 1.4.0 have neither the route nor records.
     if (!copy.isGood() && copy.status() != 404) {
       throw new ToolException(
-          "/custody/copy answered with HTTP status " + copy.status() + ". Try again");
+          "/custody/copy answered with HTTP status "
+              + copy.status()
+              + RequestIds.label(copy.head())
+              + ". Try again");
     }
     return CustodyOrigins.in(copy.bytes());
   }
