@@ -59,6 +59,7 @@ public final class Conformance {
           carryOut(kms.within(deadline), ask, answer);
         } catch (NovaKmsException e) {
           fail(answer, name(e), e.getMessage());
+          e.requestId().ifPresent(id -> answer.put("request_id", id));
         }
       }
       System.out.write((answer + "\n").getBytes(StandardCharsets.UTF_8));
@@ -68,6 +69,9 @@ public final class Conformance {
 
   /** The client of a scene. */
   private static NovaKms connect(JsonNode ask, boolean isByRegistry) {
+    if (text(ask, "mode").equals("configured")) {
+      return NovaKms.configured();
+    }
     JsonNode app = ask.path("app");
     return NovaKms.nodes(
         isByRegistry ? registered(ask) : listed(ask.path("nodes")),

@@ -54,6 +54,10 @@ def connect(ask: dict[str, Any]) -> NovaKms:
     """Makes the client of a scene."""
     if ask.get("mode") == "capsule":
         return NovaKms.capsule(ask["capsuleUrl"], trusts_absence=ask["trustsAbsence"])
+    if ask.get("mode") == "configured":
+        if "--async" in sys.argv:
+            return cast(NovaKms, Awaited(AsyncNovaKms.configured()))
+        return NovaKms.configured()
     app = ask["app"]
     keys = AppKeys(app["walletPrivateKey"], app["teePrivateKeyPkcs8"])
     if "--registry" in sys.argv:
@@ -169,7 +173,7 @@ def main() -> None:
                 answer = carry_out(kms, ask)
         except NovaKmsError as e:
             name = next(name for kind, name in ERRORS.items() if isinstance(e, kind))
-            answer = {"error": name, "message": str(e)}
+            answer = {"error": name, "message": str(e), "request_id": e.request_id}
         print(json.dumps(answer), flush=True)
 
 

@@ -26,6 +26,7 @@ const decode = (text) => Buffer.from(text, 'base64');
 function connect(ask) {
   if (ask.mode === 'capsule')
     return nova.NovaKms.capsule({ url: ask.capsuleUrl, trustsAbsence: ask.trustsAbsence });
+  if (ask.mode === 'configured') return nova.NovaKms.configured();
   const keys = new nova.AppKeys(ask.app.walletPrivateKey, ask.app.teePrivateKeyPkcs8);
   const nodes = process.argv.includes('--registry')
     ? new nova.Registry({
@@ -126,7 +127,7 @@ async function perform(kms, ask) {
 function failure(error) {
   const known = ERRORS.find(([kind]) => error instanceof kind);
   if (!known) throw error;
-  return { error: known[1], message: error.message };
+  return { error: known[1], message: error.message, request_id: error.requestId };
 }
 
 let kms;

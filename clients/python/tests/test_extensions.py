@@ -124,6 +124,23 @@ def test_older_node_gets_single_requests_and_a_filtered_list(
     assert sum(asked.route.startswith("/kms/batch?") for asked in nodes[0].asked) == 1
 
 
+@pytest.mark.parametrize(("header", "expected"), [("a.B-1_", "a.B-1_"), ("a\x1b[2J", None)])
+def test_failed_entry_of_a_batch_has_the_request_id_if_that_is_valid(
+    kms: NovaKms, nodes: list[MockNode], header: str, expected: str | None
+) -> None:
+    act = nodes[0].act
+    results = [{"status": 200, "key": "a", "version": "1"}, {"status": 409, "code": "conflict"}]
+    nodes[0].act = lambda m, path, f: (
+        {"results": results} if path == "/kms/batch" else act(m, path, f)
+    )
+    nodes[0].lie = lambda asked, reply: reply.headers.update({"X-Request-Id": header}) or reply
+
+    _, conflict = kms.batch([Put("a", b"v"), Put("b", b"v", if_absent=True)])
+
+    assert conflict.request_id == expected
+    assert (header in str(conflict)) == bool(expected)
+
+
 def test_undecided_entry_of_a_batch_is_repeated_as_the_same_write(
     kms: NovaKms, nodes: list[MockNode]
 ) -> None:

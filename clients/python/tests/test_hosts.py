@@ -19,7 +19,6 @@ import threading
 from collections.abc import Callable, Iterator
 from pathlib import Path
 from typing import Any
-from urllib.parse import urlsplit
 
 import pytest
 from cryptography import x509
@@ -305,7 +304,7 @@ def test_proxy_is_the_one_that_all_clients_choose(
     for name, value in case["environment"].items():
         monkeypatch.setenv(name, value)
 
-    proxy = transport._proxy(urlsplit(transport.origin(case["url"])))
+    proxy = transport.Http()._options(transport.origin(case["url"])).get("proxy")
 
     assert (proxy and str(proxy.url.origin)) == case["proxy"]
 
@@ -328,7 +327,7 @@ def test_proxy_password_that_needs_encoding_is_explained(
     monkeypatch.setenv("https_proxy", f"http://me:{password}@127.0.0.1:1")
     monkeypatch.delenv("no_proxy", raising=False)
     with pytest.raises(ValueError, match="write them as %23") as e:
-        transport._proxy(urlsplit("https://kms.invalid"))
+        transport._proxy("https://kms.invalid")
 
     assert "hunter2" not in str(e.value)
 

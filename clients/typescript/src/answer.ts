@@ -11,6 +11,7 @@ import {
   type NovaKmsError,
 } from './errors.js';
 import { optionalAmount, optionalNumber, optionalText, type Json } from './json.js';
+import { requestLabel } from './request-ids.js';
 
 /** The code of a refusal that holds for one node only, which may not have seen a rotation yet. */
 export const UNKNOWN_GENERATION = 'unknown_generation';
@@ -23,7 +24,10 @@ const MAX_MESSAGE_LENGTH = 500;
 /** What a node answered. */
 export interface Answer {
   status: number;
-  /** The envelope's contents, or the plain body of a refusal that is not sealed. */
+  /**
+   * The envelope's contents, or the plain body of a refusal that is not sealed. The client adds the
+   * `request_id` to each refusal.
+   */
   fields: Json;
   /** Whether the node sealed it for exactly this request. */
   isProven?: boolean;
@@ -36,7 +40,7 @@ export interface Answer {
 export function errorOf({ status, fields, isProven }: Answer): NovaKmsError {
   const code = printable(fields.code);
   const doubt = isProven ? '' : ' (nothing proves that the node said so)';
-  const message = `${status} ${code}: ${printable(fields.message)}${doubt}`;
+  const message = `${status} ${code}: ${printable(fields.message)}${doubt}${requestLabel(fields.request_id)}`;
   if (status === 409) {
     const kind = code === 'expired' ? Expired : Conflict;
     return new kind(message, optionalText(fields.version), optionalNumber(fields.updated_at_ms));

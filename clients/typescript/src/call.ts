@@ -1,6 +1,7 @@
 import { IN_DOUBT, unlessInDoubt } from './doubt.js';
 import { NotReplicated, Unavailable, Undecided, type NovaKmsError } from './errors.js';
 import type { NodeClient } from './exchange.js';
+import { wayTo } from './http.js';
 import type { Json } from './json.js';
 import { doubtsOf, isInDoubt, isPlainGet, isPlainRead, transferMs, type Request } from './request.js';
 
@@ -54,7 +55,9 @@ export class Call {
     if (!isOvertaken) this.failedNodes.add(client);
     this.#errors.push(error);
     // The last attempt has little time, so its time-out says less than the earlier reason.
-    if (!isLate || !this.#reasons.has(url)) this.#reasons.set(url, error.message);
+    if (!isLate || !this.#reasons.has(url)) {
+      this.#reasons.set(url, error.message + (isLate ? wayTo(url) : ''));
+    }
     if (isOutage) this.#withoutChain.add(url);
   }
 

@@ -7,17 +7,34 @@ import { unescape } from 'node:querystring';
 import * as tls from 'node:tls';
 
 const CONNECT_MS = 10_000;
+// An alert is the server's complaint, and says nothing about its own certificate.
+const BAD_CERTIFICATE = /^(?!.*ALERT).*(CERT|UNABLE_TO_VERIFY|UNABLE_TO_GET_ISSUER|INVALID_CA)/;
+
+/** Authorities that replace the runtime's, unless they are extra. For a proxy they always are. */
+export interface Trust {
+  ca?: string[];
+  isExtra: boolean;
+}
 
 /** A connection could not be opened, so the server has received no request. */
 export class NotConnected extends Error {
-  /** @param proxyStatus the status with which a proxy refused the tunnel */
+  /**
+   * @param isAtProxy whether the proxy opened no tunnel
+   * @param proxyStatus the status with which it refused one
+   */
   constructor(
     message: string,
     readonly code = 'unknown',
+    readonly isAtProxy = false,
     readonly proxyStatus?: number,
   ) {
     super(message);
   }
+}
+
+/** Returns whether this side has rejected a TLS certificate. */
+export function isBadCertificate({ code = '' }: { code?: string }): boolean {
+  return BAD_CERTIFICATE.test(code);
 }
 
 /** Returns the module that speaks a URL's protocol. */
@@ -40,13 +57,37 @@ export function basic({ username, password }: URL): string | undefined {
 /**
  * Returns a connection that is ready for a request, or rejects with `NotConnected`.
  *
- * @param ca the trusted authorities, in place of the runtime's
  * @param signal ends the attempt. It has no effect on the result, which other calls may reuse
  */
-export async function connect(
+export function connect(
+  target: URL,
+  proxy: URL | undefined,
+  trust: Trust,
+  signal: AbortSignal,
+): Promise<net.Socket> {
+  return trusting(trust, (ca) => open(target, proxy, ca, trust, signal));
+}
+
+/**
+ * Node can't add to its own authorities, which its options and variables choose. So extra ones get
+ * a second attempt.
+ */
+function trusting(
+  { ca, isExtra }: Trust,
+  attempt: (ca: string[] | undefined) => Promise<net.Socket>,
+): Promise<net.Socket> {
+  if (!ca || !isExtra) return attempt(ca);
+  return attempt(undefined).catch((error: Error & { code?: string }) => {
+    if (!isBadCertificate(error)) throw error;
+    return attempt(ca);
+  });
+}
+
+async function open(
   target: URL,
   proxy: URL | undefined,
   ca: string[] | undefined,
+  trust: Trust,
   signal: AbortSignal,
 ): Promise<net.Socket> {
   const attempt = new AbortController();
@@ -57,7 +98,9 @@ export async function connect(
   let socket: net.Socket | undefined;
   try {
     if (proxy) {
-      socket = await tunnel(proxy, `${target.hostname}:${port}`, attempt.signal);
+      socket = await trusting({ ...trust, isExtra: true }, (proxyCa) =>
+        tunnel(proxy, `${target.hostname}:${port}`, proxyCa, attempt.signal),
+      );
     } else {
       socket = net.connect({ host, port, autoSelectFamily: true });
       await once(socket, 'connect', { signal: attempt.signal });
@@ -72,14 +115,19 @@ export async function connect(
     socket?.on('error', () => {}).destroy();
     if (error instanceof NotConnected) throw error;
     const { message, code } = error as NodeJS.ErrnoException;
-    throw new NotConnected(message, attempt.signal.aborted ? 'ETIMEDOUT' : code);
+    throw new NotConnected(message, attempt.signal.aborted ? 'ETIMEDOUT' : code, !socket);
   } finally {
     clearTimeout(timer);
     signal.removeEventListener('abort', stop);
   }
 }
 
-function tunnel(proxy: URL, authority: string, signal: AbortSignal): Promise<net.Socket> {
+function tunnel(
+  proxy: URL,
+  authority: string,
+  ca: string[] | undefined,
+  signal: AbortSignal,
+): Promise<net.Socket> {
   const { host, port } = endpointOf(proxy);
   const authorization = basic(proxy);
   const options = {
@@ -91,6 +139,8 @@ function tunnel(proxy: URL, authority: string, signal: AbortSignal): Promise<net
     path: authority,
     headers: { host: authority, ...(authorization && { 'proxy-authorization': authorization }) },
     agent: false,
+    autoSelectFamily: true,
+    ca,
     signal,
   };
   return new Promise((resolve, reject) => {
@@ -99,7 +149,7 @@ function tunnel(proxy: URL, authority: string, signal: AbortSignal): Promise<net
       .on('connect', ({ statusCode }, socket) => {
         if (statusCode === 200) return resolve(socket);
         socket.destroy();
-        reject(new NotConnected('the proxy refused the tunnel', undefined, statusCode));
+        reject(new NotConnected('the proxy refused the tunnel', undefined, true, statusCode));
       })
       .on('error', reject)
       .end();

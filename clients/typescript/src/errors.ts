@@ -1,4 +1,5 @@
 import { brand } from './brands.js';
+import { lastRequestId } from './request-ids.js';
 
 /** The base of all errors that the service or the way to it can cause. */
 export class NovaKmsError extends Error {
@@ -12,6 +13,14 @@ export class NovaKmsError extends Error {
   constructor(message: string) {
     super(message);
     this.name = new.target.name;
+  }
+
+  /**
+   * The id by which an operator finds the request in the node's logs, if a node responded. If
+   * several nodes did, it is the last one's. The message has the id of each.
+   */
+  get requestId(): string | undefined {
+    return lastRequestId(this.message);
   }
 }
 

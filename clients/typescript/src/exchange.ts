@@ -116,25 +116,25 @@ export class NodeClient {
   /** Returns those of `extensions` that the node's unsigned status does not list. */
   async lacks(extensions: string[], signal: AbortSignal): Promise<string[]> {
     if (extensions.length === 0) return [];
-    const { status, json } = await this.#http.send(this.#url, {
+    const { status, json, label } = await this.#http.send(this.#url, {
       method: 'GET',
       route: '/status',
       signal,
     });
     if (status !== 200 || !isObject(json.node))
-      throw new NoAnswer(`it answered /status with status ${status}`, false);
+      throw new NoAnswer(`it answered /status with status ${status}${label}`, false);
     const listed = json.node.protocol;
     return extensions.filter((name) => !Array.isArray(listed) || !listed.includes(name));
   }
 
   async #fetchNonce(signal: AbortSignal): Promise<string> {
-    const { status, json } = await this.#http
+    const { status, json, label } = await this.#http
       .send(this.#url, { method: 'GET', route: '/nonce', signal })
       .catch((error: NoAnswer) => {
         throw new NoAnswer(error.message, false, error.isPermanent);
       });
     if (status !== 200 || !isNonce(json.nonce)) {
-      throw new NoAnswer(`it answered /nonce with status ${status} and no nonce`, false);
+      throw new NoAnswer(`it answered /nonce with status ${status} and no nonce${label}`, false);
     }
     return json.nonce;
   }
@@ -172,9 +172,18 @@ export class NodeClient {
         throw error;
       });
     const ms = performance.now() - start;
-    const answer = await this.#answer(response, signature, bound, signal);
+    const answer = await this.#answer(response, signature, bound, signal).catch((error: Error) => {
+      if (error instanceof NoAnswer) error.message += response.label;
+      throw error;
+    });
     if (answer.status === 200 && !isEchoed(request, answer.fields))
-      throw new NoAnswer(ANOTHER_REQUEST);
+      throw new NoAnswer(ANOTHER_REQUEST + response.label);
+    const { results } = answer.fields;
+    const entries: unknown[] = request.entries && Array.isArray(results) ? results : [];
+    const refusals = entries.filter(isObject).filter(({ status }) => status !== 200);
+    for (const refusal of answer.status === 200 ? refusals : [answer.fields]) {
+      refusal.request_id = response.headers['x-request-id'];
+    }
     // After a time-out, the call has gone on without this answer.
     signal.throwIfAborted();
     const size = response.bytes.length + (body?.encrypted_data?.length ?? 0);

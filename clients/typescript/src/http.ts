@@ -5,15 +5,24 @@ import { readFileSync } from 'node:fs';
 import type { Agent, IncomingMessage } from 'node:http';
 import type { Socket } from 'node:net';
 import { brand } from './brands.js';
-import { basic, connect, endpointOf, NotConnected, protocolOf } from './connections.js';
+import {
+  basic,
+  connect,
+  endpointOf,
+  isBadCertificate,
+  NotConnected,
+  protocolOf,
+  type Trust,
+} from './connections.js';
 import { parseObject, type Json } from './json.js';
 import { proxyFor } from './proxies.js';
+import { requestLabel } from './request-ids.js';
 
 const MAX_RESPONSE_BYTES = 64 << 20;
 // Shorter than the servers' own limits, so that no request meets a connection that is closing.
 const IDLE_MS = 20_000;
-// An alert is the server's complaint, and says nothing about its own certificate.
-const BAD_CERTIFICATE = /^(?!.*ALERT).*(CERT|UNABLE_TO_VERIFY|UNABLE_TO_GET_ISSUER|INVALID_CA)/;
+const TRUST_ADVICE =
+  "name the certificate authority in NOVA_KMS_CLIENT_CA_FILE, or with 'caFile' if your code builds the client";
 
 /** No trustworthy response came from one server. */
 export class NoAnswer extends Error {
@@ -41,6 +50,8 @@ export interface Response {
   bytes: Uint8Array;
   text: string;
   json: Json;
+  /** The request's id, as it ends a message. */
+  label: string;
 }
 
 /** Is told the number of bytes whenever a part of a response arrives. */
@@ -58,12 +69,17 @@ export interface Exchange {
 
 /** Connections that are kept and shared. Idle ones do not keep the process alive. */
 export class Http {
-  readonly #ca: string[] | undefined;
+  readonly #trust: Trust;
+  readonly #trustAdvice: string;
   readonly #agents = new Map<string, Agent>();
 
-  /** @param caFile a PEM file with the trusted authorities, in place of Node's */
-  constructor(caFile?: string) {
-    this.#ca = caFile === undefined ? undefined : readAuthorities(caFile);
+  /**
+   * @param caFile a PEM file with the trusted authorities, in place of Node's unless `isExtra`
+   * @param trustAdvice what to do about a certificate of another authority
+   */
+  constructor(caFile?: string, { isExtra = false, trustAdvice = TRUST_ADVICE } = {}) {
+    this.#trust = { ca: caFile === undefined ? undefined : readAuthorities(caFile), isExtra };
+    this.#trustAdvice = trustAdvice;
   }
 
   /** Sends one request and never follows a redirect. Rejects with `NoAnswer`. */
@@ -87,7 +103,7 @@ export class Http {
       // Node passes every option except `signal` on to the agent.
       connecting: signal,
       // Older versions of Bun open the connection themselves.
-      ca: this.#ca,
+      ca: this.#trust.isExtra ? undefined : this.#trust.ca,
     };
     try {
       signal.throwIfAborted();
@@ -104,9 +120,10 @@ export class Http {
         bytes,
         text,
         json: parseObject(text) ?? {},
+        label: requestLabel(response.headers['x-request-id']),
       };
     } catch (error) {
-      throw failure(error as NodeJS.ErrnoException);
+      throw failure(error as NodeJS.ErrnoException, proxyFor(base, process.env), this.#trustAdvice);
     }
   }
 
@@ -125,12 +142,18 @@ export class Http {
         createConnection: (
           { connecting }: { connecting: AbortSignal },
           done: (error: Error | null, socket?: Socket) => void,
-        ) => void connect(target, proxy, this.#ca, connecting).then((s) => done(null, s), done),
+        ) => void connect(target, proxy, this.#trust, connecting).then((s) => done(null, s), done),
       });
       this.#agents.set(target.origin, agent);
     }
     return agent;
   }
+}
+
+/** Returns the end of a message about a time-out at `url`, which names its proxy, if any. */
+export function wayTo(url: URL | string): string {
+  const proxy = proxyFor(new URL(url), process.env);
+  return proxy ? ` through the proxy ${proxy.host}` : '';
 }
 
 async function readBody(response: IncomingMessage, onProgress?: Progress): Promise<Uint8Array> {
@@ -154,31 +177,34 @@ function readAuthorities(file: string): string[] {
   return certificates.map((pem) => new X509Certificate(pem).toString());
 }
 
-function failure(error: NodeJS.ErrnoException): NoAnswer {
+function failure(error: NodeJS.ErrnoException, proxy: URL | undefined, trustAdvice: string): NoAnswer {
   if (error instanceof NoAnswer) return error;
   const { code = 'unknown', message } = error;
   // Only the phase shows that no byte was written. The other side can cause any error code.
   const mayHaveActed = !(error instanceof NotConnected);
-  const proxyStatus = error instanceof NotConnected ? error.proxyStatus : undefined;
-  if (proxyStatus === 407) {
-    return new NoAnswer(
-      "the proxy wants a valid user and password (407); put them in the proxy's URL",
-      false,
-      true,
-    );
-  }
-  if (proxyStatus) {
-    return new NoAnswer(
-      "the proxy did not connect; an enclave's egress.allow must list this host",
-      false,
-    );
-  }
-  if (BAD_CERTIFICATE.test(code)) {
-    const advice =
-      "check the URL, or name the certificate authority with 'caFile' or NOVA_KMS_CLIENT_CA_FILE";
-    const reason = `its TLS certificate was rejected (${message}); ${advice}`;
+  const hop = `the proxy ${proxy?.host}`;
+  if (error instanceof NotConnected && error.proxyStatus) return refusal(hop, error.proxyStatus);
+  const isAtProxy = error instanceof NotConnected && error.isAtProxy;
+  if (isBadCertificate(error)) {
+    const whose = isAtProxy ? `the TLS certificate of ${hop}` : 'its TLS certificate';
+    const reason = `${whose} was rejected (${message}); check the URL, or ${trustAdvice}`;
     return new NoAnswer(reason, mayHaveActed, true);
   }
-  const reason = mayHaveActed ? 'the exchange failed' : "can't connect";
+  if (isAtProxy) {
+    return new NoAnswer(`can't connect to ${hop} (${code}); check https_proxy and http_proxy`, false);
+  }
+  const way = proxy ? ` through ${hop}` : '';
+  const reason = mayHaveActed ? `the exchange${way} failed` : `can't connect${way}`;
   return new NoAnswer(`${reason} (${code})`, mayHaveActed);
+}
+
+function refusal(proxy: string, status: number): NoAnswer {
+  if (status >= 500 || status === 408 || status === 429) {
+    return new NoAnswer(`${proxy} could not connect to it (${status})`, false);
+  }
+  const reason =
+    status === 407
+      ? "wants a valid user and password (407); put them in the proxy's URL"
+      : `refused to connect to it (${status}); have the proxy allow this host and port (an enclave's egress.allow), or add it to no_proxy`;
+  return new NoAnswer(`${proxy} ${reason}`, false, true);
 }

@@ -24,13 +24,13 @@ export async function requireCertificate(
   clusterKey: Hex,
   signal: AbortSignal,
 ): Promise<void> {
-  const { status, json } = await http
+  const { status, json, label } = await http
     .send(new URL(node.url), { method: 'GET', route: CLUSTER_KEY_ROUTE, signal })
     .catch((error: NoAnswer) => {
       throw new NoAnswer(error.message, false, error.isPermanent);
     });
   if (status === 429 || status >= 500) {
-    throw new NoAnswer(`it answered ${CLUSTER_KEY_ROUTE} with status ${status}`, false);
+    throw new NoAnswer(`it answered ${CLUSTER_KEY_ROUTE} with status ${status}${label}`, false);
   }
   const keyHash = createHash('sha256').update(fromHex('teePubkey', node.teePubkey)).digest('hex');
   const digest = messageHash(`NovaKMS:NodeKey:${node.wallet}:${keyHash}`);

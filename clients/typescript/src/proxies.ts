@@ -13,7 +13,8 @@ export function proxyFor(target: URL, environment: Environment): URL | undefined
   // Other programs may use a SOCKS proxy in that variable.
   const isForHttp = !forAll.includes('://') || /^https?:/i.test(forAll);
   const proxy = variable(`${target.protocol.slice(0, -1)}_proxy`) || (isForHttp && forAll);
-  const { host, port } = endpointOf(target);
+  const { host: written, port } = endpointOf(target);
+  const host = written.replace(/\.$/, '');
   const entries = [
     ...ALWAYS_DIRECT,
     ...variable('no_proxy')
@@ -31,7 +32,7 @@ export function proxyFor(target: URL, environment: Environment): URL | undefined
   return readUrl('the proxy in the environment', url);
 }
 
-/** An entry is `*`, a domain, an address or an IPv4 block, and may have a port. */
+/** An entry is `*`, a domain, an address or a block of addresses, and may have a port. */
 function covers(entry: string, host: string, port: number): boolean {
   const [, bracketed, plain, entryPort] = /^(?:\[(.*)\]|([^:]*))(?::(\d+))?$/.exec(entry) ?? [];
   const name = bracketed ?? plain ?? entry;

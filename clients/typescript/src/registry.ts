@@ -12,7 +12,7 @@ import {
   word,
   type Hex,
 } from './ethereum.js';
-import { Http, NoAnswer } from './http.js';
+import { Http, NoAnswer, wayTo } from './http.js';
 import { isObject, optionalText } from './json.js';
 import { RATE_LIMITED, ChainProvider } from './chain-provider.js';
 import { mapLimited, Slots } from './slots.js';
@@ -48,6 +48,8 @@ export interface RegistryOptions {
   rpcUrl?: string;
   /** A PEM file with the provider's certificate authority, if it is not a public one. */
   caFile?: string;
+  /** Whether the public authorities are trusted beside those in `caFile`. */
+  trustsPublic?: boolean;
 }
 
 /** What a key proof is checked against. The hash is zero if it is unset. */
@@ -77,11 +79,11 @@ export class Registry implements Directory {
   #nodes: readonly Node[] = [];
   #readAt = 0;
 
-  constructor({ address, kmsAppId, rpcUrl = HELIOS_URL, caFile }: RegistryOptions) {
+  constructor({ address, kmsAppId, rpcUrl = HELIOS_URL, caFile, trustsPublic }: RegistryOptions) {
     this.#address = readAddress('address', address);
     this.#appId = readUnsigned('kmsAppId', kmsAppId);
     this.#url = readUrl('rpcUrl', rpcUrl);
-    this.#http = new Http(caFile);
+    this.#http = new Http(caFile, { isExtra: trustsPublic });
     this.#provider = new ChainProvider(this.#http, this.#url);
   }
 
@@ -164,7 +166,8 @@ export class Registry implements Directory {
   /** Names the provider by its origin only, because the rest of its URL may be an API key. */
   #failure(error: unknown): Unavailable {
     if (!(error instanceof NoAnswer || error instanceof TimeUp)) throw error;
-    const why = error instanceof TimeUp && this.#provider.isLimited ? RATE_LIMITED : error.message;
+    const late = this.#provider.isLimited ? RATE_LIMITED : error.message + wayTo(this.#url);
+    const why = error instanceof TimeUp ? late : error.message;
     return new Unavailable(`the chain at ${this.#url.origin}: ${why}`);
   }
 

@@ -47,7 +47,9 @@ export function chainOf(rpc: Rpc): Chain {
 }
 
 function overHttp(url: URL): Chain {
-  const http = new Http();
+  const http = new Http(undefined, {
+    trustAdvice: 'name the certificate authority in NODE_EXTRA_CA_CERTS',
+  });
   // The rest of the URL may be an API key.
   const failure = (reason: string) => new Unavailable(`the chain at ${url.origin}: ${reason}`);
   return async (method, params = []) => {

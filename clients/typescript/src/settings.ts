@@ -53,12 +53,14 @@ export function configuredWay(environment: Environment): [way: Way, timeoutMs?: 
     return [capsuleWay(capsule, trustsAbsence, pin, variables), timeoutMs];
   }
   if (via !== 'nodes') throw new TypeError(`${PREFIX}VIA must be 'nodes' or 'capsule'`);
+  const http = variables.optional('CA_FILE', (path) => new Http(path)) ?? new Http();
   const registry = new Registry({
     address: variables.required('REGISTRY', address),
     kmsAppId: variables.required('KMS_APP_ID', (text) => readUnsigned('value', text)),
     rpcUrl: variables.required('RPC_URL', url),
+    caFile: variables.optional('CA_FILE', (path) => path),
+    trustsPublic: true,
   });
-  const http = variables.optional('CA_FILE', (path) => new Http(path)) ?? new Http();
   const directory = withFallback(registry, variables.optional('FALLBACK_NODES', urls), http, pin);
   return [new Cluster(directory, keysOf(variables, capsule), http, pin), timeoutMs];
 }

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { createHash, generateKeyPairSync, randomBytes } from 'node:crypto';
 import { test, type TestContext } from 'node:test';
-import { AppKeys, NovaKms, op, type Node } from 'nova-kms';
+import { AppKeys, NovaKms, op, Refused, type Node } from 'nova-kms';
 import { serve } from './programs.js';
 
 /** How a node's responses differ from a current node's response to `get('k')`. */
@@ -14,6 +14,7 @@ interface Conduct {
   isUnsealed?: boolean;
   isUnsigned?: boolean;
   replays?: boolean;
+  requestId?: string;
 }
 
 const NO_RESULT = /the first round had no result/;
@@ -45,6 +46,7 @@ async function start(t: TestContext, conduct: Conduct): Promise<Node> {
     const { nonce, ciphertext } = keys.seal(app.publicKey, JSON.stringify(fields));
     if (!own.replays) envelope = { nonce: hex(nonce), encrypted_data: hex(ciphertext) };
     const receipt = keys.sign(`NovaKMS:Response:${signature}:${keys.address}`);
+    if (own.requestId) response.setHeader('x-request-id', own.requestId);
     response.writeHead(status, own.isUnsigned ? {} : { 'x-kms-response-signature': receipt });
     const refusal = own.isUnsealed ? {} : { sealed: envelope };
     return response.end(JSON.stringify(status === 200 ? envelope : refusal));
@@ -119,5 +121,16 @@ test('an invalid field of a genuine response is named', async (t) => {
   for (const [name, fields, call] of cases) {
     conduct.fields = fields;
     assert.match(String(await call().catch(String)), new RegExp(`no valid '${name}'`));
+  }
+});
+
+test("a batch's failed entry has the request's id, if that is valid", async (t) => {
+  const results = Array(2).fill({ status: 400, code: 'bad_request' });
+  for (const [requestId, expected] of [['a.B-1_', 'a.B-1_'], ['not valid']]) {
+    const node = await start(t, { fields: { results }, requestId });
+    const [error] = await NovaKms.nodes([node], { keys: app }).batch([op.get('a'), op.get('b')]);
+
+    assert.ok(error instanceof Refused);
+    assert.equal(error.requestId, expected);
   }
 });

@@ -17,6 +17,7 @@ from .errors import (
     StorageFull,
     Unavailable,
     Undecided,
+    request_label,
 )
 
 OK = 200
@@ -36,6 +37,9 @@ UNKNOWN_GENERATION = "unknown_generation"
 
 ATTESTATION_REQUIRED = "attestation_required"
 """The code with which a node asks for proof of the enclave that this instance runs in."""
+
+REQUEST_ID = "request_id"
+"""The field in which the client keeps the ``X-Request-Id`` of a refusal."""
 
 FINAL = (Conflict, Refused, StorageFull)
 """Errors that every node would tell."""
@@ -99,6 +103,7 @@ class Answer:
         words = f"{self.status} {self.code}: {self._text('message')}"
         if not self.is_proven:
             words += " (nothing proves that the node said so)"
+        words += request_label(self.fields.get(REQUEST_ID))
         if self.status == CONFLICT:
             kind = Expired if self.code == "expired" else Conflict
             return kind(words, self.fields.get("version"), self.fields.get("updated_at_ms"))

@@ -18,6 +18,7 @@ from typing import Any, TypeVar
 
 import httpcore
 
+from .network_errors import HandshakeError
 from .runtime import TimeUp, within
 
 T = TypeVar("T")
@@ -55,7 +56,7 @@ class _Stream(httpcore.AsyncNetworkStream):
         try:
             await secured.shake_hands()
         except (ssl.SSLError, httpcore.NetworkError) as e:
-            raise httpcore.ConnectError(e) from None
+            raise HandshakeError(e, server_hostname) from None
         return secured
 
     async def aclose(self) -> None:

@@ -8,9 +8,10 @@ from typing import Any
 
 from .answer import FINAL, NOT_FOUND, OK, UNAVAILABLE, Answer
 from .errors import Refused, Unavailable, Undecided
+from .network_errors import NoAnswer
 from .request import BATCH, MAX_IN_FLIGHT, Deadline, NoBatches, Request
 from .runtime import Slot, Slots, TimeUp, sleep, within
-from .transport import Http, NoAnswer, Response, check_url, parse_object
+from .transport import Http, Response, check_url, parse_object
 
 _ROUTES = {
     ("POST", "/kms/derive"): "/v1/kms/derive",

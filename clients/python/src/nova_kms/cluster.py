@@ -38,13 +38,14 @@ from .exchange import NodeClient
 from .fallback import Fallback
 from .jobs import Job
 from .keys import Keys
+from .network_errors import NoAnswer
 from .own_writes import OwnWrites
 from .pin import NOT_CERTIFIED, NotCertified
 from .race import Attempt, Race
 from .registry import Registry
 from .request import BATCH, MAX_IN_FLIGHT, Deadline, NoBatches, Node, Request
 from .runtime import Slot, Slots, TimeUp, sleep, watched, within
-from .transport import Http, NoAnswer
+from .transport import Http, way_to
 
 _FIRST_PAUSE = 0.1
 _LONGEST_PAUSE = 2.0
@@ -361,7 +362,7 @@ class Cluster:
         except NoAnswer as e:
             return _Failure(node, Unavailable, str(e), is_permanent=e.is_permanent)
         except TimeUp:
-            words = f"no answer within {attempt.elapsed:.1f} s"
+            words = f"no answer within {attempt.elapsed:.1f} s{way_to(node.url)}"
             return _Failure(
                 node, Unavailable, words, is_late=True, is_overtaken=attempt.is_overtaken
             )

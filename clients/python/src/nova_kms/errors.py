@@ -2,6 +2,16 @@
 
 from __future__ import annotations
 
+import re
+
+_REQUEST = re.compile(r" \[request ([A-Za-z0-9._-]{1,64})\]")
+
+
+def request_label(request_id: object) -> str:
+    """Returns how a node's log names a request, to end a message; empty if the id is not valid."""
+    label = f" [request {request_id}]"
+    return label if isinstance(request_id, str) and _REQUEST.fullmatch(label) else ""
+
 
 class NovaKmsError(Exception):
     """Nova KMS did not do what was asked; the base of all errors of this package.
@@ -12,6 +22,14 @@ class NovaKmsError(Exception):
     """
 
     index: int | None = None
+
+    @property
+    def request_id(self) -> str | None:
+        """The id by which an operator finds the request in the node's logs, if a node responded.
+
+        If several nodes did, it is the last one's. The message has the id of each.
+        """
+        return next(reversed(_REQUEST.findall(str(self))), None)
 
 
 class Undecided(NovaKmsError):

@@ -12,12 +12,22 @@ from collections.abc import Callable, Mapping
 from typing import Any
 
 from . import eip191
-from .answer import ATTESTATION_REQUIRED, FORBIDDEN, NOT_FOUND, OK, SERVER_ERROR, TOO_MANY, Answer
+from .answer import (
+    ATTESTATION_REQUIRED,
+    FORBIDDEN,
+    NOT_FOUND,
+    OK,
+    REQUEST_ID,
+    SERVER_ERROR,
+    TOO_MANY,
+    Answer,
+)
 from .envelope import Envelope
 from .keys import Keys, attestation_of, from_hex
+from .network_errors import NoAnswer
 from .pin import require_certificate
 from .request import DATA, PROBE_PATH, Node, Request
-from .transport import Http, NoAnswer, Response, parse_object
+from .transport import Http, Response, parse_object
 
 _KEPT_NONCES = 64
 # A node refuses an expired nonce without a seal, which would leave a write in doubt.
@@ -133,7 +143,7 @@ class NodeClient:
         response = await self._http.send("GET", self.node.url + "/status")
         node = response.json().get("node")
         if response.status != OK or not isinstance(node, dict):
-            raise NoAnswer(f"it answered /status with {response.status}")
+            raise NoAnswer(f"it answered /status with {response.status}{response.label}")
         listed = node.get("protocol")
         return sorted(
             name for name in extensions if not isinstance(listed, list) or name not in listed
@@ -150,7 +160,7 @@ class NodeClient:
         response = await self._http.send("GET", self.node.url + "/nonce")
         nonce = response.json().get("nonce")
         if response.status != OK or not isinstance(nonce, str) or not nonce.isascii():
-            raise NoAnswer(f"it gave no nonce, but {response.status}")
+            raise NoAnswer(f"it gave no nonce, but {response.status}{response.label}")
         return nonce
 
     async def _send(self, request: Request, nonce: str) -> Answer:
@@ -179,7 +189,10 @@ class NodeClient:
                 request.settle_attempt()
             raise
         seconds = time.monotonic() - start
-        answer = await self._check(request, response, signature, bound)
+        try:
+            answer = await self._check(request, response, signature, bound)
+        except NoAnswer as e:
+            raise NoAnswer(f"{e}{response.label}", is_permanent=e.is_permanent) from None
         size = len(response.body) + (len(body["encrypted_data"]) if body else 0)
         if answer.status == OK and request.is_local and size <= _MAX_TIMED_BYTES:
             self._on_latency(self.node, seconds)
@@ -207,6 +220,10 @@ class NodeClient:
         fields = await self._open(response.json(), asked)
         if not request.is_echoed_by(fields):
             raise NoAnswer("its answer belongs to another request")
+        results = fields.get("results") if request.entries else None
+        for result in results if isinstance(results, list) else ():
+            if isinstance(result, dict) and result.get("status") != OK:
+                result[REQUEST_ID] = response.request_id
         return Answer(OK, fields, is_proven=True, is_signed=True)
 
     async def _seal(self, request: Request, bound: Mapping[str, str], now: float) -> dict[str, str]:
@@ -239,7 +256,7 @@ class NodeClient:
         after = response.headers.get("retry-after", "")
         return Answer(
             response.status,
-            fields,
+            {**fields, REQUEST_ID: response.request_id},
             is_proven=is_proven,
             is_signed=is_signed,
             retry_after=float(after) if after.isdecimal() else 0,

@@ -11,11 +11,12 @@ import time
 from collections.abc import Sequence
 
 from .errors import Unavailable
+from .network_errors import NoAnswer
 from .pin import require_certificate
 from .registry import Registry
 from .request import Deadline, Node
 from .runtime import Slot, Slots, TimeUp, gather, sleep, within
-from .transport import Http, NoAnswer
+from .transport import Http
 
 _FIRST_SECONDS = 3.0
 _MAX_AGE = 60.0
@@ -99,7 +100,9 @@ class Fallback:
             with contextlib.suppress(ValueError):
                 node = Node(url, str(status.get("tee_wallet")), str(status.get("tee_pubkey")))
         if node is None:
-            raise NoAnswer(f"its /status ({response.status}) names no wallet and key")
+            raise NoAnswer(
+                f"its /status ({response.status}) names no wallet and key{response.label}"
+            )
         await require_certificate(self._http, node, self._pin)
         return node
 

@@ -9,8 +9,9 @@ from typing import Protocol
 
 from . import eip191, secp256k1
 from .envelope import Envelope, EnvelopeCipher
+from .network_errors import NoAnswer
 from .privacy import hides_frames, stays_in_process
-from .transport import Http, NoAnswer, check_url
+from .transport import Http, check_url
 
 CAPSULE_URL = "http://127.0.0.1:18000"
 """Where the Capsule runtime listens inside an enclave, unless the manifest says otherwise."""

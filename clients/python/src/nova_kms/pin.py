@@ -7,8 +7,9 @@ import hashlib
 
 from . import eip191
 from .answer import SERVER_ERROR, TOO_MANY
+from .network_errors import NoAnswer
 from .request import Node
-from .transport import Http, NoAnswer
+from .transport import Http
 
 CLUSTER_KEY_ROUTE = "/.well-known/cluster-key"
 NOT_CERTIFIED = "not_certified"
@@ -30,7 +31,9 @@ async def require_certificate(http: Http, node: Node, cluster_key: str) -> None:
     """
     response = await http.send("GET", node.url + CLUSTER_KEY_ROUTE)
     if response.status == TOO_MANY or response.status >= SERVER_ERROR:
-        raise NoAnswer(f"it answered {CLUSTER_KEY_ROUTE} with status {response.status}")
+        raise NoAnswer(
+            f"it answered {CLUSTER_KEY_ROUTE} with status {response.status}{response.label}"
+        )
     key_hash = hashlib.sha256(bytes.fromhex(node.public_key)).hexdigest()
     text = f"NovaKMS:NodeKey:{node.wallet}:{key_hash}"
     certificates = response.json().get("certificates")

@@ -21,13 +21,14 @@ from .ethereum import (
     to_hex,
 )
 from .generations import check_generation
+from .network_errors import NoAnswer
 from .pin import CLUSTER_KEY_ROUTE
 from .policy import Policy
 from .registry import ClusterState, Registry
 from .request import Deadline, Node
 from .runtime import Session, TimeUp, gather, within
 from .snapshots import snapshots_arguments
-from .transport import Http, NoAnswer, parse_object
+from .transport import Http, parse_object
 from .typed_data import typed_data_digest, typed_data_fields
 
 _NO_POLICY = to_hex(bytes(32))

@@ -7,8 +7,9 @@ import re
 from http import HTTPStatus
 from typing import Any, Literal
 
+from .network_errors import NoAnswer
 from .runtime import blocking_call, sleep
-from .transport import Http, NoAnswer, Response
+from .transport import Http, Response
 
 RATE_LIMITED = "its rate limit is exceeded"
 

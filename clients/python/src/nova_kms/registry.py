@@ -14,10 +14,11 @@ from typing import Any, NamedTuple
 from .errors import InvalidProof, Unavailable
 from .ethereum import read_unsigned
 from .keys import from_hex
+from .network_errors import NoAnswer
 from .provider import RATE_LIMITED, Provider, describe_refusal
 from .request import Deadline, Node
 from .runtime import Slot, Slots, TimeUp, gather, sleep, within
-from .transport import Http, NoAnswer, check_url, origin
+from .transport import Http, check_url, origin, way_to
 
 HELIOS_URL = "http://127.0.0.1:18545"
 """Where an enclave's own light client of the chain listens."""
@@ -77,6 +78,7 @@ class Registry:
         rpc_url: str = HELIOS_URL,
         *,
         ca: str | os.PathLike[str] | None = None,
+        trusts_public: bool = False,
     ) -> None:
         """Asks nothing yet.
 
@@ -85,6 +87,7 @@ class Registry:
             kms_app_id: The app that the nodes are instances of.
             rpc_url: A provider of the chain. It is believed: one that lies names other nodes.
             ca: A PEM file with the provider's certificate authority, if it is not a public one.
+            trusts_public: Whether the public authorities are trusted beside those in ``ca``.
         """
         try:
             import eth_abi.abi  # noqa: F401, PLC0415
@@ -93,7 +96,7 @@ class Registry:
         self._address = address
         self._app_id = kms_app_id
         self._rpc_url = check_url("rpc_url", rpc_url)
-        self._http = Http(ca)
+        self._http = Http(ca, is_extra=trusts_public)
         self._provider = Provider(self._http, self._rpc_url)
         self._nodes: Sequence[Node] = ()
         self._read_at = 0.0
@@ -146,7 +149,11 @@ class Registry:
         return ClusterState(number, secret_hash, nodes, unreachable)
 
     def _failure(self, error: Exception) -> str:
-        late = RATE_LIMITED if self._provider.is_limited else "no answer in time"
+        late = (
+            RATE_LIMITED
+            if self._provider.is_limited
+            else f"no answer in time{way_to(self._rpc_url)}"
+        )
         return f"the chain at {origin(self._rpc_url)}: {str(error) or late}"
 
     async def _refreshed(self, deadline: Deadline, max_age: float) -> Sequence[Node]:

@@ -84,13 +84,15 @@ class Settings:
             return Capsule(capsule, trusts_absence=bool(self._optional("TRUSTS_ABSENCE", _boolean)))
         if via != "nodes":
             raise ValueError(f"{PREFIX}VIA must be 'nodes' or 'capsule'")
+        http = self._optional("CA_FILE", Http) or Http()
         registry = Registry(
             self._required("REGISTRY", _address),
             self._required("KMS_APP_ID", int),
             self._required("RPC_URL", _url),
+            ca=self._text("CA_FILE") or None,
+            trusts_public=True,
         )
         keys = self._keys(capsule)
-        http = self._optional("CA_FILE", Http) or Http()
         return Cluster(self.with_fallback(registry, http, cluster_key), keys, http, cluster_key)
 
     def _keys(self, capsule: str) -> Keys:

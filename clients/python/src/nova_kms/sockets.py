@@ -11,6 +11,8 @@ import contextlib
 import contextvars
 import encodings.idna  # noqa: F401 - a lazy import can deadlock a process that is forked meanwhile
 import ipaddress
+import itertools
+import math
 import socket
 import ssl
 from collections.abc import Callable, Iterable
@@ -19,9 +21,11 @@ from typing import Any
 import httpcore
 
 from .background import in_thread
+from .network_errors import HandshakeError
 from .runtime import BlockingCall, TimeUp, blocking_call, current_watch
 
 _WRITE_BYTES = 16 * 1024
+_SECONDS_PER_ADDRESS = 1.0
 
 
 def _call() -> BlockingCall:
@@ -80,7 +84,10 @@ class _Stream(httpcore.NetworkStream):
     def _secure(self, context: ssl.SSLContext, host: str | None) -> httpcore.NetworkStream:
         with contextlib.ExitStack() as on_failure:
             on_failure.callback(self.close)
-            secured = self._stream.start_tls(context, host, _call().remaining())
+            try:
+                secured = self._stream.start_tls(context, host, _call().remaining())
+            except httpcore.ConnectError as e:
+                raise HandshakeError(e.args[0] if e.args else e, host) from None
             on_failure.pop_all()
         return _Stream(secured)
 
@@ -106,11 +113,14 @@ class DeadlineSockets(httpcore.NetworkBackend):
 
     def _connect(self, host: str, port: int) -> httpcore.NetworkStream:
         call, sockets = _call(), httpcore.SyncBackend()
-        *others, last = _addresses(host, call)
-        for position, address in enumerate(others):
-            share = call.remaining() / (len(others) + 1 - position)
+        addresses = _addresses(host, call)
+        # Each address first gets a second, so that a silent one does not hold up the others.
+        limits = (_SECONDS_PER_ADDRESS, math.inf) if addresses[1:] else (math.inf,)
+        *others, (_, last) = itertools.product(limits, addresses)
+        for position, (limit, address) in enumerate(others):
+            share = call.remaining() / (len(addresses) - position % len(addresses))
             with contextlib.suppress(httpcore.ConnectError, httpcore.ConnectTimeout):
-                return _Stream(sockets.connect_tcp(address, port, share))
+                return _Stream(sockets.connect_tcp(address, port, min(share, limit)))
         return _Stream(sockets.connect_tcp(last, port, call.remaining()))
 
 

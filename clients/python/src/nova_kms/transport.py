@@ -21,6 +21,8 @@ import certifi
 import httpcore
 
 from .async_sockets import AsyncSockets
+from .errors import request_label
+from .network_errors import NoAnswer, check_forwarded, connect_failure, through, tunnel_failure
 from .proxies import proxy_for
 from .runtime import PerLoop, PerProcess, TimeUp, blocking_call, current_watch
 from .sockets import DeadlineSockets
@@ -34,22 +36,6 @@ _LIMITS: Mapping[str, Any] = {
 }
 _HEADERS = {"accept": "application/json", "accept-encoding": "identity", "user-agent": "nova-kms"}
 _URL_CHARACTERS = "%/:=&?~+!$,;'@()*[]"
-
-
-class NoAnswer(Exception):
-    """No answer came that can be believed.
-
-    Attributes:
-        may_have_acted: Whether the other side may have done what was asked.
-        is_permanent: Whether a retry will fail too, because the client is misconfigured.
-    """
-
-    def __init__(
-        self, message: str, may_have_acted: bool = True, *, is_permanent: bool = False
-    ) -> None:
-        super().__init__(message)
-        self.may_have_acted = may_have_acted
-        self.is_permanent = is_permanent
 
 
 def origin(url: str) -> str:
@@ -97,6 +83,16 @@ class Response:
         """Whether the status is 200."""
         return self.status == HTTPStatus.OK
 
+    @property
+    def request_id(self) -> str | None:
+        """The unchecked ``X-Request-Id``."""
+        return self.headers.get("x-request-id")
+
+    @property
+    def label(self) -> str:
+        """The request's id, as it ends a message."""
+        return request_label(self.request_id)
+
     def json(self) -> dict[str, Any]:
         """The body, an object; empty where it is none."""
         try:
@@ -106,12 +102,25 @@ class Response:
 
 
 @functools.cache
-def _usual_trust() -> ssl.SSLContext:
-    """One for all: to read the certificates takes longer than most requests."""
+def _usual_trust(extra: str | None = None) -> ssl.SSLContext:
+    """Trusts the public authorities and those in ``extra``. Reading them takes long."""
     file, folder = os.environ.get("SSL_CERT_FILE"), os.environ.get("SSL_CERT_DIR")
     if folder and not file:
-        return ssl.create_default_context(capath=folder)
-    return ssl.create_default_context(cafile=file or certifi.where())
+        trust = ssl.create_default_context(capath=folder)
+    else:
+        trust = ssl.create_default_context(cafile=file or certifi.where())
+    if extra:
+        trust.load_verify_locations(cadata=extra)
+    return trust
+
+
+@functools.cache
+def _proxy_trust(extra: str | None) -> ssl.SSLContext:
+    """Trusts the system's authorities too, where a company installs that of its proxy."""
+    trust = httpcore.default_ssl_context()
+    if extra:
+        trust.load_verify_locations(cadata=extra)
+    return trust
 
 
 class _Pools:
@@ -139,13 +148,16 @@ def _close_blocking(pools: PerProcess[_Pools]) -> None:
 class Http:
     """Connections that are kept and shared by the requests of one process or event loop."""
 
-    def __init__(self, ca: str | os.PathLike[str] | None = None) -> None:
+    def __init__(self, ca: str | os.PathLike[str] | None = None, *, is_extra: bool = False) -> None:
         """Opens nothing yet.
 
         Args:
             ca: File with the certificates that are trusted, PEM; None for the usual ones.
+            is_extra: Whether the usual ones are trusted too. For a proxy they always are.
         """
-        self._trust = _read_authorities(ca) if ca else None
+        self._authorities: str | None
+        self._authorities, trust = _read_authorities(ca) if ca else (None, None)
+        self._trust = None if is_extra else trust
         self._of_process = PerProcess(_Pools)
         self._of_loop: PerLoop[dict[str, list[_Line]]] = PerLoop(dict)
         weakref.finalize(self, _close_blocking, self._of_process)
@@ -165,18 +177,23 @@ class Http:
         try:
             request = _request(method, urlsplit(url), headers or {}, body)
             if blocking_call() is None:
-                return await self._send_async(origin(url), request)
-            return self._send_blocking(origin(url), request)
+                response = await self._send_async(origin(url), request)
+            else:
+                response = self._send_blocking(origin(url), request)
         except httpcore.TimeoutException:
             raise TimeUp from None
         except httpcore.ConnectError as e:
             # Only this error precedes the request's first byte. A certificate can also be rejected
             # later, if the server renegotiates.
-            raise _connect_failure(e) from None
+            raise connect_failure(e, _proxy(url)) from None
         except httpcore.ProxyError as e:
-            raise _proxy_failure(str(e)) from None
+            raise tunnel_failure(int(str(e).partition(" ")[0]), _proxy(url)) from None
         except (httpcore.NetworkError, httpcore.ProtocolError, ssl.SSLError) as e:
-            raise NoAnswer(f"the exchange failed ({type(e).__name__})") from None
+            raise NoAnswer(f"the exchange{way_to(url)} failed ({type(e).__name__})") from None
+        if not response.is_ok:
+            is_tunnelled = urlsplit(url).scheme == "https"
+            check_forwarded(response.status, response.body, None if is_tunnelled else _proxy(url))
+        return response
 
     def _send_blocking(self, place: str, request: Mapping[str, Any]) -> Response:
         pools = self._of_process.get()
@@ -222,9 +239,14 @@ class Http:
         )
 
     def _options(self, place: str) -> dict[str, Any]:
-        parts = urlsplit(place)
-        trust = (self._trust or _usual_trust()) if parts.scheme == "https" else None
-        return {**_LIMITS, "ssl_context": trust, "proxy": _proxy(parts)}
+        options = dict(_LIMITS)
+        if urlsplit(place).scheme == "https":
+            options["ssl_context"] = self._trust or _usual_trust(self._authorities)
+        if proxy := _proxy(place):
+            trust = _proxy_trust(self._authorities) if proxy.scheme == "https" else None
+            address = origin(proxy.geturl())
+            options["proxy"] = httpcore.Proxy(address, _credentials(proxy), ssl_context=trust)
+        return options
 
     async def close(self) -> None:
         """Closes the connections of this process and of the running loop."""
@@ -235,31 +257,37 @@ class Http:
                     line.sockets.close()
 
 
-def _read_authorities(file: str | os.PathLike[str]) -> ssl.SSLContext:
+def _read_authorities(file: str | os.PathLike[str]) -> tuple[str, ssl.SSLContext]:
+    """Returns a file's text, and a context that trusts only its certificates."""
     with open(file, "rb") as pem:
         # Editors add byte order marks and comments, which OpenSSL does not take as data.
         text = pem.read().decode("ascii", errors="ignore")
     try:
         if "BEGIN" in text:
-            return ssl.create_default_context(cadata=text)
+            return text, ssl.create_default_context(cadata=text)
     except ssl.SSLError:
         pass
     raise ssl.SSLError(0, f"ca: {os.fspath(file)} must contain certificates in PEM format")
 
 
-def _proxy(target: SplitResult) -> httpcore.Proxy | None:
-    """Returns the proxy that the environment names. It is an enclave's only way out."""
-    url = proxy_for(target)
-    if url is None:
+def _proxy(url: str) -> SplitResult | None:
+    """Returns the proxy that the environment names for ``url``. It is an enclave's only way out."""
+    proxy = proxy_for(urlsplit(url))
+    if proxy is None:
         return None
-    if re.search(r"://.*[#/?].*@", url):
+    if re.search(r"://.*[#/?].*@", proxy):
         raise ValueError(
             "the proxy in the environment has #, / or ? in its user or password; "
             "write them as %23, %2F and %3F"
         )
-    check_url("the proxy in the environment", url)
-    credentials = _credentials(urlsplit(url))
-    return httpcore.Proxy(origin(url), auth=credentials)
+    return urlsplit(check_url("the proxy in the environment", proxy))
+
+
+def way_to(url: str) -> str:
+    """Returns the end of a message about a time-out at ``url``, which names its proxy, if any."""
+    with contextlib.suppress(ValueError):
+        return through(_proxy(url))
+    return ""
 
 
 def _credentials(url: SplitResult) -> tuple[bytes, bytes] | None:
@@ -292,28 +320,5 @@ def _append(read: bytearray, chunk: bytes) -> None:
 
 
 def _response(status: int, headers: Iterable[tuple[bytes, bytes]], body: bytearray) -> Response:
-    if status == HTTPStatus.PROXY_AUTHENTICATION_REQUIRED:
-        # Whoever sent this response has seen the request, and may have passed it on.
-        raise NoAnswer(str(_proxy_failure(str(status))), is_permanent=True)
     named = {name.decode("latin-1").lower(): value.decode("latin-1") for name, value in headers}
     return Response(status, named, bytes(body))
-
-
-def _connect_failure(error: httpcore.ConnectError) -> NoAnswer:
-    cause = error.args[0] if error.args else error
-    if isinstance(cause, ssl.SSLCertVerificationError):
-        message = (
-            f"its TLS certificate was rejected ({cause.verify_message}); check the URL, or name "
-            "the certificate authority with ca= or NOVA_KMS_CLIENT_CA_FILE"
-        )
-        return NoAnswer(message, may_have_acted=False, is_permanent=True)
-    reason = getattr(cause, "reason", None) or getattr(cause, "strerror", None)
-    return NoAnswer(f"can't connect ({reason or type(error).__name__})", may_have_acted=False)
-
-
-def _proxy_failure(status: str) -> NoAnswer:
-    if status.startswith("407"):
-        message = "the proxy wants a valid user and password (407); put them in the proxy's URL"
-        return NoAnswer(message, may_have_acted=False, is_permanent=True)
-    message = "the proxy did not connect; an enclave's egress.allow has to have this host"
-    return NoAnswer(message, may_have_acted=False)

@@ -44,7 +44,12 @@ record Answer(HttpResponse<byte[]> http, String method, String route, String req
 
   /** The refusal in plain, which anyone on the way can have written. */
   NodeException refusal(boolean signed) {
-    return NodeException.plain(status(), error(), signed, retryAfter());
+    return NodeException.plain(status(), error(), signed, retryAfter()).in(requestId());
+  }
+
+  /** Returns the unchecked {@code X-Request-Id}; empty if there is none. */
+  String requestId() {
+    return header("X-Request-Id").orElse("");
   }
 
   /** How long to wait, by {@code Retry-After}; zero where it says nothing that is understood. */

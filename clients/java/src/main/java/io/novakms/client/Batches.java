@@ -163,7 +163,9 @@ final class Batches {
         }
         return isHonoured;
       }
-      NodeException refusal = NodeException.proven(status, result, Duration.ZERO);
+      NodeException refusal =
+          NodeException.proven(status, result, Duration.ZERO)
+              .in(result.path(RequestIds.FIELD).asText());
       if (status == 404 && refusal.code().equals("not_found")) {
         succeed(Optional.empty());
         return true;

@@ -61,6 +61,7 @@ final class ClientHolder {
   private void shutDownIfDue() {
     if (isReleased && users == 0) {
       shutDown(client);
+      Http.routesOf(client).ifPresent(Routes::release);
       client = null;
       isReleased = false;
     }

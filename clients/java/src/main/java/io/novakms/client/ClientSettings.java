@@ -93,7 +93,7 @@ final class ClientSettings {
               setting("trusts-absence", Boolean::valueOf).orElse(false),
               deadline.orElse(NovaKms.DEADLINE));
       case "nodes" -> {
-        NovaKms kms = cluster(nodes(), keys(capsule), http());
+        NovaKms kms = configuredCluster(capsule);
         yield deadline.map(kms::within).orElse(kms);
       }
       default -> throw wrong("via", "must be 'capsule' or 'nodes', not '" + via + "'", null);
@@ -162,13 +162,16 @@ final class ClientSettings {
     return pin;
   }
 
-  private Nodes nodes() {
-    Nodes nodes =
-        Nodes.registered(
-            needed("rpc-url", ClientSettings::url),
-            needed("registry", Wallets::normal),
-            needed("kms-app-id", BigInteger::new));
-    return setting("older-nodes", Boolean::valueOf).orElse(false) ? nodes.withOlderOnes() : nodes;
+  private NovaKms configuredCluster(URI capsule) {
+    URI rpc = needed("rpc-url", ClientSettings::url);
+    String contract = needed("registry", Wallets::normal);
+    BigInteger appId = needed("kms-app-id", BigInteger::new);
+    InstanceKeys keys = keys(capsule);
+    Http http = http();
+    Registry registry = new Registry(rpc, contract, find("ca-file").map(file -> http));
+    Nodes nodes = new RegisteredNodes(registry, appId, Pauses::new);
+    boolean hasOlder = setting("older-nodes", Boolean::valueOf).orElse(false);
+    return cluster(hasOlder ? nodes.withOlderOnes() : nodes, keys, http);
   }
 
   private static List<URI> urls(String text) {

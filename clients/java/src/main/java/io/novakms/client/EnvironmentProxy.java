@@ -1,10 +1,8 @@
 package io.novakms.client;
 
-import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Proxy;
 import java.net.ProxySelector;
-import java.net.SocketAddress;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.net.URLDecoder;
@@ -21,12 +19,12 @@ import java.util.Optional;
  * If they name no proxy, Java's own settings apply, such as {@code -Dhttps.proxyHost}. Loopback is
  * always reached directly.
  */
-final class EnvironmentProxy extends ProxySelector {
+final class EnvironmentProxy {
   private static final String DISABLED_SCHEMES = "jdk.http.auth.tunneling.disabledSchemes";
 
-  /** Explains a 407. */
+  /** Explains a 407, after the proxy's name. */
   static final String REJECTED =
-      "the proxy answered 407. Check the user and password in https_proxy or http_proxy. If they"
+      " wants a valid user and password (407); put them in the proxy's URL. If they"
           + " are right, start Java with -D"
           + DISABLED_SCHEMES
           + "= so that it may send them";
@@ -42,8 +40,7 @@ final class EnvironmentProxy extends ProxySelector {
     this.direct = new NoProxy(variable("no_proxy").orElse(""));
   }
 
-  @Override
-  public List<Proxy> select(URI uri) {
+  List<Proxy> select(URI uri) {
     return address(uri)
         .map(proxy -> new InetSocketAddress(proxy.getHostString(), proxy.getPort()))
         .map(proxy -> List.of(new Proxy(Proxy.Type.HTTP, proxy)))
@@ -82,7 +79,7 @@ final class EnvironmentProxy extends ProxySelector {
             () ->
                 variable("all_proxy")
                     .filter(text -> !text.matches("(?i)(?!https?:)[a-z0-9]+://.*")))
-        .map(text -> text.replaceFirst("^[A-Za-z0-9]+://", ""));
+        .map(text -> text.replaceFirst("(?i)^http://", ""));
   }
 
   /** Splits at the last '@', since passwords are often written without percent-encoding. */
@@ -99,7 +96,7 @@ final class EnvironmentProxy extends ProxySelector {
   /**
    * Returns the proxy for {@code uri}, without a DNS lookup.
    *
-   * @throws IllegalArgumentException if its setting is malformed
+   * @throws IllegalArgumentException if its setting is malformed, or has another scheme than http
    */
   Optional<InetSocketAddress> address(URI uri) {
     return setting(uri)
@@ -123,6 +120,12 @@ final class EnvironmentProxy extends ProxySelector {
   }
 
   private static URI parse(String text) {
+    // The JDK speaks only plain HTTP to a proxy, which would expose the password.
+    if (text.matches("(?s)[A-Za-z0-9]+://.*")) {
+      throw new IllegalArgumentException(
+          "the proxy in the environment must start with http://, because Java can't reach a proxy"
+              + " over TLS or SOCKS; name its plain HTTP port, or add this host to no_proxy");
+    }
     try {
       return new URI("http://" + text.substring(text.lastIndexOf('@') + 1)).parseServerAuthority();
     } catch (URISyntaxException e) {
@@ -136,8 +139,4 @@ final class EnvironmentProxy extends ProxySelector {
     String value = small == null ? environment.get(name.toUpperCase(Locale.ROOT)) : small;
     return Optional.ofNullable(value).map(ClientSettings::unquoted).filter(text -> !text.isEmpty());
   }
-
-  /** The exchange fails; nothing is to be remembered. */
-  @Override
-  public void connectFailed(URI uri, SocketAddress address, IOException failure) {}
 }

@@ -7,7 +7,6 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
-import java.security.cert.CertificateException;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
@@ -16,7 +15,6 @@ import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import javax.net.ssl.SSLException;
 
 /** HTTP, each exchange bounded in time, and its answer in length. Safe for use by many threads. */
 final class Http {
@@ -84,7 +82,7 @@ final class Http {
         // Reading a response never blocks, so it needs no workers. Each hand-over between threads
         // costs system time, and much more while thousands of callers are parked.
         .executor(Runnable::run)
-        .proxy(new EnvironmentProxy(System.getenv()));
+        .proxy(new Routes(new EnvironmentProxy(System.getenv())));
   }
 
   /**
@@ -121,28 +119,50 @@ final class Http {
     if (Thread.currentThread().isInterrupted()) {
       throw NodeException.noAnswer(label + ": interrupted", null).beforeRequest();
     }
-    WatchedBody body = new WatchedBody(withProxyPassword(client, request));
+    URI url = request.uri();
+    Optional<Routes> routes = routesOf(client);
+    NetworkErrors errors = errors(label, routes, url);
+    WatchedBody body = new WatchedBody(withProxyPassword(routes, request));
     Future<HttpResponse<byte[]>> answer =
         exchanges.submit(
-            () ->
-                client.send(
-                    body.request(), head -> new BoundedBody(MAX_ANSWER_BYTES, limit::received)));
+            () -> {
+              if (routes.isPresent()) {
+                routes.get().prepare(url);
+              }
+              return client.send(
+                  body.request(), head -> new BoundedBody(MAX_ANSWER_BYTES, limit::received));
+            });
     try {
       HttpResponse<byte[]> response = await(answer, limit);
-      if (response.statusCode() == 407) {
-        throw misconfigured(label, EnvironmentProxy.REJECTED, null, !body.withdraw());
+      Optional<String> refusal = errors.refusalIn(response);
+      if (refusal.isPresent()) {
+        throw errors.lasting(refusal.get(), null, !body.withdraw());
       }
       return response;
     } catch (ExecutionException e) {
-      throw failed(label, e.getCause(), !body.withdraw());
+      routes.ifPresent(known -> known.failed(url));
+      throw errors.of(e.getCause(), !body.withdraw());
     } catch (TimeoutException e) {
       answer.cancel(true);
-      long millis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - start);
-      throw NodeException.noAnswer(label + ": no response within " + millis + " ms", e);
+      routes.ifPresent(known -> known.failed(url));
+      throw errors.late(TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - start), e);
     } catch (InterruptedException e) {
       answer.cancel(true);
       Thread.currentThread().interrupt();
       throw NodeException.noAnswer(label + ": interrupted", e);
+    }
+  }
+
+  /** Returns the routes of a client that this library built. */
+  static Optional<Routes> routesOf(HttpClient client) {
+    return client.proxy().filter(Routes.class::isInstance).map(Routes.class::cast);
+  }
+
+  private static NetworkErrors errors(String label, Optional<Routes> routes, URI url) {
+    try {
+      return new NetworkErrors(label, routes.flatMap(known -> known.proxies().address(url)));
+    } catch (IllegalArgumentException e) {
+      throw new NetworkErrors(label, Optional.empty()).lasting(e.getMessage(), e, false);
     }
   }
 
@@ -165,50 +185,31 @@ final class Http {
     }
   }
 
-  private static Thread daemon(Runnable task) {
+  static Thread daemon(Runnable task) {
     Thread thread = new Thread(null, task, "nova-kms-client", 0, false);
     thread.setDaemon(true);
     return thread;
   }
 
-  private static HttpRequest withProxyPassword(HttpClient client, HttpRequest request) {
-    if (!(client.proxy().orElse(null) instanceof EnvironmentProxy proxy)) {
-      return request;
-    }
-    // In the caller's thread, so that a malformed setting is not retried as a failed exchange.
-    proxy.address(request.uri());
-    Optional<String> authorization = proxy.authorization(request.uri());
-    return authorization.isEmpty()
-        ? request
-        : HttpRequest.newBuilder(request, (name, value) -> true)
-            .header("Proxy-Authorization", authorization.get())
-            .build();
+  private static HttpRequest withProxyPassword(Optional<Routes> routes, HttpRequest request) {
+    return routes
+        .flatMap(known -> known.proxies().authorization(request.uri()))
+        .map(
+            value ->
+                HttpRequest.newBuilder(request, (name, old) -> true)
+                    .header("Proxy-Authorization", value)
+                    .build())
+        .orElse(request);
   }
 
-  private static NodeException failed(String label, Throwable failure, boolean sent) {
-    String detail = "";
-    for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
-      if (cause instanceof CertificateException) {
-        return misconfigured(
-            label,
-            "the TLS certificate was rejected ("
-                + cause.getMessage()
-                + "); for a private CA, set nova-kms.client.ca-file or use a trust store",
-            failure,
-            sent);
-      }
-      if (cause instanceof SSLException) {
-        detail = ": " + cause.getMessage();
-      }
-    }
-    String kind = failure.getClass().getSimpleName();
-    return NodeException.noAnswer(
-        label + ": the exchange failed (" + kind + detail + ")", failure, sent);
+  static boolean isSecure(URI url) {
+    return url.getScheme().equalsIgnoreCase("https");
   }
 
-  private static NodeException misconfigured(
-      String label, String why, Throwable cause, boolean sent) {
-    return NodeException.noAnswer(label + ": " + why, new Misconfigured(why, cause), sent);
+  /** Returns the port of {@code url}, or else that of its scheme. */
+  static int port(URI url) {
+    int usual = isSecure(url) ? 443 : 80;
+    return url.getPort() < 0 ? usual : url.getPort();
   }
 
   /** Encodes the value of a query parameter. */

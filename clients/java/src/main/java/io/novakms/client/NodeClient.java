@@ -330,6 +330,27 @@ public final class NodeClient {
     HttpResponse<byte[]> response = http.send(built, deadline);
     double seconds = (System.nanoTime() - start) / 1e9;
     Answer answer = new Answer(response, method, route, signature);
+    JsonNode content;
+    try {
+      content = verified(answer);
+    } catch (NodeException e) {
+      throw e.in(answer.requestId());
+    }
+    if (plain.isBatch()) {
+      for (JsonNode result : content.path("results")) {
+        if (result instanceof ObjectNode fields && fields.path("status").asInt() != 200) {
+          fields.put(RequestIds.FIELD, answer.requestId());
+        }
+      }
+    }
+    long size = built.bodyPublisher().orElseThrow().contentLength() + response.body().length;
+    if (size <= MAX_TIMED_BYTES && plain.isLocal()) {
+      onLatency.accept(seconds);
+    }
+    return content;
+  }
+
+  private JsonNode verified(Answer answer) {
     boolean isSigned = check.isSigned(answer);
     if (isSigned) {
       answer.header("X-KMS-Next-Nonce").ifPresent(nonces::keep);
@@ -337,12 +358,7 @@ public final class NodeClient {
     if (answer.status() != 200) {
       throw check.refusal(answer, isSigned);
     }
-    JsonNode content = check.open(answer);
-    long size = built.bodyPublisher().orElseThrow().contentLength() + response.body().length;
-    if (size <= MAX_TIMED_BYTES && plain.isLocal()) {
-      onLatency.accept(seconds);
-    }
-    return content;
+    return check.open(answer);
   }
 
   /** The envelope with {@code body}, which a node accepts only with this attempt, and only soon. */

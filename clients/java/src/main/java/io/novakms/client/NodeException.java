@@ -3,6 +3,7 @@ package io.novakms.client;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeoutException;
 
@@ -40,6 +41,7 @@ public final class NodeException extends RuntimeException {
   private final boolean signed;
   private final Duration retryAfter;
   private final boolean sent;
+  private String requestLabel = "";
 
   private NodeException(
       int status,
@@ -109,7 +111,8 @@ public final class NodeException extends RuntimeException {
     String why =
         "the key's policy needs an attestation, which only keys in an enclave can give; use"
             + " InstanceKeys.inEnclave, or unset NOVA_KMS_CLIENT_WALLET_KEY_FILE";
-    return new NodeException(status, code, why, proof, signed, retryAfter, sent, this);
+    return new NodeException(status, code, why, proof, signed, retryAfter, sent, this)
+        .in(requestId().orElse(""));
   }
 
   /** A refusal with the fields of {@code error}, which the node sealed for this request. */
@@ -127,7 +130,24 @@ public final class NodeException extends RuntimeException {
 
   /** The same failure, which came before the request itself was sent. */
   NodeException beforeRequest() {
-    return new NodeException(status, code, said, proof, signed, retryAfter, false, this);
+    return new NodeException(status, code, said, proof, signed, retryAfter, false, this)
+        .in(requestId().orElse(""));
+  }
+
+  /** Records the id of the request that failed, unless it is invalid, and returns this. */
+  NodeException in(String requestId) {
+    requestLabel = RequestIds.label(requestId);
+    return this;
+  }
+
+  /** Returns the response's {@code X-Request-Id}, by which an operator finds the request. */
+  public Optional<String> requestId() {
+    return RequestIds.lastIn(requestLabel);
+  }
+
+  @Override
+  public String getMessage() {
+    return super.getMessage() + requestLabel;
   }
 
   private static String code(JsonNode error) {

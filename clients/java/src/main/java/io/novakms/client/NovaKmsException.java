@@ -13,6 +13,14 @@ public abstract sealed class NovaKmsException extends RuntimeException {
   }
 
   /**
+   * Returns the id by which an operator finds the request in the node's logs, if a node responded.
+   * If several nodes did, it is the last one's. The message has the id of each.
+   */
+  public Optional<String> requestId() {
+    return RequestIds.lastIn(String.valueOf(getMessage()));
+  }
+
+  /**
    * The cluster can't say. Of a read: whether there is a value; that is no "there is none", so make
    * no new one because of it. Of a write with a condition: whether it was carried out; send it
    * again under the same {@link Write#named name}.

@@ -34,8 +34,17 @@ final class Registry {
   private final String contract;
   private final Http http;
 
+  /** The clients with whose authorities the provider is tried. The one that worked is first. */
+  private volatile List<Http> clients;
+
   Registry(URI rpc, String contract) {
+    this(rpc, contract, Optional.empty());
+  }
+
+  /** Also trusts the authorities of {@code other}, which its owner releases. */
+  Registry(URI rpc, String contract, Optional<Http> other) {
     this(rpc, contract, new Http(Http.client()));
+    other.ifPresent(second -> clients = List.of(http, second));
   }
 
   private Registry(URI rpc, String contract, Http http) {
@@ -43,6 +52,7 @@ final class Registry {
     this.rpc = rpc;
     this.contract = Wallets.normal(contract);
     this.http = http;
+    this.clients = List.of(http);
   }
 
   /** Ends the connections to the provider. A later read opens new ones. */
@@ -202,7 +212,7 @@ final class Registry {
   private HttpResponse<byte[]> sendWithinLimits(
       HttpRequest post, String provider, Deadline deadline) {
     for (int retries = 0; ; retries++) {
-      HttpResponse<byte[]> response = http.send(post, provider, deadline.left());
+      HttpResponse<byte[]> response = send(post, provider, deadline);
       Answer answer = new Answer(response, "POST", "", "");
       ProviderLimit limit = ProviderLimit.in(answer.status(), answer.error());
       if (limit == ProviderLimit.NONE) {
@@ -227,6 +237,20 @@ final class Registry {
         Thread.currentThread().interrupt();
         throw NodeException.noAnswer("interrupted", e);
       }
+    }
+  }
+
+  private HttpResponse<byte[]> send(HttpRequest post, String provider, Deadline deadline) {
+    List<Http> order = clients;
+    try {
+      return order.get(0).send(post, provider, deadline.left());
+    } catch (NodeException e) {
+      if (order.size() == 1 || !NetworkErrors.isBadCertificate(e)) {
+        throw e;
+      }
+      HttpResponse<byte[]> response = order.get(1).send(post, provider, deadline.left());
+      clients = List.of(order.get(1), order.get(0));
+      return response;
     }
   }
 

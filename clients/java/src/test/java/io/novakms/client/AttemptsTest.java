@@ -173,6 +173,25 @@ class AttemptsTest {
   }
 
   @Test
+  void failedEntryOfABatchHasTheRequestIdIfThatIsValid() {
+    ArrayNode results = Json.object().arrayNode();
+    results.addObject().put("status", 404).put("code", "not_found");
+    results.addObject().put("status", 507).put("code", "storage_full");
+    node.answer = body -> Json.object().set("results", results);
+    Operation<Written> put = Operation.put("b", ONE);
+
+    for (String id : List.of("a.B-1_", "not valid")) {
+      node.requestId = Optional.of(id);
+      Results done = kms.batch(List.of(Operation.get("a"), put));
+
+      assertThatThrownBy(() -> done.get(put))
+          .isInstanceOfSatisfying(
+              NovaKmsException.class,
+              e -> assertThat(e.requestId()).isEqualTo(node.requestId.filter("a.B-1_"::equals)));
+    }
+  }
+
+  @Test
   void undecidedEntryOfABatchIsRepeatedAloneAsTheSameWrite() {
     node.answer =
         body -> {

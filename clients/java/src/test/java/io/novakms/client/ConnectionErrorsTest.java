@@ -10,10 +10,12 @@ import java.io.IOException;
 import java.io.InputStreamReader;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpRequest;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.KeyStore;
 import java.time.Duration;
@@ -68,7 +70,56 @@ class ConnectionErrorsTest {
       assertThat(head.join())
           .contains(
               "CONNECT node.invalid:443 HTTP/1.1", "Proxy-Authorization: Basic " + credentials);
-      assertThat(printed).contains("the proxy answered 407").doesNotContain("w#rd");
+      assertThat(printed).contains("wants a valid user and password (407)").doesNotContain("w#rd");
+    }
+  }
+
+  /** Runs in a JVM of its own, which has other names. It leaves no thread behind. */
+  static final class SecondAddress {
+    public static void main(String[] args) throws InterruptedException {
+      Http http = new Http(Http.client());
+      for (String url : args) {
+        HttpRequest request =
+            HttpRequest.newBuilder(URI.create(url))
+                .POST(HttpRequest.BodyPublishers.ofString("echo"))
+                .build();
+        System.out.print(new String(http.send(request, Duration.ofMinutes(2)).body(), UTF_8));
+      }
+      http.release();
+      for (Thread thread : Thread.getAllStackTraces().keySet()) {
+        if (thread.getName().equals("nova-kms-client")) {
+          thread.join(Duration.ofSeconds(40).toMillis());
+          System.out.print(thread.isAlive() ? " but a thread is left" : "");
+        }
+      }
+    }
+  }
+
+  @Test
+  void secondAddressOfANameIsUsedAndItsTunnelEndsWithTheClient() throws Exception {
+    try (LocalServer node = startServer(selfSigned());
+        Socket refusing = new Socket()) {
+      refusing.bind(new InetSocketAddress("127.0.0.4", node.url().getPort()));
+      Files.writeString(folder.resolve("hosts"), "127.0.0.4 two.test\n127.0.0.1 two.test\n");
+      String url = "https://two.test:" + node.url().getPort();
+
+      String printed =
+          Programs.run(
+              folder,
+              Map.of("no_proxy", "*"),
+              List.of(
+                  Programs.JDK.resolve("java").toString(),
+                  "-XX:TieredStopAtLevel=1",
+                  "-Djdk.net.hosts.file=hosts",
+                  "-Djavax.net.ssl.trustStore=node.p12",
+                  "-Djavax.net.ssl.trustStorePassword=secret",
+                  "-cp",
+                  System.getProperty("java.class.path"),
+                  SecondAddress.class.getName(),
+                  url,
+                  url));
+
+      assertThat(printed).isEqualToIgnoringWhitespace("echoecho");
     }
   }
 
@@ -131,7 +182,7 @@ class ConnectionErrorsTest {
   private SSLContext selfSigned() throws Exception {
     String keytool = Programs.JDK.resolve("keytool").toString();
     String options =
-        " -genkeypair -keyalg EC -dname CN=node -ext san=ip:127.0.0.1"
+        " -genkeypair -keyalg EC -dname CN=node -ext san=ip:127.0.0.1,dns:two.test"
             + " -keystore node.p12 -storepass secret";
     Programs.run(folder, Map.of(), List.of("sh", "-c", "\"$0\"" + options, keytool));
     char[] password = "secret".toCharArray();

@@ -1,7 +1,7 @@
 package io.novakms.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import java.net.InetSocketAddress;
@@ -63,15 +63,22 @@ class EnvironmentProxyTest {
         .isEqualTo(Optional.ofNullable(known.get("proxy").textValue()));
   }
 
-  @Test
-  void malformedSettingIsNamedBeforeAnythingIsSent() {
-    EnvironmentProxy proxy = new EnvironmentProxy(Map.of("https_proxy", "http://a b"));
-    Http http = new Http(HttpClient.newBuilder().proxy(proxy).build());
+  @ParameterizedTest
+  @CsvSource({
+    "http://a b, https_proxy",
+    "https://me:hunter2@127.0.0.1:1, must start with http://",
+    "socks5://me:hunter2@127.0.0.1:1, must start with http://"
+  })
+  void unusableSettingIsNamedBeforeAnythingIsSent(String setting, String words) {
+    Routes routes = new Routes(new EnvironmentProxy(Map.of("https_proxy", setting)));
+    Http http = new Http(HttpClient.newBuilder().proxy(routes).build());
     HttpRequest request = HttpRequest.newBuilder(URI.create("https://node.invalid")).build();
 
-    assertThatIllegalArgumentException()
+    assertThatExceptionOfType(NodeException.class)
         .isThrownBy(() -> http.send(request, NovaKms.DEADLINE))
-        .withMessageContaining("https_proxy");
+        .withMessageContaining(words)
+        .withMessageNotContaining("hunter2")
+        .matches(e -> e.isPermanent() && !e.wasSent());
   }
 
   @Test

@@ -11,6 +11,7 @@ import com.sun.net.httpserver.HttpExchange;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -57,6 +58,7 @@ final class FakeNode implements AutoCloseable {
 
   volatile String status = "{}";
   volatile String certificates = "{}";
+  volatile Optional<String> requestId = Optional.empty();
   volatile int errorStatus;
   volatile String errorCode = "a_code";
   volatile String rawBody;
@@ -103,6 +105,7 @@ final class FakeNode implements AutoCloseable {
     String route = exchange.getRequestURI().toString().replaceFirst("[?&]r=[0-9a-f]{32}$", "");
     byte[] sent = exchange.getRequestBody().readAllBytes();
     Headers headers = exchange.getRequestHeaders();
+    requestId.ifPresent(id -> exchange.getResponseHeaders().set("X-Request-Id", id));
     if (route.equals(NodeClient.ADMISSION_ROUTE)) {
       admit(exchange, headers);
       return;
