@@ -9,9 +9,11 @@ import io.novakms.store.Forgotten;
 import io.novakms.store.RecordLog;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 
 /**
@@ -21,10 +23,16 @@ import java.util.function.Supplier;
  */
 public final class DurableLog implements RecordLog, IncarnationLog {
   private static final Duration LONGEST_WAIT = Duration.ofSeconds(10);
+  private static final Set<JournalException.Problem> HARMLESS =
+      Set.of(
+          JournalException.Problem.BUSY,
+          JournalException.Problem.CLOSED,
+          JournalException.Problem.TOO_LARGE);
 
   private final boolean isKept;
   private final Scheduler scheduler;
   private final Supplier<Optional<String>> stall;
+  private final AtomicLong refusals = new AtomicLong();
   private volatile Journal open;
 
   private DurableLog(boolean isKept, Scheduler scheduler, Supplier<Optional<String>> stall) {
@@ -55,6 +63,7 @@ public final class DurableLog implements RecordLog, IncarnationLog {
   public void requireResponsiveDisk() {
     Optional<String> cause = stall.get();
     if (cause.isPresent()) {
+      refusals.incrementAndGet();
       throw new JournalException(JournalException.Problem.STALLED, null, cause.get());
     }
   }
@@ -62,6 +71,11 @@ public final class DurableLog implements RecordLog, IncarnationLog {
   /** From now on, records go to {@code journal}, which holds all that the store does. */
   void open(Journal journal) {
     open = journal;
+  }
+
+  /** Returns how often the disk has refused a record, or has not confirmed one in time. */
+  public long refusals() {
+    return refusals.get();
   }
 
   /** Whether records go to {@code journal} now. */
@@ -78,7 +92,12 @@ public final class DurableLog implements RecordLog, IncarnationLog {
   public void append(AppId app, DataRecord record) {
     if (isKept) {
       requireResponsiveDisk();
-      journal().append(app, record);
+      try {
+        journal().append(app, record);
+      } catch (JournalException e) {
+        count(e);
+        throw e;
+      }
     }
   }
 
@@ -151,17 +170,26 @@ public final class DurableLog implements RecordLog, IncarnationLog {
       boolean isFutile = !durable.isDone() && stall.get().isPresent();
       scheduler.await(durable, isFutile ? Duration.ZERO : LONGEST_WAIT);
     } catch (TimeoutException e) {
+      refusals.incrementAndGet();
       throw new KmsException(
           Kind.UNAVAILABLE,
           "this node's disk did not store it in time; it may yet be stored: try again",
           e);
     } catch (ExecutionException e) {
+      count(e.getCause());
       throw e.getCause() instanceof KmsException known
           ? new KmsException(known.kind(), known.getMessage(), known)
           : new IllegalStateException("the journal failed", e);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new KmsException(Kind.UNAVAILABLE, "this node is stopping", e);
+    }
+  }
+
+  /** A busy journal takes the record a moment later, and a closed one is followed by another. */
+  private void count(Throwable refusal) {
+    if (refusal instanceof JournalException known && !HARMLESS.contains(known.problem())) {
+      refusals.incrementAndGet();
     }
   }
 

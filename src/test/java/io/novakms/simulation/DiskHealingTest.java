@@ -79,6 +79,56 @@ class DiskHealingTest {
     assertWhole();
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"fails", "is full", "hangs"})
+  void nodeWithABrokenDiskServesNoOutdatedValue(String fault) {
+    start(3, Map.of());
+    Machine healthy = all.get(1);
+    switch (fault) {
+      case "fails" -> first.failDisk(1);
+      case "hangs" -> first.delays().hang("sync journal-.*");
+      default -> {
+        first.disk().copiesOnWrite();
+        first.disk().setFull(true);
+      }
+    }
+    DataCalls.ok(cluster.put(healthy, "other", "a", false));
+    cluster.pass(Duration.ofMinutes(7));
+
+    DataCalls.ok(cluster.put(healthy, "k0", "new", false));
+    DataCalls.ok(delete(healthy, "k1"));
+    cluster.pass(TWO_TICKS);
+
+    AppClient.Reply changed = cluster.get(first, "k0", false);
+    assertThat(changed.isOk() ? DataCalls.text(changed) : changed.status()).isIn("new", 503);
+    assertThat(status(first, "k1")).isIn(404, 503);
+    assertThat(status(first, "k2")).isEqualTo(200);
+    cluster.isolate(List.of(first));
+    assertThat(status(first, "k2")).isEqualTo(200);
+
+    cluster.reconnect();
+    first.failDisk(0);
+    first.delays().end();
+    first.disk().setFull(false);
+    cluster.pass(HEALING);
+    assertThat(DataCalls.text(cluster.get(first, "k0", false))).isEqualTo("new");
+    assertThat(status(first, "k1")).isEqualTo(404);
+  }
+
+  @Test
+  void secondFailedDiskDoesNotBringOutdatedValuesBack() {
+    start(3, Map.of());
+    first.failDisk(1);
+    cluster.put(first, "other", "a", false);
+    DataCalls.ok(cluster.put(all.get(1), "k0", "new", false));
+    all.get(1).failDisk(1);
+    cluster.put(all.get(2), "other", "a", false);
+    cluster.pass(TWO_TICKS);
+
+    assertThat(status(first, "k0")).isEqualTo(503);
+    assertThat(all).allMatch(node -> status(node, "k1") == 200);
+  }
+
   @Test
   void bitThatFlipsUnderARunningNodeIsRepairedFromMemory() {
     start(1, Map.of("TOMBSTONE_RETENTION_MS", "240000"));
@@ -290,6 +340,13 @@ class DiskHealingTest {
     MasterSecret again = MasterSecret.of(secret.clone());
     first.node().secret().recovered(again, again.hash());
     cluster.pass(HEALING);
+  }
+
+  private AppClient.Reply delete(Machine node, String key) {
+    AppClient app = cluster.app();
+    return cluster
+        .nodes()
+        .within(app.process(), () -> app.call(node, "DELETE", "/kms/data", DataCalls.key(key)));
   }
 
   private int status(Machine node, String key) {

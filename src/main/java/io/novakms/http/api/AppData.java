@@ -7,6 +7,7 @@ import io.novakms.crypto.StoredValues;
 import io.novakms.http.guard.AuthenticatedRequest;
 import io.novakms.http.message.Fields;
 import io.novakms.http.message.Json;
+import io.novakms.message.RecordKey;
 import io.novakms.model.AppId;
 import io.novakms.model.KmsException;
 import io.novakms.model.KmsException.Kind;
@@ -21,6 +22,7 @@ import io.novakms.store.Stamping;
 import io.novakms.sync.EarlierSeals;
 import io.novakms.sync.claim.ConditionalWrites;
 import io.novakms.sync.lookup.AbsentReads;
+import io.novakms.sync.lookup.OutdatedReads;
 import io.novakms.sync.lookup.UndecidedException;
 import io.novakms.sync.push.BatchQueue;
 import io.novakms.sync.push.ReplicatedWrites;
@@ -44,6 +46,7 @@ public class AppData {
   private final StoredValues values;
   private final ReplicatedWrites writes;
   private final DataSteps steps;
+  private final OutdatedReads outdated;
   private final KeyLists lists;
   private final ConditionalData conditional;
   private final int maxValueBytes;
@@ -72,6 +75,8 @@ public class AppData {
     this.writes = writes;
     this.maxResponseBytes = config.http().exchange().maxResponseBytes();
     this.steps = new DataSteps(writes, claims, absent, config.writes().timeout(), ticker);
+
+    this.outdated = absent.outdated(writes::diskRefusals);
     this.lists = new KeyLists(store, repair, maxResponseBytes);
     this.conditional = new ConditionalData(claims, catchUp, values, config.writes());
     this.maxValueBytes = config.store().maxValueBytes();
@@ -122,6 +127,17 @@ public class AppData {
       request.requireChain("a consistent read");
       return new DataStep.Alone(() -> readResponse(request, key, conditional.read(request, key)));
     }
+    if (outdated.isInDoubt() && stored(request).get(app(request), key).isPresent()) {
+      return new DataStep.Alone(
+          () -> {
+            outdated.refresh(request.secret(), new RecordKey(app(request), key));
+            return steps.run(request, beginPlainRead(request, key));
+          });
+    }
+    return beginPlainRead(request, key);
+  }
+
+  private DataStep beginPlainRead(AuthenticatedRequest<AppCaller> request, String key) {
     Optional<DataRecord> here = stored(request).get(app(request), key);
     if (here.isPresent()) {
       return found(request, key, here);

@@ -40,6 +40,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
@@ -182,6 +183,12 @@ public final class AbsentReads {
 
   private Duration since(long begun) {
     return Duration.ofNanos(ticker.nanos() - begun);
+  }
+
+  /** Returns the check for present values, given how often the node's disk has refused records. */
+  public OutdatedReads outdated(LongSupplier refusals) {
+    return new OutdatedReads(
+        new OutdatedReads.Parts(context, store, peers, intake, waiting, timeout), refusals);
   }
 
   /** How many questions wait for members now. */

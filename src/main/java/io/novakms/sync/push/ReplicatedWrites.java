@@ -146,6 +146,11 @@ public final class ReplicatedWrites {
     log.requireResponsiveDisk();
   }
 
+  /** Returns how often this node's disk has refused a record, of an app or of a member. */
+  public long diskRefusals() {
+    return log.refusals();
+  }
+
   /** Returns the queue in which an app's batch waits before it writes anything. */
   public BatchQueue batches() {
     return batches;

@@ -1,0 +1,154 @@
+package io.novakms.sync.lookup;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.novakms.message.LookupRequest;
+import io.novakms.message.LookupResponse;
+import io.novakms.message.RecordData;
+import io.novakms.message.RecordKey;
+import io.novakms.model.KmsException;
+import io.novakms.model.KmsException.Kind;
+import io.novakms.model.Wallet;
+import io.novakms.peer.Peer;
+import io.novakms.peer.PeerSet;
+import io.novakms.quorum.Members;
+import io.novakms.secret.VerifiedSecret;
+import io.novakms.store.DataRecord;
+import io.novakms.store.DataStore;
+import io.novakms.store.Merge;
+import io.novakms.sync.RecordIntake;
+import io.novakms.sync.SyncContext;
+import io.novakms.sync.WaitingRequests;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+
+/**
+ * Keeps a node whose disk has refused records from serving the values that they replace. For two
+ * sync intervals after a refusal, a plain read first asks a majority for the key. The node's own
+ * comparisons are refused too for as long as the fault lasts, and repair its data afterwards.
+ *
+ * <p>Without a majority, the node serves what it has, like any node that is cut off. Thread-safe.
+ */
+public final class OutdatedReads {
+  /** After a majority has failed to respond, reads do not wait for it again for this long. */
+  private static final Duration PAUSE = Duration.ofSeconds(2);
+
+  private final Parts parts;
+  private final SyncContext context;
+  private final LongSupplier refusals;
+  private volatile Doubt doubt;
+  private volatile long pausedUntil;
+
+  /** The parts of the node; {@code timeout} bounds the wait for the members. */
+  record Parts(
+      SyncContext context,
+      DataStore store,
+      Supplier<PeerSet> peers,
+      RecordIntake intake,
+      WaitingRequests waiting,
+      Duration timeout) {}
+
+  /** The count of refusals that was seen last, and until when it matters, on the ticker. */
+  private record Doubt(long refusals, long until) {}
+
+  OutdatedReads(Parts parts, LongSupplier refusals) {
+    this.parts = parts;
+    this.context = parts.context();
+    this.refusals = refusals;
+    this.pausedUntil = context.ticker().nanos();
+    this.doubt = new Doubt(0, pausedUntil);
+  }
+
+  /** Returns whether a value must pass {@link #refresh} before it is served. Does not wait. */
+  public boolean isInDoubt() {
+    long count = refusals.getAsLong();
+    if (count == 0) {
+      return false;
+    }
+    long now = context.ticker().nanos();
+    if (count != doubt.refusals()) {
+      doubt = new Doubt(count, now + context.settings().interval().multipliedBy(2).toNanos());
+    }
+    return doubt.until() - now > 0 && now - pausedUntil >= 0;
+  }
+
+  /**
+   * Stores any later record of {@code key} that a majority of the members holds.
+   *
+   * @throws KmsException UNAVAILABLE if there is one, and this node can't store it
+   */
+  public void refresh(VerifiedSecret secret, RecordKey key) {
+    ask(secret, key)
+        .forEach(
+            (member, data) -> {
+              if (isLater(secret, key, data) && !stores(secret, key, data, member)) {
+                throw new KmsException(
+                    Kind.UNAVAILABLE,
+                    "this value has changed, and this node's disk did not store the change: ask"
+                        + " another node");
+              }
+            });
+  }
+
+  private Map<Wallet, RecordData> ask(VerifiedSecret secret, RecordKey key) {
+    Optional<Members> members = context.catchUp().members();
+    Set<Wallet> askable = members.map(Members::askable).orElse(Set.of());
+    List<Peer> asked =
+        parts.peers().get().peers().stream().filter(one -> askable.contains(one.wallet())).toList();
+    if (asked.isEmpty()) {
+      return Map.of();
+    }
+    int needed = members.orElseThrow().majority().size() - 1;
+    LookupRequest request = new LookupRequest(context.catchUp().state(secret.hash()), List.of(key));
+    Map<Wallet, RecordData> held = new ConcurrentSkipListMap<>();
+    AtomicInteger open = new AtomicInteger(asked.size());
+    CompletableFuture<Boolean> enough = new CompletableFuture<>();
+    for (Peer peer : asked) {
+      context
+          .tryAsk(peer, request.toJson(), secret, parts.timeout())
+          .thenAccept(
+              json ->
+                  held.put(peer.wallet(), LookupResponse.of(json, request, peer.wallet()).data()))
+          .whenComplete(
+              (none, failure) -> {
+                if (open.decrementAndGet() == 0 || held.size() >= needed) {
+                  enough.complete(true);
+                }
+              });
+    }
+    if (parts.waiting().await(enough, parts.timeout()).isEmpty()) {
+      pausedUntil = context.ticker().nanos() + PAUSE.toNanos();
+    }
+    return held;
+  }
+
+  private boolean stores(VerifiedSecret secret, RecordKey key, RecordData data, Wallet member) {
+    try {
+      parts.intake().take(secret, data, member);
+      return !isLater(secret, key, data);
+    } catch (KmsException refused) {
+      return false;
+    }
+  }
+
+  private boolean isLater(VerifiedSecret secret, RecordKey key, RecordData data) {
+    JsonNode json = data.json().path(key.app().toString()).path(0);
+    if (!key.key().equals(json.path("key").textValue())) {
+      return false;
+    }
+    DataRecord theirs = parts.intake().read(secret, key.app(), json);
+    return parts
+        .store()
+        .under(secret.hash())
+        .record(key.app(), key.key())
+        .map(own -> Merge.join(own, theirs, parts.store().clock().millis()).outcome().isMerged())
+        .orElse(true);
+  }
+}
