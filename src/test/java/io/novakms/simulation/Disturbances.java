@@ -101,7 +101,7 @@ final class Disturbances {
     for (Machine machine : cluster.machines()) {
       machine.clock().setDrift(0);
       machine.disk().setFull(false);
-      repair(machine);
+      machine.failDisk(0);
       network.lines().removeLimit(machine.name());
     }
     cluster.machines().stream()
@@ -231,7 +231,7 @@ final class Disturbances {
     }
   }
 
-  /** A journal that met a failure takes nothing until its node is started again. */
+  /** The node is not restarted afterwards, so the promise {@code progress} needs it to heal. */
   private void failDisk() {
     if (!plan.journal()) {
       return;
@@ -244,19 +244,8 @@ final class Disturbances {
               cluster.trace("the disk of " + machine.name() + " fails");
               weaken(machine, time);
               machine.failDisk(chance.spread(0.01, 1));
-              world.after(time, () -> repair(machine));
+              world.after(time, () -> machine.failDisk(0));
             });
-  }
-
-  private void repair(Machine machine) {
-    if (machine.disk().isFailing()) {
-      machine.failDisk(0);
-      if (machine.isRunning()) {
-        machine.kill();
-        cluster.memoryLost();
-        machine.start();
-      }
-    }
   }
 
   private void pause() {
