@@ -878,7 +878,7 @@ groups:
             The node still serves reads. nova_kms_journal_state gives the cause. If it is full, free
             space on the disk of KMS_DATA_DIR, and the node continues by itself. If it is
             no_segment, check the disk and the permissions of the directory. If it is failed, check
-            the disk and restart the node.
+            the disk, and the node heals once it works.
           runbook: docs/guide/recover.md#a-journal-that-cant-be-used
 
       - alert: KmsDiskStalled

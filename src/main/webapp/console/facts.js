@@ -16,7 +16,7 @@ const JOURNALS = {
   not_open: 'not open',
   full: 'its disk is full',
   no_segment: 'no file can be created on its disk',
-  failed: 'its disk failed; restart this node',
+  failed: 'its disk failed; the node heals once the disk works',
 };
 
 const ROTATIONS = { held: 'is being prepared', prepared: 'is prepared', cancelled: 'was cancelled' };

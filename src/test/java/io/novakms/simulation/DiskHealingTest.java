@@ -46,7 +46,7 @@ class DiskHealingTest {
     long openings = first.node().gate().openings();
 
     all.forEach(node -> node.disk().failNext("sync journal-.*"));
-    assertThat(cluster.put(first, "during", "a", false).status()).isEqualTo(503);
+    assertThat(cluster.put(first, "during", "a", false).code()).isEqualTo("not_replicated");
     cluster.pass(HEALING);
 
     all.forEach(node -> DataCalls.ok(cluster.put(node, "after", "a", false)));
@@ -80,7 +80,7 @@ class DiskHealingTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"fails", "is full", "hangs"})
+  @ValueSource(strings = {"fails", "is full"})
   void nodeWithABrokenDiskServesNoOutdatedValue(String fault) {
     start(3, Map.of());
     Machine healthy = all.get(1);

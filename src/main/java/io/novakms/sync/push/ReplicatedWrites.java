@@ -311,7 +311,12 @@ public final class ReplicatedWrites {
       if (outcome == null) {
         outcome = Attempt.of(this::awaitOnce);
       }
-      outcome.get();
+      try {
+        outcome.get();
+      } catch (KmsException e) {
+        // Members hold the write, so clients must not take this for a refusal without effect.
+        throw refused(e.getMessage() + "; the write may survive, and repeating it is safe");
+      }
     }
 
     private Void awaitOnce() {
