@@ -62,6 +62,8 @@ final class JournalWriter {
     making = true;
     make();
     if (queue.failure() != null) {
+      files.closeCreated();
+      closeQuietly(sealed);
       throw queue.failure();
     }
   }

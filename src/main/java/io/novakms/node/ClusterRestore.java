@@ -111,7 +111,11 @@ public final class ClusterRestore {
           context.ticker().nanos() + CONSENT_TIME.toNanos(),
           (secret, peer) -> {
             cluster.losses().acceptDamage(peer.wallet());
-            return cluster.process().push(peer, secret);
+            // Data that was merged during the member's debt does not count towards catching up.
+            return cluster
+                .process()
+                .push(peer, secret)
+                .thenCompose(none -> cluster.repair().copyFrom(secret, peer));
           });
     }
   }

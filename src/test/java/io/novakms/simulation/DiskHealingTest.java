@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.novakms.crypto.InsecureSecretAccess;
 import io.novakms.crypto.MasterSecret;
+import io.novakms.debt.StoreTrust;
 import io.novakms.journal.Forgery;
 import io.novakms.journal.SimulatedDisk;
 import io.novakms.model.Reason;
@@ -80,7 +81,7 @@ class DiskHealingTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"fails", "is full"})
+  @ValueSource(strings = {"fails", "is full", "hangs"})
   void nodeWithABrokenDiskServesNoOutdatedValue(String fault) {
     start(3, Map.of());
     Machine healthy = all.get(1);
@@ -127,6 +128,34 @@ class DiskHealingTest {
 
     assertThat(status(first, "k0")).isEqualTo(503);
     assertThat(all).allMatch(node -> status(node, "k1") == 200);
+  }
+
+  @Test
+  void journalThatHealsAfterARotationNeedsNoConsentAtTheNextStart() {
+    start(1, Map.of());
+    new Rotator(cluster).rotate(first);
+
+    first.disk().failNext("sync journal-.*");
+    cluster.put(first, "during", "a", false);
+    cluster.pass(HEALING);
+
+    restart(all, node -> {});
+    assertWhole();
+  }
+
+  @Test
+  void debtorWhoseDiskFailedOnceHealsAndStaysInDebt() {
+    start(1, Map.of());
+    restart(all, node -> damageRecord(node, 2));
+
+    first.disk().failNext("sync journal-.*");
+    // A debtor takes no writes, but its journal takes a new incarnation.
+    first.node().bean(StoreTrust.class).vanished();
+    cluster.pass(HEALING);
+
+    assertThat(cluster.snapshot(first).journal().takesRecords()).isTrue();
+    assertThat(status(first, "k0")).isEqualTo(200);
+    assertInDebt(first);
   }
 
   @Test
@@ -189,6 +218,7 @@ class DiskHealingTest {
       assertInDebt(node);
     }
     operator.lost(all.get(1), "self");
+    assertThat(all.get(1).node().catchUp().status().waitingFor()).isEmpty();
     assertWhole();
     DataCalls.ok(cluster.put(first, "lock", "a", true));
   }
@@ -221,11 +251,9 @@ class DiskHealingTest {
             damageRecord(node, 2);
           }
         });
-    cluster.isolate(List.of(all.get(1)));
     operator.lost(first, "self");
-    cluster.pass(TWO_TICKS);
 
-    assertThat(operator.reportsLoss(first)).isFalse();
+    assertThat(operator.reportsLoss(all.get(1))).isFalse();
     assertThat(operator.reportsLoss(unmounted)).isTrue();
   }
 
