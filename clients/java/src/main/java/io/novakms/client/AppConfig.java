@@ -32,6 +32,16 @@ final class AppConfig {
         .orElseGet(() -> ClientSettings.ofProcess(name));
   }
 
+  /** Returns the unexpanded value of {@code name} in the first source below {@code ordinal}. */
+  static Optional<String> below(int ordinal, String name) {
+    return guarded(
+        () ->
+            StreamSupport.stream(ConfigProvider.getConfig().getConfigSources().spliterator(), false)
+                .filter(source -> source.getOrdinal() < ordinal)
+                .flatMap(source -> Optional.ofNullable(source.getValue(name)).stream())
+                .findFirst());
+  }
+
   /** A server's own sources are left alone, because listing them may need a database. */
   private static Set<String> namesInFiles() {
     return StreamSupport.stream(ConfigProvider.getConfig().getConfigSources().spliterator(), false)
@@ -62,7 +72,8 @@ final class AppConfig {
   private static Config otherSources() {
     ConfigSource[] sources =
         StreamSupport.stream(ConfigProvider.getConfig().getConfigSources().spliterator(), false)
-            .filter(source -> !NovaKmsConfigSource.NAME.equals(source.getName()))
+            .filter(
+                source -> !String.valueOf(source.getName()).startsWith(NovaKmsConfigSource.NAME))
             .toArray(ConfigSource[]::new);
     return ConfigProviderResolver.instance().getBuilder().withSources(sources).build();
   }

@@ -15,6 +15,9 @@ final class ConfigExpressions {
   private static final String DOLLAR = "nova-kms-literal.dollar";
   private static final String BACKSLASH = "nova-kms-literal.backslash";
 
+  /** Expands to an empty value, which unsets a property. Payara skips a plain empty value. */
+  static final String UNSET = "${nova-kms-literal.unset:}";
+
   /** The properties that a protected value refers to. */
   static final Map<String, String> LITERALS = Map.of(DOLLAR, "$", BACKSLASH, "\\");
 

@@ -110,6 +110,20 @@ public final class NovaKmsConfigSource implements ConfigSource, AutoCloseable {
     return cluster.get().flatMap(kms -> read(kms, name, key.get())).map(this::protect).orElse(null);
   }
 
+  /**
+   * Returns what {@code name} would be without the sources above this one, in a form that ends the
+   * search even if it is unset. Returns null if this source is off.
+   */
+  String finalValue(String name) {
+    if (cluster.get().isEmpty()) {
+      return null;
+    }
+    return Optional.ofNullable(getValue(name))
+        .or(() -> AppConfig.below(ORDINAL, name))
+        .filter(value -> !value.isEmpty())
+        .orElseGet(() -> isExpanded() ? ConfigExpressions.UNSET : "");
+  }
+
   private static Optional<String> key(String name) {
     if (name.startsWith(SECRET_PREFIX)) {
       return Optional.of(name.substring(SECRET_PREFIX.length()))
@@ -123,14 +137,15 @@ public final class NovaKmsConfigSource implements ConfigSource, AutoCloseable {
 
   private String protect(String text) {
     String expression = ConfigExpressions.protect(text);
-    if (expression.equals(text)) {
-      return text;
-    }
+    return expression.equals(text) || !isExpanded() ? text : expression;
+  }
+
+  private boolean isExpanded() {
     if (isExpanded == null) {
       String setting = AppConfig.lookup("mp.config.property.expressions.enabled");
       isExpanded = setting == null || setting.strip().matches("(?i)true|1|yes|y|on");
     }
-    return isExpanded ? expression : text;
+    return isExpanded;
   }
 
   private Optional<String> read(NovaKms kms, String name, String key) {

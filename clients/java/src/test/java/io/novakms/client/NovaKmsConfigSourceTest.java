@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.client.NovaKmsException.Unavailable;
+import io.smallrye.config.EnvConfigSource;
 import io.smallrye.config.PropertiesConfigSource;
 import io.smallrye.config.SmallRyeConfig;
 import io.smallrye.config.SmallRyeConfigBuilder;
@@ -18,6 +19,7 @@ import java.util.Base64;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
+import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -93,6 +95,38 @@ class NovaKmsConfigSourceTest {
   }
 
   @Test
+  void variablesOfNovaKmsItselfDoNotOverrideValues() {
+    FakeKms kms = new FakeKms("seed");
+    Stream.of("settings", "client.via", "greeting").forEach(key -> kms.put(key, new byte[] {'a'}));
+    Map<String, String> variables =
+        Stream.of("SETTINGS", "CLIENT_VIA", "KEY_FILE", "GREETING")
+            .collect(Collectors.toMap(name -> "NOVA_KMS_" + name, name -> "variable"));
+    NovaKmsConfigSource values = new NovaKmsConfigSource(() -> Optional.of(kms));
+    SmallRyeConfig config =
+        new SmallRyeConfigBuilder()
+            .addDefaultInterceptors()
+            .withSources(values, new OwnVariablesConfigSource(values, variables.keySet()))
+            .withSources(new EnvConfigSource(variables, 300))
+            .build();
+
+    assertThat(Stream.of("settings", "client.via", "key-file", "greeting"))
+        .map(key -> config.getOptionalValue("nova-kms/" + key, String.class).orElse("unset"))
+        .containsExactly("a", "a", "unset", "variable");
+  }
+
+  @Test
+  void appsFileStillSuppliesAMissingValueBehindAVariableOfNovaKms(@TempDir Path app)
+      throws IOException {
+    ConfigSource above =
+        new OwnVariablesConfigSource(
+            new NovaKmsConfigSource(() -> Optional.of(new FakeKms("seed"))),
+            Set.of("NOVA_KMS_SETTINGS"));
+
+    assertThat(inApp(app, "nova-kms/settings=file", () -> above.getValue("nova-kms/settings")))
+        .isEqualTo("file");
+  }
+
+  @Test
   void isOffWhereNothingIsConfigured() {
     assertThat(new NovaKmsConfigSource().getValue(NAME)).isNull();
   }
@@ -101,7 +135,8 @@ class NovaKmsConfigSourceTest {
   void serverFindsIt() throws Exception {
     Path resources = Path.of("src/main/resources/META-INF");
     assertThat(Files.readString(resources.resolve("services/" + ConfigSource.class.getName())))
-        .isEqualToIgnoringNewLines(NovaKmsConfigSource.class.getName());
+        .isEqualToIgnoringNewLines(
+            NovaKmsConfigSource.class.getName() + OwnVariablesConfigSource.class.getName());
     assertThat(resources.resolve("beans.xml")).exists();
   }
 
