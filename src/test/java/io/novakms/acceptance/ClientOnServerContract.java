@@ -4,7 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.core.type.TypeReference;
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.novakms.cli.TestShell;
+import io.novakms.dev.DevCluster;
+import io.novakms.dev.DevSetup;
 import io.novakms.devnet.FreePorts;
 import io.novakms.testing.ClientJars;
 import io.novakms.testing.LocalServer;
@@ -31,6 +35,8 @@ import org.jboss.shrinkwrap.api.asset.StringAsset;
 import org.jboss.shrinkwrap.api.exporter.ZipExporter;
 import org.jboss.shrinkwrap.api.spec.WebArchive;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * An app with the client library starts while the cluster is away, says so, and has its values as
@@ -59,7 +65,8 @@ interface ClientOnServerContract {
     }
     Map<String, String> stored = new HashMap<>(values);
     stored.putAll(Map.of("db.password", "hunter2", "nova-kms/secrets/openai.key", "sk-${1"));
-    Process server = start(plan, war(plan), port, settings, log);
+    Path war = war(plan, "nova-kms.client.via=capsule\n", "PasswordApp", "PasswordPage");
+    Process server = start(plan, war, port, settings, log);
     try {
       await()
           .atMost(START)
@@ -86,14 +93,69 @@ interface ClientOnServerContract {
     }
   }
 
-  private static Path war(ServerPlan plan) throws IOException {
+  /** The server gets the key as the guide says: from the app's key set, or as PEM. */
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  default void microProfileJwtAcceptsTheAppsTokens(boolean isKeySet) throws IOException {
+    String name = getClass().getSimpleName() + (isKeySet ? "-key-set" : "-pem");
+    ServerPlan plan = ServerPlan.withoutNode(Path.of("target", "acceptance", name));
+    Path log = plan.file("server.log");
+    int port = FreePorts.next();
+    try (DevCluster dev = new DevSetup().start()) {
+      Map<String, String> settings = new HashMap<>();
+      TestShell shell = new TestShell();
+      for (Map.Entry<String, JsonNode> variable : dev.description().get("env").properties()) {
+        settings.put(variable.getKey(), variable.getValue().asText());
+        shell.with(variable.getKey(), variable.getValue().asText());
+      }
+      shell.piping("stored").run("kv", "put", "settings").ok();
+      String pem =
+          shell
+              .run("key", "show", "tokens-1", "--app", 2, "--algorithm", "p256", "--pem")
+              .ok()
+              .out();
+      String location =
+          isKeySet
+              ? "http://127.0.0.1:" + port + "/app/jwks.json"
+              : Files.writeString(plan.file("key.pem"), pem).toUri().toString();
+      String config = guideBlock("properties").replaceFirst("(?<=location=).*", location);
+      assertThat(Files.readString(Path.of("src/test/resources/client-app/TokenApp.java")))
+          .containsIgnoringWhitespaces(guideBlock("java"));
+      Process server = start(plan, war(plan, config, "TokenApp"), port, settings, log);
+      try {
+        String token =
+            await()
+                .atMost(START)
+                .failFast("the server ended; see " + log, () -> !server.isAlive())
+                .until(() -> page(port, "token"), text -> !text.isEmpty());
+        String other = page(port, "token");
+        String altered = token.replaceFirst("[^.]*$", "") + other.replaceFirst(".*\\.", "");
+
+        assertThat(page(port, "me", "Authorization", "Bearer " + token)).isEqualTo("ada");
+        assertThat(page(port, "me", "Authorization", "Bearer " + altered)).isEmpty();
+        // The variables of the nova-kms command do not stand in for the app's values.
+        assertThat(settings).containsKeys("NOVA_KMS_SETTINGS", "NOVA_KMS_KEY_FILE");
+        assertThat(page(port, "values/settings")).isEqualTo("stored");
+        assertThat(page(port, "values/key-file")).isEqualTo("unset");
+      } finally {
+        server.descendants().forEach(ProcessHandle::destroyForcibly);
+        server.destroyForcibly().onExit().join();
+      }
+    }
+  }
+
+  private static String guideBlock(String language) throws IOException {
+    return Files.readString(Path.of("docs/guide/signing.md"))
+        .split("```" + language + "\n")[1]
+        .split("```")[0];
+  }
+
+  private static Path war(ServerPlan plan, String config, String... sources) throws IOException {
     Path war = plan.file("app.war");
     WebArchive app = ShrinkWrap.create(WebArchive.class);
-    Path classes = compiled(plan);
+    Path classes = compiled(plan, sources);
     app.addAsResource(classes.resolve("io").toFile(), "io");
-    app.addAsResource(
-        new StringAsset("nova-kms.client.via=capsule\n"),
-        "META-INF/microprofile-config.properties");
+    app.addAsResource(new StringAsset(config), "META-INF/microprofile-config.properties");
     for (Path jar : ClientJars.all()) {
       app.addAsLibrary(jar.toFile());
     }
@@ -102,21 +164,32 @@ interface ClientOnServerContract {
   }
 
   /** Compiles the app against the packaged client, which this project does not depend on. */
-  private static Path compiled(ServerPlan plan) throws IOException {
+  private static Path compiled(ServerPlan plan, String... sources) throws IOException {
     Path classes = Files.createDirectories(plan.file("app-classes"));
     String classPath =
         Stream.concat(
                 ClientJars.all().stream().map(Path::toString),
-                Stream.of(System.getProperty("java.class.path")))
+                Stream.of(System.getProperty("java.class.path"), jwtApi()))
             .collect(Collectors.joining(File.pathSeparator));
     List<String> arguments = new ArrayList<>(List.of("--release", "17", "-proc:none"));
     arguments.addAll(List.of("-cp", classPath, "-d", classes.toString()));
-    for (String name : List.of("PasswordApp", "PasswordPage")) {
+    for (String name : sources) {
       arguments.add("src/test/resources/client-app/" + name + ".java");
     }
     String[] line = arguments.toArray(String[]::new);
     assertThat(ToolProvider.getSystemJavaCompiler().run(null, null, null, line)).isZero();
     return classes;
+  }
+
+  /** Returns WildFly's copy of the API of MicroProfile JWT, which only these apps need. */
+  private static String jwtApi() throws IOException {
+    try (Stream<Path> files = Files.walk(Path.of(System.getProperty("wildfly.home"), "modules"))) {
+      return files
+          .map(Path::toString)
+          .filter(file -> file.matches(".*microprofile-jwt-auth-api.*\\.jar"))
+          .findFirst()
+          .orElseThrow();
+    }
   }
 
   /** Returns values that MicroProfile Config would take for expressions or escapes. */
@@ -147,12 +220,15 @@ interface ClientOnServerContract {
   }
 
   /** Empty while the server does not answer. */
-  private static String page(int port, String name) {
+  private static String page(int port, String name, String... header) {
     URI url = URI.create("http://127.0.0.1:" + port + "/app/" + name);
-    HttpRequest request = HttpRequest.newBuilder(url).timeout(Duration.ofSeconds(30)).build();
+    HttpRequest.Builder request = HttpRequest.newBuilder(url).timeout(Duration.ofMinutes(2));
+    if (header.length > 0) {
+      request.headers(header);
+    }
     try {
       HttpResponse<String> answer =
-          HttpClient.newHttpClient().send(request, HttpResponse.BodyHandlers.ofString());
+          HttpClient.newHttpClient().send(request.build(), HttpResponse.BodyHandlers.ofString());
       return answer.statusCode() == 200 ? answer.body() : "";
     } catch (IOException e) {
       return "";
