@@ -291,6 +291,15 @@
           <name>kms.root</name>
         </property>
       </activation>
+      <dependencies>
+        <!-- SpringBootIT compiles an app with it. -->
+        <dependency>
+          <groupId>org.springframework.boot</groupId>
+          <artifactId>spring-boot</artifactId>
+          <version>3.5.7</version>
+          <scope>test</scope>
+        </dependency>
+      </dependencies>
       <build>
         <plugins>
           <plugin>

@@ -2,16 +2,24 @@
 // the manual allows. The receipts must match the manual's table of costs.
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
-import { writeFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:net';
-import { join } from 'node:path';
+import { join, resolve as absolute } from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import { toHex } from 'viem';
 import { generatePrivateKey, privateKeyToAddress } from 'viem/accounts';
 import { localhost } from 'viem/chains';
 import { assertStates } from './figures.js';
 import { FORK, SLOW, startChain } from './geth.js';
-import { COMMAND, newDirectory, run, start, stopPrograms } from './programs.js';
+import {
+  COMMAND,
+  IS_LONG,
+  inRepository,
+  newDirectory,
+  run,
+  start,
+  stopPrograms,
+} from './programs.js';
 
 async function freePorts(count) {
   const servers = Array.from({ length: count }, () => createServer().listen(0, '127.0.0.1'));
@@ -97,6 +105,19 @@ describe(`a cluster, on ${FORK}`, SLOW, () => {
 
     assert.equal(gas.length, 2);
     measured['Reset the hash for a rotation'] = gas[0];
+  });
+
+  it('shows with cast which node has set the hash', { skip: !IS_LONG }, async () => {
+    const guide = readFileSync(inRepository('docs/guide/rotate.md'), 'utf8');
+    const [recipe] = /\. \.\/cluster\.env\s+cast logs .*/.exec(guide);
+    const { wallet } = JSON.parse(readFileSync(file('node/identity.json'), 'utf8'));
+
+    const { stdout } = await run('sh', ['-ec', `cd "$0"; ${recipe}`, directory], {
+      PATH: `${absolute('node_modules/.bin')}:${process.env.PATH}`,
+    });
+
+    const topics = [...stdout.matchAll(/topics: \[([^\]]*)\]/g)].at(-1)[1].trim().split(/\s+/);
+    assert.equal(`0x${topics[2].slice(-40)}`, wallet.toLowerCase());
   });
 
   it('adds an app, and registers and removes its instance', async () => {
