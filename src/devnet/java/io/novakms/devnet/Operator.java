@@ -69,11 +69,25 @@ public final class Operator {
     return run(node, "rotate", "commit", "--generation", generation, "--owner-key", key, "--yes");
   }
 
+  /** Runs {@code nova-kms cluster status --wait}. */
+  public Outcome awaitCluster(Duration limit) {
+    return execute(Stream.of("cluster", "status", "--wait", limit.toSeconds()));
+  }
+
+  /** Runs {@code nova-kms cluster check}. */
+  public Outcome checkCluster() {
+    return execute(Stream.of("cluster", "check", "--key", key));
+  }
+
   /** Runs {@code nova-kms} with {@code words}, at the node with the registered URL {@code node}. */
   public Outcome run(URI node, Object... words) {
+    return execute(Stream.concat(Stream.of(words), Stream.of("--node", node, "--key", key)));
+  }
+
+  private Outcome execute(Stream<Object> words) {
     List<String> line = new ArrayList<>(List.of(PayaraMicro.java(), "-XX:TieredStopAtLevel=1"));
     line.addAll(List.of("-XX:+UseSerialGC", "-cp", classPath(), Main.class.getName()));
-    Stream.concat(Stream.of(words), Stream.of("--node", node, "--key", key, "--settings", settings))
+    Stream.concat(words, Stream.of("--settings", settings))
         .forEach(word -> line.add(word.toString()));
     Path log = settings.resolveSibling("nova-kms.log");
     ProcessBuilder builder =

@@ -1,14 +1,10 @@
 package io.novakms.devnet;
 
-import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.novakms.cli.TestShell;
 import io.novakms.cluster.Release;
 import io.novakms.dev.capsule.EnclaveImage;
 import io.novakms.testing.ImageSettings;
-import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
@@ -25,16 +21,15 @@ final class EnclaveCluster implements AutoCloseable {
 
   private final Devnet devnet;
   private final HostedProviders providers;
-  private final Path operatorKey;
+  private final Operator operator;
   private final AppHttp http;
 
   /** Starts the chain and the providers, or skips the test if enclaves can't be emulated. */
-  EnclaveCluster(Path directory) throws IOException {
+  EnclaveCluster(Path directory) {
     EnclavesOfTests.allowed(directory.resolveSibling(directory.getFileName() + "-check"));
     this.devnet = Devnet.start(Devnet.Options.in(directory).inEnclaves(true), Progress.SILENT);
     this.providers = new HostedProviders(host(), devnet.chain().rpc().url());
-    this.operatorKey =
-        Files.writeString(directory.resolve("owner.key"), DevChain.OWNER_PRIVATE_KEY);
+    this.operator = new Operator(devnet);
     this.http = AppHttp.trusting(devnet.certificateAuthority(), Duration.ofMinutes(1));
   }
 
@@ -88,27 +83,9 @@ final class EnclaveCluster implements AutoCloseable {
     return new AppClient(AppKeys.of(app.identity()), NodeContact.of(node), http);
   }
 
-  /** Runs the {@code nova-kms} command as the operator, who also owns the registries. */
-  TestShell.Result run(Object... words) {
-    DevChain chain = devnet.chain();
-    return new TestShell()
-        .with("NODE_URL", chain.rpc().url())
-        .with("NOVA_APP_REGISTRY_ADDRESS", chain.appRegistry().address())
-        .with("KMS_REGISTRY_ADDRESS", chain.kmsRegistry().address())
-        .with("KMS_APP_ID", chain.kmsAppId())
-        .with("KMS_CA_FILE", devnet.certificateAuthority().file())
-        .with("HTTPS_PROXY", devnet.egressProxy().orElseThrow())
-        .with("NOVA_KMS_KEY_FILE", operatorKey)
-        .run(words);
-  }
-
-  /** Waits until all members serve, have caught up and agree on the membership. */
-  void awaitHealthy() {
-    eventually(
-        () -> {
-          TestShell.Result status = run("cluster", "status", "--wait");
-          assertThat(status.status()).as(status.out() + status.err()).isZero();
-        });
+  /** Returns the operator, who reaches the nodes at their registered URLs. */
+  Operator operator() {
+    return operator;
   }
 
   static void eventually(ThrowingRunnable assertion) {

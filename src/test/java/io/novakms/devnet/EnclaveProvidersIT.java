@@ -9,13 +9,11 @@ import io.novakms.cluster.Release;
 import io.novakms.dev.capsule.EnclaveImage;
 import io.novakms.devnet.EnclaveCluster.Image;
 import io.novakms.registry.ScriptedProvider;
-import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -37,7 +35,7 @@ class EnclaveProvidersIT {
   private static String key;
 
   @BeforeAll
-  static void startNode() throws IOException {
+  static void startNode() {
     cluster = new EnclaveCluster(DIRECTORY);
     cluster.providers().stallLightClient();
     app = cluster.devnet().addApp("shop");
@@ -47,23 +45,19 @@ class EnclaveProvidersIT {
             EnclaveImage.named("node"),
             Map.of("NODE_URL", HostedProviders.NODE_URL));
     node = cluster.start(image, List.of(cluster.plan("node", image))).get(0);
-    eventually(() -> assertThat(node.look()).matches(NodeView::isServing, "serves"));
-    key = derive(app);
-  }
-
-  @AfterEach
-  void restoreProviders() {
-    HOSTS.forEach(cluster.providers()::start);
-    long block = cluster.devnet().chain().blockNumber();
-    eventually(
-        () -> assertThat(node.look()).matches(view -> view.isServing() && view.block() > block));
+    eventually(() -> key = derive(app));
   }
 
   @Test
   void newInstanceIsServedAfterOneProviderHasStopped() {
     cluster.providers().stop(HOSTS.get(0));
+    try {
+      DevnetApp instance = cluster.devnet().addInstance(app.id());
 
-    assertThat(derive(cluster.devnet().addInstance(app.id()))).isEqualTo(key);
+      eventually(() -> assertThat(derive(instance)).isEqualTo(key));
+    } finally {
+      restore(HOSTS.subList(0, 1));
+    }
   }
 
   @Test
@@ -75,18 +69,20 @@ class EnclaveProvidersIT {
             cluster
                 .providers()
                 .start(HOSTS.get(1), cluster.host().authority().servingContext(List.of("h.test"))));
-    DevnetApp instance = cluster.devnet().addInstance(app.id());
+    try {
+      eventually(
+          () ->
+              assertThat(node.status().map(Object::toString).orElse(""))
+                  .containsPattern(HOSTS.get(0) + "[^;\"]*certificate")
+                  .containsPattern(HOSTS.get(1) + "[^;\"]*certificate"));
 
-    assertThatThrownBy(() -> derive(instance))
-        .isInstanceOfSatisfying(
-            AppCallException.class, refusal -> assertThat(refusal.status()).isEqualTo(503));
-    eventually(
-        () ->
-            assertThat(node.log())
-                .content()
-                .containsPattern(HOSTS.get(0) + "[^;\n]*certificate")
-                .containsPattern(HOSTS.get(1) + "[^;\n]*certificate"));
-    assertThat(substitutes).allMatch(server -> server.requests() == 0);
+      assertThatThrownBy(() -> derive(cluster.devnet().addInstance(app.id())))
+          .isInstanceOfSatisfying(
+              AppCallException.class, refusal -> assertThat(refusal.status()).isEqualTo(503));
+      assertThat(substitutes).allMatch(server -> server.requests() == 0);
+    } finally {
+      restore(HOSTS.subList(0, 2));
+    }
   }
 
   @ParameterizedTest
@@ -125,6 +121,15 @@ class EnclaveProvidersIT {
     settings.put("NOVA_KMS_CLIENT_CLUSTER_KEY", pin);
     DevnetApp instance = cluster.devnet().addInstance(app.id());
     return client.run(cluster.host(), DIRECTORY.resolve("app"), instance, settings);
+  }
+
+  /** Starts genuine providers, and waits until the node reads the chain from them again. */
+  private static void restore(List<String> hosts) {
+    List<ScriptedProvider> restored = hosts.stream().map(cluster.providers()::start).toList();
+    eventually(() -> assertThat(restored).allMatch(provider -> provider.requests() > 0));
+    long block = cluster.devnet().chain().blockNumber();
+    eventually(
+        () -> assertThat(node.look()).matches(view -> view.isServing() && view.block() > block));
   }
 
   private static String derive(DevnetApp instance) {

@@ -28,8 +28,8 @@ final class HostedProviders implements AutoCloseable {
   }
 
   /** Starts a provider with a valid certificate for {@code name}, in place of any former one. */
-  void start(String name) {
-    start(name, host.authority().servingContext(List.of(name)));
+  ScriptedProvider start(String name) {
+    return start(name, host.authority().servingContext(List.of(name)));
   }
 
   /** Leads {@code name} to a provider with the certificate of {@code tls}, and returns it. */

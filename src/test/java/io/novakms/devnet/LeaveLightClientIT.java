@@ -45,7 +45,7 @@ class LeaveLightClientIT {
   private byte[] key;
 
   @BeforeEach
-  void startTheChain(TestInfo test) throws IOException {
+  void startTheChain(TestInfo test) {
     former = Release.of(Release.V1_9_0);
     // A socket's path has little room.
     String name = test.getTestMethod().orElseThrow().getName().substring(0, 10);
@@ -58,7 +58,7 @@ class LeaveLightClientIT {
   void observingNodesHandOverAndThenOutliveTheLightClientAndOneProvider() {
     Image old = new Image(former, FORMER, Map.of());
     startMembers(old, number -> cluster.plan("old-" + number, old));
-    assertThat(cluster.run("cluster", "check").out()).contains("single_chain_source");
+    assertThat(cluster.operator().checkCluster().printed()).contains("single_chain_source");
 
     Image next = new Image(Release.present(), NEXT, Map.of("NODE_URL", HostedProviders.NODE_URL));
     replaceMembers(next, number -> cluster.plan("new-" + number, next));
@@ -84,7 +84,7 @@ class LeaveLightClientIT {
     Image strict = new Image(trustingTheEmulatedRoot(), NEXT, arguments);
     replaceMembers(
         strict, number -> cluster.plan("new-" + number, strict).with("KMS_ATTESTATION_ROOT", ""));
-    assertThat(cluster.run("cluster", "check").out()).doesNotContain("trust_not_strict");
+    assertThat(cluster.operator().checkCluster().printed()).doesNotContain("trust_not_strict");
     cluster.providers().stallLightClient();
 
     assertAppsNoticeNothing();
@@ -100,11 +100,11 @@ class LeaveLightClientIT {
     startMembers(old, number -> cluster.plan("old-" + number, old));
     List<DevnetNode> stranded = List.copyOf(members);
 
-    cluster.providers().stallLightClient();
-    eventually(() -> assertThat(cluster.run("cluster", "check").out()).contains("in_grace"));
-    Path backups = directory.resolve("backups");
-    cluster.run("node", "backup", "--download", backups, "--node", stranded.get(0).url()).ok();
     custodians.fetchFile(stranded.get(0).url());
+    cluster.providers().stallLightClient();
+    stranded.forEach(LeaveLightClientIT::awaitGrace);
+    Path backups = directory.resolve("backups");
+    run(stranded.get(0), "node", "backup", "--download", backups).ok();
 
     stranded.forEach(node -> node.setStatus(InstanceStatus.STOPPED));
     arguments.put("NODE_URL", HostedProviders.NODE_URL);
@@ -118,8 +118,10 @@ class LeaveLightClientIT {
     assertThat(custodians.give("ben", first.url()).taken()).isTrue();
     awaitReason(first, Reason.JOURNAL_LOST);
     eventually(
-        () -> cluster.run("node", "restore", "--upload", backups, "--node", first.url()).ok());
-    cluster.awaitHealthy();
+        () ->
+            assertThat(run(first, "node", "restore", "--upload", backups))
+                .matches(restore -> restore.status() == 0));
+    awaitHealthy();
 
     useEveryMember();
     assertEveryMemberHasAllValues();
@@ -128,7 +130,7 @@ class LeaveLightClientIT {
   private void startMembers(Image image, Function<Integer, NodePlan> plan) {
     members.addAll(cluster.start(image, plans(plan)));
     members.forEach(LeaveLightClientIT::awaitServing);
-    cluster.awaitHealthy();
+    awaitHealthy();
     key = cluster.client(app, members.get(0)).derive("wallet", "", 32);
     useEveryMember();
   }
@@ -139,19 +141,19 @@ class LeaveLightClientIT {
     for (DevnetNode successor : successors) {
       awaitReason(successor, Reason.NOT_REGISTERED);
       DevnetNode leaving = members.remove(0);
-      cluster.run("node", "drain", "--node", leaving.url()).ok();
+      run(leaving, "node", "drain").ok();
       leaving.setStatus(InstanceStatus.STOPPED);
-      cluster.awaitHealthy();
+      awaitHealthy();
       leaving.process().kill();
       useEveryMember();
 
       successor.register();
       members.add(successor);
-      cluster.awaitHealthy();
+      awaitHealthy();
       assertThat(successor.look().secret()).isEqualTo("synced");
       useEveryMember();
     }
-    assertThat(cluster.run("cluster", "check").out())
+    assertThat(cluster.operator().checkCluster().printed())
         .contains("Checked 3 of 3")
         .doesNotContain("single_chain_source");
   }
@@ -194,6 +196,15 @@ class LeaveLightClientIT {
     }
   }
 
+  /** Waits until all members serve, have caught up and agree on the membership. */
+  private void awaitHealthy() {
+    cluster.operator().awaitCluster(EnclaveCluster.DEADLINE).ok();
+  }
+
+  private Operator.Outcome run(DevnetNode node, Object... words) {
+    return cluster.operator().run(node.process().registeredUrl(), words);
+  }
+
   private Release trustingTheEmulatedRoot() throws IOException {
     Release present = Release.present();
     Path war = Files.copy(present.war(), directory.resolve("nova-kms.war"));
@@ -207,6 +218,13 @@ class LeaveLightClientIT {
 
   private static void awaitServing(DevnetNode node) {
     eventually(() -> assertThat(node.look()).matches(NodeView::isServing, "serves"));
+  }
+
+  private static void awaitGrace(DevnetNode node) {
+    eventually(
+        () ->
+            assertThat(node.status().map(status -> status.at("/node/grace_left_ms").isNumber()))
+                .contains(true));
   }
 
   private static void awaitReason(DevnetNode node, Reason reason) {
