@@ -38,9 +38,4 @@ public record FoundJournals(
     journals = List.copyOf(journals);
     afterDamage = Map.copyOf(afterDamage);
   }
-
-  /** Creates the journals of a directory without traces of damage. */
-  public FoundJournals(Reading reading, int generation, List<Found> journals) {
-    this(reading, generation, journals, Map.of());
-  }
 }

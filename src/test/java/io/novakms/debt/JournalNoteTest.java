@@ -16,6 +16,7 @@ import io.novakms.trust.Trust;
 import io.novakms.trust.TrustEvent;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -89,7 +90,7 @@ class JournalNoteTest {
   private static boolean isCovered(JournalNote note, JournalPosition... own) {
     List<FoundJournals.Found> journals =
         Stream.of(own).map(at -> new FoundJournals.Found(SELF, at, true)).toList();
-    FoundJournals found = new FoundJournals(FoundJournals.Reading.COMPLETE, 1, journals);
+    FoundJournals found = new FoundJournals(FoundJournals.Reading.COMPLETE, 1, journals, Map.of());
     Trust.Subject subject = new Trust.Subject(Optional.of(ORIGIN), SELF, false);
     return Trust.start(subject, Optional.of(note), Optional.empty(), false, 1)
         .after(new TrustEvent.Read(new Directory(found, Set.of(), 3000)))

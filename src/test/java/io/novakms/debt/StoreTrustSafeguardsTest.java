@@ -13,6 +13,7 @@ import io.novakms.trust.TrustEvent;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -86,7 +87,7 @@ class StoreTrustSafeguardsTest {
   @Test
   void journalOfAnotherSecretEndsNoDebt() throws IOException {
     node.startUnder(ORIGIN);
-    FoundJournals found = new FoundJournals(Reading.COMPLETE, 0, List.of(NOTED));
+    FoundJournals found = new FoundJournals(Reading.COMPLETE, 0, List.of(NOTED), Map.of());
 
     node.trust.found(OTHER_ORIGIN, found);
     assertThat(node.trust.current().mayVouch()).isFalse();

@@ -20,6 +20,7 @@ import io.novakms.trust.Directory;
 import io.novakms.trust.Trust;
 import io.novakms.trust.TrustEvent;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
@@ -62,7 +63,7 @@ class TrustDutiesSafeguardsTest {
   @CsvSource({"true, false, false", "false, false, true", "true, true, true"})
   void snapshotReplacesALostJournalOnlyIfAllOthersAreLegacyMembers(
       boolean isUp, boolean hasCurrentMember, boolean remains) {
-    FoundJournals none = new FoundJournals(FoundJournals.Reading.COMPLETE, 0, List.of());
+    FoundJournals none = new FoundJournals(FoundJournals.Reading.COMPLETE, 0, List.of(), Map.of());
     node.graph.trust().apply(new TrustEvent.Read(new Directory(none, Set.of(), 9)));
     node.graph
         .trust()

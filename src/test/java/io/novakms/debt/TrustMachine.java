@@ -28,6 +28,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 
@@ -114,7 +115,7 @@ final class TrustMachine {
 
   Trust find(Reading reading, Found... journals) throws IOException {
     SecretHash origin = trust.current().subject().origin().orElseThrow();
-    trust.found(origin, new FoundJournals(reading, 1, List.of(journals)));
+    trust.found(origin, new FoundJournals(reading, 1, List.of(journals), Map.of()));
     return trust.current();
   }
 

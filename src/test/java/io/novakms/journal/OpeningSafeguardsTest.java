@@ -18,6 +18,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -58,7 +59,8 @@ class OpeningSafeguardsTest {
             new FoundJournals(
                 Reading.COMPLETE,
                 0,
-                List.of(new FoundJournals.Found(Fixtures.WALLET, position, false))));
+                List.of(new FoundJournals.Found(Fixtures.WALLET, position, false)),
+                Map.of()));
     assertThat(node.journal.base()).contains(position);
     assertThat(node.journal.rewriteState()).isEqualTo(RewriteState.COMPLETE);
   }
@@ -68,7 +70,8 @@ class OpeningSafeguardsTest {
     JournalPosition position = node.journal.position().orElseThrow();
     restart();
     node.tick(NEW);
-    assertThat(listener.found).isEqualTo(new FoundJournals(Reading.WITHOUT_OLDER, 1, List.of()));
+    assertThat(listener.found)
+        .isEqualTo(new FoundJournals(Reading.WITHOUT_OLDER, 1, List.of(), Map.of()));
     assertRefusesWrites();
 
     node.journal.readOlderJournal();

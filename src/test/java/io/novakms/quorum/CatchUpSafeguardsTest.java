@@ -13,6 +13,7 @@ import io.novakms.trust.Directory;
 import io.novakms.trust.TrustEvent;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
@@ -322,7 +323,7 @@ class CatchUpSafeguardsTest {
   }
 
   private void loseJournal() {
-    FoundJournals none = new FoundJournals(FoundJournals.Reading.COMPLETE, 0, List.of());
+    FoundJournals none = new FoundJournals(FoundJournals.Reading.COMPLETE, 0, List.of(), Map.of());
     trust.apply(new TrustEvent.Read(new Directory(none, Set.of(), catchUp.incarnation())));
     trust.apply(new TrustEvent.Reported(B, new JournalPosition(7, 0, 1, 0)));
   }

@@ -90,7 +90,8 @@ class TrustDutiesTest {
     Optional<String> before = files.journalNote();
     FoundJournals.Found own =
         new FoundJournals.Found(node.wallet(), new JournalPosition(7, 0, 1, 0), false);
-    FoundJournals found = new FoundJournals(FoundJournals.Reading.COMPLETE, 0, List.of(own));
+    FoundJournals found =
+        new FoundJournals(FoundJournals.Reading.COMPLETE, 0, List.of(own), Map.of());
     node.node().trustDuties().begin(TestSecrets.verified(9));
     node.node().trust().apply(new TrustEvent.Read(new Directory(found, Set.of(), 8)));
 

@@ -9,6 +9,7 @@ import io.novakms.model.Wallet;
 import io.novakms.testing.Members;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -93,7 +94,8 @@ record ModelNode(
         new FoundJournals(
             isUnread ? Reading.WITHOUT_OLDER : Reading.COMPLETE,
             generation,
-            read.stream().map(Log::found).filter(one -> one.position().segment() > 0).toList());
+            read.stream().map(Log::found).filter(one -> one.position().segment() > 0).toList(),
+            Map.of());
     Set<Found> marked =
         read.stream().filter(Log::isMarked).map(Log::found).collect(Collectors.toSet());
     Trust next = before.after(new TrustEvent.Read(new Directory(found, marked, incarnation)));
@@ -116,7 +118,7 @@ record ModelNode(
   /** Follows a rotation while it runs. */
   ModelNode rotate(int generation) {
     long incarnation = position().incarnation() + 1;
-    FoundJournals none = new FoundJournals(Reading.COMPLETE, generation, List.of());
+    FoundJournals none = new FoundJournals(Reading.COMPLETE, generation, List.of(), Map.of());
     Found own = new Found(wallet(), new JournalPosition(incarnation, generation, 1, 0), true);
     return new ModelNode(trust, List.of(new Log(own, false, hasWrite())), volume, announced)
         .after(new TrustEvent.Read(new Directory(none, Set.of(), incarnation)), false);

@@ -15,6 +15,7 @@ import io.novakms.model.SecretHash;
 import io.novakms.model.Wallet;
 import io.novakms.trust.Debt.Cause;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
@@ -315,7 +316,8 @@ class TrustTest {
   private static TrustEvent read(
       Reading reading, int generation, Set<Found> marked, Found... journals) {
     return new TrustEvent.Read(
-        new Directory(new FoundJournals(reading, generation, List.of(journals)), marked, NOW));
+        new Directory(
+            new FoundJournals(reading, generation, List.of(journals), Map.of()), marked, NOW));
   }
 
   private static TrustEvent report(Found journal) {

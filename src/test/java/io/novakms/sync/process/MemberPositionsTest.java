@@ -20,6 +20,7 @@ import io.novakms.trust.TrustEvent;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
@@ -130,7 +131,8 @@ class MemberPositionsTest {
   private void read(JournalPosition position) {
     FoundJournals.Found journal =
         new FoundJournals.Found(trust.current().subject().self(), position, false);
-    FoundJournals found = new FoundJournals(FoundJournals.Reading.COMPLETE, 0, List.of(journal));
+    FoundJournals found =
+        new FoundJournals(FoundJournals.Reading.COMPLETE, 0, List.of(journal), Map.of());
     trust.apply(new TrustEvent.Read(new Directory(found, Set.of(), LATER.incarnation())));
   }
 

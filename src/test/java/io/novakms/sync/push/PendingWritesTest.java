@@ -340,7 +340,7 @@ class PendingWritesTest {
   }
 
   private void loseJournal(Replica node) {
-    FoundJournals none = new FoundJournals(FoundJournals.Reading.COMPLETE, 0, List.of());
+    FoundJournals none = new FoundJournals(FoundJournals.Reading.COMPLETE, 0, List.of(), Map.of());
     node.graph.trust().apply(new TrustEvent.Read(new Directory(none, Set.of(), 9)));
     node.graph.trust().apply(new TrustEvent.Reported(c.wallet, new JournalPosition(7, 0, 1, 0)));
   }

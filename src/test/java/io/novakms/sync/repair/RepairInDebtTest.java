@@ -12,6 +12,7 @@ import io.novakms.testing.TestParts;
 import io.novakms.trust.Directory;
 import io.novakms.trust.TrustEvent;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -77,7 +78,8 @@ class RepairInDebtTest {
         reading == Reading.COMPLETE
             ? List.of(new FoundJournals.Found(node.wallet, new JournalPosition(1, 0, 1, 0), false))
             : List.of();
-    Directory directory = new Directory(new FoundJournals(reading, 1, journals), Set.of(), 2);
+    Directory directory =
+        new Directory(new FoundJournals(reading, 1, journals, Map.of()), Set.of(), 2);
     node.graph.trust().apply(new TrustEvent.Read(directory));
   }
 }
