@@ -42,6 +42,21 @@ final class AppConfig {
                 .findFirst());
   }
 
+  /** Closes the clients of this library's sources in the app's config. */
+  static void closeSources() {
+    guarded(
+        () -> {
+          for (ConfigSource source : ConfigProvider.getConfig().getConfigSources()) {
+            if (source instanceof NovaKmsConfigSource values) {
+              values.close();
+            } else if (source instanceof OwnVariablesConfigSource above) {
+              above.close();
+            }
+          }
+          return Optional.empty();
+        });
+  }
+
   /** A server's own sources are left alone, because listing them may need a database. */
   private static Set<String> namesInFiles() {
     return StreamSupport.stream(ConfigProvider.getConfig().getConfigSources().spliterator(), false)

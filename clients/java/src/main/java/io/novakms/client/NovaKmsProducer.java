@@ -1,6 +1,8 @@
 package io.novakms.client;
 
 import jakarta.enterprise.context.ApplicationScoped;
+import jakarta.enterprise.context.BeforeDestroyed;
+import jakarta.enterprise.event.Observes;
 import jakarta.enterprise.inject.Disposes;
 import jakarta.enterprise.inject.Produces;
 
@@ -23,5 +25,10 @@ public class NovaKmsProducer {
 
   void close(@Disposes NovaKms kms) {
     kms.close();
+  }
+
+  /** Not every server closes the config sources of an app that it undeploys. */
+  static void closeConfigSources(@Observes @BeforeDestroyed(ApplicationScoped.class) Object app) {
+    AppConfig.closeSources();
   }
 }

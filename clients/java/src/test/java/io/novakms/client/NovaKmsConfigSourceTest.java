@@ -23,6 +23,7 @@ import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.eclipse.microprofile.config.spi.ConfigProviderResolver;
 import org.eclipse.microprofile.config.spi.ConfigSource;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -124,6 +125,32 @@ class NovaKmsConfigSourceTest {
 
     assertThat(inApp(app, "nova-kms/settings=file", () -> above.getValue("nova-kms/settings")))
         .isEqualTo("file");
+  }
+
+  @Test
+  void sourcesClientIsClosedWhenTheAppStops(@TempDir Path app) throws IOException {
+    Map<String, String> settings =
+        Map.of(
+            "nova-kms.client.via",
+            "capsule",
+            "nova-kms.client.capsule-url",
+            node.node().url().toString());
+    ConfiguredCluster cluster = new ConfiguredCluster(new ClientSettings(settings::get));
+    NovaKms kms = cluster.get().orElseThrow();
+    SmallRyeConfig config =
+        new SmallRyeConfigBuilder().withSources(new NovaKmsConfigSource(cluster)).build();
+
+    inApp(
+        app,
+        "",
+        () -> {
+          ClassLoader loader = Thread.currentThread().getContextClassLoader();
+          ConfigProviderResolver.instance().registerConfig(config, loader);
+          NovaKmsProducer.closeConfigSources(app);
+          return null;
+        });
+
+    assertThatThrownBy(() -> kms.derive("a")).hasMessageContaining("client is closed");
   }
 
   @Test
