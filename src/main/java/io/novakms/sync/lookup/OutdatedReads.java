@@ -143,7 +143,14 @@ public final class OutdatedReads {
     if (!key.key().equals(json.path("key").textValue())) {
       return false;
     }
-    DataRecord theirs = parts.intake().read(secret, key.app(), json);
+    DataRecord theirs;
+    try {
+      theirs = parts.intake().read(secret, key.app(), json);
+    } catch (KmsException invalid) {
+      // A working disk would not have got this record either, and the app's request is not at
+      // fault.
+      return false;
+    }
     return parts
         .store()
         .under(secret.hash())
