@@ -24,8 +24,9 @@ record DelayedKeystore(SealedSecrets files, DiskDelays delays, Process process)
 
   @Override
   public void keep(MasterSecret secret) {
-    replace("secrets");
+    writeDraft("secrets");
     files.keep(secret);
+    syncDirectory();
   }
 
   @Override
@@ -42,8 +43,9 @@ record DelayedKeystore(SealedSecrets files, DiskDelays delays, Process process)
 
   @Override
   public void keepCandidates(List<Candidate> candidates) {
-    replace("candidates");
+    writeDraft("candidates");
     files.keepCandidates(candidates);
+    syncDirectory();
   }
 
   @Override
@@ -54,8 +56,9 @@ record DelayedKeystore(SealedSecrets files, DiskDelays delays, Process process)
 
   @Override
   public void keepJournalNote(String line) throws IOException {
-    replace("journal");
+    writeDraft("journal");
     files.keepJournalNote(line);
+    syncDirectory();
   }
 
   @Override
@@ -66,18 +69,22 @@ record DelayedKeystore(SealedSecrets files, DiskDelays delays, Process process)
 
   @Override
   public void keepTrustNote(String line) throws IOException {
-    replace("trust");
+    writeDraft("trust");
     files.keepTrustNote(line);
+    syncDirectory();
   }
 
   private void read(String suffix) {
     delays.before(process, "read", "keystore." + suffix);
   }
 
-  /** A real file is replaced with two syncs: that of its draft, and that of its directory. */
-  private void replace(String suffix) {
-    for (String verb : List.of("write", "sync", "sync")) {
-      delays.before(process, verb, "keystore." + suffix);
-    }
+  private void writeDraft(String suffix) {
+    delays.before(process, "write", "keystore." + suffix);
+    delays.before(process, "sync", "keystore." + suffix);
+  }
+
+  /** The new file is in its place by now, although the caller still waits. */
+  private void syncDirectory() {
+    delays.before(process, "sync", "keystore");
   }
 }

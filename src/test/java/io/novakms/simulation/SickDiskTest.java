@@ -230,7 +230,7 @@ class SickDiskTest {
 
   @Test
   void candidateThatCannotBeStoredStopsTheRotationAndNothingElse() {
-    healthy.delays().hang("sync keystore.candidates");
+    healthy.delays().hang("sync keystore");
 
     assertThatThrownBy(() -> new Rotator(cluster).prepare(sick))
         .hasMessageContaining(healthy.wallet().toString());
