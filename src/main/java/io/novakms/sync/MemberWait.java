@@ -5,7 +5,7 @@ import io.novakms.message.RecordKey;
 import io.novakms.peer.Transfers;
 import java.time.Duration;
 import java.util.Set;
-import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 
 /**
  * The time for which one request waits for other members. Its time-out counts from the last moment
@@ -19,32 +19,39 @@ public final class MemberWait {
   private final SyncContext context;
   private final long begun;
   private final Set<RecordKey> keys;
-  private final BooleanSupplier sendsLargeValue;
+  private final LongSupplier valueBytes;
   private long excusedNanos;
 
   /**
    * Begins the wait of a request for {@code keys}.
    *
-   * @param sendsLargeValue whether the request has a large value for the members. Such values
-   *     travel one after another, so it may be queued behind any long transfer
+   * @param valueBytes returns the size of the values that the request sends to the members. Bulk
+   *     transfers follow each other, so that much may be queued behind any of them
    */
-  public MemberWait(SyncContext context, Set<RecordKey> keys, BooleanSupplier sendsLargeValue) {
+  public MemberWait(SyncContext context, Set<RecordKey> keys, LongSupplier valueBytes) {
     this.context = context;
     this.begun = context.ticker().nanos();
     this.keys = keys;
-    this.sendsLargeValue = sendsLargeValue;
+    this.valueBytes = valueBytes;
   }
 
   /** Returns how much longer to wait; zero or less if the wait is over. */
   public Duration left(Duration timeout) {
     long waited = context.ticker().nanos() - begun;
-    if (context.transport().longTransfers().stream().anyMatch(this::delaysOwnValue)) {
-      excusedNanos = Math.min(waited, Transfers.MAX_EXTENSION.toNanos());
+    if (valueBytes.getAsLong() > Transfers.BULK_BYTES) {
+      // A transfer may have become long and ended between two checks.
+      context.transport().sinceLongTransfer().ifPresent(since -> excuse(waited - since.toNanos()));
+    } else if (context.transport().longTransfers().stream().anyMatch(this::namesOwnKey)) {
+      excuse(waited);
     }
     return timeout.plusNanos(excusedNanos - waited);
   }
 
-  private boolean delaysOwnValue(JsonNode request) {
-    return sendsLargeValue.getAsBoolean() || RecordKey.namedBy(request).anyMatch(keys::contains);
+  private void excuse(long nanos) {
+    excusedNanos = Math.max(excusedNanos, Math.min(nanos, Transfers.MAX_EXTENSION.toNanos()));
+  }
+
+  private boolean namesOwnKey(JsonNode request) {
+    return RecordKey.namedBy(request).anyMatch(keys::contains);
   }
 }

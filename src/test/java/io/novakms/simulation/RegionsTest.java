@@ -5,6 +5,8 @@ import static io.novakms.simulation.Regions.write;
 import static java.time.Duration.ZERO;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.simulation.Regions.Distance;
 import io.novakms.simulation.Regions.Timed;
 import java.time.Duration;
@@ -61,6 +63,61 @@ class RegionsTest {
       }
       assertThat(large).anyMatch(put -> !put.isDone());
       large.forEach(regions::timeOf);
+    }
+  }
+
+  @Test
+  void largeValuesWaitBehindTransfersThatAreBarelyLong() {
+    try (Regions regions = new Regions(Distance.NEAR)) {
+      regions.nodes.network().spread(Distance.NEAR.roundTrip, 38);
+      List<CompletableFuture<Timed>> puts = new ArrayList<>();
+      for (int i = 0; i < 8; i++) {
+        puts.add(regions.begin(ZERO, write("large-" + i, LARGE_BYTES, false)));
+      }
+
+      assertThat(puts.stream().map(regions::timeOf))
+          .anyMatch(time -> time.compareTo(Duration.ofSeconds(3)) > 0);
+    }
+  }
+
+  @Test
+  void batchesOfSmallValuesWaitBehindEachOther() {
+    try (Regions regions = new Regions(Distance.SLOWEST)) {
+      DataCalls calls = regions.calls;
+      List<CompletableFuture<Timed>> batches = new ArrayList<>();
+      for (int i = 0; i < 8; i++) {
+        ObjectNode batch = JsonNodeFactory.instance.objectNode();
+        for (int k = 0; k < 20; k++) {
+          batch
+              .withArrayProperty("operations")
+              .add(write(i + "-" + k, 10_000, false).put("op", "put"));
+        }
+        batches.add(
+            regions.begin(
+                Duration.ofMillis(300L * i),
+                () -> calls.app.call(calls.node(0), "POST", "/kms/batch", batch)));
+      }
+
+      for (CompletableFuture<Timed> batch : batches) {
+        assertThat(DataCalls.ok(calls.await(batch).reply()).findValuesAsText("status"))
+            .containsOnly("200");
+      }
+    }
+  }
+
+  @Test
+  void readersDoNotFailALargeCreateOfADeletedKey() {
+    try (Regions regions = new Regions(Distance.SLOWEST)) {
+      DataCalls calls = regions.calls;
+      DataCalls.ok(calls.send(0, DataCalls.value("key", "v")));
+      DataCalls.ok(calls.send(0, DataCalls.key("key")));
+      regions.nodes.pass(Duration.ofSeconds(5));
+      CompletableFuture<Timed> create = regions.begin(ZERO, write("key", LARGE_BYTES, true));
+      for (int second = 2; second < 8; second++) {
+        regions.begin(Duration.ofSeconds(second), () -> calls.get(1, "key"));
+      }
+
+      assertThat(regions.timeOf(create)).isGreaterThan(Duration.ofSeconds(9));
     }
   }
 

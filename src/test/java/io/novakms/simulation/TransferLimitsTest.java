@@ -91,7 +91,7 @@ class TransferLimitsTest {
   void transferExtendsOnlyTheWaitsForItsOwnKey(int app, String key, boolean isExtended) {
     PeerClient client = client(100_000, 999);
     Set<RecordKey> keys = Set.of(new RecordKey(AppId.of(app), key));
-    MemberWait wait = new MemberWait(context(client), keys, () -> false);
+    MemberWait wait = new MemberWait(context(client), keys, () -> 0);
     ask(client);
 
     timeline.run(WRITE_TIME.plus(SECOND));
@@ -115,7 +115,7 @@ class TransferLimitsTest {
   }
 
   private MemberWait waitForLargeValue(PeerClient client) {
-    return new MemberWait(context(client), Set.of(), () -> true);
+    return new MemberWait(context(client), Set.of(), () -> Transfers.BULK_BYTES + 1);
   }
 
   private SyncContext context(PeerClient client) {

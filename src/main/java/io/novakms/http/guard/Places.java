@@ -8,7 +8,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -79,15 +78,19 @@ final class Places {
     }
   }
 
-  /** Gives a place back, and passes it to the first queued call that may have it. */
+  /** Gives a place back, and admits the queued calls that may have one now. */
   void release(Object owner) {
-    Optional<Queued> next;
+    List<Queued> admitted = new ArrayList<>();
     synchronized (this) {
       add(owner, -1);
-      next = queue.stream().filter(call -> hasRoomFor(call.owner())).findFirst();
-      next.ifPresent(this::admit);
+      for (Queued call : List.copyOf(queue)) {
+        if (hasRoomFor(call.owner())) {
+          admit(call);
+          admitted.add(call);
+        }
+      }
     }
-    next.ifPresent(call -> call.granted().complete(true));
+    admitted.forEach(call -> call.granted().complete(true));
   }
 
   private void admit(Queued call) {

@@ -119,7 +119,7 @@ final class ClaimNetwork implements Operation.Network {
   /** Bounds an operation that no request waits for; see {@link MemberWait}. */
   void giveUpAfter(Duration time, Operation operation) {
     MemberWait wait =
-        new MemberWait(context, Set.of(operation.recordKey()), operation::proposesLargeValue);
+        new MemberWait(context, Set.of(operation.recordKey()), operation::proposedBytes);
     giveUpIfOver(wait, time, operation);
   }
 

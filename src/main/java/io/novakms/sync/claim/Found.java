@@ -107,11 +107,16 @@ record Found(
     return new Found(record, past, clock, isSettled && !hasExpired, proposedMs, trace, nowMs);
   }
 
-  /** Returns a text that every write of the key changes for good. */
-  String state() {
-    return record
-        .map(found -> found.isTombstone() ? "deleted " + found.updatedAtMs() : found.valueVersion())
-        .orElse("never written");
+  /**
+   * Returns whether it is known that no write has taken effect from {@code timeMs} on. A read may
+   * have given the record a later time, but it adds no write to the history.
+   */
+  boolean isUnwrittenSince(long timeMs) {
+    long recordMs = record.map(DataRecord::updatedAtMs).orElse(0L);
+    return recordMs < timeMs
+        || recordMs == proposedMs
+            && past.sinceMs() < timeMs
+            && past.writes().values().stream().allMatch(effect -> effect.atMs() < timeMs);
   }
 
   /** The value that is valid at {@code nowMs}. */

@@ -67,8 +67,8 @@ final class KeyTurns {
       return outcome.get();
     }
 
-    private boolean proposesLargeValue() {
-      return outcome == null && operation != null && operation.proposesLargeValue();
+    private long proposedBytes() {
+      return outcome == null && operation != null ? operation.proposedBytes() : 0;
     }
   }
 
@@ -127,7 +127,7 @@ final class KeyTurns {
           new MemberWait(
               context,
               turns.stream().map(turn -> turn.recordKey).collect(Collectors.toSet()),
-              () -> turns.stream().anyMatch(Turn::proposesLargeValue));
+              () -> turns.stream().mapToLong(Turn::proposedBytes).sum());
     }
 
     /** Runs the operations whose keys are free. */

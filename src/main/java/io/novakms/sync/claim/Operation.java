@@ -6,7 +6,6 @@ import io.novakms.message.RecordKey;
 import io.novakms.message.WriteName;
 import io.novakms.model.Majority;
 import io.novakms.model.Wallet;
-import io.novakms.peer.Transfers;
 import io.novakms.quorum.CrashConsistentQuorum;
 import io.novakms.quorum.IncarnationView;
 import io.novakms.quorum.Quorum;
@@ -52,7 +51,7 @@ final class Operation {
   private boolean isFull;
   private boolean wasOvertaken;
   private boolean isLate;
-  private Optional<String> stateInTime = Optional.empty();
+  private long lastBallotInTimeMs;
   private Set<Wallet> against = Set.of();
 
   /**
@@ -220,21 +219,21 @@ final class Operation {
     return wasOvertaken;
   }
 
-  /** Returns whether the present round proposes a large value. Takes no lock. */
-  boolean proposesLargeValue() {
+  /** Returns the size of the value that the present round proposes, or 0. Takes no lock. */
+  long proposedBytes() {
     return Optional.ofNullable(round)
         .flatMap(asked -> asked.proposal)
         .flatMap(Proposal::record)
-        .filter(record -> record.ciphertextBytes() > Transfers.BULK_BYTES)
-        .isPresent();
+        .map(DataRecord::ciphertextBytes)
+        .orElse(0);
   }
 
   /** Returns whether the operation's own write may follow {@code found} under the last ballot. */
-  private synchronized boolean mayReplace(Found found) {
+  private synchronized boolean mayReplace(Found found, long ballotMs) {
     if (!isLate) {
-      stateInTime = Optional.of(found.state());
+      lastBallotInTimeMs = ballotMs;
     }
-    return stateInTime.filter(found.state()::equals).isPresent();
+    return !isLate || found.isUnwrittenSince(lastBallotInTimeMs);
   }
 
   /** Explains to a client why there is no decision. */
@@ -397,7 +396,7 @@ final class Operation {
       Optional<DataRecord> decided = found.isSettled() ? found.record() : Optional.empty();
       result.complete(new Decided(end.result(), decided, 0));
     } else if (step instanceof Propose next && ballot.isPresent()) {
-      if (next.writesAt(timeMs) && !mayReplace(found)) {
+      if (next.writesAt(timeMs) && !mayReplace(found, timeMs)) {
         giveUp();
         return;
       }

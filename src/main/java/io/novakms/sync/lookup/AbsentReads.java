@@ -121,7 +121,7 @@ public final class AbsentReads {
     long begun = ticker.nanos();
     Set<RecordKey> asked = new HashSet<>();
     keys.forEach(key -> asked.add(new RecordKey(app, key)));
-    MemberWait wait = new MemberWait(context, asked, () -> false);
+    MemberWait wait = new MemberWait(context, asked, () -> 0);
     List<String> unclaimed =
         keys.stream().distinct().filter(key -> !claimed.isOpen(secret, app, key)).toList();
     Map<String, Attempt<Optional<DataRecord>>> found =

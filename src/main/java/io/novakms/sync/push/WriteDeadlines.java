@@ -25,7 +25,7 @@ final class WriteDeadlines {
   private final Optional<Duration> maxWait;
   private final Set<RecordKey> keys = new HashSet<>();
   private final MemberWait members;
-  private boolean hasLargeValue;
+  private long valueBytes;
 
   /**
    * Begins the wait for the members.
@@ -38,13 +38,13 @@ final class WriteDeadlines {
     this.timeout = timeout;
     this.askedAt = askedAt;
     this.maxWait = maxWait;
-    this.members = new MemberWait(context, keys, () -> hasLargeValue);
+    this.members = new MemberWait(context, keys, () -> valueBytes);
   }
 
   /** Notes a record that is about to be pushed. */
   void stored(AppId app, DataRecord record) {
     keys.add(new RecordKey(app, record.key()));
-    hasLargeValue |= FeedRange.Sizes.LARGE.includes(record);
+    valueBytes += record.ciphertextBytes();
   }
 
   long askedAt() {

@@ -142,7 +142,7 @@ public final class ClaimCluster {
     return new ScriptedPeers(
         peer -> call(peer, node -> node.status().status()),
         (peer, body, mac, deadline) -> call(peer, node -> node.receive(from, body)),
-        Optional::empty,
+        () -> longTransfers.stream().findAny().map(running -> Duration.ZERO),
         () -> longTransfers);
   }
 

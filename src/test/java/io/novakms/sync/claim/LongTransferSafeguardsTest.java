@@ -253,7 +253,8 @@ class LongTransferSafeguardsTest {
     peer.propose(
         KEY,
         new DataRecord(KEY.key(), later.orElse(null), clock, nowMs, 0),
-        new RecentWrites(0, Map.of()));
+        new RecentWrites(
+            0, later.isPresent() ? Map.of() : Map.of("own 1", new RecentWrites.Effect(nowMs, ""))));
     return write;
   }
 
