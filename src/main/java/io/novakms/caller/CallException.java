@@ -69,6 +69,11 @@ public final class CallException extends RuntimeException {
     return this;
   }
 
+  /** Returns the message without the id of this request. */
+  public String said() {
+    return super.getMessage();
+  }
+
   @Override
   public String getMessage() {
     return super.getMessage() + requestLabel;

@@ -176,9 +176,9 @@ final class CapsuleKms {
 
   private static String describe(CallException failure) {
     if (failure.status() == 0 || failure.status() == OK) {
-      return failure.getMessage();
+      return failure.said();
     }
-    ObjectNode error = object().put("code", failure.code()).put("message", failure.getMessage());
+    ObjectNode error = object().put("code", failure.code()).put("message", failure.said());
     return "KMS HTTP " + failure.status() + ": " + error;
   }
 
