@@ -64,8 +64,8 @@ class CallsADayTest {
     callsADay(apps);
     double busy = callsADay(apps);
 
-    assertThat(idle).isBetween(17_000.0, 23_500.0);
-    assertThat(busy).isBetween(idle, 41_000.0);
+    assertThat(idle).isBetween(22_500.0, 23_500.0);
+    assertThat(busy).isBetween(39_000.0, 41_000.0);
   }
 
   @Test
