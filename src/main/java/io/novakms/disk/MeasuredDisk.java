@@ -3,7 +3,9 @@ package io.novakms.disk;
 import java.io.Closeable;
 import java.io.IOException;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 
 /** A directory whose operations a {@link DiskMonitor} times. They run on the calling thread. */
 final class MeasuredDisk implements Disk {
@@ -12,6 +14,9 @@ final class MeasuredDisk implements Disk {
   private final Disk disk;
   private final DiskMonitor monitor;
   private final Action beforeChange;
+
+  /** The open files that were created as drafts, so that messages can follow their new names. */
+  private final Map<String, MeasuredFile> created = new ConcurrentHashMap<>();
 
   /** An operation without a result. */
   @FunctionalInterface
@@ -34,8 +39,11 @@ final class MeasuredDisk implements Disk {
   @Override
   public DiskFile create(String name, long bytes) throws IOException {
     beforeChange.run();
-    return new MeasuredFile(
-        name, monitor.measure(DiskOperation.WRITE, name, () -> disk.create(name, bytes)));
+    MeasuredFile file =
+        new MeasuredFile(
+            name, monitor.measure(DiskOperation.WRITE, name, () -> disk.create(name, bytes)));
+    created.put(name, file);
+    return file;
   }
 
   @Override
@@ -57,6 +65,7 @@ final class MeasuredDisk implements Disk {
   @Override
   public void rename(String from, String to) throws IOException {
     change(from, () -> disk.rename(from, to));
+    Optional.ofNullable(created.remove(from)).ifPresent(file -> file.name = to);
   }
 
   @Override
@@ -95,8 +104,8 @@ final class MeasuredDisk implements Disk {
   }
 
   private final class MeasuredFile implements DiskFile {
-    private final String name;
     private final DiskFile file;
+    private volatile String name;
 
     MeasuredFile(String name, DiskFile file) {
       this.name = name;
@@ -131,6 +140,7 @@ final class MeasuredDisk implements Disk {
 
     @Override
     public void close() throws IOException {
+      created.remove(name, this);
       // A network file system writes back when a file is closed.
       measure(DiskOperation.WRITE, name, file::close);
     }

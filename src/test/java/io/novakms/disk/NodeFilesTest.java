@@ -161,6 +161,20 @@ class NodeFilesTest {
   }
 
   @Test
+  void failureNamesAFileByItsPresentName() throws IOException {
+    Disk journal = files.journalDirectory().orElseThrow();
+    files.follow(() -> new DiskStatus(DiskState.FAILED, Optional.empty()));
+    disk.failNext("sync segment");
+
+    try (DiskFile file = journal.create("segment.new", 1)) {
+      journal.rename("segment.new", "segment");
+      assertThatIOException().isThrownBy(file::sync);
+    }
+
+    assertThat(files.status().cause()).contains("a sync of segment failed: Input/output error");
+  }
+
+  @Test
   void diskIsSlowOnlyAfterThreeSlowSyncsWithinAMinute() throws IOException {
     DiskMonitor monitor = new DiskMonitor(time, (kind, nanos, hasFailed) -> {});
     take(monitor, DiskOperation.SYNC, SLOW);
