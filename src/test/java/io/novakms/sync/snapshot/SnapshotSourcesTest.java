@@ -23,7 +23,8 @@ class SnapshotSourcesTest {
   void singlePeerIsNamedInTheSingular() {
     TestCluster pair = new TestCluster(2);
 
-    assertThat(sources.endOfAttempt(pair.peersOf(pair.get(0))).detail()).contains("of 1 peer tried");
+    assertThat(sources.endOfAttempt(pair.peersOf(pair.get(0))).detail())
+        .contains("of 1 peer tried");
   }
 
   @Test
