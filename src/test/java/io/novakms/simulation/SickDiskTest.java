@@ -137,6 +137,14 @@ class SickDiskTest {
   }
 
   @Test
+  void consistentReadAtAStalledNodeReturnsAValueThatItCannotStore() {
+    stallJournal();
+    assertThat(cluster.put(healthy, "present", "b", false).status()).isEqualTo(200);
+
+    assertThat(cluster.get(sick, "present", true).body().path("value").asText()).isEqualTo("Yg==");
+  }
+
+  @Test
   void stalledNodeChargesNoBudget() {
     Payments daily = new Payments("agent", 100, 86_400);
     stallJournal();

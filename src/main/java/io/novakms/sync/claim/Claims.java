@@ -3,6 +3,7 @@ package io.novakms.sync.claim;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.config.KmsConfig;
 import io.novakms.diagnostics.LogContext;
+import io.novakms.journal.JournalException;
 import io.novakms.message.ClaimBatch;
 import io.novakms.message.ClaimPageRequest;
 import io.novakms.message.ClaimRequest;
@@ -292,7 +293,10 @@ public final class Claims {
     try {
       commit(secret, recordKey, record);
     } catch (KmsException e) {
-      if (e.kind() != KmsException.Kind.STORAGE_FULL) {
+      boolean isStalled =
+          e instanceof JournalException refusal
+              && refusal.problem() == JournalException.Problem.STALLED;
+      if (e.kind() != KmsException.Kind.STORAGE_FULL && !isStalled) {
         throw e;
       }
     }
