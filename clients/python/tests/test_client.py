@@ -149,7 +149,9 @@ def test_proxy_of_the_environment_is_for_other_machines(
 def test_proxy_that_refuses_a_host_is_named(
     nodes: list[MockNode], app: AppKeys, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    # A node that is asked to connect elsewhere refuses that, as an enclave's proxy may.
+    # An enclave's proxy refuses a host with 401.
+    handler = nodes[0].server.RequestHandlerClass
+    monkeypatch.setattr(handler, "do_CONNECT", lambda self: self.send_error(401), raising=False)
     monkeypatch.setenv("https_proxy", nodes[0].node.url)
     monkeypatch.delenv("no_proxy", raising=False)
     first = nodes[0].node
