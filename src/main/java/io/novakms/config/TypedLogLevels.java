@@ -17,6 +17,7 @@ final class TypedLogLevels {
           "admin",
           "config",
           "crypto",
+          "disk",
           "gate",
           "handover",
           "http",
