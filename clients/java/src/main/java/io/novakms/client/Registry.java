@@ -211,8 +211,15 @@ final class Registry {
   /** Returns the first response that is not a rate limit. */
   private HttpResponse<byte[]> sendWithinLimits(
       HttpRequest post, String provider, Deadline deadline) {
+    String limited = provider + " says that its rate limit is exceeded";
     for (int retries = 0; ; retries++) {
-      HttpResponse<byte[]> response = send(post, provider, deadline);
+      HttpResponse<byte[]> response;
+      try {
+        response = send(post, provider, deadline);
+      } catch (NodeException e) {
+        // A pause can leave the last attempt too little time, which says less than the limit.
+        throw retries > 0 && e.isLate() ? NodeException.noAnswer(limited, e) : e;
+      }
       Answer answer = new Answer(response, "POST", "", "");
       ProviderLimit limit = ProviderLimit.in(answer.status(), answer.error());
       if (limit == ProviderLimit.NONE) {
@@ -229,7 +236,7 @@ final class Registry {
       long millis = ThreadLocalRandom.current().nextLong(longest / 2, longest);
       millis = Math.max(millis, answer.retryAfter().toMillis());
       if (retries == MAX_RETRIES || millis >= deadline.left().toMillis()) {
-        throw NodeException.noAnswer(provider + " says that its rate limit is exceeded", null);
+        throw NodeException.noAnswer(limited, null);
       }
       try {
         Thread.sleep(millis);
