@@ -82,10 +82,10 @@ class FailedStartIT {
     assertEnds(serverCommand("", withoutHostNames()), "does not resolve");
   }
 
-  /** With this option Java exits with 0 at once, as Payara does after it has failed to boot. */
+  /** With this option Java exits with 0 before our extension for Payara can change the status. */
   @Test
   void serverCommandFailsIfItsNodeExitsWithZeroByItself() throws IOException {
-    assertEnds(serverCommand("", "-version"), "The node ended with status 0");
+    assertEnds(serverCommand("", "-Xinternalversion"), "The node ended with status 0");
   }
 
   @Test
