@@ -271,9 +271,7 @@ groups:
 
       # Nodes seldom ask a provider that keeps failing, so the alert above can miss it.
       - alert: KmsProviderDown
-        expr: >-
-          nova_kms_chain_provider_requests_total{result="answered"}
-          == nova_kms_chain_provider_requests_total{result="answered"} offset 15m
+        expr: rate(nova_kms_chain_provider_requests_total{result="answered"}[15m]) == 0
         for: 15m
         labels:
           severity: warning

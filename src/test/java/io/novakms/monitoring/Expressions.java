@@ -29,9 +29,11 @@ public final class Expressions {
   /**
    * The series of requests begin with the first of their kind, and alerts only divide by them;
    * those of peers begin with membership, and what a peer refused is offered, and counted, again.
+   * Those of a provider begin together at its first request, and the alert watches for no increase.
    */
   private static final Set<String> BEGIN_LATER =
       Set.of(
+          "nova_kms_chain_provider_requests_total",
           "nova_kms_http_request_duration_seconds_count",
           "nova_kms_http_request_duration_seconds_bucket",
           "nova_kms_peer_records_rejected_total",
