@@ -11,20 +11,12 @@ import io.novakms.model.Scheduler;
 import io.novakms.model.Ticker;
 import io.novakms.model.WriteConcern;
 import io.novakms.store.DataRecord;
-import io.novakms.store.LedgerKeys;
 import io.novakms.sync.ClaimedKeys;
 import io.novakms.sync.EarlierSeals;
 import io.novakms.sync.Payload;
-import io.novakms.sync.WaitingRequests;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.Collections;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Supplier;
 
 /**
@@ -42,14 +34,9 @@ public final class ReplicatedWrites {
   private final DeltaPush push;
   private final DurableLog log;
   private final KmsConfig.Writes settings;
-  private final WriteListener listener;
   private final Ticker ticker;
-  private final WaitingRequests waiting;
   private final BatchQueue batches;
-  private final LongAdder notReplicated;
-
-  /** Empty where no promise can stand against a write: for decided records, and in the warm-up. */
-  private final Optional<ClaimedKeys> claimed;
+  private final WriteRounds rounds;
 
   /**
    * A write that enough members hold.
@@ -112,24 +99,18 @@ public final class ReplicatedWrites {
     this.push = push;
     this.log = log;
     this.settings = settings;
-    this.listener = listener;
     this.ticker = ticker;
-    this.waiting = new WaitingRequests(scheduler, ticker);
     this.batches = new BatchQueue(scheduler, ticker);
-    this.notReplicated = new LongAdder();
-    this.claimed = Optional.empty();
+    this.rounds = new WriteRounds(push, log, settings.concern(), listener, scheduler, ticker);
   }
 
   private ReplicatedWrites(ReplicatedWrites shared, ClaimedKeys keys) {
     this.push = shared.push;
     this.log = shared.log;
     this.settings = shared.settings;
-    this.listener = shared.listener;
     this.ticker = shared.ticker;
-    this.waiting = shared.waiting;
     this.batches = shared.batches;
-    this.notReplicated = shared.notReplicated;
-    this.claimed = Optional.of(keys);
+    this.rounds = new WriteRounds(shared.rounds, keys);
   }
 
   /**
@@ -177,12 +158,7 @@ public final class ReplicatedWrites {
    */
   public List<Attempt<Optional<Replicated>>> writeAll(List<Write> writes, long askedAt) {
     WriteDeadlines deadlines = push.deadlines(settings.timeout(), askedAt, Optional.empty());
-    if (!deadlines.mayStamp()) {
-      writes.forEach(write -> count(Duration.ZERO));
-      KmsException late = refused("the request took too long; nothing was stored, so repeat it");
-      return Collections.nCopies(writes.size(), Attempt.failed(late));
-    }
-    return run(writes, false, deadlines);
+    return deadlines.mayStamp() ? rounds.run(writes, false, deadlines) : rounds.refuse(writes);
   }
 
   /**
@@ -207,277 +183,7 @@ public final class ReplicatedWrites {
 
   private List<Attempt<Optional<Replicated>>> runDecided(
       List<Write> writes, Optional<Duration> maxWait) {
-    return run(writes, true, push.deadlines(settings.timeout(), ticker.nanos(), maxWait));
-  }
-
-  private List<Attempt<Optional<Replicated>>> run(
-      List<Write> writes, boolean isDecided, WriteDeadlines deadlines) {
-    long begun = ticker.nanos();
-    List<Started> started = new ArrayList<>();
-    waiting.begin();
-    try {
-      writes.forEach(write -> started.add(new Started(write, isDecided, begun, deadlines)));
-      replicate(started, deadlines);
-      restamp(stillInTime(started, deadlines), deadlines);
-      settle(stillInTime(started, deadlines));
-      return started.stream().map(Started::response).toList();
-    } finally {
-      started.forEach(write -> push.forget(write.pending));
-      waiting.end();
-    }
-  }
-
-  /** Returns the unfinished writes, or fails them if it is too late for another timestamp. */
-  private static List<Started> stillInTime(List<Started> writes, WriteDeadlines deadlines) {
-    if (!deadlines.mayStamp()) {
-      unfinished(writes).forEach(write -> write.finish(Attempt.failed(write.notHeld())));
-    }
-    return unfinished(writes);
-  }
-
-  private static List<Started> unfinished(List<Started> writes) {
-    return writes.stream().filter(write -> write.progress instanceof Progress.Unfinished).toList();
-  }
-
-  /** Stores and pushes writes. Those that meet a promise or an objection remain unfinished. */
-  private void replicate(List<Started> writes, WriteDeadlines deadlines) {
-    Map<PendingWrite, DataRecord> records = new LinkedHashMap<>();
-    log.gather(() -> writes.forEach(write -> write.store(records)));
-    // Asked for now: later it would be that of what others have written meanwhile, too.
-    JournalSync sync = new JournalSync(log.durable(), deadlines);
-    if (!records.isEmpty()) {
-      push.stored(records);
-    }
-    for (Started write : writes) {
-      try {
-        write.await(sync);
-      } catch (RuntimeException e) {
-        write.finish(Attempt.failed(e));
-      }
-    }
-  }
-
-  /**
-   * Pushes writes once more, each with a time later than every record that members held before it.
-   * The first push has then served as the query of a two-round write (Attiya, Bar-Noy, Dolev), so
-   * the second one meets no objection that counts.
-   */
-  private void restamp(List<Started> writes, WriteDeadlines deadlines) {
-    Map<Started, Started> repeated = new LinkedHashMap<>();
-    try {
-      for (Started write : writes) {
-        write.restamped().ifPresent(again -> repeated.put(write, again));
-      }
-      if (!repeated.isEmpty()) {
-        replicate(List.copyOf(repeated.values()), deadlines);
-        repeated.forEach(Started::continueAs);
-      }
-    } finally {
-      repeated.values().forEach(again -> push.forget(again.pending));
-    }
-  }
-
-  /**
-   * Has claims decide writes that met a promise. {@link #holdAll} counts those that are decided.
-   */
-  private void settle(List<Started> writes) {
-    if (writes.isEmpty()) {
-      return;
-    }
-    Attempt<List<Attempt<ClaimedKeys.Settled>>> results =
-        Attempt.of(
-            () ->
-                claimed.orElseThrow().settleAll(writes.stream().map(Started::unsettled).toList()));
-    for (int i = 0; i < writes.size(); i++) {
-      int index = i;
-      Supplier<ClaimedKeys.Settled> result = () -> results.get().get(index).get();
-      Started write = writes.get(i);
-      write.finish(Attempt.of(() -> Optional.of(write.settled(result))));
-    }
-  }
-
-  /** The journal sync that writes share. It is waited for once, also if that fails. */
-  private final class JournalSync {
-    private final CompletableFuture<Void> durable;
-    private final WriteDeadlines deadlines;
-    private Attempt<Void> outcome;
-
-    JournalSync(CompletableFuture<Void> durable, WriteDeadlines deadlines) {
-      this.deadlines = deadlines;
-      this.durable = durable;
-    }
-
-    void await() {
-      if (outcome == null) {
-        outcome = Attempt.of(this::awaitOnce);
-      }
-      try {
-        outcome.get();
-      } catch (KmsException e) {
-        // Members hold the write, so clients must not take this for a refusal without effect.
-        throw refused(e.getMessage() + "; the write may survive, and repeating it is safe");
-      }
-    }
-
-    private Void awaitOnce() {
-      Optional<Duration> left = deadlines.leftInAll();
-      if (left.isPresent()
-          && waiting.await(durable.handle((done, failure) -> true), left.get()).isEmpty()) {
-        throw new KmsException(Kind.UNAVAILABLE, "this node's disk did not store it in time");
-      }
-      log.await(durable);
-      return null;
-    }
-  }
-
-  /** How far a started write has come. */
-  private sealed interface Progress {
-    /** The write still needs its first push, a second push or a claim. */
-    record Unfinished() implements Progress {}
-
-    /** The write has its response: it is held, stored no record, or has failed. */
-    record Finished(Attempt<Optional<Replicated>> response) implements Progress {}
-  }
-
-  /** A write from before it is stored until it is answered. Used by one thread. */
-  private final class Started {
-    private final Write write;
-    private final long begun;
-    private final WriteDeadlines deadlines;
-    private final WriteConcern concern;
-    private final boolean heeds;
-    private final PendingWrite pending;
-    private Attempt<Optional<DataRecord>> stored;
-    private boolean isClaimed;
-    private Progress progress = new Progress.Unfinished();
-
-    Started(Write write, boolean isDecided, long begun, WriteDeadlines deadlines) {
-      this.write = write;
-      this.deadlines = deadlines;
-      this.begun = begun;
-      // Not every member keeps ledgers, so the configured concern does not apply to them.
-      this.concern =
-          LedgerKeys.isNamespace(write.app())
-              ? write.asked()
-              : settings.concern().atLeast(write.asked());
-      // A write that need not be held by a majority can't heed what one has promised.
-      this.heeds =
-          !isDecided
-              && concern.compareTo(WriteConcern.MAJORITY) >= 0
-              && claimed.filter(ClaimedKeys::areHeeded).isPresent();
-      this.pending = push.expect(write.app(), write.key(), concern, heeds);
-    }
-
-    /** Stores the record, and adds it to {@code records} if there is one. */
-    void store(Map<PendingWrite, DataRecord> records) {
-      stored =
-          Attempt.of(
-              () -> {
-                Optional<DataRecord> record = write.store().get();
-                if (record.isPresent()) {
-                  records.put(pending, record.get());
-                  deadlines.stored(write.app(), record.get());
-                  isClaimed = heeds && claimed.orElseThrow().isClaimed(write.app(), record.get());
-                }
-                return record;
-              });
-    }
-
-    /** Waits for the holders and the journal. A write that meets a claim remains unfinished. */
-    void await(JournalSync sync) {
-      Optional<DataRecord> record = stored.get();
-      if (record.isEmpty()) {
-        finish(Attempt.of(Optional::empty));
-        return;
-      }
-      WriteResult result =
-          isClaimed
-              ? new WriteResult.Claimed()
-              : waiting
-                  .await(pending.result(), deadlines::leftForMembers)
-                  .orElseGet(WriteResult.Ended::new);
-      Duration waited = elapsed();
-      if (result instanceof WriteResult.Held held) {
-        sync.await();
-        listener.replicated(waited);
-        finish(Attempt.of(() -> Optional.of(new Replicated(record.get(), held.holders()))));
-      } else if (result instanceof WriteResult.Ended) {
-        throw notHeld();
-      }
-    }
-
-    KmsException notHeld() {
-      count(elapsed());
-      String remedy = claimed.map(ClaimedKeys::awaitedConsent).orElse("");
-      return refused(
-          push.holders(pending) + "; the write may survive, and repeating it is safe" + remedy);
-    }
-
-    void finish(Attempt<Optional<Replicated>> response) {
-      progress = new Progress.Finished(response);
-    }
-
-    Attempt<Optional<Replicated>> response() {
-      if (progress instanceof Progress.Finished finished) {
-        return finished.response();
-      }
-      throw new IllegalStateException("the write has not been finished");
-    }
-
-    /** Returns the second push of this write; empty if no later time may answer the objections. */
-    Optional<Started> restamped() {
-      DataRecord record = stored.get().orElseThrow();
-      Objections objections = push.objections(pending);
-      if (objections.isEmpty() || objections.timeMs() > write.latestMs()) {
-        return Optional.empty();
-      }
-      ClaimedKeys keys = claimed.orElseThrow();
-      Supplier<Optional<DataRecord>> store =
-          () -> keys.restamp(write.app(), record, objections.timeMs(), objections.blind());
-      Started again =
-          new Started(
-              new Write(write.app(), write.key(), concern, store, Long.MAX_VALUE, write.earlier()),
-              false,
-              begun,
-              deadlines);
-      again.pending.ignoreObjections();
-      return Optional.of(again);
-    }
-
-    /** Takes over the state of the second push, unless that could not give the write a new time. */
-    void continueAs(Started again) {
-      boolean keptItsTime = again.stored.result().map(Optional::isEmpty).orElse(false);
-      if (!keptItsTime) {
-        stored = again.stored;
-        progress = again.progress;
-      }
-    }
-
-    ClaimedKeys.Unsettled unsettled() {
-      return new ClaimedKeys.Unsettled(
-          write.app(),
-          stored.get().orElseThrow(),
-          write.earlier().get(),
-          concern,
-          deadlines.askedAt());
-    }
-
-    Replicated settled(Supplier<ClaimedKeys.Settled> result) {
-      try {
-        ClaimedKeys.Settled settled = result.get();
-        return new Replicated(settled.record(), settled.replicas());
-      } catch (KmsException e) {
-        if (e.code().equals(NOT_REPLICATED)) {
-          throw e;
-        }
-        count(elapsed());
-        throw refused(e.getMessage());
-      }
-    }
-
-    private Duration elapsed() {
-      return Duration.ofNanos(ticker.nanos() - begun);
-    }
+    return rounds.run(writes, true, push.deadlines(settings.timeout(), ticker.nanos(), maxWait));
   }
 
   /**
@@ -502,20 +208,11 @@ public final class ReplicatedWrites {
 
   /** How many writes wait for members now. */
   public int waiting() {
-    return waiting.count();
+    return rounds.waiting();
   }
 
   /** How many writes since the start too few members held in time. */
   public long notReplicated() {
-    return notReplicated.sum();
-  }
-
-  private void count(Duration waited) {
-    notReplicated.increment();
-    listener.notReplicated(waited);
-  }
-
-  private static KmsException refused(String why) {
-    return new KmsException(Kind.UNAVAILABLE, NOT_REPLICATED, why, null);
+    return rounds.notReplicated();
   }
 }
