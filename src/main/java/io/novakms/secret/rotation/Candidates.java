@@ -50,8 +50,8 @@ public final class Candidates {
   private volatile boolean isDestroyed;
 
   /**
-   * Held by the thread that changes the candidates. It is no lock, as that thread waits for the
-   * disk.
+   * Held by the thread that changes the candidates. That thread waits for the disk, so this is a
+   * permit with a bounded wait instead of a lock.
    */
   private final Permits turn;
 
