@@ -11,7 +11,6 @@
   <name>Nova KMS: parent</name>
 
   <properties>
-    <jmh.version>1.37</jmh.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <pitest.version>1.30.2</pitest.version>
     <pitest.junit5.version>1.2.3</pitest.junit5.version>
@@ -70,8 +69,6 @@
     <bench.parts />
     <bench.former />
     <bench.only>.*</bench.only>
-    <bench.servers>.*</bench.servers>
-    <bench.seconds>1</bench.seconds>
     <bench.measurements>3</bench.measurements>
     <bench.load.seconds>10</bench.load.seconds>
     <bench.load.tee>keystore</bench.load.tee>
@@ -481,18 +478,6 @@
       </properties>
       <dependencies>
         <dependency>
-          <groupId>org.openjdk.jmh</groupId>
-          <artifactId>jmh-core</artifactId>
-          <version>${jmh.version}</version>
-          <scope>test</scope>
-        </dependency>
-        <dependency>
-          <groupId>org.openjdk.jmh</groupId>
-          <artifactId>jmh-generator-annprocess</artifactId>
-          <version>${jmh.version}</version>
-          <scope>test</scope>
-        </dependency>
-        <dependency>
           <groupId>org.hdrhistogram</groupId>
           <artifactId>HdrHistogram</artifactId>
           <version>${hdrhistogram.version}</version>
@@ -502,48 +487,6 @@
       <build>
         <defaultGoal>pre-integration-test</defaultGoal>
         <plugins>
-          <plugin>
-            <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-dependency-plugin</artifactId>
-            <executions>
-              <execution>
-                <id>measured-payara-6</id>
-                <goals>
-                  <goal>copy</goal>
-                </goals>
-                <phase>package</phase>
-                <configuration>
-                  <artifactItems>
-                    <artifactItem>
-                      <groupId>fish.payara.extras</groupId>
-                      <artifactId>payara-micro</artifactId>
-                      <version>${payara.version}</version>
-                      <destFileName>payara-micro-6.jar</destFileName>
-                    </artifactItem>
-                  </artifactItems>
-                  <outputDirectory>${project.build.directory}/server</outputDirectory>
-                </configuration>
-              </execution>
-              <execution>
-                <id>measured-server</id>
-                <goals>
-                  <goal>unpack</goal>
-                </goals>
-                <phase>package</phase>
-                <configuration>
-                  <artifactItems>
-                    <artifactItem>
-                      <groupId>org.wildfly</groupId>
-                      <artifactId>wildfly-dist</artifactId>
-                      <version>${wildfly.version}</version>
-                      <type>zip</type>
-                    </artifactItem>
-                  </artifactItems>
-                  <outputDirectory>${project.build.directory}/server</outputDirectory>
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
           <plugin>
             <groupId>org.codehaus.mojo</groupId>
             <artifactId>build-helper-maven-plugin</artifactId>
@@ -563,22 +506,6 @@
             </executions>
           </plugin>
           <plugin>
-            <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-compiler-plugin</artifactId>
-            <executions>
-              <execution>
-                <id>default-testCompile</id>
-                <configuration>
-                  <!-- JMH writes classes of its own, which have lint warnings. -->
-                  <proc>full</proc>
-                  <compilerArgs combine.self="override">
-                    <arg>-Xlint:-options</arg>
-                  </compilerArgs>
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
-          <plugin>
             <groupId>org.codehaus.mojo</groupId>
             <artifactId>exec-maven-plugin</artifactId>
             <executions>
@@ -592,7 +519,7 @@
                   <executable>${java.home}/bin/java</executable>
                   <classpathScope>test</classpathScope>
                   <inheritIo>true</inheritIo>
-                  <commandlineArgs>-XX:MaxGCPauseMillis=10 -Dkms.npm=${npm.directory} -Dkms.solidity=${solidity.directory} -Dkms.war=${project.build.directory}/${project.build.finalName}.war -Dpayara.micro.jar=${payara.micro.jar} -Dwildfly.home=${wildfly.home} -Dbench.parts=${bench.parts} "-Dbench.only=${bench.only}" "-Dbench.servers=${bench.servers}" "-Dbench.former=${bench.former}" "-Dbench.former.java=${bench.former.java}" -Dbench.seconds=${bench.seconds} -Dbench.measurements=${bench.measurements} -Dbench.load.seconds=${bench.load.seconds} -Dbench.load.tee=${bench.load.tee} -Dbench.load.tls=${bench.load.tls} -Dbench.load.warmup=${bench.load.warmup} "-Dbench.load.java=${bench.load.java}" -classpath %classpath io.novakms.bench.BenchMain</commandlineArgs>
+                  <commandlineArgs>-XX:MaxGCPauseMillis=10 -Dkms.npm=${npm.directory} -Dkms.solidity=${solidity.directory} -Dkms.war=${project.build.directory}/${project.build.finalName}.war -Dpayara.micro.jar=${payara.micro.jar} -Dbench.parts=${bench.parts} "-Dbench.only=${bench.only}" "-Dbench.former=${bench.former}" "-Dbench.former.java=${bench.former.java}" -Dbench.measurements=${bench.measurements} -Dbench.load.seconds=${bench.load.seconds} -Dbench.load.tee=${bench.load.tee} -Dbench.load.tls=${bench.load.tls} -Dbench.load.warmup=${bench.load.warmup} "-Dbench.load.java=${bench.load.java}" -classpath %classpath io.novakms.bench.BenchMain</commandlineArgs>
                 </configuration>
               </execution>
             </executions>

@@ -10,6 +10,7 @@ import io.novakms.devnet.AppClient;
 import java.nio.file.Path;
 import java.util.Base64;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /** The node's CPU time for an operation in a batch of 100, against that for a single request. */
@@ -85,8 +86,7 @@ final class BatchPart implements Part {
   @Override
   public void measure(Settings settings, Report report) {
     Path war = Path.of(System.getProperty("kms.war", "target/nova-kms.war"));
-    try (MeasuredServer node =
-        MeasuredServer.start(MeasuredServer.Kind.PAYARA_MICRO, "bench-batch", war)) {
+    try (MeasuredServer node = MeasuredServer.start("bench-batch", war, Map.of())) {
       LoadDriver driver = LoadDriver.of(node, settings);
       int singles = settings.warmUp() / Operation.values().length;
       for (Operation operation : Operation.values()) {

@@ -24,7 +24,6 @@ final class FrontClient implements AutoCloseable {
 
   private final TestCaller caller;
   private final String address;
-  private final Map<String, String> usualHeaders;
   private final Socket socket;
   private final InputStream in;
   private String nonce;
@@ -34,10 +33,8 @@ final class FrontClient implements AutoCloseable {
    *
    * @param node where it listens for its front
    * @param number tells the addresses of clients apart
-   * @param usualHeaders are sent with each request
    */
-  FrontClient(TestCaller caller, URI node, int number, Map<String, String> usualHeaders) {
-    this.usualHeaders = usualHeaders;
+  FrontClient(TestCaller caller, URI node, int number) {
     this.caller = caller;
     this.address = "192.0.2." + (number + 1);
     try {
@@ -77,7 +74,6 @@ final class FrontClient implements AutoCloseable {
       throws IOException {
     StringBuilder head = new StringBuilder(method + " " + route + " HTTP/1.1\r\nHost: node\r\n");
     head.append("X-Forwarded-For: ").append(address).append("\r\n");
-    usualHeaders.forEach((name, value) -> head.append(name + ": " + value + "\r\n"));
     headers.forEach((name, value) -> head.append(name + ": " + value + "\r\n"));
     if (body.length > 0) {
       head.append("Content-Type: application/json\r\nContent-Length: " + body.length + "\r\n");

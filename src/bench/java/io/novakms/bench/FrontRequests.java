@@ -5,7 +5,6 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.bench.FrontedNode.Request;
 import java.util.Base64;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
@@ -36,11 +35,6 @@ final class FrontRequests {
               "POST",
               "/kms/sign",
               Optional.of(object().put("key", "wallet").put("message", "message " + number)));
-
-  /** Derives, writes and reads in turn. */
-  static final Request MIXED =
-      (client, thread, number) ->
-          List.of(DERIVE, PUT, GET).get(number % 3).send(client, thread, number / 3);
 
   private FrontRequests() {}
 

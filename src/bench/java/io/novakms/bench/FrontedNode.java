@@ -7,14 +7,12 @@ import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.function.Function;
 import org.HdrHistogram.Histogram;
 
 /**
@@ -24,10 +22,8 @@ import org.HdrHistogram.Histogram;
  * @param title what it is in the results
  * @param server its server
  * @param callers the instances of one app that ask it
- * @param headers the further headers of each request
  */
-record FrontedNode(
-    String title, MeasuredServer server, List<TestCaller> callers, Map<String, String> headers)
+record FrontedNode(String title, MeasuredServer server, List<TestCaller> callers)
     implements AutoCloseable {
   /** One request. */
   @FunctionalInterface
@@ -37,59 +33,23 @@ record FrontedNode(
   }
 
   /**
-   * Its first requests after a start.
-   *
-   * @param opened how long it took from the start of its process to the first 200
-   * @param cpu what it took of the processors until then
-   * @param nanos of each request, in their order
-   */
-  @SuppressWarnings("ArrayRecordComponent")
-  record Cold(Duration opened, Duration cpu, long[] nanos) {
-    /** Returns this percentile of the requests' times, in milliseconds. */
-    double millis(int percentile) {
-      return Arrays.stream(nanos).sorted().toArray()[(nanos.length - 1) * percentile / 100] / 1e6;
-    }
-  }
-
-  /**
    * Starts a node, and returns when it serves.
    *
    * @param variant follows the server's name in the title
    * @param java further options for its JVM
    */
-  static FrontedNode start(
-      MeasuredServer.Kind kind, String variant, Path war, String java, Settings settings) {
-    String title = kind.title() + variant;
+  static FrontedNode start(String variant, Path war, String java, Settings settings) {
+    String title = "Payara Micro" + variant;
     Map<String, String> options =
         Map.of("KMS_WARM_UP_SECONDS", "10", "_JAVA_OPTIONS", settings.nodeOptions() + " " + java);
     String directory = "bench-enclave-" + title.toLowerCase(Locale.ROOT).replaceAll("\\W+", "-");
-    MeasuredServer server = MeasuredServer.start(kind, directory, war, options);
-    return new FrontedNode(title, server, server.callers(settings.threads()), Map.of());
-  }
-
-  /** Returns the same node, with clients whose Accept header makes it use JAX-RS. */
-  FrontedNode withoutFastPath() {
-    return new FrontedNode(title + ", JAX-RS", server, callers, Map.of("Accept", "application/*"));
+    MeasuredServer server = MeasuredServer.start(directory, war, options);
+    return new FrontedNode(title, server, server.callers(settings.threads()));
   }
 
   /** Sends {@code count} requests from each of {@code threads} clients. */
   LoadDriver.Outcome send(Request request, int threads, int count) {
     return run(request, threads, Duration.ofHours(1), count);
-  }
-
-  /** Starts it anew, and has one client send {@code count} requests as soon as it serves. */
-  Cold restart(Function<MeasuredServer, Duration> how, Request request, int count) {
-    Duration opened = how.apply(server);
-    Duration cpu = CpuTime.of(server.pid()).total();
-    long[] nanos = new long[count];
-    try (FrontClient client = client(0)) {
-      for (int i = 0; i < count; i++) {
-        nanos[i] = request.send(client, 0, i);
-      }
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
-    return new Cold(opened, cpu, nanos);
   }
 
   /** Sends as fast as {@code threads} clients can, each {@code most} requests or for a time. */
@@ -127,8 +87,7 @@ record FrontedNode(
   }
 
   private FrontClient client(int thread) {
-    return new FrontClient(
-        callers.get(thread % callers.size()), server.frontUrl(), thread, headers);
+    return new FrontClient(callers.get(thread % callers.size()), server.frontUrl(), thread);
   }
 
   @Override

@@ -33,10 +33,6 @@ final class Report {
     return figures.stream().filter(figure -> figure.name().equals(name)).findFirst().orElseThrow();
   }
 
-  boolean has(String name) {
-    return figures.stream().anyMatch(figure -> figure.name().equals(name));
-  }
-
   /** Writes {@code report.txt} and {@code report.json}, and returns the text. */
   String write(Path directory) {
     String text = text();

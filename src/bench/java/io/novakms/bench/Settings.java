@@ -11,10 +11,8 @@ import java.util.Set;
  * How to measure: system properties, which {@code mvn -Pbench} passes on.
  *
  * @param parts {@code bench.parts}: which, separated by commas; all by default
- * @param only {@code bench.only}: a regular expression for the names of benchmarks of JMH, and of
- *     requests of the load driver
- * @param seconds {@code bench.seconds}: how long one measurement takes
- * @param measurements {@code bench.measurements}: how many of each
+ * @param only {@code bench.only}: a regular expression for the kinds of request or the sizes
+ * @param measurements {@code bench.measurements}: the number of starts that are measured
  * @param load {@code bench.load.seconds}: how long the load driver measures each kind of request
  * @param warmUp {@code bench.load.warmup}: how many requests warm the node up before
  * @param threads {@code bench.load.threads}: requests under way at once
@@ -24,9 +22,6 @@ import java.util.Set;
  * @param tls {@code bench.load.tls}: whether they come over HTTPS; always where a node in an
  *     enclave is measured, which serves nothing else
  * @param nodeOptions {@code bench.load.java}: further options of the node's JVM, by blanks
- * @param servers {@code bench.servers}: a regular expression for the servers that the part {@code
- *     enclave} measures
- * @param peers {@code bench.tick.peers}: how many a tick has to look at
  * @param former {@code bench.former}: the WAR of another release, which the parts {@code enclave}
  *     and {@code writes} measure in the same run; by default none
  * @param directory where the results go
@@ -34,7 +29,6 @@ import java.util.Set;
 record Settings(
     Set<String> parts,
     String only,
-    int seconds,
     int measurements,
     int load,
     int warmUp,
@@ -43,8 +37,6 @@ record Settings(
     Set<NodeTee> tees,
     boolean tls,
     String nodeOptions,
-    String servers,
-    int peers,
     Optional<Path> former,
     Path directory) {
   static Settings ofSystemProperties(List<String> allParts) {
@@ -58,7 +50,6 @@ record Settings(
     return new Settings(
         chosen,
         System.getProperty("bench.only", ".*"),
-        Integer.getInteger("bench.seconds", 1),
         Integer.getInteger("bench.measurements", 3),
         Integer.getInteger("bench.load.seconds", 10),
         Integer.getInteger("bench.load.warmup", 90_000),
@@ -67,8 +58,6 @@ record Settings(
         tees,
         Boolean.getBoolean("bench.load.tls") || tees.contains(NodeTee.CAPSULE),
         System.getProperty("bench.load.java", ""),
-        System.getProperty("bench.servers", ".*"),
-        Integer.getInteger("bench.tick.peers", 1000),
         Optional.of(System.getProperty("bench.former", ""))
             .filter(war -> !war.isBlank())
             .map(war -> Path.of(war).toAbsolutePath()),

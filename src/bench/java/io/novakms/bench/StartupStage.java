@@ -167,7 +167,7 @@ final class StartupStage implements AutoCloseable {
   }
 
   /** The memory that {@code process} holds, in MiB. */
-  static double resident(ProcessHandle process) {
+  private static double resident(ProcessHandle process) {
     return memory(process, "VmRSS:");
   }
 

@@ -30,7 +30,7 @@ class DeadCodeTest {
           "http.exchange.MemoryBudget.taken()",
           "model.Permits.waiting()",
           "store.WalletPool.size()",
-          // That both providers of cryptography compute the same; benchmarks, too.
+          // That both providers of cryptography compute the same.
           "crypto.CryptoProviders.portable()",
           // The devnet and the tests share these stand-ins with the command.
           "cli.setup.DevelopmentCa.inMemory()",
