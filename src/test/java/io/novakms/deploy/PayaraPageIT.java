@@ -100,6 +100,7 @@ class PayaraPageIT {
   private String page() throws IOException {
     String printed = ServerPage.elsewhere(GuideCommands.pages("payara-console"), START);
     return block("export AS_ADMIN_PORT=" + server.managementPort)
+        + GuideCommands.section("wildfly-console", "## Create the node")
         + replaced(printed, NEW_PASSWORD, TYPED_PASSWORD);
   }
 }
