@@ -17,6 +17,13 @@ final class ChannelFile implements DiskFile {
     this.directory = directory;
   }
 
+  /** Returns a new file, which the caller may also write through {@code channel} until its sync. */
+  static ChannelFile ofNew(FileChannel channel, Path directory) {
+    ChannelFile file = new ChannelFile(channel, directory);
+    file.lengthChanged = true;
+    return file;
+  }
+
   @Override
   public long size() throws IOException {
     return channel.size();

@@ -91,7 +91,7 @@ public final class DiskFault {
     boolean isFull =
         failure.getMessage() != null && FULL.matcher(failure.getMessage()).find()
             || Files.getFileStore(directory).getUsableSpace() < bytes;
-    return isFull ? new DiskFullException("no space for " + bytes + " bytes", failure) : failure;
+    return isFull ? new DiskFullException(reason(failure), failure) : failure;
   }
 
   /**

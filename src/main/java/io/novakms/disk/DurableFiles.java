@@ -40,6 +40,16 @@ public final class DurableFiles {
   private static final String DRAFT_PREFIX = "nova-kms";
   private static final String DRAFT_SUFFIX = ".part";
 
+  private enum Naming {
+    CREATE,
+    REPLACE
+  }
+
+  private enum Volume {
+    OF_NODE,
+    ANY
+  }
+
   private DurableFiles() {}
 
   /**
@@ -57,14 +67,12 @@ public final class DurableFiles {
 
   /** Creates or replaces {@code target}, whose directory must exist. */
   public static void replace(Path target, byte[] content) throws IOException {
-    replaceContent(target, content);
-    syncDirectory(directoryOf(target));
+    store(target, contentOf(content), Naming.REPLACE, Volume.OF_NODE);
   }
 
   /** Like {@link #replace}, but the name is synced only if the volume can do that. */
   public static void replaceOnAnyVolume(Path target, byte[] content) throws IOException {
-    replaceContent(target, content);
-    syncNameIfPossible(target);
+    store(target, contentOf(content), Naming.REPLACE, Volume.ANY);
   }
 
   /**
@@ -76,19 +84,10 @@ public final class DurableFiles {
         FileChannel.open(target, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
       Channels.newOutputStream(file).write(content);
       DiskFault.requireLength(file, content.length);
-      sync(file.truncate(content.length));
+      file.truncate(content.length);
+      sync(() -> file.force(true));
     }
     syncNameIfPossible(target);
-  }
-
-  private static void replaceContent(Path target, byte[] content) throws IOException {
-    Path draft = draftBeside(target);
-    try (FileChannel file = openLocked(draft)) {
-      write(file, contentOf(content));
-      Files.move(draft, target, StandardCopyOption.ATOMIC_MOVE);
-    } finally {
-      Files.deleteIfExists(draft);
-    }
   }
 
   /**
@@ -97,8 +96,7 @@ public final class DurableFiles {
    * @throws FileAlreadyExistsException if the name is taken, even by a concurrent call
    */
   public static void create(Path target, byte[] content) throws IOException {
-    createContent(target, contentOf(content));
-    syncDirectory(directoryOf(target));
+    store(target, contentOf(content), Naming.CREATE, Volume.OF_NODE);
   }
 
   /**
@@ -107,9 +105,7 @@ public final class DurableFiles {
    * written.
    */
   public static <T> T createOnAnyVolume(Path target, Content<T> content) throws IOException {
-    T result = createContent(target, content);
-    syncNameIfPossible(target);
-    return result;
+    return store(target, content, Naming.CREATE, Volume.ANY);
   }
 
   /** Creates {@code directory} and its missing parents, and syncs their names if possible. */
@@ -127,21 +123,23 @@ public final class DurableFiles {
     }
   }
 
-  private static <T> T createContent(Path target, Content<T> content) throws IOException {
-    if (Files.exists(target, LinkOption.NOFOLLOW_LINKS)) {
+  private static <T> T store(Path target, Content<T> content, Naming naming, Volume volume)
+      throws IOException {
+    if (naming == Naming.CREATE && Files.exists(target, LinkOption.NOFOLLOW_LINKS)) {
       throw new FileAlreadyExistsException(target.toString());
     }
-    Path draft = draftBeside(target);
-    T result;
-    try (FileChannel file = openLocked(draft)) {
-      // The user may interrupt a long download.
-      draft.toFile().deleteOnExit();
-      result = write(file, content);
-      link(draft, target);
-    } finally {
-      Files.deleteIfExists(draft);
+    Path path = draftBeside(target);
+    FileChannel channel = openLocked(path);
+    Beside place = new Beside(target, path, channel, naming, volume);
+    try (Draft draft = new Draft(ChannelFile.ofNew(channel, directoryOf(target)), place)) {
+      if (naming == Naming.CREATE) {
+        // The user may interrupt a long download.
+        path.toFile().deleteOnExit();
+      }
+      T result = write(draft.file(), channel, content);
+      draft.commitOpen().close();
+      return result;
     }
-    return result;
   }
 
   /**
@@ -233,7 +231,13 @@ public final class DurableFiles {
   }
 
   private static FileChannel openLocked(Path draft) throws IOException {
-    FileChannel file = FileChannel.open(draft, StandardOpenOption.READ, StandardOpenOption.WRITE);
+    FileChannel file;
+    try {
+      file = FileChannel.open(draft, StandardOpenOption.READ, StandardOpenOption.WRITE);
+    } catch (IOException e) {
+      Files.deleteIfExists(draft);
+      throw e;
+    }
     try {
       file.tryLock();
     } catch (IOException e) {
@@ -243,10 +247,10 @@ public final class DurableFiles {
   }
 
   /** Writes a draft and reads it back, because it may replace the only good copy of its data. */
-  private static <T> T write(FileChannel file, Content<T> content) throws IOException {
+  private static <T> T write(DiskFile draft, FileChannel file, Content<T> content) throws IOException {
     Checksum written = new CRC32C();
     T result = content.writeTo(new CheckedOutputStream(Channels.newOutputStream(file), written));
-    sync(file);
+    sync(draft::sync);
     DiskFault.requireLength(file, file.position());
     Checksum read = new CRC32C();
     new CheckedInputStream(Channels.newInputStream(file.position(0)), read)
@@ -257,9 +261,9 @@ public final class DurableFiles {
     return result;
   }
 
-  private static void sync(FileChannel file) throws IOException {
+  private static void sync(MeasuredDisk.Action sync) throws IOException {
     try {
-      file.force(true);
+      sync.run();
     } catch (IOException e) {
       throw DiskFault.of("fsync of the file", e);
     }
@@ -277,5 +281,34 @@ public final class DurableFiles {
 
   private static boolean isPosix(Path path) {
     return path.getFileSystem().supportedFileAttributeViews().contains("posix");
+  }
+
+  /** A draft with a unique name. Its {@code channel} holds a lock until the file has its name. */
+  private record Beside(Path target, Path draft, FileChannel channel, Naming naming, Volume volume)
+      implements Draft.Place {
+    @Override
+    public void rename() throws IOException {
+      if (naming == Naming.REPLACE) {
+        Files.move(draft, target, StandardCopyOption.ATOMIC_MOVE);
+      } else {
+        link(draft, target);
+      }
+      channel.close();
+      delete();
+    }
+
+    @Override
+    public void syncNames() throws IOException {
+      if (volume == Volume.ANY) {
+        syncNameIfPossible(target);
+      } else {
+        syncDirectory(directoryOf(target));
+      }
+    }
+
+    @Override
+    public void delete() throws IOException {
+      Files.deleteIfExists(draft);
+    }
   }
 }

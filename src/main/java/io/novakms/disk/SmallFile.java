@@ -5,8 +5,6 @@ import java.util.Optional;
 
 /** A file of a few bytes on a {@link Disk}: it has one content or the next, whatever happens. */
 public final class SmallFile {
-  private static final String UNFINISHED = ".new";
-
   private final Disk disk;
   private final String name;
 
@@ -18,12 +16,10 @@ public final class SmallFile {
 
   /** Puts {@code content} in the place of what is there; returns once a crash can't undo it. */
   public void write(byte[] content) throws IOException {
-    try (DiskFile draft = disk.create(name + UNFINISHED, content.length)) {
-      draft.write(0, content, 0, content.length);
-      draft.sync();
+    try (Draft draft = Draft.of(disk, name, content.length)) {
+      draft.file().write(0, content, 0, content.length);
+      draft.commit();
     }
-    disk.rename(name + UNFINISHED, name);
-    disk.sync();
   }
 
   /** Deletes the file, if there is one. */

@@ -8,6 +8,7 @@ import io.novakms.disk.Disk;
 import io.novakms.disk.DiskAccessException;
 import io.novakms.disk.DiskFile;
 import io.novakms.disk.DiskFullException;
+import io.novakms.disk.Draft;
 import io.novakms.model.KmsException;
 import io.novakms.model.KmsException.Kind;
 import io.novakms.model.Scheduler;
@@ -44,8 +45,7 @@ import java.util.regex.Pattern;
 public final class Backups {
   private static final System.Logger LOG = LogContext.logger("io.novakms.journal");
   private static final Pattern NAME = Pattern.compile("backup-[0-9A-Za-z-]{1,80}\\.backup");
-  private static final String UNFINISHED = ".new";
-  private static final Pattern UNFINISHED_NAME = Pattern.compile(NAME + "\\.new");
+  private static final Pattern UNFINISHED_NAME = Pattern.compile(NAME + Pattern.quote(Draft.SUFFIX));
   private static final int PAGE_RECORDS = 1_000;
   private static final long PAGE_BYTES = 1 << 22;
 
@@ -188,17 +188,16 @@ public final class Backups {
       throw new KmsException(Kind.UNAVAILABLE, name + " already exists: try again");
     }
     deleteUnfinished(directory);
-    try {
+    try (Draft draft = Draft.of(directory, name, 0)) {
       Written written;
-      try (BackupFile file = create(name, directory.create(name + UNFINISHED, 0), source)) {
+      try (BackupFile file = create(name, draft.file(), source)) {
         long records = copy(source, file, requireAwaited);
         written = new Written(name, records, file.seal());
       }
-      try (DiskFile draft = directory.openForReading(name + UNFINISHED)) {
-        BackupFile.open(name, draft, source.secret(), false).read(change -> requireAwaited.run());
+      try (DiskFile file = directory.openForReading(name + Draft.SUFFIX)) {
+        BackupFile.open(name, file, source.secret(), false).read(change -> requireAwaited.run());
       }
-      directory.rename(name + UNFINISHED, name);
-      directory.sync();
+      draft.commit();
       saved(source);
       return written;
     } catch (DiskFullException e) {
@@ -207,8 +206,6 @@ public final class Backups {
           "the disk of KMS_DATA_DIR is full, so no backup was made or deleted: free some space, or"
               + " use --download",
           e);
-    } finally {
-      deleteUnfinished(directory);
     }
   }
 

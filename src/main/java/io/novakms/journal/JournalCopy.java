@@ -1,6 +1,7 @@
 package io.novakms.journal;
 
 import io.novakms.disk.DiskFile;
+import io.novakms.disk.Draft;
 import io.novakms.store.Change;
 import io.novakms.store.RecordsUnderSecret;
 import io.novakms.store.StoreWalk;
@@ -18,17 +19,17 @@ final class JournalCopy implements Closeable {
   /** Maximum size of one write and its sync, so that a large copy does not look like a stall. */
   private static final int CHUNK_BYTES = 1 << 22;
 
-  private final SegmentFiles files;
-  private final Segment draft;
+  private final Segment segment;
+  private final Draft draft;
   private final ByteArrayOutputStream chunk = new ByteArrayOutputStream();
   private long written = SegmentHeader.BYTES;
-  private boolean isCommitted;
 
   /** Begins the draft of segment {@code number}, in place of any earlier draft. */
   JournalCopy(SegmentFiles files, long number) throws IOException {
-    this.files = files;
     files.deleteUnfinished();
-    this.draft = files.draftCopy(number);
+    SegmentFiles.Unfinished begun = files.draftCopy(number);
+    this.segment = begun.segment();
+    this.draft = begun.draft();
   }
 
   /** Adds every record of {@code store}, which must accept no records meanwhile, and syncs them. */
@@ -57,7 +58,7 @@ final class JournalCopy implements Closeable {
     if (replacesOlderGenerations) {
       add(FrameKind.REWRITTEN, new byte[0]);
     }
-    add(FrameKind.RELEASED, ByteBuffer.allocate(Long.BYTES).putLong(draft.number() - 1).array());
+    add(FrameKind.RELEASED, ByteBuffer.allocate(Long.BYTES).putLong(segment.number() - 1).array());
     add(FrameKind.CLOSED, new byte[0]);
     chunk.writeBytes(new byte[Frame.MARK_BYTES]);
     flush();
@@ -65,15 +66,13 @@ final class JournalCopy implements Closeable {
 
   /** Makes the sealed draft the journal. */
   void commit() throws IOException {
-    draft.close();
-    files.commit(draft.number());
-    isCommitted = true;
+    draft.commit();
   }
 
   private void add(FrameKind kind, byte[] plaintext) throws IOException {
     byte[] frame = new byte[Frame.sizeOf(plaintext.length)];
     long offset = written + chunk.size();
-    draft.codec().write(kind, offset, offset, plaintext, frame, 0);
+    segment.codec().write(kind, offset, offset, plaintext, frame, 0);
     chunk.writeBytes(frame);
     if (chunk.size() >= CHUNK_BYTES) {
       flush();
@@ -91,9 +90,6 @@ final class JournalCopy implements Closeable {
   /** Deletes a draft that was not committed, so that failed attempts take no space. */
   @Override
   public void close() throws IOException {
-    if (!isCommitted) {
-      JournalWriter.closeQuietly(draft);
-      files.deleteUnfinished();
-    }
+    draft.close();
   }
 }

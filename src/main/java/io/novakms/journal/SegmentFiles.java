@@ -5,6 +5,7 @@ import io.novakms.crypto.MasterSecret;
 import io.novakms.disk.Disk;
 import io.novakms.disk.DiskFile;
 import io.novakms.disk.DiskFullException;
+import io.novakms.disk.Draft;
 import io.novakms.journal.JournalException.Problem;
 import io.novakms.journal.SegmentHeader.Purpose;
 import io.novakms.model.SecretHash;
@@ -28,7 +29,6 @@ import java.util.stream.Collectors;
 /** The segments of one identity as files of a disk. */
 final class SegmentFiles {
   private static final String SUFFIX = ".segment";
-  private static final String UNFINISHED = ".new";
   private static final String ANY = "journal-[0-9a-f]{16}-[0-9a-f]{16}-[0-9]{12}\\.segment";
   private static final int DIGITS = 12;
   private static final String ANOTHER = "it is another file under this name";
@@ -244,31 +244,30 @@ final class SegmentFiles {
       throw GuardedFile.overwritten(name(number));
     }
     SegmentHeader header = newHeader(number, bytes);
-    GuardedFile file = new GuardedFile(name(number), prepare(header), header);
+    Draft draft = prepare(header);
     try {
-      commit(number);
+      GuardedFile file = new GuardedFile(name(number), draft.commitOpen(), header);
       created.put(number, new Created(file, disk.identity(name(number))));
+      return new Segment(name(number), header, file, key);
     } catch (IOException e) {
-      JournalWriter.closeQuietly(file);
+      JournalWriter.closeQuietly(draft.file());
+      JournalWriter.closeQuietly(draft);
       throw e;
     }
-    return new Segment(name(number), header, file, key);
   }
+
+  /** A segment that is still a draft. */
+  record Unfinished(Segment segment, Draft draft) {}
 
   /**
    * Creates the draft of a {@link JournalCopy}, which grows as it is written.
    *
    * @throws JournalException as {@link #create}
    */
-  Segment draftCopy(long number) {
+  Unfinished draftCopy(long number) {
     SegmentHeader header = newHeader(number, 0);
-    return new Segment(name(number), header, prepare(header), key);
-  }
-
-  /** Gives the draft of a segment its final name, and returns once that is on the disk. */
-  void commit(long number) throws IOException {
-    disk.rename(name(number) + UNFINISHED, name(number));
-    disk.sync();
+    Draft draft = prepare(header);
+    return new Unfinished(new Segment(name(number), header, draft.file(), key), draft);
   }
 
   private SegmentHeader newHeader(long number, long length) {
@@ -286,18 +285,16 @@ final class SegmentFiles {
     }
   }
 
-  private DiskFile prepare(SegmentHeader header) {
-    String name = name(header.number()) + UNFINISHED;
+  private Draft prepare(SegmentHeader header) {
     try {
-      DiskFile file = disk.create(name, header.bytes());
+      Draft draft = Draft.of(disk, name(header.number()), header.bytes());
       try {
-        file.write(0, header.encoded(), 0, SegmentHeader.BYTES);
-        // The file is thrown away where this fails, so no other sync of it will hide that.
-        file.sync();
-        return file;
+        draft.file().write(0, header.encoded(), 0, SegmentHeader.BYTES);
+        // Before the commit, because a failure here leaves the journal usable.
+        draft.file().sync();
+        return draft;
       } catch (IOException e) {
-        file.close();
-        disk.delete(name);
+        draft.close();
         throw e;
       }
     } catch (IOException e) {
@@ -397,13 +394,13 @@ final class SegmentFiles {
   }
 
   private String replacedMark() {
-    return identity.filePrefix() + "replaced" + SUFFIX + UNFINISHED;
+    return identity.filePrefix() + "replaced" + SUFFIX + Draft.SUFFIX;
   }
 
   /** Deletes what was never finished. */
   void deleteUnfinished() throws IOException {
     for (String name : disk.list()) {
-      if (name.startsWith(identity.filePrefix()) && name.endsWith(SUFFIX + UNFINISHED)) {
+      if (name.startsWith(identity.filePrefix()) && name.endsWith(SUFFIX + Draft.SUFFIX)) {
         disk.delete(name);
       }
     }

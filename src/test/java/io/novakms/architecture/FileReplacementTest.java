@@ -19,6 +19,16 @@ class FileReplacementTest {
                 .flatMap(type -> type.getAccessesFromSelf().stream())
                 .filter(access -> access.getTarget().getFullName().matches(RENAME))
                 .map(access -> access.getOriginOwner().getSimpleName()))
-        .containsOnly("DurableFiles", "FileDisk", "AuditFileWriter");
+        .containsOnly("DurableFiles", "Beside", "FileDisk", "AuditFileWriter");
+  }
+
+  @Test
+  void onlyDraftsAndFilesThatAreSetAsideAreRenamedInTheDataDirectory() {
+    assertThat(
+            Product.WITH_COMMAND.stream()
+                .flatMap(type -> type.getAccessesFromSelf().stream())
+                .filter(access -> access.getTarget().getFullName().contains(".Disk.rename("))
+                .map(access -> access.getOriginOwner().getName().replaceAll(".*\\.|\\$.*", "")))
+        .containsOnly("Draft", "MeasuredDisk", "FormerFiles");
   }
 }
