@@ -247,7 +247,8 @@ public final class DurableFiles {
   }
 
   /** Writes a draft and reads it back, because it may replace the only good copy of its data. */
-  private static <T> T write(DiskFile draft, FileChannel file, Content<T> content) throws IOException {
+  private static <T> T write(DiskFile draft, FileChannel file, Content<T> content)
+      throws IOException {
     Checksum written = new CRC32C();
     T result = content.writeTo(new CheckedOutputStream(Channels.newOutputStream(file), written));
     sync(draft::sync);

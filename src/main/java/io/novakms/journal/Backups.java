@@ -45,7 +45,8 @@ import java.util.regex.Pattern;
 public final class Backups {
   private static final System.Logger LOG = LogContext.logger("io.novakms.journal");
   private static final Pattern NAME = Pattern.compile("backup-[0-9A-Za-z-]{1,80}\\.backup");
-  private static final Pattern UNFINISHED_NAME = Pattern.compile(NAME + Pattern.quote(Draft.SUFFIX));
+  private static final Pattern UNFINISHED_NAME =
+      Pattern.compile(NAME + Pattern.quote(Draft.SUFFIX));
   private static final int PAGE_RECORDS = 1_000;
   private static final long PAGE_BYTES = 1 << 22;
 

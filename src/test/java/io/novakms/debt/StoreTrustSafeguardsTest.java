@@ -6,9 +6,12 @@ import static io.novakms.debt.TrustMachine.ORIGIN;
 import static io.novakms.debt.TrustMachine.OTHER;
 import static io.novakms.debt.TrustMachine.OTHER_ORIGIN;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.novakms.disk.DiskStalledException;
 import io.novakms.journal.FoundJournals;
 import io.novakms.journal.FoundJournals.Reading;
+import io.novakms.journal.JournalPosition;
 import io.novakms.trust.TrustEvent;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -52,6 +55,32 @@ class StoreTrustSafeguardsTest {
     node.trust.apply(new TrustEvent.Reported(OTHER, LATER.position()));
 
     assertThat(node.incarnations.incarnation()).isGreaterThan(node.time.millis());
+  }
+
+  /** A restart would still be in debt, and would accept a journal that lacks the write. */
+  @Test
+  void formerDebtorHoldsNoWriteBeforeTheEndOfItsDebtIsStored() throws IOException {
+    node.serve();
+    node.start();
+    node.files.hang();
+    assertThat(node.trust.isHolder()).isFalse();
+
+    node.trust.apply(TrustEvent.Simple.LOSS_ACCEPTED);
+
+    assertThatThrownBy(node.trust::isHolder).isInstanceOf(DiskStalledException.class);
+    node.files.resume();
+    assertThat(node.trust.isHolder()).isTrue();
+  }
+
+  @Test
+  void positionThatIsNotYetNotedDelaysNoWrite() throws IOException {
+    node.serve();
+    node.files.hang();
+
+    long incarnation = NOTED.position().incarnation();
+    node.trust.apply(new TrustEvent.Reached(new JournalPosition(incarnation, 0, 2, 0)));
+
+    assertThat(node.trust.isHolder()).isTrue();
   }
 
   @Test

@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.disk.Disk;
 import io.novakms.disk.FileDisk;
-import io.novakms.disk.TestFiles;
+import io.novakms.disk.HangingFiles;
 import io.novakms.journal.FoundJournals;
 import io.novakms.journal.FoundJournals.Found;
 import io.novakms.journal.FoundJournals.Reading;
@@ -44,6 +44,7 @@ final class TrustMachine {
   static final Found LATER = journal(SELF, 20);
 
   final ManualTime time = new ManualTime();
+  final HangingFiles files = new HangingFiles();
   final Path data;
   final Path journalNote;
   final Path trustNote;
@@ -91,7 +92,7 @@ final class TrustMachine {
     trust =
         new StoreTrust(
             new StoreTrust.Parts(
-                tee, TestFiles.of(disk), incarnations, gate::isReady, gate::openings, asks));
+                tee, files.owner(disk), incarnations, gate::isReady, gate::openings, asks));
     trust.load();
   }
 
