@@ -74,9 +74,8 @@ public class AppData {
     this.values = values;
     this.writes = writes;
     this.maxResponseBytes = config.http().exchange().maxResponseBytes();
-    this.steps = new DataSteps(writes, claims, absent, config.writes().timeout(), ticker);
-
     this.outdated = absent.outdated(writes::diskRefusals);
+    this.steps = new DataSteps(writes, claims, absent, outdated, config.writes().timeout(), ticker);
     this.lists = new KeyLists(store, repair, maxResponseBytes);
     this.conditional = new ConditionalData(claims, catchUp, values, config.writes());
     this.maxValueBytes = config.store().maxValueBytes();
@@ -128,11 +127,8 @@ public class AppData {
       return new DataStep.Alone(() -> readResponse(request, key, conditional.read(request, key)));
     }
     if (outdated.isInDoubt() && stored(request).get(app(request), key).isPresent()) {
-      return new DataStep.Alone(
-          () -> {
-            outdated.refresh(request.secret(), new RecordKey(app(request), key));
-            return steps.run(request, beginPlainRead(request, key));
-          });
+      return new DataStep.Refresh(
+          new RecordKey(app(request), key), () -> beginPlainRead(request, key));
     }
     return beginPlainRead(request, key);
   }

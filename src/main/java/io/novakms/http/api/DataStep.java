@@ -1,6 +1,7 @@
 package io.novakms.http.api;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.novakms.message.RecordKey;
 import io.novakms.store.DataRecord;
 import io.novakms.sync.claim.ConditionalWrite;
 import io.novakms.sync.claim.Outcome;
@@ -30,6 +31,9 @@ sealed interface DataStep {
 
   /** The operation asks the other members for a key that has no value on this node. */
   record Lookup(String key, Function<Optional<DataRecord>, DataStep> next) implements DataStep {}
+
+  /** The operation asks the other members whether the value on this node is outdated. */
+  record Refresh(RecordKey key, Supplier<DataStep> next) implements DataStep {}
 
   /**
    * The operation is a write that a claim decides.

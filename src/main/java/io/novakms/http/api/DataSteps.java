@@ -9,6 +9,7 @@ import io.novakms.model.Ticker;
 import io.novakms.registry.AppCaller;
 import io.novakms.sync.claim.ConditionalWrites;
 import io.novakms.sync.lookup.AbsentReads;
+import io.novakms.sync.lookup.OutdatedReads;
 import io.novakms.sync.push.ReplicatedWrites;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -28,6 +29,7 @@ final class DataSteps {
   private final ReplicatedWrites writes;
   private final ConditionalWrites claims;
   private final AbsentReads absent;
+  private final OutdatedReads outdated;
   private final long timeoutNanos;
   private final Ticker ticker;
 
@@ -35,12 +37,14 @@ final class DataSteps {
       ReplicatedWrites writes,
       ConditionalWrites claims,
       AbsentReads absent,
+      OutdatedReads outdated,
       Duration writeTimeout,
       Ticker ticker) {
     this.ticker = ticker;
     this.claims = claims;
     this.writes = writes;
     this.absent = absent;
+    this.outdated = outdated;
     this.timeoutNanos = writeTimeout.toNanos();
   }
 
@@ -70,6 +74,13 @@ final class DataSteps {
           DataStep.Write.class,
           steps -> writes.writeAll(steps.stream().map(DataStep.Write::write).toList(), begun),
           (step, stored) -> step.next().apply(stored));
+      share(
+          all,
+          DataStep.Refresh.class,
+          steps ->
+              outdated.refresh(
+                  request.secret(), steps.stream().map(DataStep.Refresh::key).toList()),
+          (step, refreshed) -> step.next().get());
       share(
           all,
           DataStep.Lookup.class,
@@ -185,7 +196,9 @@ final class DataSteps {
     }
 
     boolean awaitsSharedStep() {
-      return step instanceof DataStep.Write || step instanceof DataStep.Lookup;
+      return step instanceof DataStep.Write
+          || step instanceof DataStep.Refresh
+          || step instanceof DataStep.Lookup;
     }
 
     Attempt<JsonNode> result() {

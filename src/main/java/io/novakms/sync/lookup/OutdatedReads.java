@@ -1,10 +1,13 @@
 package io.novakms.sync.lookup;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.message.LookupRequest;
 import io.novakms.message.LookupResponse;
 import io.novakms.message.RecordData;
 import io.novakms.message.RecordKey;
+import io.novakms.model.Attempt;
 import io.novakms.model.KmsException;
 import io.novakms.model.KmsException.Kind;
 import io.novakms.model.Wallet;
@@ -19,10 +22,12 @@ import io.novakms.sync.RecordIntake;
 import io.novakms.sync.SyncContext;
 import io.novakms.sync.WaitingRequests;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -80,24 +85,60 @@ public final class OutdatedReads {
   }
 
   /**
-   * Stores any later record of {@code key} that a majority of the members holds.
+   * Stores any later records of {@code keys} that a majority of the members holds. The keys share
+   * one request to each member, unless their records need several responses.
    *
-   * @throws KmsException UNAVAILABLE if there is one, and this node can't store it
+   * @param keys at most {@link LookupRequest#MOST_KEYS}
+   * @return each key, or UNAVAILABLE if it has a later record that this node can't store, or the
+   *     time was over before it was asked for
    */
-  public void refresh(VerifiedSecret secret, RecordKey key) {
-    ask(secret, key)
-        .forEach(
-            (member, data) -> {
-              if (isLater(secret, key, data) && !stores(secret, key, data, member)) {
-                throw new KmsException(
-                    Kind.UNAVAILABLE,
-                    "this value has changed, and this node's disk did not store the change: ask"
-                        + " another node");
-              }
-            });
+  public List<Attempt<RecordKey>> refresh(VerifiedSecret secret, List<RecordKey> keys) {
+    long begun = context.ticker().nanos();
+    List<Attempt<RecordKey>> results = new ArrayList<>();
+    while (results.size() < keys.size()) {
+      List<RecordKey> rest = keys.subList(results.size(), keys.size());
+      if (isInDoubt() && context.ticker().nanos() - begun >= parts.timeout().toNanos()) {
+        rest.forEach(key -> results.add(Attempt.failed(unavailable("may have changed"))));
+      } else {
+        Map<Wallet, LookupResponse> held = isInDoubt() ? ask(secret, rest) : Map.of();
+        int answered =
+            held.values().stream().mapToInt(LookupResponse::whole).min().orElse(rest.size());
+        for (RecordKey key : rest.subList(0, Math.max(1, answered))) {
+          results.add(Attempt.of(() -> store(secret, key, held)));
+        }
+      }
+    }
+    return results;
   }
 
-  private Map<Wallet, RecordData> ask(VerifiedSecret secret, RecordKey key) {
+  private RecordKey store(VerifiedSecret secret, RecordKey key, Map<Wallet, LookupResponse> held) {
+    held.forEach(
+        (member, response) -> {
+          Optional<JsonNode> later =
+              response
+                  .data()
+                  .json()
+                  .path(key.app().toString())
+                  .valueStream()
+                  .filter(json -> key.key().equals(json.path("key").textValue()))
+                  .findFirst()
+                  .filter(json -> isLater(secret, key, json));
+          if (later.isPresent() && !stores(secret, key, later.get(), member)) {
+            throw unavailable("has changed");
+          }
+        });
+    return key;
+  }
+
+  private static KmsException unavailable(String change) {
+    return new KmsException(
+        Kind.UNAVAILABLE,
+        "this value "
+            + change
+            + ", and this node's disk did not store the change: ask another node");
+  }
+
+  private Map<Wallet, LookupResponse> ask(VerifiedSecret secret, List<RecordKey> keys) {
     Optional<Members> members = context.catchUp().members();
     Set<Wallet> askable = members.map(Members::askable).orElse(Set.of());
     List<Peer> asked =
@@ -106,16 +147,15 @@ public final class OutdatedReads {
       return Map.of();
     }
     int needed = members.orElseThrow().majority().size() - 1;
-    LookupRequest request = new LookupRequest(context.catchUp().state(secret.hash()), List.of(key));
-    Map<Wallet, RecordData> held = new ConcurrentSkipListMap<>();
+    LookupRequest request = new LookupRequest(context.catchUp().state(secret.hash()), keys);
+    Map<Wallet, LookupResponse> held = new ConcurrentSkipListMap<>();
     AtomicInteger open = new AtomicInteger(asked.size());
     CompletableFuture<Boolean> enough = new CompletableFuture<>();
     for (Peer peer : asked) {
       context
           .tryAsk(peer, request.toJson(), secret, parts.timeout())
           .thenAccept(
-              json ->
-                  held.put(peer.wallet(), LookupResponse.of(json, request, peer.wallet()).data()))
+              json -> held.put(peer.wallet(), LookupResponse.of(json, request, peer.wallet())))
           .whenComplete(
               (none, failure) -> {
                 if (open.decrementAndGet() == 0 || held.size() >= needed) {
@@ -126,23 +166,21 @@ public final class OutdatedReads {
     if (parts.waiting().await(enough, parts.timeout()).isEmpty()) {
       pausedUntil = context.ticker().nanos() + PAUSE.toNanos();
     }
-    return held;
+    return new TreeMap<>(held);
   }
 
-  private boolean stores(VerifiedSecret secret, RecordKey key, RecordData data, Wallet member) {
+  private boolean stores(VerifiedSecret secret, RecordKey key, JsonNode json, Wallet member) {
+    ObjectNode data = JsonNodeFactory.instance.objectNode();
+    data.putArray(key.app().toString()).add(json);
     try {
-      parts.intake().take(secret, data, member);
-      return !isLater(secret, key, data);
+      parts.intake().take(secret, new RecordData(data), member);
+      return !isLater(secret, key, json);
     } catch (KmsException refused) {
       return false;
     }
   }
 
-  private boolean isLater(VerifiedSecret secret, RecordKey key, RecordData data) {
-    JsonNode json = data.json().path(key.app().toString()).path(0);
-    if (!key.key().equals(json.path("key").textValue())) {
-      return false;
-    }
+  private boolean isLater(VerifiedSecret secret, RecordKey key, JsonNode json) {
     DataRecord theirs;
     try {
       theirs = parts.intake().read(secret, key.app(), json);
