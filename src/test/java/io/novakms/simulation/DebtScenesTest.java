@@ -335,8 +335,9 @@ class DebtScenesTest {
     SmallFile positions = new SmallFile(first.disk(), "positions");
     String heard = new String(positions.read(1 << 12).orElseThrow(), StandardCharsets.US_ASCII);
     String forged =
-        heard.replaceAll(
-            " [0-9a-f]{32} [0-9/]+", " " + "0".repeat(32) + " 999999999999999/0/1/128");
+        heard
+            .replaceAll("crc .*\n", "")
+            .replaceAll(" [0-9a-f]{32} [0-9/]+", " " + "0".repeat(32) + " 999999999999999/0/1/128");
     positions.write(forged.getBytes(StandardCharsets.US_ASCII));
 
     restart(List.of(first), node -> {});

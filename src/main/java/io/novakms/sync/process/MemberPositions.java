@@ -21,6 +21,7 @@ import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.zip.CRC32C;
 
 /**
  * Remembers how far each member's journal reached, and objects to a process that starts from an
@@ -31,6 +32,7 @@ public final class MemberPositions {
   private static final System.Logger LOG = LogContext.logger("io.novakms.sync");
   private static final String FILE = "positions";
   private static final String SECRET = "secret ";
+  private static final String CHECKSUM = "crc ";
   private static final int MAX_FILE_BYTES = 1 << 20;
   private static final Pattern LINE =
       Pattern.compile("1 (0x[0-9a-f]{40}) ([0-9a-f]{32}) ([0-9/]+)");
@@ -166,6 +168,11 @@ public final class MemberPositions {
     if (isLoaded) {
       return;
     }
+    // A wrong position would put a healthy member in debt. Earlier releases write no checksum.
+    if (text.contains(CHECKSUM)
+        && !text.equals(withChecksum(text.substring(0, text.indexOf(CHECKSUM))))) {
+      throw new IllegalArgumentException("the file is damaged");
+    }
     secretLine = text.lines().filter(line -> line.startsWith(SECRET)).findFirst().orElse("");
     text.lines()
         .map(LINE::matcher)
@@ -191,13 +198,19 @@ public final class MemberPositions {
   private void write(String text) {
     if (!text.equals(saved)) {
       try {
-        file().write(text.getBytes(StandardCharsets.US_ASCII));
+        file().write(withChecksum(text).getBytes(StandardCharsets.US_ASCII));
         saved = text;
       } catch (IOException e) {
         // The journal reports a disk that is full or failing, and the next tick tries again.
         LOG.log(Level.DEBUG, "can't write " + FILE + " to KMS_DATA_DIR", e);
       }
     }
+  }
+
+  private static String withChecksum(String lines) {
+    CRC32C checksum = new CRC32C();
+    checksum.update(lines.getBytes(StandardCharsets.US_ASCII));
+    return lines + CHECKSUM + Long.toHexString(checksum.getValue()) + "\n";
   }
 
   private synchronized String text(PeerSet members) {
