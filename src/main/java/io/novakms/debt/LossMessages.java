@@ -17,6 +17,10 @@ final class LossMessages {
           + " holds. To give up all writes that no running member holds, run 'nova-kms node lost"
           + " self'";
 
+  private static final String INTACT_COPY =
+      "To use an intact copy, stop the node, move all journal-* files away, and put the copy in"
+          + " their place. ";
+
   private LossMessages() {}
 
   /** Returns what was lost and what to do; empty if the node reports no loss. */
@@ -35,8 +39,11 @@ final class LossMessages {
   }
 
   private static String step(Trust trust) {
-    if (trust.directory().isEmpty() || trust.lostBytes() > 0) {
+    if (trust.directory().isEmpty()) {
       return START;
+    }
+    if (trust.lostBytes() > 0) {
+      return INTACT_COPY + START;
     }
     return trust.awaitsJournal() ? MOUNT : NEWER + START;
   }

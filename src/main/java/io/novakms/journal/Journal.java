@@ -225,6 +225,18 @@ public final class Journal {
     }
   }
 
+  /**
+   * Tries to write and sync a file beside the segments, unless those were removed or replaced.
+   *
+   * @throws JournalException if that fails
+   */
+  void requireWorkingDisk() {
+    if (!hasVanished()) {
+      // No segment has this number.
+      JournalWriter.closeQuietly(files.draftCopy(0).draft());
+    }
+  }
+
   /** Returns why the journal takes no records and must be replaced, if that is so. */
   Optional<JournalException> failure() {
     return writer.failure();

@@ -1,7 +1,9 @@
 package io.novakms.journal;
 
+import io.novakms.diagnostics.LogContext;
 import io.novakms.disk.DiskFile;
 import java.io.IOException;
+import java.lang.System.Logger.Level;
 
 /**
  * Reads what a former process left. First everything is checked; then the last segment is brought
@@ -9,6 +11,7 @@ import java.io.IOException;
  * damaged, nothing has changed.
  */
 final class JournalLoader {
+  private static final System.Logger LOG = LogContext.logger("io.novakms.journal");
   private static final int COPY_BYTES = 1 << 16;
 
   private final SegmentFiles files;
@@ -97,8 +100,11 @@ final class JournalLoader {
     files.deleteUnfinished();
     for (long number : history.numbers()) {
       if (number <= history.released() && history.lostBytes() > 0) {
-        // A crash has interrupted the replacement of these damaged files.
-        files.setAside(number, history.latestMs());
+        // A crash has interrupted the replacement of these files, or an operator has put them back.
+        LOG.log(
+            Level.WARNING,
+            "set aside {0}, because the journal that replaced the damaged one is still there",
+            files.setAside(number, history.latestMs()));
       } else if (number <= history.released() || number > history.last() + 1) {
         files.delete(number);
       }

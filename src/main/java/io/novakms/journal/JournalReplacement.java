@@ -18,8 +18,10 @@ import java.util.concurrent.TimeoutException;
 
 /**
  * Replaces the failed, damaged or removed journal of a running node with a {@link JournalCopy} of
- * its memory, in a new incarnation. The node's own files are deleted once the copy is on the disk.
- * If another program has changed the files, they are set aside instead.
+ * its memory. The node's own files are deleted once the copy is on the disk. If another program has
+ * changed the files, they are set aside instead, and the copy begins a new incarnation. Otherwise
+ * the incarnation goes on, because the copy has all that it acknowledged and lies beyond its last
+ * position. A new one could not catch up while a member is down.
  *
  * <p>It keeps the directory locked between attempts, because the copy would discard the writes of
  * another process. One thread at a time may call {@link #attempt}, and any thread the other
@@ -134,7 +136,9 @@ final class JournalReplacement {
     try (JournalCopy copy = new JournalCopy(files, next)) {
       copy.addRecords(parts.store());
       // Not earlier: a node whose disk stays broken can still confirm absences in its incarnation.
-      parts.endIncarnation().run();
+      if (isForeign || broken.position().filter(at -> at.segment() < next).isEmpty()) {
+        parts.endIncarnation().run();
+      }
       copy.addIncarnation(presentIncarnation());
       copy.seal(files.generation() > 0);
       if (isForeign && number == 0) {

@@ -295,6 +295,10 @@ public final class NodeJournal {
   /** Tries once to replace the failed journal of {@code opening}. Runs on a thread of the disk. */
   private void heal(JournalOpening opening) {
     try {
+      if (listener.lacksData() && opening.replacement().isEmpty()) {
+        // A debtor reads its directory again, which would close its gate while the disk fails.
+        opening.journal().orElseThrow().requireWorkingDisk();
+      }
       replacement(opening)
           .flatMap(begun -> begun.attempt(scheduler))
           .ifPresent(next -> continueWith(next, opening));

@@ -92,18 +92,16 @@ final class SegmentFiles {
   /**
    * The segments under the same secret that nodes with other wallets wrote.
    *
-   * @throws DamagedException where a file does not say whose it is
+   * @throws DamagedException if no file of a journal says whose it is
    */
   List<SegmentFiles> ofOtherWallets() throws IOException {
-    Map<String, SegmentFiles> found = new TreeMap<>();
-    for (String name : disk.list()) {
-      String prefix = name.substring(0, Math.min(name.length(), identity.filePrefix().length()));
-      if (isSegment(name) && isUnderSecret(name) && !found.containsKey(prefix)) {
-        found.put(prefix, of(owner(name)));
+    List<SegmentFiles> found = new ArrayList<>();
+    for (List<String> names : namesByWallet()) {
+      if (!names.get(0).startsWith(identity.filePrefix())) {
+        found.add(of(owner(names)));
       }
     }
-    found.remove(identity.filePrefix());
-    return List.copyOf(found.values());
+    return List.copyOf(found);
   }
 
   /** Returns the sorted names of each wallet's segments under this secret. Opens no file. */
@@ -197,14 +195,23 @@ final class SegmentFiles {
     return new SegmentFiles(disk, other, key, earlier, random, bytes);
   }
 
-  private JournalIdentity owner(String name) throws IOException {
-    try (DiskFile file = disk.open(name)) {
-      JournalIdentity owner = header(file, name).identity();
-      if (!name.startsWith(owner.filePrefix()) || !owner.secret().equals(identity.secret())) {
-        throw new DamagedException(name, 0, ANOTHER);
+  /** Tolerates as much as {@link JournalRemains}, which leaves the journal of a member alone. */
+  private JournalIdentity owner(List<String> names) throws IOException {
+    for (String name : names) {
+      try (DiskFile file = disk.open(name)) {
+        Optional<JournalIdentity> owner =
+            SegmentHeader.decodeDamaged(encodedHeader(file, name)).map(SegmentHeader::identity);
+        if (owner.isEmpty()) {
+          continue;
+        }
+        if (!name.startsWith(owner.get().filePrefix())
+            || !owner.get().secret().equals(identity.secret())) {
+          throw new DamagedException(name, 0, ANOTHER);
+        }
+        return owner.get();
       }
-      return owner;
     }
+    throw new DamagedException(names.get(0), 0, "its header is damaged");
   }
 
   /** The numbers of all that there are. */

@@ -27,6 +27,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.ToLongBiFunction;
+import java.util.stream.Collectors;
 
 /**
  * Keeps a node from bringing deleted values back. Members remember a deletion until every member
@@ -238,7 +239,13 @@ public final class StaleData {
   /** Returns whether enough other members confirm that they have every acknowledged write. */
   boolean canOthersReplaceJournal(VerifiedSecret secret, PeerSet members) {
     PeerReports others = reported(members);
-    return areEnoughCaughtUp(others) && unconfirmed(secret, others, "").isEmpty();
+    List<Peer> claimants = others.caughtUp(askable());
+    // A former member may have been the only other holder of a write.
+    return areEnoughCaughtUp(others)
+        && parts
+            .catchUp()
+            .wouldRepay(claimants.stream().map(Peer::wallet).collect(Collectors.toSet()))
+        && unconfirmed(secret, claimants, claimants.size(), "").isEmpty();
   }
 
   private boolean areEnoughCaughtUp(PeerReports others) {

@@ -310,15 +310,24 @@ public final class CatchUp {
     return waiting;
   }
 
-  /** A debtor may have acknowledged writes in any membership that is still in force. */
+  /** Returns whether the data of {@code sources}, which have caught up, would end a debt. */
+  public synchronized boolean wouldRepay(Set<Wallet> sources) {
+    return members.filter(known -> repayment(known, sources).awaited().isEmpty()).isPresent();
+  }
+
   private Coverage repayment(Members known) {
+    return repayment(known, recovery.caughtUpMembers(incarnations.own()));
+  }
+
+  /** A debtor may have acknowledged writes in any membership that is still in force. */
+  private Coverage repayment(Members known, Set<Wallet> sources) {
     List<Set<Wallet>> inForce = new ArrayList<>(List.of(withSelf(known)));
     if (memberships.isCoordinated()) {
       memberships.log().active().forEach(roster -> inForce.add(roster.members()));
     }
     Set<Wallet> gone = new HashSet<>(memberships.departed());
     gone.addAll(lost);
-    return new Coverage(inForce, recovery.caughtUpMembers(incarnations.own()), gone);
+    return new Coverage(inForce, sources, gone);
   }
 
   private Set<Wallet> withSelf(Members known) {

@@ -2,13 +2,17 @@ package io.novakms.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.crypto.InsecureSecretAccess;
 import io.novakms.crypto.MasterSecret;
 import io.novakms.debt.StoreTrust;
 import io.novakms.journal.Forgery;
+import io.novakms.journal.JournalPosition;
 import io.novakms.journal.SimulatedDisk;
 import io.novakms.model.Reason;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -43,7 +47,7 @@ class DiskHealingTest {
   @ValueSource(ints = {1, 3})
   void nodesWhoseDisksFailedOnceHoldWritesAgain(int size) {
     start(size, Map.of());
-    long incarnation = first.node().catchUp().incarnation();
+    JournalPosition before = position(first);
     long openings = first.node().gate().openings();
 
     all.forEach(node -> node.disk().failNext("sync journal-.*"));
@@ -51,12 +55,93 @@ class DiskHealingTest {
     cluster.pass(HEALING);
 
     all.forEach(node -> DataCalls.ok(cluster.put(node, "after", "a", false)));
-    assertThat(first.node().catchUp().incarnation()).isGreaterThan(incarnation);
+    assertThat(before.isBefore(position(first))).isTrue();
     assertThat(first.node().gate().openings()).isEqualTo(openings);
     all.forEach(Machine::cutPower);
     restart(all, node -> {});
     assertWhole();
     assertThat(status(first, "after")).isEqualTo(200);
+  }
+
+  @Test
+  void healedNodeConfirmsAbsencesAndDecidesWritesWhileAMemberIsDown() {
+    start(3, Map.of());
+    Machine healed = all.get(1);
+    all.get(2).kill();
+
+    healed.disk().failNext("sync journal-.*");
+    cluster.put(healed, "during", "a", false);
+    cluster.pass(HEALING);
+
+    assertThat(status(healed, "never")).isEqualTo(404);
+    DataCalls.ok(cluster.put(healed, "lock", "a", true));
+  }
+
+  @Test
+  void journalFromBeforeAHealingIsAnOldCopy() {
+    start(1, Map.of());
+    first.disk().failNext("sync journal-.*");
+    cluster.put(first, "during", "a", false);
+    SimulatedDisk failed = first.disk().copy();
+    cluster.pass(HEALING);
+    DataCalls.ok(cluster.put(first, "after", "a", false));
+    cluster.pass(TWO_TICKS);
+
+    restart(all, node -> node.disk().overwriteWith(failed));
+
+    assertThat(first.isClosedFor(Reason.JOURNAL_LOST)).isTrue();
+  }
+
+  @Test
+  void listAtANodeThatMissesChangesIsNotCalledComplete() {
+    start(3, Map.of("SYNC_INTERVAL_SECONDS", "10"));
+    assertThat(isListComplete(first)).isTrue();
+    first.failDisk(1);
+    cluster.put(first, "other", "a", false);
+
+    DataCalls.ok(delete(all.get(1), "k1"));
+    cluster.pass(Duration.ofSeconds(20));
+    assertThat(isListComplete(first)).isFalse();
+
+    first.failDisk(0);
+    cluster.pass(HEALING);
+    assertThat(isListComplete(first)).isTrue();
+  }
+
+  @Test
+  void debtorKeepsServingWhileItsDiskFails() {
+    start(1, Map.of());
+    restart(all, node -> damageRecord(node, 2));
+
+    first.failDisk(1);
+    first.node().bean(StoreTrust.class).vanished();
+    for (int second = 0; second < 60; second++) {
+      cluster.pass(Duration.ofSeconds(1));
+      assertThat(status(first, "k0")).as("after %d s", second).isEqualTo(200);
+    }
+
+    first.failDisk(0);
+    cluster.pass(HEALING);
+    assertThat(cluster.snapshot(first).journal().takesRecords()).isTrue();
+    assertInDebt(first);
+  }
+
+  @Test
+  void flippedBitInTheNotedPositionsPutsNoOtherMemberInDebt() {
+    start(3, Map.of());
+    all.forEach(Machine::kill);
+    String noted = new String(first.disk().content("positions"), StandardCharsets.US_ASCII);
+    // The first line now has generation 1 in place of 0.
+    first.disk().flip("positions", noted.indexOf("/0/") + 1);
+
+    String accused = noted.split(" ")[1];
+    restart(
+        all.stream()
+            .filter(node -> node == first || node.wallet().address().equals(accused))
+            .toList(),
+        node -> {});
+
+    assertThat(all).filteredOn(Machine::isRunning).hasSize(2).noneMatch(operator::reportsLoss);
   }
 
   @Test
@@ -114,6 +199,28 @@ class DiskHealingTest {
     cluster.pass(HEALING);
     assertThat(DataCalls.text(cluster.get(first, "k0", false))).isEqualTo("new");
     assertThat(status(first, "k1")).isEqualTo(404);
+  }
+
+  @Test
+  void readsOfABatchShareTheirCheckForOutdatedValues() {
+    start(3, Map.of());
+    ObjectNode puts = JsonNodeFactory.instance.objectNode();
+    ObjectNode gets = JsonNodeFactory.instance.objectNode();
+    for (int i = 0; i < 100; i++) {
+      puts.withArray("operations").add(DataCalls.value("row" + i, "a").put("op", "put"));
+      gets.withArray("operations").add(DataCalls.key("row" + i).put("op", "get"));
+    }
+    DataCalls.ok(call(first, "POST", "/kms/batch", puts));
+    first.failDisk(1);
+    cluster.put(first, "other", "a", false);
+    DataCalls.ok(cluster.put(all.get(1), "row50", "new", false));
+    cluster.nodes().network().spread(Duration.ofMillis(200), 100);
+
+    AppClient.Reply batch = call(first, "POST", "/kms/batch", gets);
+
+    assertThat(batch.body().path("results").valueStream().map(one -> one.path("status").asInt()))
+        .containsExactlyElementsOf(
+            IntStream.range(0, 100).mapToObj(i -> i == 50 ? 503 : 200).toList());
   }
 
   @Test
@@ -238,6 +345,39 @@ class DiskHealingTest {
   }
 
   @Test
+  void intactRecordsAreUsedIfTheirOnlyOtherHolderWasRemoved() {
+    start(3, Map.of());
+    cluster.isolate(List.of(all.get(2)));
+    DataCalls.ok(cluster.put(first, "acknowledged", "a", false));
+    first.kill();
+    all.get(1).kill();
+    cluster.reconnect();
+    cluster.remove(all.get(1));
+    cluster.pass(HEALING);
+
+    restart(List.of(first), node -> damageRecord(node, 2));
+
+    assertThat(status(first, "acknowledged")).isEqualTo(200);
+  }
+
+  @Test
+  void damagedHeaderOfAWalletThatIsStillRegisteredDoesNotKeepItsSuccessorClosed() {
+    start(3, Map.of());
+
+    restart(
+        List.of(first),
+        node -> {
+          node.disk().flip(node.disk().segments().get(0), 90);
+          node.renewKeys();
+          node.forgetSecrets();
+          cluster.nodes().register(node);
+        });
+
+    assertThat(KEYS).allMatch(key -> status(first, key) == 200);
+    assertThat(first.disk().files()).noneMatch(name -> name.startsWith("former-"));
+  }
+
+  @Test
   void consentToDamageDoesNotCoverAMembersMissingVolume() {
     start(3, Map.of());
     Machine unmounted = all.get(2);
@@ -351,6 +491,10 @@ class DiskHealingTest {
     }
   }
 
+  private static JournalPosition position(Machine node) {
+    return node.node().journal().orElseThrow().position().orElseThrow();
+  }
+
   private static long bytesOf(SimulatedDisk disk) {
     return disk.segments().stream().mapToLong(name -> disk.content(name).length).sum();
   }
@@ -371,10 +515,18 @@ class DiskHealingTest {
   }
 
   private AppClient.Reply delete(Machine node, String key) {
+    return call(node, "DELETE", "/kms/data", DataCalls.key(key));
+  }
+
+  private AppClient.Reply call(Machine node, String method, String route, ObjectNode body) {
     AppClient app = cluster.app();
-    return cluster
-        .nodes()
-        .within(app.process(), () -> app.call(node, "DELETE", "/kms/data", DataCalls.key(key)));
+    return cluster.nodes().within(app.process(), () -> app.call(node, method, route, body));
+  }
+
+  private boolean isListComplete(Machine node) {
+    AppClient app = cluster.app();
+    AppClient.Reply list = cluster.nodes().within(app.process(), () -> app.get(node, "/kms/data"));
+    return list.body().required("complete").asBoolean();
   }
 
   private int status(Machine node, String key) {
