@@ -9,6 +9,7 @@ import java.net.NoRouteToHostException;
 import java.net.ProtocolException;
 import java.net.SocketException;
 import java.net.UnknownHostException;
+import java.security.cert.CertificateException;
 import java.util.Optional;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.stream.Stream;
@@ -75,6 +76,13 @@ final class HttpFailures {
       return new PeerException(Fault.GARBLED, "its answer is not HTTP", failure);
     }
     return brokenOff(failure);
+  }
+
+  /** Returns whether a proxy refused the host, or its certificate was rejected. */
+  static boolean isLasting(IOException failure) {
+    return (failure instanceof ProxyException proxys && proxys.isLasting())
+        || isOrIsDueTo(failure, CertificateException.class)
+        || isOrIsDueTo(failure, SSLPeerUnverifiedException.class);
   }
 
   /** A connection that could not be made, or ended within an answer. */

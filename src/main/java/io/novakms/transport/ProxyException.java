@@ -17,6 +17,9 @@ final class ProxyException extends IOException {
   private static final int UNAUTHORIZED = 401;
   private static final int FORBIDDEN = 403;
   private static final int CREDENTIALS_NEEDED = 407;
+  private static final int REQUEST_TIMEOUT = 408;
+  private static final int TOO_MANY = 429;
+  private static final int SERVER_ERROR = 500;
   private static final int BAD_GATEWAY = 502;
   private static final int GATEWAY_TIMEOUT = 504;
 
@@ -42,10 +45,22 @@ final class ProxyException extends IOException {
   }
 
   private final Fault fault;
+  private final boolean lasting;
 
   private ProxyException(Fault fault, HttpProxy proxy, String what, Throwable cause) {
+    this(fault, false, proxy, what, cause);
+  }
+
+  private ProxyException(
+      Fault fault, boolean lasting, HttpProxy proxy, String what, Throwable cause) {
     super("the proxy " + proxy + " " + what, cause);
     this.fault = fault;
+    this.lasting = lasting;
+  }
+
+  /** Returns whether the proxy will refuse again until someone changes a setting. */
+  boolean isLasting() {
+    return lasting;
   }
 
   /** What it means for a peer that is reached through the proxy. */
@@ -80,6 +95,7 @@ final class ProxyException extends IOException {
     if (status == UNAUTHORIZED) {
       return refusal(
           proxy,
+          status,
           "does not let this node reach it"
               + with
               + ": egress.allow of the enclave lacks its host");
@@ -87,6 +103,7 @@ final class ProxyException extends IOException {
     if (status == CREDENTIALS_NEEDED) {
       return refusal(
           proxy,
+          status,
           (proxy.authorization().isPresent() ? "wants another" : "wants a")
               + " user and password"
               + with
@@ -94,6 +111,7 @@ final class ProxyException extends IOException {
     }
     return refusal(
         proxy,
+        status,
         status >= BAD_GATEWAY && status <= GATEWAY_TIMEOUT
             ? "can't connect to it" + with + reason(body)
             : "refuses to connect to it" + with + (status == FORBIDDEN ? ALLOW : ""));
@@ -110,13 +128,17 @@ final class ProxyException extends IOException {
     // Nodes and providers refuse in JSON.
     if (status == FORBIDDEN && !body.strip().startsWith("{")) {
       return Optional.of(
-          refusal(proxy, "or the host behind it refuses the request (HTTP status 403)" + ALLOW));
+          refusal(
+              proxy,
+              status,
+              "or the host behind it refuses the request (HTTP status 403)" + ALLOW));
     }
     return isProxys ? Optional.of(refused(proxy, status, body)) : Optional.empty();
   }
 
-  private static ProxyException refusal(HttpProxy proxy, String what) {
-    return new ProxyException(Fault.UNREACHABLE, proxy, what, null);
+  private static ProxyException refusal(HttpProxy proxy, int status, String what) {
+    boolean lasting = status < SERVER_ERROR && status != REQUEST_TIMEOUT && status != TOO_MANY;
+    return new ProxyException(Fault.UNREACHABLE, lasting, proxy, what, null);
   }
 
   private static String reason(String body) {

@@ -129,7 +129,8 @@ public final class RpcHttp implements RpcTransport {
     } catch (IOException e) {
       RuntimeException why = HttpFailures.translate(e, client.whyNoWay(call.request()));
       if (why instanceof PeerException known && !(e instanceof InterruptedIOException)) {
-        throw new UnreachableException(known.getMessage(), known.fault() == Fault.TIMED_OUT, e);
+        throw new UnreachableException(
+            known.getMessage(), known.fault() == Fault.TIMED_OUT, HttpFailures.isLasting(e), e);
       }
       throw e;
     }

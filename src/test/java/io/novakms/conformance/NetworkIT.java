@@ -148,9 +148,7 @@ class NetworkIT {
     for (String word : row.words()) {
       assertThat(answer.path("message").asText()).containsIgnoringCase(network.filled(word));
     }
-    // The command repeats a read of the chain a few times, whatever its failure was.
-    boolean mayRepeat = subject == Subject.COMMAND && row.words().contains("chain");
-    if (row.isLasting() && !mayRepeat) {
+    if (row.isLasting()) {
       assertThat(seen.path("proxied").asInt()).isLessThanOrEqualTo(MAX_ATTEMPTS);
     }
     if (row.advised().isPresent()) {

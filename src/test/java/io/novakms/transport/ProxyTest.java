@@ -20,6 +20,8 @@ import io.novakms.registry.ChainSettings;
 import io.novakms.registry.rpc.ChainException;
 import io.novakms.registry.rpc.ChainListener;
 import io.novakms.registry.rpc.JsonRpc;
+import io.novakms.registry.rpc.Provider;
+import io.novakms.registry.rpc.RetryDeadline;
 import io.novakms.registry.rpc.RpcCall;
 import io.novakms.registry.rpc.RpcTransport.UnreachableException;
 import io.novakms.testing.RawServer;
@@ -34,6 +36,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -225,16 +228,7 @@ class ProxyTest {
   /** What a closed gate gives as the detail of {@code chain_unreachable}. */
   @Test
   void chainThatIsNotReachedNamesTheCauseAndTheProxyButNotTheProvider() {
-    URI url = URI.create("https://rpc.example.org/secret-key");
-    KmsConfig.Chain chain = ChainSettings.at(url).with(PLENTY).build();
-    try (JsonRpc rpc =
-        JsonRpc.toAll(
-                chain,
-                (to, timeout, most) -> rpc(to),
-                TestParts.scheduler(threads),
-                System::nanoTime,
-                ChainListener.NONE)
-            .get(0)) {
+    try (JsonRpc rpc = chainAt("https://rpc.example.org/secret-key")) {
       assertThatThrownBy(() -> rpc.call(RpcCall.of("eth_chainId")))
           .isInstanceOf(ChainException.class)
           .hasMessage(
@@ -243,6 +237,44 @@ class ProxyTest {
                   + " does not let this node reach it (HTTP status 401): egress.allow of the enclave"
                   + " lacks its host");
     }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"https://rpc.example.org", "http://rpc.example.org"})
+  void providerThatTheProxyRefusesIsTriedOnce(String url) {
+    assertThat(attemptsToRead(url)).isOne();
+  }
+
+  @Test
+  void providerWithARejectedCertificateIsTriedOnce() {
+    proxy.lead("other.example:443", server.url().getPort());
+
+    assertThat(attemptsToRead("https://other.example")).isOne();
+  }
+
+  @Test
+  void providerThatTheProxyCannotReachIsTriedAgain() {
+    assertThat(attemptsToRead("https://rpc.example")).isGreaterThan(1);
+  }
+
+  private int attemptsToRead(String url) {
+    try (JsonRpc rpc = chainAt(url)) {
+      RetryDeadline deadline = RetryDeadline.of(System::nanoTime, PLENTY);
+      assertThatThrownBy(() -> new Provider(rpc).newest(Set.of(), deadline))
+          .isInstanceOf(ChainException.class);
+    }
+    return proxy.asked().size();
+  }
+
+  private JsonRpc chainAt(String url) {
+    KmsConfig.Chain chain = ChainSettings.at(URI.create(url)).with(PLENTY).build();
+    return JsonRpc.toAll(
+            chain,
+            (to, timeout, most) -> rpc(to),
+            TestParts.scheduler(threads),
+            System::nanoTime,
+            ChainListener.NONE)
+        .get(0);
   }
 
   private RpcHttp rpc(URI url) {

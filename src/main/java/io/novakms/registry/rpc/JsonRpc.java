@@ -135,6 +135,9 @@ public final class JsonRpc implements AutoCloseable {
    */
   static boolean mayPass(ChainException failure) {
     Throwable cause = failure.getCause();
+    if (cause instanceof UnreachableException unreachable && unreachable.isLasting()) {
+      return false;
+    }
     return cause instanceof RpcTransport.RefusedException refused
         ? refused.mayPass()
         : cause instanceof IOException && outcome(cause) != Outcome.TIMED_OUT;

@@ -40,15 +40,23 @@ public interface RpcTransport extends AutoCloseable {
     private static final long serialVersionUID = 1L;
 
     private final boolean timedOut;
+    private final boolean lasting;
 
     /**
      * It can't, as {@code message} says.
      *
      * @param timedOut whether finding out took the time that there was
+     * @param lasting whether only a change of settings can help, as after a proxy's refusal
      */
-    public UnreachableException(String message, boolean timedOut, IOException cause) {
+    public UnreachableException(
+        String message, boolean timedOut, boolean lasting, IOException cause) {
       super(message, cause);
       this.timedOut = timedOut;
+      this.lasting = lasting;
+    }
+
+    boolean isLasting() {
+      return lasting;
     }
 
     boolean isTimedOut() {
