@@ -33,7 +33,7 @@ class SecretsFormatTest {
   private final List<String> warnings = new ArrayList<>();
 
   @Test
-  void whatJavaStoredIsReadExactlyOrRefusedWithoutItsName() throws IOException {
+  void storedPropertiesAreReadExactlyOrRefusedIfTheFormatIsUnknown() throws IOException {
     Random random = new Random(1);
     String alphabet = "aun0=:#! \\\t\n\"'`;\u00e9\u20ac";
     for (int i = 0; i < 2000; i++) {
