@@ -54,6 +54,9 @@ public final class NodeFiles {
   private volatile Supplier<DiskStatus> journal = () -> DiskStatus.WORKING;
   private volatile boolean isClosed;
 
+  /** Whether the close may have refused an update that the journal had to wait for. */
+  private volatile boolean isNoteRefused;
+
   /**
    * Creates the owner, without touching a file.
    *
@@ -173,10 +176,13 @@ public final class NodeFiles {
 
   /**
    * Waits at most {@code time} for the lanes, and then refuses their changes, which could otherwise
-   * replace those of the next deployment.
+   * replace those of the next deployment. If the journal waits for one, it changes nothing more.
    */
   public void close(Duration time) {
     boolean isIdle = endsWithin(time, all(lanes.stream().map(FileLane::idle).toList()));
+    if (!beforeJournal.isEmpty()) {
+      isNoteRefused = true;
+    }
     isClosed = true;
     if (!isIdle) {
       LOG.log(Level.WARNING, "the node stopped before the disk had taken its latest notes");
@@ -193,6 +199,9 @@ public final class NodeFiles {
   }
 
   void holdJournalUntil(CompletableFuture<?> update) {
+    if (isClosed) {
+      isNoteRefused = true;
+    }
     if (beforeJournal.addIfAbsent(update)) {
       update.whenComplete((result, failure) -> beforeJournal.remove(update));
     }
@@ -227,6 +236,9 @@ public final class NodeFiles {
   private void awaitNotesWithoutLimit() throws IOException {
     if (!beforeJournal.isEmpty()) {
       awaitEnd(all(beforeJournal));
+    }
+    if (isNoteRefused) {
+      throw new IOException("the node has stopped before its notes were stored");
     }
   }
 

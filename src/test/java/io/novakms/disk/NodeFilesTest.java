@@ -145,6 +145,17 @@ class NodeFilesTest {
   }
 
   @Test
+  void journalChangesNothingOnceTheCloseHasRefusedItsNote() {
+    lane.update(Order.BEFORE_JOURNAL, () -> {});
+
+    files.close(Duration.ZERO);
+    runAll();
+
+    assertThatIOException().isThrownBy(() -> files.journalDirectory().orElseThrow().create("a", 1));
+    assertThat(disk.files()).isEmpty();
+  }
+
+  @Test
   void operationIsStalledFromTheTimeLimitUntilItEnds() throws IOException {
     lane.besideKeystore(
         ".journal",
