@@ -43,6 +43,7 @@ public final class Journal {
   private final SegmentFiles files;
   private final AtomicReference<Closeable> diskLock;
   private volatile boolean isRewritten;
+  private volatile Optional<JournalException> decay = Optional.empty();
   private volatile LongSupplier lostBytes = () -> 0;
 
   private Journal(JournalSetup setup, SegmentFiles files, Closeable diskLock, LoadedSegments loaded)
@@ -247,18 +248,27 @@ public final class Journal {
     writer.fail(new JournalException(Problem.REPLACED, null));
   }
 
-  /** Fails the journal if a segment has turned out to be damaged, or can't be compacted. */
-  void failIfDecayed() {
-    files
-        .decay()
-        .map(Throwable.class::cast)
-        .or(() -> compactor.problem().map(Throwable::getCause))
-        .map(
-            cause ->
-                cause instanceof DamagedException
-                    ? new JournalException(Problem.DECAYED, cause, cause.getMessage())
-                    : cause)
-        .ifPresent(writer::fail);
+  /**
+   * Fails the journal if a segment has turned out to be damaged, or can't be compacted. A damaged
+   * journal goes on taking records until the disk has room for a copy of {@code current}.
+   */
+  void failIfDecayed(CurrentRecords current) {
+    Optional<Throwable> problem =
+        files
+            .decay()
+            .map(Throwable.class::cast)
+            .or(() -> compactor.problem().map(Throwable::getCause));
+    if (problem.isPresent() && problem.get() instanceof DamagedException damage) {
+      decay = Optional.of(new JournalException(Problem.DECAYED, damage, damage.getMessage()));
+    } else {
+      problem.ifPresent(writer::fail);
+    }
+    decay.filter(any -> files.mayHaveRoomFor(current.journalBytes())).ifPresent(writer::fail);
+  }
+
+  /** Returns the damage that {@link #failIfDecayed} has found. */
+  Optional<JournalException> decay() {
+    return decay;
   }
 
   /** Returns the directory's lock, which {@link #close} then leaves to the caller. */

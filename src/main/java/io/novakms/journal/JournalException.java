@@ -76,7 +76,8 @@ public final class JournalException extends KmsException {
     UNREADABLE(
         Kind.UNAVAILABLE,
         "this node's journal could not be read or repaired, as its disk failed: look at the disk."
-            + " The node tries again by itself");
+            + " The node tries again by itself. If a file stays unreadable, see 'A damaged journal' in"
+            + " docs/guide/recover.md");
 
     private final Kind kind;
     private final String message;

@@ -135,7 +135,7 @@ final class JournalMaintenance {
       compact(journal, held);
       opening.advanceRewrite(executor);
       incarnations.goesOn();
-      journal.failIfDecayed();
+      journal.failIfDecayed(held);
     }
     logStatus(journal.status());
     if (journal.failure().isEmpty()) {

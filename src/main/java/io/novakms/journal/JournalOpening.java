@@ -131,7 +131,10 @@ final class JournalOpening {
   /** Returns the damage that kept the journal from being read, or that has failed it since. */
   Optional<DamagedException> damage() {
     Throwable found =
-        journal().flatMap(Journal::failure).map(Throwable.class::cast).orElse(failure);
+        journal()
+            .flatMap(open -> open.failure().or(open::decay))
+            .map(Throwable.class::cast)
+            .orElse(failure);
     return found instanceof JournalException known
             && (known.problem() == Problem.DAMAGED || known.problem() == Problem.DECAYED)
         ? Optional.of((DamagedException) known.getCause())

@@ -176,6 +176,15 @@ final class SegmentFiles {
     return created.values().stream().flatMap(own -> own.file().decay().stream()).findFirst();
   }
 
+  /** Returns false if the disk is known to lack room for a copy of that size and a segment. */
+  boolean mayHaveRoomFor(long copyBytes) {
+    try {
+      return disk.freeBytes() >= copyBytes + bytes;
+    } catch (IOException e) {
+      return true;
+    }
+  }
+
   /** Closes the segments that this object has created. */
   void closeCreated() {
     created.values().forEach(own -> JournalWriter.closeQuietly(own.file()));

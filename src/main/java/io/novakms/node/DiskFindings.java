@@ -38,8 +38,10 @@ final class DiskFindings {
               Finding.warning(
                   "disk_damaged",
                   "A file of the journal is damaged" + cause,
-                  "The node takes no writes until it has a new journal.",
-                  "Do not restart the node: it writes one from its memory or from the other members. Check the disk, and replace it if this happens again."
+                  "The node needs a new journal, and takes no writes while it writes one.",
+                  "Do not restart a node that serves: it writes one from its memory once there is space"
+                      + " for a copy of its data. If the node stays closed, follow the detail of its"
+                      + " reason. Check the disk, and replace it if this happens again."
                       + MANUAL));
       case WORKING, FULL, FAILED -> Optional.empty();
     };

@@ -84,6 +84,11 @@ public final class SimulatedDisk implements Disk {
     capacity(isFull ? 0 : Long.MAX_VALUE);
   }
 
+  /** Leaves that much free space for new files. */
+  public synchronized void leaveFree(long bytes) {
+    capacity += bytes - room();
+  }
+
   /** Returns approximately how much heap the files take. */
   public synchronized long heapBytes() {
     return names.values().stream()
@@ -186,11 +191,16 @@ public final class SimulatedDisk implements Disk {
 
   /** Flips the lowest bit of a byte of a file, on the disk. */
   public synchronized void flip(String name, int index) {
+    flip(name, index, 0);
+  }
+
+  /** Flips one bit of a byte of a file, on the disk. */
+  public synchronized void flip(String name, int index, int bit) {
     Inode inode = names.get(name);
     for (FileContent content : List.of(inode.seen, inode.durable)) {
       byte[] one = new byte[1];
       if (content.read(index, one, 0, 1) == 1) {
-        one[0] ^= 1;
+        one[0] ^= (byte) (1 << bit);
         content.write(index, one, 0, 1);
       }
     }

@@ -278,6 +278,25 @@ class DiskHealingTest {
   }
 
   @Test
+  void damagedJournalTakesWritesUntilThereIsRoomForACopy() {
+    start(1, Map.of());
+    String damaged = first.disk().segments().get(0);
+    first.disk().leaveFree(1_000);
+    first.disk().flip(damaged, 90);
+
+    cluster.pass(TWO_TICKS);
+    DataCalls.ok(cluster.put(first, "during", "a", false));
+    assertThat(cluster.status(first).at("/node/findings").findValuesAsText("code"))
+        .contains("disk_damaged");
+
+    first.disk().setFull(false);
+    cluster.pass(HEALING);
+    assertThat(first.disk().files()).doesNotContain(damaged);
+    assertThat(cluster.status(first).at("/node/findings").findValuesAsText("code"))
+        .doesNotContain("disk_damaged");
+  }
+
+  @Test
   void damageAtAStartHealsFromTheOthersAndKeepsTheFiles() {
     start(3, Map.of());
     first.kill();

@@ -43,7 +43,7 @@ import java.util.function.Supplier;
  */
 public final class OutdatedReads {
   /** After a majority has failed to respond, reads do not wait for it again for this long. */
-  private static final Duration PAUSE = Duration.ofSeconds(2);
+  private static final Duration PAUSE = Duration.ofSeconds(10);
 
   private final Parts parts;
   private final SyncContext context;
