@@ -48,7 +48,7 @@ record ModelCluster(
   }
 
   /** Passes each possible step, with its name, to {@code next}. */
-  void steps(BiConsumer<String, ModelCluster> next) {
+  void steps(boolean hasDamage, BiConsumer<String, ModelCluster> next) {
     for (ModelNode node : nodes) {
       BiConsumer<String, ModelCluster> named =
           (name, after) -> next.accept(name + " at " + nodes.indexOf(node), after);
@@ -57,6 +57,9 @@ record ModelCluster(
         BiConsumer<String, ModelNode> local =
             (name, after) -> named.accept(name, change(List.of(node), any -> after));
         accidents(node, local);
+        if (hasDamage) {
+          damage(node, local);
+        }
         if (!node.trust().mayVouch()) {
           remedies(node, local);
         }
@@ -86,6 +89,20 @@ record ModelCluster(
     }
     if (old.wallet().equals(node.wallet()) && node.trust().mayVouch()) {
       next.accept("old machine", hit.restartAs(node.wallet(), old.trust(), old.disk(), generation));
+    }
+  }
+
+  private void damage(ModelNode node, BiConsumer<String, ModelNode> next) {
+    if (node.hasBegunJournal()) {
+      next.accept("damage", node.beforeAccident().restartDamaged());
+    }
+    if (!node.trust().mayVouch()) {
+      // This consent gives up only the present loss, and only if damage has caused it.
+      boolean wouldGiveUp = node.trust().lostBytes() > 0 && isAcknowledged && !node.hasWrite();
+      long loss = node.trust().currentLoss() + (wouldGiveUp ? 1 : 0);
+      next.accept(
+          "consent to damage",
+          node.after(new TrustEvent.DamageAccepted(node.wallet(), loss), false));
     }
   }
 

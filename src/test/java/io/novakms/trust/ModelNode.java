@@ -3,6 +3,7 @@ package io.novakms.trust;
 import io.novakms.journal.FoundJournals;
 import io.novakms.journal.FoundJournals.Found;
 import io.novakms.journal.FoundJournals.Reading;
+import io.novakms.journal.IncarnationMark;
 import io.novakms.journal.JournalPosition;
 import io.novakms.model.SecretHash;
 import io.novakms.model.Wallet;
@@ -27,8 +28,16 @@ record ModelNode(
   private static final Optional<SecretHash> ORIGIN = Optional.of(new SecretHash("22".repeat(32)));
   private static final Wallet WITNESS = Members.wallet(99);
 
-  /** A journal. Its segment is 0 until an incarnation has begun in it. */
-  record Log(Found found, boolean isMarked, boolean hasWrite) {}
+  /**
+   * A journal. Its segment is 0 until an incarnation has begun in it.
+   *
+   * @param followsDamage whether its last incarnation has the sealed mark of damage
+   */
+  record Log(Found found, boolean isMarked, boolean hasWrite, boolean followsDamage) {
+    Log(Found found, boolean hasWrite) {
+      this(found, false, hasWrite, false);
+    }
+  }
 
   /** Returns a founder of the cluster, or a node that starts empty beside it. */
   static ModelNode first(int number, boolean isFounder) {
@@ -95,7 +104,7 @@ record ModelNode(
             isUnread ? Reading.WITHOUT_OLDER : Reading.COMPLETE,
             generation,
             read.stream().map(Log::found).filter(one -> one.position().segment() > 0).toList(),
-            Map.of());
+            afterDamage(read));
     Set<Found> marked =
         read.stream().filter(Log::isMarked).map(Log::found).collect(Collectors.toSet());
     Trust next = before.after(new TrustEvent.Read(new Directory(found, marked, incarnation)));
@@ -110,9 +119,36 @@ record ModelNode(
     boolean isUsed = newest.stream().anyMatch(log -> log.found().position().segment() > 0);
     Found own =
         new Found(self, new JournalPosition(incarnation, generation, isUsed ? 1 : 0, 0), false);
-    kept.add(new Log(own, false, read.stream().anyMatch(Log::hasWrite)));
+    kept.add(new Log(own, read.stream().anyMatch(Log::hasWrite)));
     return new ModelNode(next, kept, volume, remembered)
         .after(new TrustEvent.Searched(false, true), false);
+  }
+
+  private static Map<Wallet, IncarnationMark> afterDamage(List<Log> read) {
+    return read.stream()
+        .filter(Log::followsDamage)
+        .map(Log::found)
+        .collect(
+            Collectors.toMap(
+                Found::wallet,
+                found -> new IncarnationMark(found.position().incarnation(), false, Map.of(), 0, 1),
+                (earlier, later) -> later));
+  }
+
+  /**
+   * Restarts with a journal whose write is unreadable. The copy that replaces the journals of its
+   * generation reaches the noted position, so only its sealed mark shows the loss.
+   */
+  ModelNode restartDamaged() {
+    int generation = position().generation();
+    List<Log> files = new ArrayList<>(disk);
+    files.removeIf(log -> log.found().position().generation() == generation);
+    files.add(new Log(inUse().found(), false, false, true));
+    return restart(files, generation);
+  }
+
+  boolean hasBegunJournal() {
+    return position().segment() > 0;
   }
 
   /** Follows a rotation while it runs. */
@@ -120,7 +156,7 @@ record ModelNode(
     long incarnation = position().incarnation() + 1;
     FoundJournals none = new FoundJournals(Reading.COMPLETE, generation, List.of(), Map.of());
     Found own = new Found(wallet(), new JournalPosition(incarnation, generation, 1, 0), true);
-    return new ModelNode(trust, List.of(new Log(own, false, hasWrite())), volume, announced)
+    return new ModelNode(trust, List.of(new Log(own, hasWrite())), volume, announced)
         .after(new TrustEvent.Read(new Directory(none, Set.of(), incarnation)), false);
   }
 
@@ -140,7 +176,10 @@ record ModelNode(
     Trust next = trust.after(event).after(new TrustEvent.Reached(at));
     List<Log> files = new ArrayList<>(disk.subList(0, next.mayVouch() ? 0 : disk.size() - 1));
     boolean isMarked = next.markFrom().filter(from -> from <= at.incarnation()).isPresent();
-    files.add(new Log(new Found(wallet(), at, !next.hasUnreadJournal()), isMarked, holds));
+    boolean followsDamage = next.lostBytes() > 0;
+    Found own = new Found(wallet(), at, !next.hasUnreadJournal());
+    // The host that has forged the damage also removes the mark that is not sealed.
+    files.add(new Log(own, isMarked && !followsDamage, holds, followsDamage));
 
     return new ModelNode(
         next,
