@@ -219,28 +219,6 @@ class SickDiskTest {
     cluster.awaitServing(sick);
   }
 
-  /** A member keeps the former process's position until a response shows that it was heard. */
-  @Test
-  void objectionToAnOldCopyIsRepeatedUntilItsReceiverHasStoredIt() {
-    Machine snapshot = sick.copy(100);
-    assertThat(cluster.put(sick, "later", "a", false).status()).isEqualTo(200);
-    cluster.pass(Duration.ofSeconds(15));
-    String former = processNotedAt(healthy);
-    cluster.machines().get(2).kill();
-    sick.kill();
-    sick.restoreFrom(snapshot);
-    sick.delays().hang("write keystore.journal");
-
-    sick.start();
-    cluster.pass(MINUTE);
-    assertThat(sick.node().trust().isLost()).isTrue();
-    assertThat(processNotedAt(healthy)).isEqualTo(former);
-
-    sick.delays().end();
-    cluster.pass(MINUTE.multipliedBy(2));
-    assertThat(processNotedAt(healthy)).isNotEqualTo(former);
-  }
-
   @Test
   void livenessStaysUpWhileTheDiskIsStalledEvenIfTicksStop() {
     stallJournal();
@@ -280,11 +258,6 @@ class SickDiskTest {
     cluster.pass(Duration.ofSeconds(20));
 
     assertThat(sick.isRunning()).isFalse();
-  }
-
-  private String processNotedAt(Machine member) {
-    String positions = new String(member.disk().content("positions"), StandardCharsets.US_ASCII);
-    return positions.split(sick.wallet().address() + " ")[1].split(" ")[0];
   }
 
   private void stallJournal() {

@@ -68,6 +68,34 @@ class LossReportsSafeguardsTest {
   }
 
   @Test
+  void onlyTheResponseToAnObjectionWaitsForTheDisk() {
+    List<String> steps = new ArrayList<>();
+    TrustKeeper keeper =
+        new TrustKeeper() {
+          @Override
+          public Trust current() {
+            return Trust.NO_STORE;
+          }
+
+          @Override
+          public void apply(TrustEvent event) {}
+
+          @Override
+          public void awaitStored() {
+            steps.add("wait");
+          }
+        };
+    LossReports receiver = new LossReports(COPY, positions, keeper);
+
+    receiver.awaitStored(message());
+    steps.add("objection");
+    positions.accept(MEMBER, startedAt(COPY, OLD));
+    receiver.awaitStored(message());
+
+    assertThat(steps).containsExactly("objection", "wait");
+  }
+
+  @Test
   void objectionIsRepeatedUntilItsProcessAnswersAMessageThatHadIt() {
     ObjectNode earlier = message();
     positions.accept(MEMBER, startedAt(COPY, OLD));
