@@ -26,6 +26,7 @@ final class Accidents {
   private final Process world;
   private final Chance chance;
   private final Set<Machine> touched = new HashSet<>();
+  private final Set<Machine> damaged = new HashSet<>();
 
   /** The clones that ran while their original did not answer, and so may have counted. */
   private final Set<Machine> successors = new HashSet<>();
@@ -75,8 +76,17 @@ final class Accidents {
     return successors.contains(machine);
   }
 
+  /** Records that a file of {@code machine} is damaged, so that it may report a loss. */
+  void damaged(Machine machine) {
+    damaged.add(machine);
+    // Other members must make up for the damage, unless too many may have lost their data.
+    if (isSole() || !plan.bounded() || plan.hasLiar()) {
+      touched.add(machine);
+    }
+  }
+
   boolean hasTouchedJournalOf(Machine machine) {
-    return touched.contains(machine);
+    return touched.contains(machine) || damaged.contains(machine);
   }
 
   /** Returns whether a sole node ended before it had written a removed journal anew. */
@@ -93,7 +103,8 @@ final class Accidents {
     return cluster.walletsWithoutClaims().findAny().isEmpty();
   }
 
-  private Optional<Machine> withJournal() {
+  /** Chooses a machine whose journal may be lost now. */
+  Optional<Machine> withJournal() {
     List<Machine> all =
         cluster.disturbances().restartable().stream().filter(Machine::alwaysKeepsJournal).toList();
     // A sole node would take the data of a legacy member for complete, whatever that has dropped.
@@ -239,6 +250,7 @@ final class Accidents {
           boolean isDue =
               process.isAlive()
                   && removal == removals
+                  && !cluster.diskFaults().wasSick(machine, tick)
                   && !cluster.disturbances().mayBeStuck(machine);
           if (isDue
               && !machine.hasJournalFiles()

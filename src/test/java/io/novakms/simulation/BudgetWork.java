@@ -125,6 +125,8 @@ final class BudgetWork {
 
   /** The promise holds for as long as {@code kept} does. */
   private boolean keepsWrites() {
-    return cluster.plan().bounded() && !cluster.plan().hasLiar();
+    return cluster.plan().bounded()
+        && !cluster.plan().hasLiar()
+        && !cluster.accidents().hasDestroyedTheOnlyCopy();
   }
 }

@@ -55,6 +55,7 @@ final class Cluster implements LegacyMember.Surroundings {
   private final MistypedRecords records;
   private final Disturbances disturbances;
   private final Accidents accidents;
+  private final DiskFaults diskFaults;
   private final Duration lease;
   private final Watch watch = new Watch(this);
   private final Releases releases = new Releases(this);
@@ -118,6 +119,7 @@ final class Cluster implements LegacyMember.Surroundings {
     this.disturbances =
         new Disturbances(plan, this, faults, network, chain, providers, world, chance.of("events"));
     this.accidents = new Accidents(this, faults, world, chance.of("accidents"));
+    this.diskFaults = new DiskFaults(this, faults, world, chance.of("disks"));
     this.records = new MistypedRecords(chain, world, chance.of("records"));
     machines.forEach(machine -> machine.onTaken(disturbances::answered));
   }
@@ -196,6 +198,9 @@ final class Cluster implements LegacyMember.Surroundings {
       new BackupWork(this, history, world, apps.get(0)::isOver).begin();
       world.after(Duration.ofSeconds(90), disturbances::begin);
       world.after(Duration.ofSeconds(90), accidents::begin);
+      if (DiskFaults.isPartOf(plan)) {
+        world.after(Duration.ofSeconds(90), diskFaults::begin);
+      }
       if (!Releases.areMixed()) {
         // A member that nothing can be sent to leaves misses undecided for as long as that lasts.
         records.begin(machines);
@@ -246,6 +251,7 @@ final class Cluster implements LegacyMember.Surroundings {
     legacyEnds.forEach(Runnable::run);
     faults.end();
     disturbances.end();
+    diskFaults.end();
     accidents.end();
     records.end();
     network.mendAll();
@@ -475,6 +481,10 @@ final class Cluster implements LegacyMember.Surroundings {
 
   Disturbances disturbances() {
     return disturbances;
+  }
+
+  DiskFaults diskFaults() {
+    return diskFaults;
   }
 
   Accidents accidents() {

@@ -1,16 +1,19 @@
 package io.novakms.simulation;
 
+import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeoutException;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /**
- * The time that a machine's disk takes, for its data directory and the files beside its keystore.
- * Patterns match a verb and a file's name, such as {@code sync positions}. A directory's name is a
- * dot, and the names of the files beside the keystore begin with {@code keystore}.
+ * The delays and passing errors of a machine's disk, for its data directory and the files beside
+ * its keystore. Patterns match a verb and a file's name, such as {@code sync positions}. A
+ * directory's name is a dot, and the names of the files beside the keystore begin with {@code
+ * keystore}.
  */
 final class DiskDelays {
   private static final Duration FOREVER = Duration.ofDays(3650);
@@ -19,6 +22,7 @@ final class DiskDelays {
   private boolean isDeploying;
   private String pattern = "";
   private Duration delay = Duration.ZERO;
+  private BooleanSupplier fails = () -> false;
   private CompletableFuture<Void> ended = new CompletableFuture<>();
 
   /** Makes each matching operation take {@code time}. Replaces an earlier fault. */
@@ -33,9 +37,16 @@ final class DiskDelays {
     slow(operations, FOREVER);
   }
 
+  /** Makes a matching operation fail, without effect, if {@code when} says so. */
+  void fail(String operations, BooleanSupplier when) {
+    slow(operations, Duration.ZERO);
+    fails = when;
+  }
+
   /** Ends the fault. The operations that it has delayed take effect now. */
   void end() {
     pattern = "";
+    fails = () -> false;
     ended.complete(null);
     ended = new CompletableFuture<>();
   }
@@ -71,12 +82,15 @@ final class DiskDelays {
   }
 
   /** Blocks the calling thread of {@code process}. As in a kernel, no interrupt ends the wait. */
-  void before(Process process, String verb, String name) {
+  void before(Process process, String verb, String name) throws IOException {
     if (!isDiskThread.get()) {
       throw new AssertionError(verb + " " + name + " ran outside the disk's threads");
     }
     if (isDeploying || pattern.isEmpty() || !(verb + " " + name).matches(pattern)) {
       return;
+    }
+    if (fails.getAsBoolean()) {
+      throw new IOException("Input/output error");
     }
     CompletableFuture<Void> end = ended;
     boolean wasInterrupted = false;

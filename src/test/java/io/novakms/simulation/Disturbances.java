@@ -180,8 +180,18 @@ final class Disturbances {
     one(restartable()).ifPresent(machine -> end(machine, how));
   }
 
+  /** Ends the process of {@code machine} and starts another at once, if it may be struck now. */
+  void restart(Machine machine, boolean cutsPower) {
+    if (!over && restartable().contains(machine)) {
+      end(machine, cutsPower ? Faults.Kind.POWER_CUT : Faults.Kind.KILL, Duration.ofMillis(100));
+    }
+  }
+
   private void end(Machine machine, Faults.Kind how) {
-    Duration down = Duration.ofMillis((long) chance.spread(100, 300_000));
+    end(machine, how, Duration.ofMillis((long) chance.spread(100, 300_000)));
+  }
+
+  private void end(Machine machine, Faults.Kind how, Duration down) {
     faults.count(how);
     weaken(machine, down);
     if (how == Faults.Kind.STOP) {

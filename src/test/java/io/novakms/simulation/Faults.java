@@ -51,7 +51,12 @@ final class Faults {
     JOURNAL_REMOVED,
     JOURNAL_MISSING,
     // An event that limits the bandwidth of one machine.
-    SLOW_LINE;
+    SLOW_LINE,
+    // Events that strike any file of a node.
+    DISK_SLOW,
+    DISK_HANGS,
+    DISK_ERRORS,
+    BIT_FLIPS;
 
     /** Whether its rate is a probability, and not a number of events in an hour. */
     boolean isOfOneMessage() {

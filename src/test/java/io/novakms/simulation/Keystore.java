@@ -6,6 +6,7 @@ import io.novakms.crypto.MasterSecret;
 import io.novakms.model.SecretHash;
 import io.novakms.tee.SealedSecrets;
 import io.novakms.tee.TeeException;
+import java.nio.charset.StandardCharsets;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -130,6 +131,22 @@ public final class Keystore implements SealedSecrets {
   @Override
   public void keepTrustNote(String line) {
     trustNote = Optional.of(line);
+  }
+
+  /** Flips a bit in one of the two notes, and returns which. */
+  String flipBitOfNote(Chance chance) {
+    if (chance.once(0.5)) {
+      note = note.map(text -> withFlippedBit(text, chance));
+      return "KEYSTORE.journal: " + note.orElse("");
+    }
+    trustNote = trustNote.map(text -> withFlippedBit(text, chance));
+    return "KEYSTORE.trust: " + trustNote.orElse("");
+  }
+
+  private static String withFlippedBit(String text, Chance chance) {
+    byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
+    bytes[chance.below(bytes.length)] ^= (byte) (1 << chance.below(Byte.SIZE));
+    return new String(bytes, StandardCharsets.UTF_8);
   }
 
   /** Loses the file that releases before 1.6.0 do not write. */

@@ -72,6 +72,9 @@ final class Machine implements Network.Host {
   /** Whether the files of the present process's journal were removed while it ran. */
   private boolean wasJournalRemoved;
 
+  /** The segment in which a bit has flipped, until a process ends. */
+  private Optional<String> damaged = Optional.empty();
+
   /** The last process whose journal an accident has destroyed; 0 if there is none. */
   private int journalLostIn;
 
@@ -241,6 +244,23 @@ final class Machine implements Network.Host {
       loseJournal();
     }
     wasJournalRemoved = false;
+    if (hasDamagedJournal()) {
+      loseJournal();
+    }
+    damaged = Optional.empty();
+  }
+
+  /** Records that its journal is lost if the process ends while it still has this segment. */
+  void noteDamageOf(String segment) {
+    damaged = Optional.of(segment);
+  }
+
+  boolean hasDamagedJournal() {
+    return damaged.filter(disk.files()::contains).isPresent();
+  }
+
+  Optional<Keystore> keystore() {
+    return keystore;
   }
 
   /** Removes the data directory's files under the running process. */

@@ -72,6 +72,10 @@ record Plan(
     double likely = chance.once(0.5) ? ONE_FAULT : 2 * ONE_FAULT;
     Map<Faults.Kind, Double> rates = new EnumMap<>(Faults.Kind.class);
     for (Faults.Kind kind : Faults.Kind.values()) {
+      // Only on request, so that the known seeds keep their rare situations.
+      if (DiskFaults.KINDS.contains(kind) && !Boolean.getBoolean("sim.disks")) {
+        continue;
+      }
       double most = kind == Faults.Kind.PROVIDER_PARTIAL ? MOST_PARTIAL : MOST_MESSAGES;
       // A kind that came later draws numbers of its own, so that each seed stays what it was.
       Chance own = kind.compareTo(Faults.Kind.ENCLAVES_LOST) >= 0 ? chance.of(kind.name()) : chance;
