@@ -9,8 +9,8 @@ import io.novakms.trust.Trust;
 import java.util.Optional;
 
 /**
- * The {@link JournalNote} and the {@link TrustNote} as they should be on the disk, where {@link
- * NoteFiles} follow them. Not thread-safe.
+ * The current {@link JournalNote} and {@link TrustNote} in memory. {@link NoteFiles} writes them to
+ * the disk. Not thread-safe.
  */
 final class JournalNotes {
   private final boolean keepsJournal;

@@ -180,7 +180,7 @@ public final class StoreTrust implements TrustKeeper, JournalListener {
     return trust.note().flatMap(JournalNote::reach).map(JournalNote.Reach::position);
   }
 
-  /** Has the files follow; {@code mayLag} if the trust is unchanged but for the position. */
+  /** Begins to update the files. Set {@code mayLag} if only the position has changed. */
   private void store(Trust trust, boolean mayLag) {
     if (marks.isEmpty()) {
       return;

@@ -19,6 +19,7 @@ public final class DiskFault {
   private static final Pattern FULL = Pattern.compile("(?i)no space left|quota exceeded");
   private static final Pattern UNSUPPORTED =
       Pattern.compile("(?i)invalid argument|not supported|not implemented");
+  private static final String IO_ERROR = "Input/output error";
   private static final Path THIS_PROCESS = Path.of("/proc/self");
 
   private DiskFault() {}
@@ -44,8 +45,14 @@ public final class DiskFault {
     return new IOException(operation + " failed (" + reason(failure) + ")", failure);
   }
 
-  /** Returns the failure of an operation that a node needs, and that its volume does not offer. */
-  static DiskAccessException refused(String operation, IOException failure) {
+  /**
+   * Returns the failure of an operation that a node needs. Unless it is an I/O error, the volume
+   * does not offer that operation.
+   */
+  static IOException refused(String operation, IOException failure) {
+    if (reason(failure).equals(IO_ERROR)) {
+      return of(operation, failure);
+    }
     return new DiskAccessException(
         "the volume refuses %s (%s). A node needs a volume that supports this, such as a local disk"
             .formatted(operation, reason(failure)),

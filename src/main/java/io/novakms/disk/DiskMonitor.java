@@ -25,7 +25,7 @@ final class DiskMonitor {
   private final Set<Operation> running = new LinkedHashSet<>();
   private final Deque<SlowSync> slowSyncs = new ArrayDeque<>();
 
-  /** Not a record, because two operations may agree in everything. */
+  /** Compared by identity, because two running operations can have equal fields. */
   private static final class Operation {
     private final DiskOperation kind;
     private final String file;

@@ -124,7 +124,7 @@ public final class FileLane {
     return outcome(result);
   }
 
-  /** Returns what completes when the tasks that were submitted so far have ended. */
+  /** Returns a future that completes when all tasks submitted so far have ended. */
   synchronized CompletableFuture<?> idle() {
     return last;
   }

@@ -10,9 +10,9 @@ import org.eclipse.microprofile.health.HealthCheckResponse;
 import org.eclipse.microprofile.health.Liveness;
 
 /**
- * Up while ticks still come to an end. Down means that only a restart helps. That this node does
- * not serve is no reason: it may be right not to. Nor is a stalled disk: a restart would hang too,
- * and would erase the only good copy of the node's data.
+ * Reports UP while ticks complete, and DOWN only if a restart would help. A closed gate does not
+ * make it DOWN. Nor does a stalled disk: a restart would hang too, and would erase the only good
+ * copy of the node's data.
  */
 @Liveness
 @ApplicationScoped

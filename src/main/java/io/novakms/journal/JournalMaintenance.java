@@ -14,9 +14,8 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * Looks after the journal in use, every second: has it cleaned, has the node's incarnation told to
- * it, tells the log where it takes no records any more, and has it healed. Safe for use by many
- * threads.
+ * Maintains the journal in use once a second: compacts it, appends the node's incarnation, logs
+ * changes of its state, and heals it after a failure. Thread-safe.
  */
 final class JournalMaintenance {
   private static final System.Logger LOG = LogContext.logger("io.novakms.journal");

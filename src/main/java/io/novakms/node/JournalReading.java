@@ -11,8 +11,8 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * Has the node's journal read, and chooses the remedy if it is damaged. Not thread-safe: only the
- * tick uses it.
+ * Opens the node's journal, and chooses the remedy if it is damaged. Not thread-safe: only the tick
+ * uses it.
  */
 public final class JournalReading {
   /** For how long a node waits for members that start at the same time before it salvages. */

@@ -35,7 +35,9 @@ record Membership(long lastMs, Phase phase, long usedMs, boolean isEmptied) {
     ALL_REMOVED
   }
 
-  /** Keeps it in {@code KMS_DATA_DIR} (docs/design/journal.md). For the tick alone. */
+  /**
+   * Stores the membership in {@code KMS_DATA_DIR} (docs/design/journal.md). Only the tick uses it.
+   */
   static final class Store {
     private static final System.Logger LOG = LogContext.logger("io.novakms.node");
     private static final String FILE = "membership";
@@ -60,7 +62,7 @@ record Membership(long lastMs, Phase phase, long usedMs, boolean isEmptied) {
     private boolean isReported;
 
     /**
-     * On {@code lane}, where it is to be older than what is true by {@code mostAge} at most.
+     * Creates a store on {@code lane}. The stored times may lag by at most {@code mostAge}.
      *
      * @param self this node's wallet, which stands in the file
      */

@@ -213,4 +213,11 @@ class FileDiskTest {
   void subdirectoryIsNotListed() throws IOException {
     assertThat(new FileDisk(parent).list()).isEmpty();
   }
+
+  @Test
+  void inputOutputErrorIsNotTakenForAnUnsuitableVolume() {
+    assertThat(DiskFault.refused("a file lock", new IOException("Input/output error")))
+        .isNotInstanceOf(DiskAccessException.class)
+        .hasMessage("a file lock failed (Input/output error)");
+  }
 }
