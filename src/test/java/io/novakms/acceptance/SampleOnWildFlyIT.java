@@ -11,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.UnaryOperator;
 import org.jboss.shrinkwrap.api.Archive;
@@ -65,9 +66,7 @@ class SampleOnWildFlyIT extends SampleContract {
 
   @Test
   void appWithAJacksonAnnotationKeepsJackson() throws IOException {
-    JavaArchive library = ShrinkWrap.create(JavaArchive.class).addClass(JacksonAnnotated.class);
-
-    assertKeepsJackson(war -> war.addAsLibrary(library));
+    assertKeepsJackson(war -> war.addAsLibrary(model()));
   }
 
   @Test
@@ -103,13 +102,65 @@ class SampleOnWildFlyIT extends SampleContract {
 
   @Test
   void annotationInTheLibrariesOfAnEarLeavesJsonB() throws IOException {
-    assertEarAnswer(BY_JSON_B, "lib/model.jar");
+    assertEarAnswer(BY_JSON_B, "Class-Path: lib/model.jar", Map.of("lib/model.jar", model()));
   }
 
   @Test
   @Tag("long")
   void annotationOnTheClassPathOfAWarKeepsJackson() throws IOException {
-    assertEarAnswer(BY_JACKSON, "model.jar");
+    assertEarAnswer(BY_JACKSON, "Class-Path: model.jar", Map.of("model.jar", model()));
+  }
+
+  @Test
+  @Tag("long")
+  void annotationOnTheClassPathOfAnotherJarLeavesJsonB() throws IOException {
+    JavaArchive api =
+        ShrinkWrap.create(JavaArchive.class).setManifest(manifest("Class-Path: model.jar"));
+
+    assertEarAnswer(BY_JSON_B, "Class-Path: api.jar", Map.of("api.jar", api, "model.jar", model()));
+  }
+
+  @Test
+  @Tag("long")
+  void annotationInAnEjbModuleLeavesJsonB() throws IOException {
+    JavaArchive beans = model().addClass(EmptyBean.class);
+
+    assertEarAnswer(BY_JSON_B, "Class-Path: beans.jar", Map.of("beans.jar", beans));
+  }
+
+  @Test
+  void annotationInAnImportedModuleKeepsJackson() throws IOException {
+    String structure =
+        """
+        <jboss-deployment-structure>
+          <deployment>
+            <dependencies><module name="deployment.model-of-%1$s" annotations="true"/></dependencies>
+          </deployment>
+          <module name="deployment.model-of-%1$s">
+            <resources><resource-root path="model.jar"/></resources>
+          </module>
+        </jboss-deployment-structure>
+        """;
+
+    assertKeepsJackson(
+        war ->
+            war.add(new ArchiveAsset(model(), ZipExporter.class), "model.jar")
+                .addAsWebInfResource(
+                    new StringAsset(structure.formatted(war.getName())),
+                    "jboss-deployment-structure.xml"));
+  }
+
+  @Test
+  @Tag("long")
+  void clientInTheLibrariesOfAnEarLeavesJackson() throws IOException {
+    EnterpriseArchive ear =
+        ShrinkWrap.create(EnterpriseArchive.class)
+            .addAsLibraries(jars(".*"))
+            .add(
+                new ArchiveAsset(war().addClass(JacksonAnnotated.class), ZipExporter.class),
+                "shared.war");
+
+    assertThat(answer(deploy(ear, "shared.ear"))).isEqualTo(BY_JACKSON);
   }
 
   @Test
@@ -136,21 +187,27 @@ class SampleOnWildFlyIT extends SampleContract {
         .untilAsserted(() -> assertThat(app.httpClientThreads()).isSubsetOf(before));
   }
 
-  /** Puts an annotated class at {@code path} of an EAR, and on the class path of its WAR. */
-  private void assertEarAnswer(String expected, String path) throws IOException {
-    JavaArchive model = ShrinkWrap.create(JavaArchive.class).addClass(JacksonAnnotated.class);
+  /** Deploys an EAR with these jars, and a WAR whose manifest has {@code entry}. */
+  private void assertEarAnswer(String expected, String entry, Map<String, JavaArchive> jars)
+      throws IOException {
     for (WebArchive war : List.of(war(), withJars(war(), "(jackson|nova).*"))) {
       String name = "json" + deployments++;
-      war.setManifest(
-          new StringAsset("Manifest-Version: 1.0\nClass-Path: absent.jar " + path + "\n"));
-      deploy(
+      war.setManifest(manifest(entry));
+      EnterpriseArchive ear =
           ShrinkWrap.create(EnterpriseArchive.class)
-              .add(new ArchiveAsset(war, ZipExporter.class), name + ".war")
-              .add(new ArchiveAsset(model, ZipExporter.class), path),
-          name + ".ear");
+              .add(new ArchiveAsset(war, ZipExporter.class), name + ".war");
+      jars.forEach((path, jar) -> ear.add(new ArchiveAsset(jar, ZipExporter.class), path));
 
-      assertThat(answer(name + ".ear")).as(name).isEqualTo(expected);
+      assertThat(answer(deploy(ear, name + ".ear"))).as(name).isEqualTo(expected);
     }
+  }
+
+  private static JavaArchive model() {
+    return ShrinkWrap.create(JavaArchive.class).addClass(JacksonAnnotated.class);
+  }
+
+  private static StringAsset manifest(String entry) {
+    return new StringAsset("Manifest-Version: 1.0\n" + entry + "\n");
   }
 
   private void assertKeepsJackson(UnaryOperator<WebArchive> change) throws IOException {
@@ -193,9 +250,13 @@ class SampleOnWildFlyIT extends SampleContract {
     return ShrinkWrap.create(WebArchive.class).addClass(UserApp.class);
   }
 
-  /** Adds the jars that Maven has put into the sample, if their names match. */
   private static WebArchive withJars(WebArchive war, String names) {
+    return war.addAsLibraries(jars(names));
+  }
+
+  /** Returns the jars that Maven has put into the sample, if their names match. */
+  private static File[] jars(String names) {
     File libraries = SampleApp.SOURCES.resolve("target/shop/WEB-INF/lib").toFile();
-    return war.addAsLibraries(libraries.listFiles((directory, name) -> name.matches(names)));
+    return libraries.listFiles((directory, name) -> name.matches(names));
   }
 }

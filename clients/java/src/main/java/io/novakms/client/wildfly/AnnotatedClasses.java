@@ -1,142 +1,123 @@
 package io.novakms.client.wildfly;
 
-import jakarta.servlet.ServletContext;
-import java.io.FileNotFoundException;
-import java.io.IOException;
-import java.io.InputStream;
-import java.net.URL;
-import java.util.Collections;
+import java.lang.reflect.Method;
+import java.util.HashMap;
 import java.util.List;
-import java.util.Objects;
-import java.util.Set;
+import java.util.Map;
+import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
-import java.util.jar.Attributes;
-import java.util.jar.Manifest;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
-import java.util.zip.ZipEntry;
-import java.util.zip.ZipFile;
-import java.util.zip.ZipInputStream;
+import java.util.regex.Pattern;
 
 /**
- * Finds the classes that make WildFly choose Jackson for a WAR, in the places that WildFly indexes
- * for it: the WAR itself, and the jars that only its {@code Class-Path} makes visible. An EAR's
- * library directory and its other modules do not count.
+ * The classes that make WildFly choose Jackson for a deployment, taken from the index of
+ * annotations by which WildFly chooses. That index also covers a WAR's {@code Class-Path} and the
+ * modules that it imports with {@code annotations}, but not an EAR's library directory.
+ *
+ * <p>Apps can't link against the server's classes, so this class calls their public methods by
+ * reflection. It changes nothing, and keeps only names.
  */
 final class AnnotatedClasses {
-  private static final String CLASSES = "/WEB-INF/classes/";
+  private static final Pattern UNIT_SERVICE =
+      Pattern.compile(
+          "jboss\\.deployment\\.(unit\\.%1$s|subunit\\.%1$s\\.%1$s)"
+              .formatted("(\"[^\"]+\"|[^.\"]+)"));
 
-  /** The annotations in WildFly's {@code Jackson2Annotations}. */
-  private static final Set<String> ANNOTATIONS =
-      Stream.of(
-              """
-              JacksonAnnotation JacksonInject JsonAnyGetter JsonAnySetter JsonAutoDetect
-              JsonBackReference JsonClassDescription JsonCreator JsonEnumDefaultValue JsonFilter
-              JsonFormat JsonGetter JsonIdentityInfo JsonIdentityReference JsonIgnore
-              JsonIgnoreProperties JsonIgnoreType JsonInclude JsonManagedReference JsonProperty
-              JsonPropertyDescription JsonPropertyOrder JsonRawValue JsonRootName JsonSetter
-              JsonSubTypes JsonTypeId JsonTypeInfo JsonTypeName JsonUnwrapped JsonValue JsonView
-              """
-                  .split("\\s+"))
-          .map(name -> "Lcom/fasterxml/jackson/annotation/" + name + ";")
-          .collect(Collectors.toUnmodifiableSet());
+  private static final String SERVER = "org.jboss.as.server";
+  private static final String REST = "org.jboss.as.jaxrs";
 
-  private final ServletContext app;
-  private final SortedSet<String> names = new TreeSet<>();
+  /** The names of the classes, by the name of the deployment's class loader. */
+  private final Map<String, List<String>> byDeployment = new HashMap<>();
 
-  private AnnotatedClasses(ServletContext app) {
-    this.app = app;
-  }
+  private Exception failure;
 
-  /** Returns the names of the classes that have one of Jackson's annotations, in order. */
-  static List<String> of(ServletContext app) throws IOException {
-    AnnotatedClasses found = new AnnotatedClasses(app);
-    found.read(CLASSES);
-    found.read("/WEB-INF/lib/");
-    found.readClassPath();
-    return List.copyOf(found.names);
-  }
-
-  private void read(String path) throws IOException {
-    if (path.endsWith("/")) {
-      for (String child :
-          Objects.requireNonNullElse(app.getResourcePaths(path), Set.<String>of())) {
-        read(child);
-      }
-    } else if (path.matches("(?i)/WEB-INF/lib/[^/]+\\.jar")) {
-      try (ZipFile jar = new ZipFile(app.getRealPath(path))) {
-        for (ZipEntry entry : Collections.list(jar.entries())) {
-          try (InputStream file = jar.getInputStream(entry)) {
-            check(entry.getName(), file);
-          }
+  /** Reads the indexes that exist now. WildFly discards each before its deployment starts. */
+  AnnotatedClasses() {
+    try {
+      Object services =
+          serverClass(SERVER, "CurrentServiceContainer")
+              .getMethod("getServiceContainer")
+              .invoke(null);
+      for (Object name : (List<?>) call(services, "getServiceNames")) {
+        if (UNIT_SERVICE.matcher((String) call(name, "getCanonicalName")).matches()) {
+          read(call(services, "getService", name));
         }
       }
-    } else if (path.endsWith(".class")) {
-      try (InputStream file = app.getResourceAsStream(path)) {
-        check(path.replaceFirst("^/WEB-INF/(classes|lib/[^/]+)/", ""), file);
-      }
+    } catch (ReflectiveOperationException | RuntimeException e) {
+      failure = e;
     }
   }
 
-  private void readClassPath() throws IOException {
-    String entries;
-    try (InputStream file = app.getResourceAsStream("/META-INF/MANIFEST.MF")) {
-      Manifest manifest = file == null ? new Manifest() : new Manifest(file);
-      entries = manifest.getMainAttributes().getValue(Attributes.Name.CLASS_PATH);
-    }
-    if (entries == null) {
-      return;
-    }
-    for (URL root : Collections.list(app.getClassLoader().getResources(""))) {
-      String ear = root.getFile().replaceFirst("(\\.ear/)[^/]+/WEB-INF/.*", "$1");
-      if (!ear.equals(root.getFile())) {
-        readFromEar(root.getProtocol(), ear, entries.strip().split("\\s+"));
-        return;
-      }
-    }
+  /** Returns the names of the app's annotated classes in order, or empty if they are unknown. */
+  Optional<List<String>> of(ClassLoader app) {
+    return Optional.ofNullable(byDeployment.get(app.getName()));
   }
 
-  private void readFromEar(String protocol, String ear, String[] jars) throws IOException {
-    String modules = JacksonPreference.xml(open(protocol, ear + "META-INF/application.xml"));
-    String libraries =
-        modules.contains("<library-directory>")
-            ? modules.replaceFirst("(?s).*<library-directory>\\s*/?([^<]*?)/?\\s*<.*", "$1/")
-            : "lib/";
-    for (String entry : jars) {
-      String jar = entry.replaceFirst("^\\./", "");
-      boolean isModule = modules.replaceAll("\\s", "").contains(">" + jar + "</ejb>");
-      if (jar.endsWith(".jar") && !jar.startsWith(libraries) && !isModule) {
-        readJar(open(protocol, ear + jar));
-      }
-    }
+  /** Returns the last failure to read an index, or null. */
+  Exception failure() {
+    return failure;
   }
 
-  /** WildFly's virtual file system opens a jar that it has mounted as a stream of entries. */
-  private void readJar(InputStream file) throws IOException {
-    try (ZipInputStream jar = file instanceof ZipInputStream zip ? zip : new ZipInputStream(file)) {
-      for (ZipEntry entry = jar.getNextEntry(); entry != null; entry = jar.getNextEntry()) {
-        check(entry.getName(), jar);
-      }
-    }
-  }
-
-  /** Opens a file, which is empty if it does not exist. The path need not be valid in a URI. */
-  @SuppressWarnings("deprecation")
-  private static InputStream open(String protocol, String path) throws IOException {
+  private void read(Object service) {
     try {
-      return new URL(protocol, "", path).openStream();
-    } catch (FileNotFoundException e) {
-      return InputStream.nullInputStream();
+      Object unit = call(service, "getValue");
+      Object module = attachment(unit, "MODULE");
+      Object index = attachment(unit, "COMPOSITE_ANNOTATION_INDEX");
+      if (module != null && index != null) {
+        byDeployment.put(((ClassLoader) call(module, "getClassLoader")).getName(), namesIn(index));
+      }
+    } catch (ReflectiveOperationException | RuntimeException e) {
+      // Another deployment may be starting or stopping, which must not hide this app's index.
+      failure = e;
     }
   }
 
-  private void check(String name, InputStream file) throws IOException {
-    if (name.endsWith(".class")
-        && ClassFile.annotations(file.readAllBytes()).stream()
-            .filter(Objects::nonNull)
-            .anyMatch(ANNOTATIONS::contains)) {
-      names.add(name.replaceFirst("\\.class$", "").replace('/', '.'));
+  private static List<String> namesIn(Object index) throws ReflectiveOperationException {
+    SortedSet<String> names = new TreeSet<>();
+    for (Object annotation : serverClass(REST, "Jackson2Annotations").getEnumConstants()) {
+      for (Object use : (List<?>) call(index, "getAnnotations", call(annotation, "getDotName"))) {
+        names.add(classOf(call(use, "target")));
+      }
     }
+    return List.copyOf(names);
+  }
+
+  private static String classOf(Object target) throws ReflectiveOperationException {
+    return switch (call(target, "kind").toString()) {
+      case "CLASS" -> call(target, "name").toString();
+      case "METHOD_PARAMETER" -> classOf(call(target, "method"));
+      default -> classOf(call(target, "declaringClass"));
+    };
+  }
+
+  private static Object attachment(Object unit, String name) throws ReflectiveOperationException {
+    Object key = serverClass(SERVER, "deployment.Attachments").getField(name).get(null);
+    return call(unit, "getAttachment", key);
+  }
+
+  /** Loads a class whose name begins with that of its module. */
+  private static Class<?> serverClass(String module, String name)
+      throws ReflectiveOperationException {
+    Object modules =
+        ClassLoader.getSystemClassLoader()
+            .loadClass("org.jboss.modules.Module")
+            .getMethod("getBootModuleLoader")
+            .invoke(null);
+    ClassLoader loader = (ClassLoader) call(call(modules, "loadModule", module), "getClassLoader");
+    return loader.loadClass(module + "." + name);
+  }
+
+  private static Object call(Object target, String name, Object... argument)
+      throws ReflectiveOperationException {
+    for (Method method : target.getClass().getMethods()) {
+      if (method.getName().equals(name)
+          && method.getParameterCount() == argument.length
+          && (argument.length == 0 || method.getParameterTypes()[0].isInstance(argument[0]))) {
+        // The method is public, but the class that implements it may not be.
+        method.setAccessible(true);
+        return method.invoke(target, argument);
+      }
+    }
+    throw new NoSuchMethodException(target.getClass().getName() + "." + name);
   }
 }

@@ -44,7 +44,7 @@ record JacksonPreference(ServletContext app, Properties system) {
       }
     }
     // Without any annotation in the WAR, only a setting can have chosen Jackson.
-    if (names.isEmpty() || isSetByApp() || isSetByServer()) {
+    if (names.isEmpty() || isSet()) {
       return Optional.of(PARAMETER + " is set");
     }
     // An app that calls the Jackson in its WAR would package it without this library, too.
@@ -52,6 +52,11 @@ record JacksonPreference(ServletContext app, Properties system) {
     return isPackaged
         ? callerIn("/WEB-INF/classes/").map(file -> file + " uses it")
         : Optional.empty();
+  }
+
+  /** Returns whether the app or the server has chosen the provider explicitly. */
+  boolean isSet() throws IOException {
+    return isSetByApp() || isSetByServer();
   }
 
   private boolean isSetByApp() throws IOException {
@@ -97,7 +102,7 @@ record JacksonPreference(ServletContext app, Properties system) {
   }
 
   /** Returns a file without its comments, and without the zero bytes of UTF-16. */
-  static String xml(InputStream file) throws IOException {
+  private static String xml(InputStream file) throws IOException {
     return text(file).replace("\0", "").replaceAll("(?s)<!--.*?-->", "");
   }
 

@@ -5,6 +5,7 @@ import jakarta.servlet.ServletContainerInitializer;
 import jakarta.servlet.ServletContext;
 import jakarta.servlet.ServletException;
 import java.io.IOException;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -21,25 +22,22 @@ import java.util.stream.Stream;
  * <p>It must not use {@code HandlesTypes}, which searches the whole EAR and loads what it finds.
  */
 public final class JsonProviderInitializer implements ServletContainerInitializer {
-  /** Called by the server. */
-  public JsonProviderInitializer() {}
+  private final Optional<AnnotatedClasses> annotated;
+
+  /** Called by the server while it installs the app, and still has the app's index. */
+  public JsonProviderInitializer() {
+    annotated =
+        Optional.ofNullable(System.getProperty("jboss.home.dir"))
+            .map(home -> new AnnotatedClasses());
+  }
 
   @Override
   public void onStartup(Set<Class<?>> unused, ServletContext app) throws ServletException {
-    if (System.getProperty("jboss.home.dir") == null
+    if (annotated.isEmpty()
         || !Boolean.parseBoolean(app.getInitParameter(JacksonPreference.PARAMETER))) {
       return;
     }
-    Optional<String> reason;
-    try {
-      reason = new JacksonPreference(app, System.getProperties()).reason(AnnotatedClasses.of(app));
-    } catch (IOException e) {
-      throw new ServletException(
-          "Nova KMS can't tell whether this app uses JSON-B or Jackson; set the context parameter "
-              + JacksonPreference.PARAMETER
-              + " in web.xml",
-          e);
-    }
+    Optional<String> reason = reasonForJackson(app, annotated.get());
     if (reason.isPresent()) {
       app.log(
           "Nova KMS: '%s' keeps Jackson, because %s."
@@ -54,5 +52,28 @@ public final class JsonProviderInitializer implements ServletContainerInitialize
     app.log(
         "Nova KMS: '%s' keeps JSON-B. For Jackson, set the context parameter %s in web.xml."
             .formatted(app.getContextPath(), JacksonPreference.PARAMETER));
+  }
+
+  private static Optional<String> reasonForJackson(ServletContext app, AnnotatedClasses annotated)
+      throws ServletException {
+    JacksonPreference preference = new JacksonPreference(app, System.getProperties());
+    Optional<List<String>> names = annotated.of(app.getClassLoader());
+    try {
+      if (names.isEmpty() && !preference.isSet()) {
+        throw undecided(annotated.failure());
+      }
+      return preference.reason(names.orElse(List.of()));
+    } catch (IOException e) {
+      throw undecided(e);
+    }
+  }
+
+  /** A guess could expose hidden fields, so the app must not start. */
+  private static ServletException undecided(Exception cause) {
+    return new ServletException(
+        "Nova KMS can't tell whether this app uses JSON-B or Jackson; set the context parameter "
+            + JacksonPreference.PARAMETER
+            + " in web.xml",
+        cause);
   }
 }
