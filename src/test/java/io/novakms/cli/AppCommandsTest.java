@@ -178,6 +178,12 @@ class AppCommandsTest {
   }
 
   @Test
+  void rawAndJsonExcludeEachOther() {
+    assertThat(shell.run("sign", "k", "--message", "a", "--raw", "--json").err())
+        .contains("Choose one");
+  }
+
+  @Test
   void signNeedsExactlyOnePayload() {
     assertThat(shell.run("sign", "k").status()).isEqualTo(2);
     assertThat(shell.run("sign", "k", "--message", "m", "--digest", "00").err())

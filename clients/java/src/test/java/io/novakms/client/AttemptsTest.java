@@ -185,6 +185,7 @@ class AttemptsTest {
       Results done = kms.batch(List.of(Operation.get("a"), put));
 
       assertThatThrownBy(() -> done.get(put))
+          .hasMessageNotContaining("not valid")
           .isInstanceOfSatisfying(
               NovaKmsException.class,
               e -> assertThat(e.requestId()).isEqualTo(node.requestId.filter("a.B-1_"::equals)));
