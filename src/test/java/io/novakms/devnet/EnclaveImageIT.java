@@ -34,6 +34,9 @@ class EnclaveImageIT {
   private static final String BUILDER = "localhost/nova-kms-builder-with-authority";
   private static final String IMAGE = "localhost/nova-kms-enclave";
 
+  /** A product of the build, which a fresh clone lacks. */
+  private static final String EXTENSION = "server-config/payara/nova-kms-payara.jar";
+
   /** The images to remove in the end. A base that was there already stays. */
   private static final List<String> MADE = new ArrayList<>();
 
@@ -76,13 +79,14 @@ class EnclaveImageIT {
   @Test
   void whoeverBuildsItAgainGetsTheSameBytes() throws Exception {
     Path clone = clone("second");
+    Files.writeString(clone.resolve(EXTENSION), "from a build of another commit");
     run("find", clone.toString(), "-exec", "touch", "-d", "@0", "{}", "+");
     // As in a checkout with the umask 077.
     run("chmod", "-R", "go=", clone.toString());
     build("second", clone);
 
     assertThat(inputs("second"))
-        .contains("/opt/java/release", "/opt/nova-kms/nova-kms.war", "e KMS_APP_ID=")
+        .contains("/opt/java/release", "/opt/nova-kms/nova-kms.war", "e KMS_APP_ID=", EXTENSION)
         .isEqualTo(inputs("first"));
   }
 
@@ -195,6 +199,7 @@ class EnclaveImageIT {
       Directories.copy(Path.of(part), clone.resolve(part));
     }
     Files.copy(Path.of("pom.xml"), clone.resolve("pom.xml"));
+    Files.deleteIfExists(clone.resolve(EXTENSION));
     return clone;
   }
 
