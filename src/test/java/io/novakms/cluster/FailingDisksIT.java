@@ -1,0 +1,281 @@
+package io.novakms.cluster;
+
+import static io.novakms.devnet.ServerKind.PAYARA_MICRO;
+import static io.novakms.devnet.ServerKind.WILDFLY;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.novakms.devnet.AppCallException;
+import io.novakms.devnet.AppClient;
+import io.novakms.devnet.DevChain;
+import io.novakms.devnet.Devnet;
+import io.novakms.devnet.DevnetNode;
+import io.novakms.devnet.NodePlan;
+import io.novakms.devnet.NodeProbe;
+import io.novakms.devnet.Operator;
+import io.novakms.journal.Forgery;
+import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.awaitility.core.ThrowingRunnable;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/**
+ * The promise {@code contained} on real servers. {@code SickDiskTest} and {@code DiskHealingTest}
+ * check its time limits in the simulation.
+ */
+@Tag("long")
+@SuppressWarnings("try") // A fault only has to last for its block.
+class FailingDisksIT {
+  private static final List<String> NAMES = List.of("micro", "wildfly", "third");
+  private static final List<String> KEYS = IntStream.range(0, 8).mapToObj(n -> "k" + n).toList();
+  private static final byte[] VALUE = "a".repeat(2_000).getBytes(UTF_8);
+
+  /** Threads that a server's pools may add while a test makes a hundred calls. */
+  private static final int SPARE_THREADS = 40;
+
+  @AutoClose private static Devnet devnet;
+  private static List<DevnetNode> nodes;
+  private static List<AppClient> clients;
+  private static Operator operator;
+  private static byte[] key;
+
+  @BeforeAll
+  static void startCluster() throws Exception {
+    assumeTrue(SyncFault.isPossible(), "needs strace, and the right to trace other processes");
+    devnet =
+        Clusters.start(
+            FailingDisksIT.class,
+            Map.of(
+                "KMS_OPERATORS",
+                DevChain.OWNER.address(),
+                // Compaction reads a segment again within this time.
+                "TOMBSTONE_RETENTION_MS",
+                "120000"));
+    nodes =
+        devnet.addNodes(
+            NAMES.stream().map(NodePlan::named).toList(),
+            Map.of("micro", PAYARA_MICRO, "wildfly", WILDFLY, "third", PAYARA_MICRO));
+    clients = Clusters.clients(devnet, devnet.addApp("shop"));
+    operator = new Operator(devnet);
+    eventually(() -> key = clients.get(0).derive("database", "", 32));
+  }
+
+  @BeforeEach
+  void storeValuesAtAHealthyCluster() {
+    nodes.forEach(FailingDisksIT::awaitWrites);
+    for (String name : KEYS) {
+      eventually(() -> clients.get(0).put(name, VALUE, 0));
+    }
+    Clusters.awaitTicks(nodes.get(0), 2);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"micro", "wildfly"})
+  void hangingDiskStopsOnlyTheWritesAtItsNode(String name) throws IOException {
+    DevnetNode sick = node(name);
+    AppClient app = client(sick);
+    try (SyncFault hang = SyncFault.hang(sick)) {
+      assertUnavailable(() -> app.put("first", VALUE, 0));
+      awaitFinding(sick, "disk_stalled");
+      int threads = SyncFault.threadsOf(sick);
+
+      // These ticks outlast the gate's lease.
+      for (int tick = 0; tick < 15; tick++) {
+        Clusters.awaitTicks(sick, 1);
+        assertThat(app.derive("database", "", 32)).isEqualTo(key);
+        assertThat(app.get("k0").orElseThrow().bytes()).isEqualTo(VALUE);
+        assertUnavailable(() -> app.put("refused", VALUE, 0));
+        assertThat(Clusters.status(sick).at("/node/takes_writes").asBoolean(true)).isFalse();
+        assertThat(probe(sick, "live")).isEqualTo(200);
+        assertThat(probe(sick, "ready")).isEqualTo(503);
+        assertThat(probe().code(sick.url(), "/prometheus")).contains(200);
+      }
+
+      assertThat(SyncFault.threadsOf(sick)).isLessThan(threads + SPARE_THREADS);
+      assertThat(operator.awaitCluster(Clusters.TICK).printed()).contains("disk");
+      clients.get(2).put("elsewhere", VALUE, 0);
+    }
+    awaitWrites(sick);
+    assertThat(app.get("refused")).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"micro", "wildfly"})
+  void slowDiskIsReportedAndClosesNoGate(String name) throws IOException {
+    DevnetNode sick = node(name);
+    try (SyncFault delay = SyncFault.delay(sick, 3)) {
+      for (String written : KEYS.subList(0, 5)) {
+        client(sick).put(written, VALUE, 0);
+        assertThat(sick.health()).contains(200);
+      }
+      awaitFinding(sick, "disk_slow");
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"micro", "wildfly"})
+  void nodeWhoseDiskFailsServesNoDeletedValueAndHealsWithoutARestart(String name)
+      throws IOException {
+    DevnetNode sick = node(name);
+    try (SyncFault failure = SyncFault.fail(sick)) {
+      assertUnavailable(() -> client(sick).put("first", VALUE, 0));
+      awaitFinding(sick, "journal_not_writing");
+
+      clients.get(2).delete("k0");
+      Clusters.awaitTicks(sick, 2);
+
+      try {
+        assertThat(client(sick).get("k0")).isEmpty();
+      } catch (AppCallException unknown) {
+        assertThat(unknown.status()).isEqualTo(503);
+      }
+      assertThat(client(sick).get("k1").orElseThrow().bytes()).isEqualTo(VALUE);
+    }
+    awaitWrites(sick);
+    eventually(() -> assertThat(client(sick).get("k0")).isEmpty());
+  }
+
+  @Test
+  void bitsThatFlipUnderRunningNodesAreRepairedFromMemory() throws IOException {
+    List<Path> damaged = List.of(flipBit(node("micro"), 1), flipBit(node("wildfly"), 1));
+
+    eventually(() -> assertThat(damaged).noneMatch(Files::exists));
+
+    for (DevnetNode sick : nodes.subList(0, 2)) {
+      assertThat(sick.log()).content(ISO_8859_1).contains("this node's journal is damaged");
+      awaitWrites(sick);
+      assertServesAllValues(sick);
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"micro", "wildfly"})
+  void damageAtAStartHealsFromTheOthers(String name) throws IOException {
+    DevnetNode sick = node(name);
+    sick.process().stop();
+    String damaged = flipBit(sick, 1).getFileName().toString();
+
+    devnet.startAgain(sick);
+
+    awaitWrites(sick);
+    assertServesAllValues(sick);
+    assertThat(filesOf(sick)).anyMatch(file -> file.toString().matches(".*/former-.*" + damaged));
+  }
+
+  @Test
+  void oneBitAtEachNodeLosesNoValueAndNeedsOneConsent() throws IOException {
+    nodes.forEach(node -> node.process().kill());
+    for (DevnetNode node : nodes) {
+      flipBit(node, 1 + nodes.indexOf(node));
+    }
+
+    nodes.parallelStream().forEach(node -> node.process().start());
+
+    Clusters.awaitServing(nodes);
+    nodes.forEach(FailingDisksIT::assertServesAllValues);
+    assertUnavailable(() -> clients.get(0).put("early", VALUE, 0));
+    operator.run(nodes.get(0).url(), "node", "lost", "self").ok();
+    nodes.forEach(FailingDisksIT::awaitWrites);
+  }
+
+  /** Damages a value in the newest segment that has several, counted from that segment's end. */
+  private static Path flipBit(DevnetNode node, int valuesAfterIt) throws IOException {
+    List<Path> segments =
+        filesOf(node).stream()
+            .filter(file -> file.getFileName().toString().matches("journal-.*\\.segment"))
+            .toList();
+    for (int i = segments.size() - 1; i >= 0; i--) {
+      List<Integer> values = Forgery.framesOver(VALUE.length, Files.readAllBytes(segments.get(i)));
+      if (values.size() > valuesAfterIt) {
+        try (RandomAccessFile file = new RandomAccessFile(segments.get(i).toFile(), "rw")) {
+          long offset = values.get(values.size() - 1 - valuesAfterIt) + VALUE.length / 2L;
+          file.seek(offset);
+          int original = file.read();
+          file.seek(offset);
+          file.write(original ^ 1);
+        }
+        return segments.get(i);
+      }
+    }
+    throw new AssertionError("no segment has enough values: " + segments);
+  }
+
+  private static List<Path> filesOf(DevnetNode node) throws IOException {
+    try (Stream<Path> files = Files.list(devnet.file().resolveSibling(node.name() + "/data"))) {
+      return files.sorted().toList();
+    }
+  }
+
+  private static void assertServesAllValues(DevnetNode node) {
+    eventually(
+        () -> {
+          assertThat(client(node).derive("database", "", 32)).isEqualTo(key);
+          for (String name : KEYS) {
+            assertThat(client(node).get(name).orElseThrow().bytes()).isEqualTo(VALUE);
+          }
+        });
+  }
+
+  private static void assertUnavailable(Runnable call) {
+    assertThatThrownBy(call::run)
+        .isInstanceOfSatisfying(
+            AppCallException.class, refusal -> assertThat(refusal.status()).isEqualTo(503));
+  }
+
+  private static void awaitWrites(DevnetNode node) {
+    eventually(
+        () -> {
+          assertThat(node.hasCaughtUp()).as(node.name() + " has caught up").isTrue();
+          client(node).put("trial", new byte[1], 0);
+        });
+  }
+
+  private static void awaitFinding(DevnetNode node, String code) {
+    eventually(
+        () ->
+            assertThat(Clusters.status(node).at("/node/findings").findValuesAsText("code"))
+                .contains(code));
+  }
+
+  /** Returns the status of a health check, which WildFly answers at its management port. */
+  private static int probe(DevnetNode node, String check) {
+    URI server = node.adminConsole().map(console -> console.url()).orElse(node.url());
+    return probe().code(server, "/health/" + check).orElseThrow();
+  }
+
+  private static NodeProbe probe() {
+    return new NodeProbe(devnet.certificateAuthority());
+  }
+
+  private static DevnetNode node(String name) {
+    return nodes.get(NAMES.indexOf(name));
+  }
+
+  private static AppClient client(DevnetNode node) {
+    return clients.get(nodes.indexOf(node));
+  }
+
+  private static void eventually(ThrowingRunnable assertion) {
+    await()
+        .atMost(Clusters.DEADLINE)
+        .ignoreException(AppCallException.class)
+        .untilAsserted(assertion);
+  }
+}
