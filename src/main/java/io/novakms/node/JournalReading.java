@@ -54,6 +54,9 @@ public final class JournalReading {
     if (stale.canOthersReplaceJournal(secret, peers)) {
       return Optional.of(DamageRemedy.DISCARD);
     }
+    if (stale.mayHaveForgottenDeletions(peers)) {
+      return Optional.empty();
+    }
     damagedSince = OptionalLong.of(damagedSince.orElse(ticker.nanos()));
     return ticker.nanos() - damagedSince.getAsLong() >= PATIENCE.toNanos()
         ? Optional.of(DamageRemedy.SALVAGE)

@@ -248,6 +248,14 @@ public final class StaleData {
         && unconfirmed(secret, claimants, claimants.size(), "").isEmpty();
   }
 
+  /**
+   * Returns whether a member that has caught up may have forgotten deletions since the journal was
+   * last used. Nothing would then replace a value whose tombstone in the journal is unreadable.
+   */
+  boolean mayHaveForgottenDeletions(PeerSet members) {
+    return hasOldJournal && !reported(members).caughtUp(askable()).isEmpty();
+  }
+
   private boolean areEnoughCaughtUp(PeerReports others) {
     Set<Wallet> askable = askable();
     return others.caughtUp(askable).size() >= needed(askable);

@@ -313,6 +313,30 @@ class DiskHealingTest {
   }
 
   @Test
+  void oldJournalWithAnUnreadableDeletionDoesNotBringTheValueBack() {
+    start(3, Map.of("TOMBSTONE_RETENTION_MS", "240000"));
+    Machine down = all.get(2);
+    String segment = first.disk().segments().get(0);
+    int earlier = Forgery.framesOver(0, first.disk().content(segment)).size();
+    DataCalls.ok(delete(all.get(1), "k1"));
+    cluster.pass(Duration.ofSeconds(1));
+    List<Integer> frames = Forgery.framesOver(0, first.disk().content(segment));
+    DataCalls.ok(cluster.put(first, "later", "a", false));
+    cluster.pass(START);
+    first.kill();
+    frames.subList(earlier, frames.size()).forEach(at -> first.disk().flip(segment, at + 40));
+    cluster.pass(Duration.ofMinutes(5));
+    down.kill();
+
+    restart(List.of(first), node -> {});
+    restart(List.of(down), node -> {});
+
+    cluster.awaitSettled();
+    assertThat(all).allMatch(node -> cluster.get(node, "k1", true).status() == 404);
+    assertThat(status(first, "later")).isEqualTo(200);
+  }
+
+  @Test
   void noRecordOfADamagedJournalIsUsedIfTheOthersCanReplaceIt() {
     start(3, Map.of());
     cluster.isolate(List.of(first));
