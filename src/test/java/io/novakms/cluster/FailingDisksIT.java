@@ -109,7 +109,7 @@ class FailingDisksIT {
       }
 
       assertThat(SyncFault.threadsOf(sick)).isLessThan(threads + SPARE_THREADS);
-      assertThat(operator.awaitCluster(Clusters.TICK).printed()).contains("disk");
+      assertThat(operator.awaitCluster(Clusters.TICK).printed()).contains("disk_stalled");
       clients.get(2).put("elsewhere", VALUE, 0);
     }
     awaitWrites(sick);
