@@ -17,6 +17,9 @@ final class DiskMonitor {
   /** A single slow sync is common on a healthy disk. */
   private static final int MIN_SLOW_SYNCS = 3;
 
+  /** An operation has the time limit once for each such amount of data, and at least once. */
+  private static final int BYTES_PER_TIME_LIMIT = 1 << 20;
+
   private final Ticker ticker;
   private final DiskListener listener;
   private volatile Optional<String> lastFailure = Optional.empty();
@@ -30,11 +33,13 @@ final class DiskMonitor {
     private final DiskOperation kind;
     private final String file;
     private final long start;
+    private final Duration limit;
 
-    Operation(DiskOperation kind, String file, long start) {
+    Operation(DiskOperation kind, String file, long start, Duration limit) {
       this.kind = kind;
       this.file = file;
       this.start = start;
+      this.limit = limit;
     }
   }
 
@@ -47,7 +52,13 @@ final class DiskMonitor {
 
   /** Does {@code work} on the calling thread, and holds no lock meanwhile. */
   <T> T measure(DiskOperation kind, String file, DiskWork<T> work) throws IOException {
-    Operation operation = begin(kind, file);
+    return measure(kind, file, 0, work);
+  }
+
+  /** Measures {@code work} that moves up to {@code bytes}, for which a healthy disk needs time. */
+  <T> T measure(DiskOperation kind, String file, long bytes, DiskWork<T> work) throws IOException {
+    Duration limit = NodeFiles.TIME_LIMIT.multipliedBy(Math.max(1, bytes / BYTES_PER_TIME_LIMIT));
+    Operation operation = begin(kind, file, limit);
     boolean hasFailed = true;
     try {
       T result = work.run();
@@ -63,8 +74,8 @@ final class DiskMonitor {
     }
   }
 
-  private synchronized Operation begin(DiskOperation kind, String file) {
-    Operation operation = new Operation(kind, file, ticker.nanos());
+  private synchronized Operation begin(DiskOperation kind, String file, Duration limit) {
+    Operation operation = new Operation(kind, file, ticker.nanos(), limit);
     running.add(operation);
     return operation;
   }
@@ -82,15 +93,14 @@ final class DiskMonitor {
     return nanos;
   }
 
-  /** Describes the oldest running operation, if it has exceeded the time limit. */
+  /** Describes the oldest running operation that has exceeded its time limit. */
   synchronized Optional<String> stall() {
-    if (running.isEmpty()) {
-      return Optional.empty();
+    for (Operation operation : running) {
+      if (ticker.nanos() - operation.start >= operation.limit.toNanos()) {
+        return Optional.of(operation.kind.on(operation.file) + NodeFiles.tooLong(operation.limit));
+      }
     }
-    Operation oldest = running.iterator().next();
-    return ticker.nanos() - oldest.start < NodeFiles.TIME_LIMIT.toNanos()
-        ? Optional.empty()
-        : Optional.of(oldest.kind.on(oldest.file) + NodeFiles.TOO_LONG);
+    return Optional.empty();
   }
 
   /** Describes the latest slow sync, if there were several of them recently. */

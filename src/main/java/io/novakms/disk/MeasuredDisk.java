@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 
 /** A directory whose operations a {@link DiskMonitor} times. They run on the calling thread. */
 final class MeasuredDisk implements Disk {
@@ -41,7 +42,9 @@ final class MeasuredDisk implements Disk {
     beforeChange.run();
     MeasuredFile file =
         new MeasuredFile(
-            name, monitor.measure(DiskOperation.WRITE, name, () -> disk.create(name, bytes)));
+            name,
+            monitor.measure(DiskOperation.WRITE, name, bytes, () -> disk.create(name, bytes)));
+    file.unsyncedBytes.set(bytes);
     created.put(name, file);
     return file;
   }
@@ -64,7 +67,7 @@ final class MeasuredDisk implements Disk {
 
   @Override
   public void rename(String from, String to) throws IOException {
-    change(from, () -> disk.rename(from, to));
+    change(from, 0, () -> disk.rename(from, to));
     Optional.ofNullable(created.remove(from)).ifPresent(file -> file.name = to);
   }
 
@@ -75,12 +78,12 @@ final class MeasuredDisk implements Disk {
 
   @Override
   public void delete(String name) throws IOException {
-    change(name, () -> disk.delete(name));
+    change(name, 0, () -> disk.delete(name));
   }
 
   @Override
   public void sync() throws IOException {
-    measure(DiskOperation.SYNC, DIRECTORY, disk::sync);
+    measure(DiskOperation.SYNC, DIRECTORY, 0, disk::sync);
   }
 
   @Override
@@ -88,15 +91,17 @@ final class MeasuredDisk implements Disk {
     return monitor.measure(DiskOperation.WRITE, name, () -> disk.lock(name));
   }
 
-  private void change(String name, Action action) throws IOException {
+  private void change(String name, long bytes, Action action) throws IOException {
     beforeChange.run();
-    measure(DiskOperation.WRITE, name, action);
+    measure(DiskOperation.WRITE, name, bytes, action);
   }
 
-  private void measure(DiskOperation kind, String name, Action action) throws IOException {
+  private void measure(DiskOperation kind, String name, long bytes, Action action)
+      throws IOException {
     monitor.measure(
         kind,
         name,
+        bytes,
         () -> {
           action.run();
           return null;
@@ -105,6 +110,7 @@ final class MeasuredDisk implements Disk {
 
   private final class MeasuredFile implements DiskFile {
     private final DiskFile file;
+    private final AtomicLong unsyncedBytes = new AtomicLong();
     private volatile String name;
 
     MeasuredFile(String name, DiskFile file) {
@@ -120,29 +126,30 @@ final class MeasuredDisk implements Disk {
     @Override
     public int read(long position, byte[] target, int offset, int length) throws IOException {
       return monitor.measure(
-          DiskOperation.READ, name, () -> file.read(position, target, offset, length));
+          DiskOperation.READ, name, length, () -> file.read(position, target, offset, length));
     }
 
     @Override
     public void write(long position, byte[] source, int offset, int length) throws IOException {
-      change(name, () -> file.write(position, source, offset, length));
+      change(name, length, () -> file.write(position, source, offset, length));
+      unsyncedBytes.addAndGet(length);
     }
 
     @Override
     public void truncate(long bytes) throws IOException {
-      change(name, () -> file.truncate(bytes));
+      change(name, 0, () -> file.truncate(bytes));
     }
 
     @Override
     public void sync() throws IOException {
-      measure(DiskOperation.SYNC, name, file::sync);
+      measure(DiskOperation.SYNC, name, unsyncedBytes.getAndSet(0), file::sync);
     }
 
     @Override
     public void close() throws IOException {
       created.remove(name, this);
       // A network file system writes back when a file is closed.
-      measure(DiskOperation.WRITE, name, file::close);
+      measure(DiskOperation.WRITE, name, unsyncedBytes.getAndSet(0), file::close);
     }
   }
 }

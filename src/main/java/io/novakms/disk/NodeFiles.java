@@ -29,11 +29,9 @@ public final class NodeFiles {
   /**
    * The time after which an operation counts as stalled. The two syncs that replace a small file
    * fit into it even on a very slow disk, and a write that waits for the journal has not timed out
-   * yet.
+   * yet. An operation on more than 1 MiB, such as the creation of a segment, has it for each MiB.
    */
   public static final Duration TIME_LIMIT = Duration.ofSeconds(9);
-
-  static final String TOO_LONG = " has taken more than " + TIME_LIMIT.toSeconds() + " s";
 
   private static final System.Logger LOG = LogContext.logger("io.novakms.disk");
   private static final int JOURNAL_THREADS = 8;
@@ -208,7 +206,11 @@ public final class NodeFiles {
   }
 
   DiskStalledException stalled(String files) {
-    return new DiskStalledException(stall().orElse("the access to " + files + TOO_LONG));
+    return new DiskStalledException(stall().orElse("the access to " + files + tooLong(TIME_LIMIT)));
+  }
+
+  static String tooLong(Duration limit) {
+    return " has taken more than " + limit.toSeconds() + " s";
   }
 
   /** Returns whether {@code task} has ended, successfully or not. An interrupt ends the wait. */

@@ -24,6 +24,7 @@ import org.junit.jupiter.api.Test;
 /** The owner on a disk whose threads run only when a test lets them. */
 class NodeFilesTest {
   private static final Duration SLOW = Duration.ofMillis(1001);
+  private static final int MIB = 1 << 20;
 
   private final ManualTime time = new ManualTime();
   private final Queue<Runnable> started = new ArrayDeque<>();
@@ -172,6 +173,53 @@ class NodeFilesTest {
   }
 
   @Test
+  void creationOfALargeFileIsStalledOnlyAfterTheLimitForEachMebibyte() throws IOException {
+    Disk journal = files.journalDirectory().orElseThrow();
+
+    assertStallsAfter(NodeFiles.TIME_LIMIT.multipliedBy(3), () -> journal.create("a", 3 * MIB));
+  }
+
+  @Test
+  void syncHasTimeForWhatWasWrittenSinceTheLastOne() throws IOException {
+    DiskFile file = files.journalDirectory().orElseThrow().create("a", 3 * MIB);
+    assertStallsAfter(NodeFiles.TIME_LIMIT.multipliedBy(3), file::sync);
+
+    file.write(0, new byte[MIB], 0, MIB);
+    file.write(MIB, new byte[MIB], 0, MIB);
+    assertStallsAfter(NodeFiles.TIME_LIMIT.multipliedBy(2), file::sync);
+
+    file.write(0, new byte[1], 0, 1);
+    assertStallsAfter(NodeFiles.TIME_LIMIT, file::sync);
+  }
+
+  @Test
+  void largeWriteHasTimeForItsSize() throws IOException {
+    DiskFile file = files.journalDirectory().orElseThrow().create("a", 0);
+
+    assertStallsAfter(
+        NodeFiles.TIME_LIMIT.multipliedBy(2), () -> file.write(0, new byte[2 * MIB], 0, 2 * MIB));
+  }
+
+  @Test
+  void largeOperationDoesNotHideALaterOneThatHangs() throws IOException {
+    DiskMonitor monitor = new DiskMonitor(time, (kind, nanos, hasFailed) -> {});
+    DiskWork<Optional<String>> hang =
+        () -> {
+          time.advance(NodeFiles.TIME_LIMIT);
+          return monitor.stall();
+        };
+
+    Optional<String> stall =
+        monitor.measure(
+            DiskOperation.SYNC,
+            "spare",
+            16 * MIB,
+            () -> monitor.measure(DiskOperation.SYNC, "current", hang));
+
+    assertThat(stall).contains("a sync of current has taken more than 9 s");
+  }
+
+  @Test
   void failureNamesAFileByItsPresentName() throws IOException {
     Disk journal = files.journalDirectory().orElseThrow();
     files.follow(() -> new DiskStatus(DiskState.FAILED, Optional.empty()));
@@ -199,6 +247,24 @@ class NodeFilesTest {
 
     time.advance(Duration.ofMinutes(1));
     assertThat(monitor.slowness()).isEmpty();
+  }
+
+  /** Lets the next operation of the disk last exactly {@code limit}. */
+  private void assertStallsAfter(Duration limit, MeasuredDisk.Action action) throws IOException {
+    List<Optional<String>> stalls = new ArrayList<>();
+    disk.meanwhileAt(
+        1,
+        () -> {
+          time.advance(limit.minusNanos(1));
+          stalls.add(files.stall());
+          time.advance(Duration.ofNanos(1));
+          stalls.add(files.stall());
+        });
+
+    action.run();
+
+    assertThat(stalls.get(0)).isEmpty();
+    assertThat(stalls.get(1).orElseThrow()).endsWith("more than " + limit.toSeconds() + " s");
   }
 
   private void take(DiskMonitor monitor, DiskOperation kind, Duration duration) throws IOException {

@@ -114,7 +114,7 @@ public final class SimulatedDisk implements Disk {
   }
 
   /** Something else happens while that operation is under way. */
-  synchronized void meanwhileAt(long number, Runnable what) {
+  public synchronized void meanwhileAt(long number, Runnable what) {
     eventAt = operations + number;
     event = what;
   }
