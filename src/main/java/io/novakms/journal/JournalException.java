@@ -28,8 +28,8 @@ public final class JournalException extends KmsException {
     /** A write or a sync failed; the journal takes nothing more, and is replaced. */
     FAILED(
         Kind.UNAVAILABLE,
-        "the disk of this node's journal failed to write: look at the disk. Once it works, the node"
-            + " writes a new journal by itself"),
+        "the disk of this node's journal failed to write. Check the volume. Once it works, the"
+            + " node writes a new journal by itself"),
     /** Another program removed or replaced its files; it takes nothing more, and is replaced. */
     REPLACED(
         Kind.UNAVAILABLE,
@@ -76,9 +76,9 @@ public final class JournalException extends KmsException {
     /** The disk could not be read. */
     UNREADABLE(
         Kind.UNAVAILABLE,
-        "this node's journal could not be read or repaired, as its disk failed: look at the disk."
-            + " The node tries again by itself. If a file stays unreadable, see 'A damaged journal' in"
-            + " docs/guide/recover.md");
+        "this node's journal could not be read or repaired, because its disk failed. Check the"
+            + " volume. The node tries again by itself. If a file stays unreadable, see"
+            + " 'A damaged journal' in docs/guide/recover.md");
 
     private final Kind kind;
     private final String message;

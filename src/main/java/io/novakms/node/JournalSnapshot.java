@@ -31,7 +31,7 @@ public record JournalSnapshot(
     FULL,
     /** Not until the disk makes files again. */
     NO_SEGMENT,
-    /** Not until the node is restarted: the disk failed to write. */
+    /** Not until the node has written a new journal, because the disk failed to write. */
     FAILED
   }
 

@@ -131,7 +131,7 @@ class JournalTest {
     assertThat(closed).isCompletedExceptionally();
     assertThat(disk.operations()).isEqualTo(operations);
     assertThat(journal.status().state()).isEqualTo(State.FAILED);
-    assertThat(journal.status().problem().orElseThrow()).contains("look at the disk");
+    assertThat(journal.status().problem().orElseThrow()).contains("Check the volume");
   }
 
   @Test
