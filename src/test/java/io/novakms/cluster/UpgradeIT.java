@@ -209,7 +209,8 @@ class UpgradeIT {
             Release.V1_5_0,
             Release.V1_6_0,
             Release.V1_7_0,
-            Release.V1_8_0)
+            Release.V1_8_0,
+            Release.V1_9_0)
         : List.of(only);
   }
 
