@@ -60,6 +60,15 @@ class BlockIntervalsTest extends OnMemoryRegistry {
   }
 
   @Test
+  void oneConfirmationDoesNotMakeANewHashCountOnASlowChain() {
+    registry.blockMillis = 12_000;
+    registry.since(99, registry.kms.masterSecretHash(), HASH);
+    reconnect(settings -> settings.confirmations = 1);
+
+    assertThat(chain.read().hashAwaits()).isPresent();
+  }
+
+  @Test
   void measuredIntervalFollowsTheChainAndIgnoresAPause() {
     BlockMeter meter = new BlockMeter();
     meter.saw(block(0, 0));

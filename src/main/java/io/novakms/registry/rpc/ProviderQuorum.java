@@ -15,6 +15,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -41,6 +42,9 @@ public final class ProviderQuorum implements ChainSource {
   private final int all;
   private final int needed;
 
+  /** The number of the highest head that a majority has confirmed. */
+  private final AtomicLong highestHead = new AtomicLong();
+
   /** A majority of those that {@code poll} asks. */
   public ProviderQuorum(ProviderPoll poll) {
     this.poll = poll;
@@ -50,17 +54,26 @@ public final class ProviderQuorum implements ChainSource {
 
   /**
    * On a fast chain, healthy providers are rarely at the same head. Once a majority has given the
-   * same answers, the others therefore get only a short time to show a newer block.
+   * same answers, the others therefore get only a short time to show a newer block. They get their
+   * full time if the head would otherwise go back, because {@link HeadGuard} doubts that.
    */
   @Override
   public Round newest(Set<ContractRead> reads, RetryDeadline patience) {
+    Round newest = askForNewest(highestHead.get(), reads, patience);
+    highestHead.accumulateAndGet(newest.block().number(), Math::max);
+    return newest;
+  }
+
+  private Round askForNewest(long knownHead, Set<ContractRead> reads, RetryDeadline patience) {
     Predicate<List<Reply<Round>>> enough = some -> isEnough(some, reads);
     ProviderPoll.Pending<Round> pending = poll.start(provider -> provider.newest(reads, patience));
     List<Reply<Round>> replies = pending.await(some -> hasMajorityForAnswers(some, reads));
     if (pending.isOpen()) {
       replies = pending.await(enough, waitForOthers(replies));
     }
-    if (pending.isOpen() && agreed(replies, reads).isEmpty()) {
+    if (pending.isOpen()
+        && agreed(replies, reads).isEmpty()
+        && candidates(replies).get(0).number() >= knownHead) {
       try {
         return newestAmong(replies, reads, patience);
       } catch (ChainException e) {

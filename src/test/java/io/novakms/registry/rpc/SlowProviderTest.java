@@ -17,6 +17,7 @@ import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
@@ -104,6 +105,70 @@ class SlowProviderTest {
     delay = Duration.ofSeconds(1);
 
     assertThat(chain.read().block().number()).isEqualTo(100);
+  }
+
+  @Test
+  void unknownWalletIsRefusedIfOnlyTheSlowerProviderConfirmsTheKnownHead() {
+    registries.forEach(registry -> registry.blockMillis = 12_000);
+    registries.forEach(registry -> registry.revert(registry.apps.getInstanceByWallet(wallet(77))));
+    lagging.head = 99;
+    delay = Duration.ofMillis(200);
+    chain.read();
+
+    delay = Duration.ofMillis(400);
+
+    assertRefusedAs(Kind.UNAUTHORIZED, () -> chain.find(wallet(77)));
+  }
+
+  @Test
+  void readingSucceedsIfOneProviderLagsTenSecondsAndAnotherSlowsDown() {
+    lagging.head = 50;
+    delay = Duration.ofSeconds(1);
+    chain.read();
+
+    delay = Duration.ofSeconds(3);
+
+    assertThat(chain.read().block().number()).isEqualTo(100);
+  }
+
+  @Test
+  void silentProviderDoesNotDelayTheReadingOfANewHash() {
+    registries.forEach(r -> r.since(100, r.kms.masterSecretHash(), "0x" + "ab".repeat(32)));
+
+    assertThat(chain.read().hashAwaits()).isPresent();
+    assertThat(elapsed()).isZero();
+  }
+
+  @Test
+  void readingWithoutCallsStillWaitsForAMajority() {
+    assertThat(chain.registered(Set.of())).isEmpty();
+  }
+
+  @Test
+  void waitsForOneQuestionShareItsDeadlineAndNameTheSilentProvider() {
+    ProviderPoll.Pending<String> pending = pollOfIdleProviders().start(Provider::name);
+    assertThat(pending.await(replies -> false, Duration.ofSeconds(10))).hasSize(2);
+
+    List<ProviderPoll.Reply<String>> replies = pending.await(some -> false);
+
+    assertThat(elapsed()).isEqualTo(Duration.ofSeconds(15));
+    assertThat(replies).hasSize(3);
+    assertThat(replies.get(2).failure().orElseThrow()).hasMessageEndingWith("answer in time");
+  }
+
+  private ProviderPoll pollOfIdleProviders() {
+    Scheduler scheduler = new DelayOfEveryThirdTask();
+    List<Provider> providers =
+        JsonRpc.toAll(
+                ChainSettings.at(URLS).build(),
+                (url, timeout, maxBytes) -> ScriptedProvider.answering(lagging).transport(),
+                scheduler,
+                ticker,
+                ChainListener.NONE)
+            .stream()
+            .map(Provider::new)
+            .toList();
+    return new ProviderPoll(providers, scheduler, Duration.ofSeconds(5), ticker);
   }
 
   private Duration elapsed() {
