@@ -80,7 +80,7 @@ final class HttpFailures {
 
   /** Returns whether a proxy refused the host, or its certificate was rejected. */
   static boolean isLasting(IOException failure) {
-    return (failure instanceof ProxyException proxys && proxys.isLasting())
+    return (failure instanceof ProxyException refusal && refusal.isLasting())
         || isOrIsDueTo(failure, CertificateException.class)
         || isOrIsDueTo(failure, SSLPeerUnverifiedException.class);
   }

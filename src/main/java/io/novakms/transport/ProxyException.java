@@ -125,8 +125,7 @@ final class ProxyException extends IOException {
   static Optional<ProxyException> ofAnswer(HttpProxy proxy, int status, String body) {
     boolean isProxys =
         status == CREDENTIALS_NEEDED || body.equals(POLICY) || body.startsWith(ENCLAVES_FAILURE);
-    // Nodes and providers refuse in JSON.
-    if (status == FORBIDDEN && !body.strip().startsWith("{")) {
+    if (status == FORBIDDEN && !isJson(body)) {
       return Optional.of(
           refusal(
               proxy,
@@ -134,6 +133,11 @@ final class ProxyException extends IOException {
               "or the host behind it refuses the request (HTTP status 403)" + ALLOW));
     }
     return isProxys ? Optional.of(refused(proxy, status, body)) : Optional.empty();
+  }
+
+  /** Nodes and providers refuse in JSON: with an object, or with an array for a batch. */
+  private static boolean isJson(String body) {
+    return body.strip().startsWith("{") || body.strip().startsWith("[");
   }
 
   private static ProxyException refusal(HttpProxy proxy, int status, String what) {

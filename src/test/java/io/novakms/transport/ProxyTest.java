@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.novakms.config.Egress;
+import io.novakms.config.HttpProxy;
 import io.novakms.config.KmsConfig;
 import io.novakms.config.ProxyExceptions;
 import io.novakms.crypto.MasterSecret;
@@ -23,6 +24,7 @@ import io.novakms.registry.rpc.JsonRpc;
 import io.novakms.registry.rpc.Provider;
 import io.novakms.registry.rpc.RetryDeadline;
 import io.novakms.registry.rpc.RpcCall;
+import io.novakms.registry.rpc.RpcTransport.RefusedException;
 import io.novakms.registry.rpc.RpcTransport.UnreachableException;
 import io.novakms.testing.RawServer;
 import io.novakms.testing.TestParts;
@@ -42,11 +44,13 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import javax.net.ssl.SSLContext;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Peers and providers of the chain through the proxy of an enclave. */
@@ -54,6 +58,8 @@ class ProxyTest {
   private static final Duration PLENTY = Duration.ofSeconds(30);
   private static final Duration WHOLE = Duration.ofSeconds(60);
   private static final URI NODE = URI.create("https://node.example/status");
+  private static final MasterSecret SECRET =
+      MasterSecret.of("a secret of thirty-two bytes ...".getBytes(StandardCharsets.UTF_8));
   private static final String OK =
       "HTTP/1.1 200 OK\r\nconnection: close\r\ncontent-length: 2\r\n\r\n{}";
 
@@ -64,8 +70,7 @@ class ProxyTest {
       EgressProxy.start(new EgressPolicy(List.of("*.example"), List.of()));
   private final PeerServer server =
       PeerServer.honest(
-          MasterSecret.of("a secret of thirty-two bytes ...".getBytes(StandardCharsets.UTF_8)),
-          authority.servingContext("node.example", Instant.now().plus(Duration.ofDays(1))));
+          SECRET, authority.servingContext("node.example", Instant.now().plus(Duration.ofDays(1))));
   private final AtomicInteger lookups = new AtomicInteger();
   private Duration connecting = PLENTY;
   private final ExecutorService threads = Executors.newCachedThreadPool();
@@ -255,6 +260,58 @@ class ProxyTest {
   @Test
   void providerThatTheProxyCannotReachIsTriedAgain() {
     assertThat(attemptsToRead("https://rpc.example")).isGreaterThan(1);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"{\"error\":{}}", " [{\"error\":{}}]"})
+  void providersOwnRefusalInJsonIsNotBlamedOnTheProxy(String body) {
+    try (RawServer provider = answering(403, body);
+        RpcHttp rpc = rpc(URI.create("http://rpc.example:8545"))) {
+      proxy.lead("rpc.example:8545", provider.port());
+
+      assertThatThrownBy(() -> rpc.post("[]")).isInstanceOf(RefusedException.class);
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"http", "https"})
+  void forbiddenHostIsReportedWithTheProxyAndTheRemedy(String scheme) {
+    try (RawServer refusing = answering(403, "<html>Access denied</html>")) {
+      String address = "127.0.0.1:" + refusing.port();
+
+      assertUnreachable(
+          ask(
+              URI.create(scheme + "://node.example/status"),
+              egress("HTTPS_PROXY", address, "http_proxy", address)),
+          "the proxy " + address,
+          "HTTP status 403",
+          "add it to no_proxy");
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"403, true", "407, true", "408, false", "429, false", "500, false"})
+  void refusalLastsUnlessTheProxyIsBusyOrFailing(int status, boolean lasts) {
+    HttpProxy refusing = proxied().https().orElseThrow();
+
+    assertThat(ProxyException.refused(refusing, status, "").isLasting()).isEqualTo(lasts);
+  }
+
+  @Test
+  void providerOfAnUnknownAuthorityIsTriedOnce() {
+    CertificateAuthority unknown = CertificateAuthority.create(directory.resolve("unknown.pem"));
+    SSLContext tls = unknown.servingContext("rpc.example", Instant.now().plus(Duration.ofDays(1)));
+    try (PeerServer provider = PeerServer.honest(SECRET, tls)) {
+      proxy.lead("rpc.example:443", provider.url().getPort());
+
+      assertThat(attemptsToRead("https://rpc.example")).isOne();
+    }
+  }
+
+  private static RawServer answering(int status, String body) {
+    return RawServer.answering(
+        "HTTP/1.1 %s No\r\nconnection: close\r\ncontent-length: %s\r\n\r\n%s"
+            .formatted(status, body.length(), body));
   }
 
   private int attemptsToRead(String url) {
