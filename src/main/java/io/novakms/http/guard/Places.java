@@ -15,7 +15,8 @@ import java.util.concurrent.CompletableFuture;
  *
  * <p>Further calls queue, so that a burst is not refused. They hold threads too, so the queue must
  * keep moving: if it has not been empty or prompt for {@link #MAX_STANDSTILL}, all its calls are
- * refused. Calls that find no place are then refused at once, until none has been for a second.
+ * refused. Calls that find no place are then refused at once, until none has been for a second. The
+ * refusal of a call in a short burst does not count, or frequent bursts would never queue again.
  */
 final class Places {
   static final Duration MAX_STANDSTILL = Duration.ofMillis(500);
@@ -36,6 +37,9 @@ final class Places {
   private long queueEnd;
   private long coolDownEnd;
 
+  /** The last time at which half of the places or more were free. */
+  private long lastCalm;
+
   /**
    * The number of places.
    *
@@ -52,6 +56,7 @@ final class Places {
     this.ticker = ticker;
     this.waits = new WaitingRequests(scheduler, ticker);
     this.coolDownEnd = ticker.nanos();
+    this.lastCalm = coolDownEnd;
   }
 
   /** Returns whether {@code owner} got a place, which it must then {@link #release}. */
@@ -64,7 +69,11 @@ final class Places {
       }
       long now = ticker.nanos();
       if (now - coolDownEnd < 0) {
-        return refuse();
+        boolean isBurst = now - lastCalm <= PROMPT.toNanos();
+        if (!isBurst) {
+          refuse();
+        }
+        return false;
       }
       if (queue.isEmpty()) {
         queueEnd = now + MAX_STANDSTILL.toNanos();
@@ -113,6 +122,9 @@ final class Places {
   }
 
   private void add(Object owner, int places) {
+    if (taken <= limits.all() / 2) {
+      lastCalm = ticker.nanos();
+    }
     taken += places;
     byOwner.merge(owner, places, (had, more) -> had + more == 0 ? null : had + more);
   }

@@ -54,6 +54,28 @@ class PlacesTest {
   }
 
   @Test
+  void frequentBurstsWaitAgainOnceAStallIsOver() {
+    single.take("a");
+    timeOfRefusal();
+    single.release("a");
+
+    boolean isAdmitted = false;
+    for (int burst = 0; burst < 4; burst++) {
+      loop.pass(Places.COOL_DOWN.dividedBy(2));
+      single.take("a");
+      Supplier<Boolean> second = queue();
+      loop.pass(Duration.ofMillis(10));
+      single.release("a");
+      isAdmitted = second.get();
+      if (isAdmitted) {
+        single.release("a");
+      }
+    }
+
+    assertThat(isAdmitted).isTrue();
+  }
+
+  @Test
   void freePlaceIsGivenRightAfterARefusal() {
     single.take("a");
     timeOfRefusal();
