@@ -300,6 +300,18 @@ class PeerHttpClientTest {
   }
 
   @Test
+  void nextAddressAnswersIfTheFirstRefusesConnections() throws Exception {
+    server = RawServer.answering(HEAD + "content-length: 2\r\n\r\n{}");
+    List<InetAddress> addresses =
+        List.of(InetAddress.getByName("127.0.0.2"), InetAddress.getLoopbackAddress());
+    URI url = URI.create("http://node.example:" + server.port());
+
+    try (PeerHttp client = open(host -> addresses, 8)) {
+      assertThat(get(client, url, PLENTY).get(30, TimeUnit.SECONDS).status()).isEqualTo(200);
+    }
+  }
+
+  @Test
   void requestGivenUpDuringTheLookupIsNeverSent() {
     CountDownLatch lookedUp = new CountDownLatch(1);
     CountDownLatch released = new CountDownLatch(1);
