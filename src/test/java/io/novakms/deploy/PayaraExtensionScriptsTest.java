@@ -6,9 +6,12 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** How the scripts for Payara add {@code nova-kms-payara.jar} to a server, and remove it. */
 class PayaraExtensionScriptsTest {
@@ -21,7 +24,13 @@ class PayaraExtensionScriptsTest {
   @BeforeEach
   void installScriptsAndJava() throws IOException {
     scripts = Files.createDirectory(directory.resolve("the scripts"));
-    for (String script : List.of("start-micro.sh", "restore.sh", "domain.sh")) {
+    for (String script :
+        List.of(
+            "start-micro.sh",
+            "prepare-micro.sh",
+            "micro-java.options",
+            "restore.sh",
+            "domain.sh")) {
       Files.copy(ServerConfig.ROOT.resolve("payara").resolve(script), scripts.resolve(script));
     }
     Files.createFile(scripts.resolve(JAR));
@@ -50,17 +59,62 @@ class PayaraExtensionScriptsTest {
 
   @Test
   void preparedMicroIsUsedOnlyIfItHasItsOwnCopy() throws Exception {
-    for (String part : List.of("config", "docroot", "lib")) {
-      Files.createDirectories(directory.resolve("micro").resolve(part));
-    }
-    Files.createFile(directory.resolve("micro/classes.jsa"));
-    Files.writeString(
-        directory.resolve("micro/jar.size"), Tool.run("sh", "-c", "wc -c < /dev/null").printed());
+    prepareWithoutACopy();
 
     assertThat(start()).contains("run prepare-micro.sh again", "-javaagent", "-jar\n");
 
     Files.createFile(directory.resolve("micro").resolve(JAR));
     assertThat(start()).contains("@micro/java.options").doesNotContain("-javaagent");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"micro.jar", "the scripts/" + JAR})
+  void preparedMicroWithoutACopyIsUsedIfItCannotBeReplaced(String missing) throws Exception {
+    prepareWithoutACopy();
+    Files.delete(directory.resolve(missing));
+
+    assertThat(start()).contains("@micro/java.options");
+  }
+
+  /** Java would skip an archive of another class path, and so not show that it is damaged. */
+  @Test
+  void archiveIsTriedWithTheClassPathOfTheStart() throws Exception {
+    prepareWithoutACopy();
+    Files.createFile(directory.resolve("micro").resolve(JAR));
+    Tool.install(directory.resolve("jdk/bin/java"), "echo \"$*\" >> calls");
+
+    start();
+
+    assertThat(directory.resolve("calls"))
+        .content()
+        .contains("-cp micro/launch-micro.jar:micro/" + JAR + " -version");
+  }
+
+  @Test
+  void scriptThatIsNotAFileDoesNotLookForIt() throws Exception {
+    String script = Files.readString(scripts.resolve("start-micro.sh"));
+    ProcessBuilder launcher =
+        new ProcessBuilder("sh", "-c", script, "start-micro.sh", "-jar", "micro.jar");
+    launcher.environment().putAll(Map.of("JAVA_HOME", "jdk", "JMX_PORT", "0"));
+
+    assertThat(Tool.run(launcher.directory(directory.toFile())).printed())
+        .contains("-jar\n")
+        .doesNotContain(JAR);
+  }
+
+  @Test
+  void preparationPutsACopyOnTheClassPath() throws Exception {
+    prepare();
+
+    assertThat(directory.resolve("micro").resolve(JAR)).exists();
+    assertThat(directory.resolve("micro/java.options")).content().contains("/micro/" + JAR);
+  }
+
+  @Test
+  void preparationWarnsIfItIsMissing() throws Exception {
+    Files.delete(scripts.resolve(JAR));
+
+    assertThat(prepare()).contains(JAR + " is missing");
   }
 
   @Test
@@ -82,6 +136,24 @@ class PayaraExtensionScriptsTest {
 
     run("restore.sh", "payara two");
     assertThat(module).doesNotExist();
+  }
+
+  private void prepareWithoutACopy() throws Exception {
+    for (String part : List.of("config", "docroot", "lib")) {
+      Files.createDirectories(directory.resolve("micro").resolve(part));
+    }
+    Files.createFile(directory.resolve("micro/classes.jsa"));
+    Files.writeString(
+        directory.resolve("micro/jar.size"), Tool.run("sh", "-c", "wc -c < /dev/null").printed());
+  }
+
+  private String prepare() throws Exception {
+    Tool.install(
+        directory.resolve("jdk/bin/java"), "mkdir micro/config; : > micro/config/default-web.xml");
+    Tool.install(
+        directory.resolve("jdk/bin/keytool"),
+        "while [ \"$1\" != -destkeystore ]; do shift; done; : > \"$2\"");
+    return run("prepare-micro.sh", "--unpack-only micro.jar");
   }
 
   private String start() throws Exception {

@@ -28,11 +28,13 @@ import org.junit.jupiter.params.provider.CsvSource;
 @EnabledOnOs(OS.LINUX)
 class PayaraScriptTest {
   private static final String PASSWORD = "se cr\\et";
+  private static final String EXTENSION = "nova-kms-payara.jar";
 
   private final int adminPort = FreePorts.next();
 
   @TempDir private Path directory;
 
+  private Path scripts = ServerConfig.ROOT.resolve("payara");
   private Path node;
   private Path domain;
 
@@ -250,6 +252,39 @@ class PayaraScriptTest {
         .doesNotContain("shutdown-timeout", "version:");
   }
 
+  @Test
+  void extensionIsInstalledOnceForEveryUserToRead() throws Exception {
+    Path extension = Files.writeString(extensionOfCopiedScripts(), "new");
+    Files.setPosixFilePermissions(extension, PosixFilePermissions.fromString("rw-------"));
+    Path modules = Files.createDirectory(directory.resolve("payara/glassfish/modules"));
+    Path module = Files.writeString(modules.resolve(EXTENSION), "old");
+
+    assertThat(configure()).contains("installed: " + module);
+
+    assertThat(module).hasContent("new");
+    assertThat(Files.getPosixFilePermissions(module))
+        .isEqualTo(PosixFilePermissions.fromString("rw-r--r--"));
+    assertThat(configure()).doesNotContain("installed: ");
+  }
+
+  @Test
+  void extensionThatCannotBeInstalledIsAWarning() throws Exception {
+    Path extension = extensionOfCopiedScripts();
+    assertThat(configure()).contains(EXTENSION + " is missing");
+
+    Files.createFile(extension);
+    assertThat(configure()).contains("this user can't write", "modules/" + EXTENSION);
+  }
+
+  /** Returns the extension's place, which is empty whether or not the build has written it. */
+  private Path extensionOfCopiedScripts() throws Exception {
+    Path copy = directory.resolve("server-config");
+    Tool.output("cp", "-R", ServerConfig.ROOT.toString(), copy.toString());
+    scripts = copy.resolve("payara");
+    Files.deleteIfExists(scripts.resolve(EXTENSION));
+    return scripts.resolve(EXTENSION);
+  }
+
   private void addToConfig(String elements) throws IOException {
     Path file = domain.resolve("config/domain.xml");
     Files.writeString(file, Files.readString(file).replace("</config>", elements + "\n</config>"));
@@ -287,7 +322,7 @@ class PayaraScriptTest {
         "env",
         "JAVA_HOME=" + directory.resolve("none"),
         "sh",
-        ServerConfig.ROOT.resolve("payara/configure.sh").toString(),
+        scripts.resolve("configure.sh").toString(),
         directory.resolve("payara").toString(),
         node.toString());
   }
