@@ -158,6 +158,9 @@ class EnclavePinScriptsTest {
     Tool.run(new ProcessBuilder("sh", "-c", turnOff).directory(clone.toFile()));
 
     assertThat(succeed("build.sh")).containsSubsequence("WARNING", "helios_rpc", "not enabled");
+
+    setProviders("https://a.example,https://b.example,https://c.example");
+    assertThat(succeed("build.sh")).doesNotContain("WARNING");
   }
 
   @Test

@@ -25,6 +25,8 @@ class EnclaveProvidersTest {
           true  | false | http://127.0.0.1:18545
           true  | false | https://a.example/hidden
           true  | false | https://a.example,https://b.example,
+          true  | false | https://a.example,,https://b.example
+          true  | false | https://a.example/1, "https://a.example/2", https://b.example
           true  | false | https://a.example/hidden,HTTPS://A.example.:8443?hidden,https://b.example
           true  | false | http://127.0.0.1:18545,http://localhost:18546,https://a.example
           true  | false | http://[::1]:18545,http://127.0.0.2:18546,https://a.example
@@ -52,6 +54,12 @@ class EnclaveProvidersTest {
     assertThat(printed.contains("without TLS")).as(printed).isEqualTo(lacksTls);
     assertThat(codes.contains("provider_without_tls")).as("%s", codes).isEqualTo(lacksTls);
     assertThat(printed + found).doesNotContain("hidden");
+  }
+
+  @Test
+  void scriptPrintsItsUsageWithoutAnArgument() throws Exception {
+    assertThat(Tool.run(SCRIPT))
+        .isEqualTo(new Tool.Outcome(2, "usage: check-providers.sh NODE_URL\n"));
   }
 
   @Test
