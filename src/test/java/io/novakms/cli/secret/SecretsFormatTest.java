@@ -72,12 +72,14 @@ class SecretsFormatTest {
         arguments("secrets.txt", "A=hunter2\\u00e9", "Line 1: .*--format properties.*"),
         arguments(STDIN, "[shop]\nA = hunter2", "Line 1: .*INI or TOML.*"),
         arguments(".env", "# keys\n[[shop]]\nA = 'hunter2'", "Line 2: .*INI or TOML.*"),
+        arguments(STDIN, "; keys\nA = hunter2", "Line 1: .*INI or TOML.*"),
         arguments(STDIN, "A = first\n  hunter2==", "Line 2: .*continued value of INI.*"),
         arguments(STDIN, "password: hunter2==", "Line 1: .*YAML.*"),
         arguments(STDIN, "---\n- A=hunter2", "Line 1: .*YAML.*"),
         arguments(STDIN, "<a b=\"hunter2\"/>", "Line 1: .*XML.*"),
         arguments("secrets.toml", "A = \"hunter2\"", "A .toml file .*JSON.*--format env.*"),
         arguments("secrets.INI", "A=hunter2", "A .ini file .*"),
+        arguments("secrets.yml", "A=hunter2", "A .yml file .*"),
         arguments(".env.yaml", "A=hunter2", "A .yaml file .*"),
         arguments(PROPERTIES, "A=1\\\n2\nhunter2", "Line 3: expected NAME=value.*"),
         arguments(PROPERTIES, "export A=hunter2", "Line 1: expected NAME=value.*"),
@@ -101,6 +103,7 @@ class SecretsFormatTest {
     return Stream.of(
         arguments(".env", "A=hunter2\\=", "keeps a backslash"),
         arguments(STDIN, "A=\"hunter2\\=\"", "keeps a backslash"),
+        arguments(STDIN, "A=\"hunter2\\\\=\"", "disagree"),
         arguments(STDIN, "A = hunter2 ; comment", "INI or TOML"),
         arguments(STDIN, "A = [\"hunter2\"]", "INI or TOML"),
         arguments(STDIN, "a.b=hunter2\\\\x", "Java's properties"),
@@ -124,6 +127,23 @@ class SecretsFormatTest {
 
     assertThat(read(name, ("A='" + value + "'\n  B=1 # one").getBytes(UTF_8)))
         .isEqualTo(Map.of("A", value, "B", "1"));
+    assertThat(warnings).isEmpty();
+  }
+
+  static Stream<Arguments> harmlessFiles() {
+    return Stream.of(
+        arguments(".env", "A = 1\n  B = 2", Map.of("A", "1", "B", "2")),
+        arguments(".env", "a.b=[1]", Map.of("a.b", "[1]")),
+        arguments(STDIN, "#Mon Jan 05 10:00:00 UTC 2026\nA=1", Map.of("A", "1")),
+        arguments(PROPERTIES, "A=1\nA=1", Map.of("A", "1")),
+        arguments(PROPERTIES, "A = ", Map.of("A", "")));
+  }
+
+  @ParameterizedTest
+  @MethodSource("harmlessFiles")
+  void harmlessResemblanceIsNeitherRefusedNorReported(
+      String name, String file, Map<String, String> values) {
+    assertThat(read(name, file.getBytes(UTF_8))).isEqualTo(values);
     assertThat(warnings).isEmpty();
   }
 
