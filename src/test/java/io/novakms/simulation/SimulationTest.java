@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs the simulation in a JVM of its own, as {@code mvn -Psimulate} does. */
 @Tag("ci")
@@ -53,11 +54,18 @@ class SimulationTest {
         .contains("violating seeds    []");
   }
 
+  /** Each JVM runs five seeds, so that it ends within its time limit on a busy machine. */
+  @Tag("long")
+  @ParameterizedTest(name = "from seed {0}")
+  @ValueSource(ints = {2, 7, 12})
+  void noPromiseIsBrokenUnderMoreKnownSeeds(int first) throws Exception {
+    assertThat(simulated(OPTIMIZED, "-Dsim.first=" + first, "-Dsim.seeds=5", "-Dsim.hours=0.25"))
+        .contains("violating seeds    []");
+  }
+
   @Tag("long")
   @Test
-  void noPromiseIsBrokenUnderMoreKnownSeeds() throws Exception {
-    assertThat(simulated(OPTIMIZED, "-Dsim.first=2", "-Dsim.seeds=15", "-Dsim.hours=0.25"))
-        .contains("violating seeds    []");
+  void noPromiseIsBrokenAmongMixedReleasesUnderMoreKnownSeeds() throws Exception {
     assertThat(simulated(MIXED, "-Dsim.first=2", "-Dsim.seeds=2", "-Dsim.hours=0.05"))
         .contains("violating seeds    []");
   }
