@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.novakms.disk.SmallFile;
 import io.novakms.disk.TestFiles;
 import io.novakms.journal.JournalPosition;
 import io.novakms.journal.SimulatedDisk;
@@ -19,6 +20,8 @@ import io.novakms.testing.MemoryTrust;
 import io.novakms.trust.Trust;
 import io.novakms.trust.TrustEvent;
 import io.novakms.trust.TrustKeeper;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -156,9 +159,56 @@ class LossReportsSafeguardsTest {
   }
 
   @Test
-  void formerMemberIsForgotten() {
+  void consentAppliesOnlyToTheProcessAndTheDamageThatWereReported() {
+    reports.answered(MEMBER, damage(7));
+    reports.acceptDamage(MEMBER);
+    reports.answered(MEMBER, damage(7));
+    reports.retain(MEMBERS);
+
+    assertThat(eventsAt(COPY, message())).containsExactly(new TrustEvent.DamageAccepted(SELF, 7));
+    assertThat(eventsAt(THIRD, message())).isEmpty();
+
+    reports.answered(MEMBER, damage(8));
+    assertThat(eventsAt(COPY, message())).isEmpty();
+  }
+
+  @Test
+  void consentIsNotPassedOnForALossOtherThanDamage() {
     reports.answered(MEMBER, response(COPY).put("loss", 7));
+
+    reports.acceptDamage(MEMBER);
+
+    assertThat(eventsAt(COPY, message())).isEmpty();
+  }
+
+  @Test
+  void changedDigitInThePositionsAccusesNoMember() throws IOException {
+    positions.save(MEMBERS);
+    String saved = new String(disk.content("positions"), StandardCharsets.US_ASCII);
+    JournalPosition beyond = new JournalPosition(10, 0, 3, 0);
+    writePositions(saved.replace(REACHED.toString(), beyond.toString()));
+
+    restart();
+
+    assertThat(warningsToAnOldCopy()).isEmpty();
+  }
+
+  @Test
+  void positionsOfAReleaseWithoutChecksumsAreRead() throws IOException {
+    positions.save(MEMBERS);
+    String saved = new String(disk.content("positions"), StandardCharsets.US_ASCII);
+    writePositions(saved.substring(0, saved.stripTrailing().lastIndexOf('\n') + 1));
+
+    restart();
+
+    assertThat(warningsToAnOldCopy()).containsExactly(BEHIND);
+  }
+
+  @Test
+  void formerMemberIsForgotten() {
+    reports.answered(MEMBER, damage(7));
     reports.restored(MEMBER, reports.of(MEMBER).orElseThrow());
+    reports.acceptDamage(MEMBER);
     positions.accept(MEMBER, startedAt(COPY, OLD));
 
     reports.retain(Members.peers());
@@ -172,6 +222,10 @@ class LossReportsSafeguardsTest {
     positions = new MemberPositions(incarnations, TestFiles.of(Optional.of(disk)));
     positions.load();
     reports = new LossReports("0".repeat(32), positions, new MemoryTrust());
+  }
+
+  private void writePositions(String text) throws IOException {
+    new SmallFile(disk, "positions").write(text.getBytes(StandardCharsets.US_ASCII));
   }
 
   private ObjectNode message() {
@@ -192,6 +246,10 @@ class LossReportsSafeguardsTest {
 
   private static ObjectNode response(String process) {
     return JsonNodeFactory.instance.objectNode().put("id", process);
+  }
+
+  private static ObjectNode damage(long loss) {
+    return response(COPY).put("loss", loss).put("damaged", true);
   }
 
   private static ProcessStatement startedAt(String process, JournalPosition position) {
