@@ -16,9 +16,11 @@ from mock_node import Asked, MockNode, Refusal, Reply
 from programs import REPOSITORY
 
 from nova_kms import AppKeys, AsyncNovaKms, Node, NovaKms, Unavailable, choice, own_writes, race
+from nova_kms.exchange import NodeClient
 from nova_kms.operations import Get, Put
 from nova_kms.request import BATCH, DATA, Deadline, Request
 from nova_kms.runtime import TimeUp
+from nova_kms.transport import Http
 
 CASES = json.loads((REPOSITORY / "src/test/resources/vectors/node-choice.json").read_text())
 LARGEST = bytes(784_632)
@@ -53,6 +55,15 @@ def test_rule_is_that_of_all_clients(case: Any, clock: Clock) -> None:
                 assert [rule.take_early_attempt(0) for _ in range(99)].count(0) == int(number)
             case _:
                 getattr(rule, verb)(nodes)
+
+
+def test_plain_reads_stay_with_the_successor_of_a_removed_node() -> None:
+    rule: Any = choice.Choice(is_ordered=True)
+    rule.order("abc")
+    rule.order("bc")
+    rule.failed("b", is_overtaken=True)
+
+    assert rule.order("bc", is_plain_read=True) == ["b", "c"]
 
 
 @pytest.fixture(params=["blocking", "async"])
@@ -179,6 +190,60 @@ def test_slow_derivation_does_not_move_reads_to_a_node_that_is_cut_off(
     call("derive", "p")
 
     assert call("get", "k") == b"new"
+
+
+def test_client_leaves_a_stand_in_that_answers_only_plain_reads(
+    kms: NovaKms, nodes: list[MockNode], clock: Clock
+) -> None:
+    cut_off(nodes[1])
+    nodes[0].refuse = lambda asked: Refusal(503, "service_unavailable")
+    with NovaKms.nodes([nodes[2].node], nodes[2].app) as writer:
+        writer.put("k", b"new")
+    assert kms.get("k") is kms.get("k") is None
+
+    clock.now += 1
+    kms.get("k")
+    for probe in kms._client._way._probes:
+        probe.result()
+
+    assert kms.get("k") == b"new"
+
+
+def test_batch_with_a_plain_get_is_a_plain_read() -> None:
+    get, put = Get("k").request(), Put("k", b"v").request()
+    batches = [[("put", put), ("get", get)], [("put", put), ("get", get.as_consistent())]]
+
+    assert [Request("POST", BATCH, {}, entries=b).is_plain_read for b in batches] == [True, False]
+
+
+@pytest.mark.parametrize(
+    ("is_older", "removed", "expected"),
+    [
+        (False, "", True),
+        (False, "sealed", False),
+        (True, "", True),
+        (True, "X-KMS-Response-Signature", False),
+    ],
+)
+def test_only_a_genuine_response_shows_a_majority(
+    app: AppKeys, nodes: list[MockNode], is_older: bool, removed: str, expected: bool
+) -> None:
+    def strip(asked: Asked, reply: Reply) -> Reply:
+        reply.body.pop(removed, None)
+        reply.headers.pop(removed, None)
+        return reply
+
+    async def probe() -> bool:
+        http = Http()
+        try:
+            client = NodeClient(nodes[0].node, app, http, None, lambda *_: None)
+            return await client.reaches_majority()
+        finally:
+            await http.close()
+
+    nodes[0].is_older, nodes[0].lie = is_older, strip
+
+    assert asyncio.run(probe()) == expected
 
 
 def test_read_stops_waiting_for_a_majority_once_its_node_has_failed(

@@ -141,6 +141,18 @@ def test_failed_entry_of_a_batch_has_the_request_id_if_that_is_valid(
     assert (header in str(conflict)) == bool(expected)
 
 
+@pytest.mark.usefixtures("one_round")
+def test_error_has_the_request_id_of_each_node(kms: NovaKms, nodes: list[MockNode]) -> None:
+    nodes[0].lie = lambda asked, reply: Reply(200, {}, {"X-Request-Id": "unsigned"})
+    nodes[1].lie = lambda asked, reply: Reply(503, {}, {"X-Request-Id": "refused"})
+    nodes[2].lie = lambda asked, reply: Reply(503, {}, {"X-Request-Id": "last"})
+
+    with pytest.raises(Unavailable, match=r"\[request unsigned].*\[request refused]") as e:
+        kms.get("k")
+
+    assert e.value.request_id == "last"
+
+
 def test_undecided_entry_of_a_batch_is_repeated_as_the_same_write(
     kms: NovaKms, nodes: list[MockNode]
 ) -> None:

@@ -20,14 +20,19 @@ from collections.abc import Callable, Iterator
 from pathlib import Path
 from typing import Any
 
+import httpcore
 import pytest
 from cryptography import x509
 from cryptography.hazmat.primitives import hashes, serialization
 from cryptography.hazmat.primitives.asymmetric import ec
+from mock_chain import KMS_APP, Chain
 from mock_node import MockNode
 from programs import VECTORS
 
-from nova_kms import AppKeys, AsyncNovaKms, Node, NovaKms, Registry, Unavailable, transport
+from nova_kms import AppKeys, AsyncNovaKms, Node, NovaKms, Registry, Unavailable, sockets, transport
+from nova_kms.jobs import Job
+from nova_kms.network_errors import NoAnswer
+from nova_kms.runtime import Session, within
 
 UNDER_GEVENT = """
 from gevent import monkey; monkey.patch_all()
@@ -82,6 +87,34 @@ if os.fork() == 0:
     os._exit(0)
 choice.Choice.probed = lambda *_: None
 os.wait()
+"""
+FORKS_DURING_A_WAIT = """
+from gevent import monkey; monkey.patch_all()
+import gevent, os, threading, warnings
+from nova_kms.background import in_thread
+warnings.simplefilter("ignore", DeprecationWarning)
+work = in_thread(threading.Event().wait)
+gevent.idle()
+if os.fork() == 0:
+    print(work.exception(60), flush=True)
+    os._exit(0)
+os.wait()
+"""
+EXITS_DURING_A_WAIT = """
+import asyncio, atexit
+atexit.register(print, "exit")
+from nova_kms.background import start_background_task
+
+async def wait():
+    try:
+        await asyncio.Event().wait()
+    finally:
+        print("ended")
+
+async def start():
+    start_background_task(wait())
+
+asyncio.new_event_loop().run_until_complete(start())
 """
 CLOSES_ITS_LOOPS = f"""
 {WITH_PROBES}
@@ -139,6 +172,42 @@ def test_probes_end_silently(program: str) -> None:
     )
 
     assert (run.stdout, run.stderr) == ("32\n", "")
+
+
+@pytest.mark.parametrize(
+    ("program", "expected"),
+    [
+        (FORKS_DURING_A_WAIT, "the process was forked during the call\n"),
+        (EXITS_DURING_A_WAIT, "ended\nexit\n"),
+    ],
+    ids=["fork", "exit"],
+)
+def test_background_work_ends_at_a_fork_or_an_exit(program: str, expected: str) -> None:
+    command = [sys.executable, "-c", program]
+    run = subprocess.run(command, capture_output=True, text=True, timeout=120, check=False)
+
+    assert run.stdout == expected, run.stderr
+
+
+def test_next_background_job_ends_those_of_a_closed_loop() -> None:
+    ended = threading.Event()
+
+    async def wait() -> None:
+        try:
+            await asyncio.Event().wait()
+        finally:
+            ended.set()
+
+    async def start(work: Any) -> Any:
+        return Job.start(work)
+
+    loop = asyncio.new_event_loop()
+    job = loop.run_until_complete(start(wait()))
+    loop.close()
+    asyncio.run(start(asyncio.sleep(0)))
+
+    assert job.is_over
+    assert ended.is_set()
 
 
 @pytest.mark.filterwarnings("ignore::DeprecationWarning")
@@ -221,25 +290,71 @@ def test_own_keys_may_use_an_event_loop(app: AppKeys, nodes: list[MockNode]) -> 
         assert len(kms.derive("wallet/0")) == 32
 
 
-@pytest.fixture
-def authority(nodes: list[MockNode], tmp_path: Path) -> Path:
-    """Turns on TLS at the first node, and returns its certificate as an editor may save it."""
-    key, subject = ec.generate_private_key(ec.SECP256R1()), x509.Name.from_rfc4514_string("CN=test")
+def self_signed(file: Path) -> ssl.SSLContext:
+    """Returns a server's context, and saves its certificate as an editor may."""
+    key = ec.generate_private_key(ec.SECP256R1())
+    subject = x509.Name.from_rfc4514_string(f"CN={file.stem}")
     span = (datetime.datetime(2020, 1, 1), datetime.datetime(2120, 1, 1))
-    names = x509.SubjectAlternativeName([x509.IPAddress(ipaddress.ip_address("127.0.0.1"))])
+    names = x509.SubjectAlternativeName(
+        [x509.IPAddress(ipaddress.ip_address("127.0.0.1")), x509.DNSName("kms.invalid")]
+    )
     builder = x509.CertificateBuilder(subject, subject, key.public_key(), 1, *span)
     pem = serialization.Encoding.PEM
     certificate = builder.add_extension(names, False).sign(key, hashes.SHA256()).public_bytes(pem)
     private = key.private_bytes(
         pem, serialization.PrivateFormat.PKCS8, serialization.NoEncryption()
     )
-    (tmp_path / "server.pem").write_bytes(certificate + private)
+    file.write_bytes(certificate + private)
     context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
-    context.load_cert_chain(tmp_path / "server.pem")
-    listener = nodes[0].server.socket
-    nodes[0].server.get_request = lambda: (context.wrap_socket(listener.accept()[0], True), "")
-    (tmp_path / "ca.pem").write_bytes(b"\xef\xbb\xbf" + certificate.replace(b"\n", b"\r\n"))
+    context.load_cert_chain(file)
+    file.write_bytes(b"\xef\xbb\xbf" + certificate.replace(b"\n", b"\r\n"))
+    return context
+
+
+def turn_on_tls(server: Any, file: Path) -> None:
+    context = self_signed(file)
+    server.get_request = lambda: (context.wrap_socket(server.socket.accept()[0], True), "")
+
+
+@pytest.fixture
+def authority(nodes: list[MockNode], tmp_path: Path) -> Path:
+    """Turns on TLS at the first node, and returns its certificate."""
+    turn_on_tls(nodes[0].server, tmp_path / "ca.pem")
     return tmp_path / "ca.pem"
+
+
+@pytest.mark.usefixtures("one_round")
+@pytest.mark.parametrize("is_public", [False, True])
+def test_provider_may_have_a_public_authority_or_that_of_the_ca_file(
+    chain: Chain, tmp_path: Path, monkeypatch: pytest.MonkeyPatch, is_public: bool
+) -> None:
+    own, other = tmp_path / "own.pem", tmp_path / "other.pem"
+    turn_on_tls(chain.server, own)
+    self_signed(other)
+    chain.instances.clear()
+    monkeypatch.setenv("SSL_CERT_FILE", str(own if is_public else other))
+    settings = {
+        "VIA": "nodes",
+        "RPC_URL": f"https://127.0.0.1:{chain.server.server_port}",
+        "REGISTRY": "0x" + "00" * 20,
+        "KMS_APP_ID": str(KMS_APP),
+        "CA_FILE": str(other if is_public else own),
+    }
+    kms = NovaKms.configured({"NOVA_KMS_CLIENT_" + k: v for k, v in settings.items()})
+
+    with kms, pytest.raises(Unavailable, match="the registry has no node"):
+        kms.get("k")
+
+
+def test_ca_file_replaces_the_public_authorities_for_nodes(
+    app: AppKeys, nodes: list[MockNode], authority: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    self_signed(other := authority.with_name("other.pem"))
+    monkeypatch.setenv("SSL_CERT_FILE", str(authority))
+    secured = at(nodes[0].node.url.replace("http", "https"), nodes[0])
+
+    with NovaKms.nodes(secured, app, ca=other) as kms, pytest.raises(Unavailable, match="rejected"):
+        kms.get("k")
 
 
 def test_missing_authority_is_named_at_once(
@@ -291,6 +406,37 @@ def test_task_tries_each_address_of_a_name(
         monkeypatch.setattr(socket, "getaddrinfo", lambda *_, **__: records)
 
         assert len(asyncio.run(derive())) == 32
+
+
+def test_each_address_gets_a_second_before_any_gets_more(
+    app: AppKeys, nodes: list[MockNode], monkeypatch: pytest.MonkeyPatch
+) -> None:
+    connect, limits = httpcore.SyncBackend().connect_tcp, []
+
+    def slowly(_: object, address: str, port: int, seconds: float) -> Any:
+        limits.append(seconds)
+        if len(limits) < 3:
+            raise httpcore.ConnectTimeout
+        return connect(address, port, seconds)
+
+    monkeypatch.setattr(sockets, "_addresses", lambda *_: ["127.0.0.1"] * 2)
+    monkeypatch.setattr(httpcore.SyncBackend, "connect_tcp", slowly)
+    with NovaKms.nodes([nodes[0].node], app, timeout=3600) as kms:
+        kms.derive("p")
+
+    assert limits[:2] == [1, 1]
+    assert limits[2] > 1000
+
+
+@pytest.mark.usefixtures("one_round")
+def test_name_lookup_works_if_no_thread_can_start(
+    app: AppKeys, nodes: list[MockNode], monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(sockets, "in_thread", lambda _: None)
+    named = at(nodes[0].node.url.replace("127.0.0.1", "localhost"), nodes[0])
+
+    with NovaKms.nodes(named, app) as kms:
+        assert len(kms.derive("p")) == 32
 
 
 @pytest.mark.parametrize(
@@ -349,6 +495,76 @@ def test_proxy_gets_its_password_and_a_407_is_named(
 
     assert base64.b64encode(b"me:p@ss") in received[0]
     assert "p%40ss" not in str(e.value)
+
+
+def respond(connection: socket.socket, status: int, body: str = "") -> None:
+    request = b""
+    while not request.endswith(b"\r\n\r\n") and (part := connection.recv(4096)):
+        request += part
+    connection.sendall(f"HTTP/1.1 {status} X\r\ncontent-length: {len(body)}\r\n\r\n{body}".encode())
+
+
+@pytest.fixture(params=["blocking", "async"])
+def fetch(request: pytest.FixtureRequest, monkeypatch: pytest.MonkeyPatch) -> Callable[..., int]:
+    """Returns the status of one GET through a proxy."""
+
+    def run(url: str, proxy: str | None, ca: Path | None = None) -> int:
+        async def send() -> int:
+            http = transport.Http(ca)
+            try:
+                return (await within(120, http.send("GET", url))).status
+            finally:
+                await http.close()
+
+        monkeypatch.setattr(transport, "proxy_for", lambda _: proxy)
+        return asyncio.run(send()) if request.param == "async" else Session().run(send())
+
+    return run
+
+
+@pytest.mark.parametrize(
+    ("scheme", "status", "is_permanent"),
+    [("https", 403, True), ("https", 429, False), ("https", 503, False), ("http", 403, True)],
+)
+def test_only_a_refusal_of_the_proxy_is_permanent(
+    fetch: Any, scheme: str, status: int, is_permanent: bool
+) -> None:
+    with serving(lambda c: respond(c, status)) as address, pytest.raises(NoAnswer) as e:
+        fetch(f"{scheme}://kms.invalid", f"http://me:hunter2@{address}")
+
+    assert e.value.is_permanent == is_permanent
+    assert str(e.value).startswith(f"the proxy {address}")
+
+
+def test_refusal_of_the_server_is_not_blamed_on_a_proxy(fetch: Any, tmp_path: Path) -> None:
+    tls = self_signed(tmp_path / "ca.pem")
+
+    def tunnel(connection: socket.socket) -> None:
+        respond(connection, 200)
+        with tls.wrap_socket(connection, True) as secured:
+            respond(secured, 403)
+
+    with serving(lambda c: respond(c, 403)) as address:
+        assert fetch(f"http://{address}", None) == 403
+    with serving(lambda c: respond(c, 403, "{}")) as address:
+        assert fetch("http://kms.invalid", f"http://{address}") == 403
+    with serving(tunnel) as address:
+        assert fetch("https://kms.invalid", f"http://{address}", tmp_path / "ca.pem") == 403
+    with serving(tunnel) as address, pytest.raises(NoAnswer, match=r"^its TLS certificate"):
+        fetch("https://kms.invalid", f"http://{address}")
+
+
+def test_certificate_of_a_proxy_needs_the_ca_file(fetch: Any, tmp_path: Path) -> None:
+    tls = self_signed(tmp_path / "ca.pem")
+
+    def forward(connection: socket.socket) -> None:
+        with tls.wrap_socket(connection, True) as secured:
+            respond(secured, 200)
+
+    with serving(forward) as address, pytest.raises(NoAnswer, match="certificate of the proxy"):
+        fetch("http://kms.invalid", f"https://{address}")
+    with serving(forward) as address:
+        assert fetch("http://kms.invalid", f"https://{address}", tmp_path / "ca.pem") == 200
 
 
 @pytest.mark.usefixtures("one_round")
