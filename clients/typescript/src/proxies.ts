@@ -40,7 +40,7 @@ function covers(entry: string, host: string, port: number): boolean {
   if (name === '*') return true;
   const [address = '', bits] = name.split('/');
   const version = isIP(address);
-  if (!version) return `.${host}`.endsWith(name.replace(/^\*?\.?/, '.'));
+  if (!version) return `.${host}`.endsWith(name.replace(/\.$/, '').replace(/^\*?\.?/, '.'));
   const family = version === 4 ? 'ipv4' : 'ipv6';
   const all = version === 4 ? '32' : '128';
   if (isIP(host) !== version || !/^\d+$/.test(bits ?? all) || Number(bits) > Number(all))

@@ -15,6 +15,15 @@ test("each case of the clients' table has its proxy", () => {
   }
 });
 
+test('an entry of no_proxy that ends in a dot covers its hosts', () => {
+  for (const no_proxy of ['corp.example.', '.corp.example.', 'kms.corp.example.:443']) {
+    const environment = { https_proxy: 'http://127.0.0.1:1', no_proxy };
+    for (const url of ['https://kms.corp.example.', 'https://kms.corp.example']) {
+      assert.equal(proxyFor(new URL(url), environment), undefined, `${no_proxy} for ${url}`);
+    }
+  }
+});
+
 test('a password that needs encoding is explained and not repeated', () => {
   for (const password of ['hunter2#x', 'hunter2/x', 'hunter2?x', '12#hunter2']) {
     const environment = { https_proxy: `http://me:${password}@127.0.0.1:1` };

@@ -52,7 +52,7 @@ final class NoProxy {
           && new BigInteger(1, address.get()).xor(new BigInteger(1, start.get())).bitLength()
               <= freeBits;
     }
-    String domain = name.replaceFirst("^\\*?\\.", "");
+    String domain = name.replaceFirst("^\\*?\\.", "").replaceFirst("\\.$", "");
     return name.equals("*")
         || host.equals(domain)
         || (!domain.isEmpty() && address.isEmpty() && host.endsWith("." + domain));

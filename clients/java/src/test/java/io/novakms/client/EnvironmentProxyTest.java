@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class EnvironmentProxyTest {
   private static final Map<String, String> ENCLAVE =
@@ -61,6 +62,16 @@ class EnvironmentProxyTest {
                 .address(URI.create(known.get("url").asText()))
                 .map(proxy -> "http://" + proxy.getHostString() + ":" + proxy.getPort()))
         .isEqualTo(Optional.ofNullable(known.get("proxy").textValue()));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"corp.example.", ".corp.example.", "kms.corp.example.:443"})
+  void entryThatEndsInADotCoversItsHosts(String entry) {
+    EnvironmentProxy proxy =
+        new EnvironmentProxy(Map.of("https_proxy", "http://127.0.0.1:1", "no_proxy", entry));
+
+    assertThat(proxy.address(URI.create("https://kms.corp.example."))).isEmpty();
+    assertThat(proxy.address(URI.create("https://kms.corp.example"))).isEmpty();
   }
 
   @ParameterizedTest
