@@ -67,6 +67,11 @@ final class CapsuleKms implements NovaKms {
     api.lifetime().close();
   }
 
+  /** Ends the threads and connections as {@link #close} does, and again after each later call. */
+  void retire() {
+    api.lifetime().retire();
+  }
+
   @Override
   public NovaKms within(Duration deadline) {
     return new CapsuleKms(api, trustsAbsence, deadline, retries, hasChosenGeneration, format);

@@ -88,6 +88,11 @@ final class Cluster implements Requests {
     lifetime.close();
   }
 
+  @Override
+  public void retire() {
+    lifetime.retire();
+  }
+
   private void release() {
     http.release();
     nodes.release();

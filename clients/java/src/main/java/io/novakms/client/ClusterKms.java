@@ -61,6 +61,11 @@ sealed class ClusterKms implements NovaKms permits FakeKms {
     cluster.close();
   }
 
+  /** Ends the threads and connections as {@link #close} does, and again after each later call. */
+  void retire() {
+    cluster.retire();
+  }
+
   @Override
   public NovaKms within(Duration deadline) {
     return new ClusterKms(this, deadline, false, generation, format, erasableKey);

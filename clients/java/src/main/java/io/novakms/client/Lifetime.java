@@ -10,6 +10,7 @@ import java.util.function.Supplier;
 final class Lifetime {
   private final Runnable release;
   private int running;
+  private boolean isRetired;
   private boolean isClosed;
 
   Lifetime(Runnable release) {
@@ -70,6 +71,14 @@ final class Lifetime {
         return;
       }
       isClosed = true;
+    }
+    retire();
+  }
+
+  /** Releases the resources whenever no work is running, but still accepts new work. */
+  void retire() {
+    synchronized (this) {
+      isRetired = true;
       running++;
     }
     end();
@@ -87,7 +96,7 @@ final class Lifetime {
     boolean isLast;
     synchronized (this) {
       running--;
-      isLast = isClosed && running == 0;
+      isLast = isRetired && running == 0;
     }
     if (isLast) {
       release.run();

@@ -8,7 +8,7 @@ import jakarta.enterprise.inject.Produces;
 
 /**
  * Lets beans write {@code @Inject NovaKms}: the cluster that the app's settings describe. It is not
- * asked for anything before the first call, and is closed when the app stops.
+ * asked for anything before the first call, and its threads end when the app stops.
  */
 @ApplicationScoped
 public class NovaKmsProducer {
@@ -23,8 +23,16 @@ public class NovaKmsProducer {
     return AppConfig.settings().connect();
   }
 
-  void close(@Disposes NovaKms kms) {
-    kms.close();
+  /**
+   * Does not close the client, because the container destroys beans in any order, and another
+   * bean's {@code @PreDestroy} method may still call it.
+   */
+  void retire(@Disposes NovaKms kms) {
+    if (kms instanceof ClusterKms cluster) {
+      cluster.retire();
+    } else if (kms instanceof CapsuleKms capsule) {
+      capsule.retire();
+    }
   }
 
   /** Not every server closes the config sources of an app that it undeploys. */

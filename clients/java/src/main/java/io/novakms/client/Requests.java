@@ -141,4 +141,7 @@ interface Requests {
 
   /** Refuses later requests, and releases all resources once the running ones have ended. */
   default void close() {}
+
+  /** Releases all resources whenever no request is running, but still accepts requests. */
+  default void retire() {}
 }

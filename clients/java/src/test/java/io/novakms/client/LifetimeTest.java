@@ -105,6 +105,31 @@ class LifetimeTest {
   }
 
   @Test
+  void injectedClientServesBeansThatAreDestroyedAfterIt() {
+    String key = "{\"key\":\"AQ==\"}";
+    try (LocalServer runtime = LocalServer.answering(exchange -> key)) {
+      NovaKms capsule = new CapsuleKms(new CapsuleApi(runtime.url()), true, Duration.ofMinutes(2));
+
+      for (NovaKms kms : List.of(client(Nodes.listed(node.node())), capsule)) {
+        new NovaKmsProducer().retire(kms);
+
+        assertThat(kms.derive("a", "", 1)).containsExactly(1);
+      }
+    }
+  }
+
+  @Test
+  void retiredClientReleasesItsResourcesAfterEachCall() {
+    AtomicInteger releases = new AtomicInteger();
+    Lifetime lifetime = new Lifetime(releases::incrementAndGet);
+
+    lifetime.retire();
+    lifetime.run(() -> assertThat(releases).hasValue(1));
+
+    assertThat(releases).hasValue(2);
+  }
+
+  @Test
   void runningCallFinishes() throws Exception {
     NovaKms kms = client(Nodes.listed(node.node()));
     CompletableFuture<Void> arrived = new CompletableFuture<>();
