@@ -3,6 +3,7 @@ package io.novakms.client;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.novakms.client.NovaKmsException.Unavailable;
 import java.io.BufferedReader;
@@ -18,6 +19,7 @@ import java.net.http.HttpRequest;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.KeyStore;
+import java.security.cert.Certificate;
 import java.time.Duration;
 import java.util.Base64;
 import java.util.List;
@@ -29,6 +31,7 @@ import java.util.stream.Stream;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
+import javax.net.ssl.X509TrustManager;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -154,6 +157,47 @@ class ConnectionErrorsTest {
       assertThatThrownBy(() -> kms.derive("p"))
           .isInstanceOf(Unavailable.class)
           .hasMessageContainingAll("TLS certificate", "nova-kms.client.ca-file");
+    }
+  }
+
+  @Test
+  void providerMayHaveTheAuthorityOfTheCaFileOrAPublicOne() throws Exception {
+    SSLContext tls = selfSigned();
+    SSLContext usual = SSLContext.getDefault();
+    KeyStore own =
+        KeyStore.getInstance(folder.resolve("node.p12").toFile(), "secret".toCharArray());
+    TrustManagerFactory others = TrustManagerFactory.getInstance("PKIX");
+    others.init((KeyStore) null);
+    Certificate other = ((X509TrustManager) others.getTrustManagers()[0]).getAcceptedIssuers()[0];
+    // A 407 shows that the request has arrived, and ends the call at once.
+    try (LocalServer provider =
+        LocalServer.https(tls).route("/", exchange -> LocalServer.send(exchange, 407, "{}"))) {
+      assertThat(failureAt(provider, own.getCertificate("mykey"))).hasMessageContaining("(407)");
+      SSLContext.setDefault(tls);
+      assertThat(failureAt(provider, other)).hasMessageContaining("(407)");
+    } finally {
+      SSLContext.setDefault(usual);
+    }
+  }
+
+  private Throwable failureAt(LocalServer provider, Certificate authority) throws Exception {
+    Path caFile = Files.write(folder.resolve("ca"), authority.getEncoded());
+    Map<String, String> settings =
+        Map.of(
+            "nova-kms.client.via",
+            "nodes",
+            "nova-kms.client.rpc-url",
+            provider.url().toString(),
+            "nova-kms.client.registry",
+            FakeChain.CONTRACT,
+            "nova-kms.client.kms-app-id",
+            "1",
+            "nova-kms.client.deadline",
+            "PT4M",
+            "nova-kms.client.ca-file",
+            caFile.toString());
+    try (NovaKms kms = new ClientSettings(settings::get).connect()) {
+      return catchThrowable(() -> kms.derive("p"));
     }
   }
 

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.stream.DoubleStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Named;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -32,6 +33,15 @@ class NodeChoiceTest {
       String[] words = step.asText().split(" ");
       play(words[0], nodes(words[1]), Integer.parseInt(words[2]));
     }
+  }
+
+  @Test
+  void plainReadsStayWithTheSuccessorOfARemovedNode() {
+    choice.order(nodes("abc"), false);
+    choice.order(nodes("bc"), false);
+    choice.failed(nodes("b").get(0), true);
+
+    assertThat(choice.order(nodes("bc"), true)).isEqualTo(nodes("bc"));
   }
 
   private void play(String verb, List<Node> nodes, int number) {

@@ -22,6 +22,8 @@ class SlowNodesTest {
   private static final byte[] LARGEST = new byte[784_632];
   private static final Duration HOUR = Duration.ofHours(1);
   private static final String GET = "GET /kms/data?key=k";
+  private static final String MAJORITY_PROBE =
+      "GET /kms/data?key=nova-kms%2Fversion" + Requests.CONSISTENT;
 
   private final InstanceKeys keys = TestKeys.random();
   private final List<FakeNode> nodes =
@@ -89,10 +91,7 @@ class SlowNodesTest {
     cluster.ask(new Request("GET", Requests.DATA, Optional.empty()), Deadline.in(HOUR));
 
     assertThat(nodes.get(1).requests)
-        .containsExactly(
-            "GET /nonce",
-            "GET /kms/data?key=nova-kms%2Fversion" + Requests.CONSISTENT,
-            "GET /kms/data");
+        .containsExactly("GET /nonce", MAJORITY_PROBE, "GET /kms/data");
   }
 
   @Test
@@ -125,6 +124,32 @@ class SlowNodesTest {
 
     assertThat(kms.get("k")).isPresent();
     assertThat(second.requests).containsSubsequence(GET + Requests.CONSISTENT, GET);
+  }
+
+  @Test
+  void standInIsAskedForAMajorityAlthoughItAnswersPlainReads() {
+    nodes.get(0).errorStatus = 503;
+    FakeNode second = nodes.get(1);
+    CompletableFuture<Void> isAsked = new CompletableFuture<>();
+    second.beforeAnswer =
+        () -> {
+          if (second.requests.contains(MAJORITY_PROBE)) {
+            isAsked.complete(null);
+          }
+        };
+    kms.get("k");
+    kms.get("k");
+
+    now = 1;
+    kms.get("k");
+
+    assertThat(isAsked).succeedsWithin(Duration.ofMinutes(1));
+  }
+
+  @Test
+  void batchWithAPlainGetIsAPlainRead() {
+    assertThat(batch("{'op':'put'},{'op':'get'}").isPlainRead()).isTrue();
+    assertThat(batch("{'op':'put'},{'op':'get','consistent':true}").isPlainRead()).isFalse();
   }
 
   /** Holds a call's second exchange, when the client has surely begun to wait. */
