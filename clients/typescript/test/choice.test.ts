@@ -8,7 +8,7 @@ import { Deadline } from '../dist/deadline.js';
 import { NodeClient } from '../dist/exchange.js';
 import { OwnWrites } from '../dist/own-writes.js';
 import { Race, type Attempt } from '../dist/race.js';
-import type { Request } from '../dist/request.js';
+import { asConsistent, isPlainRead, type Request } from '../dist/request.js';
 import { vectors } from './programs.js';
 
 const NODES = ['a', 'b', 'c'];
@@ -60,12 +60,20 @@ for (const { name, steps } of CASES) {
   });
 }
 
+test('plain reads stay with the successor of a removed node', () => {
+  const choice = new Choice<string>(true);
+  choice.order(NODES);
+  choice.order(['b', 'c']);
+  choice.failed('b', true);
+  assert.deepEqual(choice.order(['b', 'c'], true), ['b', 'c']);
+});
+
 /** Returns a client whose nodes answer after their `delays`, and the calls that they got. */
 function cluster(t: TestContext, timeoutMs?: number) {
   const delays: Record<string, number> = {};
   const asked: string[] = [];
   const refusals = new Set<string>();
-  t.mock.method(Choice.prototype, 'takeProbes', () => []);
+  const probes = t.mock.method(Choice.prototype, 'takeProbes', () => []);
   t.mock.method(NodeClient.prototype, 'ask', async function (this: NodeClient, request: Request) {
     const name = new URL(this.node.url).pathname.slice(1);
     const op = request.op ?? (request.method === 'GET' && !request.fields.key ? 'list' : 'probe');
@@ -79,7 +87,8 @@ function cluster(t: TestContext, timeoutMs?: number) {
   const teePubkey = JSON.parse(vectors('protocol.json')).envelope[0].receiver_tee_pubkey;
   const wallet = `0x${'11'.repeat(20)}`;
   const nodes = NODES.map((name) => ({ url: `http://127.0.0.1/${name}`, wallet, teePubkey }));
-  return { kms: NovaKms.nodes(nodes, { timeoutMs }), delays, refusals, asked, pass: stopTime(t) };
+  const kms = NovaKms.nodes(nodes, { timeoutMs });
+  return { kms, delays, refusals, asked, pass: stopTime(t), allowProbes: () => probes.mock.restore() };
 }
 
 test('a read overtakes a silent node, and still sees an own write', async (t) => {
@@ -130,6 +139,26 @@ test('a read stops waiting for a majority once its node has failed', async (t) =
   Object.assign(delays, { 'a get': 99_000, 'b get consistent': 99_000, 'c get consistent': 99_000 });
   await Promise.all([kms.get('k'), pass(600).then(() => pass(600)).then(() => pass(8800))]);
   assert.deepEqual(asked, ['a get', 'b get consistent', 'c get consistent', 'b get']);
+});
+
+test('the client leaves a stand-in that answers only plain reads', async (t) => {
+  const { kms, refusals, asked, pass, allowProbes } = cluster(t);
+  refusals.add('a get').add('b get consistent');
+  await kms.get('k');
+  await kms.get('k');
+  allowProbes();
+  await pass(1);
+  await kms.get('k');
+  await pass(1);
+  await kms.get('k');
+  assert.equal(asked.at(-1), 'c get');
+});
+
+test('a batch with a plain get is a plain read', () => {
+  const get: Request = { method: 'GET', path: '', op: 'get', fields: { key: 'k' } };
+  const put: Request = { ...get, method: 'PUT', op: 'put' };
+  const batch = (...entries: Request[]): Request => ({ method: 'POST', path: '', fields: {}, entries });
+  assert.deepEqual([batch(put, get), batch(put, asConsistent(get))].map(isPlainRead), [true, false]);
 });
 
 test('a write gets no early attempt', async (t) => {

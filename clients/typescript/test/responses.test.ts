@@ -2,7 +2,9 @@
 import assert from 'node:assert/strict';
 import { createHash, generateKeyPairSync, randomBytes } from 'node:crypto';
 import { test, type TestContext } from 'node:test';
-import { AppKeys, NovaKms, op, Refused, type Node } from 'nova-kms';
+import { AppKeys, NovaKms, op, Refused, type Node, type NovaKmsError } from 'nova-kms';
+import { NodeClient } from '../dist/exchange.js';
+import { Http } from '../dist/http.js';
 import { serve } from './programs.js';
 
 /** How a node's responses differ from a current node's response to `get('k')`. */
@@ -132,5 +134,33 @@ test("a batch's failed entry has the request's id, if that is valid", async (t) 
 
     assert.ok(error instanceof Refused);
     assert.equal(error.requestId, expected);
+    assert.doesNotMatch(error.message, /not valid/);
+  }
+});
+
+test("an error has the request's id of each node", async (t) => {
+  t.mock.method(Math, 'random', () => 1e6); // No second round fits into the time limit.
+  const nodes = await Promise.all([
+    start(t, { isUnsigned: true, requestId: 'unsigned' }),
+    start(t, { status: 503, requestId: 'refused' }),
+  ]);
+
+  await assert.rejects(
+    NovaKms.nodes(nodes, { keys: app, timeoutMs: 120_000 }).get('k'),
+    (error: NovaKmsError) =>
+      error.message.includes('[request unsigned]') && error.requestId === 'refused',
+  );
+});
+
+test('only a genuine response shows a majority', async (t) => {
+  const cases: [Conduct, boolean][] = [
+    [{ status: 404 }, true],
+    [{ status: 404, isUnsealed: true }, false],
+    [OLDER_404, true],
+    [{ ...OLDER_404, isUnsigned: true }, false],
+  ];
+  for (const [conduct, expected] of cases) {
+    const node = new NodeClient(await start(t, conduct), app, new Http(), undefined, () => {});
+    assert.equal(await node.reachesMajority(new AbortController().signal), expected);
   }
 });
