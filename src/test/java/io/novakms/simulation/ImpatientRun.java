@@ -1,9 +1,13 @@
 package io.novakms.simulation;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.novakms.simulation.AppClient.Reply;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 
 /**
  * Callers that give up on a node while it keeps waiting for the other members. Each episode cuts
@@ -65,10 +69,14 @@ final class ImpatientRun {
 
   /** Leaves the node with several nonces of each peer, so that its next requests leave at once. */
   static void warmUp(DataCalls calls, int node) {
+    List<CompletableFuture<Reply>> writes = new ArrayList<>();
     for (int i = 0; i < 4; i++) {
-      calls.begin(node, DataCalls.value("warm-" + i, "v").put("if_absent", true), Duration.ZERO);
+      ObjectNode create = DataCalls.value("warm-" + i, "v").put("if_absent", true);
+      writes.add(calls.begin(node, create, Duration.ZERO));
     }
     calls.nodes.pass(Duration.ofSeconds(2));
+    // Five nodes on slow lines need longer, and episodes read these values.
+    writes.forEach(calls::await);
   }
 
   /** Cuts all links between {@code node} and the other members. */
