@@ -5,13 +5,17 @@ import static io.novakms.debt.TrustMachine.NOTED;
 import static io.novakms.debt.TrustMachine.ORIGIN;
 import static io.novakms.debt.TrustMachine.OTHER;
 import static io.novakms.debt.TrustMachine.OTHER_ORIGIN;
+import static io.novakms.debt.TrustMachine.SELF;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.novakms.disk.DiskStalledException;
 import io.novakms.journal.FoundJournals;
 import io.novakms.journal.FoundJournals.Reading;
+import io.novakms.journal.IncarnationMark;
 import io.novakms.journal.JournalPosition;
+import io.novakms.model.Wallet;
+import io.novakms.trust.Trust;
 import io.novakms.trust.TrustEvent;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -21,9 +25,13 @@ import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** How the events of a running node begin and end its debt. */
 class StoreTrustSafeguardsTest {
+  private static final long LOST_BYTES = 100;
+
   private TrustMachine node;
 
   @BeforeEach
@@ -81,6 +89,50 @@ class StoreTrustSafeguardsTest {
     node.trust.apply(new TrustEvent.Reached(new JournalPosition(incarnation, 0, 2, 0)));
 
     assertThat(node.trust.isHolder()).isTrue();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1, 0", "0, 1"})
+  void newIncarnationOrGenerationIsNotedBeforeAWriteCounts(int incarnations, int generation)
+      throws IOException {
+    node.serve();
+    node.files.hang();
+    long incarnation = NOTED.position().incarnation() + incarnations;
+
+    node.trust.apply(new TrustEvent.Reached(new JournalPosition(incarnation, generation, 2, 0)));
+
+    assertThatThrownBy(node.trust::isHolder).isInstanceOf(DiskStalledException.class);
+  }
+
+  @Test
+  void consentAtAMemberEndsOnlyTheDamageThatWasReported() throws IOException {
+    node.serve();
+    long loss = startAfterDamage(SELF, NOTED).currentLoss();
+    assertThat(node.trust.lostBytes()).isEqualTo(LOST_BYTES);
+
+    node.trust.apply(new TrustEvent.DamageAccepted(OTHER, loss + 1));
+    assertThat(node.trust.current().mayVouch()).isFalse();
+
+    node.trust.apply(new TrustEvent.DamageAccepted(OTHER, loss));
+    assertThat(node.trust.current().mayVouch()).isTrue();
+  }
+
+  @Test
+  void consentToDamageDoesNotCoverAMissingJournal() throws IOException {
+    node.serve();
+    long loss = node.start().currentLoss();
+
+    node.trust.apply(new TrustEvent.DamageAccepted(OTHER, loss));
+
+    assertThat(node.trust.current().mayVouch()).isFalse();
+  }
+
+  @Test
+  void inheritedDamageCountsOnlyIfItIsLaterThanTheNote() throws IOException {
+    node.serve();
+
+    assertThat(startAfterDamage(OTHER, NOTED).mayVouch()).isTrue();
+    assertThat(startAfterDamage(OTHER, LATER).mayVouch()).isFalse();
   }
 
   @Test
@@ -169,5 +221,17 @@ class StoreTrustSafeguardsTest {
     node.openGate();
 
     assertThat(node.trust.followGate().isRestored()).isFalse();
+  }
+
+  /**
+   * Finds the noted journal, and that {@code wallet} met damage in the incarnation of {@code at}.
+   */
+  private Trust startAfterDamage(Wallet wallet, FoundJournals.Found at) throws IOException {
+    node.startUnder(ORIGIN);
+    IncarnationMark mark =
+        new IncarnationMark(at.position().incarnation(), false, Map.of(), 0, LOST_BYTES);
+    node.trust.found(
+        ORIGIN, new FoundJournals(Reading.COMPLETE, 0, List.of(NOTED), Map.of(wallet, mark)));
+    return node.trust.current();
   }
 }

@@ -115,6 +115,45 @@ class NodeFilesTest {
   }
 
   @Test
+  void journalWritesToAnOpenFileOnlyAfterItsNote() throws IOException {
+    DiskFile file = files.journalDirectory().orElseThrow().create("segment", 1);
+    waits.meanwhile = this::runAll;
+    lane.update(Order.BEFORE_JOURNAL, () -> done.add("note"));
+    disk.meanwhileAt(1, () -> done.add("record"));
+
+    file.write(0, new byte[1], 0, 1);
+
+    assertThat(done).containsExactly("note", "record");
+  }
+
+  @Test
+  void callFailsWithTheFailureOfItsWork() {
+    IOException failure = new IOException("Input/output error");
+    waits.meanwhile = this::runAll;
+    DiskWork<Void> work =
+        () -> {
+          throw failure;
+        };
+
+    assertThatThrownBy(() -> lane.call(work)).isSameAs(failure);
+  }
+
+  @Test
+  void syncOfTheDirectoryCanStall() throws IOException {
+    assertStallsAfter(NodeFiles.TIME_LIMIT, files.journalDirectory().orElseThrow()::sync);
+  }
+
+  @Test
+  void noteThatArrivesAfterTheCloseStopsTheJournal() {
+    files.close(Duration.ZERO);
+
+    lane.update(Order.BEFORE_JOURNAL, () -> {});
+    runAll();
+
+    assertThatIOException().isThrownBy(() -> files.journalDirectory().orElseThrow().create("a", 1));
+  }
+
+  @Test
   void acknowledgementIsRefusedWhileItsNoteIsNotStored() {
     lane.update(Order.BEFORE_JOURNAL, () -> {});
     assertThatThrownBy(files::awaitNotes).isInstanceOf(DiskStalledException.class);

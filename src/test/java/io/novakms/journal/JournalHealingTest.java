@@ -29,6 +29,7 @@ class JournalHealingTest {
   private JournaledNode node;
   private FoundJournals found;
   private int starts;
+  private int endedIncarnations;
 
   @BeforeEach
   void fill() {
@@ -75,6 +76,59 @@ class JournalHealingTest {
       node.open();
       assertThat(node.values()).containsAllEntriesOf(VALUES).containsKey("later");
     }
+  }
+
+  @Test
+  void journalThatHealsItsOwnFilesKeepsItsIncarnation() {
+    failOnce();
+
+    node.pass(2);
+
+    assertThat(node.status().state()).isEqualTo(State.OPEN);
+    assertThat(endedIncarnations).isZero();
+  }
+
+  @Test
+  void filesThatVanishAfterAFailureEndTheIncarnation() throws IOException {
+    failOnce();
+    disk.delete(disk.segments().get(0));
+
+    node.pass(2);
+
+    assertThat(node.status().state()).isEqualTo(State.OPEN);
+    assertThat(endedIncarnations).isPositive();
+  }
+
+  @Test
+  void copyIsNotWrittenWhileAnotherProcessHasTheDirectory() {
+    failOnce();
+    // The volume loses the lock of this node, which continues to run.
+    disk.processEnds();
+    assertThat(disk.lock("lock")).isPresent();
+    List<String> files = disk.files();
+
+    node.pass(20);
+
+    assertThat(node.status().state()).isEqualTo(State.FAILED);
+    assertThat(disk.files()).isEqualTo(files);
+  }
+
+  @Test
+  void remedyDoesNotSetTheFilesOfAnotherMemberAside() {
+    node.close();
+    damageLongValue();
+    SimulatedDisk membersDisk = new SimulatedDisk();
+    JournaledNode member = JournaledNode.started(membersDisk, JournaledNode.PEER, 9);
+    member.open();
+    member.putDurably("of the member", "1");
+    member.close();
+    disk.addFilesOf(membersDisk, "journal-");
+
+    start();
+    node.members.add(JournaledNode.PEER);
+    openWith(DamageRemedy.SALVAGE);
+
+    assertThat(disk.files()).containsAll(membersDisk.segments());
   }
 
   @Test
@@ -318,6 +372,11 @@ class JournalHealingTest {
           @Override
           public void found(SecretHash origin, FoundJournals journals) {
             found = journals;
+          }
+
+          @Override
+          public void vanished() {
+            endedIncarnations++;
           }
 
           @Override
