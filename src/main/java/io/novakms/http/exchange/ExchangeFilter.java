@@ -19,6 +19,7 @@ import jakarta.inject.Inject;
 import jakarta.inject.Provider;
 import jakarta.servlet.AsyncContext;
 import jakarta.servlet.FilterChain;
+import jakarta.servlet.ServletException;
 import jakarta.servlet.http.HttpFilter;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
@@ -42,6 +43,7 @@ public class ExchangeFilter extends HttpFilter {
   private static final System.Logger LOG = LogContext.logger("io.novakms.http");
   private static final String PEERS = "/sync";
   private static final String NONCES = "/nonce";
+  private static final String WILDFLY_DEPLOYMENT_STOPPED = "UT010051:";
 
   /**
    * The probes of MicroProfile Health, where the server has them on the application's port, and the
@@ -269,9 +271,13 @@ public class ExchangeFilter extends HttpFilter {
         locks.get().note(fault);
       }
     } catch (Exception | Error e) {
-      logFault(request, e);
-      locks.get().note(e);
-      captured.sendError(HttpServletResponse.SC_INTERNAL_SERVER_ERROR);
+      if (isDeploymentStopped(e)) {
+        captured.sendError(HttpServletResponse.SC_SERVICE_UNAVAILABLE);
+      } else {
+        logFault(request, e);
+        locks.get().note(e);
+        captured.sendError(HttpServletResponse.SC_INTERNAL_SERVER_ERROR);
+      }
     }
     Answer answer =
         captured
@@ -284,6 +290,15 @@ public class ExchangeFilter extends HttpFilter {
       exchange.memory().handled(answer.length());
     }
     answer(exchange, request, response, answer);
+  }
+
+  /**
+   * Returns whether WildFly refused to pass the request on. It stops a deployment's filters and
+   * servlets without waiting for running requests, and reports that with no type of its own.
+   */
+  private static boolean isDeploymentStopped(Throwable fault) {
+    return fault instanceof ServletException
+        && String.valueOf(fault.getMessage()).startsWith(WILDFLY_DEPLOYMENT_STOPPED);
   }
 
   /** Logs in the request's context, which adds its id and limits repeated lines. */

@@ -3,9 +3,11 @@ package io.novakms.http.exchange;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.novakms.testing.GuardedNode;
+import io.novakms.testing.LogLines;
 import io.novakms.testing.TestCaller;
 import io.novakms.testing.TestNode;
 import io.novakms.wiring.server.LockWatchdog;
+import jakarta.servlet.ServletException;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -16,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The limits that the filter applies only on Payara, where a late body holds a thread. */
+/** Failed routes, and the limits that apply only on Payara, where a late body holds a thread. */
 class ExchangeFilterTest {
   private static final int PER_CLIENT = 24;
   private static final int TOTAL = 40;
@@ -106,6 +108,34 @@ class ExchangeFilterTest {
 
     assertThat(last.isAsyncStarted()).isFalse();
     assertThat(guarded.memory.taken()).isZero();
+  }
+
+  /** The message is that of WildFly 39, for a request that meets an undeployment. */
+  @Test
+  void requestThatTheServerRefusesAfterAStopGets503WithoutALoggedError() {
+    try (LogLines log = new LogLines("io.novakms.http")) {
+      assertThat(statusAfter("UT010051: Deployment nova-kms.war has stopped")).isEqualTo(503);
+      assertThat(log.failures()).isEmpty();
+    }
+  }
+
+  @Test
+  void anyOtherFailureOfARouteGets500AndIsLogged() {
+    try (LogLines log = new LogLines("io.novakms.http")) {
+      assertThat(statusAfter("the route failed")).isEqualTo(500);
+      assertThat(statusAfter(null)).isEqualTo(500);
+      assertThat(log.failures()).hasSize(2);
+    }
+  }
+
+  private int statusAfter(String failure) {
+    PayaraUpload upload = new PayaraUpload(CLIENT, Map.of());
+    upload.route =
+        (in, out) -> {
+          throw new ServletException(failure);
+        };
+    upload.begin(filter);
+    return upload.finish();
   }
 
   private List<PayaraUpload> pipeline(int count) {

@@ -2,6 +2,7 @@ package io.novakms.http.exchange;
 
 import jakarta.servlet.AsyncContext;
 import jakarta.servlet.AsyncListener;
+import jakarta.servlet.FilterChain;
 import jakarta.servlet.ServletOutputStream;
 import jakarta.servlet.ServletRequest;
 import jakarta.servlet.ServletResponse;
@@ -18,10 +19,11 @@ import org.apache.catalina.core.AsyncContextImpl;
 
 /**
  * A request on an imitated Payara, without a socket. The test decides when the only byte of its
- * body arrives. Its route responds with 204.
+ * body arrives. By default, its route responds with 204.
  */
 final class PayaraUpload extends HttpServletRequestWrapper {
   final ServersRequest.OfPayara server;
+  FilterChain route = (in, out) -> ((HttpServletResponse) out).setStatus(204);
 
   private final Map<String, String> headers;
   private final CompletableFuture<Integer> body = new CompletableFuture<>();
@@ -89,7 +91,7 @@ final class PayaraUpload extends HttpServletRequestWrapper {
 
   private void pass(ExchangeFilter filter) {
     try {
-      filter.doFilter(this, response, (in, out) -> ((HttpServletResponse) out).setStatus(204));
+      filter.doFilter(this, response, route);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
@@ -107,6 +109,11 @@ final class PayaraUpload extends HttpServletRequestWrapper {
   @Override
   public String getServletPath() {
     return "/kms/derive";
+  }
+
+  @Override
+  public String getRequestURI() {
+    return getServletPath();
   }
 
   @Override
