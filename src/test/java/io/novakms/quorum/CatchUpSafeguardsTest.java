@@ -78,6 +78,17 @@ class CatchUpSafeguardsTest {
   }
 
   @Test
+  void askingWhetherSourcesWouldEndADebtChangesNothing() {
+    loseJournal();
+    assertThat(catchUp.wouldRepay(Set.of(B, C))).as("before the members are known").isFalse();
+    startBeside(B, C);
+
+    assertThat(catchUp.wouldRepay(Set.of(B))).isFalse();
+    assertThat(catchUp.wouldRepay(Set.of(B, C))).isTrue();
+    assertThat(trust.current().isLost()).isTrue();
+  }
+
+  @Test
   void dataThatArrivesAfterTheMemoryWasSetAsideCountsForNothing() {
     startBeside(B);
     catchUp.end();

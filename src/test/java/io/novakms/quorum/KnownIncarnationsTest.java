@@ -247,6 +247,55 @@ class KnownIncarnationsTest {
   }
 
   @Test
+  void statementDoesNotWaitForAMarkInWhichOnlyTheTimeIsNew() {
+    KnownIncarnations next = afterwards(DAY, seventh, true);
+    journal.hangs = true;
+    time.advance(Duration.ofHours(4));
+
+    next.goesOn();
+
+    assertThat(journal.reported).hasSize(2);
+    assertThat(next.durable().incarnation()).isEqualTo(7);
+  }
+
+  @Test
+  void markThatFailedIsReplacedByTheNextOneWithANewTime() {
+    KnownIncarnations next = afterwards(DAY, seventh, true);
+    journal.isFull = true;
+    next.learn(new IncarnationView(PEER, 5, Incarnations.NONE));
+    journal.isFull = false;
+    time.advance(Duration.ofHours(4));
+
+    next.goesOn();
+
+    assertThat(next.durable().known().of(PEER)).isEqualTo(5);
+    assertThat(journal.reported).hasSize(2);
+  }
+
+  @Test
+  void markThatHangsIsReplacedByTheNextOneWithANewTime() {
+    KnownIncarnations next = afterwards(DAY, seventh, true);
+    journal.hangs = true;
+    next.learn(new IncarnationView(PEER, 5, Incarnations.NONE));
+    assertThatThrownBy(next::durable).isInstanceOf(KmsException.class);
+    journal.hangs = false;
+    time.advance(Duration.ofHours(4));
+
+    next.goesOn();
+
+    assertThat(next.durable().known().of(PEER)).isEqualTo(5);
+  }
+
+  @Test
+  void incarnationCanBeSavedAgainWithoutAChange() {
+    KnownIncarnations next = afterwards(DAY, seventh, true);
+
+    next.saveAgain();
+
+    assertThat(journal.reported).containsExactly(seventh, seventh);
+  }
+
+  @Test
   void endedIncarnationIsNotContinuedByThisProcessOrTheNext() {
     KnownIncarnations next = kept(DAY);
     next.end();
@@ -324,6 +373,7 @@ class KnownIncarnationsTest {
   private static final class Journal implements IncarnationLog {
     private final List<IncarnationMark> reported = new ArrayList<>();
     private boolean isFull;
+    private boolean hangs;
     private int awaited;
 
     IncarnationMark reported() {
@@ -336,13 +386,13 @@ class KnownIncarnationsTest {
         throw new KmsException(Kind.STORAGE_FULL, "full");
       }
       reported.add(mark);
-      return CompletableFuture.completedFuture(null);
+      return hangs ? new CompletableFuture<>() : CompletableFuture.completedFuture(null);
     }
 
     @Override
     public void await(CompletableFuture<Void> durable) {
       awaited++;
-      if (durable.isCompletedExceptionally()) {
+      if (!durable.isDone() || durable.isCompletedExceptionally()) {
         throw new KmsException(Kind.UNAVAILABLE, "not on the disk");
       }
     }
