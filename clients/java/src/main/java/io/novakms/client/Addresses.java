@@ -18,12 +18,15 @@ import java.util.concurrent.ConcurrentHashMap;
 final class Addresses {
   private static final int MILLIS_PER_ADDRESS = 1000;
 
-  /** How long another address than the first is used before the name is looked up again. */
-  private static final Duration KEPT = Duration.ofMinutes(1);
-
   private record Choice(Optional<InetSocketAddress> other, Deadline until) {}
 
   private final Map<InetSocketAddress, Choice> choices = new ConcurrentHashMap<>();
+  private final Duration kept;
+
+  /** Uses another address than the first for {@code kept}, and then looks the name up again. */
+  Addresses(Duration kept) {
+    this.kept = kept;
+  }
 
   /**
    * Tries the addresses of the unresolved {@code host} in turn, unless it has a recent choice. It
@@ -32,7 +35,7 @@ final class Addresses {
   void choose(InetSocketAddress host) {
     Choice known = choices.get(host);
     if (known == null || (known.other().isPresent() && known.until().hasPassed())) {
-      choices.put(host, new Choice(search(host), Deadline.in(KEPT)));
+      choices.put(host, new Choice(search(host), Deadline.in(kept)));
     }
   }
 

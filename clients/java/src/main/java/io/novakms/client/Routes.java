@@ -6,6 +6,7 @@ import java.net.Proxy;
 import java.net.ProxySelector;
 import java.net.SocketAddress;
 import java.net.URI;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -17,7 +18,7 @@ import java.util.Optional;
  */
 final class Routes extends ProxySelector {
   private final EnvironmentProxy proxies;
-  private final Addresses addresses = new Addresses();
+  private final Addresses addresses = new Addresses(Duration.ofMinutes(1));
   private final Map<InetSocketAddress, Detour> detours = new HashMap<>();
 
   Routes(EnvironmentProxy proxies) {

@@ -27,7 +27,8 @@ class RoutesTest {
   @Test
   void onlyAddressOfAHostGetsNoTrialConnection() throws IOException {
     try (ServerSocket server = listen(SECOND, 0)) {
-      new Addresses().choose(InetSocketAddress.createUnresolved(SECOND, server.getLocalPort()));
+      new Addresses(Duration.ZERO)
+          .choose(InetSocketAddress.createUnresolved(SECOND, server.getLocalPort()));
 
       try (Socket own = new Socket(SECOND, server.getLocalPort());
           Socket accepted = server.accept()) {
@@ -37,7 +38,8 @@ class RoutesTest {
   }
 
   @Test
-  void secondAddressIsUsedUntilAnExchangeFails(@TempDir Path folder) throws Exception {
+  void secondAddressIsUsedUntilAnExchangeFailsOrTheChoiceExpires(@TempDir Path folder)
+      throws Exception {
     Files.writeString(folder.resolve("hosts"), FIRST + " two.test\n" + SECOND + " two.test\n");
 
     Programs.run(
@@ -64,6 +66,23 @@ class RoutesTest {
       proxyIsReachedAtItsSecondAddress();
       firstAddressIsTriedAgain(true);
       firstAddressIsTriedAgain(false);
+      choiceOfTheSecondAddressExpires();
+    }
+
+    private static void choiceOfTheSecondAddressExpires() throws IOException {
+      Addresses addresses = new Addresses(Duration.ZERO);
+      try (ServerSocket second = listen(SECOND, 0)) {
+        InetSocketAddress host =
+            InetSocketAddress.createUnresolved("two.test", second.getLocalPort());
+        addresses.choose(host);
+        assertThat(addresses.other(host)).isPresent();
+
+        try (ServerSocket first = listen(FIRST, host.getPort())) {
+          addresses.choose(host);
+
+          assertThat(addresses.other(host)).as("with %s back", first).isEmpty();
+        }
+      }
     }
 
     private static void proxyIsReachedAtItsSecondAddress() throws IOException {
