@@ -14,6 +14,7 @@ final class DiskScheduler implements Scheduler {
   final QueuedExecutor disk = new QueuedExecutor(new Random(1));
   final List<Runnable> delayed = new ArrayList<>();
   boolean isSlow;
+  Duration lastWait;
 
   void runDelayed() {
     List<Runnable> due = List.copyOf(delayed);
@@ -29,6 +30,7 @@ final class DiskScheduler implements Scheduler {
   @Override
   public <T> T await(CompletableFuture<T> future, Duration time)
       throws ExecutionException, InterruptedException, TimeoutException {
+    lastWait = time;
     if (!isSlow) {
       disk.runAll();
     }

@@ -39,6 +39,19 @@ class DurableLogSafeguardsTest {
   }
 
   @ParameterizedTest
+  @CsvSource({"true, 0", "false, 10"})
+  void writeDoesNotWaitForADiskThatIsKnownToHang(boolean hangs, int seconds) {
+    DiskScheduler threads = new DiskScheduler();
+    stall = Optional.of("a sync of the segment hangs").filter(any -> hangs);
+
+    assertRefusedAs(
+        Kind.UNAVAILABLE,
+        () -> DurableLog.closed(threads, () -> stall).await(new CompletableFuture<>()));
+
+    assertThat(threads.lastWait).hasSeconds(seconds);
+  }
+
+  @ParameterizedTest
   @CsvSource({"FAILED, 1", "FULL, 1", "BUSY, 0", "CLOSED, 0"})
   void onlyAFaultOfTheDiskCounts(Problem problem, int refusals) {
     JournalException failure = new JournalException(problem, null);

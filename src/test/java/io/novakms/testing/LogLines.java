@@ -1,6 +1,8 @@
 package io.novakms.testing;
 
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.logging.Handler;
 import java.util.logging.Level;
@@ -16,6 +18,7 @@ public final class LogLines implements AutoCloseable {
   private final Logger logger;
   private final Level levelBefore;
   private final List<String> lines = new CopyOnWriteArrayList<>();
+  private final Map<Level, List<String>> byLevel = new ConcurrentHashMap<>();
   private final List<Throwable> failures = new CopyOnWriteArrayList<>();
   private final Handler handler =
       new Handler() {
@@ -23,7 +26,9 @@ public final class LogLines implements AutoCloseable {
 
         @Override
         public void publish(LogRecord line) {
-          lines.add(formatter.formatMessage(line));
+          String text = formatter.formatMessage(line);
+          lines.add(text);
+          byLevel.computeIfAbsent(line.getLevel(), any -> new CopyOnWriteArrayList<>()).add(text);
           if (line.getThrown() != null) {
             failures.add(line.getThrown());
           }
@@ -53,6 +58,11 @@ public final class LogLines implements AutoCloseable {
   /** What was logged up to now. */
   public List<String> lines() {
     return List.copyOf(lines);
+  }
+
+  /** Returns what was logged up to now at exactly this level. */
+  public List<String> lines(Level level) {
+    return List.copyOf(byLevel.getOrDefault(level, List.of()));
   }
 
   @Override
