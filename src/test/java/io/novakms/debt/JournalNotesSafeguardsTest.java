@@ -175,6 +175,33 @@ class JournalNotesSafeguardsTest {
   }
 
   @Test
+  void nodeWarnsOnlyIfItsDataDirectoryIsNoLongerSet() throws IOException {
+    try (LogLines log = new LogLines("io.novakms.journal")) {
+      node.serve();
+      node.boot();
+      assertThat(log.lines()).isEmpty();
+
+      node.keepsJournal = false;
+      node.boot();
+
+      assertThat(log.lines()).singleElement().asString().contains("KMS_DATA_DIR is not set");
+    }
+  }
+
+  @Test
+  void notesThatHaveNotChangedAreNotWrittenAgain() throws IOException {
+    node.serve();
+    node.trust.keep(SETTLED);
+    Files.delete(node.journalNote);
+    Files.delete(node.trustNote);
+
+    node.trust.keep(SETTLED);
+
+    assertThat(node.journalNote).doesNotExist();
+    assertThat(node.trustNote).doesNotExist();
+  }
+
+  @Test
   void onlyTheFirstTickReadsTheNote() throws IOException {
     node.boot();
     Files.writeString(node.journalNote, "damaged");

@@ -12,16 +12,21 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.novakms.disk.DiskStalledException;
 import io.novakms.journal.FoundJournals;
 import io.novakms.journal.FoundJournals.Reading;
+import io.novakms.journal.IncarnationLog;
 import io.novakms.journal.IncarnationMark;
 import io.novakms.journal.JournalPosition;
 import io.novakms.model.Wallet;
+import io.novakms.testing.LogLines;
 import io.novakms.trust.Trust;
 import io.novakms.trust.TrustEvent;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.logging.Level;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -115,6 +120,63 @@ class StoreTrustSafeguardsTest {
 
     node.trust.apply(new TrustEvent.DamageAccepted(OTHER, loss));
     assertThat(node.trust.current().mayVouch()).isTrue();
+  }
+
+  /** Otherwise a restart would find the mark of the damage, and be in debt again. */
+  @Test
+  void journalIsToldWhenTheDebtFromDamageEnds() throws IOException {
+    List<Long> marks = new ArrayList<>();
+    node.serve();
+    IncarnationLog journal =
+        new IncarnationLog() {
+          @Override
+          public CompletableFuture<Void> append(IncarnationMark mark) {
+            marks.add(node.trust.lostBytes());
+            return CompletableFuture.completedFuture(null);
+          }
+
+          @Override
+          public void await(CompletableFuture<Void> durable) {
+            durable.join();
+          }
+        };
+    node.incarnationLog = Optional.of(journal);
+    startAfterDamage(SELF, NOTED);
+    node.incarnations.begin(ORIGIN, Optional.empty(), true, journal::append);
+
+    node.trust.apply(TrustEvent.Simple.READY);
+    node.trust.apply(TrustEvent.Simple.LOSS_ACCEPTED);
+
+    assertThat(marks).containsExactly(LOST_BYTES, 0L);
+  }
+
+  @Test
+  void beginningAndEndOfADebtAreLoggedOnce() throws IOException {
+    node.serve();
+    try (LogLines log = new LogLines("io.novakms.journal")) {
+      node.start();
+      String problem = node.trust.problem().orElseThrow();
+      node.trust.apply(TrustEvent.Simple.READY);
+      assertThat(log.lines(Level.WARNING)).isEmpty();
+
+      node.trust.apply(TrustEvent.Simple.LOSS_ACCEPTED);
+      node.trust.apply(TrustEvent.Simple.READY);
+
+      assertThat(log.lines(Level.SEVERE)).containsExactly(problem);
+      assertThat(log.lines(Level.WARNING))
+          .containsExactly(
+              "this node no longer waits for its lost data: an operator accepted the loss");
+    }
+  }
+
+  @Test
+  void debtorLacksDataAndShowsARunningTransferInPlaceOfRemedies() throws IOException {
+    node.serve();
+    node.start();
+
+    assertThat(node.trust.lacksData()).isTrue();
+    assertThat(node.trust.problem(Optional.of("copying"))).get().asString().endsWith("is copying");
+    assertThat(node.trust.problem(Optional.empty())).isEqualTo(node.trust.problem());
   }
 
   @Test

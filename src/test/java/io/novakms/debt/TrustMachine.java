@@ -8,6 +8,7 @@ import io.novakms.disk.HangingFiles;
 import io.novakms.journal.FoundJournals;
 import io.novakms.journal.FoundJournals.Found;
 import io.novakms.journal.FoundJournals.Reading;
+import io.novakms.journal.IncarnationLog;
 import io.novakms.journal.JournalPosition;
 import io.novakms.model.SecretHash;
 import io.novakms.model.Wallet;
@@ -55,6 +56,7 @@ final class TrustMachine {
   boolean keepsJournal = true;
   boolean inEnclave;
   boolean asks = true;
+  Optional<IncarnationLog> incarnationLog = Optional.empty();
 
   // The parts of the present process.
   StoreTrust trust;
@@ -86,7 +88,7 @@ final class TrustMachine {
             () -> new UUID(0, 0),
             any -> false,
             time,
-            Optional.empty(),
+            incarnationLog,
             Optional.empty());
     gate = new Gate(time, time, Duration.ZERO);
     trust =
