@@ -2,6 +2,7 @@ package io.novakms.journal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.novakms.config.HeapShares;
 import io.novakms.crypto.MasterSecret;
 import io.novakms.model.Reason;
 import io.novakms.secret.TestGenerations;
@@ -183,6 +184,104 @@ class RemedySafeguardsTest extends ThreeValues {
 
     assertThat(disk.files()).isEqualTo(files);
     assertThat(found.afterDamage()).isEmpty();
+  }
+
+  @Test
+  void remedyDoesNotApplyToTheJournalOfAnotherSecret() {
+    node.close();
+    damageLongValue();
+    start();
+    node.missing();
+
+    node.journal.apply(DamageRemedy.DISCARD);
+    node.open(TestSecrets.secret(2));
+
+    assertThat(found.afterDamage()).isEmpty();
+  }
+
+  @Test
+  void salvageThatDoesNotFitTheHeapChangesNoFile() {
+    node.close();
+    damageLongValue();
+    List<String> files = disk.files();
+    node = new JournaledNode(disk);
+    node.heap = new HeapShares(1);
+    node.startAs(2).missing();
+
+    node.journal.apply(DamageRemedy.SALVAGE);
+
+    assertThat(node.missing().orElseThrow().toString()).contains("heap");
+    assertThat(disk.files()).isEqualTo(files);
+  }
+
+  @Test
+  void salvageSkipsAForgedFrameWhoseChecksumIsRight() {
+    node.close();
+    String name = disk.segments().get(0);
+    int offset = Forgery.framesOver(300, disk.content(name)).get(0);
+    disk.content(name, Forgery.withKind(disk.content(name), offset, FrameKind.RELEASED.ordinal()));
+    start();
+
+    openWith(DamageRemedy.SALVAGE);
+
+    assertThat(node.values()).containsOnlyKeys("a", "c");
+  }
+
+  @Test
+  void salvageIgnoresAReleasedSegmentThatCameBack() {
+    SimulatedDisk earlier = disk.copy();
+    TestStores.delete(node.store, Fixtures.APP, "a");
+    node.sweepAfter(2 * JournaledNode.RETENTION_MS);
+    node.cleanAll();
+    node.putDurably("damaged", "x".repeat(600));
+    node.close();
+    for (String name : disk.segments()) {
+      Forgery.framesOver(600, disk.content(name)).forEach(offset -> disk.flip(name, offset + 100));
+    }
+    disk.addFilesOf(earlier, earlier.segments().get(0));
+    start();
+
+    openWith(DamageRemedy.SALVAGE);
+
+    assertThat(found.afterDamage()).isNotEmpty();
+    assertThat(node.values()).containsKeys("b", "c").doesNotContainKey("a");
+  }
+
+  @Test
+  void damageInTheOwnJournalIsFoundBeforeInheritedRecordsReachTheStore() {
+    node.close();
+    List<String> inherited = disk.segments();
+    start(Fixtures.wallet(9));
+    node.open();
+    node.close();
+    String own =
+        disk.segments().stream()
+            .filter(name -> !inherited.contains(name))
+            .findFirst()
+            .orElseThrow();
+    disk.flip(own, Forgery.framesOver(300, disk.content(own)).get(0) + 100);
+    start(Fixtures.wallet(9));
+
+    node.missing();
+
+    assertThat(node.journal.awaitsRemedy()).isTrue();
+    assertThat(node.values()).isEmpty();
+  }
+
+  @Test
+  void inheritedJournalStaysWhileTheStoreLacksData() {
+    node.close();
+    List<String> inherited = disk.segments();
+    lacksData = true;
+    start(Fixtures.wallet(9));
+    node.open();
+
+    node.pass(2 * InheritedJournals.GONE);
+    assertThat(disk.files()).containsAll(inherited);
+
+    lacksData = false;
+    node.pass(2 * InheritedJournals.GONE);
+    assertThat(disk.files()).doesNotContainAnyElementsOf(inherited);
   }
 
   @Test
