@@ -7,6 +7,8 @@ import io.novakms.crypto.CryptoProviders;
 import io.novakms.testing.LogLines;
 import io.novakms.testing.TestParts;
 import io.novakms.testing.TestSettings;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
@@ -22,14 +24,21 @@ class TeeFactoryTest {
 
   @TempDir private Path directory;
 
+  /**
+   * An enclave accepts no path for a key store, so the default in the working directory applies.
+   */
   @Test
-  void enclaveUsesTheCapsuleAndMakesNoKeystore() {
+  void enclaveUsesTheCapsuleAndMakesNoKeystore() throws IOException {
     KmsConfig config = TestSettings.with(Map.of("IN_ENCLAVE", "true"));
+    Path keystore = config.tee().keystore();
+    boolean wasAbsent = Files.notExists(keystore);
 
-    assertThat(TeeFactory.create(config, PROVIDERS, TestParts::capsuleHttp))
-        .isInstanceOf(CapsuleTee.class)
-        .returns(KeyOrigin.ENCLAVE, Tee::keyOrigin);
-    assertThat(config.tee().keystore()).doesNotExist();
+    Tee tee = TeeFactory.create(config, PROVIDERS, TestParts::capsuleHttp);
+
+    // A mutant must not leave keys in the clone.
+    boolean wasCreated = wasAbsent && Files.deleteIfExists(keystore);
+    assertThat(wasCreated).isFalse();
+    assertThat(tee).isInstanceOf(CapsuleTee.class).returns(KeyOrigin.ENCLAVE, Tee::keyOrigin);
   }
 
   @Test
