@@ -3,7 +3,7 @@ package io.novakms.sync.snapshot;
 import static io.novakms.sync.Replica.APP;
 import static io.novakms.sync.Replica.SECRET;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.novakms.model.KmsException;
 import io.novakms.peer.Peer;
@@ -13,9 +13,7 @@ import io.novakms.sync.Replica;
 import io.novakms.sync.TestCluster;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.FutureTask;
-import java.util.concurrent.TimeUnit;
-import org.awaitility.Awaitility;
+import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -92,21 +90,27 @@ class SnapshotOnDemandTest {
   }
 
   @Test
-  void onlyOnePullRunsAtATimeAndNoneLongerThanItMay() throws Exception {
-    cluster.network.set(a, b, Weather.HANG);
-    FutureTask<PullReport> first =
-        new FutureTask<>(() -> snapshots.pull(SECRET, peer(), Duration.ofMillis(500)));
-    new Thread(first).start();
-    Awaitility.await()
-        .pollInterval(Duration.ofMillis(5))
-        .untilAsserted(
-            () ->
-                assertThatThrownBy(() -> snapshots.pull(SECRET, peer(), Duration.ZERO))
-                    .isInstanceOf(KmsException.class)
-                    .hasMessageContaining("another"));
+  void secondPullIsRefusedWhileOneRuns() throws Exception {
+    b.fill(3);
+    AtomicReference<Throwable> refusal = new AtomicReference<>();
+    b.onAnswer =
+        () -> {
+          b.onAnswer = () -> {};
+          refusal.set(catchThrowable(this::pull));
+        };
 
-    assertThat(first.get(30, TimeUnit.SECONDS).complete()).isFalse();
+    assertThat(pull().complete()).isTrue();
+
+    assertThat(refusal.get()).isInstanceOf(KmsException.class).hasMessageContaining("another");
+  }
+
+  @Test
+  void pullThatRunsOutOfTimeEndsAndAllowsTheNext() throws Exception {
+    cluster.network.set(a, b, Weather.HANG);
+    assertThat(snapshots.pull(SECRET, peer(), Duration.ofMillis(1)).complete()).isFalse();
+
     cluster.network.allFine();
+
     assertThat(pull().complete()).isTrue();
   }
 
