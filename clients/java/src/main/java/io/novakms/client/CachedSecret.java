@@ -3,6 +3,7 @@ package io.novakms.client;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
@@ -16,6 +17,10 @@ public final class CachedSecret {
 
   private final Supplier<Value> source;
   private final LongSupplier nanoTime;
+
+  /** Not a monitor, which would hold a virtual thread's carrier during a read on Java 21. */
+  private final ReentrantLock reading = new ReentrantLock();
+
   private volatile String current;
   private NovaKmsException failure;
   private long nextRead;
@@ -57,7 +62,16 @@ public final class CachedSecret {
     return Optional.of(replace(rejected)).filter(text -> !text.equals(rejected));
   }
 
-  private synchronized String replace(String rejected) {
+  private String replace(String rejected) {
+    reading.lock();
+    try {
+      return readIfDue(rejected);
+    } finally {
+      reading.unlock();
+    }
+  }
+
+  private String readIfDue(String rejected) {
     if (current != null && !current.equals(rejected)) {
       return current;
     }

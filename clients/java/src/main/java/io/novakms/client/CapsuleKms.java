@@ -33,9 +33,14 @@ final class CapsuleKms implements NovaKms {
   private final Function<Deadline, Pauses> retries;
   private final boolean hasChosenGeneration;
   private final int format;
+  private final boolean isView;
 
   CapsuleKms(CapsuleApi api, boolean trustsAbsence, Duration deadline) {
-    this(api, trustsAbsence, deadline, Pauses::new);
+    this(api, trustsAbsence, deadline, 1);
+  }
+
+  CapsuleKms(CapsuleApi api, boolean trustsAbsence, Duration deadline, int format) {
+    this(api, trustsAbsence, deadline, Pauses::new, false, format, false);
   }
 
   /** Creates a client whose calls are repeated as {@code retries} says. */
@@ -44,7 +49,7 @@ final class CapsuleKms implements NovaKms {
       boolean trustsAbsence,
       Duration deadline,
       Function<Deadline, Pauses> retries) {
-    this(api, trustsAbsence, deadline, retries, false, 1);
+    this(api, trustsAbsence, deadline, retries, false, 1, false);
   }
 
   private CapsuleKms(
@@ -53,7 +58,9 @@ final class CapsuleKms implements NovaKms {
       Duration deadline,
       Function<Deadline, Pauses> retries,
       boolean hasChosenGeneration,
-      int format) {
+      int format,
+      boolean isView) {
+    this.isView = isView;
     this.format = format;
     this.hasChosenGeneration = hasChosenGeneration;
     this.retries = retries;
@@ -64,17 +71,12 @@ final class CapsuleKms implements NovaKms {
 
   @Override
   public void close() {
-    api.lifetime().close();
-  }
-
-  /** Ends the threads and connections as {@link #close} does, and again after each later call. */
-  void retire() {
-    api.lifetime().retire();
+    api.lifetime().close(isView);
   }
 
   @Override
   public NovaKms within(Duration deadline) {
-    return new CapsuleKms(api, trustsAbsence, deadline, retries, hasChosenGeneration, format);
+    return new CapsuleKms(api, trustsAbsence, deadline, retries, hasChosenGeneration, format, true);
   }
 
   @Override
@@ -82,7 +84,7 @@ final class CapsuleKms implements NovaKms {
     if (Generations.checked(generation) != 0) {
       throw unsupported("generations other than 0");
     }
-    return new CapsuleKms(api, trustsAbsence, deadline, retries, true, format);
+    return new CapsuleKms(api, trustsAbsence, deadline, retries, true, format, true);
   }
 
   @Override
@@ -93,7 +95,8 @@ final class CapsuleKms implements NovaKms {
         deadline,
         retries,
         hasChosenGeneration,
-        KeyInputs.checkedFormat(format));
+        KeyInputs.checkedFormat(format),
+        true);
   }
 
   @Override

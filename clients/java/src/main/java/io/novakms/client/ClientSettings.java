@@ -92,10 +92,7 @@ final class ClientSettings {
               capsule,
               setting("trusts-absence", Boolean::valueOf).orElse(false),
               deadline.orElse(NovaKms.DEADLINE));
-      case "nodes" -> {
-        NovaKms kms = configuredCluster(capsule);
-        yield deadline.map(kms::within).orElse(kms);
-      }
+      case "nodes" -> configuredCluster(capsule, deadline);
       default -> throw wrong("via", "must be 'capsule' or 'nodes', not '" + via + "'", null);
     };
   }
@@ -111,12 +108,15 @@ final class ClientSettings {
     if (find("fallback-nodes").isPresent()) {
       throw wrong("fallback-nodes", why, null);
     }
-    return new CapsuleKms(new CapsuleApi(url), trustsAbsence, deadline)
-        .inFormat(ciphertextFormat());
+    return new CapsuleKms(new CapsuleApi(url), trustsAbsence, deadline, ciphertextFormat());
   }
 
   /** Returns a client of {@code given}, with the pin and the fallback that the code left open. */
   NovaKms cluster(Nodes given, InstanceKeys keys, Http http) {
+    return cluster(given, keys, http, Optional.empty());
+  }
+
+  private NovaKms cluster(Nodes given, InstanceKeys keys, Http http, Optional<Duration> deadline) {
     Nodes nodes = pin(given.clusterKey()).map(given::pinnedTo).orElse(given);
     if (nodes.fallback().isEmpty()) {
       nodes = nodes.withFallback(setting("fallback-nodes", ClientSettings::urls).orElse(List.of()));
@@ -127,7 +127,11 @@ final class ClientSettings {
               + " NOVA_KMS_CLIENT_CLUSTER_KEY, or call Nodes.pinnedTo";
       throw wrong("fallback-nodes", why, null);
     }
-    return new ClusterKms(new Cluster(nodes, keys, http), NovaKms.DEADLINE, ciphertextFormat());
+    return new ClusterKms(
+        new Cluster(nodes, keys, http),
+        deadline.orElse(NovaKms.DEADLINE),
+        deadline.isEmpty(),
+        ciphertextFormat());
   }
 
   /** Returns the default format of {@code encrypt}. */
@@ -162,7 +166,7 @@ final class ClientSettings {
     return pin;
   }
 
-  private NovaKms configuredCluster(URI capsule) {
+  private NovaKms configuredCluster(URI capsule, Optional<Duration> deadline) {
     URI rpc = needed("rpc-url", ClientSettings::url);
     String contract = needed("registry", Wallets::normal);
     BigInteger appId = needed("kms-app-id", BigInteger::new);
@@ -171,7 +175,7 @@ final class ClientSettings {
     Registry registry = new Registry(rpc, contract, find("ca-file").map(file -> http));
     Nodes nodes = new RegisteredNodes(registry, appId, Pauses::new);
     boolean hasOlder = setting("older-nodes", Boolean::valueOf).orElse(false);
-    return cluster(hasOlder ? nodes.withOlderOnes() : nodes, keys, http);
+    return cluster(hasOlder ? nodes.withOlderOnes() : nodes, keys, http, deadline);
   }
 
   private static List<URI> urls(String text) {

@@ -84,13 +84,8 @@ final class Cluster implements Requests {
   }
 
   @Override
-  public void close() {
-    lifetime.close();
-  }
-
-  @Override
-  public void retire() {
-    lifetime.retire();
+  public void close(boolean isView) {
+    lifetime.close(isView);
   }
 
   private void release() {

@@ -16,6 +16,7 @@ sealed class ClusterKms implements NovaKms permits FakeKms {
   private final Batches batches;
   private final LatestKeys latest;
   private final ErasableKeys erasable;
+  private final boolean isView;
   private final Duration deadline;
   private final boolean isDefaultDeadline;
   private final OptionalInt generation;
@@ -27,12 +28,17 @@ sealed class ClusterKms implements NovaKms permits FakeKms {
   }
 
   ClusterKms(Requests cluster, Duration deadline, int format) {
+    this(cluster, deadline, true, format);
+  }
+
+  ClusterKms(Requests cluster, Duration deadline, boolean isDefaultDeadline, int format) {
+    this.isView = false;
     this.cluster = cluster;
     this.batches = new Batches(cluster);
     this.latest = new LatestKeys();
     this.erasable = new ErasableKeys(cluster);
     this.deadline = Deadline.positive(deadline);
-    this.isDefaultDeadline = true;
+    this.isDefaultDeadline = isDefaultDeadline;
     this.generation = OptionalInt.empty();
     this.format = format;
     this.erasableKey = Optional.empty();
@@ -45,6 +51,7 @@ sealed class ClusterKms implements NovaKms permits FakeKms {
       OptionalInt generation,
       int format,
       Optional<String> erasableKey) {
+    this.isView = true;
     this.cluster = shared.cluster;
     this.batches = shared.batches;
     this.latest = shared.latest;
@@ -58,12 +65,7 @@ sealed class ClusterKms implements NovaKms permits FakeKms {
 
   @Override
   public void close() {
-    cluster.close();
-  }
-
-  /** Ends the threads and connections as {@link #close} does, and again after each later call. */
-  void retire() {
-    cluster.retire();
+    cluster.close(isView);
   }
 
   @Override

@@ -46,8 +46,8 @@ final class Endorsements {
     lifetime.run(() -> askMembers(statement, signer, onlyLatest, end));
   }
 
-  void close() {
-    lifetime.close();
+  void close(boolean isView) {
+    lifetime.close(isView);
   }
 
   private void release() {

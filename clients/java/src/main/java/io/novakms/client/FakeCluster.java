@@ -21,7 +21,6 @@ final class FakeCluster implements Requests {
 
   private final FakeStore store = new FakeStore();
   private final Queue<Injected> injected = new ArrayDeque<>();
-  private final Lifetime lifetime = new Lifetime(() -> {});
   private FakeKeys keys;
   private Instant now = Instant.now();
   private PolicyCheck.Caller caller =
@@ -32,16 +31,7 @@ final class FakeCluster implements Requests {
   }
 
   @Override
-  public Outcome ask(Request request, Deadline deadline) {
-    return lifetime.call(() -> outcome(request));
-  }
-
-  @Override
-  public void close() {
-    lifetime.close();
-  }
-
-  private synchronized Outcome outcome(Request request) {
+  public synchronized Outcome ask(Request request, Deadline deadline) {
     if (request.isBatch()) {
       // The client falls back to single requests, which have the same results.
       return new Outcome(Optional.empty(), false);

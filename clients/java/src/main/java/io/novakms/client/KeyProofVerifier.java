@@ -26,12 +26,15 @@ public final class KeyProofVerifier implements AutoCloseable {
   private final Optional<String> clusterKey;
   private final Duration deadline;
   private final OptionalInt minGeneration;
+  private final boolean isView;
 
   private KeyProofVerifier(
       Optional<Endorsements> members,
       Optional<String> clusterKey,
       Duration deadline,
-      OptionalInt minGeneration) {
+      OptionalInt minGeneration,
+      boolean isView) {
+    this.isView = isView;
     this.members = members;
     this.clusterKey = clusterKey;
     this.deadline = Deadline.positive(deadline);
@@ -106,34 +109,34 @@ public final class KeyProofVerifier implements AutoCloseable {
    */
   public static KeyProofVerifier pinned(String clusterKey, int minGeneration) {
     return new KeyProofVerifier(
-            Optional.empty(), Optional.empty(), NovaKms.DEADLINE, OptionalInt.empty())
+            Optional.empty(), Optional.empty(), NovaKms.DEADLINE, OptionalInt.empty(), false)
         .withClusterKey(clusterKey)
         .withMinGeneration(minGeneration);
   }
 
   private static KeyProofVerifier asking(Endorsements members) {
     return new KeyProofVerifier(
-        Optional.of(members), Optional.empty(), NovaKms.DEADLINE, OptionalInt.empty());
+        Optional.of(members), Optional.empty(), NovaKms.DEADLINE, OptionalInt.empty(), false);
   }
 
   /**
-   * Ends the threads and connections of this verifier and its views, as {@link NovaKms#close} does.
-   * A {@link #pinned} verifier has none.
+   * Ends the threads and connections of this verifier, as {@link NovaKms#close} does. A {@link
+   * #pinned} verifier has none.
    */
   @Override
   public void close() {
-    members.ifPresent(Endorsements::close);
+    members.ifPresent(shared -> shared.close(isView));
   }
 
   /** Returns the same verifier with another deadline for each proof. */
   public KeyProofVerifier within(Duration deadline) {
-    return new KeyProofVerifier(members, clusterKey, deadline, minGeneration);
+    return new KeyProofVerifier(members, clusterKey, deadline, minGeneration, true);
   }
 
   /** Returns a verifier that also requires a proof's signer to be the key with this address. */
   public KeyProofVerifier withClusterKey(String address) {
     return new KeyProofVerifier(
-        members, Optional.of(Wallets.checked(address)), deadline, minGeneration);
+        members, Optional.of(Wallets.checked(address)), deadline, minGeneration, true);
   }
 
   /**
@@ -142,7 +145,7 @@ public final class KeyProofVerifier implements AutoCloseable {
    */
   public KeyProofVerifier withMinGeneration(int generation) {
     return new KeyProofVerifier(
-        members, clusterKey, deadline, OptionalInt.of(Generations.checked(generation)));
+        members, clusterKey, deadline, OptionalInt.of(Generations.checked(generation)), true);
   }
 
   /**

@@ -4,30 +4,39 @@ import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 
 /**
- * Refuses new work once a client is closed, and releases the client's resources as soon as no work
- * is running. Closing therefore never aborts a write. Thread-safe.
+ * Decides when to release the threads and connections that a client shares with its views. There is
+ * no closed state: work is always accepted, and never aborted. Thread-safe.
  */
 final class Lifetime {
+  private enum State {
+    OPEN(false),
+    /** The app may have kept only that view, and then nothing else will be closed. */
+    VIEW_CLOSED(true),
+    /** Work has followed the closing of a view, so views do not own the resources. */
+    SHARED(false),
+    /** A late call, such as one from another bean's destructor, must leave nothing behind. */
+    CLIENT_CLOSED(true);
+
+    private final boolean releasesWhenIdle;
+
+    State(boolean releasesWhenIdle) {
+      this.releasesWhenIdle = releasesWhenIdle;
+    }
+  }
+
   private final Runnable release;
   private int running;
-  private boolean isRetired;
-  private boolean isClosed;
+  private State state = State.OPEN;
 
   Lifetime(Runnable release) {
     this.release = release;
   }
 
-  /**
-   * Returns the result of {@code work}.
-   *
-   * @throws IllegalStateException if the client is closed
-   */
+  /** Returns the result of {@code work}, during which nothing is released. */
   <T> T call(Supplier<T> work) {
     synchronized (this) {
-      if (isClosed) {
-        throw new IllegalStateException(
-            "this Nova KMS client is closed; create a new one. Closing a view, such as the result"
-                + " of within(), also closes the client that it came from");
+      if (state == State.VIEW_CLOSED) {
+        state = State.SHARED;
       }
       running++;
     }
@@ -65,20 +74,14 @@ final class Lifetime {
     };
   }
 
-  void close() {
+  /** Records that the client or a view is closed, and releases the resources if they are due. */
+  void close(boolean isView) {
     synchronized (this) {
-      if (isClosed) {
-        return;
+      if (!isView) {
+        state = State.CLIENT_CLOSED;
+      } else if (state == State.OPEN) {
+        state = State.VIEW_CLOSED;
       }
-      isClosed = true;
-    }
-    retire();
-  }
-
-  /** Releases the resources whenever no work is running, but still accepts new work. */
-  void retire() {
-    synchronized (this) {
-      isRetired = true;
       running++;
     }
     end();
@@ -96,7 +99,7 @@ final class Lifetime {
     boolean isLast;
     synchronized (this) {
       running--;
-      isLast = isRetired && running == 0;
+      isLast = state.releasesWhenIdle && running == 0;
     }
     if (isLast) {
       release.run();

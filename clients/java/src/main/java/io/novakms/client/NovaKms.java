@@ -76,12 +76,13 @@ public interface NovaKms extends AutoCloseable {
 
   /**
    * Ends this client's threads and connections, so that a server can unload the app. It does not
-   * wait: requests that are running finish, and later ones throw {@link IllegalStateException}. It
-   * is safe to repeat.
+   * wait, and requests that are running finish. It is safe to repeat. Later calls still work, but
+   * each opens new connections and ends them again.
    *
    * <p>A client and its views, such as the results of {@link #within}, share their connections.
-   * Closing any of them closes all. Other clients that were given the same {@link Nodes} or {@link
-   * InstanceKeys} keep working.
+   * Closing a view leaves the client and its other views working, so a view can belong to one
+   * request. The first view that is closed also ends the idle threads and connections once, in case
+   * the app kept nothing else.
    */
   @Override
   default void close() {}

@@ -23,16 +23,9 @@ public class NovaKmsProducer {
     return AppConfig.settings().connect();
   }
 
-  /**
-   * Does not close the client, because the container destroys beans in any order, and another
-   * bean's {@code @PreDestroy} method may still call it.
-   */
-  void retire(@Disposes NovaKms kms) {
-    if (kms instanceof ClusterKms cluster) {
-      cluster.retire();
-    } else if (kms instanceof CapsuleKms capsule) {
-      capsule.retire();
-    }
+  /** Closes the client. Another bean's {@code @PreDestroy} method can still call it. */
+  void close(@Disposes NovaKms kms) {
+    kms.close();
   }
 
   /** Not every server closes the config sources of an app that it undeploys. */

@@ -139,9 +139,6 @@ interface Requests {
    */
   Outcome ask(Request request, Deadline deadline);
 
-  /** Refuses later requests, and releases all resources once the running ones have ended. */
-  default void close() {}
-
-  /** Releases all resources whenever no request is running, but still accepts requests. */
-  default void retire() {}
+  /** Releases the threads and connections, as {@link Lifetime#close} decides. */
+  default void close(boolean isView) {}
 }

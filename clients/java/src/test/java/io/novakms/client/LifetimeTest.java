@@ -1,7 +1,6 @@
 package io.novakms.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
@@ -23,7 +22,9 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
@@ -91,39 +92,51 @@ class LifetimeTest {
   }
 
   @Test
-  void everyKindOfClientRefusesCallsOnceAViewIsClosed() {
-    NovaKms capsule = new CapsuleKms(new CapsuleApi(node.node().url()), true, NovaKms.DEADLINE);
-
-    for (NovaKms kms : List.of(client(Nodes.listed(node.node())), capsule, new FakeKms("seed"))) {
-      kms.within(Duration.ofSeconds(1)).close();
-
-      assertThatIllegalStateException()
-          .isThrownBy(() -> kms.derive("a"))
-          .withMessageContaining("client is closed");
-    }
-    assertThat(node.requests).isEmpty();
-  }
-
-  @Test
-  void injectedClientServesBeansThatAreDestroyedAfterIt() {
-    String key = "{\"key\":\"AQ==\"}";
-    try (LocalServer runtime = LocalServer.answering(exchange -> key)) {
+  void everyKindOfClientWorksAfterItOrAViewIsClosed() {
+    try (LocalServer runtime = LocalServer.answering(exchange -> "{\"key\":\"AQ==\"}")) {
       NovaKms capsule = new CapsuleKms(new CapsuleApi(runtime.url()), true, Duration.ofMinutes(2));
 
-      for (NovaKms kms : List.of(client(Nodes.listed(node.node())), capsule)) {
-        new NovaKmsProducer().retire(kms);
+      for (NovaKms kms : List.of(client(Nodes.listed(node.node())), capsule, new FakeKms("seed"))) {
+        kms.within(Duration.ofSeconds(1)).close();
+        assertThat(kms.derive("a", "", 1)).hasSize(1);
 
-        assertThat(kms.derive("a", "", 1)).containsExactly(1);
+        kms.close();
+        assertThat(kms.derive("a", "", 1)).hasSize(1);
       }
     }
   }
 
   @Test
-  void retiredClientReleasesItsResourcesAfterEachCall() {
+  void viewsOfRequestsShareOneConnectionUntilTheClientIsClosed() {
+    Set<Integer> ports = ConcurrentHashMap.newKeySet();
+    LocalServer.Responder recording =
+        exchange -> {
+          ports.add(exchange.getRemoteAddress().getPort());
+          return "{\"key\":\"AQ==\"}";
+        };
+    try (LocalServer runtime = LocalServer.answering(recording)) {
+      NovaKms kms = new ClientSettings(name -> null).capsule(runtime.url(), true, NovaKms.DEADLINE);
+      for (int request = 0; request < 20; request++) {
+        try (NovaKms view = kms.within(Duration.ofMinutes(2))) {
+          view.derive("a", "", 1);
+        }
+      }
+      // The JDK may return a connection to its pool only after the next request has started.
+      assertThat(ports).hasSizeLessThan(10);
+
+      Set<Integer> before = Set.copyOf(ports);
+      kms.close();
+      kms.derive("a", "", 1);
+      assertThat(ports).hasSizeGreaterThan(before.size());
+    }
+  }
+
+  @Test
+  void closedClientReleasesItsResourcesAfterEachCall() {
     AtomicInteger releases = new AtomicInteger();
     Lifetime lifetime = new Lifetime(releases::incrementAndGet);
 
-    lifetime.retire();
+    lifetime.close(false);
     lifetime.run(() -> assertThat(releases).hasValue(1));
 
     assertThat(releases).hasValue(2);
@@ -155,10 +168,9 @@ class LifetimeTest {
     List<Runnable> probes = new ArrayList<>();
     lifetime.run(() -> lifetime.covering(probes::add).execute(() -> {}));
 
-    lifetime.close();
+    lifetime.close(false);
     assertThat(releases).hasValue(0);
     probes.get(0).run();
-    lifetime.close();
 
     assertThat(releases).hasValue(1);
   }

@@ -150,7 +150,7 @@ class NovaKmsConfigSourceTest {
           return null;
         });
 
-    assertThatThrownBy(() -> kms.derive("a")).hasMessageContaining("client is closed");
+    assertThat(cluster.get().orElseThrow()).isNotSameAs(kms);
   }
 
   @Test

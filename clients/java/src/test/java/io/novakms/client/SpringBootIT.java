@@ -10,7 +10,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Spring Boot gets its secrets from the command in docs/guide/run.md. */
+/** Spring Boot gets its secrets from the command in docs/guide/run.md, and closes beans. */
 class SpringBootIT {
   private static final String APP =
       """
@@ -59,6 +59,39 @@ class SpringBootIT {
 
       assertThat(Programs.run(app, environment, List.of("sh", "-ec", script)))
           .contains("sk-example | sk-example | a$b\\c");
+    }
+  }
+
+  @Test
+  void destroyedViewLeavesTheSharedClientWorking(@TempDir Path app) throws Exception {
+    // Spring destroys a bean in the same way at the end of a request and of a context.
+    Files.writeString(
+        app.resolve("Scopes.java"),
+        """
+        import io.novakms.client.NovaKms;
+
+        public class Scopes {
+          public static void main(String[] args) {
+            NovaKms shared = NovaKms.configured();
+            for (int request = 0; request < 3; request++) {
+              try (var scope = new org.springframework.context.support.GenericApplicationContext()) {
+                scope.registerBean(NovaKms.class, () -> shared.within(java.time.Duration.ofMinutes(2)));
+                scope.refresh();
+                System.out.print(scope.getBean(NovaKms.class).derive("a", "", 1)[0]);
+              }
+            }
+          }
+        }
+        """);
+    try (LocalServer runtime = LocalServer.answering(exchange -> "{\"key\":\"AQ==\"}")) {
+      Map<String, String> environment =
+          Map.of(
+              "CLASSPATH", System.getProperty("java.class.path"),
+              "NOVA_KMS_CLIENT_VIA", "capsule",
+              "NOVA_KMS_CLIENT_CAPSULE_URL", runtime.url().toString());
+      List<String> java = List.of(Programs.JDK.resolve("java").toString(), "Scopes.java");
+
+      assertThat(Programs.run(app, environment, java)).contains("111");
     }
   }
 }
