@@ -3,6 +3,7 @@ package io.novakms.custodian;
 import io.novakms.attestation.OriginRecord;
 import io.novakms.crypto.CryptoProviders;
 import io.novakms.disk.DurableFiles;
+import io.novakms.disk.Presence;
 import io.novakms.secret.custody.CustodyFile;
 import io.novakms.secret.custody.CustodyFileReader;
 import io.novakms.secret.custody.CustodyOrigins;
@@ -29,7 +30,7 @@ record SavedCopy(Path path, CustodyFile file, List<OriginRecord> origins) {
     byte[] bytes = ToolFiles.read(path, CustodyFileReader.MAX_COPY_BYTES, "a custody file");
     CustodyFile file = new CustodyFileReader(crypto).read(bytes);
     List<OriginRecord> origins = CustodyOrigins.in(bytes);
-    if (origins.isEmpty() && Files.isRegularFile(beside(path))) {
+    if (origins.isEmpty() && Presence.mayBeFile(beside(path))) {
       origins =
           CustodyOrigins.in(
               ToolFiles.read(beside(path), CustodyFileReader.MAX_COPY_BYTES, "an origin record"));

@@ -98,7 +98,7 @@ final class DevDirectory implements AutoCloseable {
   int generations(int wanted) throws IOException {
     Path file = path.resolve("generations");
     String saved =
-        Files.exists(file) ? TypedText.stripped(TypedText.of(Files.readAllBytes(file))) : "1";
+        Files.notExists(file) ? "1" : TypedText.stripped(TypedText.of(Files.readAllBytes(file)));
     if (!saved.matches("[1-9]|[1-5][0-9]|6[0-4]")) {
       throw new ToolException(file + " must contain a number from 1 to 64");
     }

@@ -13,7 +13,7 @@ import java.util.Optional;
  * DiskFile#sync}. May be used by several threads.
  */
 public interface Disk {
-  /** The names of all files, in no order. */
+  /** Returns the names of all files, in no order. A file that can't be examined is included. */
   List<String> list() throws IOException;
 
   /**

@@ -40,6 +40,10 @@ public final class DiskFault {
     return reason == null ? "the system gave no reason" : reason;
   }
 
+  private static String inEnglish(IOException failure) {
+    return SystemMessages.OF_PROCESS.inEnglish(reason(failure));
+  }
+
   /** Returns {@code failure} with the name of the operation in its message. */
   static IOException of(String operation, IOException failure) {
     return new IOException(operation + " failed (" + reason(failure) + ")", failure);
@@ -50,7 +54,7 @@ public final class DiskFault {
    * does not offer that operation.
    */
   static IOException refused(String operation, IOException failure) {
-    if (reason(failure).equals(IO_ERROR)) {
+    if (inEnglish(failure).equals(IO_ERROR)) {
       return of(operation, failure);
     }
     return new DiskAccessException(
@@ -63,7 +67,7 @@ public final class DiskFault {
    * Returns whether an fsync failed because the file system has none, and not because of a fault.
    */
   static boolean isUnsupportedSync(IOException failure) {
-    if (UNSUPPORTED.matcher(reason(failure)).find()) {
+    if (UNSUPPORTED.matcher(inEnglish(failure)).find()) {
       return true;
     }
     // Java reports EINVAL only as translated text, so this compares it with a real one.
@@ -96,7 +100,7 @@ public final class DiskFault {
   /** {@code failure} of writing {@code bytes} bytes, as one of a full disk where it is one. */
   static IOException ofWrite(IOException failure, Path directory, long bytes) throws IOException {
     boolean isFull =
-        failure.getMessage() != null && FULL.matcher(failure.getMessage()).find()
+        FULL.matcher(inEnglish(failure)).find()
             || Files.getFileStore(directory).getUsableSpace() < bytes;
     return isFull ? new DiskFullException(reason(failure), failure) : failure;
   }

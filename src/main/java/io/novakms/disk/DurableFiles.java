@@ -125,8 +125,8 @@ public final class DurableFiles {
 
   private static <T> T store(Path target, Content<T> content, Naming naming, Volume volume)
       throws IOException {
-    if (naming == Naming.CREATE && Files.exists(target, LinkOption.NOFOLLOW_LINKS)) {
-      throw new FileAlreadyExistsException(target.toString());
+    if (naming == Naming.CREATE) {
+      requireFree(target);
     }
     Path path = draftBeside(target);
     FileChannel channel = openLocked(path);
@@ -275,8 +275,16 @@ public final class DurableFiles {
     try {
       Files.createLink(target, draft);
     } catch (UnsupportedOperationException | FileSystemException e) {
-      // Some file systems, such as FAT, have no links. The move also fails if the name is taken.
+      // Some file systems, such as FAT, have no links. A move replaces a file that it can't
+      // examine.
+      requireFree(target);
       Files.move(draft, target);
+    }
+  }
+
+  private static void requireFree(Path target) throws IOException {
+    if (Presence.of(target, LinkOption.NOFOLLOW_LINKS).isPresent()) {
+      throw new FileAlreadyExistsException(target.toString());
     }
   }
 

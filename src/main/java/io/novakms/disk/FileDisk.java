@@ -2,6 +2,7 @@ package io.novakms.disk;
 
 import java.io.Closeable;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
 import java.nio.channels.OverlappingFileLockException;
@@ -53,8 +54,15 @@ public final class FileDisk implements Disk {
   @Override
   public List<String> list() throws IOException {
     try (Stream<Path> files = named(() -> Files.list(directory))) {
-      return files.filter(Files::isRegularFile).map(file -> file.getFileName().toString()).toList();
+      return files.filter(FileDisk::isListed).map(file -> file.getFileName().toString()).toList();
+    } catch (UncheckedIOException e) {
+      throw e.getCause();
     }
+  }
+
+  /** A link without a target may lead to a volume that is not mounted. */
+  private static boolean isListed(Path file) {
+    return Presence.mayBeFile(file) || Files.notExists(file) && !DurableFiles.isAbsent(file);
   }
 
   @Override

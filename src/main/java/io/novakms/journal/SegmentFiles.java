@@ -43,6 +43,9 @@ final class SegmentFiles {
   /** The segments that this object has created and not deleted, by number. */
   private final Map<Long, Created> created = new ConcurrentHashMap<>();
 
+  /** The numbers of the segments that this object has opened. */
+  private final Set<Long> opened = ConcurrentHashMap.newKeySet();
+
   /** Whether another program has put a file in the place of the next segment. */
   private volatile boolean isObstructed;
 
@@ -255,7 +258,8 @@ final class SegmentFiles {
    */
   Segment create(long number) throws IOException {
     // Only the first segment replaces a file: the unused one that the loader has checked.
-    if (!created.isEmpty() && !created.containsKey(number) && exists(number)) {
+    boolean wasChecked = created.isEmpty() && opened.contains(number);
+    if (!wasChecked && !created.containsKey(number) && exists(number)) {
       isObstructed = true;
       throw GuardedFile.overwritten(name(number));
     }
@@ -327,7 +331,9 @@ final class SegmentFiles {
   Segment open(long number) throws IOException {
     DiskFile file = disk.open(name(number));
     try {
-      return new Segment(name(number), header(file, number), file, key);
+      Segment segment = new Segment(name(number), header(file, number), file, key);
+      opened.add(number);
+      return segment;
     } catch (IOException e) {
       file.close();
       throw e;

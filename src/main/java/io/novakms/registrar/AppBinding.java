@@ -1,5 +1,6 @@
 package io.novakms.registrar;
 
+import io.novakms.disk.Presence;
 import io.novakms.model.AppId;
 import io.novakms.model.Wallet;
 import io.novakms.registry.AppListing;
@@ -9,7 +10,6 @@ import io.novakms.tool.Arguments;
 import io.novakms.tool.ClusterSettings;
 import io.novakms.tool.Terminal;
 import io.novakms.tool.ToolException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 
@@ -43,7 +43,7 @@ record AppBinding(Owner owner, Arguments arguments, ClusterSettings cluster) {
       return;
     }
     owner.result().put("kms_app_id", app.value());
-    Optional<Path> file = arguments.path("--settings").filter(Files::isRegularFile);
+    Optional<Path> file = arguments.path("--settings").filter(Presence::mayBeFile);
     file.ifPresent(path -> ClusterSettings.addApp(path, app));
     owner.line(
         "done",

@@ -1,6 +1,7 @@
 package io.novakms.registrar;
 
 import io.novakms.config.TypedPath;
+import io.novakms.disk.Presence;
 import io.novakms.model.AppId;
 import io.novakms.model.KmsException;
 import io.novakms.model.Wallet;
@@ -57,6 +58,11 @@ final class Deployment {
     ToolFiles.requireFileName(file);
     if (!Files.isWritable(file.toAbsolutePath().getParent())) {
       throw new ToolException(file + " can't be written: its directory is missing or read-only");
+    }
+    if (Presence.mayBeFile(file)) {
+      throw new ToolException(
+          file
+              + " can't be examined, and may name contracts that are in use; check the disk, or choose another file");
     }
     if (registry.isEmpty() && existingApp.filter(app -> !app.equals(AppId.of(1))).isPresent()) {
       throw new ToolException("--app requires --app-registry, the registry that has the app");

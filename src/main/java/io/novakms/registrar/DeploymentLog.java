@@ -1,6 +1,7 @@
 package io.novakms.registrar;
 
 import io.novakms.disk.DurableFiles;
+import io.novakms.disk.Presence;
 import io.novakms.tool.SettingsFile;
 import io.novakms.tool.ToolException;
 import io.novakms.tool.ToolFiles;
@@ -31,7 +32,7 @@ final class DeploymentLog {
   DeploymentLog(Path settings, String plan) {
     this.file = settings.resolveSibling(settings.getFileName() + ".unfinished");
     this.plan = plan;
-    this.saved = Files.exists(file) ? SettingsFile.read(file) : Map.of();
+    this.saved = Presence.mayBeFile(file) ? SettingsFile.read(file) : Map.of();
     if (!saved.isEmpty() && !plan.equals(saved.get(PLAN))) {
       throw new ToolException(
           file
@@ -53,7 +54,9 @@ final class DeploymentLog {
   void record(String step, String hash) {
     try {
       String earlier =
-          file.toFile().length() > 0 ? Files.readString(file) : PLAN + "=" + plan + "\n";
+          Presence.of(file).filter(found -> found.size() > 0).isPresent()
+              ? Files.readString(file)
+              : PLAN + "=" + plan + "\n";
       DurableFiles.overwriteOnAnyVolume(
           file, (earlier + step + "=" + hash + "\n").getBytes(StandardCharsets.UTF_8));
     } catch (IOException e) {

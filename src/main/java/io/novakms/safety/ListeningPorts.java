@@ -1,5 +1,6 @@
 package io.novakms.safety;
 
+import io.novakms.disk.Presence;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -30,7 +31,7 @@ final class ListeningPorts {
   static SortedSet<Integer> beyondLoopback(Path process) throws IOException {
     Set<String> own = openFiles(process);
     SortedSet<Integer> ports = new TreeSet<>(ports(process.resolve("net/tcp"), own));
-    if (Files.exists(process.resolve("net/tcp6"))) {
+    if (Presence.of(process.resolve("net/tcp6")).isPresent()) {
       ports.addAll(ports(process.resolve("net/tcp6"), own));
     }
     return ports;

@@ -220,4 +220,18 @@ class FileDiskTest {
         .isNotInstanceOf(DiskAccessException.class)
         .hasMessage("a file lock failed (Input/output error)");
   }
+
+  /** A link to itself makes {@code stat} fail, as a failing disk does. */
+  @Test
+  void listsFilesThatCannotBeExaminedButNoDirectories() throws IOException {
+    Path directory = parent.resolve("data").resolve("journal");
+    Files.createSymbolicLink(directory.resolve("failing"), Path.of("failing"));
+    Files.createSymbolicLink(directory.resolve("unmounted"), parent.resolve("volume/file"));
+    Files.createDirectory(directory.resolve("audit"));
+
+    assertThat(disk.list()).containsExactlyInAnyOrder("failing", "unmounted");
+    assertThat(new SmallFile(disk, "failing").isMissing()).isFalse();
+    assertThatExceptionOfType(IOException.class)
+        .isThrownBy(() -> new SmallFile(disk, "failing").read(1));
+  }
 }

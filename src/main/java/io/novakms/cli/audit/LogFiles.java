@@ -1,6 +1,7 @@
 package io.novakms.cli.audit;
 
 import io.novakms.config.TypedPath;
+import io.novakms.disk.Presence;
 import io.novakms.tool.SettingsFile;
 import io.novakms.tool.ToolException;
 import java.io.Closeable;
@@ -144,7 +145,7 @@ final class LogFiles implements Closeable {
       return Stream.of(argument);
     }
     Path settings = argument.resolve(NODE_SETTINGS);
-    if (!Files.exists(settings)) {
+    if (Files.notExists(settings)) {
       return list(argument, "");
     }
     Map<String, String> values = SettingsFile.read(settings);
@@ -171,7 +172,7 @@ final class LogFiles implements Closeable {
     try (Stream<Path> entries = Files.list(directory)) {
       List<Path> files =
           entries
-              .filter(Files::isRegularFile)
+              .filter(Presence::mayBeFile)
               .filter(file -> file.getFileName().toString().startsWith(namePrefix))
               .filter(file -> !file.toString().endsWith(".lck"))
               .sorted()

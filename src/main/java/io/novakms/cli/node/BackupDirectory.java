@@ -3,6 +3,8 @@ package io.novakms.cli.node;
 import io.novakms.cli.CommandException;
 import io.novakms.cli.ExitCode;
 import io.novakms.cli.Output;
+import io.novakms.disk.DiskFault;
+import io.novakms.disk.Presence;
 import io.novakms.journal.BackupNames;
 import io.novakms.journal.SavedBackup;
 import io.novakms.model.SecretHash;
@@ -12,6 +14,7 @@ import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributes;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
@@ -130,7 +133,7 @@ record BackupDirectory(Path path) {
   private List<String> names(LinkOption... links) throws IOException {
     try (Stream<Path> files = Files.list(path)) {
       return files
-          .filter(file -> Files.isRegularFile(file, links))
+          .filter(file -> Presence.mayBeFile(file, links))
           .map(file -> file.getFileName().toString())
           .sorted()
           .toList();
@@ -138,7 +141,13 @@ record BackupDirectory(Path path) {
   }
 
   private boolean isEmpty(String name) {
-    return SavedBackup.isEmpty(path.resolve(name).toFile().length());
+    Path file = path.resolve(name);
+    try {
+      return SavedBackup.isEmpty(Presence.of(file).map(BasicFileAttributes::size).orElse(0L));
+    } catch (IOException e) {
+      throw new ToolException(
+          file + " cannot be examined (" + DiskFault.reason(e) + "). Check the disk");
+    }
   }
 
   private record Candidate(String name, SavedBackup header) {

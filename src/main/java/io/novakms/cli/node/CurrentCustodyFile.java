@@ -46,7 +46,7 @@ record CurrentCustodyFile(Path target, Output output) {
             status.get("custody_file").asText().getBytes(StandardCharsets.UTF_8),
             "The node's response");
     List<OriginRecord> origins = origins(node);
-    if (!Files.exists(target)) {
+    if (Files.notExists(target)) {
       NewFile.replace(target, CustodyOrigins.copyOf(current, origins));
       return;
     }

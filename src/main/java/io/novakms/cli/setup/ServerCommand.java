@@ -6,6 +6,7 @@ import io.novakms.cli.ExitCode;
 import io.novakms.cli.RunnableJar;
 import io.novakms.cli.Subcommand;
 import io.novakms.config.NodeFile;
+import io.novakms.disk.Presence;
 import io.novakms.tool.SettingsFile;
 import io.novakms.tool.ToolException;
 import java.io.IOException;
@@ -73,7 +74,7 @@ public final class ServerCommand extends Subcommand {
     }
     Path file = directory.resolve(NodeDirectory.SETTINGS);
     // A pipe, as from a password manager, can be read only once.
-    boolean nodeReadsFile = Files.isRegularFile(file);
+    boolean nodeReadsFile = Presence.mayBeFile(file);
     Map<String, String> environment = environment(file, nodeReadsFile);
     refuseRootInOthersDirectory();
     List<String> options = new ArrayList<>(List.of("-Xmx" + heap, "-XX:+ExitOnOutOfMemoryError"));

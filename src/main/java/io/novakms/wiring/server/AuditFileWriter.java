@@ -1,6 +1,7 @@
 package io.novakms.wiring.server;
 
 import io.novakms.disk.DurableFiles;
+import io.novakms.disk.Presence;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.channels.FileChannel;
@@ -68,7 +69,7 @@ final class AuditFileWriter {
   void rotate() throws IOException {
     stream.close();
     int free = 0;
-    while (free < AuditFiles.COUNT - 1 && Files.exists(files.numbered(free))) {
+    while (free < AuditFiles.COUNT - 1 && Presence.of(files.numbered(free)).isPresent()) {
       free++;
     }
     for (int number = free; number > 0; number--) {

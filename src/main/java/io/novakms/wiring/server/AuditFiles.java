@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.audit.AuditOutput.Position;
 import io.novakms.crypto.StrictJson;
+import io.novakms.disk.Presence;
 import io.novakms.model.KmsException;
 import java.io.IOException;
 import java.io.InputStream;
@@ -52,7 +53,7 @@ record AuditFiles(Path base) {
 
   /** Returns the files that exist, the newest first. */
   List<Path> existing() {
-    return IntStream.range(0, COUNT).mapToObj(this::numbered).filter(Files::isRegularFile).toList();
+    return IntStream.range(0, COUNT).mapToObj(this::numbered).filter(Presence::mayBeFile).toList();
   }
 
   /** Returns whether a crash or a full disk has left the newest file in the middle of a line. */

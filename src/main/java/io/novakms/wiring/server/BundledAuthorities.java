@@ -2,6 +2,7 @@ package io.novakms.wiring.server;
 
 import io.novakms.crypto.KeyStores;
 import io.novakms.diagnostics.LogContext;
+import io.novakms.disk.Presence;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.nio.file.FileSystem;
@@ -48,7 +49,7 @@ final class BundledAuthorities {
       }
       Path ofDomain = Path.of(System.getProperty("com.sun.aas.instanceRoot"), "config/cacerts.p12");
       if (PayaraProperties.isMicro()
-          || !Files.exists(ofDomain)
+          || Presence.of(ofDomain).isEmpty()
           || !Files.isSameFile(Path.of(configured), ofDomain)) {
         return authority -> false;
       }

@@ -130,6 +130,17 @@ class BackupCommandsTest {
   }
 
   @Test
+  void restoreDoesNotPassOverABackupThatCannotBeExamined() throws IOException {
+    download();
+    Files.createSymbolicLink(backups.resolve("newest.backup"), Path.of("newest.backup"));
+
+    Result result = run("restore", "--upload", backups, "--dry-run");
+
+    assertThat(result.status()).isEqualTo(2);
+    assertThat(result.err()).contains("newest.backup cannot be read");
+  }
+
+  @Test
   void emptyBackupsNeitherDeleteNorHideTheOneWithValues() throws IOException {
     assertThat(run("restore", "--upload", backups).err()).contains("no *.backup file");
     Path good = download();

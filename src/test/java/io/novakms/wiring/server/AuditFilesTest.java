@@ -1,6 +1,7 @@
 package io.novakms.wiring.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIOException;
 import static org.awaitility.Awaitility.await;
 
 import io.novakms.audit.AuditOutput;
@@ -70,6 +71,17 @@ class AuditFilesTest {
     for (Path file : files.existing()) {
       assertThat(mode(file)).isEqualTo("rw-------");
     }
+  }
+
+  @Test
+  void rotationDoesNotReplaceAFileThatCannotBeExamined() throws IOException {
+    AuditFileWriter writer = new AuditFileWriter(files);
+    Path failing = Files.createSymbolicLink(files.numbered(1), files.numbered(1));
+
+    assertThatIOException().isThrownBy(writer::rotate);
+    writer.close();
+
+    assertThat(failing).isSymbolicLink();
   }
 
   @Test
