@@ -3936,7 +3936,7 @@ components:
         algorithm:
           description: What the key signs with
           type: string
-          enum: [secp256k1, p256, ed25519]
+          enum: [secp256k1, p256, p384, ed25519, ml-dsa-65, ml-dsa-87]
           default: secp256k1
         policy: {$ref: "#/components/schemas/KeyPolicy", description: The key's policy}
         generation: {$ref: "#/components/schemas/Generation", description: 0 by default}
@@ -3962,9 +3962,12 @@ components:
         algorithm: {description: What the key signs with, type: string}
         public_key:
           description: >-
-            Hex of the public key: an uncompressed point (SEC 1), 65 bytes; of Ed25519 32 bytes
+            Hex of the public key: an uncompressed point (SEC 1) of 65 bytes, or 97 for P-384;
+            32 bytes for Ed25519, 1,952 for ML-DSA-65 and 2,592 for ML-DSA-87
           type: string
-          pattern: "^([0-9a-f]{130}|[0-9a-f]{64})$"
+          anyOf:
+            - pattern: "^([0-9a-f]{130}|[0-9a-f]{64})$"
+            - pattern: "^([0-9a-f]{194}|[0-9a-f]{3904}|[0-9a-f]{5184})$"
         address:
           description: The Ethereum address; of secp256k1 only
           type: string
@@ -4525,12 +4528,12 @@ components:
         algorithm:
           description: What the key signs with
           type: string
-          enum: [secp256k1, p256, ed25519]
+          enum: [secp256k1, p256, p384, ed25519, ml-dsa-65, ml-dsa-87]
           default: secp256k1
         message:
           description: >-
-            A text. secp256k1 signs it as `personal_sign` does (EIP-191), P-256 its SHA-256, Ed25519
-            the text itself
+            A text. secp256k1 signs it as `personal_sign` does (EIP-191), P-256 its SHA-256, P-384
+            its SHA-384, and Ed25519 and ML-DSA (pure, with an empty context) the text itself
           type: string
         message_base64:
           description: The same, of bytes in Base64
@@ -4538,9 +4541,13 @@ components:
           format: binary
           pattern: "^([A-Za-z0-9+/]{4})*([A-Za-z0-9+/]{2}==|[A-Za-z0-9+/]{3}=)?$"
         digest:
-          description: Hex of a hash of 32 bytes, signed as it is; not for Ed25519
+          description: >-
+            Hex of a hash that is signed as it is: 32 bytes, or 48 for P-384. For ML-DSA, the 64
+            bytes of the external mu (FIPS 204). Not for Ed25519
           type: string
-          pattern: "^(0[xX])?[0-9a-fA-F]{64}$"
+          anyOf:
+            - pattern: "^(0[xX])?[0-9a-fA-F]{64}$"
+            - pattern: "^(0[xX])?([0-9a-fA-F]{96}|[0-9a-fA-F]{128})$"
         typed_data:
           description: >-
             Typed data of EIP-712 for secp256k1: `types`, `primaryType`, `domain` and `message`.
@@ -4576,13 +4583,15 @@ components:
         key: {description: As it was asked for, type: string}
         algorithm: {description: What the key signs with, type: string}
         digest:
-          description: Hex of the hash that was signed; not of Ed25519, which signs the message
+          description: Hex of the digest that was signed; absent if Ed25519 or ML-DSA signed a message
           type: string
-          pattern: "^[0-9a-f]{64}$"
+          anyOf:
+            - pattern: "^[0-9a-f]{64}$"
+            - pattern: "^([0-9a-f]{96}|[0-9a-f]{128})$"
         signature:
           description: >-
-            Of secp256k1 r, s (in the lower half) and v (27 or 28), 65 bytes; of P-256 DER; of
-            Ed25519 64 bytes
+            Of secp256k1 r, s (in the lower half) and v (27 or 28), 65 bytes; of P-256 and P-384
+            DER; of Ed25519 64 bytes; of ML-DSA-65 3,309 bytes, and of ML-DSA-87 4,627
           type: string
           pattern: "^0x([0-9a-f]{2})+$"
         raw_transaction:

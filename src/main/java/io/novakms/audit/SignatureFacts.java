@@ -7,7 +7,7 @@ import java.util.Optional;
  * What ties a released signature to a transaction on a chain. Each of these reveals the signing
  * address to a reader who watches that chain, and so would its hash.
  *
- * @param digest the signed hash; empty for Ed25519, which signs the message itself
+ * @param digest the signed hash; empty if Ed25519 or ML-DSA signed a message itself
  * @param signer the key's Ethereum address
  */
 public record SignatureFacts(

@@ -31,20 +31,39 @@ public final class Input {
    * @throws ToolException if they can't be read, or there are more than {@code maxBytes}
    */
   public byte[] bytes(Path file, int maxBytes) {
-    boolean isPiped = file.equals(STANDARD_INPUT);
-    String source = isPiped ? "standard input" : file.toString();
     // A named pipe has no size, so the limit applies while reading.
-    try (InputStream opened = isPiped ? null : Files.newInputStream(file)) {
-      byte[] bytes = (isPiped ? shell.in() : opened).readNBytes(maxBytes + 1);
-      if (bytes.length > maxBytes) {
-        throw new ToolException(source + " is longer than the limit of " + maxBytes + " bytes");
-      }
-      return bytes;
-    } catch (NoSuchFileException e) {
-      throw new ToolException(source + " does not exist");
-    } catch (IOException e) {
-      throw new ToolException(source + " can't be read");
+    byte[] bytes = read(file, in -> in.readNBytes(maxBytes + 1));
+    if (bytes.length > maxBytes) {
+      throw new ToolException(nameOf(file) + " is longer than the limit of " + maxBytes + " bytes");
     }
+    return bytes;
+  }
+
+  /** Computes a result from a stream, which it does not close. */
+  public interface StreamReader<T> {
+    /** Returns the result for {@code in}. */
+    T read(InputStream in) throws IOException;
+  }
+
+  /**
+   * Returns the result of {@code reader} for {@code file}, or for standard input if it is {@code
+   * -}.
+   *
+   * @throws ToolException if it can't be read
+   */
+  public <T> T read(Path file, StreamReader<T> reader) {
+    boolean isPiped = file.equals(STANDARD_INPUT);
+    try (InputStream opened = isPiped ? null : Files.newInputStream(file)) {
+      return reader.read(isPiped ? shell.in() : opened);
+    } catch (NoSuchFileException e) {
+      throw new ToolException(nameOf(file) + " does not exist");
+    } catch (IOException e) {
+      throw new ToolException(nameOf(file) + " can't be read");
+    }
+  }
+
+  private static String nameOf(Path file) {
+    return file.equals(STANDARD_INPUT) ? "standard input" : file.toString();
   }
 
   /**

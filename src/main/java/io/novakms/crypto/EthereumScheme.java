@@ -12,7 +12,7 @@ final class EthereumScheme implements SigningScheme {
 
   @Override
   public int materialBytes() {
-    return SCALAR_MATERIAL_BYTES;
+    return Secp256k1.SCALAR_BYTES + EXTRA_MATERIAL_BYTES;
   }
 
   @Override

@@ -18,7 +18,7 @@ public final class SigningKey implements AutoCloseable {
     this.privateKey = scheme.privateKey(material);
   }
 
-  /** An uncompressed point (SEC 1), 65 bytes; of Ed25519 the 32 bytes of RFC 8032. */
+  /** Returns an uncompressed point (SEC 1), or the encoding of RFC 8032 or FIPS 204. */
   public byte[] publicKey() {
     return scheme.publicKey(privateKey);
   }
@@ -33,15 +33,25 @@ public final class SigningKey implements AutoCloseable {
   }
 
   /**
-   * Signs {@code input}; the same input gives the same signature (RFC 6979, RFC 8032).
+   * Signs {@code input}; the same input gives the same signature (RFC 6979, RFC 8032, FIPS 204).
    *
-   * @param input a hash of 32 bytes; for Ed25519 the whole message
-   * @return of secp256k1 r, s in the lower half, and v 27 or 28, 65 bytes; of P-256 DER of r and s;
-   *     of Ed25519 64 bytes
+   * @param input for ECDSA a hash as long as the curve's order; otherwise the whole message
+   * @return of secp256k1 r, s in the lower half, and v 27 or 28, 65 bytes; of P-256 and P-384 DER
+   *     of r and s; otherwise the encoding of RFC 8032 or FIPS 204
    * @throws IllegalArgumentException where a hash has another length
    */
   public byte[] sign(byte[] input) {
     return scheme.sign(input, privateKey);
+  }
+
+  /**
+   * Signs a digest that the caller computed: a hash for ECDSA, and the external mu for ML-DSA. The
+   * result equals the signature of the message behind it. Ed25519 has no such form.
+   *
+   * @throws IllegalArgumentException unless it has {@link SigningAlgorithm#digestBytes} bytes
+   */
+  public byte[] signDigest(byte[] digest) {
+    return scheme.signDigest(digest, privateKey);
   }
 
   /** Overwrites the private key. */

@@ -5,13 +5,13 @@ import org.bouncycastle.util.BigIntegers;
 
 /** The arithmetic behind a {@link SigningAlgorithm}. Keeps no key. */
 interface SigningScheme {
-  /** Bytes of HKDF output that make a private key on a curve whose order has 32 bytes. */
-  int SCALAR_MATERIAL_BYTES = 48;
+  /** How many bytes of HKDF output a private key on a curve takes beyond those of the order. */
+  int EXTRA_MATERIAL_BYTES = 16;
 
   /** How many bytes of HKDF output a private key is made of. */
   int materialBytes();
 
-  /** The private key that {@code material} makes: a new array of 32 bytes. */
+  /** The private key that {@code material} makes: a new array. */
   byte[] privateKey(byte[] material);
 
   /** The public key of {@code privateKey}, as {@link SigningKey#publicKey} gives it. */
@@ -20,6 +20,19 @@ interface SigningScheme {
   /** See {@link SigningKey#sign}. */
   byte[] sign(byte[] input, byte[] privateKey);
 
+  /** See {@link SigningKey#signDigest}. */
+  default byte[] signDigest(byte[] digest, byte[] privateKey) {
+    return sign(digest, privateKey);
+  }
+
+  /** Throws an {@link IllegalArgumentException} unless {@code digest} has {@code length} bytes. */
+  static void requireDigest(byte[] digest, int length) {
+    if (digest.length != length) {
+      throw new IllegalArgumentException(
+          "a digest must have " + length + " bytes, not " + digest.length);
+    }
+  }
+
   /**
    * A private key from 1 to {@code order} - 1. With 16 bytes more than the order has, no key is
    * noticeably likelier than another.
@@ -27,6 +40,7 @@ interface SigningScheme {
   static byte[] scalar(byte[] material, BigInteger order) {
     BigInteger most = order.subtract(BigInteger.ONE);
     return BigIntegers.asUnsignedByteArray(
-        Secp256k1.SCALAR_BYTES, new BigInteger(1, material).mod(most).add(BigInteger.ONE));
+        BigIntegers.getUnsignedByteLength(order),
+        new BigInteger(1, material).mod(most).add(BigInteger.ONE));
   }
 }

@@ -2,8 +2,10 @@ package io.novakms.signing;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.crypto.Eip191;
+import io.novakms.crypto.MessageDigests;
 import io.novakms.crypto.Sha256;
 import io.novakms.crypto.SigningAlgorithm;
+import io.novakms.crypto.SigningKey;
 import io.novakms.model.KmsException;
 import java.util.Locale;
 
@@ -13,7 +15,7 @@ import java.util.Locale;
  */
 public sealed interface Signable
     permits Signable.Message, Signable.Digest, TypedData, EthereumTransaction, Authorization {
-  /** The length of a digest. */
+  /** The length of a digest for secp256k1. */
   int DIGEST_BYTES = 32;
 
   /** What can be signed. */
@@ -33,7 +35,7 @@ public sealed interface Signable
     public boolean isFor(SigningAlgorithm algorithm) {
       return switch (this) {
         case MESSAGE -> true;
-        case DIGEST -> algorithm != SigningAlgorithm.ED25519;
+        case DIGEST -> algorithm.digestBytes() > 0;
         case TYPED_DATA, TRANSACTION, AUTHORIZATION -> algorithm == SigningAlgorithm.SECP256K1;
       };
     }
@@ -55,24 +57,35 @@ public sealed interface Signable
     public Kind kind() {
       return Kind.DIGEST;
     }
+
+    @Override
+    public byte[] signWith(SigningKey key) {
+      return key.signDigest(input);
+    }
   }
 
   /** Returns what this is. */
   Kind kind();
 
-  /** Returns what the algorithm signs: a hash of 32 bytes, or for Ed25519 the whole message. */
+  /** Returns what the algorithm signs: a digest, or a whole message for Ed25519 and ML-DSA. */
   byte[] input();
+
+  /** Returns the signature of this by {@code key}. */
+  default byte[] signWith(SigningKey key) {
+    return key.sign(input());
+  }
 
   /**
    * A message: for secp256k1 as {@code personal_sign} signs it (EIP-191), for P-256 its SHA-256,
-   * for Ed25519 itself.
+   * for P-384 its SHA-384, and otherwise itself.
    */
   static Signable message(SigningAlgorithm algorithm, byte[] message) {
     byte[] input =
         switch (algorithm) {
           case SECP256K1 -> Eip191.hash(message);
           case P256 -> Sha256.of(message);
-          case ED25519 -> message;
+          case P384 -> MessageDigests.sha384(message);
+          case ED25519, ML_DSA_65, ML_DSA_87 -> message;
         };
     return new Message(message, input);
   }
@@ -83,9 +96,9 @@ public sealed interface Signable
    * @throws KmsException BAD_REQUEST, with the field's name, if something in it is unknown, missing
    *     or out of range; TOO_LARGE if a transaction is too large
    */
-  static Signable parse(Kind kind, JsonNode json) {
+  static Signable parse(SigningAlgorithm algorithm, Kind kind, JsonNode json) {
     return switch (kind) {
-      case DIGEST -> new Digest(Values.bytes(kind.word(), json, DIGEST_BYTES));
+      case DIGEST -> new Digest(Values.bytes(kind.word(), json, algorithm.digestBytes()));
       case TYPED_DATA -> TypedData.parse(json);
       case TRANSACTION -> EthereumTransaction.parse(json);
       case AUTHORIZATION -> Authorization.parse(json);

@@ -345,6 +345,7 @@ class BudgetSafeguardsTest {
   private static Signable transaction(int chainId, int nonce, int value) {
     ObjectNode json =
         new Payments("key", 100, 60).pay(nonce, value).withObjectProperty("transaction");
-    return Signable.parse(Signable.Kind.TRANSACTION, json.put("chainId", chainId));
+    return Signable.parse(
+        SigningAlgorithm.SECP256K1, Signable.Kind.TRANSACTION, json.put("chainId", chainId));
   }
 }

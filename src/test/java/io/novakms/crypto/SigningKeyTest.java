@@ -57,7 +57,7 @@ class SigningKeyTest {
             switch (algorithm) {
               case SECP256K1 -> Eip191.hash(message);
               case P256 -> Sha256.of(message);
-              case ED25519 -> message;
+              default -> message;
             };
         assertThat(Hex.encodePrefixed(key.sign(input)))
             .isEqualTo(text(vector, "message_signature"));
@@ -85,6 +85,47 @@ class SigningKeyTest {
 
     // DER writes a zero before a first bit that is set.
     assertThat(der).contains("022100" + r).endsWith(s);
+  }
+
+  /** RFC 6979, appendix A.2.6, with SHA-384. */
+  @Test
+  void signatureOnP384IsThatOfTheRfc() {
+    byte[] key =
+        Hex.decode(
+            "6b9d3dad2e1b8c1c05b19875b6659f4de23c3b667bf297ba"
+                + "9aa47740787137d896d5724e4c70a825f872c9ea60d2edf5");
+    byte[] hash = MessageDigests.sha384("sample".getBytes(StandardCharsets.UTF_8));
+
+    assertThat(Hex.encode(SigningAlgorithm.P384.scheme(providers).sign(hash, key)))
+        .isEqualTo(
+            "3066023100"
+                + "94edbb92a5ecb8aad4736e56c691916b3f88140666ce9fa7"
+                + "3d64c4ea95ad133c81a648152e44acf96e36dd1e80fabe46"
+                + "023100"
+                + "99ef4aeb15f178cea1fe40db2603138f130e740a19624526"
+                + "203b6351d0a3a94fa329c145786e679e7b82c71a38628ac8");
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"P384", "ML_DSA_65", "ML_DSA_87"})
+  void digestOfAnotherLengthIsNotSigned(SigningAlgorithm algorithm) {
+    try (SigningKey key = key(algorithm, "k")) {
+      for (int length : new int[] {32, algorithm.digestBytes() + 1}) {
+        assertThatIllegalArgumentException().isThrownBy(() -> key.signDigest(new byte[length]));
+      }
+    }
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void keyIsUnchangedByItsUse(SigningAlgorithm algorithm) {
+    byte[] input = new byte[algorithm.digestBytes()];
+    try (SigningKey key = key(algorithm, "k")) {
+      byte[] publicKey = key.publicKey();
+
+      assertThat(key.sign(input)).isEqualTo(key.sign(input));
+      assertThat(key.publicKey()).isEqualTo(publicKey);
+    }
   }
 
   /** RFC 8032, section 7.1, tests 1 and 2. */

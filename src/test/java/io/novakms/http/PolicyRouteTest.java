@@ -245,7 +245,7 @@ class PolicyRouteTest extends ServedApp {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"secp256k1", "p256", "ed25519"})
+  @ValueSource(strings = {"secp256k1", "p256", "p384", "ed25519", "ml-dsa-65", "ml-dsa-87"})
   void callersRestrictSigningButNotThePublicKey(String algorithm) {
     runs(app, new AppVersion(BigInteger.TWO, "0x", BigInteger.valueOf(NOW)));
     ObjectNode request = with(TIME_LOCK).put("algorithm", algorithm).put("message", "m");
@@ -266,6 +266,9 @@ class PolicyRouteTest extends ServedApp {
     DERIVE + ", secp256k1",
     SIGN + ", p256",
     SIGN + ", ed25519",
+    SIGN + ", p384",
+    SIGN + ", ml-dsa-65",
+    PUBLIC_KEY + ", ml-dsa-87",
     PUBLIC_KEY + ", p256",
     PUBLIC_KEY + ", ed25519"
   })

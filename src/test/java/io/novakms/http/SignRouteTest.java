@@ -16,6 +16,7 @@ import io.novakms.Vectors;
 import io.novakms.crypto.CryptoProviders;
 import io.novakms.crypto.Eip191;
 import io.novakms.crypto.Keccak;
+import io.novakms.crypto.SigningAlgorithm;
 import io.novakms.crypto.StrictJson;
 import io.novakms.crypto.WalletKey;
 import io.novakms.crypto.WalletSignature;
@@ -33,6 +34,7 @@ import java.nio.file.Path;
 import java.util.Base64;
 import java.util.List;
 import java.util.stream.Stream;
+import java.util.stream.StreamSupport;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -87,6 +89,62 @@ class SignRouteTest extends ServedApp {
             .isEqualTo(vector.path(kind + "_signature"));
       }
     }
+  }
+
+  static Stream<JsonNode> keysOfOutsideLibraries() throws IOException {
+    JsonNode file =
+        StrictJson.object(
+            Files.readString(Path.of("src/test/resources/vectors/signing-algorithms.json")));
+    return StreamSupport.stream(file.get("keys").spliterator(), false)
+        .map(key -> ((ObjectNode) key).set("master_secret", file.get("master_secret")));
+  }
+
+  @ParameterizedTest(name = "{index}")
+  @MethodSource("keysOfOutsideLibraries")
+  void messageAndItsDigestGetTheSignatureThatOutsideLibrariesCompute(JsonNode vector) {
+    restartAsIn(vector);
+    ObjectNode asked = vector.<ObjectNode>deepCopy().retain("key", "algorithm");
+
+    JsonNode key = app.call("POST", PUBLIC_KEY, asked);
+    JsonNode ofMessage =
+        app.call("POST", SIGN, asked.deepCopy().set("message", vector.get("message")));
+    JsonNode ofDigest =
+        app.call("POST", SIGN, asked.deepCopy().set("digest", vector.get("digest")));
+
+    assertThat(key.get("public_key")).isEqualTo(vector.get("public_key"));
+    assertThat(key.has("address")).isFalse();
+    assertThat(ofMessage.get("signature")).isEqualTo(vector.get("signature"));
+    assertThat(ofDigest.get("signature")).isEqualTo(vector.get("signature"));
+    assertThat(ofDigest.get("digest")).isEqualTo(vector.get("digest"));
+    assertThat(ofMessage.get("digest"))
+        .isEqualTo(vector.get("algorithm").asText().equals("p384") ? vector.get("digest") : null);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "secp256k1, 48, 32",
+    "p256, 64, 32",
+    "p384, 32, 48",
+    "ml-dsa-65, 32, 64",
+    "ml-dsa-87, 48, 64"
+  })
+  void digestForAnotherAlgorithmIsRefused(String algorithm, int given, int required) {
+    ObjectNode request = object().put("key", "k").put("algorithm", algorithm);
+
+    assertRefused(
+        app.send("POST", SIGN, request.put("digest", "ab".repeat(given))),
+        400,
+        "bad_request",
+        "'digest' has to be " + required + " bytes in hex, not " + given);
+  }
+
+  @Test
+  void refusalOfAnUnknownAlgorithmNamesAllKnownOnes() {
+    TestApp.Exchange refused =
+        app.send("POST", PUBLIC_KEY, object().put("key", "k").put("algorithm", "ml-dsa-44"));
+
+    assertThat(refused.answer().body())
+        .contains(Stream.of(SigningAlgorithm.values()).map(SigningAlgorithm::word).toList());
   }
 
   /** Requests as libraries produce them, with the digests that eth-account computes. */

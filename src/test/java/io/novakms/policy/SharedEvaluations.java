@@ -81,7 +81,10 @@ public final class SharedEvaluations implements Supplier<List<String>> {
     return kind.equals("message")
         ? Signable.message(
             SigningAlgorithm.SECP256K1, content.textValue().getBytes(StandardCharsets.UTF_8))
-        : Signable.parse(Signable.Kind.valueOf(kind.toUpperCase(Locale.ROOT)), content);
+        : Signable.parse(
+            SigningAlgorithm.SECP256K1,
+            Signable.Kind.valueOf(kind.toUpperCase(Locale.ROOT)),
+            content);
   }
 
   private static boolean isAllowed(JsonNode example) {

@@ -7,6 +7,8 @@ import io.novakms.caller.ClusterCaller;
 import io.novakms.cli.Output;
 import io.novakms.cli.keys.GenerationOption;
 import io.novakms.cli.keys.JsonFile;
+import io.novakms.crypto.MessageDigests;
+import io.novakms.crypto.SigningAlgorithm;
 import io.novakms.model.Hex;
 import io.novakms.tool.ToolException;
 import java.nio.file.Path;
@@ -28,7 +30,7 @@ import picocli.CommandLine.Parameters;
     footer = {
       "  nova-kms sign treasury --message 'hello'",
       "  nova-kms sign treasury --transaction transfer.json --json",
-      "  nova-kms sign release --algorithm ed25519 --file notes.txt"
+      "  nova-kms sign release --algorithm ml-dsa-87 --file release.tar --raw > release.sig"
     })
 public final class SignCommand extends AppCommand {
   @Parameters(paramLabel = "KEY", description = "The signing key's name.")
@@ -41,7 +43,7 @@ public final class SignCommand extends AppCommand {
       names = "--algorithm",
       paramLabel = "NAME",
       defaultValue = "secp256k1",
-      description = "secp256k1, p256 or ed25519. Default: ${DEFAULT-VALUE}.")
+      description = SigningAlgorithm.WORDS + ". Default: ${DEFAULT-VALUE}.")
   private String algorithm;
 
   @Option(names = "--policy", paramLabel = "FILE", description = "The key's policy, in JSON.")
@@ -60,10 +62,14 @@ public final class SignCommand extends AppCommand {
     @Option(
         names = "--file",
         paramLabel = "FILE",
-        description = "The bytes of a file. For a large one, sign its hash with --digest.")
+        description =
+            "The bytes of a file, of any size. With secp256k1 and ed25519, it must fit into a request.")
     private Path file;
 
-    @Option(names = "--digest", paramLabel = "HEX", description = "A hash of 32 bytes.")
+    @Option(
+        names = "--digest",
+        paramLabel = "HEX",
+        description = "A hash of 32 bytes, of 48 for p384, or the 64 of ML-DSA's external mu.")
     private String digest;
 
     @Option(names = "--typed-data", paramLabel = "FILE", description = "EIP-712 data, in JSON.")
@@ -89,9 +95,16 @@ public final class SignCommand extends AppCommand {
     if (policy != null) {
       identity.set("policy", json(policy));
     }
-    ObjectNode request = withPayload(identity.deepCopy());
+    Optional<SigningAlgorithm> hashing =
+        SigningAlgorithm.of(algorithm)
+            .filter(known -> payload.file != null && MessageDigests.supports(known));
+    ObjectNode request = identity.deepCopy();
+    if (hashing.isEmpty()) {
+      addPayload(request);
+    }
     JsonNode signer =
         generation.checked(nodes.call("POST", "/kms/public-key", Optional.of(identity)));
+    hashing.ifPresent(known -> request.put("digest", digestOfFile(known, signer)));
     JsonNode signed =
         generation.checked(
             identity.path("policy").has("budgets")
@@ -108,23 +121,26 @@ public final class SignCommand extends AppCommand {
     output().result(result.setAll(shown(signed)));
   }
 
-  private ObjectNode withPayload(ObjectNode request) {
+  private String digestOfFile(SigningAlgorithm known, JsonNode signer) {
+    byte[] publicKey = Hex.decode(signer.required("public_key").asText());
+    return Hex.encode(input().read(payload.file, in -> MessageDigests.of(known, publicKey, in)));
+  }
+
+  private void addPayload(ObjectNode request) {
     if (payload.message != null) {
-      return request.put("message", payload.message);
-    }
-    if (payload.file != null) {
+      request.put("message", payload.message);
+    } else if (payload.file != null) {
       byte[] bytes = input().bytes(payload.file, MAX_INPUT_BYTES);
-      return request.put("message_base64", Base64.getEncoder().encodeToString(bytes));
+      request.put("message_base64", Base64.getEncoder().encodeToString(bytes));
+    } else if (payload.digest != null) {
+      request.put("digest", payload.digest);
+    } else if (payload.typedData != null) {
+      request.set("typed_data", json(payload.typedData));
+    } else if (payload.transaction != null) {
+      request.set("transaction", json(payload.transaction));
+    } else {
+      request.set("authorization", json(payload.authorization));
     }
-    if (payload.digest != null) {
-      return request.put("digest", payload.digest);
-    }
-    if (payload.typedData != null) {
-      return request.set("typed_data", json(payload.typedData));
-    }
-    return payload.transaction != null
-        ? request.set("transaction", json(payload.transaction))
-        : request.set("authorization", json(payload.authorization));
   }
 
   private JsonNode json(Path file) {

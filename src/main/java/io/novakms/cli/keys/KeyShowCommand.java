@@ -18,11 +18,14 @@ import io.novakms.tool.ToolException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import picocli.CommandLine.TypeConversionException;
 
 /** Fetches the proof of a signing key for an app's admin, and verifies it. */
 @Command(
@@ -35,7 +38,7 @@ import picocli.CommandLine.Parameters;
     footer = {
       "  nova-kms key show treasury --app 2 --key owner.json",
       "  nova-kms key show treasury --app 2 --policy policy.json --json > proof.json",
-      "  nova-kms key show release --app 2 --algorithm p256 --pem > release.pem"
+      "  nova-kms key show release --app 2 --algorithm ml-dsa-87 --pem > release.pem"
     })
 final class KeyShowCommand extends Subcommand {
   @Parameters(paramLabel = "NAME", description = "The name of the signing key.")
@@ -47,7 +50,8 @@ final class KeyShowCommand extends Subcommand {
   @Option(
       names = "--algorithm",
       paramLabel = "NAME",
-      description = "secp256k1 (default), p256 or ed25519.")
+      converter = AlgorithmName.class,
+      description = SigningAlgorithm.WORDS + ". Default: secp256k1.")
   private SigningAlgorithm algorithm = SigningAlgorithm.SECP256K1;
 
   @Option(names = "--policy", paramLabel = "FILE", description = "The key's policy.")
@@ -62,6 +66,15 @@ final class KeyShowCommand extends Subcommand {
   @Mixin private ClusterOptions cluster;
   @Mixin private PinOption pin;
   @Mixin private WalletOptions wallet;
+
+  /** Reads an algorithm's name on the wire, in any case. */
+  static final class AlgorithmName implements ITypeConverter<SigningAlgorithm> {
+    @Override
+    public SigningAlgorithm convert(String name) {
+      return SigningAlgorithm.of(name.toLowerCase(Locale.ROOT))
+          .orElseThrow(() -> new TypeConversionException("it must be " + SigningAlgorithm.WORDS));
+    }
+  }
 
   @Override
   protected ExitCode run() {

@@ -44,6 +44,9 @@ import java.util.Optional;
  */
 @Dependent
 public class KeyOperations {
+  /** The keys and signatures of curves are shorter, and are not reserved individually. */
+  private static final int LONG_TEXT = 256;
+
   private final ChainFacts chain;
   private final Clock clock;
   private final NodeMetrics metrics;
@@ -103,6 +106,7 @@ public class KeyOperations {
     try (SigningKey key = scope.signingKey(asked.algorithm(), asked.key())) {
       publicKey = PublicKeyResponse.of(app, asked, key);
     }
+    reserveIfLong(request, publicKey.publicKey());
     ObjectNode response = scope.echoedIn(publicKey);
     if (scope.policy().isPresent()) {
       request.reserveTexts(Policy.MAX_BYTES);
@@ -161,11 +165,18 @@ public class KeyOperations {
         // The response holds the transaction in hex.
         request.reserveTexts(2L * transaction.length());
       }
-      signed = SignResponse.of(app, asked, signable, key.sign(signable.input()));
+      signed = SignResponse.of(app, asked, signable, signable.signWith(key));
+      reserveIfLong(request, signed.signature());
       request.audit().signed(() -> signed.facts(key.address(), scope.policy()));
     }
     ObjectNode response = scope.echoedIn(signed);
     return new Withheld(request, asked, response, spending);
+  }
+
+  private static void reserveIfLong(AuthenticatedRequest<AppCaller> request, String text) {
+    if (text.length() > LONG_TEXT) {
+      request.reserveTexts(text.length());
+    }
   }
 
   /** Checks that the caller may use a key that has {@code policy}. */

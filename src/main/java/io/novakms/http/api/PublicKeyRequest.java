@@ -20,6 +20,6 @@ record PublicKeyRequest(String key, SigningAlgorithm algorithm) {
         .orElseThrow(
             () ->
                 new KmsException(
-                    Kind.BAD_REQUEST, "'algorithm' has to be secp256k1, p256 or ed25519"));
+                    Kind.BAD_REQUEST, "'algorithm' has to be " + SigningAlgorithm.WORDS));
   }
 }

@@ -62,7 +62,9 @@ record SignRequest(
    * @throws KmsException as {@link Signable#parse}
    */
   Signable signable() {
-    return message == null ? Signable.parse(kind, json) : Signable.message(algorithm, message);
+    return message == null
+        ? Signable.parse(algorithm, kind, json)
+        : Signable.message(algorithm, message);
   }
 
   private static KmsException refused(String why) {

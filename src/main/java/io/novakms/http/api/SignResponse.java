@@ -4,7 +4,6 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.audit.SignatureFacts;
 import io.novakms.crypto.Keccak;
-import io.novakms.crypto.SigningAlgorithm;
 import io.novakms.model.AppId;
 import io.novakms.model.Hex;
 import io.novakms.model.Wallet;
@@ -32,7 +31,7 @@ record SignResponse(
         signed instanceof EthereumTransaction transaction
             ? Optional.of(transaction.signed(signature))
             : Optional.empty();
-    boolean isHash = asked.algorithm() != SigningAlgorithm.ED25519;
+    boolean isHash = asked.algorithm().isEcdsa() || signed.kind() == Signable.Kind.DIGEST;
     return new SignResponse(
         app.value(),
         asked.key(),

@@ -68,7 +68,7 @@ class KeyCommandsTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"secp256k1", "p256", "ed25519"})
+  @ValueSource(strings = {"secp256k1", "p256", "p384", "ed25519", "ml-dsa-65", "ml-dsa-87"})
   void keyWithoutAPolicyIsShownAndVerified(String algorithm) {
     JsonNode proof =
         owner().run("key", "show", "k", "--app", 2, "--algorithm", algorithm, "--json").json();
@@ -155,7 +155,14 @@ class KeyCommandsTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"secp256k1, 1.3.132.0.10", "p256, 1.2.840.10045.3.1.7", "ed25519, 1.3.101.112"})
+  @CsvSource({
+    "secp256k1, 1.3.132.0.10",
+    "p256, 1.2.840.10045.3.1.7",
+    "p384, 1.3.132.0.34",
+    "ed25519, 1.3.101.112",
+    "ml-dsa-65, 2.16.840.1.101.3.4.3.18",
+    "ml-dsa-87, 2.16.840.1.101.3.4.3.19"
+  })
   void pemHoldsTheKeyAndNamesItsCurve(String algorithm, String curve) {
     JsonNode proof =
         owner().run("key", "show", "k", "--app", 2, "--algorithm", algorithm, "--json").json();

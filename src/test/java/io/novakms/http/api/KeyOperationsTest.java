@@ -51,6 +51,23 @@ class KeyOperationsTest {
     assertStatus(refused, 503, "no memory");
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"public_key", "sign"})
+  void keyOrSignatureOfMlDsaNeedsMemory(String operation) {
+    ObjectNode body = object().put("key", "k").put("algorithm", "ml-dsa-87").put("message", "m");
+
+    Answer refused =
+        guarded.asApp(
+            app,
+            body,
+            request -> {
+              guarded.leaveMemory(0);
+              return handler(operation).answer(request);
+            });
+
+    assertStatus(refused, 503, "no memory");
+  }
+
   @Test
   void eventOfASignatureHasItsKindAndDigest() {
     Answer response = guarded.asApp(app, body("sign"), keys::sign);
