@@ -46,14 +46,21 @@ def test_signature_of_another_key_is_refused_with_both_addresses(what: str) -> N
 
 
 @pytest.mark.parametrize(
-    ("algorithm", "method"), [("p256", [ec.ECDSA(hashes.SHA256())]), ("ed25519", [])]
+    ("algorithm", "method"),
+    [
+        ("p256", [ec.ECDSA(hashes.SHA256())]),
+        ("ed25519", []),
+        ("p384", [ec.ECDSA(hashes.SHA384())]),
+        ("ml-dsa-65", []),
+        ("ml-dsa-87", [b"context"]),
+    ],
 )
 def test_key_object_refuses_the_signature_of_another_key(algorithm, method) -> None:
     kms = FakeKms()
     key, public_key = kms.signing_key("k", algorithm), kms.public_key("k", algorithm).public_key
     replace_cluster(kms)
 
-    with pytest.raises(UnexpectedKey, match=public_key):
+    with pytest.raises(UnexpectedKey, match=public_key[:194]):
         key.sign(b"a", *method)
 
 

@@ -15,7 +15,8 @@ from surface import surface
 
 RECORD = Path(__file__).parent / "released" / "api.jsonl"
 RELEASED = [json.loads(line) for line in RECORD.read_text().splitlines()]
-SUPERTYPES = {"ChecksumAddress": "str"}
+# The overloads of signing_key still return the released classes for the released algorithms.
+SUPERTYPES = {"ChecksumAddress": "str", "SigningKey": "P256Key | Ed25519Key"}
 
 
 def assert_accepts_released_calls(released: Any, current: Any) -> None:

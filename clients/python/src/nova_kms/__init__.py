@@ -42,7 +42,7 @@ from .proofs import VerifiedKey, verify_key_proof, verify_key_proof_async
 from .registry import Registry
 from .request import Deadline, Node
 from .rows import Row, RowResult
-from .signing_keys import Ed25519Key, P256Key
+from .signing_keys import Ed25519Key, MLDSA65Key, MLDSA87Key, P256Key, P384Key, SigningKey
 from .values import BudgetUsage, KeyList, PublicKey, Secret, Signature, Value, Written
 
 __all__ = [
@@ -71,12 +71,15 @@ __all__ = [
     "KeyList",
     "KeyMissing",
     "Keys",
+    "MLDSA65Key",
+    "MLDSA87Key",
     "Node",
     "NotReplicated",
     "NovaKms",
     "NovaKmsError",
     "Operation",
     "P256Key",
+    "P384Key",
     "Policy",
     "PolicyDenied",
     "PolicyLike",
@@ -90,6 +93,7 @@ __all__ = [
     "SecretNotSet",
     "Sign",
     "Signature",
+    "SigningKey",
     "StorageFull",
     "Unavailable",
     "Undecided",

@@ -50,6 +50,7 @@ CONCLUSIVE = (Conflict, PolicyDenied)
 Any other refusal covers only its own attempt: a front can provoke a 400 by damaging a retry.
 """
 
+_FORMER_ALGORITHMS = "'algorithm' has to be secp256k1, p256 or ed25519"
 _OUTAGE = "chain_unreachable"
 _UNAVAILABLE: Mapping[str, type[NovaKmsError]] = {
     "not_replicated": NotReplicated,
@@ -87,6 +88,11 @@ class Answer:
         # Nodes of release 1.2.0 give the reason only in their message.
         is_named = self._text("reason") == _OUTAGE or f"({_OUTAGE})" in self._text("message")
         return self.is_proven and self.status == UNAVAILABLE and is_named
+
+    @property
+    def lacks_algorithm(self) -> bool:
+        """Whether a node before release 1.11.0 refuses the signing key's algorithm."""
+        return self.status == BAD_REQUEST and _FORMER_ALGORITHMS in self._text("message")
 
     @property
     def is_settled(self) -> bool:

@@ -153,7 +153,7 @@ def _is_final(entry: _Entry, answer: Answer) -> bool:
     if answer.status == OK:
         request = entry.request
         return request.is_echoed_by(answer.fields) and not request.ignored_by(answer.fields)
-    if answer.code == UNKNOWN_GENERATION:
+    if answer.code == UNKNOWN_GENERATION or answer.lacks_algorithm:
         return False
     if answer.status == BAD_REQUEST and entry.request.extensions():
         # The node may be too old for the policy. A single request finds out, and tries the others.

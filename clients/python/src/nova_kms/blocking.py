@@ -20,7 +20,7 @@ from .privacy import methods_hide_frames, stays_in_process
 from .request import Node
 from .rows import Row, RowResult
 from .runtime import PerProcess, Session
-from .signing_keys import Ed25519Key, P256Key
+from .signing_keys import Ed25519Key, MLDSA65Key, MLDSA87Key, P256Key, P384Key, SigningKey
 from .snapshots import lend
 from .values import BudgetUsage, KeyList, PublicKey, Signature, Value, Written
 
@@ -639,7 +639,8 @@ class NovaKms:
         Args:
             key: The key's name.
             message: secp256k1 signs it as wallets do (EIP-191).
-            digest: 32 bytes or their hex, signed as they are; not for Ed25519.
+            digest: Bytes or their hex, signed as they are: 32, or 48 for P-384, or the 64 of
+                ML-DSA's mu. Ed25519 takes none.
             typed_data: As ``eth_signTypedData_v4`` takes it (EIP-712); secp256k1 only.
             transaction: As web3.py builds it, of type 0, 1, 2 or 4; secp256k1 only.
             authorization: ``chainId``, ``address`` and ``nonce`` (EIP-7702); secp256k1 only.
@@ -712,17 +713,54 @@ class NovaKms:
         timeout: float | None = None,
     ) -> Ed25519Key: ...
 
+    @overload
     def signing_key(
         self,
         key: str,
-        algorithm: Literal["p256", "ed25519"],
+        algorithm: Literal["p384"],
         *,
         policy: PolicyLike | None = None,
         generation: int = 0,
         timeout: float | None = None,
-    ) -> P256Key | Ed25519Key:
-        """Returns a private key object for ``cryptography`` and PyJWT. Its ``sign`` blocks."""
+    ) -> P384Key: ...
+
+    @overload
+    def signing_key(
+        self,
+        key: str,
+        algorithm: Literal["ml-dsa-65"],
+        *,
+        policy: PolicyLike | None = None,
+        generation: int = 0,
+        timeout: float | None = None,
+    ) -> MLDSA65Key: ...
+
+    @overload
+    def signing_key(
+        self,
+        key: str,
+        algorithm: Literal["ml-dsa-87"],
+        *,
+        policy: PolicyLike | None = None,
+        generation: int = 0,
+        timeout: float | None = None,
+    ) -> MLDSA87Key: ...
+
+    def signing_key(
+        self,
+        key: str,
+        algorithm: Literal["p256", "ed25519"] | Literal["p384", "ml-dsa-65", "ml-dsa-87"],
+        *,
+        policy: PolicyLike | None = None,
+        generation: int = 0,
+        timeout: float | None = None,
+    ) -> SigningKey:
+        """Returns a private key object for ``cryptography``, which also signs JWTs and files.
+
+        Its signing methods block. An ML-DSA key needs ``cryptography`` 49, or else this raises an
+        ImportError.
+        """
         made = self._client.signing_key(
             key, algorithm, policy=policy, generation=generation, timeout=timeout
         )
-        return cast("P256Key | Ed25519Key", self._run(made))
+        return cast("SigningKey", self._run(made))

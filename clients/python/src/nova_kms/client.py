@@ -52,7 +52,16 @@ from .request import PROBE_PATH, Deadline, DefaultTimeout, Node, Request, Way
 from .rows import Row, RowResult, map_rows, only
 from .runtime import PerProcess, Session, sleep
 from .settings import Settings
-from .signing_keys import Ed25519Key, P256Key, base58
+from .signing_keys import (
+    KEY_CLASSES,
+    Ed25519Key,
+    MLDSA65Key,
+    MLDSA87Key,
+    P256Key,
+    P384Key,
+    SigningKey,
+    base58,
+)
 from .snapshots import methods_snapshot_arguments
 from .transport import Http
 from .values import BudgetUsage, KeyList, PublicKey, Signature, Value, Written
@@ -578,18 +587,52 @@ class AsyncNovaKms:
         timeout: float | None = None,
     ) -> Ed25519Key: ...
 
+    @overload
     async def signing_key(
         self,
         key: str,
-        algorithm: Literal["p256", "ed25519"],
+        algorithm: Literal["p384"],
         *,
         policy: PolicyLike | None = None,
         generation: int = 0,
         timeout: float | None = None,
-    ) -> P256Key | Ed25519Key:
+    ) -> P384Key: ...
+
+    @overload
+    async def signing_key(
+        self,
+        key: str,
+        algorithm: Literal["ml-dsa-65"],
+        *,
+        policy: PolicyLike | None = None,
+        generation: int = 0,
+        timeout: float | None = None,
+    ) -> MLDSA65Key: ...
+
+    @overload
+    async def signing_key(
+        self,
+        key: str,
+        algorithm: Literal["ml-dsa-87"],
+        *,
+        policy: PolicyLike | None = None,
+        generation: int = 0,
+        timeout: float | None = None,
+    ) -> MLDSA87Key: ...
+
+    async def signing_key(
+        self,
+        key: str,
+        algorithm: Literal["p256", "ed25519"] | Literal["p384", "ml-dsa-65", "ml-dsa-87"],
+        *,
+        policy: PolicyLike | None = None,
+        generation: int = 0,
+        timeout: float | None = None,
+    ) -> SigningKey:
         """As :meth:`nova_kms.NovaKms.signing_key`."""
-        if algorithm not in ("p256", "ed25519"):
-            raise ValueError("algorithm must be p256 or ed25519; for secp256k1 use account()")
+        if algorithm not in KEY_CLASSES:
+            names = ", ".join(KEY_CLASSES)
+            raise ValueError(f"algorithm must be one of {names}; for secp256k1 use account()")
         policy = as_policy(policy)
         found = await self.public_key(
             key, algorithm, policy=policy, generation=generation, timeout=timeout
@@ -597,9 +640,7 @@ class AsyncNovaKms:
         sign = self._signer(
             key, algorithm=algorithm, policy=policy, generation=generation, timeout=timeout
         )
-        return (P256Key if algorithm == "p256" else Ed25519Key)(
-            bytes.fromhex(found.public_key), sign
-        )
+        return KEY_CLASSES[algorithm](bytes.fromhex(found.public_key), sign)
 
     @contextlib.contextmanager
     def _call(self, timeout: float | None) -> Iterator[Deadline]:

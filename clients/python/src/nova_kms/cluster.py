@@ -379,6 +379,9 @@ class Cluster:
             )
         if answer.is_proven and answer.code in (UNKNOWN_GENERATION, ATTESTATION_REQUIRED):
             return _Failure(node, Refused, str(answer.error()), code=answer.code)
+        if answer.lacks_algorithm and request.has_new_algorithm:
+            words = f"it lacks {request.fields['algorithm']}; upgrade the node to 1.11.0 or later"
+            return _Failure(node, Refused, words, code="unsupported")
         if answer.status == BAD_REQUEST and (missing := await client.lacks(request.extensions())):
             release = "1.3.0" if BOUNDED in missing else "1.2.0"
             needs = " and ".join(missing)

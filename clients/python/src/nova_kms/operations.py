@@ -25,13 +25,15 @@ from .transactions import authorization_fields, transaction_fields
 from .typed_data import typed_data_fields
 from .values import PublicKey, Secret, Signature, Value, Written
 
-Algorithm = Literal["secp256k1", "p256", "ed25519"]
+Algorithm = Literal["secp256k1", "p256", "p384", "ed25519", "ml-dsa-65", "ml-dsa-87"]
 """The algorithm of a signing key."""
 
 WriteConcern = Literal["local", "one", "majority", "all"]
 """How many nodes must hold a write before it is acknowledged."""
 
 Response = Mapping[str, Any] | None
+
+_DIGEST_BYTES = {"p384": 48, "ml-dsa-65": 64, "ml-dsa-87": 64}
 
 
 @dataclass(frozen=True)
@@ -184,7 +186,8 @@ class Sign(SnapshotFields):
 
     def _content(self) -> dict[str, Any]:
         if self.digest is not None:
-            return {"digest": read_bytes("digest", prefixed(self.digest), WORD_BYTES).hex()}
+            length = _DIGEST_BYTES.get(self.algorithm, WORD_BYTES)
+            return {"digest": read_bytes("digest", prefixed(self.digest), length).hex()}
         if self.typed_data is not None:
             return {"typed_data": typed_data_fields(self.typed_data)}
         if self.transaction is not None:

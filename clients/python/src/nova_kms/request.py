@@ -25,6 +25,7 @@ MAX_IN_FLIGHT = 8
 """Requests of one client at once. A node takes 32 from all instances of an app together."""
 
 _WALLET = re.compile("0x[0-9a-f]{40}")
+_NEW_ALGORITHMS = ("p384", "ml-dsa-65", "ml-dsa-87")
 _RANDOM_BYTES = 16
 _REQUEST_BYTES_A_SECOND = 32_000
 
@@ -114,6 +115,11 @@ class Request:
         """Returns the extra time that the request needs on slow links; 0 unless it is large."""
         text = json.dumps([operation.fields for operation in self.operations])
         return len(text) // _REQUEST_BYTES_A_SECOND
+
+    @property
+    def has_new_algorithm(self) -> bool:
+        """Whether it names an algorithm that nodes before release 1.11.0 lack."""
+        return self.fields.get("algorithm") in _NEW_ALGORITHMS
 
     @property
     def is_conditional(self) -> bool:

@@ -1,22 +1,41 @@
-"""Private keys for ``cryptography`` and PyJWT that stay in the cluster, and Solana addresses."""
+"""Private keys for ``cryptography`` and JWTs that stay in the cluster, and Solana addresses."""
 
 from __future__ import annotations
 
-import base64
-import hashlib
-import json
-from collections.abc import Callable
-from typing import Any, NoReturn
+import abc
+import contextlib
+import io
+import os
+from collections.abc import Callable, Iterator, Mapping
+from typing import IO, TYPE_CHECKING, Any, ClassVar, Generic, NoReturn, TypeVar
 
 from cryptography.exceptions import InvalidSignature
 from cryptography.hazmat.primitives import hashes
-from cryptography.hazmat.primitives.asymmetric import ec, ed25519
+from cryptography.hazmat.primitives.asymmetric import ec, ed25519, utils
+from cryptography.hazmat.primitives.serialization import Encoding, PublicFormat
 
+from . import ml_dsa
 from .errors import Refused, UnexpectedKey
+from .jose import base64url, public_jwk, signing_input
 from .privacy import stays_in_process
 from .values import Signature
 
+if TYPE_CHECKING:
+    from cryptography.hazmat.primitives.asymmetric.mldsa import MLDSA65PublicKey, MLDSA87PublicKey
+
+    _MlDsaPublicKey = MLDSA65PublicKey | MLDSA87PublicKey
+    _PublicKey = ec.EllipticCurvePublicKey | ed25519.Ed25519PublicKey | _MlDsaPublicKey
+
+File = str | os.PathLike[str] | IO[bytes] | io.BufferedIOBase
+"""A path, or a binary stream that is read to its end."""
+
+P = TypeVar("P", bound="_PublicKey")
+M = TypeVar("M", bound="_MlDsaPublicKey")
+K = TypeVar("K")
+
 _BASE58 = "123456789ABCDEFGHJKLMNPQRSTUVWXYZabcdefghijkmnopqrstuvwxyz"
+_CHUNK_BYTES = 1 << 20
+_MAX_SHOWN_BYTES = 97
 
 
 def _refuse_export() -> NoReturn:
@@ -24,58 +43,127 @@ def _refuse_export() -> NoReturn:
 
 
 def _unexpected(public_key: bytes) -> UnexpectedKey:
+    shown = public_key[:_MAX_SHOWN_BYTES].hex() + ("..." if public_key[_MAX_SHOWN_BYTES:] else "")
     return UnexpectedKey(
-        f"the cluster did not sign with the public key {public_key.hex()}; the cluster or the app "
+        f"the cluster did not sign with the public key {shown}; the cluster or the app "
         "has changed, as after a restart of 'nova-kms dev' without --seed or --data"
     )
 
 
-def _base64url(data: bytes) -> str:
-    return base64.urlsafe_b64encode(data).decode().rstrip("=")
-
-
-def _jwk(algorithm: str, **members: str) -> dict[str, str]:
-    canonical = json.dumps(members, sort_keys=True, separators=(",", ":"))
-    thumbprint = _base64url(hashlib.sha256(canonical.encode()).digest())
-    return {**members, "alg": algorithm, "kid": thumbprint, "use": "sig"}
+def _chunks(file: File) -> Iterator[bytes]:
+    if isinstance(file, io.TextIOBase) or not (
+        isinstance(file, (str, os.PathLike)) or hasattr(file, "read")
+    ):
+        raise TypeError("file must be a path or a stream in binary mode; give bytes to sign()")
+    with contextlib.ExitStack() as opened:
+        if isinstance(file, (str, os.PathLike)):
+            file = opened.enter_context(open(file, "rb"))
+        while (chunk := file.read(_CHUNK_BYTES)) != b"":
+            yield chunk
 
 
 @stays_in_process
-class P256Key(ec.EllipticCurvePrivateKey):
-    """A P-256 key that signs with ECDSA and SHA-256 (ES256)."""
+class _ClusterKey(abc.ABC, Generic[P]):
+    """A key whose signatures the cluster makes, and the client verifies."""
 
-    def __init__(self, public_key: bytes, sign: Callable[[bytes], Signature]) -> None:
-        self._public_key = ec.EllipticCurvePublicKey.from_encoded_point(ec.SECP256R1(), public_key)
+    _public_key: P
+
+    def __init__(self, public_key: bytes, sign: Callable[..., Signature]) -> None:
         self._encoded = public_key
         self._sign = sign
 
     @property
+    @abc.abstractmethod
+    def jwk(self) -> dict[str, str]:
+        """The public key as a JSON Web Key. Its ``kid`` is its thumbprint (RFC 7638)."""
+
+    @property
+    def pem(self) -> str:
+        """The public key in PEM, as OpenSSL reads it."""
+        return self._public_key.public_bytes(
+            Encoding.PEM, PublicFormat.SubjectPublicKeyInfo
+        ).decode()
+
+    def sign_jwt(self, claims: Mapping[str, Any], header: Mapping[str, Any] | None = None) -> str:
+        """Returns a JSON Web Token whose header has this key's ``alg`` and ``kid``.
+
+        Args:
+            claims: JSON values. A ``datetime`` needs a time zone, and becomes whole seconds.
+                ``exp``, ``nbf`` and ``iat`` must be that, or a finite number of seconds.
+            header: Further members of the header, or another ``typ`` or ``kid``.
+
+        Raises:
+            TypeError: If a member can't be signed as it is. The message names it.
+        """
+        text = signing_input(self.jwk, claims, header or {})
+        return f"{text}.{base64url(self._sign_jws(text.encode()))}"
+
+    def _sign_jws(self, message: bytes) -> bytes:
+        return self._verified(self._sign(message), self._public_key.verify, message)
+
+    def _verified(self, signed: Signature, verify: Callable[..., None], *content: Any) -> bytes:
+        signature = bytes.fromhex(signed.signature[2:])
+        try:
+            verify(signature, *content)
+        except InvalidSignature:
+            raise _unexpected(self._encoded) from None
+        return signature
+
+    def private_bytes(self, *arguments: Any, **options: Any) -> NoReturn:
+        _refuse_export()
+
+    def __copy__(self: K) -> K:
+        return self
+
+    def __deepcopy__(self: K, memo: Any) -> K:
+        return self
+
+
+class _EcdsaKey(_ClusterKey[ec.EllipticCurvePublicKey], ec.EllipticCurvePrivateKey):
+    _curve: ClassVar[ec.EllipticCurve]
+    _hash: ClassVar[hashes.HashAlgorithm]
+
+    def __init__(self, public_key: bytes, sign: Callable[[bytes], Signature]) -> None:
+        super().__init__(public_key, sign)
+        self._public_key = ec.EllipticCurvePublicKey.from_encoded_point(self._curve, public_key)
+
+    @property
     def curve(self) -> ec.EllipticCurve:
-        return self._public_key.curve
+        return self._curve
 
     @property
     def key_size(self) -> int:
-        return self._public_key.key_size
+        return self._curve.key_size
 
     @property
     def jwk(self) -> dict[str, str]:
         """The public key as a JSON Web Key. Its ``kid`` is its thumbprint (RFC 7638)."""
-        x, y = _base64url(self._encoded[1:33]), _base64url(self._encoded[33:])
-        return _jwk("ES256", kty="EC", crv="P-256", x=x, y=y)
+        bits, end_of_x = self.key_size, 1 + self.key_size // 8
+        x, y = base64url(self._encoded[1:end_of_x]), base64url(self._encoded[end_of_x:])
+        return public_jwk(f"ES{bits}", kty="EC", crv=f"P-{bits}", x=x, y=y)
 
     def public_key(self) -> ec.EllipticCurvePublicKey:
         return self._public_key
 
     def sign(self, data: Any, signature_algorithm: ec.EllipticCurveSignatureAlgorithm) -> bytes:
         """Returns the DER signature of ``data``. Prehashed input is refused."""
-        if not isinstance(signature_algorithm.algorithm, hashes.SHA256):
-            raise Refused("this key signs whole messages with ECDSA(SHA256()) only", "unsupported")
-        signature = bytes.fromhex(self._sign(bytes(data)).signature[2:])
-        try:
-            self._public_key.verify(signature, bytes(data), ec.ECDSA(hashes.SHA256()))
-        except InvalidSignature:
-            raise _unexpected(self._encoded) from None
-        return signature
+        if not isinstance(signature_algorithm.algorithm, type(self._hash)):
+            method = f"ECDSA({type(self._hash).__name__}())"
+            raise Refused(f"this key signs whole messages with {method} only", "unsupported")
+        data = bytes(data)
+        return self._verified(self._sign(data), self._public_key.verify, data, ec.ECDSA(self._hash))
+
+    def sign_file(self, file: File) -> bytes:
+        """Returns what :meth:`sign` would for a file of any size. Only its hash is sent."""
+        hasher = hashes.Hash(self._hash)
+        for chunk in _chunks(file):
+            hasher.update(chunk)
+        digest, method = hasher.finalize(), ec.ECDSA(utils.Prehashed(self._hash))
+        return self._verified(self._sign(digest=digest), self._public_key.verify, digest, method)
+
+    def _sign_jws(self, message: bytes) -> bytes:
+        numbers = utils.decode_dss_signature(self.sign(message, ec.ECDSA(self._hash)))
+        return b"".join(number.to_bytes(self.key_size // 8, "big") for number in numbers)
 
     def exchange(self, algorithm: ec.ECDH, peer_public_key: ec.EllipticCurvePublicKey) -> NoReturn:
         _refuse_export()
@@ -83,53 +171,99 @@ class P256Key(ec.EllipticCurvePrivateKey):
     def private_numbers(self) -> NoReturn:
         _refuse_export()
 
-    def private_bytes(self, *arguments: Any, **options: Any) -> NoReturn:
-        _refuse_export()
 
-    def __copy__(self) -> P256Key:
-        return self
+class P256Key(_EcdsaKey):
+    """A P-256 key that signs with ECDSA and SHA-256 (ES256)."""
 
-    def __deepcopy__(self, memo: Any) -> P256Key:
-        return self
+    _curve, _hash = ec.SECP256R1(), hashes.SHA256()
 
 
-@stays_in_process
-class Ed25519Key(ed25519.Ed25519PrivateKey):
+class P384Key(_EcdsaKey):
+    """A P-384 key that signs with ECDSA and SHA-384 (ES384)."""
+
+    _curve, _hash = ec.SECP384R1(), hashes.SHA384()
+
+
+class Ed25519Key(_ClusterKey[ed25519.Ed25519PublicKey], ed25519.Ed25519PrivateKey):
     """An Ed25519 key (EdDSA)."""
 
     def __init__(self, public_key: bytes, sign: Callable[[bytes], Signature]) -> None:
+        super().__init__(public_key, sign)
         self._public_key = ed25519.Ed25519PublicKey.from_public_bytes(public_key)
-        self._encoded = public_key
-        self._sign = sign
 
     @property
     def jwk(self) -> dict[str, str]:
         """The public key as a JSON Web Key. Its ``kid`` is its thumbprint (RFC 7638)."""
-        return _jwk("EdDSA", kty="OKP", crv="Ed25519", x=_base64url(self._encoded))
+        return public_jwk("EdDSA", kty="OKP", crv="Ed25519", x=base64url(self._encoded))
 
     def public_key(self) -> ed25519.Ed25519PublicKey:
         return self._public_key
 
     def sign(self, data: Any) -> bytes:
         """Returns the 64-byte signature of ``data``."""
-        signature = bytes.fromhex(self._sign(bytes(data)).signature[2:])
-        try:
-            self._public_key.verify(signature, bytes(data))
-        except InvalidSignature:
-            raise _unexpected(self._encoded) from None
-        return signature
-
-    def private_bytes(self, *arguments: Any, **options: Any) -> NoReturn:
-        _refuse_export()
+        return self._sign_jws(bytes(data))
 
     def private_bytes_raw(self) -> NoReturn:
         _refuse_export()
 
-    def __copy__(self) -> Ed25519Key:
-        return self
 
-    def __deepcopy__(self, memo: Any) -> Ed25519Key:
-        return self
+class _MlDsaKey(_ClusterKey[M]):
+    _algorithm: ClassVar[str]
+
+    def __init__(self, public_key: bytes, sign: Callable[..., Signature]) -> None:
+        super().__init__(public_key, sign)
+        self._public_key = ml_dsa.public_key(self._algorithm, public_key)
+
+    @property
+    def jwk(self) -> dict[str, str]:
+        """The public key as a JSON Web Key (RFC 9964). Its ``kid`` is its thumbprint."""
+        name = self._algorithm.upper()
+        return public_jwk(name, kty="AKP", alg=name, pub=base64url(self._encoded))
+
+    def public_key(self) -> M:
+        return self._public_key
+
+    def sign(self, data: Any, context: Any = None) -> bytes:
+        """Returns the signature of ``data`` with pure ML-DSA."""
+        if context:
+            return self.sign_mu(ml_dsa.mu(self._encoded, [bytes(data)], bytes(context)))
+        return self._sign_jws(bytes(data))
+
+    def sign_mu(self, mu: Any) -> bytes:
+        """Signs the 64 bytes that FIPS 204 computes from the public key and a message."""
+        mu = bytes(mu)
+        return self._verified(self._sign(digest=mu), self._public_key.verify_mu, mu)
+
+    def sign_file(self, file: File) -> bytes:
+        """Returns what :meth:`sign` would for a file of any size. Only its hash is sent."""
+        return self.sign_mu(ml_dsa.mu(self._encoded, _chunks(file)))
+
+    def private_bytes_raw(self) -> NoReturn:
+        _refuse_export()
+
+
+class MLDSA65Key(_MlDsaKey["MLDSA65PublicKey"], ml_dsa.PrivateKey65):
+    """An ML-DSA-65 key."""
+
+    _algorithm = "ml-dsa-65"
+
+
+class MLDSA87Key(_MlDsaKey["MLDSA87PublicKey"], ml_dsa.PrivateKey87):
+    """An ML-DSA-87 key."""
+
+    _algorithm = "ml-dsa-87"
+
+
+SigningKey = P256Key | P384Key | Ed25519Key | MLDSA65Key | MLDSA87Key
+"""A result of :meth:`nova_kms.NovaKms.signing_key`."""
+
+KEY_CLASSES: Mapping[str, type[SigningKey]] = {
+    "p256": P256Key,
+    "p384": P384Key,
+    "ed25519": Ed25519Key,
+    "ml-dsa-65": MLDSA65Key,
+    "ml-dsa-87": MLDSA87Key,
+}
 
 
 def base58(data: bytes) -> str:

@@ -71,7 +71,7 @@ class PublicKey:
     """The public half of a signing key.
 
     Attributes:
-        public_key: Hex of the uncompressed point; of Ed25519 the 32 bytes.
+        public_key: Hex of the uncompressed point, or of the raw key for Ed25519 and ML-DSA.
         address: The Ethereum address of a secp256k1 key, in lower case.
         policy_hash: The hash of the key's policy, if it has one.
         proof: If requested, the JSON object to publish, which ``verify_key_proof`` checks.
@@ -112,8 +112,8 @@ class Signature:
     """A signature.
 
     Attributes:
-        signature: Hex with 0x: of secp256k1 r, s, v; of P-256 DER; of Ed25519 64 bytes.
-        digest: What was signed, in hex; None of Ed25519.
+        signature: Hex with 0x: r, s and v for secp256k1, DER for P-256 and P-384, or else raw.
+        digest: What was signed, in hex. None if Ed25519 or ML-DSA signed a message.
         raw_transaction: The signed transaction, ready to be sent, where there is one.
         transaction_hash: Its hash.
         authorization: The signed EIP-7702 authorization, ready for an ``authorizationList``.

@@ -5,14 +5,14 @@ from __future__ import annotations
 import base64
 import hashlib
 from collections.abc import Mapping
-from typing import Any
+from typing import TYPE_CHECKING, Any
 
 from cryptography.hazmat.primitives import hashes
 from cryptography.hazmat.primitives.asymmetric import ec, ed25519, utils
 from cryptography.hazmat.primitives.kdf.hkdf import HKDF
 from cryptography.hazmat.primitives.serialization import Encoding, PublicFormat
 
-from .. import eip191, secp256k1
+from .. import eip191, ml_dsa, secp256k1
 from ..answer import UNKNOWN_GENERATION
 from ..encryption import ROOT_KEY_PATH, Header, seal
 from ..errors import Refused
@@ -27,13 +27,22 @@ from .rules import Caller, check_caller, check_content, message_of
 _ORDERS = {
     "secp256k1": secp256k1.ORDER,
     "p256": 0xFFFFFFFF00000000FFFFFFFFFFFFFFFFBCE6FAADA7179E84F3B9CAC2FC632551,
+    "p384": 2**384 - 0x389CB27E0BC8D220A7E5F24DB74F58851313E695333AD68D,
 }
+_ML_DSA = ("ml-dsa-65", "ml-dsa-87")
 _MAX_PATH_BYTES = 4096
 _MAX_LENGTH = 1024
 _CHAIN_ID = 31337
 _KMS_REGISTRY = "0x" + "00" * 20
 
-_Key = secp256k1.PrivateKey | ec.EllipticCurvePrivateKey | ed25519.Ed25519PrivateKey
+if TYPE_CHECKING:
+    _Key = (
+        secp256k1.PrivateKey
+        | ec.EllipticCurvePrivateKey
+        | ed25519.Ed25519PrivateKey
+        | ml_dsa.PrivateKey65
+        | ml_dsa.PrivateKey87
+    )
 
 
 class Keyring:
@@ -114,17 +123,16 @@ class Keyring:
         check_caller(fields.get("policy", {}), caller, now)
         if isinstance(key, secp256k1.PrivateKey):
             return _sign_for_ethereum(key, fields, now)
-        if isinstance(key, ed25519.Ed25519PrivateKey) and message is not None:
+        if isinstance(key, ec.EllipticCurvePrivateKey):
+            if message is not None or "digest" in fields:
+                return _sign_with_ecdsa(key, message, fields)
+        elif message is not None:
+            # Unlike a node, cryptography adds randomness to each ML-DSA signature.
             return {"signature": to_hex(key.sign(message))}
-        if isinstance(key, ed25519.Ed25519PrivateKey) or (
-            message is None and "digest" not in fields
-        ):
-            raise ValueError(f"a {fields['algorithm']} key can't sign this kind of content")
-        digest = (
-            bytes.fromhex(fields["digest"]) if message is None else hashlib.sha256(message).digest()
-        )
-        method = ec.ECDSA(utils.Prehashed(hashes.SHA256()), deterministic_signing=True)
-        return {"signature": to_hex(key.sign(digest, method)), "digest": digest.hex()}
+        elif "digest" in fields and not isinstance(key, ed25519.Ed25519PrivateKey):
+            signature = key.sign_mu(bytes.fromhex(fields["digest"]))
+            return {"signature": to_hex(signature), "digest": fields["digest"]}
+        raise ValueError(f"a {fields['algorithm']} key can't sign this kind of content")
 
     def _signing_key(self, fields: Mapping[str, Any]) -> _Key:
         algorithm, secret = fields["algorithm"], self._secret(fields)
@@ -133,8 +141,15 @@ class Keyring:
             return ed25519.Ed25519PrivateKey.from_private_bytes(_hkdf(secret, salt, info, 32))
         if algorithm == "p256":
             return ec.derive_private_key(_scalar(secret, salt, info, algorithm), ec.SECP256R1())
+        if algorithm == "p384":
+            return ec.derive_private_key(_scalar(secret, salt, info, algorithm), ec.SECP384R1())
+        if algorithm in _ML_DSA:
+            key: _Key = ml_dsa.private_key(algorithm, _hkdf(secret, salt, info, 32))
+            return key
         if algorithm != "secp256k1":
-            raise ValueError("'algorithm' must be secp256k1, p256 or ed25519")
+            raise ValueError(
+                "'algorithm' has to be secp256k1, p256, p384, ed25519, ml-dsa-65 or ml-dsa-87"
+            )
         return secp256k1.PrivateKey(word(_scalar(secret, salt, info)))
 
     def _salt(self, purpose: str, fields: Mapping[str, Any]) -> str:
@@ -150,7 +165,8 @@ class Keyring:
 
 
 def _scalar(secret: bytes, salt: str, info: str, curve: str = "secp256k1") -> int:
-    return int.from_bytes(_hkdf(secret, salt, info, 48), "big") % (_ORDERS[curve] - 1) + 1
+    material = _hkdf(secret, salt, info, 64 if curve == "p384" else 48)
+    return int.from_bytes(material, "big") % (_ORDERS[curve] - 1) + 1
 
 
 def _hkdf(secret: bytes, salt: str, info: str, length: int) -> bytes:
@@ -160,9 +176,21 @@ def _hkdf(secret: bytes, salt: str, info: str, length: int) -> bytes:
 def _public_bytes(key: _Key) -> bytes:
     if isinstance(key, secp256k1.PrivateKey):
         return key.public_key
-    if isinstance(key, ed25519.Ed25519PrivateKey):
-        return key.public_key().public_bytes_raw()
-    return key.public_key().public_bytes(Encoding.X962, PublicFormat.UncompressedPoint)
+    if isinstance(key, ec.EllipticCurvePrivateKey):
+        return key.public_key().public_bytes(Encoding.X962, PublicFormat.UncompressedPoint)
+    return key.public_key().public_bytes_raw()
+
+
+def _sign_with_ecdsa(
+    key: ec.EllipticCurvePrivateKey, message: bytes | None, fields: Mapping[str, Any]
+) -> dict[str, Any]:
+    sha = hashes.SHA384() if fields["algorithm"] == "p384" else hashes.SHA256()
+    if message is None:
+        digest = bytes.fromhex(fields["digest"])
+    else:
+        digest = hashlib.new(sha.name, message).digest()
+    method = ec.ECDSA(utils.Prehashed(sha), deterministic_signing=True)
+    return {"signature": to_hex(key.sign(digest, method)), "digest": digest.hex()}
 
 
 def _sign(key: secp256k1.PrivateKey, digest: bytes) -> bytes:
