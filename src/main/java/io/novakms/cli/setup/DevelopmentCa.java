@@ -38,8 +38,8 @@ import org.bouncycastle.util.IPAddress;
 
 /**
  * A certificate authority for trial clusters, kept as {@code ca.pem} and an unencrypted {@code
- * ca.key}. Its certificates have the key usages and key identifiers that RFC 5280 requires, which
- * Python 3.13 and other strict verifiers check.
+ * ca.key}. New keys are on P-384. Its certificates have the key usages and key identifiers that RFC
+ * 5280 requires, which Python 3.13 and other strict verifiers check.
  */
 public final class DevelopmentCa {
   static final String CERTIFICATE = "ca.pem";
@@ -185,7 +185,7 @@ public final class DevelopmentCa {
   private static KeyPair newKeys() throws GeneralSecurityException {
     // SunEC's generator fails behind Bouncy Castle, so any provider makes the keys.
     KeyPairGenerator generator = KeyPairGenerator.getInstance("EC");
-    generator.initialize(new ECGenParameterSpec("secp256r1"));
+    generator.initialize(new ECGenParameterSpec("secp384r1"));
     KeyPair made = generator.generateKeyPair();
     KeyFactory jdk = KeyFactory.getInstance("EC", "SunEC");
     return new KeyPair(

@@ -105,7 +105,7 @@ final class TlsIdentity {
 
   /** Returns the signature algorithm for an RSA or EC key. */
   static String signatureAlgorithm(PrivateKey key) {
-    return key.getAlgorithm().equals("RSA") ? "SHA256withRSA" : "SHA256withECDSA";
+    return key.getAlgorithm().equals("RSA") ? "SHA256withRSA" : "SHA384withECDSA";
   }
 
   /** Returns the JDK's provider for keys of that algorithm, which the server must support too. */

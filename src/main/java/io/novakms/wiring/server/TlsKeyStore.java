@@ -107,7 +107,13 @@ final class TlsKeyStore {
       }
       KeyManagerFactory keys = KeyManagerFactory.getInstance("SunX509", "SunJSSE");
       keys.init(chosen, password);
-      return new TlsIdentity(chains, keys.getKeyManagers());
+      TlsIdentity identity = new TlsIdentity(chains, keys.getKeyManagers());
+      if (!TrialHandshake.succeeds(identity)) {
+        throw new TlsException(
+            "this Java completes no TLS handshake with the %s key in %s; get a certificate for an RSA or EC key, such as P-384"
+                .formatted(chains.get(0).get(0).getPublicKey().getAlgorithm(), path));
+      }
+      return identity;
     } catch (IOException | GeneralSecurityException | RuntimeException e) {
       // The JDK's parser also reports a damaged file with unchecked exceptions.
       throw new TlsException(

@@ -1,22 +1,34 @@
 package io.novakms.wiring.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.novakms.devnet.CertificateAuthority;
 import io.novakms.testing.ProviderOrder;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.math.BigInteger;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.KeyPair;
+import java.security.KeyPairGenerator;
 import java.security.KeyStore;
+import java.security.PrivateKey;
+import java.security.cert.X509Certificate;
+import java.util.Date;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import javax.security.auth.x500.X500Principal;
+import org.bouncycastle.cert.jcajce.JcaX509CertificateConverter;
+import org.bouncycastle.cert.jcajce.JcaX509v3CertificateBuilder;
+import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class TlsKeyStoreTest {
   private static final String PASSWORD = CertificateAuthority.PASSWORD;
@@ -114,6 +126,50 @@ class TlsKeyStoreTest {
 
     assertThat(fault(file, PASSWORD, ALIAS))
         .hasValueSatisfying(fault -> assertThat(fault).contains("no certificate that matches"));
+  }
+
+  /** TLS 1.3 has no DSA. Java 24 and 25 have keys of ML-DSA, but can't use them for TLS. */
+  @ParameterizedTest
+  @ValueSource(strings = {"ML-DSA-44", "DSA"})
+  void keyWithWhichNoHandshakeWorksIsReported(String algorithm) throws Exception {
+    assumeTrue(algorithm.equals("DSA") || List.of(24, 25).contains(Runtime.version().feature()));
+    writeKeyOf(algorithm);
+
+    assertThat(fault(file, PASSWORD, ALIAS))
+        .hasValueSatisfying(
+            fault -> assertThat(fault).contains("tls.p12", "no TLS handshake", "RSA or EC"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"RSA", "EC", "Ed25519"})
+  void keysThatTlsSupportsHaveNoFault(String algorithm) throws Exception {
+    writeKeyOf(algorithm);
+
+    assertThat(fault(file, PASSWORD, ALIAS)).isEmpty();
+  }
+
+  private void writeKeyOf(String algorithm) throws Exception {
+    KeyPair keys = KeyPairGenerator.getInstance(algorithm).generateKeyPair();
+    PrivateKey issuer = KeyPairGenerator.getInstance("EC").generateKeyPair().getPrivate();
+    X500Principal name = new X500Principal("CN=localhost");
+    X509Certificate certificate =
+        new JcaX509CertificateConverter()
+            .getCertificate(
+                new JcaX509v3CertificateBuilder(
+                        new X500Principal("CN=issuer"),
+                        BigInteger.ONE,
+                        new Date(0),
+                        new Date(Integer.MAX_VALUE * 1000L),
+                        name,
+                        keys.getPublic())
+                    .build(new JcaContentSignerBuilder("SHA256withECDSA").build(issuer)));
+    KeyStore store = KeyStore.getInstance("PKCS12");
+    store.load(null, null);
+    store.setKeyEntry(
+        ALIAS, keys.getPrivate(), PASSWORD.toCharArray(), new X509Certificate[] {certificate});
+    try (OutputStream out = Files.newOutputStream(file)) {
+      store.store(out, PASSWORD.toCharArray());
+    }
   }
 
   @Test
