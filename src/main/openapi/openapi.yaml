@@ -16,7 +16,12 @@ info:
     the description of the route.
 
 
-    An answer in which the node has signed nothing is a hint at most, be it an error or not.
+    The routes under `/kms/` and `/apps/` that take an envelope also work in a channel (protocol,
+    section 22). The request then has the parameters `digest` and `channel`, both bodies are a
+    `ChannelBody` with the same plaintext, and the response has no signature.
+
+
+    An answer that the node has neither signed nor sealed is a hint at most, be it an error or not.
 
 
     Every error has the body `{"code", "message"}`. A path that does not exist is answered with 404
@@ -210,6 +215,38 @@ paths:
         "404": {$ref: "#/components/responses/PersonError"}
         "409": {$ref: "#/components/responses/PersonError"}
         "507": {$ref: "#/components/responses/PersonError"}
+        "413": {$ref: "#/components/responses/AppTooLarge"}
+        "415": {$ref: "#/components/responses/AppNotJson"}
+        "429": {$ref: "#/components/responses/AppTooManyRequests"}
+        "500": {$ref: "#/components/responses/AppInternalError"}
+        "503": {$ref: "#/components/responses/PersonError"}
+  /apps/{app}/channel:
+    post:
+      tags: [admins]
+      operationId: apps.channel
+      summary: Opens a channel whose key also depends on ML-KEM-1024
+      description: >-
+        The proof signs `NovaKMS:ChannelAuth:…` (protocol, section 22).
+      security: [{x-wallet-signature: [], x-wallet-nonce: [], x-wallet-timestamp: []}]
+      parameters:
+        - {$ref: "#/components/parameters/AppInPath"}
+        - {$ref: "#/components/parameters/Digest"}
+      requestBody:
+        content:
+          application/json:
+            schema: {$ref: "#/components/schemas/Envelope"}
+            x-sealed-schema: {$ref: "#/components/schemas/ChannelRequest"}
+        required: true
+      responses:
+        "200":
+          description: The channel is open.
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/NodeEnvelope"}
+              x-sealed-schema: {$ref: "#/components/schemas/ChannelResponse"}
+          headers: *app
+        "400": {$ref: "#/components/responses/PersonError"}
+        "403": {$ref: "#/components/responses/PersonError"}
         "413": {$ref: "#/components/responses/AppTooLarge"}
         "415": {$ref: "#/components/responses/AppNotJson"}
         "429": {$ref: "#/components/responses/AppTooManyRequests"}
@@ -682,7 +719,96 @@ paths:
         "429": {$ref: "#/components/responses/AppTooManyRequests"}
         "500": {$ref: "#/components/responses/AppInternalError"}
         "503": {$ref: "#/components/responses/AppUnavailable"}
+  /kms/channel:
+    post:
+      tags: [apps]
+      operationId: channel
+      summary: Opens a channel whose key also depends on ML-KEM-1024
+      description: >-
+        The proof signs `NovaKMS:ChannelAuth:…` (protocol, section 22).
+      security: [{x-app-signature: [], x-app-nonce: [], x-app-timestamp: []}]
+      parameters:
+        - {$ref: "#/components/parameters/AppWallet"}
+        - {$ref: "#/components/parameters/Digest"}
+      requestBody:
+        content:
+          application/json:
+            schema: {$ref: "#/components/schemas/Envelope"}
+            x-sealed-schema: {$ref: "#/components/schemas/ChannelRequest"}
+        required: true
+      responses:
+        "200":
+          description: The channel is open.
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/NodeEnvelope"}
+              x-sealed-schema: {$ref: "#/components/schemas/ChannelResponse"}
+          headers: *app
+        "400": {$ref: "#/components/responses/AppBadRequest"}
+        "403": {$ref: "#/components/responses/AppRefused"}
+        "413": {$ref: "#/components/responses/AppTooLarge"}
+        "415": {$ref: "#/components/responses/AppNotJson"}
+        "429": {$ref: "#/components/responses/AppTooManyRequests"}
+        "500": {$ref: "#/components/responses/AppInternalError"}
+        "503": {$ref: "#/components/responses/AppUnavailable"}
   /kms/data:
+    post:
+      tags: [apps]
+      operationId: data.readInChannel
+      summary: Reads a value or lists keys in a channel, without a name in the URL
+      description: >-
+        The response has the plaintext of the `GET` that the request names.
+      security: [{x-app-signature: [], x-app-nonce: [], x-app-timestamp: []}]
+      parameters:
+        - {$ref: "#/components/parameters/AppWallet"}
+        - {$ref: "#/components/parameters/Digest"}
+        - name: channel
+          in: query
+          description: The channel's ticket. It must follow `digest`.
+          required: true
+          schema: {type: string, pattern: "^[A-Za-z0-9_-]{1,512}$"}
+      requestBody:
+        content:
+          application/json:
+            schema: {$ref: "#/components/schemas/ChannelBody"}
+            x-sealed-schema:
+              type: object
+              required: [route]
+              properties:
+                route:
+                  description: The path and query of `GET /kms/data` or `GET /kms/data/{key}`.
+                  type: string
+                  maxLength: 16384
+        required: true
+      responses:
+        "200":
+          description: The value or the keys.
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/ChannelBody"}
+              x-sealed-schema:
+                anyOf:
+                  - {$ref: "#/components/schemas/DataListResponse"}
+                  - {$ref: "#/components/schemas/DataReadResponse"}
+          headers:
+            <<: *always
+            X-KMS-Next-Nonce: {$ref: "#/components/headers/NextNonce"}
+        "400": {$ref: "#/components/responses/AppBadRequest"}
+        "403": {$ref: "#/components/responses/AppRefused"}
+        "404":
+          description: There is no value.
+          content:
+            application/json:
+              schema:
+                allOf:
+                  - {$ref: "#/components/schemas/SealedErrorBody"}
+                  - {properties: {code: {enum: [not_found]}}}
+          headers: *app-error
+        "413": {$ref: "#/components/responses/AppTooLarge"}
+        "415": {$ref: "#/components/responses/AppNotJson"}
+        "429": {$ref: "#/components/responses/AppTooManyRequests"}
+        "500": {$ref: "#/components/responses/AppInternalError"}
+        "503": {$ref: "#/components/responses/AppUndecided"}
     put:
       tags: [apps]
       operationId: data.put
@@ -1369,6 +1495,12 @@ components:
       description: "The caller's wallet: has to be the one that signed."
       required: false
       schema: {type: string, pattern: "^(0[xX])?[0-9a-fA-F]{40}$"}
+    Digest:
+      name: digest
+      in: query
+      description: The SHA-256 of the request's body. It must be the first parameter.
+      required: true
+      schema: {type: string, pattern: "^[0-9a-f]{64}$"}
   headers:
     ContentSecurityPolicy:
       description: What a browser is to do.
@@ -1487,16 +1619,18 @@ components:
       description: >-
         `unauthorized`: the proof proves nothing, the registry does not know the wallet, or the
         envelope came before. `forbidden`: the registry does not let this caller do that.
+        `channel_expired`: open a new channel; nothing was executed.
       content:
         application/json:
           schema:
             allOf:
               - {$ref: "#/components/schemas/SealedErrorBody"}
-              - {properties: {code: {enum: [forbidden, unauthorized]}}}
+              - {properties: {code: {enum: [channel_expired, forbidden, unauthorized]}}}
       headers: *app-error
     AppRefusedOrDenied:
       description: >-
-        `unauthorized` and `forbidden`: as on the other routes of apps. `policy_denied`: the key's
+        `unauthorized`, `forbidden` and `channel_expired`: as on the other routes of apps.
+        `policy_denied`: the key's
         policy forbids the request; the message names the closest rule and the field that failed.
         Rules are numbered as the request sent them. Only the message in `sealed` adds the value and
         the limit.
@@ -1508,7 +1642,7 @@ components:
           schema:
             allOf:
               - {$ref: "#/components/schemas/SealedErrorBody"}
-              - {properties: {code: {enum: [budget_exceeded, forbidden, policy_denied, attestation_required, unauthorized]}}}
+              - {properties: {code: {enum: [budget_exceeded, channel_expired, forbidden, policy_denied, attestation_required, unauthorized]}}}
       headers: *app-error
     AppTooLarge:
       description: The body, or what it holds or asks for, is over a limit.
@@ -1807,6 +1941,34 @@ components:
         used: {$ref: "#/components/schemas/Amount", description: The charges that still count}
         remaining: {$ref: "#/components/schemas/Amount", description: What can be charged now}
 
+    ChannelBody:
+      description: A request or response in a channel (protocol, section 22).
+      type: object
+      required: [in_channel]
+      properties:
+        in_channel:
+          description: "Base64 of 16 bytes of salt, the ciphertext and its tag."
+          type: string
+    ChannelRequest:
+      description: Opens a channel.
+      type: object
+      required: [kem_public_key, secret, bound]
+      properties:
+        kem_public_key: {description: A fresh ML-KEM-1024 public key in Base64., type: string}
+        secret: {description: 32 random bytes in Base64., type: string}
+        bound:
+          $ref: "#/components/schemas/BoundRequest"
+          description: Must have `method`, the path alone as `route`, `at_ms` and `signer`.
+    ChannelResponse:
+      description: The node's half of a new channel.
+      type: object
+      required: [kem_ciphertext, ticket, channels, expires_in_seconds, bound]
+      properties:
+        kem_ciphertext: {description: The ML-KEM-1024 ciphertext in Base64., type: string}
+        ticket: {description: The value of the parameter `channel`., type: string}
+        channels: {description: The id that `GET /nonce` shows while the channel works., type: string}
+        expires_in_seconds: {description: When the channel ends., type: integer, maximum: 3600}
+        bound: {$ref: "#/components/schemas/BoundAnswer", description: What the message belongs to.}
     ClaimBatchRequest:
       description: >-
         Several claims and proposals in one message, each with the effect of a request of its own.
@@ -3809,6 +3971,9 @@ components:
           description: Base64 of 16 random bytes; good for one request
           type: string
           pattern: "^[A-Za-z0-9+/]{22}==$"
+        channels:
+          description: Present if the node offers channels. It changes when the node restarts.
+          type: string
     OfferedRecord:
       description: What the sender of a record for repair says of it.
       type: object
@@ -4383,8 +4548,10 @@ components:
           format: int64
           minimum: 0
         sealed:
-          $ref: "#/components/schemas/NodeEnvelope"
-          description: An envelope, where the registry knows the caller.
+          anyOf:
+            - {$ref: "#/components/schemas/NodeEnvelope"}
+            - {$ref: "#/components/schemas/ChannelBody"}
+          description: Present if the registry knows the caller.
           x-sealed-schema: {$ref: "#/components/schemas/SealedRefusal"}
     SealedRefusal:
       description: The sealed twin of a refusal.

@@ -42,6 +42,16 @@ public final class CallerAuthentication {
   }
 
   /**
+   * Returns the app or person who signed a request that opens or uses a channel.
+   *
+   * @param header yields the value of a header, or null if it is missing
+   * @throws KmsException of kind UNAUTHORIZED if the signature is missing, malformed, late or used
+   */
+  public Proof authenticate(CallerKind kind, UnaryOperator<String> header, ChannelRoute route) {
+    return proofs.verify(kind, Credentials.read(kind, header), route);
+  }
+
+  /**
    * Returns the person who signed a request, including its path and body.
    *
    * @param header yields the value of a header, or null if it is missing
@@ -59,18 +69,20 @@ public final class CallerAuthentication {
    * nothing yet; but no one else can have made these headers.
    *
    * @param header as above
+   * @param route the route, if it has the form of a channel's
    * @return empty where the headers would prove nothing
    */
-  public Optional<Wallet> recognize(UnaryOperator<String> header) {
+  public Optional<Wallet> recognize(UnaryOperator<String> header, Optional<ChannelRoute> route) {
     return Stream.of(CallerKind.APP, CallerKind.PEER)
         .filter(kind -> header.apply(kind.signatureHeader()) != null)
         .findFirst()
-        .flatMap(kind -> recognize(kind, header));
+        .flatMap(kind -> recognize(kind, header, route));
   }
 
-  private Optional<Wallet> recognize(CallerKind kind, UnaryOperator<String> header) {
+  private Optional<Wallet> recognize(
+      CallerKind kind, UnaryOperator<String> header, Optional<ChannelRoute> route) {
     try {
-      return Optional.of(proofs.signer(kind, Credentials.read(kind, header)));
+      return Optional.of(proofs.signer(kind, Credentials.read(kind, header), route));
     } catch (KmsException e) {
       return Optional.empty();
     }

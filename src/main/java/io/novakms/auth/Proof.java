@@ -1,6 +1,7 @@
 package io.novakms.auth;
 
 import io.novakms.model.Wallet;
+import java.util.Optional;
 
 /**
  * A caller that has proven that it holds the key of a wallet, just now and for this one request.
@@ -9,12 +10,22 @@ import io.novakms.model.Wallet;
 public final class Proof {
   private final CallerKind kind;
   private final Wallet wallet;
-  private final String signature;
+  private final Credentials credentials;
+  private final Optional<ChannelRoute> channelRoute;
 
   Proof(CallerKind kind, Wallet wallet, String signature) {
+    this(kind, wallet, new Credentials(signature, "", "", Optional.empty()), Optional.empty());
+  }
+
+  Proof(
+      CallerKind kind,
+      Wallet wallet,
+      Credentials credentials,
+      Optional<ChannelRoute> channelRoute) {
     this.kind = kind;
     this.wallet = wallet;
-    this.signature = signature;
+    this.credentials = credentials;
+    this.channelRoute = channelRoute;
   }
 
   /** What the caller said it is. Whether it is one, the registry knows. */
@@ -29,7 +40,22 @@ public final class Proof {
 
   /** The caller's signature exactly as sent, which the answer's signature covers. */
   public String signature() {
-    return signature;
+    return credentials.signature();
+  }
+
+  /** Returns the nonce that this proof has used up, as it was sent. */
+  public String nonce() {
+    return credentials.nonce();
+  }
+
+  /** Returns the signed time, as it was sent. */
+  public String timestamp() {
+    return credentials.timestamp();
+  }
+
+  /** Returns the route that the signature covers, if the request opens or uses a channel. */
+  public Optional<ChannelRoute> channelRoute() {
+    return channelRoute;
   }
 
   @Override

@@ -78,12 +78,22 @@ public final class ProofOfPossession {
 
   /** Verifies credentials whose signed message ends with {@code suffix}. */
   Proof verify(CallerKind kind, Credentials credentials, String suffix) {
+    return verify(kind, credentials, Optional.empty(), suffix);
+  }
+
+  /** Verifies the credentials of a request that opens or uses a channel. */
+  Proof verify(CallerKind kind, Credentials credentials, ChannelRoute route) {
+    return verify(kind, credentials, Optional.of(route), "");
+  }
+
+  private Proof verify(
+      CallerKind kind, Credentials credentials, Optional<ChannelRoute> route, String suffix) {
     Nonce nonce = nonce(kind, credentials);
-    Wallet signer = signer(kind, credentials, nonce, suffix);
+    Wallet signer = signer(kind, credentials, nonce, route, suffix);
     if (!nonces.use(nonce, kind, signer)) {
       throw notProven(null);
     }
-    return new Proof(kind, signer, credentials.signature());
+    return new Proof(kind, signer, credentials, route);
   }
 
   /**
@@ -92,17 +102,26 @@ public final class ProofOfPossession {
    *
    * @throws KmsException as above
    */
-  Wallet signer(CallerKind kind, Credentials credentials) {
-    return signer(kind, credentials, nonce(kind, credentials), "");
+  Wallet signer(CallerKind kind, Credentials credentials, Optional<ChannelRoute> route) {
+    return signer(kind, credentials, nonce(kind, credentials), route, "");
   }
 
-  private Wallet signer(CallerKind kind, Credentials credentials, Nonce nonce, String suffix) {
+  private Wallet signer(
+      CallerKind kind,
+      Credentials credentials,
+      Nonce nonce,
+      Optional<ChannelRoute> route,
+      String suffix) {
     checkTimestamp(kind, credentials);
     WalletSignature signature = signature(kind, credentials);
     if (!nonces.isUsable(nonce, kind)) {
       throw notProven(null);
     }
-    Wallet signer = recovered(kind, credentials, signature, suffix);
+    String text =
+        route.isPresent()
+            ? route.get().proofText(credentials.nonce(), self.get(), credentials.timestamp())
+            : message(kind, credentials.nonce(), self.get(), credentials.timestamp()) + suffix;
+    Wallet signer = recovered(text, signature);
     if (credentials.wallet().isPresent() && !claims(credentials.wallet(), signer)) {
       throw notProven(null);
     }
@@ -202,10 +221,7 @@ public final class ProofOfPossession {
     }
   }
 
-  private Wallet recovered(
-      CallerKind kind, Credentials credentials, WalletSignature signature, String suffix) {
-    String message =
-        message(kind, credentials.nonce(), self.get(), credentials.timestamp()) + suffix;
+  private Wallet recovered(String message, WalletSignature signature) {
     try {
       return signatures.recover(Eip191.hash(message.getBytes(StandardCharsets.UTF_8)), signature);
     } catch (IllegalArgumentException e) {

@@ -1,9 +1,11 @@
 package io.novakms.caller;
 
+import io.novakms.crypto.ChannelCipher;
 import io.novakms.crypto.CryptoProviders;
 import io.novakms.crypto.DecryptionException;
 import io.novakms.crypto.Eip191;
 import io.novakms.crypto.EnvelopeCipher;
+import io.novakms.crypto.MlKem1024;
 import io.novakms.model.TeePublicKey;
 import io.novakms.model.Wallet;
 import io.novakms.tee.EncryptedPayload;
@@ -20,6 +22,7 @@ public final class CallerKeys {
   private final Wallet wallet;
   private final Eip191 signatures;
   private final EnvelopeCipher cipher;
+  private final ChannelCipher channelCipher;
   private final SecureRandom random;
 
   /** Uses {@code keys} with the given cryptography. */
@@ -28,6 +31,7 @@ public final class CallerKeys {
     this.wallet = keys.walletKey().wallet();
     this.signatures = new Eip191(crypto);
     this.cipher = new EnvelopeCipher(crypto, keys.envelopeKeys());
+    this.channelCipher = new ChannelCipher(crypto);
     this.random = crypto.random();
   }
 
@@ -57,6 +61,14 @@ public final class CallerKeys {
 
   byte[] open(TeePublicKey sender, EncryptedPayload sealed) throws DecryptionException {
     return cipher.decrypt(sender, sealed.nonce(), sealed.ciphertext());
+  }
+
+  ChannelCipher channelCipher() {
+    return channelCipher;
+  }
+
+  MlKem1024 newKem() {
+    return new MlKem1024(random);
   }
 
   /** Returns fresh random bytes. */

@@ -3,6 +3,7 @@ package io.novakms.caller;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.auth.AttestedCallers;
+import io.novakms.auth.ChannelRoute;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -139,6 +140,7 @@ public final class ClusterCaller {
     // Another node may already have seen the rotation that added a generation.
     return !failure.sealed().isMissingNode()
         && !failure.code().equals("unknown_generation")
+        && !failure.code().equals(ChannelRoute.EXPIRED)
         && failure.isRefusal();
   }
 

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.auth.Binding;
 import io.novakms.auth.CallerKind;
+import io.novakms.auth.ChannelRoute;
 import io.novakms.auth.ProofOfPossession;
 import io.novakms.crypto.CryptoProviders;
 import io.novakms.crypto.P384;
@@ -13,6 +14,7 @@ import io.novakms.model.Hex;
 import io.novakms.model.Ticker;
 import io.novakms.peer.PeerHttp;
 import io.novakms.tee.TeeKeys;
+import io.novakms.tool.ChannelUse;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.time.Clock;
@@ -26,7 +28,8 @@ import java.util.concurrent.LinkedBlockingDeque;
 
 /**
  * Calls one node: proves the caller's wallet, seals the request, and accepts only a response that
- * the node signed and sealed for that request. Safe for use by many threads.
+ * the node sealed for that request. It uses envelopes, unless {@link #withChannels} made it. Safe
+ * for use by many threads.
  */
 public final class NodeCaller {
   private static final String NEXT_NONCE = "X-KMS-Next-Nonce";
@@ -41,6 +44,7 @@ public final class NodeCaller {
   private final Transport transport;
   private final Clock clock;
   private final Ticker ticker;
+  private final ChannelChoice channels;
   private final BlockingDeque<KeptNonce> nonces = new LinkedBlockingDeque<>(MAX_KEPT_NONCES);
 
   /** A nonce that came with a signed response. */
@@ -52,7 +56,9 @@ public final class NodeCaller {
       CallerKeys keys,
       Transport transport,
       Clock clock,
-      Ticker ticker) {
+      Ticker ticker,
+      ChannelUse use) {
+    this.channels = new ChannelChoice(use, ticker);
     this.clock = clock;
     this.ticker = ticker;
     this.kind = kind;
@@ -69,7 +75,7 @@ public final class NodeCaller {
   /** As above, with the sources of wall time and of elapsed time. */
   public static NodeCaller asApp(
       NodeAddress node, CallerKeys keys, Transport transport, Clock clock, Ticker ticker) {
-    return new NodeCaller(CallerKind.APP, node, keys, transport, clock, ticker);
+    return new NodeCaller(CallerKind.APP, node, keys, transport, clock, ticker, ChannelUse.OFF);
   }
 
   /** Returns a caller of the {@code /apps} and {@code /admin} routes, with a person's wallet. */
@@ -77,7 +83,18 @@ public final class NodeCaller {
     CryptoProviders crypto = CryptoProviders.available();
     CallerKeys keys = new CallerKeys(new TeeKeys(wallet, new P384(crypto).generate()), crypto);
     return new NodeCaller(
-        CallerKind.PERSON, node, keys, transport, Clock.systemUTC(), System::nanoTime);
+        CallerKind.PERSON,
+        node,
+        keys,
+        transport,
+        Clock.systemUTC(),
+        System::nanoTime,
+        ChannelUse.OFF);
+  }
+
+  /** Returns a new caller that uses channels as {@code use} says, except under {@code /admin}. */
+  public NodeCaller withChannels(ChannelUse use) {
+    return new NodeCaller(kind, node, keys, transport, clock, ticker, use);
   }
 
   /** Returns the node that is called. */
@@ -108,12 +125,12 @@ public final class NodeCaller {
   public JsonNode call(String method, String route, Optional<ObjectNode> body, Duration limit) {
     long deadline = ticker.nanos() + limit.toNanos();
     KeptNonce kept = nonces.pollFirst();
-    if (kept != null) {
+    if (kept != null && !channels.isDueToAskAgain()) {
       try {
         return send(method, route, body, kept.text(), deadline);
       } catch (CallException e) {
         // Nonces expire, and a node forgets them when it restarts.
-        if (e.status() != 403 || !e.code().equals("unauthorized")) {
+        if (!mayBeStale(e)) {
           throw e;
         }
       }
@@ -125,6 +142,12 @@ public final class NodeCaller {
       throw e.beforeSending();
     }
     return send(method, route, body, fresh, deadline);
+  }
+
+  /** A node of an earlier release answers a read in a channel with 405. */
+  private static boolean mayBeStale(CallException failure) {
+    return failure.status() == 403 && failure.code().equals("unauthorized")
+        || failure.status() == 405;
   }
 
   /**
@@ -175,11 +198,82 @@ public final class NodeCaller {
     if (!isNonce(nonce)) {
       throw CallException.untrusted(response.status(), "GET /nonce returned no nonce", null);
     }
+    channels.offered(body.path("channels").asText(""));
     return nonce;
   }
 
   private JsonNode send(
-      String method, String plainRoute, Optional<ObjectNode> body, String nonce, long deadline) {
+      String method, String route, Optional<ObjectNode> body, String nonce, long deadline) {
+    try {
+      return sendOnce(method, route, body, nonce, deadline);
+    } catch (CallException e) {
+      if (e.sealed().isMissingNode() || !e.code().equals(ChannelRoute.EXPIRED)) {
+        throw e;
+      }
+      // The sealed refusal proves that nothing was executed.
+      return sendOnce(method, route, body, nextNonce(deadline), deadline);
+    }
+  }
+
+  private JsonNode sendOnce(
+      String method, String route, Optional<ObjectNode> body, String nonce, long deadline) {
+    Optional<CallerChannel> channel;
+    String unused = nonce;
+    try {
+      Optional<String> opening = channels.openingFor(route);
+      channel = opening.flatMap(path -> channels.usable());
+      if (opening.isPresent() && channel.isEmpty()) {
+        channel = open(opening.get(), nonce, deadline);
+        unused = nextNonce(deadline);
+        if (channel.isEmpty()) {
+          channels.withdrawn();
+          channels.requireEnvelopesAllowed();
+        }
+      }
+    } catch (CallException e) {
+      throw e.beforeSending();
+    }
+    if (channel.isEmpty()) {
+      return exchange(inEnvelope(method, route, body, unused), deadline);
+    }
+    try {
+      return exchange(
+          channel.get().request(method, route, body, unused, clock.instant()), deadline);
+    } catch (CallException e) {
+      if (mayBeStale(e) || e.code().equals(ChannelRoute.EXPIRED)) {
+        channels.drop(channel.get());
+      }
+      throw e;
+    }
+  }
+
+  /** Opens a channel; empty if the node or its front does not know the route. */
+  private Optional<CallerChannel> open(String path, String nonce, long deadline) {
+    try {
+      CallerChannel channel =
+          CallerChannel.open(
+              node, keys, path, nonce, clock.instant(), request -> exchange(request, deadline));
+      channels.opened(channel);
+      return Optional.of(channel);
+    } catch (CallException e) {
+      if (e.sealed().isMissingNode() && (e.status() == 404 || e.status() == 405)) {
+        return Optional.empty();
+      }
+      throw e;
+    }
+  }
+
+  /** Returns the nonce of the response that has just arrived, or else a fresh one. */
+  private String nextNonce(long deadline) {
+    try {
+      return recentNonce().orElseGet(() -> nonce(timeLeft(deadline)));
+    } catch (CallException e) {
+      throw e.beforeSending();
+    }
+  }
+
+  private SignedRequest inEnvelope(
+      String method, String plainRoute, Optional<ObjectNode> body, String nonce) {
     // A repeated nonce can give two requests the same signature, but not the same route.
     String route = plainRoute + (plainRoute.contains("?") ? "&r=" : "?r=") + unique();
     Instant now = clock.instant();
@@ -191,7 +285,7 @@ public final class NodeCaller {
             .put("method", method)
             .put("route", route)
             .put("at_ms", now.toEpochMilli());
-    Map<String, String> headers = new HashMap<>();
+
     String signature;
     Optional<byte[]> sealed;
     if (kind == CallerKind.PERSON) {
@@ -203,22 +297,43 @@ public final class NodeCaller {
       signature = keys.sign(message);
       bound.put("request", Binding.of(method, route, signature).request());
       sealed = body.map(plain -> seal(plain, bound));
+    }
+    return new SignedRequest(
+        method,
+        route,
+        nonce,
+        timestamp,
+        signature,
+        sealed,
+        new ResponseOpener.OfEnvelope(node.publicKey()));
+  }
+
+  private JsonNode exchange(SignedRequest request, long deadline) {
+    Map<String, String> headers = new HashMap<>();
+    if (kind == CallerKind.APP) {
       headers.put(kind.walletHeader(), keys.wallet().address());
     }
     headers.put("Accept", "application/json");
-    sealed.ifPresent(present -> headers.put("Content-Type", "application/json"));
-    headers.put(kind.signatureHeader(), signature);
-    headers.put(kind.nonceHeader(), nonce);
-    headers.put(kind.timestampHeader(), timestamp);
+    request.body().ifPresent(present -> headers.put("Content-Type", "application/json"));
+    headers.put(kind.signatureHeader(), request.signature());
+    headers.put(kind.nonceHeader(), request.nonce());
+    headers.put(kind.timestampHeader(), request.timestamp());
 
     PeerHttp.Answer response =
         transport.send(
-            new PeerHttp.Request(method, URI.create(node.url() + route), headers, sealed),
+            new PeerHttp.Request(
+                request.method(),
+                URI.create(node.url() + request.route()),
+                headers,
+                request.body()),
             timeLeft(deadline));
+    Binding binding = Binding.of(request.method(), request.route(), request.signature());
     ResponseCheck check =
-        new ResponseCheck(node, keys, Binding.of(method, route, signature), signature);
+        new ResponseCheck(node, keys, binding, request.signature(), request.opener());
     try {
-      return verified(response, check);
+      return request.opener() instanceof ResponseOpener.OfChannel
+          ? opened(response, check)
+          : verified(response, check);
     } catch (CallException e) {
       throw e.in(response);
     }
@@ -226,13 +341,31 @@ public final class NodeCaller {
 
   private JsonNode verified(PeerHttp.Answer response, ResponseCheck check) {
     if (check.isSigned(response)) {
-      response
-          .head()
-          .header(NEXT_NONCE)
-          .filter(NodeCaller::isNonce)
-          .ifPresent(next -> nonces.offerFirst(new KeptNonce(next, ticker.nanos())));
+      keepNextNonce(response);
     }
     return check.content(response);
+  }
+
+  /** In a channel, a body that opens takes the place of the signature. */
+  private JsonNode opened(PeerHttp.Answer response, ResponseCheck check) {
+    try {
+      JsonNode content = check.content(response);
+      keepNextNonce(response);
+      return content;
+    } catch (CallException e) {
+      if (!e.sealed().isMissingNode()) {
+        keepNextNonce(response);
+      }
+      throw e;
+    }
+  }
+
+  private void keepNextNonce(PeerHttp.Answer response) {
+    response
+        .head()
+        .header(NEXT_NONCE)
+        .filter(NodeCaller::isNonce)
+        .ifPresent(next -> nonces.offerFirst(new KeptNonce(next, ticker.nanos())));
   }
 
   private byte[] seal(ObjectNode body, ObjectNode bound) {

@@ -10,24 +10,23 @@ import io.novakms.auth.CallerKind;
 import io.novakms.auth.NotAdminException;
 import io.novakms.auth.ProofOfPossession;
 import io.novakms.crypto.DecryptionException;
-import io.novakms.model.Hex;
 import io.novakms.model.KmsException;
 import io.novakms.peer.PeerHttp;
-import io.novakms.tee.EncryptedPayload;
-import io.novakms.tee.Envelope;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.Set;
 
 /**
- * Accepts a response only if the node signed and sealed it for one request.
+ * Accepts a response only if the node sealed it for one request, and outside a channel signed it.
  *
  * @param node the node that was called
  * @param keys the caller's keys
  * @param binding the request
  * @param signature the request's signature, as it was sent
+ * @param opener decrypts the response
  */
-record ResponseCheck(NodeAddress node, CallerKeys keys, Binding binding, String signature) {
+record ResponseCheck(
+    NodeAddress node, CallerKeys keys, Binding binding, String signature, ResponseOpener opener) {
   /** Statuses that a node may send before it knows the caller. They never mean "no value". */
   private static final Set<Integer> UNSEALED = Set.of(403, 429, 500, 502, 503, 504);
 
@@ -122,14 +121,14 @@ record ResponseCheck(NodeAddress node, CallerKeys keys, Binding binding, String 
   private JsonNode open(int status, JsonNode envelope) {
     JsonNode content;
     try {
-      EncryptedPayload sealed =
-          new EncryptedPayload(
-              Hex.decode(envelope.path(Envelope.NONCE).asText()),
-              Hex.decode(envelope.path(Envelope.field(envelope)).asText()));
-      content = json(keys.open(node.publicKey(), sealed));
+      content = json(opener.open(keys, status, envelope));
     } catch (DecryptionException | IllegalArgumentException e) {
       throw CallException.untrusted(
-          status, "the response is not sealed with the node's registered key", e);
+          status,
+          opener instanceof ResponseOpener.OfChannel
+              ? "the response is not sealed for this request in the node's channel"
+              : "the response is not sealed with the node's registered key",
+          e);
     }
     JsonNode bound = content.path(Binding.FIELD);
     boolean fits =

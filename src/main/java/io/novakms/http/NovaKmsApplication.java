@@ -4,6 +4,7 @@ import io.novakms.http.api.AdminResource;
 import io.novakms.http.api.AppsResource;
 import io.novakms.http.api.AttestationResource;
 import io.novakms.http.api.BatchResource;
+import io.novakms.http.api.ChannelResource;
 import io.novakms.http.api.ClusterKeyResource;
 import io.novakms.http.api.CustodyResource;
 import io.novakms.http.api.DataResource;
@@ -47,6 +48,7 @@ public class NovaKmsApplication extends Application {
         SecretOriginResource.class,
         NonceResource.class,
         NodesResource.class,
+        ChannelResource.class,
         DeriveResource.class,
         PublicKeyResource.class,
         SignResource.class,

@@ -33,6 +33,7 @@ public record OverviewResponse(
               "/.well-known/secret-origin?hash=<hash>",
               "anyone",
               "which image generated a secret"),
+          new Endpoint("POST", "/kms/channel", "app", "opens a post-quantum channel"),
           new Endpoint("POST", "/kms/derive", "app", "derives a key for the app"),
           new Endpoint("POST", "/kms/public-key", "app", "a signing key's address"),
           new Endpoint(
@@ -42,9 +43,11 @@ public record OverviewResponse(
           new Endpoint("GET", "/kms/data?key=<key>", "app", "reads a value; works for every key"),
           new Endpoint(
               "GET", "/kms/data/<key>", "app", "reads a value; use ?key= for unusual keys"),
+          new Endpoint("POST", "/kms/data", "app", "reads or lists in a channel"),
           new Endpoint("PUT", "/kms/data", "app", "writes a value"),
           new Endpoint("DELETE", "/kms/data", "app", "deletes a value"),
           new Endpoint("POST", "/kms/batch", "app", "up to 100 operations in one request"),
+          new Endpoint("POST", "/apps/<app>/channel", "app admin", "opens a post-quantum channel"),
           new Endpoint("POST", "/apps/<app>/secrets/set", "app admin", "stores a secret"),
           new Endpoint("POST", "/apps/<app>/secrets/delete", "app admin", "deletes a secret"),
           new Endpoint("POST", "/apps/<app>/secrets/list", "app admin", "the names of the secrets"),

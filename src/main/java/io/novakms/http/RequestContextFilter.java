@@ -110,7 +110,9 @@ public class RequestContextFilter implements Filter {
       status = response.getStatus();
     } finally {
       String template = route.isPresent() ? route.get().template() : RouteTemplate.of(request);
-      meters.record(request.getMethod(), template, status, start);
+      Optional<String> read = RouteTemplate.countedAsGet(request);
+      meters.record(
+          read.isPresent() ? "GET" : request.getMethod(), read.orElse(template), status, start);
     }
   }
 }

@@ -68,11 +68,13 @@ public final class NodeMetrics implements AutoCloseable {
   private final SecretMeters secrets = new SecretMeters(meters);
   private final RequestMeters requests;
   private final AppLoads appLoads;
+  private final EnvelopeCallers envelopeCallers;
 
   /** Watches no part of the node yet. */
   public NodeMetrics(CryptoProviders crypto, Ticker ticker) {
     this.requests = new RequestMeters(meters, ticker);
     this.appLoads = new AppLoads(ticker);
+    this.envelopeCallers = new EnvelopeCallers(ticker);
     registry.getPrometheusRegistry().register(new InfoCollector(crypto));
     String name = "crypto.native";
     String help =
@@ -156,6 +158,11 @@ public final class NodeMetrics implements AutoCloseable {
   /** Returns each app's latest requests, which no scrape includes. */
   public AppLoads appLoads() {
     return appLoads;
+  }
+
+  /** Returns the apps that still call without a channel. */
+  public EnvelopeCallers envelopeCallers() {
+    return envelopeCallers;
   }
 
   /** To be notified of signatures that were made for apps. */

@@ -13,9 +13,9 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * The settings that protect the user from a cluster's operator: the pin and the level of trust. The
- * settings file often comes from that operator. So the file may add a safeguard, but it can't
- * remove or replace one that the environment has.
+ * The settings that protect the user from a cluster's operator: the pin, the level of trust and the
+ * use of channels. The settings file often comes from that operator. So the file may add a
+ * safeguard, but it can't remove or replace one that the environment has.
  */
 public final class Safeguards {
   private static final String CLIENT = "NOVA_KMS_CLIENT_";
@@ -35,6 +35,7 @@ public final class Safeguards {
               "FALLBACK_NODES",
               "KMS_APP_ID",
               "OLDER_NODES",
+              "POST_QUANTUM",
               "REGISTRY",
               "RPC_URL",
               "TEE_KEY_FILE",
@@ -84,6 +85,29 @@ public final class Safeguards {
     return own;
   }
 
+  /**
+   * Returns the environment's use of channels, unless the file requires them.
+   *
+   * @throws ToolException if a value is unknown, if only the file turns channels off, or if a
+   *     misspelled name loses {@code require}
+   */
+  public ChannelUse channels() {
+    ChannelUse own = environment.channels();
+    ChannelUse saved = file.channels();
+    if (own == ChannelUse.REQUIRE || saved == ChannelUse.REQUIRE) {
+      return ChannelUse.REQUIRE;
+    }
+    environment.refuseMisspelledRequirement();
+    file.refuseMisspelledRequirement();
+    if (saved == ChannelUse.OFF && own != ChannelUse.OFF) {
+      throw new ToolException(
+          ("%s is off in %s, but a settings file can't turn channels off."
+                  + " Remove it there, or set it in the environment too")
+              .formatted(ChannelUse.SETTING, file));
+    }
+    return own;
+  }
+
   /** Returns a warning for each name that looks like a client's variable, but is not one. */
   public List<String> unknownNames() {
     return Stream.concat(environment.unknownNames(), file.unknownNames()).toList();
@@ -121,6 +145,24 @@ public final class Safeguards {
         throw new ToolException(TRUST + " must be `default` or `strict`, not " + level);
       }
       return level.equalsIgnoreCase(STRICT);
+    }
+
+    ChannelUse channels() {
+      String word = value(ChannelUse.SETTING);
+      return word.isBlank()
+          ? ChannelUse.PREFER
+          : ChannelUse.parse(word)
+              .orElseThrow(
+                  () ->
+                      new ToolException(
+                          "%s in %s must be `prefer`, `require` or `off`, not %s"
+                              .formatted(ChannelUse.SETTING, this, word)));
+    }
+
+    void refuseMisspelledRequirement() {
+      Stream<String> requiring =
+          misspellings(ChannelUse.SETTING).filter(name -> value(name).equalsIgnoreCase("require"));
+      refuse(requiring, ChannelUse.SETTING, "requiring channels");
     }
 
     void refuseMisspelledPin() {

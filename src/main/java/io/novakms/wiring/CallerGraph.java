@@ -3,6 +3,7 @@ package io.novakms.wiring;
 import io.novakms.audit.AuditLog;
 import io.novakms.audit.AuditRun;
 import io.novakms.auth.CallerAuthentication;
+import io.novakms.auth.Channels;
 import io.novakms.auth.ClientAddressResolver;
 import io.novakms.auth.NonceStore;
 import io.novakms.auth.ProofOfPossession;
@@ -22,6 +23,7 @@ import java.time.Clock;
 final class CallerGraph {
   @Produces @Singleton final NonceStore nonces;
   @Produces @Singleton final CallerAuthentication callers;
+  @Produces @Singleton final Channels channels;
   @Produces @Singleton final ResponseSigner signer;
   @Produces @Singleton final RateLimits limits;
   @Produces @Singleton final ClientAddressResolver clients;
@@ -39,6 +41,7 @@ final class CallerGraph {
         new CallerAuthentication(
             new ProofOfPossession(node.tee::wallet, signatures, nonces, clock, auth.popTimeout()),
             auth.devIdentity());
+    this.channels = new Channels(node.tee, node.crypto, ticker);
     this.signer = new ResponseSigner(node.tee);
     this.limits = RateLimits.of(config, ticker);
     node.settings.onChange(limits::follow);

@@ -2,6 +2,7 @@ package io.novakms.wiring;
 
 import io.novakms.audit.AuditLog;
 import io.novakms.auth.CallerAuthentication;
+import io.novakms.auth.Channels;
 import io.novakms.auth.NonceStore;
 import io.novakms.auth.ProofOfPossession;
 import io.novakms.auth.RateLimits;
@@ -42,6 +43,7 @@ public record ScratchParts(
     AuditLog audit,
     Envelopes envelopes,
     NonceStore nonces,
+    Channels channels,
     CallerAuthentication callers,
     RateLimits limits,
     AppAuthorizer apps,
@@ -80,6 +82,7 @@ public record ScratchParts(
         AuditLog.discarding(config.auth().plainAuditNames(), clock, ticker),
         new Envelopes(tee, new ReplayGuard(world.crypto(), REMEMBERED)),
         nonces,
+        new Channels(tee, world.crypto(), ticker),
         new CallerAuthentication(
             new ProofOfPossession(self, new Eip191(world.crypto()), nonces, clock, window), false),
         RateLimits.unlimited(config, ticker),

@@ -8,6 +8,7 @@ import io.novakms.model.KmsException;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 import org.assertj.core.api.AbstractThrowableAssert;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -28,10 +29,10 @@ class CallerAuthenticationTest {
   void callerIsRecognizedWithoutUsingItsProofUp(CallerKind kind) {
     Map<String, String> headers = headers(kind);
 
-    assertThat(production.recognize(headers::get)).contains(ALICE.wallet());
-    assertThat(production.recognize(headers::get)).contains(ALICE.wallet());
+    assertThat(production.recognize(headers::get, Optional.empty())).contains(ALICE.wallet());
+    assertThat(production.recognize(headers::get, Optional.empty())).contains(ALICE.wallet());
     assertThat(production.authenticate(kind, headers::get).wallet()).isEqualTo(ALICE.wallet());
-    assertThat(production.recognize(headers::get)).isEmpty();
+    assertThat(production.recognize(headers::get, Optional.empty())).isEmpty();
   }
 
   @Test
@@ -41,10 +42,11 @@ class CallerAuthenticationTest {
     Map<String, String> without = headers(CallerKind.APP);
     without.remove("x-app-nonce");
 
-    assertThat(production.recognize(others::get)).isEmpty();
-    assertThat(production.recognize(without::get)).isEmpty();
-    assertThat(production.recognize(Map.<String, String>of()::get)).isEmpty();
-    assertThat(development.recognize(devHeader(ALICE.wallet().toString())::get)).isEmpty();
+    assertThat(production.recognize(others::get, Optional.empty())).isEmpty();
+    assertThat(production.recognize(without::get, Optional.empty())).isEmpty();
+    assertThat(production.recognize(Map.<String, String>of()::get, Optional.empty())).isEmpty();
+    assertThat(development.recognize(devHeader(ALICE.wallet().toString())::get, Optional.empty()))
+        .isEmpty();
   }
 
   @Test

@@ -2,6 +2,7 @@ package io.novakms.http;
 
 import io.novakms.admin.RemoteAdmin;
 import io.novakms.audit.AuditLog;
+import io.novakms.auth.Channels;
 import io.novakms.auth.ClientAddressResolver;
 import io.novakms.auth.NonceStore;
 import io.novakms.auth.RateLimits;
@@ -179,6 +180,7 @@ final class InProcessServer implements BeforeAllCallback, AfterAllCallback {
                 bindFactory(() -> support).to(ServerSupport.class);
                 bindFactory(() -> node.health).to(PeerHealthMonitor.class);
                 bindFactory(() -> node.nonces).to(NonceStore.class);
+                bindFactory(InProcessServer.this::channels).to(Channels.class);
                 bindFactory(() -> node.limits).to(RateLimits.class);
                 bindFactory(() -> node.clients).to(ClientAddressResolver.class);
                 bindFactory(() -> node.metrics).to(NodeMetrics.class);
@@ -199,7 +201,8 @@ final class InProcessServer implements BeforeAllCallback, AfterAllCallback {
   }
 
   DirectRoutes routes() {
-    return new DirectRoutes(guard(), data(), node.nonces, node.limits, keys(), node.metrics) {
+    return new DirectRoutes(
+        guard(), data(), node.nonces, channels(), node.limits, keys(), node.metrics) {
       @Override
       public Optional<Route> of(HttpServletRequest request) {
         Optional<Route> route = super.of(request).filter(any -> inPlaceOfRoutes.isEmpty());
@@ -235,6 +238,10 @@ final class InProcessServer implements BeforeAllCallback, AfterAllCallback {
         node.graph.ticker());
   }
 
+  private Channels channels() {
+    return node.graph.bean(Channels.class);
+  }
+
   private Bindings bindings() {
     return new Bindings(node.envelopes, node.clock, node.config);
   }
@@ -246,6 +253,7 @@ final class InProcessServer implements BeforeAllCallback, AfterAllCallback {
         node.authentication,
         node.envelopes,
         bindings(),
+        channels(),
         node.signer,
         node.nonces,
         node.audit,

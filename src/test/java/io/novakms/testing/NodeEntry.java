@@ -1,5 +1,6 @@
 package io.novakms.testing;
 
+import io.novakms.auth.Channels;
 import io.novakms.auth.ClientAddressResolver;
 import io.novakms.http.api.AppData;
 import io.novakms.http.api.AppsResource;
@@ -74,7 +75,15 @@ public final class NodeEntry {
             node.chainFacts(), node.attested(), node.ledgers(), node.metrics(), clock);
     PersonBeans people = new PersonBeans(node);
     this.apps = new AppsResource(people.guard(), people.admins(), people.secrets(data), keys);
-    this.routes = new DirectRoutes(guard, data, node.nonces(), node.limits(), keys, node.metrics());
+    this.routes =
+        new DirectRoutes(
+            guard,
+            data,
+            node.nonces(),
+            node.bean(Channels.class),
+            node.limits(),
+            keys,
+            node.metrics());
   }
 
   /** Returns the guard of the routes of apps and peers. */
@@ -87,6 +96,7 @@ public final class NodeEntry {
         node.callers(),
         node.envelopes(),
         new Bindings(node.envelopes(), clock, node.config()),
+        node.bean(Channels.class),
         node.signer(),
         node.nonces(),
         node.audit(),
@@ -132,6 +142,9 @@ public final class NodeEntry {
     }
     if (path.equals("/sync")) {
       return sync.sync(received);
+    }
+    if (path.startsWith("/apps/") && path.endsWith("/channel")) {
+      return apps.openChannel(received, path.split("/")[2]);
     }
     if (path.endsWith("/secrets/set")) {
       return apps.setSecret(received, path.split("/")[2]);

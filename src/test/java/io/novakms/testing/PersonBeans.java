@@ -1,6 +1,7 @@
 package io.novakms.testing;
 
 import io.novakms.admin.RemoteAdmin;
+import io.novakms.auth.Channels;
 import io.novakms.config.LiveSettings;
 import io.novakms.http.api.AppAdmins;
 import io.novakms.http.api.AppData;
@@ -21,6 +22,7 @@ public record PersonBeans(NodeGraph node) {
         node.limits(),
         node.envelopes(),
         new Bindings(node.envelopes(), node.clock(), node.config()),
+        node.bean(Channels.class),
         node.signer(),
         node.nonces(),
         node.audit(),

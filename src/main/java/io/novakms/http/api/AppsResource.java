@@ -66,6 +66,14 @@ public class AppsResource {
     return answer(request, app, "public_key", keys::publicKey);
   }
 
+  /** Opens a channel for the other routes of this class. */
+  @POST
+  @Path("channel")
+  public Response openChannel(@Context HttpServletRequest request, @PathParam("app") String id) {
+    AppId app = app(id);
+    return guard.openChannel(request, app, (secret, wallet) -> admins.require(secret, app, wallet));
+  }
+
   private Response answer(
       HttpServletRequest request, String id, String action, Handler<AppCaller> handler) {
     AppId app = app(id);

@@ -3,6 +3,7 @@ package io.novakms.http.api;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.http.guard.AuthenticatedRequest;
 import io.novakms.http.guard.RequestGuard;
+import io.novakms.http.guard.RouteTemplate;
 import io.novakms.metrics.NodeMetrics;
 import io.novakms.registry.AppCaller;
 import jakarta.enterprise.context.ApplicationScoped;
@@ -10,6 +11,7 @@ import jakarta.inject.Inject;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.ws.rs.DELETE;
 import jakarta.ws.rs.GET;
+import jakarta.ws.rs.POST;
 import jakarta.ws.rs.PUT;
 import jakarta.ws.rs.Path;
 import jakarta.ws.rs.core.Context;
@@ -22,6 +24,9 @@ import java.util.Optional;
 public class DataResource {
   /** Where it is. */
   static final String PATH = "/kms/data";
+
+  /** The route of a read whose key is in the path. */
+  static final String BY_PATH = PATH + "/{key}";
 
   private final RequestGuard guard;
   private final AppData data;
@@ -43,9 +48,9 @@ public class DataResource {
   /** Lists the keys of the app; or reads a value, where the query names its key. */
   @GET
   public Response get(@Context HttpServletRequest request) {
-    String action = KeyInUri.isThere(request) ? "data.read" : "data.list";
+
     return guard.answerAppWithoutBody(
-        request, action, authenticated -> listOrRead(authenticated, request));
+        request, action(request), authenticated -> listOrRead(authenticated, request));
   }
 
   /** Reads the value whose key is in the path. The key may hold slashes. */
@@ -53,6 +58,21 @@ public class DataResource {
   @Path("{key: .+}")
   public Response getByPath(@Context HttpServletRequest request) {
     return get(request);
+  }
+
+  /** Does what {@link #get} does, for the route in the body of a request in a channel. */
+  @POST
+  public Response readInChannel(@Context HttpServletRequest request) {
+    RouteTemplate.countAsGet(request, PATH);
+    return guard.answerAppInChannel(
+        request,
+        "data.read",
+        authenticated -> {
+          ReadInChannel read = new ReadInChannel(request, authenticated.body());
+          RouteTemplate.countAsGet(request, read.template());
+          authenticated.audit().action(action(read));
+          return listOrRead(authenticated, read);
+        });
   }
 
   /** Writes a value. As many members as the write concern demands have it when it is answered. */
@@ -65,6 +85,10 @@ public class DataResource {
   @DELETE
   public Response delete(@Context HttpServletRequest request) {
     return guard.answerApp(request, "data.delete", data::delete);
+  }
+
+  private static String action(HttpServletRequest request) {
+    return KeyInUri.isThere(request) ? "data.read" : "data.list";
   }
 
   private JsonNode listOrRead(

@@ -1,5 +1,6 @@
 package io.novakms.http.api;
 
+import io.novakms.auth.Channels;
 import io.novakms.auth.NonceStore;
 import io.novakms.auth.RateLimits;
 import io.novakms.http.guard.RequestGuard;
@@ -53,20 +54,23 @@ public class DirectRoutes {
       RequestGuard guard,
       AppData values,
       NonceStore nonces,
+      Channels channels,
       RateLimits limits,
       KeyOperations keys,
       NodeMetrics metrics) {
-    NonceResource nonce = new NonceResource(nonces, limits);
+    NonceResource nonce = new NonceResource(nonces, channels, limits);
     DataResource data = new DataResource(guard, values, metrics);
     add("GET", "/nonce", request -> Response.ok(nonce.nonce(request)).build());
+    add("POST", ChannelResource.PATH, guard::openChannel);
     add("POST", "/kms/derive", new DeriveResource(guard, keys)::derive);
     add("POST", "/kms/public-key", new PublicKeyResource(guard, keys)::publicKey);
     add("POST", "/kms/sign", new SignResource(guard, keys)::sign);
     add("GET", DataResource.PATH, data::get);
+    add("POST", DataResource.PATH, data::readInChannel);
     add("PUT", DataResource.PATH, data::put);
     add("DELETE", DataResource.PATH, data::delete);
     add("POST", BatchResource.PATH, new BatchResource(guard, values, keys, metrics)::batch);
-    readByPath = new Route(BELOW_DATA + "{key}", data::getByPath);
+    readByPath = new Route(DataResource.BY_PATH, data::getByPath);
   }
 
   private void add(String verb, String path, Function<HttpServletRequest, Response> method) {

@@ -1,5 +1,6 @@
 package io.novakms.http.api;
 
+import io.novakms.auth.Channels;
 import io.novakms.auth.ClientAddress;
 import io.novakms.auth.NonceStore;
 import io.novakms.auth.RateLimits;
@@ -19,19 +20,25 @@ import jakarta.ws.rs.core.MediaType;
 @Produces(MediaType.APPLICATION_JSON)
 public class NonceResource {
   private final NonceStore nonces;
+  private final Channels channels;
   private final RateLimits limits;
 
-  /** The answer. */
-  public record NonceResponse(String nonce) {}
+  /**
+   * The response.
+   *
+   * @param channels shows that this node offers channels; see {@link Channels#id}
+   */
+  public record NonceResponse(String nonce, String channels) {}
 
   /** For the container's proxy, which calls no method of it. */
   public NonceResource() {
-    this(null, null);
+    this(null, null, null);
   }
 
   /** A resource that hands out what {@code nonces} makes. */
   @Inject
-  public NonceResource(NonceStore nonces, RateLimits limits) {
+  public NonceResource(NonceStore nonces, Channels channels, RateLimits limits) {
+    this.channels = channels;
     this.nonces = nonces;
     this.limits = limits;
   }
@@ -41,6 +48,6 @@ public class NonceResource {
   public NonceResponse nonce(@Context HttpServletRequest request) {
     ClientAddress client = new InboundRequest(request).client();
     limits.nonces().check(client);
-    return new NonceResponse(nonces.issue(client));
+    return new NonceResponse(nonces.issue(client), channels.id());
   }
 }

@@ -18,7 +18,8 @@ final class ProtocolExtensions {
           "bounded_policies",
           "pinned_clusters",
           "attested_callers",
-          "secret_policies");
+          "secret_policies",
+          "channels");
 
   /** All extensions of this node. */
   static final List<String> NAMES =

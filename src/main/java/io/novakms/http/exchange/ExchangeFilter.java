@@ -1,6 +1,7 @@
 package io.novakms.http.exchange;
 
 import io.novakms.auth.CallerAuthentication;
+import io.novakms.auth.ChannelRoute;
 import io.novakms.auth.ClientAddress;
 import io.novakms.auth.ClientAddressResolver;
 import io.novakms.auth.RateLimitedException;
@@ -225,7 +226,12 @@ public class ExchangeFilter extends HttpFilter {
   }
 
   private Optional<Wallet> knownCaller(HttpServletRequest request) {
-    return callers.get().recognize(request::getHeader).filter(limited.get().known()::contains);
+    Optional<ChannelRoute> route =
+        ChannelRoute.parse(request.getMethod(), request.getRequestURI(), request.getQueryString());
+    return callers
+        .get()
+        .recognize(request::getHeader, route)
+        .filter(limited.get().known()::contains);
   }
 
   private Answer noRoom(

@@ -1,6 +1,7 @@
 package io.novakms.http.guard;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.novakms.auth.Proof;
 import io.novakms.http.exchange.MemoryBudget;
 import io.novakms.node.GatePermit;
 import io.novakms.secret.VerifiedSecret;
@@ -28,6 +29,7 @@ public final class AuthenticatedRequest<C> {
   private static final int BYTES_OF_AN_ANSWERS_BYTE = 3;
 
   private final C caller;
+  private final Proof proof;
   private final GatePermit permit;
   private final InboundRequest request;
   private final JsonNode envelope;
@@ -39,6 +41,7 @@ public final class AuthenticatedRequest<C> {
 
   AuthenticatedRequest(
       C caller,
+      Proof proof,
       GatePermit permit,
       InboundRequest request,
       JsonNode envelope,
@@ -47,6 +50,7 @@ public final class AuthenticatedRequest<C> {
       IntConsumer cost,
       WaitingCalls.Place place) {
     this.caller = caller;
+    this.proof = proof;
     this.permit = permit;
     this.request = request;
     this.envelope = envelope;
@@ -60,6 +64,7 @@ public final class AuthenticatedRequest<C> {
   private AuthenticatedRequest(
       AuthenticatedRequest<C> batch, JsonNode body, RequestAudit audit, LongConsumer texts) {
     this.caller = batch.caller;
+    this.proof = batch.proof;
     this.permit = batch.permit;
     this.request = batch.request;
     this.envelope = batch.envelope;
@@ -115,6 +120,11 @@ public final class AuthenticatedRequest<C> {
   /** The caller, as the registry has it. */
   public C caller() {
     return caller;
+  }
+
+  /** Returns the proof of the caller's wallet. */
+  Proof proof() {
+    return proof;
   }
 
   /** The master secret that the open gate held. */

@@ -4,13 +4,14 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.auth.Binding;
 import io.novakms.auth.CallerKind;
+import io.novakms.auth.ChannelRoute;
+import io.novakms.auth.Proof;
 import io.novakms.config.KmsConfig;
 import io.novakms.diagnostics.LogContext;
 import io.novakms.http.message.Errors;
 import io.novakms.http.message.Json;
 import io.novakms.model.KmsException;
 import io.novakms.model.TeePublicKey;
-import io.novakms.model.Wallet;
 import io.novakms.tee.Envelopes;
 import jakarta.enterprise.context.Dependent;
 import jakarta.inject.Inject;
@@ -61,34 +62,37 @@ public class Bindings {
   }
 
   /**
-   * Accepts a person's {@code body} only if it names this request, its time and its signer.
+   * Accepts the {@code body} of a request whose proof covers it, only if the body names this
+   * request, its time and its signer.
    *
    * @throws KmsException UNAUTHORIZED otherwise
    */
-  void checkSigned(Binding binding, JsonNode body, Wallet signer) {
+  void checkSigned(Binding binding, JsonNode body, Proof proof) {
     JsonNode bound = body.path(Binding.FIELD);
     boolean isComplete =
         bound.path("method").isTextual()
             && bound.path("route").isTextual()
             && bound.path("at_ms").isIntegralNumber()
             && bound.path("at_ms").canConvertToLong();
-    if (!isComplete || !signer.address().equals(bound.path("signer").textValue())) {
+    if (!isComplete || !proof.wallet().address().equals(bound.path("signer").textValue())) {
       throw new KmsException(
           KmsException.Kind.UNAUTHORIZED,
           "the envelope must contain 'bound' with 'method', 'route', 'at_ms' and 'signer', and"
               + " 'signer' must be the signing wallet in lower case");
     }
-    check(binding, body);
+    // The query of an opening has the hash of the envelope, so the envelope can name only the path.
+    String route = proof.channelRoute().map(ChannelRoute::path).orElse(binding.route());
+    check(new Binding(binding.method(), route, binding.request()), body);
   }
 
   /**
-   * {@code plain}, with what it answers. An answer to an app always has it; one to a peer has it
-   * where the request had, since legacy nodes don't know it.
+   * {@code plain}, with what it answers. An answer to an app or a person always has it; one to a
+   * peer has it where the request had, since legacy nodes don't know it.
    *
    * @param body what the request's envelope held
    */
   JsonNode bound(CallerKind kind, Binding binding, JsonNode body, JsonNode plain) {
-    if (kind == CallerKind.APP || body.has(Binding.FIELD)) {
+    if (kind != CallerKind.PEER || body.has(Binding.FIELD)) {
       bound(binding, (ObjectNode) plain);
     }
     return plain;
@@ -100,28 +104,40 @@ public class Bindings {
   }
 
   /**
-   * {@code refusal} of a known caller, with its sealed twin beside {@code code} and {@code
-   * message}; as it is where the TEE does not seal.
+   * Returns the sealer of responses in envelopes.
    *
    * @param field the name of the ciphertext
    */
-  ResponseBuilder refusal(Binding binding, TeePublicKey key, String field, Response refusal) {
-    return refusal(binding, key, field, refusal, (ObjectNode) Json.tree(refusal.getEntity()));
+  Sealer envelopeFor(TeePublicKey key, String field) {
+    return (status, content) -> envelopes.seal(key, content, field);
+  }
+
+  /**
+   * Returns {@code refusal} of a known caller, with its sealed twin beside {@code code} and {@code
+   * message}, or unchanged if the TEE does not seal.
+   */
+  ResponseBuilder refusal(Binding binding, Sealer sealer, Response refusal) {
+    return refusal(binding, sealer, refusal, (ObjectNode) Json.tree(refusal.getEntity()));
   }
 
   /** Returns the refusal for {@code error}, whose sealed twin may say more than the plain body. */
   public ResponseBuilder refusal(
       Binding binding, TeePublicKey key, String field, KmsException error) {
+    return refusal(binding, envelopeFor(key, field), error);
+  }
+
+  /** Returns the refusal for {@code error}, with a twin that {@code sealer} has sealed. */
+  ResponseBuilder refusal(Binding binding, Sealer sealer, KmsException error) {
     Response refusal = Errors.answer(error);
-    return refusal(binding, key, field, refusal, Errors.bodyInEnvelope(refusal, error));
+    return refusal(binding, sealer, refusal, Errors.bodyInEnvelope(refusal, error));
   }
 
   private ResponseBuilder refusal(
-      Binding binding, TeePublicKey key, String field, Response refusal, ObjectNode twin) {
-    ObjectNode error = (ObjectNode) Json.tree(refusal.getEntity());
+      Binding binding, Sealer sealer, Response refusal, ObjectNode twin) {
+    ObjectNode error = sealer.visible((ObjectNode) Json.tree(refusal.getEntity()));
     twin.set(Binding.FIELD, binding.ofAnswer(refusal.getStatus(), clock.millis()));
     try {
-      error.set("sealed", envelopes.seal(key, twin, field));
+      error.set("sealed", sealer.seal(refusal.getStatus(), twin));
       return Response.fromResponse(refusal).entity(error);
     } catch (KmsException e) {
       LOG.log(Level.DEBUG, "a refusal is not sealed: the TEE does not answer", e);

@@ -29,6 +29,9 @@ interface CallerRates<C> {
   /** Counts a request whose {@code wallet} the registry knows as {@code caller}. */
   default void registered(InboundRequest request, Wallet wallet, C caller) {}
 
+  /** Counts the opening of a channel, in place of {@link #registered}. */
+  default void opening(InboundRequest request, Wallet wallet) {}
+
   /** Counts an admitted request as {@code cost} requests in total. */
   default void weighed(InboundRequest request, Wallet wallet, C caller, int cost) {}
 
@@ -53,6 +56,12 @@ interface CallerRates<C> {
     public void registered(InboundRequest request, Wallet wallet, AppCaller caller) {
       limits.checkRegistered(request.client(), wallet);
       limits.apps().check(caller.appId(), 1, 1);
+    }
+
+    /** The app's limit is spared, or it would admit only half as many short-lived callers. */
+    @Override
+    public void opening(InboundRequest request, Wallet wallet) {
+      limits.checkRegistered(request.client(), wallet);
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.novakms.http.guard;
 
+import io.novakms.auth.ChannelRoute;
 import io.novakms.auth.UnprovenException;
 import io.novakms.metrics.Refusal;
 import io.novakms.model.KmsException;
@@ -66,12 +67,17 @@ enum GuardStep {
   }
 
   private static Refusal ofEnvelope(KmsException error) {
+    if (error.code().equals(ChannelRoute.EXPIRED)) {
+      // The caller opens a new channel and repeats the request, so nothing is wrong.
+      return null;
+    }
     if (error instanceof TeeException) {
       return Refusal.TEE_UNAVAILABLE;
     }
     return switch (error.kind()) {
       case FORBIDDEN -> Refusal.ENVELOPE_FOREIGN_KEY;
       case UNAUTHORIZED -> Refusal.ENVELOPE_REPLAYED;
+      case TOO_LARGE -> Refusal.BODY_TOO_LARGE;
       default -> Refusal.ENVELOPE_INVALID;
     };
   }

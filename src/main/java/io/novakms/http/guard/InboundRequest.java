@@ -2,6 +2,7 @@ package io.novakms.http.guard;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.auth.Binding;
+import io.novakms.auth.ChannelRoute;
 import io.novakms.auth.ClientAddress;
 import io.novakms.auth.Proof;
 import io.novakms.crypto.StrictJson;
@@ -66,6 +67,11 @@ public final class InboundRequest {
     return Binding.of(request.getMethod(), route, proof.signature());
   }
 
+  /** Returns the route, if it has the form of a channel's. */
+  Optional<ChannelRoute> channelRoute() {
+    return ChannelRoute.parse(request.getMethod(), path(), request.getQueryString());
+  }
+
   /** What this request has reserved, until its answer has left. */
   MemoryBudget.Reservation memory() {
     return MemoryBudget.of(request);
@@ -113,8 +119,24 @@ public final class InboundRequest {
     }
   }
 
-  /** Parses a body that {@link #bytes} returned. */
-  ObjectNode json(byte[] body) {
+  /**
+   * Reads the body as one JSON object. If {@code proof} names a body, it must be this one.
+   *
+   * @throws KmsException UNAUTHORIZED if it is another body, and as {@link #json(BodyLimit)}
+   */
+  ObjectNode json(BodyLimit limit, Proof proof) {
+    return proof.channelRoute().isPresent() ? json(bytes(limit), proof) : json(limit);
+  }
+
+  /** Parses a body that {@link #bytes} returned. If {@code proof} names a body, it must be this. */
+  ObjectNode json(byte[] body, Proof proof) {
+    if (!proof.channelRoute().map(route -> route.names(body)).orElse(true)) {
+      // Not 400, which clients take as final: the damage may be on the way to this node only.
+      throw new KmsException(
+          Kind.UNAUTHORIZED,
+          "the body is not the one that the proof names: 'digest' must be its SHA-256, and no proxy may change it");
+    }
+
     try {
       return StrictJson.object(new ByteArrayInputStream(body));
     } catch (IOException e) {

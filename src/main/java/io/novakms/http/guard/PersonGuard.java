@@ -7,6 +7,7 @@ import io.novakms.audit.AuditLog;
 import io.novakms.auth.Binding;
 import io.novakms.auth.CallerAuthentication;
 import io.novakms.auth.CallerKind;
+import io.novakms.auth.Channels;
 import io.novakms.auth.NonceStore;
 import io.novakms.auth.NotAdminException;
 import io.novakms.auth.Proof;
@@ -15,6 +16,7 @@ import io.novakms.auth.ResponseSigner;
 import io.novakms.config.KmsConfig;
 import io.novakms.config.LiveSettings;
 import io.novakms.http.message.Errors;
+import io.novakms.metrics.EnvelopeCallers;
 import io.novakms.metrics.NodeMetrics;
 import io.novakms.metrics.RefusalMeters;
 import io.novakms.model.AppId;
@@ -31,6 +33,7 @@ import io.novakms.tee.Envelopes;
 import jakarta.enterprise.context.Dependent;
 import jakarta.inject.Inject;
 import jakarta.servlet.http.HttpServletRequest;
+import jakarta.servlet.http.HttpServletResponse;
 import jakarta.ws.rs.core.MediaType;
 import jakarta.ws.rs.core.Response;
 import jakarta.ws.rs.core.Response.ResponseBuilder;
@@ -41,6 +44,7 @@ import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 
 /**
  * Admits requests that a person signed with a wallet: an app's admin, or an operator.
@@ -59,6 +63,8 @@ public class PersonGuard {
   private final RateLimits limits;
   private final Envelopes envelopes;
   private final Bindings bindings;
+  private final Channels channels;
+  private final EnvelopeCallers envelopeCallers;
   private final ResponseSigner signer;
   private final NonceStore nonces;
   private final AuditLog log;
@@ -80,13 +86,18 @@ public class PersonGuard {
     }
   }
 
-  /** A request whose signer has permission. Its envelope is not yet opened. */
+  /**
+   * A request whose signer has permission. Its body is not yet opened.
+   *
+   * @param key the key that sealed the envelope, or that opened the channel
+   */
   private record Permitted(
       InboundRequest request,
       RequestAudit audit,
       Proof proof,
       JsonNode envelope,
-      Envelope parsed) {}
+      TeePublicKey key,
+      Optional<InChannel> channel) {}
 
   /** The refusal of a wallet that is not an admin, with this node's signature of that fact. */
   private static final class SignedRefusal extends KmsException {
@@ -108,6 +119,7 @@ public class PersonGuard {
       RateLimits limits,
       Envelopes envelopes,
       Bindings bindings,
+      Channels channels,
       ResponseSigner signer,
       NonceStore nonces,
       AuditLog log,
@@ -120,6 +132,8 @@ public class PersonGuard {
     this.limits = limits;
     this.envelopes = envelopes;
     this.bindings = bindings;
+    this.channels = channels;
+    this.envelopeCallers = metrics.envelopeCallers();
     this.signer = signer;
     this.nonces = nonces;
     this.log = log;
@@ -146,6 +160,7 @@ public class PersonGuard {
                 permit(
                     request,
                     audit,
+                    Form.ENVELOPE,
                     Optional.empty(),
                     proof -> requireOperator(proof.wallet(), admitsBackupOperators)),
                 (permitted, body) -> handler.apply(new OperatorRequest(body, audit))));
@@ -163,6 +178,16 @@ public class PersonGuard {
       AppId app,
       BiConsumer<VerifiedSecret, Wallet> requireAdmin,
       RequestGuard.Handler<AppCaller> handler) {
+    return answerAppAdmin(received, action, Form.ENVELOPE_OR_CHANNEL, app, requireAdmin, handler);
+  }
+
+  private Response answerAppAdmin(
+      HttpServletRequest received,
+      String action,
+      Form form,
+      AppId app,
+      BiConsumer<VerifiedSecret, Wallet> requireAdmin,
+      RequestGuard.Handler<AppCaller> handler) {
     InboundRequest request = new InboundRequest(received);
     RequestAudit audit = new RequestAudit(log, Actor.Kind.APP_ADMIN, request, action);
     return audit.of(
@@ -172,7 +197,7 @@ public class PersonGuard {
             open.requireChain("requests of an app's admins");
             Consumer<Proof> permission = proof -> admit(requireAdmin, open.secret(), proof);
             return answer(
-                permit(request, audit, Optional.of(app), permission),
+                permit(request, audit, form, Optional.of(app), permission),
                 (permitted, body) -> audited(handler, asApp(permitted, body, app, open, place)));
           } catch (SignedRefusal e) {
             audit.refused(e);
@@ -181,6 +206,18 @@ public class PersonGuard {
                 .build();
           }
         });
+  }
+
+  /** Answers the request of an admin of {@code app} to open a channel. */
+  public Response openChannel(
+      HttpServletRequest received, AppId app, BiConsumer<VerifiedSecret, Wallet> requireAdmin) {
+    return answerAppAdmin(
+        received,
+        ChannelOpening.ACTION,
+        Form.OPENING,
+        app,
+        requireAdmin,
+        new ChannelOpening(channels));
   }
 
   /**
@@ -240,7 +277,11 @@ public class PersonGuard {
   }
 
   private Permitted permit(
-      InboundRequest request, RequestAudit audit, Optional<AppId> app, Consumer<Proof> permission) {
+      InboundRequest request,
+      RequestAudit audit,
+      Form form,
+      Optional<AppId> app,
+      Consumer<Proof> permission) {
     GuardStep step = GuardStep.RATE_LIMIT;
     try {
       request.requireJsonType();
@@ -250,9 +291,11 @@ public class PersonGuard {
       byte[] body = request.bytes(bodyLimit);
 
       step = GuardStep.PROOF;
+      UnaryOperator<String> header = name -> request.header(name).orElse(null);
       Proof proof =
-          authentication.authenticatePerson(
-              name -> request.header(name).orElse(null), request.path(), body);
+          form.channelRoute(request)
+              .map(route -> authentication.authenticate(KIND, header, route))
+              .orElseGet(() -> authentication.authenticatePerson(header, request.path(), body));
       audit.proven(proof.wallet());
 
       step = GuardStep.RATE_LIMIT;
@@ -262,22 +305,31 @@ public class PersonGuard {
       permission.accept(proof);
       limits.known().add(proof.wallet());
       audit.known(app);
-
+      step = GuardStep.PROOF;
+      Optional<InChannel> channel = InChannel.of(channels, proof, Optional.empty());
+      if (proof.channelRoute().isEmpty()) {
+        app.ifPresent(envelopeCallers::record);
+      }
       step = GuardStep.BODY;
       app.ifPresent(request.memory()::ofApp);
-      JsonNode envelope = request.json(body);
-      return new Permitted(request, audit, proof, envelope, Envelope.parse(envelope));
+      JsonNode envelope = request.json(body, proof);
+      TeePublicKey key =
+          channel.map(InChannel::callerKey).orElseGet(() -> Envelope.parse(envelope).sender());
+      return new Permitted(request, audit, proof, envelope, key, channel);
     } catch (KmsException e) {
       throw counted(step, e);
     }
   }
 
-  /** Opens the envelope and runs the handler. From here on, errors are sealed and signed, too. */
+  /** Opens the body and runs the handler. From here on, errors are sealed, too. */
   private Response answer(Permitted permitted, BiFunction<Permitted, JsonNode, JsonNode> handler) {
     InboundRequest request = permitted.request();
     Proof proof = permitted.proof();
-    TeePublicKey key = permitted.parsed().sender();
-    String field = permitted.parsed().field();
+    Optional<InChannel> channel = permitted.channel();
+    Sealer sealer =
+        channel.isPresent()
+            ? channel.get()
+            : bindings.envelopeFor(permitted.key(), Envelope.field(permitted.envelope()));
     Binding binding = request.binding(proof);
     ResponseBuilder response;
     GuardStep step = GuardStep.RATE_LIMIT;
@@ -285,28 +337,37 @@ public class PersonGuard {
       limits.checkRegistered(request.client(), proof.wallet());
 
       step = GuardStep.ENVELOPE;
-      JsonNode body = envelopes.open(key, permitted.envelope()).body();
-      bindings.checkSigned(binding, body, proof.wallet());
+      JsonNode body = open(permitted, binding);
 
       step = GuardStep.HANDLER;
       JsonNode plain = handler.apply(permitted, body);
       permitted.audit().handled();
 
       step = GuardStep.ANSWER;
-      ObjectNode sealed = envelopes.seal(key, bindings.bound(KIND, binding, body, plain), field);
+      ObjectNode sealed =
+          sealer.seal(HttpServletResponse.SC_OK, bindings.bound(KIND, binding, body, plain));
       response = Response.ok(sealed, MediaType.APPLICATION_JSON_TYPE);
     } catch (KmsException e) {
       permitted.audit().refused(counted(step, e));
-      response = bindings.refusal(binding, key, field, Errors.answer(e));
+      response = bindings.refusal(binding, sealer, Errors.answer(e));
     } catch (RuntimeException e) {
       permitted.audit().failed();
-      response = bindings.refusal(binding, key, field, Errors.fault(e));
+      response = bindings.refusal(binding, sealer, Errors.fault(e));
     }
     request.memory().coverAnswer();
-    return response
-        .header(KIND.responseHeader(), signer.begin(proof).get())
-        .header(RequestGuard.NEXT_NONCE, nonces.issueNext(proof))
-        .build();
+    if (channel.isEmpty()) {
+      response.header(KIND.responseHeader(), signer.begin(proof).get());
+    }
+    return response.header(RequestGuard.NEXT_NONCE, nonces.issueNext(proof)).build();
+  }
+
+  private JsonNode open(Permitted permitted, Binding binding) {
+    if (permitted.channel().isPresent()) {
+      return permitted.channel().get().open(permitted.envelope(), bodyLimit);
+    }
+    JsonNode body = envelopes.open(permitted.key(), permitted.envelope()).body();
+    bindings.checkSigned(binding, body, permitted.proof());
+    return body;
   }
 
   private AuthenticatedRequest<AppCaller> asApp(
@@ -314,7 +375,8 @@ public class PersonGuard {
     Wallet wallet = permitted.proof().wallet();
     // A person has no instance, so the instance id is 0.
     return new AuthenticatedRequest<>(
-        new AppCaller(app, BigInteger.ZERO, permitted.parsed().sender(), wallet),
+        new AppCaller(app, BigInteger.ZERO, permitted.key(), wallet),
+        permitted.proof(),
         permit,
         permitted.request(),
         permitted.envelope(),

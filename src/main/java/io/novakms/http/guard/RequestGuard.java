@@ -8,12 +8,14 @@ import io.novakms.audit.AuditLog;
 import io.novakms.auth.Binding;
 import io.novakms.auth.CallerAuthentication;
 import io.novakms.auth.CallerKind;
+import io.novakms.auth.Channels;
 import io.novakms.auth.NonceStore;
 import io.novakms.auth.Proof;
 import io.novakms.auth.ResponseSigner;
 import io.novakms.auth.ResponseSigner.ProvenIdentity;
 import io.novakms.http.message.Errors;
 import io.novakms.metrics.AppLoads;
+import io.novakms.metrics.EnvelopeCallers;
 import io.novakms.metrics.NodeMetrics;
 import io.novakms.metrics.RefusalMeters;
 import io.novakms.model.AppId;
@@ -30,18 +32,20 @@ import io.novakms.tee.PackedBodies;
 import jakarta.enterprise.context.Dependent;
 import jakarta.inject.Inject;
 import jakarta.servlet.http.HttpServletRequest;
+import jakarta.servlet.http.HttpServletResponse;
 import jakarta.ws.rs.core.MediaType;
 import jakarta.ws.rs.core.Response;
 import jakarta.ws.rs.core.Response.ResponseBuilder;
 import java.util.Optional;
 import java.util.function.IntConsumer;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 
 /**
  * Admits requests of apps and peers. A route's handler runs only for a caller that is proven and
  * registered, with a body that the caller's own key sealed, while the gate is open; its answer is
- * sealed for the caller and signed, and brings a nonce for the next request. {@link #answer} has
- * the steps in their order.
+ * sealed for the caller, signed unless it is in a channel, and brings a nonce for the next request.
+ * {@link #answer} has the steps in their order.
  */
 @Dependent
 public class RequestGuard {
@@ -49,18 +53,19 @@ public class RequestGuard {
   public static final String NEXT_NONCE = "X-KMS-Next-Nonce";
 
   private static final JsonNode NONE = MissingNode.getInstance();
-  private static final Envelopes.Opened NO_BODY = new Envelopes.Opened(NONE, Envelope.FIELD);
 
   private final Gate gate;
   private final CallerPolicies callers;
   private final CallerAuthentication authentication;
   private final Envelopes envelopes;
   private final Bindings bindings;
+  private final Channels channels;
   private final ResponseSigner signer;
   private final NonceStore nonces;
   private final AuditLog log;
   private final RefusalMeters refusals;
   private final AppLoads loads;
+  private final EnvelopeCallers envelopeCallers;
   private final WaitingCalls waiting;
 
   /** The guard of this node. */
@@ -71,6 +76,7 @@ public class RequestGuard {
       CallerAuthentication authentication,
       Envelopes envelopes,
       Bindings bindings,
+      Channels channels,
       ResponseSigner signer,
       NonceStore nonces,
       AuditLog log,
@@ -82,11 +88,13 @@ public class RequestGuard {
     this.authentication = authentication;
     this.envelopes = envelopes;
     this.bindings = bindings;
+    this.channels = channels;
     this.signer = signer;
     this.nonces = nonces;
     this.log = log;
     this.refusals = metrics.refusals();
     this.loads = metrics.appLoads();
+    this.envelopeCallers = metrics.envelopeCallers();
   }
 
   /** Proves to anyone who this node is; see {@link ResponseSigner#identity}. */
@@ -120,7 +128,7 @@ public class RequestGuard {
   }
 
   /**
-   * Answers a request of an app whose body is an envelope.
+   * Answers a request of an app whose body is an envelope, or is sealed in a channel.
    *
    * @param request as the server received it
    * @param action the name of the audit event
@@ -128,38 +136,51 @@ public class RequestGuard {
    * @throws KmsException where the request is refused before the registry knows the caller
    */
   public Response answerApp(HttpServletRequest request, String action, Handler<AppCaller> handler) {
-    return audited(callers.apps(), request, action, true, handler);
+    return audited(callers.apps(), request, action, Form.ENVELOPE_OR_CHANNEL, handler);
+  }
+
+  /** As {@link #answerApp}, for a route that exists only in channels. */
+  public Response answerAppInChannel(
+      HttpServletRequest request, String action, Handler<AppCaller> handler) {
+    return audited(callers.apps(), request, action, Form.CHANNEL, handler);
+  }
+
+  /** Answers an app's request to open a channel. */
+  public Response openChannel(HttpServletRequest request) {
+    return audited(
+        callers.apps(), request, ChannelOpening.ACTION, Form.OPENING, new ChannelOpening(channels));
   }
 
   /** As {@link #answerApp}, of a request whose body, if it has one, is not read. */
   public Response answerAppWithoutBody(
       HttpServletRequest request, String action, Handler<AppCaller> handler) {
-    return audited(callers.apps(), request, action, false, handler);
+    return audited(callers.apps(), request, action, Form.WITHOUT_BODY, handler);
   }
 
   /** As {@link #answerApp}, of a request of a peer. */
   public Response answerPeer(HttpServletRequest request, String action, Handler<Peer> handler) {
-    return audited(callers.peers(), request, action, true, handler);
+    return audited(callers.peers(), request, action, Form.ENVELOPE, handler);
   }
 
   private <C> Response audited(
       CallerPolicy<C> policy,
       HttpServletRequest received,
       String action,
-      boolean hasBody,
+      Form form,
       Handler<C> handler) {
     InboundRequest request = new InboundRequest(received);
     RequestAudit audit = new RequestAudit(log, Actor.Kind.of(policy.kind()), request, action);
-    return audit.of(() -> answer(policy, request, audit, hasBody, handler));
+    return audit.of(() -> answer(policy, request, audit, form, handler));
   }
 
   private <C> Response answer(
       CallerPolicy<C> policy,
       InboundRequest request,
       RequestAudit audit,
-      boolean hasBody,
+      Form form,
       Handler<C> handler) {
     GuardStep step = GuardStep.GATE;
+    boolean hasBody = form != Form.WITHOUT_BODY;
     Optional<AppId> app = Optional.empty();
     try (GatePermit permit = policy.enter().apply(gate)) {
       if (hasBody) {
@@ -170,8 +191,7 @@ public class RequestGuard {
       policy.rates().received(request);
 
       step = GuardStep.PROOF;
-      Proof proof =
-          authentication.authenticate(policy.kind(), name -> request.header(name).orElse(null));
+      Proof proof = authenticate(policy.kind(), form, request);
       audit.proven(proof.wallet());
 
       step = GuardStep.RATE_LIMIT;
@@ -182,26 +202,40 @@ public class RequestGuard {
       TeePublicKey key = policy.key().apply(caller);
       app = policy.app().apply(caller);
       audit.known(app);
+      step = GuardStep.PROOF;
+      Optional<InChannel> channel = InChannel.of(channels, proof, Optional.of(key));
+      if (proof.channelRoute().isEmpty()) {
+        app.ifPresent(envelopeCallers::record);
+      }
 
-      // From here on every answer is sealed and signed, that of an error, too. The signature covers
-      // the request's alone, so the TEE makes it while the request is handled.
+      // From here on every answer is sealed, that of an error, too. Outside a channel it is also
+      // signed. The signature covers the request's alone, so the TEE makes it meanwhile.
       step = GuardStep.ANSWER;
-      Supplier<String> signature = signer.begin(proof);
+      Optional<Supplier<String>> signature =
+          channel.isPresent() ? Optional.empty() : Optional.of(signer.begin(proof));
       Binding binding = request.binding(proof);
-      String field = Envelope.FIELD;
+      Sealer sealer =
+          channel.isPresent() ? channel.get() : bindings.envelopeFor(key, Envelope.FIELD);
       ResponseBuilder answer;
       step = GuardStep.RATE_LIMIT;
       try {
-        policy.rates().registered(request, proof.wallet(), caller);
+        if (form == Form.OPENING) {
+          policy.rates().opening(request, proof.wallet());
+        } else {
+          policy.rates().registered(request, proof.wallet(), caller);
+        }
 
         step = GuardStep.BODY;
         policy.share().accept(caller, request.memory());
-        JsonNode envelope = hasBody ? request.json(policy.bodyLimit()) : NONE;
-        field = Envelope.field(envelope);
-
+        JsonNode envelope = hasBody ? request.json(policy.bodyLimit(), proof) : NONE;
         step = GuardStep.ENVELOPE;
-        Envelopes.Opened opened = hasBody ? open(policy.kind(), key, envelope) : NO_BODY;
-        bindings.check(binding, opened.body());
+        JsonNode body;
+        if (channel.isPresent()) {
+          body = channel.get().open(envelope, policy.bodyLimit());
+        } else {
+          sealer = bindings.envelopeFor(key, Envelope.field(envelope));
+          body = hasBody ? open(policy.kind(), key, envelope, binding, proof) : NONE;
+        }
 
         step = GuardStep.HANDLER;
         if (policy.kind() == CallerKind.APP) {
@@ -215,35 +249,36 @@ public class RequestGuard {
           plain =
               handler.answer(
                   new AuthenticatedRequest<>(
-                      caller, permit, request, envelope, opened.body(), audit, cost, place));
+                      caller, proof, permit, request, envelope, body, audit, cost, place));
         }
         audit.handled();
 
         step = GuardStep.ANSWER;
-        JsonNode bound = bindings.bound(policy.kind(), binding, opened.body(), plain);
+        JsonNode bound = bindings.bound(policy.kind(), binding, body, plain);
         ObjectNode sealed =
             policy.kind() == CallerKind.PEER
-                ? sealForPeer(request, key, opened, bound)
-                : envelopes.seal(key, bound, field);
+                ? sealForPeer(request, key, Envelope.field(envelope), body, bound)
+                : sealer.seal(HttpServletResponse.SC_OK, bound);
         audit.requireWritten();
         answer = Response.ok(sealed, MediaType.APPLICATION_JSON_TYPE);
       } catch (KmsException e) {
         count(policy.kind(), step, e);
         audit.refused(e);
-        answer = bindings.refusal(binding, key, field, e);
+        answer = bindings.refusal(binding, sealer, e);
       } catch (RuntimeException e) {
         audit.failed();
-        answer = bindings.refusal(binding, key, field, Errors.fault(e));
+        answer = bindings.refusal(binding, sealer, Errors.fault(e));
       }
 
       step = GuardStep.ANSWER;
       request.memory().coverAnswer();
-      Response response =
-          answer
-              .header(policy.kind().responseHeader(), signature.get())
-              .header(NEXT_NONCE, nonces.issueNext(proof))
-              .build();
-      app.ifPresent(id -> loads.record(id, response.getStatus()));
+      if (signature.isPresent()) {
+        answer.header(policy.kind().responseHeader(), signature.get().get());
+      }
+      Response response = answer.header(NEXT_NONCE, nonces.issueNext(proof)).build();
+      if (form != Form.OPENING || response.getStatus() != HttpServletResponse.SC_OK) {
+        app.ifPresent(id -> loads.record(id, response.getStatus()));
+      }
       return response;
     } catch (KmsException e) {
       count(policy.kind(), step, e);
@@ -256,17 +291,33 @@ public class RequestGuard {
     return app.isPresent() ? waiting.ofApp(app.get(), request.memory()) : waiting.ofMember(caller);
   }
 
-  private Envelopes.Opened open(CallerKind kind, TeePublicKey key, JsonNode envelope) {
-    return kind == CallerKind.PEER
-        ? envelopes.openPacked(key, envelope)
-        : envelopes.open(key, envelope);
+  private Proof authenticate(CallerKind kind, Form form, InboundRequest request) {
+    UnaryOperator<String> header = name -> request.header(name).orElse(null);
+    return form.channelRoute(request)
+        .map(route -> authentication.authenticate(kind, header, route))
+        .orElseGet(() -> authentication.authenticate(kind, header));
+  }
+
+  /** Returns the plaintext of {@code envelope}, which must be bound to no other request. */
+  private JsonNode open(
+      CallerKind kind, TeePublicKey key, JsonNode envelope, Binding binding, Proof proof) {
+    JsonNode body =
+        (kind == CallerKind.PEER
+                ? envelopes.openPacked(key, envelope)
+                : envelopes.open(key, envelope))
+            .body();
+    if (proof.channelRoute().isPresent()) {
+      bindings.checkSigned(binding, body, proof);
+    } else {
+      bindings.check(binding, body);
+    }
+    return body;
   }
 
   private ObjectNode sealForPeer(
-      InboundRequest request, TeePublicKey key, Envelopes.Opened opened, JsonNode response) {
-    String field = opened.field();
+      InboundRequest request, TeePublicKey key, String field, JsonNode body, JsonNode response) {
     ObjectNode sealed =
-        opened.body().path(PackedBodies.ACCEPTED).booleanValue()
+        body.path(PackedBodies.ACCEPTED).booleanValue()
             ? envelopes.sealPacked(key, response, field)
             : envelopes.seal(key, response, field);
     // Handlers of apps have reserved this before they changed anything.

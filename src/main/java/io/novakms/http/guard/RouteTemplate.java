@@ -9,6 +9,7 @@ import jakarta.ws.rs.container.ResourceInfo;
 import jakarta.ws.rs.core.Context;
 import jakarta.ws.rs.ext.Provider;
 import java.lang.reflect.Method;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import java.util.regex.Pattern;
@@ -22,6 +23,7 @@ import java.util.stream.Stream;
 @Provider
 public class RouteTemplate implements ContainerRequestFilter {
   private static final String ATTRIBUTE = "io.novakms.http.route";
+  private static final String AS_GET = "io.novakms.http.counted-as-get";
   private static final Pattern EXPRESSION = Pattern.compile("\\{\\s*(\\w+)\\s*:[^}]*}");
   private static final Pattern SLASHES = Pattern.compile("/{2,}");
 
@@ -49,6 +51,16 @@ public class RouteTemplate implements ContainerRequestFilter {
     String pattern = request.getHttpServletMapping().getPattern();
     boolean isOfAServlet = pattern != null && !pattern.isEmpty() && !pattern.matches("/\\*?");
     return isOfAServlet ? pattern : RequestMeters.UNMATCHED;
+  }
+
+  /** Has the metrics count a read in a channel as the GET of {@code template} that it replaces. */
+  public static void countAsGet(HttpServletRequest request, String template) {
+    request.setAttribute(AS_GET, template);
+  }
+
+  /** Returns the template that {@link #countAsGet} noted, if any. */
+  public static Optional<String> countedAsGet(HttpServletRequest request) {
+    return Optional.ofNullable((String) request.getAttribute(AS_GET));
   }
 
   private static String template(Method method) {

@@ -84,6 +84,7 @@ public class ScratchEntries {
             parts.callers(),
             parts.envelopes(),
             new Bindings(parts.envelopes(), world.clock(), config),
+            parts.channels(),
             new ResponseSigner(parts.tee()),
             parts.nonces(),
             parts.audit(),
@@ -106,7 +107,8 @@ public class ScratchEntries {
     return new ScratchEntry(
         caller,
         parts.tee(),
-        new DirectRoutes(guard, data, parts.nonces(), parts.limits(), keys, parts.metrics()),
+        new DirectRoutes(
+            guard, data, parts.nonces(), parts.channels(), parts.limits(), keys, parts.metrics()),
         parts.metrics());
   }
 }

@@ -1,0 +1,47 @@
+package io.novakms.http.guard;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import io.novakms.auth.Channels;
+import io.novakms.auth.Proof;
+import io.novakms.crypto.ChannelCipher;
+import io.novakms.crypto.MlKem1024;
+import io.novakms.http.message.Fields;
+import io.novakms.model.KmsException;
+import io.novakms.registry.AppCaller;
+import java.util.Base64;
+
+/** Handles the request by which an app or an admin opens a channel (protocol, section 22). */
+record ChannelOpening(Channels channels) implements RequestGuard.Handler<AppCaller> {
+  /** The name of the audit event of an opening that fails. */
+  static final String ACTION = "channel.open";
+
+  @Override
+  public JsonNode answer(AuthenticatedRequest<AppCaller> request) {
+    // An opening reaches no key and no value, and each request in the channel has its own event.
+    request.audit().onlyFailures();
+    Channels.Opened opened = open(request);
+    return JsonNodeFactory.instance
+        .objectNode()
+        .put("kem_ciphertext", Base64.getEncoder().encodeToString(opened.kemCiphertext()))
+        .put("ticket", opened.ticket())
+        .put("channels", channels.id())
+        .put("expires_in_seconds", Channels.LIFETIME.toSeconds());
+  }
+
+  private Channels.Opened open(AuthenticatedRequest<AppCaller> request) {
+    Fields fields = new Fields(request.body());
+    byte[] publicKey = fields.bytes("kem_public_key", MlKem1024.PUBLIC_BYTES, "its length");
+    byte[] secret = fields.bytes("secret", ChannelCipher.SECRET_BYTES, "its length");
+    Proof proof = request.proof();
+    try {
+      return channels.open(
+          proof, proof.channelRoute().orElseThrow(), request.caller().key(), publicKey, secret);
+    } catch (IllegalArgumentException e) {
+      throw new KmsException(
+          KmsException.Kind.BAD_REQUEST,
+          "'kem_public_key' must be an ML-KEM-1024 public key, and 'secret' must have 32 bytes",
+          e);
+    }
+  }
+}
