@@ -204,7 +204,7 @@ public final class Conformance {
   }
 
   private static Algorithm algorithm(JsonNode ask) {
-    return Algorithm.valueOf(text(ask, "algorithm").toUpperCase(Locale.ROOT));
+    return Algorithm.valueOf(text(ask, "algorithm").toUpperCase(Locale.ROOT).replace('-', '_'));
   }
 
   private static void fail(ObjectNode answer, String error, String message) {

@@ -9,10 +9,20 @@ public enum Algorithm {
   /** ECDSA over SHA-256; signatures are DER in hex. */
   P256,
   /** RFC 8032; signatures are 64 bytes in hex. */
-  ED25519;
+  ED25519,
+  /** ECDSA over SHA-384; signatures are DER in hex. It needs nodes of release 1.11.0 or later. */
+  P384,
+  /** FIPS 204 with an empty context; signatures are 3,309 bytes in hex. Since release 1.11.0. */
+  ML_DSA_65,
+  /** FIPS 204 with an empty context; signatures are 4,627 bytes in hex. Since release 1.11.0. */
+  ML_DSA_87;
 
   String wireName() {
-    return name().toLowerCase(Locale.ROOT);
+    return name().toLowerCase(Locale.ROOT).replace('_', '-');
+  }
+
+  boolean isMlDsa() {
+    return this == ML_DSA_65 || this == ML_DSA_87;
   }
 
   static Algorithm of(Fields name) {
@@ -21,6 +31,6 @@ public enum Algorithm {
         return algorithm;
       }
     }
-    throw name.invalid("must be secp256k1, p256 or ed25519");
+    throw name.invalid("must be secp256k1, p256, p384, ed25519, ml-dsa-65 or ml-dsa-87");
   }
 }

@@ -7,11 +7,11 @@ import java.time.Duration;
 import java.util.Base64;
 import java.util.Optional;
 import java.util.function.Function;
-import org.bouncycastle.crypto.digests.SHA256Digest;
 
 /** The fake's derive, public-key and sign routes. */
 final class FakeKeyRoutes {
   private static final int MAX_PATH_BYTES = 4096;
+  private static final int MU_BYTES = 64;
   private static final BigInteger CHAIN_ID = BigInteger.valueOf(31337);
   private static final String KMS_REGISTRY = "0x" + "0".repeat(40);
 
@@ -88,7 +88,7 @@ final class FakeKeyRoutes {
     byte[] signature = key.sign(input.bytes());
     ObjectNode response = response(policy).put("key", name);
     response.put("signature", Hex.prefixed(signature));
-    if (algorithm != Algorithm.ED25519) {
+    if (algorithm.isMlDsa() ? request.json().has("digest") : algorithm != Algorithm.ED25519) {
       response.put("digest", Hex.encode(input.bytes()));
     }
     input
@@ -123,18 +123,17 @@ final class FakeKeyRoutes {
       byte[] bytes =
           switch (algorithm) {
             case SECP256K1 -> Wallets.hash(message);
-            case P256 -> FakeKeys.digest(new SHA256Digest(), message);
+            case P256, P384, ML_DSA_65, ML_DSA_87 ->
+                FakeKeys.digest(KeyFormats.messageHash(key.publicKey()), message);
             case ED25519 -> message;
           };
       return new Input(bytes, rule -> PolicyCheck.mismatch(rule, message));
     }
     if (json.has("digest")) {
       byte[] digest = Hex.decode(request.get("digest").text());
-      request
-          .get("digest")
-          .require(
-              digest.length == 32 && algorithm != Algorithm.ED25519,
-              "must have 32 bytes, and needs secp256k1 or p256");
+      int length = algorithm.isMlDsa() ? MU_BYTES : KeyFormats.coordinateBytes(algorithm);
+      request.get("digest").require(algorithm != Algorithm.ED25519, "can't be signed by ed25519");
+      request.get("digest").require(digest.length == length, "must have " + length + " bytes");
       return new Input(digest, rule -> Optional.of("a digest never matches"));
     }
     request.get("algorithm").require(algorithm == Algorithm.SECP256K1, "must be secp256k1");

@@ -8,6 +8,7 @@ import java.util.Arrays;
 import java.util.Optional;
 import org.bouncycastle.crypto.Digest;
 import org.bouncycastle.crypto.digests.SHA256Digest;
+import org.bouncycastle.crypto.digests.SHA384Digest;
 import org.bouncycastle.crypto.ec.CustomNamedCurves;
 import org.bouncycastle.crypto.generators.HKDFBytesGenerator;
 import org.bouncycastle.crypto.params.ECDomainParameters;
@@ -23,6 +24,7 @@ import org.bouncycastle.math.ec.rfc8032.Ed25519;
 final class FakeKeys {
   private static final int SECRET_BYTES = 32;
   private static final int MATERIAL_BYTES = 48;
+  private static final int P384_MATERIAL_BYTES = 64;
 
   private final byte[] masterSecret;
   private final BigInteger appId;
@@ -69,7 +71,12 @@ final class FakeKeys {
   }
 
   SigningKey signingKey(Algorithm algorithm, String name, Optional<Policy> policy) {
-    int length = algorithm == Algorithm.ED25519 ? SECRET_BYTES : MATERIAL_BYTES;
+    int length =
+        switch (algorithm) {
+          case SECP256K1, P256 -> MATERIAL_BYTES;
+          case P384 -> P384_MATERIAL_BYTES;
+          case ED25519, ML_DSA_65, ML_DSA_87 -> SECRET_BYTES;
+        };
     return new SigningKey(
         algorithm, hkdf(salt("signing", policy), algorithm.wireName() + ":" + name, length));
   }
@@ -104,7 +111,7 @@ final class FakeKeys {
     return hash;
   }
 
-  /** A signing key. Its signatures are deterministic (RFC 6979 and RFC 8032). */
+  /** A signing key. Its signatures are deterministic (RFC 6979, RFC 8032 and FIPS 204). */
   static final class SigningKey {
     private final Algorithm algorithm;
     private final byte[] material;
@@ -115,6 +122,10 @@ final class FakeKeys {
     }
 
     PublicKey publicKey() {
+      if (algorithm.isMlDsa()) {
+        return new PublicKey(
+            algorithm, Hex.encode(MlDsa.of(algorithm).publicKey(material)), Optional.empty());
+      }
       if (algorithm == Algorithm.ED25519) {
         byte[] point = new byte[Ed25519.PUBLIC_KEY_SIZE];
         Ed25519.generatePublicKey(material, 0, point, 0);
@@ -125,10 +136,12 @@ final class FakeKeys {
       return new PublicKey(
           algorithm,
           Hex.encode(point),
-          algorithm == Algorithm.P256 ? Optional.empty() : Optional.of(Wallets.address(scalar())));
+          algorithm != Algorithm.SECP256K1
+              ? Optional.empty()
+              : Optional.of(Wallets.address(scalar())));
     }
 
-    /** Signs a 32-byte hash, or for Ed25519 the whole message. For secp256k1, v is 27 or 28. */
+    /** Signs a digest, or for Ed25519 the whole message. For secp256k1, v is 27 or 28. */
     byte[] sign(byte[] input) {
       return switch (algorithm) {
         case SECP256K1 -> {
@@ -136,7 +149,9 @@ final class FakeKeys {
           signature[64] += 27;
           yield signature;
         }
-        case P256 -> signP256(input);
+        case P256 -> signDer(input, new SHA256Digest());
+        case P384 -> signDer(input, new SHA384Digest());
+        case ML_DSA_65, ML_DSA_87 -> MlDsa.of(algorithm).sign(material, input);
         case ED25519 -> {
           byte[] signature = new byte[Ed25519.SIGNATURE_SIZE];
           Ed25519.sign(material, 0, input, 0, input.length, signature, 0);
@@ -145,8 +160,8 @@ final class FakeKeys {
       };
     }
 
-    private byte[] signP256(byte[] hash) {
-      ECDSASigner signer = new ECDSASigner(new HMacDSAKCalculator(new SHA256Digest()));
+    private byte[] signDer(byte[] hash, Digest forNonce) {
+      ECDSASigner signer = new ECDSASigner(new HMacDSAKCalculator(forNonce));
       signer.init(true, new ECPrivateKeyParameters(scalar(), curve()));
       BigInteger[] rs = signer.generateSignature(hash);
       try {
@@ -157,8 +172,13 @@ final class FakeKeys {
     }
 
     private ECDomainParameters curve() {
-      return new ECDomainParameters(
-          CustomNamedCurves.getByName(algorithm == Algorithm.P256 ? "secp256r1" : "secp256k1"));
+      String name =
+          switch (algorithm) {
+            case P256 -> "secp256r1";
+            case P384 -> "secp384r1";
+            default -> "secp256k1";
+          };
+      return new ECDomainParameters(CustomNamedCurves.getByName(name));
     }
 
     private BigInteger scalar() {

@@ -7,9 +7,14 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.math.BigDecimal;
 import java.time.Instant;
+import java.time.OffsetDateTime;
+import java.time.ZonedDateTime;
+import java.time.temporal.Temporal;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.Date;
+import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.UUID;
 
@@ -17,6 +22,10 @@ import java.util.UUID;
 final class JwtClaims {
   private static final JsonNodeFactory JSON = JsonNodeFactory.instance;
   private static final int MAX_DEPTH = 200;
+
+  // The years 2001 to 2286 in milliseconds. As seconds, they are over 30,000 years away.
+  private static final double MIN_MILLIS = 1e12;
+  private static final double MAX_MILLIS = 1e13;
 
   private JwtClaims() {}
 
@@ -30,9 +39,40 @@ final class JwtClaims {
     return object(path, members, 0);
   }
 
+  /**
+   * Rejects a time claim that a verifier could take for one that never expires.
+   *
+   * @throws IllegalArgumentException if one is not a finite number, or looks like milliseconds
+   */
+  static void checkTimes(ObjectNode claims) {
+    for (String name : List.of("exp", "nbf", "iat")) {
+      JsonNode time = claims.get(name);
+      if (time == null) {
+        continue;
+      }
+      if (!time.isNumber() || !Double.isFinite(time.doubleValue())) {
+        String kind =
+            time.isNumber() ? "Infinity" : time.getNodeType().name().toLowerCase(Locale.ROOT);
+        throw new IllegalArgumentException(
+            "'claims.%s' must be a finite number of seconds since 1970 or a date, not %s"
+                .formatted(name, kind));
+      }
+      if (time.doubleValue() >= MIN_MILLIS && time.doubleValue() < MAX_MILLIS) {
+        throw new IllegalArgumentException(
+            "'claims.%s' must be in seconds, but %s looks like milliseconds".formatted(name, time));
+      }
+    }
+  }
+
   private static ObjectNode object(String path, Map<?, ?> members, int depth) {
     ObjectNode object = JSON.objectNode();
-    members.forEach((name, value) -> object.set("" + name, json(path + "." + name, value, depth)));
+    members.forEach(
+        (name, value) -> {
+          if (object.replace("" + name, json(path + "." + name, value, depth)) != null) {
+            throw new IllegalArgumentException(
+                "'%s' has two keys with the text '%s'; remove one".formatted(path, name));
+          }
+        });
     return object;
   }
 
@@ -63,6 +103,9 @@ final class JwtClaims {
     }
     if (value instanceof Instant time) {
       return JSON.numberNode(time.getEpochSecond());
+    }
+    if (value instanceof OffsetDateTime || value instanceof ZonedDateTime) {
+      return scalar(path, Instant.from((Temporal) value));
     }
     if (value instanceof Date time) {
       return scalar(path, Instant.ofEpochMilli(time.getTime()));

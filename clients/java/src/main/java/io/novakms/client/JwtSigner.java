@@ -37,8 +37,9 @@ public final class JwtSigner {
   }
 
   /**
-   * Signs as {@code ES256} with a P-256 key, or as {@code EdDSA} with an Ed25519 key. MicroProfile
-   * JWT and the standard processor of Nimbus reject {@code EdDSA}.
+   * Signs as {@code ES256}, {@code ES384}, {@code EdDSA}, {@code ML-DSA-65} or {@code ML-DSA-87}
+   * (RFC 9964). Check what your verifier accepts: MicroProfile JWT and the standard processor of
+   * Nimbus reject {@code EdDSA}.
    *
    * @throws IllegalArgumentException for secp256k1
    */
@@ -78,9 +79,10 @@ public final class JwtSigner {
   /**
    * Returns a token with exactly these claims, so give it an {@code exp}.
    *
-   * @param claims strings, numbers, booleans, collections and maps. An {@code Instant} or a {@code
-   *     Date} becomes whole seconds since 1970
-   * @throws IllegalArgumentException for a value of another class
+   * @param claims strings, numbers, booleans, collections and maps. An {@code Instant}, {@code
+   *     Date}, {@code OffsetDateTime} or {@code ZonedDateTime} becomes whole seconds since 1970
+   * @throws IllegalArgumentException for a value of another class, or if {@code exp}, {@code nbf}
+   *     or {@code iat} is not a date or a finite number of seconds
    * @throws UnexpectedKey if the cluster signed with another key than {@link #publicKey}
    */
   public String sign(Map<String, ?> claims) {
@@ -105,6 +107,7 @@ public final class JwtSigner {
     if (given.has("alg") && !given.get("alg").asText().equals(jwsAlgorithm)) {
       throw new IllegalArgumentException("'header.alg' must be " + jwsAlgorithm + " for this key");
     }
+    JwtClaims.checkTimes(claims);
     String payload = encoded(claims);
     String kid = (String) jwk().get("kid");
     ObjectNode header = Json.object().put("alg", jwsAlgorithm).put("typ", "JWT").put("kid", kid);
@@ -118,7 +121,8 @@ public final class JwtSigner {
       throw new UnexpectedKey(
           "the cluster did not sign with the key " + kid + "; the cluster or the app has changed");
     }
-    byte[] signature = algorithm == Algorithm.P256 ? sideBySide(signed.bytes()) : signed.bytes();
+    boolean isDer = algorithm == Algorithm.P256 || algorithm == Algorithm.P384;
+    byte[] signature = isDer ? sideBySide(signed.bytes()) : signed.bytes();
     return message + "." + KeyFormats.base64Url(signature);
   }
 
@@ -131,11 +135,20 @@ public final class JwtSigner {
   }
 
   private boolean verifies(String message, byte[] signature) {
-    String name = algorithm == Algorithm.P256 ? "SHA256withECDSA" : "Ed25519";
+    byte[] bytes = message.getBytes(StandardCharsets.US_ASCII);
+    if (algorithm.isMlDsa()) {
+      return MlDsa.of(algorithm).verifies(Hex.decode(publicKey().hex()), bytes, signature);
+    }
+    String name =
+        switch (algorithm) {
+          case P256 -> "SHA256withECDSA";
+          case P384 -> "SHA384withECDSA";
+          default -> "Ed25519";
+        };
     try {
       java.security.Signature verifier = java.security.Signature.getInstance(name);
       verifier.initVerify(publicKey().toJavaKey());
-      verifier.update(message.getBytes(StandardCharsets.US_ASCII));
+      verifier.update(bytes);
       return verifier.verify(signature);
     } catch (SignatureException e) {
       return false;
@@ -144,10 +157,10 @@ public final class JwtSigner {
     }
   }
 
-  /** A token has r and s with 32 bytes each, and not in DER (RFC 7518, section 3.4). */
-  private static byte[] sideBySide(byte[] der) {
+  /** A token has r and s with a fixed length, and not in DER (RFC 7518, section 3.4). */
+  private byte[] sideBySide(byte[] der) {
     ASN1Sequence numbers = ASN1Sequence.getInstance(der);
-    int size = KeyFormats.COORDINATE_BYTES;
+    int size = KeyFormats.coordinateBytes(algorithm);
     byte[] both = new byte[2 * size];
     for (int i = 0; i < 2; i++) {
       BigIntegers.asUnsignedByteArray(

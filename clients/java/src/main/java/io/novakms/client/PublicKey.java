@@ -1,12 +1,17 @@
 package io.novakms.client;
 
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
 import java.util.Map;
 import java.util.Optional;
+import org.bouncycastle.crypto.Digest;
+import org.bouncycastle.crypto.io.DigestInputStream;
 
 /**
  * The public half of a signing key.
  *
- * @param hex the uncompressed point, or the 32 bytes of Ed25519
+ * @param hex the uncompressed point, or the raw key of Ed25519 or ML-DSA
  * @param address the Ethereum address, of secp256k1 only, in lower case
  */
 public record PublicKey(Algorithm algorithm, String hex, Optional<String> address) {
@@ -17,8 +22,9 @@ public record PublicKey(Algorithm algorithm, String hex, Optional<String> addres
 
   /**
    * Returns the key for {@code java.security.Signature} and for JWT libraries. Its {@code
-   * getEncoded()} is a SubjectPublicKeyInfo. The JDK itself verifies only P-256 ({@code
-   * SHA256withECDSA}) and {@code Ed25519}.
+   * getEncoded()} is a SubjectPublicKeyInfo. The JDK itself verifies {@code SHA256withECDSA}
+   * (P-256), {@code SHA384withECDSA}, {@code Ed25519} and, from Java 24 on, {@code ML-DSA}. Before
+   * that, an ML-DSA key is for Bouncy Castle's provider.
    */
   public java.security.PublicKey toJavaKey() {
     return KeyFormats.javaKey(this);
@@ -30,12 +36,27 @@ public record PublicKey(Algorithm algorithm, String hex, Optional<String> addres
   }
 
   /**
-   * Returns the members of the JSON Web Key (RFC 7517). Its {@code kid} is its thumbprint (RFC
-   * 7638), as in the other clients.
+   * Returns the members of the JSON Web Key (RFC 7517 and RFC 9964). Its {@code kid} is its
+   * thumbprint (RFC 7638), as in the other clients.
    *
    * @throws IllegalArgumentException for secp256k1, whose signatures are in Ethereum's format
    */
   public Map<String, Object> jwk() {
     return KeyFormats.jwk(this);
+  }
+
+  /**
+   * Reads a message of any size to its end, and returns its digest for {@link ToSign#digest}. This
+   * key's signature of that digest is an ordinary signature of the message. The stream stays open.
+   *
+   * @return the SHA-256 for P-256, the SHA-384 for P-384, or mu for ML-DSA
+   * @throws IllegalArgumentException for secp256k1 and Ed25519
+   */
+  public byte[] digest(InputStream message) throws IOException {
+    Digest hash = KeyFormats.messageHash(this);
+    new DigestInputStream(message, hash).transferTo(OutputStream.nullOutputStream());
+    byte[] digest = new byte[hash.getDigestSize()];
+    hash.doFinal(digest, 0);
+    return digest;
   }
 }

@@ -6,7 +6,7 @@ import java.util.Optional;
  * What a signing key signed.
  *
  * @param signature in hex with {@code 0x}; {@link Algorithm} says in which form
- * @param digest the 32 bytes that were signed, in hex; none of Ed25519
+ * @param digest the digest that was signed, in hex; empty if Ed25519 or ML-DSA signed a message
  * @param transaction where one was signed
  */
 public record Signature(

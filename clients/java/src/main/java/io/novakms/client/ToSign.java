@@ -27,7 +27,10 @@ public final class ToSign {
         "message_base64", TextNode.valueOf(Base64.getEncoder().encodeToString(bytes)));
   }
 
-  /** 32 bytes that are a digest already. Not for Ed25519. */
+  /**
+   * A digest: 32 bytes, or 48 for P-384, or the 64 bytes of ML-DSA's mu. Not for Ed25519. {@link
+   * PublicKey#digest} computes it for a file of any size.
+   */
   public static ToSign digest(byte[] digest) {
     return new ToSign("digest", TextNode.valueOf(Hex.encode(digest)));
   }

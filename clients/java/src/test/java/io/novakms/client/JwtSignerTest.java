@@ -19,8 +19,10 @@ import java.math.BigInteger;
 import java.security.interfaces.ECPublicKey;
 import java.time.Instant;
 import java.time.LocalDate;
+import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.Base64;
+import java.util.Collections;
 import java.util.Date;
 import java.util.List;
 import java.util.Map;
@@ -79,7 +81,11 @@ class JwtSignerTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"P256, ES256, SHA256withECDSAinP1363Format", "ED25519, EdDSA, Ed25519"})
+  @CsvSource({
+    "P256, ES256, SHA256withECDSAinP1363Format",
+    "P384, ES384, SHA384withECDSAinP1363Format",
+    "ED25519, EdDSA, Ed25519"
+  })
   void tokenNamesTheKeyThatVerifiesIt(Algorithm algorithm, String alg, String name)
       throws Exception {
     Policy policy = Policy.parse("{\"policy\": 1, \"callers\": {\"min_version\": 1}}");
@@ -112,12 +118,13 @@ class JwtSignerTest {
     claims.putAll(Map.of("a", Instant.ofEpochMilli(5999), "b", new Date(7000), "c", 0.5));
     claims.putAll(Map.of("d", Long.MAX_VALUE, "e", new String[] {"x"}, "f", Map.of("g", 1000)));
     claims.put("h", null);
+    claims.put("iat", Instant.ofEpochSecond(9).atZone(ZoneId.of("Asia/Tokyo")));
 
     String payload = issuer.sign(claims).split("\\.")[1];
 
     assertThat(new String(Base64.getUrlDecoder().decode(payload), UTF_8))
         .isEqualTo(
-            "{'a':5,'b':7,'c':0.5,'d':9223372036854775807,'e':['x'],'f':{'g':1000},'h':null}"
+            "{'a':5,'b':7,'c':0.5,'d':9223372036854775807,'e':['x'],'f':{'g':1000},'h':null,'iat':9}"
                 .replace('\'', '"'));
   }
 
@@ -148,10 +155,38 @@ class JwtSignerTest {
   }
 
   @Test
-  void signatureOfAnotherClusterIsNotReturned() {
+  void refusesTimesThatAVerifierWouldMisread() {
+    String notATime = "must be a finite number of seconds since 1970 or a date, not ";
+    Map<Runnable, String> mistakes =
+        Map.of(
+            () -> issuer.sign(Map.of("exp", "600")), "'claims.exp' " + notATime + "string",
+            () -> issuer.sign(Collections.singletonMap("nbf", null)), notATime + "null",
+            () -> issuer.sign("{\"iat\": [1]}"), "'claims.iat' " + notATime + "array",
+            () -> issuer.sign("{\"exp\": 1e999}"), notATime + "Infinity",
+            () -> issuer.sign(Map.of("exp", 1_800_000_000_000L)), "looks like milliseconds",
+            () -> issuer.sign(Map.of("m", Map.of(1, "a", "1", "b"))), "'claims.m' has two keys");
+
+    mistakes.forEach(
+        (mistake, message) ->
+            assertThatIllegalArgumentException()
+                .isThrownBy(mistake::run)
+                .withMessageContaining(message));
+  }
+
+  @Test
+  void nimbusAcceptsEs384() throws Exception {
+    JwtSigner signer = new JwtSigner(kms, "k", Algorithm.P384);
+    SignedJWT token = SignedJWT.parse(signer.sign(Map.of("sub", "ada")));
+
+    assertThat(token.verify(new ECDSAVerifier(JWK.parse(signer.jwk()).toECKey()))).isTrue();
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = "SECP256K1", mode = EnumSource.Mode.EXCLUDE)
+  void signatureOfAnotherClusterIsNotReturned(Algorithm algorithm) {
     AtomicReference<FakeCluster> current = new AtomicReference<>(cluster(1));
     Requests changing = (request, deadline) -> current.get().ask(request, deadline);
-    JwtSigner signer = new JwtSigner(new ClusterKms(changing, NovaKms.DEADLINE), "k");
+    JwtSigner signer = new JwtSigner(new ClusterKms(changing, NovaKms.DEADLINE), "k", algorithm);
     signer.jwk();
 
     current.set(cluster(2));

@@ -23,7 +23,12 @@ class ReleasedApiTest {
 
   @Test
   void nothingOfTheReleaseIsRemovedOrChanged() {
-    assertThat(current).containsAll(RELEASED);
+    // Algorithm alone may gain constants, after the released ones.
+    String algorithms = "Algorithm has the constants [SECP256K1, P256, ED25519";
+
+    assertThat(current)
+        .containsAll(RELEASED.stream().filter(fact -> !fact.startsWith(algorithms)).toList())
+        .anyMatch(fact -> fact.startsWith(algorithms));
   }
 
   @Test

@@ -9,16 +9,19 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.client.NovaKmsException.PolicyDenied;
 import io.novakms.client.NovaKmsException.Refused;
 import io.novakms.client.web3j.NovaKmsSigner;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
+import java.security.Security;
 import java.security.spec.X509EncodedKeySpec;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.bouncycastle.jce.provider.BouncyCastleProvider;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -119,6 +122,45 @@ interface SigningContract {
 
     assertThat(verifier.verify(kms().sign("k", algorithm, ToSign.message("hello")).bytes()))
         .isTrue();
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "P256, SHA256withECDSA",
+    "P384, SHA384withECDSA",
+    "ML_DSA_65, ML-DSA",
+    "ML_DSA_87, ML-DSA"
+  })
+  default void digestOfAStreamHasTheSignatureOfItsContent(Algorithm algorithm, String scheme)
+      throws GeneralSecurityException, IOException {
+    byte[] file = "content".repeat(2_000_000).getBytes(UTF_8);
+    PublicKey key = kms().publicKey("k", algorithm);
+    // The JDK has ML-DSA from Java 24 on.
+    java.security.Signature verifier =
+        Security.getProviders("Signature." + scheme) == null
+            ? java.security.Signature.getInstance(scheme, new BouncyCastleProvider())
+            : java.security.Signature.getInstance(scheme);
+    verifier.initVerify(key.toJavaKey());
+    verifier.update(file);
+
+    ToSign digest = ToSign.digest(key.digest(new ByteArrayInputStream(file)));
+
+    assertThat(verifier.verify(kms().sign("k", algorithm, digest).bytes())).isTrue();
+    assertThatThrownBy(() -> kms().sign("k", algorithm, ToSign.digest(new byte[33])))
+        .isInstanceOf(Refused.class);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"P384, true", "ML_DSA_65, false", "ML_DSA_87, false"})
+  default void newerAlgorithmsSignMessagesAndHaveProofs(Algorithm algorithm, boolean hasDigest) {
+    KeyProof proof = kms().keyProof("k", algorithm);
+    String signer = Json.object(proof.json()).at("/proof/signer").asText();
+
+    assertThat(KeyProofVerifier.pinned(signer, 0).verify(proof).publicKey())
+        .isEqualTo(kms().publicKey("k", algorithm));
+    assertThat(kms().sign("k", algorithm, ToSign.message("m")).digest().isPresent())
+        .isEqualTo(hasDigest);
+    assertThat(new JwtSigner(kms(), "k", algorithm).sign(Map.of()).split("\\.")).hasSize(3);
   }
 
   @Test

@@ -1,0 +1,55 @@
+package io.novakms.client;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** P-384 and ML-DSA give the known answers of outside libraries. */
+class SigningAlgorithmsTest {
+  private static final JsonNode FILE =
+      Json.object(Vectors.text("/vectors/signing-algorithms.json"));
+
+  static Stream<JsonNode> keys() {
+    return Vectors.cases("signing-algorithms", "keys");
+  }
+
+  @ParameterizedTest(name = "{index}")
+  @MethodSource("keys")
+  void fakeHasTheKnownKeyAndSignature(JsonNode known) throws IOException {
+    FakeKms kms =
+        new FakeKms(Hex.decode(FILE.get("master_secret").asText()), known.get("app_id").asLong());
+    Algorithm algorithm = Algorithm.of(new Fields("algorithm", known.get("algorithm")));
+    String name = known.get("key").asText();
+    byte[] message = known.get("message").asText().getBytes(UTF_8);
+
+    PublicKey key = kms.publicKey(name, algorithm);
+
+    assertThat(key.hex()).isEqualTo(known.get("public_key").asText());
+    assertThat(key.address()).isEmpty();
+    assertThat(key.pem()).isEqualTo(known.get("pem").asText());
+    assertThat(JavaValues.json("jwk", key.jwk())).isEqualTo(known.get("jwk"));
+    assertThat(Hex.encode(key.digest(new ByteArrayInputStream(message))))
+        .isEqualTo(known.get("digest").asText());
+    assertThat(kms.sign(name, algorithm, ToSign.message(message)).signature())
+        .isEqualTo(known.get("signature").asText());
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"SECP256K1", "ED25519"})
+  void streamNeedsAKeyThatSignsItsDigest(Algorithm algorithm) {
+    PublicKey key = new FakeKms("seed").publicKey("k", algorithm);
+
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> key.digest(InputStream.nullInputStream()))
+        .withMessageContaining("P384");
+  }
+}
