@@ -6,6 +6,9 @@ import static io.novakms.admin.Shown.WORD;
 import static io.novakms.admin.Shown.all;
 
 import io.novakms.config.KmsConfig;
+import io.novakms.disk.DiskStalledException;
+import io.novakms.disk.FileLane;
+import io.novakms.disk.NodeFiles;
 import io.novakms.journal.JournalIdentity;
 import io.novakms.journal.RewriteState;
 import io.novakms.model.SecretHash;
@@ -25,6 +28,7 @@ import io.novakms.tee.TeeIdentity;
 import io.novakms.wiring.server.ServerRules;
 import jakarta.enterprise.context.Dependent;
 import jakarta.inject.Inject;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -64,6 +68,7 @@ final class SafetyCheck {
 
   private final NodeObserver node;
   private final KmsConfig config;
+  private final FileLane lane;
 
   /**
    * The result.
@@ -78,7 +83,8 @@ final class SafetyCheck {
       Optional<Duration> backupAge) {}
 
   @Inject
-  SafetyCheck(NodeObserver node, KmsConfig config) {
+  SafetyCheck(NodeObserver node, KmsConfig config, NodeFiles files) {
+    this.lane = files.newLane("the files of the safety check");
     this.node = node;
     this.config = config;
   }
@@ -92,19 +98,40 @@ final class SafetyCheck {
     SettingRules.checkQuotas(live).ifPresent(found::add);
     ServerRules.check(found);
     JvmRules.check(found);
-    dataDir()
-        .ifPresent(data -> LeftoverFiles.check(data, journalsInUse(now), now.takenAt(), found));
+    found.addAll(checkFilesInTime(now));
     if (config.inEnclave()) {
       found.skip("That only the front reaches the enclave, and no other cluster has its signer.");
-    } else {
-      checkPermissions(found);
-      new ProcessRules(Path.of("/"), found).check();
     }
     return new Report(
         found.findings(),
         found.unchecked(),
         SharedSettings.of(live),
         node.vitals().lastBackup().get().map(saved -> Duration.between(saved, now.takenAt())));
+  }
+
+  private Inspection checkFilesInTime(NodeSnapshot now) {
+    try {
+      return lane.call(() -> checkFiles(now));
+    } catch (DiskStalledException | IOException e) {
+      Inspection found = new Inspection();
+      found.warn(
+          "files_not_checked",
+          "The node's disk did not respond to the check.",
+          "Exposed key files, leftover journals and an unsafe process would go unnoticed.",
+          "Check the node's volumes, and run the check again.");
+      return found;
+    }
+  }
+
+  private Inspection checkFiles(NodeSnapshot now) {
+    Inspection found = new Inspection();
+    dataDir()
+        .ifPresent(data -> LeftoverFiles.check(data, journalsInUse(now), now.takenAt(), found));
+    if (!config.inEnclave()) {
+      checkPermissions(found);
+      new ProcessRules(Path.of("/"), found).check();
+    }
+    return found;
   }
 
   private void checkPermissions(Inspection found) {

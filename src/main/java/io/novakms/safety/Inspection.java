@@ -19,6 +19,12 @@ public final class Inspection {
     findings.add(finding);
   }
 
+  /** Adds the findings and the unchecked items of {@code other}. */
+  public void addAll(Inspection other) {
+    findings.addAll(other.findings);
+    unchecked.addAll(other.unchecked);
+  }
+
   /** Adds a warning. */
   public void warn(String code, String summary, String consequence, String nextStep) {
     add(Finding.warning(code, summary, consequence, nextStep));

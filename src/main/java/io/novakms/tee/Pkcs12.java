@@ -42,6 +42,9 @@ final class Pkcs12 {
   private final char[] password;
   private final String remedy;
 
+  /** The encrypted content that was last opened or written; null if there should be no file. */
+  private volatile byte[] intact;
+
   /**
    * The file at {@code path}.
    *
@@ -70,7 +73,58 @@ final class Pkcs12 {
    */
   Map<String, byte[]> load() throws IOException {
     warnWhereOthersMayRead();
-    byte[] file = binary(Files.readAllBytes(path));
+    return remember(Files.readAllBytes(path));
+  }
+
+  private Map<String, byte[]> remember(byte[] content) {
+    Map<String, byte[]> keys = decode(binary(content));
+    intact = content;
+    return keys;
+  }
+
+  /**
+   * Reads the file back.
+   *
+   * @throws TeeException if it is missing, or can't be read or opened
+   */
+  void verify() {
+    try {
+      byte[] content = Files.readAllBytes(path);
+      if (!Arrays.equals(content, intact)) {
+        remember(content).values().forEach(key -> Arrays.fill(key, (byte) 0));
+      }
+    } catch (IOException e) {
+      throw unreachable(e);
+    }
+  }
+
+  /**
+   * Writes the last intact content again if {@link #verify} fails. A different file that opens
+   * stays, because an operator may have restored it.
+   *
+   * @throws TeeException if the file can't be written
+   */
+  void repair() {
+    if (intact == null) {
+      return;
+    }
+    try {
+      verify();
+    } catch (TeeException damage) {
+      try {
+        DurableFiles.replace(path, intact);
+      } catch (IOException e) {
+        throw unreachable(e);
+      }
+      LOG.log(
+          System.Logger.Level.WARNING,
+          "{0} was missing, unreadable or damaged, and this node has written it again from memory."
+              + " Check the disk.",
+          path);
+    }
+  }
+
+  private Map<String, byte[]> decode(byte[] file) {
     try {
       return open(file, password);
     } catch (GeneralSecurityException | IOException e) {
@@ -175,7 +229,9 @@ final class Pkcs12 {
   /** Creates or replaces the file with {@code keys}, which are wiped. */
   void write(Map<String, byte[]> keys) throws IOException {
     DurableFiles.createDirectories(path.getParent());
-    DurableFiles.replace(path, encode(keys));
+    byte[] content = encode(keys);
+    DurableFiles.replace(path, content);
+    intact = content;
   }
 
   /** Like {@link #write}, but fails if the file exists. */
@@ -184,9 +240,12 @@ final class Pkcs12 {
     DurableFiles.create(path, encode(keys));
   }
 
-  /** Makes the file's deletion outlive a loss of power. */
-  void syncDirectory() throws IOException {
-    DurableFiles.syncDirectory(path.getParent());
+  /** Deletes the file, if there is one, so that it does not return after a loss of power. */
+  void delete() throws IOException {
+    intact = null;
+    if (Files.deleteIfExists(path)) {
+      DurableFiles.syncDirectory(path.getParent());
+    }
   }
 
   private byte[] encode(Map<String, byte[]> keys) throws IOException {

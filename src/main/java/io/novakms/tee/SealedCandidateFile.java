@@ -4,7 +4,6 @@ import io.novakms.crypto.InsecureSecretAccess;
 import io.novakms.crypto.MasterSecret;
 import io.novakms.tee.SealedSecrets.Candidate;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -62,7 +61,7 @@ final class SealedCandidateFile {
     Map<String, byte[]> entries = new TreeMap<>(Map.of(FORMAT, new byte[] {1}));
     try {
       if (candidates.isEmpty()) {
-        delete();
+        file.delete();
         return;
       }
       for (int index = 0; index < candidates.size(); index++) {
@@ -79,6 +78,11 @@ final class SealedCandidateFile {
     }
   }
 
+  /** See {@link SealedSecrets#repair}. */
+  void repair() {
+    file.repair();
+  }
+
   private Map<String, byte[]> load() {
     try {
       return file.load();
@@ -92,13 +96,6 @@ final class SealedCandidateFile {
       throw new IllegalArgumentException("an entry of a candidate is missing");
     }
     return new Candidate(MasterSecret.of(secret), Arrays.copyOf(state, state.length - 1));
-  }
-
-  /** Deletes the file durably: an aborted rotation must not return after a loss of power. */
-  private void delete() throws IOException {
-    if (Files.deleteIfExists(file.path())) {
-      file.syncDirectory();
-    }
   }
 
   private static String secretName(int index) {

@@ -44,6 +44,7 @@ public final class SealedSecretFile implements SealedSecrets {
   private static final byte FORMAT_WITH_GENERATIONS = 2;
   private static final Pattern NUMBERED = Pattern.compile("\\p{Nd}{9}(-.*)");
 
+  private final Pkcs12 keystore;
   private final Pkcs12 file;
   private final SealedCandidateFile candidates;
   private final JournalNoteFile note;
@@ -55,6 +56,7 @@ public final class SealedSecretFile implements SealedSecrets {
    * @param password of both files
    */
   public SealedSecretFile(Path keystore, String password) {
+    this.keystore = new Pkcs12(keystore, password, "restore it from a copy");
     this.file = new Pkcs12(beside(keystore), password, REMEDY);
     this.candidates = new SealedCandidateFile(keystore, password);
     this.note = new JournalNoteFile(keystore, ".journal");
@@ -111,6 +113,19 @@ public final class SealedSecretFile implements SealedSecrets {
   @Override
   public synchronized void keepCandidates(List<Candidate> kept) {
     candidates.write(kept);
+  }
+
+  /**
+   * {@inheritDoc}
+   *
+   * <p>Writes nothing unless the key store still opens. Otherwise an operator may be erasing the
+   * node's files or changing their password, or the volume may be gone.
+   */
+  @Override
+  public synchronized void repair() {
+    keystore.verify();
+    file.repair();
+    candidates.repair();
   }
 
   @Override

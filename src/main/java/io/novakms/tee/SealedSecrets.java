@@ -80,6 +80,14 @@ public interface SealedSecrets {
   void keepCandidates(List<Candidate> candidates);
 
   /**
+   * Reads the secrets and the candidates back, and writes them again from memory if their files are
+   * damaged or missing.
+   *
+   * @throws TeeException if a fault remains that the next start would meet
+   */
+  default void repair() {}
+
+  /**
    * Returns the text that {@link #keepJournalNote} stored last; empty if there is none.
    *
    * @throws IOException if it can't be read

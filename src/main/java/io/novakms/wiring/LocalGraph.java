@@ -17,6 +17,7 @@ import io.novakms.tee.PackedBodies;
 import io.novakms.tee.ReplayGuard;
 import io.novakms.tee.SealedSecrets;
 import io.novakms.tee.SecretsOnLane;
+import io.novakms.tee.SecretsScrub;
 import io.novakms.tee.Tee;
 import jakarta.enterprise.inject.Produces;
 import jakarta.inject.Inject;
@@ -38,7 +39,7 @@ public final class LocalGraph {
   final Scheduler scheduler;
   final CryptoProviders crypto;
   final Tee tee;
-  final NodeFiles files;
+  @Produces @Singleton final NodeFiles files;
 
   /** Lists the data directory and reads its free space; empty if there is none. */
   final Optional<FileLane> listings;
@@ -85,6 +86,12 @@ public final class LocalGraph {
   /** Returns the files beside the keystore, on a new lane; empty if the TEE keeps no secrets. */
   Optional<SealedSecrets> secretFiles(String name) {
     return tee.sealedSecrets().map(found -> new SecretsOnLane(found, files.newLane(name)));
+  }
+
+  /** Returns a periodic check of those files, on a new lane. */
+  Optional<SecretsScrub> secretsScrub() {
+    return tee.sealedSecrets()
+        .map(found -> new SecretsScrub(found, files.newLane("its master secrets"), ticker));
   }
 
   /** Returns the time limit for one request to a peer. */

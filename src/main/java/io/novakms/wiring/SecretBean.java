@@ -29,6 +29,7 @@ import io.novakms.secret.VerifiedSecret;
 import io.novakms.secret.custody.Custody;
 import io.novakms.secret.custody.CustodyCopy;
 import io.novakms.secret.rotation.InterruptedCommit;
+import io.novakms.tee.SecretsScrub;
 import jakarta.enterprise.inject.Produces;
 import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
@@ -56,6 +57,7 @@ public class SecretBean implements SecretSteps {
   private final HolderSearch holders;
   private final MasterSecretReconciler reconciler;
   private final OriginExchange origins;
+  private final Optional<SecretsScrub> scrub;
 
   @Inject
   SecretBean(
@@ -74,6 +76,7 @@ public class SecretBean implements SecretSteps {
     KmsConfig.Secret settings = node.config.secret();
     SecretHistory history =
         new SecretHistory(secret.holder, node.secretFiles("its master secrets"), node.listings);
+    this.scrub = node.secretsScrub();
     this.holders = new HolderSearch(peers.transport, node.scheduler, HOLDER_SEARCH);
     this.choice = new SecretChoice(settings.generate(), settings.continuity(), node.ticker);
     this.continuity = new SecretContinuity(secret.holder, history, choice);
@@ -96,6 +99,7 @@ public class SecretBean implements SecretSteps {
 
   @Override
   public SecretCheck check(ChainSnapshot chain, Member self, PeerSet members) {
+    scrub.ifPresent(SecretsScrub::tick);
     return reconciler.check(chain, self, members);
   }
 

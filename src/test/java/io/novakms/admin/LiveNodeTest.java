@@ -9,10 +9,12 @@ import io.novakms.config.KmsConfigLoader;
 import io.novakms.config.LiveSettings;
 import io.novakms.config.LoadedConfig;
 import io.novakms.crypto.CryptoProviders;
+import io.novakms.disk.HangingFiles;
 import io.novakms.metrics.NodeMetrics;
 import io.novakms.metrics.ScrapeFormat;
 import io.novakms.model.AppId;
 import io.novakms.node.Finding;
+import io.novakms.node.NodeObserver;
 import io.novakms.tee.Tee;
 import io.novakms.testing.AuditLines;
 import io.novakms.testing.FakeTee;
@@ -29,6 +31,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
@@ -128,6 +131,26 @@ class LiveNodeTest {
             node.bean(NodeMetrics.class).scrape(ScrapeFormat.TEXT), StandardCharsets.UTF_8)
         .lines()
         .filter(line -> line.startsWith("nova_kms_findings{code=\"settings_"));
+  }
+
+  @Test
+  void safetyCheckReportsADiskThatHangsAndTheFindingsThatNeedNoFile() {
+    HangingFiles disk = new HangingFiles();
+    SafetyCheck check =
+        new SafetyCheck(
+            node.bean(NodeObserver.class),
+            node.bean(LiveSettings.class).current(),
+            disk.owner(Optional.empty()));
+
+    disk.hang();
+    assertThat(check.run().findings())
+        .extracting(Finding::code)
+        .contains("files_not_checked", "no_journal");
+
+    disk.resume();
+    assertThat(check.run().findings())
+        .extracting(Finding::code)
+        .doesNotContain("files_not_checked");
   }
 
   private SafetyCheck.Report check() {

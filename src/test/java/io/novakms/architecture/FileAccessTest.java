@@ -20,8 +20,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * An operation on a file can block for ever, so the tick and the probes must reach none, and must
- * share no monitor with one. This includes the files of settings, certificates and the audit log.
+ * An operation on a file can block for ever, so the tick, the probes and operators' operations must
+ * reach none. The tick and the probes must also share no monitor with one. This includes the files
+ * of settings, certificates and the audit log.
  *
  * <p>The test follows calls, overrides and lambdas, but not a function that is stored and called
  * elsewhere. The simulation closes that gap for the data directory and the files beside the
@@ -39,22 +40,42 @@ class FileAccessTest {
       Pattern.compile(
           ".*\\.(Executor\\.execute|Scheduler\\.(execute|after|start)|CompletableFuture\\.\\w+Async"
               + "|FileLane\\.(update|call|callWithoutLimit)|BoundedLogOutput\\.enqueue"
-              + "|JournalWriter\\.start)\\(.*");
+              + "|JournalWriter\\.start|Backups\\.oneAtATime)\\(.*");
 
   private static final Pattern TICK_OR_PROBE =
       Pattern.compile(
           "io\\.novakms\\.(node\\.(NodeTick|Heartbeat|NodeObserver|CurrentFindings)|wiring\\.TickBean"
               + "|health\\.\\w+|metrics\\.NodeCollector|http\\.api\\.(Health|Status)Resource)");
 
+  private static final Pattern OF_OPERATORS =
+      Pattern.compile("io\\.novakms\\.(admin\\..*|http\\..*\\.Admin\\w*)");
+
   /** The beans give the tick these files only through {@code SecretsOnLane}. */
   private static final Pattern BEHIND_A_LANE =
       Pattern.compile("io\\.novakms\\.tee\\.(SealedSecretFile|SecretsOnLane)");
+
+  /** Downloads and uploads use a {@code DiskFile} that is a window in memory. */
+  private static final String IN_MEMORY = "io.novakms.journal.BackupTransfers";
 
   private static final Map<JavaCodeUnit, String> FROM_TICK_OR_PROBE =
       reachedFrom(
           Product.CLASSES.stream()
               .filter(type -> TICK_OR_PROBE.matcher(type.getName()).matches())
               .flatMap(type -> type.getMethods().stream()));
+
+  private static final Map<JavaCodeUnit, String> FROM_OPERATORS =
+      reachedFrom(
+          Product.CLASSES.stream()
+              .filter(type -> OF_OPERATORS.matcher(type.getName()).matches())
+              .flatMap(type -> type.getMethods().stream())
+              .filter(method -> !method.getModifiers().contains(JavaModifier.PRIVATE)));
+
+  @Test
+  void operatorsOperationsTouchNoFile() {
+    assertThat(FROM_OPERATORS.keySet().stream().map(unit -> unit.getOwner().getSimpleName()))
+        .contains("SafetyCheck", "Backups", "NodeJournal");
+    assertThat(fileAccesses(FROM_OPERATORS)).isEmpty();
+  }
 
   @Test
   void followsTheTickThroughItsBeans() {
@@ -109,6 +130,7 @@ class FileAccessTest {
           .flatMap(FileAccessTest::targets)
           .filter(next -> Product.CLASSES.contain(next.getOwner().getName()))
           .filter(next -> !BEHIND_A_LANE.matcher(next.getOwner().getName()).matches())
+          .filter(next -> !next.getOwner().getName().equals(IN_MEMORY))
           .filter(next -> !isFileAccess(next.getFullName()))
           .filter(next -> paths.putIfAbsent(next, paths.get(unit) + " > " + name(next)) == null)
           .forEach(open::add);
