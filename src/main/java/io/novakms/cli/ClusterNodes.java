@@ -58,7 +58,7 @@ public final class ClusterNodes implements AutoCloseable {
     this.chain =
         Machine.chain(
             Machine.world(options.authorities()),
-            settings.rpc(),
+            options.workingProvider(),
             settings.appRegistry(),
             settings.kmsRegistry(),
             settings.app());

@@ -40,6 +40,7 @@ public final class ClusterOptions {
   private Path authorities;
 
   private ClusterSettings settings;
+  private URI working;
 
   /** Returns the settings file that the option or the environment names. */
   public Optional<Path> file() {
@@ -66,7 +67,15 @@ public final class ClusterOptions {
 
   /** Opens the chain's provider. The caller closes it. */
   public JsonRpc provider() {
-    return Machine.provider(Machine.world(authorities()), settings().rpc());
+    return Machine.provider(Machine.world(authorities()), workingProvider());
+  }
+
+  /** Returns the first provider of the settings that works. Each command chooses only once. */
+  URI workingProvider() {
+    if (working == null) {
+      working = Machine.firstWorking(Machine.world(authorities()), settings().providers());
+    }
+    return working;
   }
 
   /** Returns the path in an environment variable. */

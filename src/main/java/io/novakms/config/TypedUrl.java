@@ -4,6 +4,7 @@ import static io.novakms.config.InvalidValueException.require;
 
 import java.net.IDN;
 import java.net.URI;
+import java.util.List;
 import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -135,5 +136,10 @@ public final class TypedUrl {
     Matcher parts = AUTHORITY.matcher(url.getRawAuthority());
     require(parts.matches(), "it has no host");
     return parts;
+  }
+
+  /** Parses one or more URLs that are separated by commas, each as {@link #parse} does. */
+  public static List<URI> parseList(String text) {
+    return TypedText.entries(text, TypedUrl::parse);
   }
 }

@@ -29,7 +29,7 @@ final class Deployment {
   static final String KMS = "nova-kms";
 
   private final Owner owner;
-  private final URI rpc;
+  private final List<URI> providers;
   private final Path file;
   private final Optional<Wallet> registry;
   private final Optional<AppId> existingApp;
@@ -37,7 +37,7 @@ final class Deployment {
 
   Deployment(Owner owner, Arguments arguments) {
     this.owner = owner;
-    this.rpc = arguments.url("--rpc");
+    this.providers = arguments.urls("--rpc");
     this.file = arguments.required("--settings", TypedPath::parse);
     this.registry = arguments.value("--app-registry").map(ClusterSettings::typed);
     this.existingApp = arguments.value("--app", AppId::parse);
@@ -134,7 +134,7 @@ final class Deployment {
             OwnerCalls.deployKmsRegistry(Contracts.KMS_REGISTRY.code(), apps));
     Optional<AppId> app = registry.isEmpty() ? Optional.of(register(log, apps, kms)) : existingApp;
     app.ifPresent(id -> step(log, "BIND", Change.call("its app", kms, OwnerCalls.setKmsAppId(id))));
-    ToolFiles.createForOwner(file, ClusterSettings.text(rpc, apps, kms, app));
+    ToolFiles.createForOwner(file, ClusterSettings.text(providers, apps, kms, app));
     owner
         .result()
         .put("app_registry", apps.address())

@@ -14,6 +14,7 @@ import io.novakms.tool.ClusterSettings;
 import io.novakms.tool.Machine;
 import io.novakms.tool.Terminal;
 import io.novakms.tool.ToolException;
+import io.novakms.wiring.World;
 import java.math.BigInteger;
 import java.util.List;
 import java.util.Optional;
@@ -34,9 +35,10 @@ public final class HashReset implements AutoCloseable {
    */
   public HashReset(Terminal terminal, Arguments arguments, ClusterSettings cluster) {
     this.contract = cluster.kmsRegistry();
-    this.owner = new Owner(terminal, arguments, cluster.rpc(), CryptoProviders.available());
+    this.owner = new Owner(terminal, arguments, cluster.providers(), CryptoProviders.available());
+    World world = Machine.world(arguments.path("--ca"));
     this.rpc =
-        new PatientRpc(Machine.provider(Machine.world(arguments.path("--ca")), cluster.rpc()));
+        new PatientRpc(Machine.provider(world, Machine.firstWorking(world, cluster.providers())));
     try {
       this.sender = owner.contracts(cluster.appRegistry(), contract).owner(contract);
       owner.requireIs(sender, contract);

@@ -50,16 +50,16 @@ final class Owner implements AutoCloseable {
   private final List<Change> printed = new ArrayList<>();
 
   /**
-   * An owner on the chain of {@code provider}.
+   * An owner on the chain of {@code providers}.
    *
    * @throws ToolException where the key file can't be read
    */
-  Owner(Terminal terminal, Arguments arguments, URI provider, CryptoProviders crypto) {
+  Owner(Terminal terminal, Arguments arguments, List<URI> providers, CryptoProviders crypto) {
     this.terminal = terminal;
     this.arguments = arguments;
     arguments.path(SafeBatch.OPTION).ifPresent(this::checkBatchFile);
     World world = Machine.world(arguments.path("--ca"));
-    this.rpc = new PatientRpc(Machine.provider(world, provider));
+    this.rpc = new PatientRpc(Machine.provider(world, Machine.firstWorking(world, providers)));
     this.key =
         arguments
             .path("--key")

@@ -60,7 +60,7 @@ public final class RegistryCommands {
           case "deploy" ->
               as(
                   arguments,
-                  arguments.url("--rpc"),
+                  arguments.urls("--rpc"),
                   owner -> new Deployment(owner, arguments).run());
           case "set-app",
               "enroll",
@@ -91,7 +91,7 @@ public final class RegistryCommands {
       List<NewInstance> instances, Arguments arguments, ClusterSettings cluster) {
     return as(
         arguments,
-        cluster.rpc(),
+        cluster.providers(),
         owner -> new Registrations(owner, arguments, cluster, crypto).register(instances));
   }
 
@@ -106,7 +106,7 @@ public final class RegistryCommands {
         arguments.word(0, "COMMAND").equals("accept") ? Handover::accept : Handover::transfer;
     return as(
         arguments,
-        cluster.rpc(),
+        cluster.providers(),
         owner -> step.accept(new Handover(owner, arguments, cluster, nodes)));
   }
 
@@ -119,7 +119,9 @@ public final class RegistryCommands {
   public ObjectNode importApps(JsonNode json, Arguments arguments, ClusterSettings cluster) {
     AppExport export = AppExport.parse(json);
     return as(
-        arguments, cluster.rpc(), owner -> new AppImport(owner, arguments, cluster, export).run());
+        arguments,
+        cluster.providers(),
+        owner -> new AppImport(owner, arguments, cluster, export).run());
   }
 
   /** Returns whether {@code result} is that of a handover that leaves rights to a former owner. */
@@ -130,7 +132,7 @@ public final class RegistryCommands {
   private ObjectNode onCluster(String command, Arguments arguments, ClusterSettings cluster) {
     return as(
         arguments,
-        cluster.rpc(),
+        cluster.providers(),
         owner -> {
           switch (command) {
             case "set-app" -> new AppBinding(owner, arguments, cluster).run();
@@ -148,8 +150,8 @@ public final class RegistryCommands {
         });
   }
 
-  private ObjectNode as(Arguments arguments, URI rpc, Consumer<Owner> work) {
-    try (Owner owner = new Owner(terminal, arguments, rpc, crypto)) {
+  private ObjectNode as(Arguments arguments, List<URI> providers, Consumer<Owner> work) {
+    try (Owner owner = new Owner(terminal, arguments, providers, crypto)) {
       work.accept(owner);
       owner.saveBatch();
       return owner.result();

@@ -23,6 +23,7 @@ import io.novakms.registry.rpc.LastKnown;
 import io.novakms.registry.rpc.PinnedReads;
 import io.novakms.registry.rpc.PinnedReads.Reading;
 import io.novakms.registry.rpc.Provider;
+import io.novakms.registry.rpc.ProviderDissent;
 import io.novakms.registry.rpc.ProviderPoll;
 import io.novakms.registry.rpc.ProviderQuorum;
 import io.novakms.registry.rpc.ReadPlan;
@@ -127,7 +128,10 @@ public final class Web3Chain
   private ChainSource source(KmsConfig.Chain config, Scheduler scheduler) {
     return providers.size() == 1
         ? providers.get(0)
-        : new ProviderQuorum(new ProviderPoll(providers, scheduler, config.timeout(), ticker));
+        : new ProviderQuorum(
+            new ProviderPoll(providers, scheduler, config.timeout(), ticker),
+            config.maxAge(),
+            ticker);
   }
 
   @Override
@@ -261,6 +265,11 @@ public final class Web3Chain
   /** Returns the time between blocks, once the readings have shown it. Sends no request. */
   public Optional<Duration> blockInterval() {
     return meter.interval();
+  }
+
+  /** See {@link ChainSource#dissent}. */
+  public List<ProviderDissent> dissent() {
+    return source.dissent();
   }
 
   /** Returns whether {@link #chainId} answers without a request. */

@@ -1,18 +1,94 @@
 package io.novakms.safety;
 
+import io.novakms.config.KmsConfig;
 import io.novakms.config.TypedUrl;
 import io.novakms.model.Majority;
 import io.novakms.node.Finding;
+import io.novakms.registry.rpc.ProviderDissent;
 import java.net.URI;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
+import java.util.stream.Collectors;
 
 /** Finds what is unsafe about the providers in {@code NODE_URL}. No finding quotes a URL. */
 public final class ProviderRules {
   private static final int MIN_HOSTS = 3;
 
+  private static final Finding WITHOUT_TLS =
+      Finding.warning(
+          "provider_without_tls",
+          "NODE_URL has a remote provider without TLS.",
+          "Anyone on the network path can answer in that provider's place.",
+          "Use its https URL.");
+
+  private static final Finding LISTED_TWICE =
+      Finding.warning(
+          "provider_listed_twice",
+          "NODE_URL lists one host more than once.",
+          "That provider has several votes, and may decide alone what the chain says.",
+          "Move to an image that lists each provider once. See docs/guide/enclave.md#the-chain.");
+
   private ProviderRules() {}
+
+  /**
+   * Returns the public findings of a running node. A strict node includes its list's weaknesses,
+   * because outsiders rely on it and can't run the safety check.
+   */
+  public static List<Finding> ofRunningNode(KmsConfig config, List<ProviderDissent> dissent) {
+    List<URI> urls = config.chain().urls();
+    List<Finding> found = new ArrayList<>();
+    if (!dissent.isEmpty()) {
+      found.add(down(dissent, urls.size(), config.inEnclave()));
+    }
+    if (config.secret().attestation().older().tiedOnly()) {
+      if (urls.stream().map(ProviderRules::server).distinct().count() < urls.size()) {
+        found.add(LISTED_TWICE);
+      }
+      if (urls.stream().anyMatch(Networks::isUnencrypted)) {
+        found.add(WITHOUT_TLS);
+      }
+    }
+    return found;
+  }
+
+  /** On loopback, each port is another program. */
+  private static String server(URI url) {
+    return hosts(List.of(url)).get(0) + (Networks.isLoopback(url) ? ":" + url.getPort() : "");
+  }
+
+  private static Finding down(List<ProviderDissent> dissent, int providers, boolean inEnclave) {
+    int spare = providers - dissent.size() - new Majority(providers).size();
+    return Finding.warning(
+        "provider_down",
+        dissent.stream().map(ProviderRules::describe).collect(Collectors.joining(" ")),
+        (spare <= 0 ? "If another provider fails" : "If " + (spare + 1) + " more providers fail")
+            + ", the node can't read the chain, and gives the master secret to nobody.",
+        inEnclave
+            ? "Check the provider's plan, and that the manifest's egress allows its name. If it"
+                + " stays down, move to a new image. See docs/guide/enclave.md#the-chain."
+            : "Check the provider's plan and the way to it, or replace it in NODE_URL. See"
+                + " docs/guide/outage.md#change-providers.");
+  }
+
+  private static String describe(ProviderDissent provider) {
+    return "Provider "
+        + provider.position()
+        + " in NODE_URL ("
+        + provider.domain()
+        + ") "
+        + switch (provider.cause()) {
+          case NO_ANSWER -> "can't be reached or returns errors";
+          case OLD_BLOCKS -> "returns old blocks";
+          case OTHER_ANSWERS -> "returns different results";
+        }
+        + ", and has not agreed with the majority "
+        + provider
+            .sinceAgreement()
+            .map(time -> "for " + time.toMinutes() + " minutes.")
+            .orElse("since the node started.");
+  }
 
   /** Returns the finding for an enclave that can't read the chain once one source has stopped. */
   public static Finding singleSource(String summary) {
@@ -50,11 +126,7 @@ public final class ProviderRules {
 
   private static void requireTls(List<URI> urls, Inspection found) {
     if (urls.stream().anyMatch(Networks::isUnencrypted)) {
-      found.warn(
-          "provider_without_tls",
-          "NODE_URL has a remote provider without TLS.",
-          "Anyone on the network path can answer in that provider's place.",
-          "Use its https URL.");
+      found.add(WITHOUT_TLS);
     }
   }
 

@@ -128,9 +128,18 @@ public record Arguments(List<String> words, Map<String, String> values, Set<Stri
    * @throws ToolException where it is not given, or none
    */
   public URI url(String option) {
+    return url(option, TypedUrl::parse);
+  }
+
+  /** As {@link #url}, for a list that is separated by commas. */
+  public List<URI> urls(String option) {
+    return url(option, TypedUrl::parseList);
+  }
+
+  private <T> T url(String option, Function<String, T> parser) {
     String text = required(option, typed -> typed);
     try {
-      return TypedUrl.parse(text);
+      return parser.apply(text);
     } catch (IllegalArgumentException e) {
       throw new ToolException(option + " needs a URL, not " + text + ": " + e.getMessage());
     }

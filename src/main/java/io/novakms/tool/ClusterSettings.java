@@ -10,9 +10,11 @@ import java.net.URI;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 
 /**
  * The chain, contracts and app of a cluster, under the names that these settings have on a node.
@@ -58,9 +60,16 @@ public final class ClusterSettings {
             .orElse("name the cluster's settings file with --settings FILE"));
   }
 
-  /** Returns the content of a cluster's settings file; {@code app} is empty until it exists. */
+  /** Returns the content of the settings file of a cluster with one provider. */
   public static String text(URI rpc, Wallet appRegistry, Wallet kmsRegistry, Optional<AppId> app) {
-    return SettingsFile.line(RPC, rpc)
+    return text(List.of(rpc), appRegistry, kmsRegistry, app);
+  }
+
+  /** Returns the content of a cluster's settings file; {@code app} is empty until it exists. */
+  public static String text(
+      List<URI> providers, Wallet appRegistry, Wallet kmsRegistry, Optional<AppId> app) {
+    return SettingsFile.line(
+            RPC, providers.stream().map(URI::toString).collect(Collectors.joining(",")))
         + SettingsFile.line(APP_REGISTRY, appRegistry)
         + SettingsFile.line(KMS_REGISTRY, kmsRegistry)
         + app.map(id -> SettingsFile.line(APP, id)).orElse("");
@@ -86,9 +95,14 @@ public final class ClusterSettings {
     return settings;
   }
 
-  /** Returns the chain's provider: the first one, if the settings list several. */
+  /** Returns the chain's providers, of which there is at least one. */
+  public List<URI> providers() {
+    return get(RPC, TypedUrl::parseList);
+  }
+
+  /** Returns the first of the {@link #providers}, whether it works or not. */
   public URI rpc() {
-    return get(RPC, text -> TypedUrl.parse(text.split(",")[0]));
+    return providers().get(0);
   }
 
   /** Returns the address of {@code NovaAppRegistry}. */

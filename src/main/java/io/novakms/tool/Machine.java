@@ -6,8 +6,10 @@ import io.novakms.crypto.CryptoProviders;
 import io.novakms.model.AppId;
 import io.novakms.model.Wallet;
 import io.novakms.registry.Web3Chain;
+import io.novakms.registry.rpc.ChainException;
 import io.novakms.registry.rpc.ChainListener;
 import io.novakms.registry.rpc.JsonRpc;
+import io.novakms.registry.rpc.RpcCall;
 import io.novakms.tee.KeystoreTee;
 import io.novakms.tee.TeeKeys;
 import io.novakms.wiring.World;
@@ -22,14 +24,39 @@ import java.util.concurrent.Executor;
 /** The machine of who runs a tool. */
 public final class Machine {
   private static final Duration TIMEOUT = Duration.ofSeconds(20);
+  private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(5);
   private static final int BATCH = 10;
 
   private Machine() {}
 
+  /**
+   * Returns the first of {@code urls} that returns a block's number. If none does, it returns the
+   * first, so that the command reports that provider's failure. A single provider is not asked.
+   */
+  public static URI firstWorking(World world, List<URI> urls) {
+    return urls.stream()
+        .filter(url -> urls.size() == 1 || isWorking(world, url))
+        .findFirst()
+        .orElse(urls.get(0));
+  }
+
+  private static boolean isWorking(World world, URI url) {
+    try (JsonRpc rpc = provider(world, url, PROBE_TIMEOUT)) {
+      rpc.quantity(RpcCall.of("eth_blockNumber"));
+      return true;
+    } catch (ChainException e) {
+      return false;
+    }
+  }
+
   /** Opens the chain's provider at {@code url}. The caller closes it. */
   public static JsonRpc provider(World world, URI url) {
+    return provider(world, url, TIMEOUT);
+  }
+
+  private static JsonRpc provider(World world, URI url, Duration timeout) {
     // Only nodes use the addresses and the app of this record.
-    KmsConfig.Chain config = settings(url, Wallet.NOBODY, Wallet.NOBODY, AppId.of(1));
+    KmsConfig.Chain config = settings(url, Wallet.NOBODY, Wallet.NOBODY, AppId.of(1), timeout);
     return JsonRpc.toAll(
             config, world.chain(), world.scheduler(), world.ticker(), ChainListener.NONE)
         .get(0);
@@ -44,7 +71,7 @@ public final class Machine {
     // This reader never sends a transaction, so any keys will do.
     KeystoreTee unused = new KeystoreTee(TeeKeys.generate(crypto), crypto);
     return new Web3Chain(
-        settings(url, appRegistry, kmsRegistry, kmsApp),
+        settings(url, appRegistry, kmsRegistry, kmsApp, TIMEOUT),
         unused,
         world.clock(),
         world.ticker(),
@@ -54,7 +81,7 @@ public final class Machine {
   }
 
   private static KmsConfig.Chain settings(
-      URI url, Wallet appRegistry, Wallet kmsRegistry, AppId kmsApp) {
+      URI url, Wallet appRegistry, Wallet kmsRegistry, AppId kmsApp, Duration timeout) {
     return new KmsConfig.Chain(
         List.of(url),
         appRegistry,
@@ -63,7 +90,7 @@ public final class Machine {
         0,
         Duration.ZERO,
         Duration.ZERO,
-        TIMEOUT,
+        timeout,
         BATCH,
         TIMEOUT,
         TIMEOUT);

@@ -7,9 +7,11 @@ import io.novakms.cli.TestShell.Result;
 import io.novakms.crypto.StrictJson;
 import io.novakms.dev.DevCluster;
 import io.novakms.dev.DevSetup;
+import io.novakms.devnet.FreePorts;
 import io.novakms.registry.ScriptedProvider;
 import io.novakms.tool.ClusterSettings;
 import java.io.IOException;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
@@ -64,6 +66,22 @@ class CommandsWithoutChainTest {
 
     assertThat(read.out()).isEqualTo("kept");
     assertThat(read.err()).contains("HTTP status 403", "Using the nodes that the registry listed");
+  }
+
+  @Test
+  void commandsUseALaterProviderIfTheFirstOnesAreDead() throws IOException {
+    Path settings = DevSetup.settingsFile(cluster);
+    URI working = ClusterSettings.of(Optional.of(settings), Optional.empty(), Map.of()).rpc();
+    String urls = "http://127.0.0.1:" + FreePorts.next() + "," + provider.url() + "," + working;
+    Path file =
+        Files.writeString(
+            home.resolve("three.env"),
+            Files.readString(settings).replace(working.toString(), urls));
+
+    Result status = shell.run("cluster", "status", "--settings", file.toString()).ok();
+
+    assertThat(status.err()).doesNotContain("403");
+    shell.run("registry", "list", "--settings", file.toString()).ok();
   }
 
   @Test

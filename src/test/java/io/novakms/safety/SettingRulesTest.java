@@ -168,6 +168,27 @@ class SettingRulesTest {
     assertThat(SettingRules.checkQuotas(config())).isEmpty();
   }
 
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          provider_listed_twice | https://a.example/hidden,https://A.example.:8443/2,https://b.example
+          provider_without_tls | http://10.0.0.5/hidden,https://b.example,https://c.example
+          '' | http://127.0.0.1:18545,http://127.0.0.1:8545,https://b.example
+          """)
+  void onlyAStrictNodePublishesTheWeaknessOfItsProviders(String code, String urls) {
+    set("NODE_URL=" + urls);
+    assertThat(ProviderRules.ofRunningNode(config(), List.of())).isEmpty();
+
+    set("IN_ENCLAVE=true KMS_KEYSTORE_PASSWORD= KMS_PEER_ATTESTATION=require KMS_TRUST=strict");
+    set("KMS_SECRET_ORIGIN=0x" + "ab".repeat(32));
+    List<Finding> found = ProviderRules.ofRunningNode(config(), List.of());
+
+    assertThat(String.join(",", found.stream().map(Finding::code).toList())).isEqualTo(code);
+    assertThat(found.toString()).doesNotContain("hidden");
+  }
+
   private void set(String changes) {
     for (String change : changes.split(" ")) {
       String[] parts = change.split("=", 2);

@@ -137,7 +137,7 @@ final class KeyVerifyCommand extends Subcommand {
   /** A user who has a pin and no settings probably wants to verify without a network. */
   private void requireProvider() {
     try {
-      cluster.settings().rpc();
+      cluster.settings().providers();
     } catch (ToolException e) {
       throw new ToolException(
           e.getMessage()

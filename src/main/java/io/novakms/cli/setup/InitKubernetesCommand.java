@@ -101,7 +101,7 @@ public final class InitKubernetesCommand extends Subcommand {
     // With --set NODE_URL, the pods may use a provider that this machine can't reach.
     ChainSurvey chain =
         ChainSurvey.of(
-                List.of(cluster.settings().rpc()), config.chain(), cluster.authorities(), output())
+                cluster.settings().providers(), config.chain(), cluster.authorities(), output())
             .forProviders(config.chain().urls());
     settings = settings.orElse(chain.settings(config, InitCommand.hasOwnPace(chosen)));
     Optional<char[]> password =

@@ -2,6 +2,7 @@ package io.novakms.registry.rpc;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import java.math.BigInteger;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.regex.Pattern;
 
@@ -32,6 +33,11 @@ public record ChainBlock(long number, String hash, Instant timestamp) {
         heightOrDate(block.path("number")),
         hash,
         Instant.ofEpochSecond(heightOrDate(block.path("timestamp"))));
+  }
+
+  /** Returns whether this block was made more than {@code time} after {@code other}. */
+  boolean isLaterThan(ChainBlock other, Duration time) {
+    return timestamp.isAfter(other.timestamp.plus(time));
   }
 
   /** Anything longer than 40 bits is neither. */

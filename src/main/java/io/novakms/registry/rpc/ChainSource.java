@@ -1,6 +1,7 @@
 package io.novakms.registry.rpc;
 
 import java.math.BigInteger;
+import java.util.List;
 import java.util.Set;
 
 /** Where contracts are read: one provider, or several that have to agree. */
@@ -27,6 +28,11 @@ public interface ChainSource {
    * @throws ChainException where that can't be asked
    */
   boolean minesOnDemand();
+
+  /** Returns the providers that the majority has done without for some time. Sends no request. */
+  default List<ProviderDissent> dissent() {
+    return List.of();
+  }
 
   /** The chain's id (EIP-155). */
   BigInteger chainId();

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.registry.rpc.RpcResponse.Failure;
 import io.novakms.registry.rpc.RpcResponse.Result;
 import java.util.HexFormat;
+import java.util.Locale;
 import java.util.Optional;
 
 /**
@@ -59,5 +60,12 @@ final class ContractResponse {
       }
     }
     return text.startsWith(EMPTY);
+  }
+
+  /** Returns a text that is equal for two answers that count and mean the same. */
+  static String sense(RpcResponse answer) {
+    return answer instanceof RpcResponse.Result result
+        ? result.value().asText().toLowerCase(Locale.ROOT)
+        : "refused";
   }
 }

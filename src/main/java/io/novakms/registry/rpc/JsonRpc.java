@@ -106,6 +106,11 @@ public final class JsonRpc implements AutoCloseable {
     return ticker;
   }
 
+  /** See {@link ProviderNames#domain}. */
+  String domain() {
+    return ProviderNames.domain(host);
+  }
+
   /** What to call the provider in messages. */
   public String name() {
     return name;

@@ -62,6 +62,11 @@ public final class Provider implements ChainSource {
     return rpc.name();
   }
 
+  /** See {@link ProviderNames#domain}. */
+  String domain() {
+    return rpc.domain();
+  }
+
   @Override
   public Round newest(Set<ContractRead> reads, RetryDeadline patience) {
     backOff.requireDue();

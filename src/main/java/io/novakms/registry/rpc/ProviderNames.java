@@ -28,6 +28,14 @@ final class ProviderNames {
     return names;
   }
 
+  /**
+   * Returns an IP address unchanged, and of a name only the last two labels, because some providers
+   * put the API key into an earlier one.
+   */
+  static String domain(String host) {
+    return host.matches("[0-9.:]+|\\[.*") ? host : host.replaceFirst(".*\\.([^.]+\\.[^.:]+)", "$1");
+  }
+
   /** The host of {@code url}, with its port where one is set. */
   static String host(URI url) {
     // Not getHost: for a name with an underscore, as containers have, there is none.

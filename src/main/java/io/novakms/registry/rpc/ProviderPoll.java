@@ -75,8 +75,8 @@ public final class ProviderPoll {
     return timeout;
   }
 
-  int size() {
-    return providers.size();
+  List<Provider> providers() {
+    return providers;
   }
 
   /**

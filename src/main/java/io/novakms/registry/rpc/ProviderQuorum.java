@@ -1,8 +1,9 @@
 package io.novakms.registry.rpc;
 
 import io.novakms.model.Majority;
+import io.novakms.model.Ticker;
+import io.novakms.registry.rpc.ProviderAgreement.Comparison;
 import io.novakms.registry.rpc.ProviderPoll.Reply;
-import io.novakms.registry.rpc.RpcResponse.Result;
 import java.math.BigInteger;
 import java.time.Duration;
 import java.time.Instant;
@@ -11,7 +12,6 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -41,14 +41,22 @@ public final class ProviderQuorum implements ChainSource {
   private final ProviderPoll poll;
   private final int all;
   private final int needed;
+  private final Duration maxAge;
+  private final ProviderAgreement agreement;
 
   /** The number of the highest head that a majority has confirmed. */
   private final AtomicLong highestHead = new AtomicLong();
 
-  /** A majority of those that {@code poll} asks. */
-  public ProviderQuorum(ProviderPoll poll) {
+  /**
+   * Creates a majority of the providers that {@code poll} asks.
+   *
+   * @param maxAge {@code CHAIN_MAX_AGE_SECONDS}; zero sets no limit
+   */
+  public ProviderQuorum(ProviderPoll poll, Duration maxAge, Ticker ticker) {
+    this.maxAge = maxAge;
+    this.agreement = new ProviderAgreement(poll.providers(), maxAge, ticker);
     this.poll = poll;
-    this.all = poll.size();
+    this.all = poll.providers().size();
     this.needed = new Majority(all).size();
   }
 
@@ -59,14 +67,22 @@ public final class ProviderQuorum implements ChainSource {
    */
   @Override
   public Round newest(Set<ContractRead> reads, RetryDeadline patience) {
-    Round newest = askForNewest(highestHead.get(), reads, patience);
+    Comparison heads = agreement.compare(reads, patience);
+    Round newest = askForNewest(highestHead.get(), heads, reads, patience);
+    heads.conclude(newest);
     highestHead.accumulateAndGet(newest.block().number(), Math::max);
     return newest;
   }
 
-  private Round askForNewest(long knownHead, Set<ContractRead> reads, RetryDeadline patience) {
+  @Override
+  public List<ProviderDissent> dissent() {
+    return agreement.dissent();
+  }
+
+  private Round askForNewest(
+      long knownHead, Comparison heads, Set<ContractRead> reads, RetryDeadline patience) {
     Predicate<List<Reply<Round>>> enough = some -> isEnough(some, reads);
-    ProviderPoll.Pending<Round> pending = poll.start(provider -> provider.newest(reads, patience));
+    ProviderPoll.Pending<Round> pending = poll.start(heads::ask);
     List<Reply<Round>> replies = pending.await(some -> hasMajorityForAnswers(some, reads));
     if (pending.isOpen()) {
       replies = pending.await(enough, waitForOthers(replies));
@@ -75,13 +91,13 @@ public final class ProviderQuorum implements ChainSource {
         && agreed(replies, reads).isEmpty()
         && candidates(replies).get(0).number() >= knownHead) {
       try {
-        return newestAmong(replies, reads, patience);
+        return newestAmong(replies, heads, reads, patience);
       } catch (ChainException e) {
         // One of this majority may be on another fork, which the other replies will show.
-        return newestAmong(pending.await(enough), reads, patience);
+        return newestAmong(pending.await(enough), heads, reads, patience);
       }
     }
-    return newestAmong(pending.await(enough), reads, patience);
+    return newestAmong(pending.await(enough), heads, reads, patience);
   }
 
   private boolean hasMajorityForAnswers(List<Reply<Round>> replies, Set<ContractRead> reads) {
@@ -106,7 +122,10 @@ public final class ProviderQuorum implements ChainSource {
   }
 
   private Round newestAmong(
-      List<Reply<Round>> replies, Set<ContractRead> reads, RetryDeadline patience) {
+      List<Reply<Round>> replies,
+      Comparison heads,
+      Set<ContractRead> reads,
+      RetryDeadline patience) {
     Optional<Round> agreed = agreed(replies, reads);
     if (agreed.isPresent()) {
       return agreed.get();
@@ -115,7 +134,7 @@ public final class ProviderQuorum implements ChainSource {
     ChainException failure = disagreement("the newest block", replies);
     for (ChainBlock head : candidates(replies)) {
       try {
-        return agreeOn(head, replies, reads, patience).after(requests);
+        return agreeOn(head, replies, heads, reads, patience).after(requests);
       } catch (ChainException e) {
         failure = e;
       }
@@ -130,6 +149,7 @@ public final class ProviderQuorum implements ChainSource {
   private Round agreeOn(
       ChainBlock head,
       List<Reply<Round>> replies,
+      Comparison heads,
       Set<ContractRead> reads,
       RetryDeadline patience) {
     CallResults known =
@@ -141,17 +161,53 @@ public final class ProviderQuorum implements ChainSource {
                 .toList(),
             reads);
     if (!known.areComplete()) {
-      return at(head, reads, DeeperRead.NONE, patience);
+      return confirm(head, heads, reads, patience);
     }
-    Round confirmed = at(head, Set.of(), DeeperRead.NONE, patience);
+    Round confirmed = confirm(head, heads, Set.of(), patience);
     return new Round(confirmed.block(), known, Optional.empty(), confirmed.requests());
+  }
+
+  /**
+   * A provider has every old block, so it confirms a head only if its own is not much newer.
+   * Otherwise one slow provider could hide a revocation from a node whose clock was set back.
+   */
+  private Round confirm(
+      ChainBlock head, Comparison heads, Set<ContractRead> reads, RetryDeadline patience) {
+    return askForBlock(
+        head,
+        reads,
+        provider -> {
+          Round there = provider.at(head, reads, DeeperRead.NONE, patience);
+          if (!maxAge.isZero()) {
+            requireRecent(head, provider.name(), heads.headOf(provider));
+          }
+          return there;
+        });
+  }
+
+  private void requireRecent(ChainBlock head, String provider, Optional<ChainBlock> own) {
+    if (own.isEmpty()) {
+      throw new ChainException(provider + " has not returned its newest block", null);
+    }
+    if (own.get().isLaterThan(head, maxAge)) {
+      throw new ChainException(
+          provider
+              + " is at block "
+              + own.get().number()
+              + ", which is more than CHAIN_MAX_AGE_SECONDS newer, so another provider has stalled",
+          null);
+    }
   }
 
   @Override
   public Round at(
       ChainBlock pin, Set<ContractRead> reads, DeeperRead deep, RetryDeadline patience) {
-    List<Reply<Round>> replies =
-        poll.ask(provider -> provider.at(pin, reads, deep, patience), r -> isEnough(r, reads));
+    return askForBlock(pin, reads, provider -> provider.at(pin, reads, deep, patience));
+  }
+
+  private Round askForBlock(
+      ChainBlock pin, Set<ContractRead> reads, Function<Provider, Round> question) {
+    List<Reply<Round>> replies = poll.ask(question, some -> isEnough(some, reads));
     return agreed(replies, reads).orElseThrow(() -> disagreement("block " + pin.number(), replies));
   }
 
@@ -228,7 +284,9 @@ public final class ProviderQuorum implements ChainSource {
     reported.forEach(
         (provider, answer) -> {
           if (ContractResponse.counts(answer)) {
-            bySense.computeIfAbsent(sense(answer), s -> new ArrayList<>()).add(provider);
+            bySense
+                .computeIfAbsent(ContractResponse.sense(answer), s -> new ArrayList<>())
+                .add(provider);
           }
         });
     for (List<String> providers : bySense.values()) {
@@ -249,12 +307,6 @@ public final class ProviderQuorum implements ChainSource {
     }
     return new RpcResponse.Unknown(
         "no " + needed + " of " + all + " providers agree" + words(words));
-  }
-
-  private static String sense(RpcResponse answer) {
-    return answer instanceof Result result
-        ? result.value().asText().toLowerCase(Locale.ROOT)
-        : "refused";
   }
 
   /** What a majority says of the earlier block; empty where it was not asked for, or not given. */

@@ -37,6 +37,7 @@ class SlowProviderTest {
   private final MemoryRegistry lagging = registries.get(0);
   private final ManualTicker ticker = new ManualTicker();
   private final long start = ticker.nanos();
+  private final DelayOfEveryThirdTask scheduler = new DelayOfEveryThirdTask();
   private final Web3Chain chain =
       new Web3Chain(
           ChainSettings.at(URLS).with(Duration.ofSeconds(5)).build(),
@@ -45,7 +46,7 @@ class SlowProviderTest {
           ticker,
           (url, timeout, maxBytes) ->
               ScriptedProvider.answering(registries.get(URLS.indexOf(url))).transport(),
-          new SkippedPauses(new DelayOfEveryThirdTask(), ticker::advance),
+          new SkippedPauses(scheduler, ticker::advance),
           ChainListener.NONE);
 
   private Duration delay = NEVER;
@@ -65,6 +66,19 @@ class SlowProviderTest {
     assertRefusedAs(Kind.UNAUTHORIZED, () -> chain.find(wallet(77)));
 
     assertThat(elapsed()).isEqualTo(Duration.ofMillis(250));
+  }
+
+  @Test
+  void providerThatAlwaysAnswersAfterTheMajorityStillAgrees() {
+    delay = Duration.ofSeconds(2);
+
+    for (int tick = 0; tick < 10; tick++) {
+      chain.read();
+      scheduler.runLateTasks();
+      ticker.advance(Duration.ofSeconds(30));
+    }
+
+    assertThat(chain.dissent()).isEmpty();
   }
 
   @Test
@@ -157,7 +171,6 @@ class SlowProviderTest {
   }
 
   private ProviderPoll pollOfIdleProviders() {
-    Scheduler scheduler = new DelayOfEveryThirdTask();
     List<Provider> providers =
         JsonRpc.toAll(
                 ChainSettings.at(URLS).build(),
@@ -181,6 +194,12 @@ class SlowProviderTest {
     private int tasks;
 
     private record Late(long due, Runnable task) {}
+
+    void runLateTasks() {
+      while (!late.isEmpty()) {
+        late.remove(0).task().run();
+      }
+    }
 
     @Override
     public void execute(Runnable task) {
