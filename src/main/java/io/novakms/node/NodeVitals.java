@@ -4,6 +4,7 @@ import io.novakms.audit.AuditStatus;
 import java.math.BigInteger;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 
@@ -15,10 +16,12 @@ import java.util.function.Supplier;
  * @param balance returns the wei in the node's wallet, without waiting; empty if that is unknown
  * @param audit returns the state of the audit log
  * @param blockInterval returns the time between the chain's blocks; empty until it is measured
+ * @param providers returns the findings about the chain's providers, from memory
  */
 public record NodeVitals(
     boolean isDevelopment,
     Supplier<Optional<Instant>> lastBackup,
     Supplier<Optional<BigInteger>> balance,
     Supplier<AuditStatus> audit,
-    Supplier<Optional<Duration>> blockInterval) {}
+    Supplier<Optional<Duration>> blockInterval,
+    Supplier<List<Finding>> providers) {}

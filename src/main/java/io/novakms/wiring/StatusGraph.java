@@ -6,6 +6,7 @@ import io.novakms.journal.Backups;
 import io.novakms.node.NodeObserver;
 import io.novakms.node.NodeVitals;
 import io.novakms.node.WalletBalance;
+import io.novakms.safety.ProviderRules;
 import jakarta.enterprise.inject.Produces;
 import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
@@ -60,6 +61,7 @@ public final class StatusGraph {
         backups::lastCompleted,
         balance::wei,
         audit::describe,
-        registry.chain::blockInterval);
+        registry.chain::blockInterval,
+        () -> ProviderRules.ofRunningNode(node.config, registry.chain.dissent()));
   }
 }
