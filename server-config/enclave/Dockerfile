@@ -53,6 +53,8 @@ ARG KMS_APP_ID
 ARG NODE_URL=http://127.0.0.1:18545
 ARG KMS_CUSTODIANS
 ARG KMS_CUSTODY_THRESHOLD
+# require: the secret and its shares go only to hybrid keys; docs/guide/post-quantum.md has the steps.
+ARG KMS_POST_QUANTUM
 # The wallets that may drain, back up and restore a node over HTTP; an enclave has no JMX.
 ARG KMS_OPERATORS
 # The wallets that may only read the status and download backups.
@@ -82,6 +84,7 @@ ENV NOVA_APP_REGISTRY_ADDRESS=${NOVA_APP_REGISTRY_ADDRESS} \
   NODE_URL=${NODE_URL} \
   KMS_CUSTODIANS=${KMS_CUSTODIANS} \
   KMS_CUSTODY_THRESHOLD=${KMS_CUSTODY_THRESHOLD} \
+  KMS_POST_QUANTUM=${KMS_POST_QUANTUM} \
   KMS_OPERATORS=${KMS_OPERATORS} \
   KMS_BACKUP_OPERATORS=${KMS_BACKUP_OPERATORS} \
   KMS_PEER_ATTESTATION=${KMS_PEER_ATTESTATION} \

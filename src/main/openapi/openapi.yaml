@@ -539,6 +539,23 @@ paths:
         "429": {$ref: "#/components/responses/TooManyRequests"}
         "500": {$ref: "#/components/responses/InternalError"}
         "503": {$ref: "#/components/responses/Unavailable"}
+  /custody/key:
+    get:
+      tags: [public]
+      operationId: custody.key
+      summary: Returns the hybrid key for which custodians seal their shares
+      description: The key lasts as long as the node's process. A closed node answers too.
+      security: []
+      responses:
+        "200":
+          description: The key, signed by the node's wallet.
+          content: {application/json: {schema: {$ref: "#/components/schemas/ShareKey"}}}
+          headers: *always
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "406": {$ref: "#/components/responses/NotAcceptable"}
+        "429": {$ref: "#/components/responses/TooManyRequests"}
+        "500": {$ref: "#/components/responses/InternalError"}
+        "503": {$ref: "#/components/responses/Unavailable"}
   /custody/shares:
     post:
       tags: [custodians]
@@ -576,7 +593,7 @@ paths:
                 allOf:
                   - {$ref: "#/components/schemas/SealedErrorBody"}
                   - properties:
-                      code: {enum: [bad_custody_file, bad_request, share_not_wanted, wrong_share]}
+                      code: {enum: [bad_custody_file, bad_request, share_key_changed, share_not_wanted, wrong_share]}
           headers: *always
         "403":
           description: >-
@@ -1642,7 +1659,7 @@ components:
           schema:
             allOf:
               - {$ref: "#/components/schemas/SealedErrorBody"}
-              - {properties: {code: {enum: [budget_exceeded, channel_expired, forbidden, policy_denied, attestation_required, unauthorized]}}}
+              - {properties: {code: {enum: [budget_exceeded, channel_expired, forbidden, policy_denied, attestation_required, post_quantum_required, unauthorized]}}}
       headers: *app-error
     AppTooLarge:
       description: The body, or what it holds or asks for, is over a limit.
@@ -2786,11 +2803,12 @@ components:
     CustodyEntry:
       description: A custodian and its share.
       type: object
-      required: [name, public_key, index, commitment, sealed_share]
+      required: [name, public_key, index, commitment]
+      oneOf: [{required: [sealed_share]}, {required: [hybrid_key, hybrid_share]}]
       properties:
         name: {description: Name of the custodian, type: string}
         public_key:
-          description: The P-384 key that the share is sealed to
+          description: The P-384 key of the custodian's envelopes, and of `sealed_share`
           type: string
           pattern: "^[0-9a-f]{240}$"
         index:
@@ -2805,6 +2823,10 @@ components:
             hex
           type: string
           pattern: "^[0-9a-f]{64}$"
+        hybrid_key: {$ref: "#/components/schemas/HybridKey", description: Only in format 3}
+        hybrid_share:
+          $ref: "#/components/schemas/HybridBox"
+          description: The share, for the holder of `hybrid_key` alone
         sealed_share:
           $ref: "#/components/schemas/SealedShare"
           description: >-
@@ -2820,12 +2842,14 @@ components:
       required: [format, cluster, threshold, created_at_ms, custodians, signer, signature]
       properties:
         format:
-          description: Format 1 until the master secret is rotated, and format 2 afterwards
+          description: >-
+            Format 3 exactly if a custodian has a hybrid key. Otherwise format 1 until the master
+            secret is rotated, and format 2 afterwards
           type: string
-          enum: [nova-kms-custody-1, nova-kms-custody-2]
+          enum: [nova-kms-custody-1, nova-kms-custody-2, nova-kms-custody-3]
         encrypted_secret:
           description: >-
-            Only in format 2: the whole master secret under AES-256-GCM with a random key and no
+            After a rotation: the whole master secret under AES-256-GCM with a random key and no
             associated data, as a 12-byte nonce, the ciphertext and a 16-byte tag. The shares are
             then shares of that 32-byte key
           type: string
@@ -3673,6 +3697,12 @@ components:
           description: A P-384 key that was made for this one request, in hex
           type: string
           pattern: "^(0[xX])?([0-9a-fA-F]{240}|[0-9a-fA-F]{194})$"
+        hybrid_pubkey:
+          $ref: "#/components/schemas/HybridKey"
+          description: A second key that was made for this one request. Nodes before 1.11.0 send none
+        hybrid_signature:
+          description: The wallet's EIP-191 signature of that key (protocol, section 21)
+          type: string
         attestation:
           description: >-
             The document of the sender's TEE, in Base64. Its `nonce` is the SHA-256 of
@@ -3693,12 +3723,20 @@ components:
     MasterSecretResponse:
       description: The master secret, sealed.
       type: object
-      required: [status, sealed]
+      required: [status]
+      oneOf: [{required: [sealed]}, {required: [sealed_hybrid]}]
       properties:
         status: {description: "`ok`", type: string, const: ok}
+        sealed_hybrid:
+          $ref: "#/components/schemas/HybridBox"
+          description: Sealed for the request's `hybrid_pubkey`
+        cluster:
+          description: The SHA-256 of the cluster's identity, if `sealed_hybrid` is tied to it
+          type: string
+          pattern: "^[0-9a-f]{64}$"
         sealed:
           $ref: "#/components/schemas/SealedSecret"
-          description: Sealed for the key that the request brought
+          description: Sealed for `ecdh_pubkey`, if the request had no hybrid key
           type: object
         origin_records:
           description: The records of the secret's generations, the newest first
@@ -3708,7 +3746,7 @@ components:
           description: >-
             The document of the giver's TEE, in Base64, where the request had one. Its `nonce` is
             the SHA-256 of `NovaKMS:MasterSecretAnswer:1:` and the request's `x-kms-signature`, its
-            `public_key` is the `ephemeral_pubkey` of `sealed`
+            `public_key` is the `ephemeral_pubkey` of `sealed`, or the P-384 point that ends `enc`
           type: [string, "null"]
         key_signature:
           description: >-
@@ -4503,7 +4541,16 @@ components:
             - members_differ
             - handover_refused
             - handover_failed
+            - former_custodian_keys
             - not_stored
+        post_quantum:
+          description: The receiver's `KMS_POST_QUANTUM`. Nodes before 1.11.0 omit it
+          type: string
+          enum: [prefer, require]
+        apps_without_channel:
+          description: The ids of the apps that called the receiver in envelopes within 25 hours
+          type: array
+          items: {type: string}
         missing_bytes:
           description: With `not_stored`, the disk space that the receiver lacks for its journal's rewrite
           type: integer
@@ -4579,6 +4626,30 @@ components:
           format: int64
           minimum: 0
         bound: {$ref: "#/components/schemas/BoundAnswer", description: What the message belongs to.}
+    HybridKey:
+      description: A public key of MLKEM1024-P384, 1,665 bytes in Base64url without padding.
+      type: string
+      pattern: "^[A-Za-z0-9_-]{2220}$"
+    HybridBox:
+      description: A message of HPKE (protocol, section 21), in Base64url without padding.
+      type: object
+      required: [enc, ciphertext]
+      properties:
+        enc: {description: The encapsulation, type: string, pattern: "^[A-Za-z0-9_-]{2220}$"}
+        ciphertext:
+          description: The secret or share, and a tag of 16 bytes
+          type: string
+          pattern: "^[A-Za-z0-9_-]{64,2752}$"
+    ShareKey:
+      description: The key with which a node's process receives shares.
+      type: object
+      required: [hybrid_pubkey, signature]
+      properties:
+        hybrid_pubkey: {$ref: "#/components/schemas/HybridKey", description: The key}
+        signature:
+          description: The wallet's EIP-191 signature of that key (protocol, section 21)
+          type: string
+          pattern: "^0x[0-9a-f]{130}$"
     SealedSecret:
       description: A sealed master secret.
       type: object
@@ -4630,7 +4701,8 @@ components:
     ShareOffer:
       description: A share of the master secret, offered by its custodian.
       type: object
-      required: [type, purpose, custody_file, index, share, at_ms]
+      required: [type, purpose, custody_file, index, at_ms]
+      oneOf: [{required: [share]}, {required: [hybrid_share]}]
       properties:
         type: {description: "`custody_share`", type: string, const: custody_share}
         index:
@@ -4639,8 +4711,11 @@ components:
           format: int32
           minimum: 1
           maximum: 255
+        hybrid_share:
+          $ref: "#/components/schemas/HybridBox"
+          description: The share, sealed for the key of `GET /custody/key`
         share:
-          description: "The share: 32 bytes in hex"
+          description: "The share: 32 bytes in hex. Only with a file of format 1 or 2"
           type: string
           pattern: "^(0[xX])?[0-9a-fA-F]{64}$"
         purpose:

@@ -1,16 +1,19 @@
 package io.novakms.devnet;
 
 import io.novakms.crypto.CryptoProviders;
+import io.novakms.crypto.Eip191;
 import io.novakms.crypto.InsecureSecretAccess;
-import io.novakms.crypto.P384;
 import io.novakms.crypto.SecretShare;
+import io.novakms.crypto.StrictJson;
 import io.novakms.custodian.CustodianTool;
+import io.novakms.custodian.PrivateKeys;
 import io.novakms.devnet.DisasterStage.Given;
 import io.novakms.secret.custody.CustodianKey;
 import io.novakms.secret.custody.CustodyFile;
 import io.novakms.secret.custody.CustodyFileReader;
 import io.novakms.secret.custody.Purpose;
 import io.novakms.secret.custody.ShareOffer;
+import io.novakms.secret.custody.ShareReceiver;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -123,14 +126,23 @@ final class Custodians {
     CryptoProviders crypto = CryptoProviders.available();
     try {
       CustodyFile file = new CustodyFileReader(crypto).read(Files.readAllBytes(file()));
-      CustodianKey key =
-          new CustodianKey(new P384(crypto).importPkcs8(decrypted(key(name))), crypto);
+      CustodianKey key = PrivateKeys.of(decrypted(key(name)), crypto).custodian(crypto);
       SecretShare share = key.open(file);
       byte[] bytes = InsecureSecretAccess.bytes(share);
       bytes[0] ^= 1;
       SecretShare forged = SecretShare.of(share.index(), bytes);
       ShareOffer offer = new ShareOffer(Purpose.RECOVER, file, forged, Instant.now());
-      String envelope = key.seal(node.teePublicKey(), offer.toJson()).toString();
+      URI route = URI.create(node.url() + ShareReceiver.ROUTE);
+      String announced =
+          new String(send(HttpRequest.newBuilder(route).build()).body(), StandardCharsets.UTF_8);
+      ShareReceiver receiver =
+          ShareReceiver.verified(
+                  StrictJson.object(announced),
+                  node.wallet(),
+                  node.teePublicKey(),
+                  new Eip191(crypto))
+              .orElseThrow(() -> new DevnetException("the node has no signed key for shares"));
+      String envelope = key.seal(node.teePublicKey(), key.hybridForm(offer, receiver)).toString();
       HttpResponse<byte[]> answer =
           send(
               HttpRequest.newBuilder(URI.create(node.url() + "/custody/shares"))

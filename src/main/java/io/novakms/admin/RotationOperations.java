@@ -58,6 +58,7 @@ final class RotationOperations {
           .with("problems", all(STRING).of(RotationCheck::problems))
           .with("commitProblems", all(STRING).of(RotationCheck::commitProblems))
           .with("preparedHash", HASH.maybe(RotationCheck::prepared))
+          .with("exposures", all(STRING).of(RotationCheck::exposures))
           .as("RotationCheckData");
 
   private final Rotations rotations;

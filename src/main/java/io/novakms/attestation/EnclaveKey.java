@@ -3,12 +3,14 @@ package io.novakms.attestation;
 import io.novakms.crypto.Eip191;
 import io.novakms.crypto.Sha256;
 import io.novakms.model.Hex;
+import io.novakms.model.HybridPublicKey;
 import io.novakms.model.KmsException;
 import io.novakms.model.TeePublicKey;
 import io.novakms.model.Wallet;
+import java.nio.charset.StandardCharsets;
 
 /**
- * A statement by which an enclave's wallet claims a P-384 key, signed with EIP-191.
+ * A statement by which an enclave's wallet claims a public key, signed with EIP-191.
  *
  * <p>Anyone can obtain a genuine document with a {@code public_key} of their choice from an
  * enclave's public attestation route. A document therefore proves only the image and the wallet,
@@ -29,6 +31,22 @@ public record EnclaveKey(String text) {
   public static EnclaveKey ofHandover(byte[] nonce, TeePublicKey key) {
     return new EnclaveKey(
         "NovaKMS:HandoverKey:" + Hex.encode(nonce) + ":" + Sha256.hexOf(key.spki()));
+  }
+
+  /** Returns the statement for the hybrid key of the request with this proof and P-384 key. */
+  public static EnclaveKey ofHybridHandover(
+      String proof, TeePublicKey key, HybridPublicKey hybrid) {
+    String request = Sha256.hexOf(proof.getBytes(StandardCharsets.UTF_8));
+    return new EnclaveKey("NovaKMS:HybridHandoverKey:" + request + ":" + hashes(key, hybrid));
+  }
+
+  /** Returns the statement for the key that receives shares at the node with {@code teePubkey}. */
+  public static EnclaveKey ofShares(TeePublicKey teePubkey, HybridPublicKey hybrid) {
+    return new EnclaveKey("NovaKMS:ShareKey:" + hashes(teePubkey, hybrid));
+  }
+
+  private static String hashes(TeePublicKey key, HybridPublicKey hybrid) {
+    return Sha256.hexOf(key.spki()) + ":" + Sha256.hexOf(hybrid.bytes());
   }
 
   /** Returns whether {@code signature} is well-formed, and was made by {@code wallet}. */

@@ -20,6 +20,7 @@ import picocli.CommandLine.Parameters;
     synopsisSubcommandLabel = "COMMAND",
     subcommands = {
       CustodianCommand.NewKey.class,
+      CustodianCommand.Fingerprint.class,
       CustodianCommand.Look.class,
       CustodianCommand.Check.class,
       CustodianCommand.Attest.class,
@@ -104,6 +105,27 @@ final class CustodianCommand {
     private String name;
 
     @Parameters(index = "1", paramLabel = "KEYFILE", description = "The file to create.")
+    private Path file;
+
+    @Option(
+        names = CustodianCommands.EXTEND,
+        paramLabel = "KEYFILE",
+        description =
+            "Add the hybrid key to a copy of this former key, under its password. Nodes that list the new entry then still accept shares from former custody files.")
+    private Path former;
+
+    @Option(
+        names = CustodianCommands.FOR_OLDER_NODES,
+        description = "Create a P-384 key without a hybrid part, as nodes before 1.11.0 need.")
+    private boolean isForOlderNodes;
+  }
+
+  @Command(
+      name = "fingerprint",
+      description = "Show the fingerprints of custodians' keys, to compare them with their owners.",
+      footer = "  nova-kms custodian fingerprint custodians.txt")
+  static final class Fingerprint extends Operation {
+    @Parameters(paramLabel = "FILE", description = "A file with the lines that new-key printed.")
     private Path file;
   }
 

@@ -16,6 +16,7 @@ final class Products {
           "nova-kms cluster timing",
           "nova-kms completion",
           "nova-kms custodian attest",
+          "nova-kms custodian fingerprint",
           "nova-kms custodian new-key",
           "nova-kms decrypt",
           "nova-kms derive",

@@ -3,6 +3,7 @@ package io.novakms.config;
 import io.novakms.model.AddressBlock;
 import io.novakms.model.AppId;
 import io.novakms.model.Custodian;
+import io.novakms.model.HybridPublicKey;
 import io.novakms.model.Measurement;
 import io.novakms.model.Pcr;
 import io.novakms.model.SecretHash;
@@ -190,16 +191,24 @@ public record KmsConfig(
    * @param custody who keeps shares of it
    * @param attestation which other nodes may have it, and give it
    * @param continuity whether an unrelated secret may replace it
+   * @param requiresHybrid {@code KMS_POST_QUANTUM=require}: the node gives out neither the secret
+   *     nor a share under P-384 alone
    */
   public record Secret(
       Optional<SensitiveText> seed,
       boolean generate,
       Custody custody,
       PeerAttestation attestation,
-      Continuity continuity) {
+      Continuity continuity,
+      boolean requiresHybrid) {
     /** Checks that all is there, if empty. */
     public Secret {
       Checks.present(seed, custody, attestation, continuity);
+    }
+
+    /** Returns the names of the custodians whose former keys keep the node from making a file. */
+    public List<String> refusedCustodians() {
+      return requiresHybrid ? custody.withFormerKeys() : List.of();
     }
   }
 
@@ -280,13 +289,24 @@ public record KmsConfig(
       return !custodians.isEmpty();
     }
 
+    /** Returns the names of the custodians who have no hybrid key. */
+    public List<String> withFormerKeys() {
+      return custodians.stream()
+          .filter(custodian -> custodian.hybridKey().isEmpty())
+          .map(Custodian::name)
+          .toList();
+    }
+
     /** Whether {@code custodians} are neither too few nor too many, each different from others. */
     public static boolean isGroup(List<Custodian> custodians) {
       int count = custodians.size();
+      List<HybridPublicKey> hybridKeys =
+          custodians.stream().flatMap(custodian -> custodian.hybridKey().stream()).toList();
       return count >= LEAST
           && count <= MOST
           && custodians.stream().map(Custodian::name).distinct().count() == count
-          && custodians.stream().map(Custodian::publicKey).distinct().count() == count;
+          && custodians.stream().map(Custodian::publicKey).distinct().count() == count
+          && hybridKeys.stream().distinct().count() == hybridKeys.size();
     }
   }
 

@@ -105,7 +105,8 @@ public final class KmsConfigLoader {
             new KmsConfig.Continuity(
                 values.get(Settings.ASK_FOR_NEW_SECRET),
                 values.get(Settings.ASK_FOR_EMPTY_START),
-                values.find(Settings.SECRET_ORIGIN))),
+                values.find(Settings.SECRET_ORIGIN)),
+            values.get(Settings.POST_QUANTUM)),
         new KmsConfig.Tick(
             values.get(Settings.TICK),
             values.get(Settings.LEASE),

@@ -143,6 +143,9 @@ final class Settings {
       Setting.of("KMS_CUSTODY_THRESHOLD", number(KmsConfig.Custody.LEAST, KmsConfig.Custody.MOST))
           .orNothing();
 
+  static final Setting<Boolean> POST_QUANTUM =
+      Setting.of("KMS_POST_QUANTUM", ValueType.PREFER_OR_REQUIRE).orPackagedDefault();
+
   static final Setting<Boolean> STRICT_TRUST =
       Setting.of("KMS_TRUST", ValueType.DEFAULT_OR_STRICT).orPackagedDefault();
 

@@ -139,8 +139,11 @@ record ValueType<T>(String allowed, Function<String, T> parser, UnaryOperator<St
       new ValueType<>(
           "2 to 64 of NAME=KEY, separated by commas, no name and no key twice; NAME: 1 to 64"
               + " letters, digits, dots, hyphens and underscores; KEY: a P-384 public key as hex of"
-              + " its SubjectPublicKeyInfo (120 bytes) or uncompressed point (97 bytes)",
+              + " its SubjectPublicKeyInfo (120 bytes) or uncompressed point (97 bytes); or, as `custodian new-key` prints it, a hybrid key",
           ValueType::custodians);
+
+  static final ValueType<Boolean> PREFER_OR_REQUIRE =
+      new ValueType<>("`prefer` or `require`", text -> either(text, "require", "prefer"));
 
   static final ValueType<Boolean> OBSERVE_OR_REQUIRE =
       new ValueType<>("`observe` or `require`", text -> either(text, "require", "observe"));
@@ -369,10 +372,12 @@ record ValueType<T>(String allowed, Function<String, T> parser, UnaryOperator<St
       return Custodian.parse(text);
     } catch (IllegalArgumentException e) {
       String name = text.substring(0, Math.max(0, text.indexOf('=')));
+      String fault =
+          text.contains(Custodian.HYBRID_PREFIX)
+              ? " is incomplete or was changed: copy the whole line that 'custodian new-key' printed"
+              : " is not a P-384 public key";
       throw new InvalidValueException(
-          Custodian.isName(name)
-              ? "the key of " + name + " is not a P-384 public key"
-              : "its name is not valid");
+          Custodian.isName(name) ? "the key of " + name + fault : "its name is not valid");
     }
   }
 

@@ -22,6 +22,11 @@ public final class InsecureSecretAccess {
     return key.copy();
   }
 
+  /** The 32 bytes of the private half of {@code keys}. */
+  public static byte[] bytes(HybridKeyPair keys) {
+    return keys.copy();
+  }
+
   /** The PKCS#8 form of the private half of {@code keys}. */
   public static byte[] pkcs8(P384KeyPair keys) {
     return keys.privateKey().getEncoded();

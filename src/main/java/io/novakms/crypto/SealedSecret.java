@@ -15,7 +15,8 @@ import io.novakms.model.TeePublicKey;
  * @param ciphertext the encrypted secret or share, 32 bytes per generation, and its tag
  */
 @SuppressWarnings("ArrayRecordComponent")
-public record SealedSecret(TeePublicKey ephemeralPublicKey, byte[] nonce, byte[] ciphertext) {
+public record SealedSecret(TeePublicKey ephemeralPublicKey, byte[] nonce, byte[] ciphertext)
+    implements Sealed {
   static final String KEY = "ephemeral_pubkey";
   private static final String NONCE = "nonce";
   static final String DATA = "encrypted_data";
@@ -43,7 +44,7 @@ public record SealedSecret(TeePublicKey ephemeralPublicKey, byte[] nonce, byte[]
         Hex.decode(data.textValue()));
   }
 
-  /** The JSON form. */
+  @Override
   public ObjectNode toJson() {
     return JsonNodeFactory.instance
         .objectNode()

@@ -1,18 +1,20 @@
 package io.novakms.crypto;
 
+import io.novakms.model.HybridPublicKey;
 import io.novakms.model.TeePublicKey;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.SecureRandom;
 import java.util.Arrays;
+import java.util.function.Function;
 import javax.crypto.SecretKey;
 
 /**
- * Seals the master secret to a peer's fresh P-384 key (protocol, section 7), and a share of it to a
- * custodian's, so that only the holder of that key opens it: ECDH with a key pair made for this one
- * sealing, HKDF-SHA256, AES-256-GCM under a random nonce. It proves nothing of who sealed it: the
- * secret's hash has to be compared with the chain's, and a share with its commitment. Safe for use
- * by many threads.
+ * Seals the master secret to a peer's fresh key (protocol, section 7), and a share of it to a
+ * custodian's, so that only the holder of that key opens it. A hybrid key uses {@link Hpke}
+ * (section 21). The former form is ECDH with a key pair made for this one sealing, HKDF-SHA256, and
+ * AES-256-GCM under a random nonce. It proves nothing of who sealed it: the secret's hash has to be
+ * compared with the chain's, and a share with its commitment. Safe for use by many threads.
  */
 public final class SecretSealing {
   /** The salt and the info of HKDF for a master secret; for a share, the context is the info. */
@@ -26,6 +28,7 @@ public final class SecretSealing {
 
   private final CryptoProviders providers;
   private final P384 p384;
+  private final Hpke hpke;
   private final Hkdf hkdf;
   private final Aes256Gcm aes;
   private final SecureRandom random;
@@ -34,6 +37,7 @@ public final class SecretSealing {
   public SecretSealing(CryptoProviders providers) {
     this.providers = providers;
     this.p384 = new P384(providers);
+    this.hpke = new Hpke(providers);
     this.hkdf = new Hkdf(providers);
     this.aes = new Aes256Gcm(providers);
     this.random = providers.random();
@@ -45,6 +49,21 @@ public final class SecretSealing {
    */
   public P384KeyPair requestKeys() {
     return p384.generate();
+  }
+
+  /** Returns a fresh hybrid key pair, which the caller destroys. */
+  public HybridKeyPair hybridKeys() {
+    return hpke.generate();
+  }
+
+  /** Seals {@code secret} in the hybrid form. It opens only with the same {@code info}. */
+  public HybridBox seal(HybridPublicKey receiver, byte[] info, MasterSecret secret) {
+    return wiping(InsecureSecretAccess.bytes(secret), bytes -> hpke.seal(receiver, info, bytes));
+  }
+
+  /** Seals {@code share} in the hybrid form. It opens only with the same {@code info}. */
+  public HybridBox seal(HybridPublicKey receiver, byte[] info, SecretShare share) {
+    return wiping(InsecureSecretAccess.bytes(share), bytes -> hpke.seal(receiver, info, bytes));
   }
 
   /**
@@ -128,12 +147,9 @@ public final class SecretSealing {
 
   /** As above, for a secret that was sealed with {@code context}. */
   public MasterSecret open(P384KeyPair requester, byte[] context, SealedSecret sealed) {
-    byte[] plaintext = open(requester, SECRET_SALT, info(context), sealed);
-    try {
-      return MasterSecret.of(plaintext, providers);
-    } finally {
-      Arrays.fill(plaintext, (byte) 0);
-    }
+    return wiping(
+        open(requester, SECRET_SALT, info(context), sealed),
+        bytes -> MasterSecret.of(bytes, providers));
   }
 
   /**
@@ -144,9 +160,31 @@ public final class SecretSealing {
    * @throws DecryptionException where it was altered, or sealed for another key or context
    */
   public SecretShare open(P384KeyPair custodian, byte[] context, int index, SealedSecret sealed) {
-    byte[] plaintext = open(custodian, SHARE_SALT, context, sealed);
+    return wiping(
+        open(custodian, SHARE_SALT, context, sealed), bytes -> SecretShare.of(index, bytes));
+  }
+
+  /**
+   * Opens a master secret in the hybrid form.
+   *
+   * @throws DecryptionException if it was altered, or sealed for another key or info
+   */
+  public MasterSecret open(HybridKeyPair receiver, byte[] info, HybridBox box) {
+    return wiping(hpke.open(receiver, info, box), bytes -> MasterSecret.of(bytes, providers));
+  }
+
+  /**
+   * Opens the share with this {@code index} in the hybrid form.
+   *
+   * @throws DecryptionException if it was altered, or sealed for another key or info
+   */
+  public SecretShare open(HybridKeyPair receiver, byte[] info, int index, HybridBox box) {
+    return wiping(hpke.open(receiver, info, box), bytes -> SecretShare.of(index, bytes));
+  }
+
+  private static <T> T wiping(byte[] plaintext, Function<byte[], T> use) {
     try {
-      return SecretShare.of(index, plaintext);
+      return use.apply(plaintext);
     } finally {
       Arrays.fill(plaintext, (byte) 0);
     }

@@ -4,7 +4,6 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.attestation.AttestationVerifier;
 import io.novakms.config.TypedPath;
 import io.novakms.crypto.CryptoProviders;
-import io.novakms.crypto.P384KeyPair;
 import io.novakms.model.Custodian;
 import io.novakms.model.Measurement;
 import io.novakms.secret.custody.CustodianKey;
@@ -30,6 +29,12 @@ import java.util.stream.Stream;
 
 /** The operations behind both {@code nova-kms custodian} and {@link CustodianTool}. */
 public final class CustodianCommands {
+  /** The flag of {@code new-key} for a key that nodes before release 1.11.0 accept. */
+  public static final String FOR_OLDER_NODES = "--for-older-nodes";
+
+  /** The option of {@code new-key} that names a former key to keep beside the hybrid one. */
+  public static final String EXTEND = "--extend";
+
   private static final String NODE = "--node";
   private static final String RPC = "--rpc";
   private static final String MEASUREMENT = "--measurement";
@@ -64,6 +69,7 @@ public final class CustodianCommands {
   public Optional<Boolean> run(Arguments arguments) {
     return switch (arguments.word(0).orElse("")) {
       case "new-key" -> Optional.of(newKey(arguments));
+      case "fingerprint" -> Optional.of(fingerprint(arguments));
       case "look" -> Optional.of(look(arguments));
       case "check" -> Optional.of(check(arguments));
       case "attest" -> Optional.of(attest(arguments));
@@ -83,10 +89,32 @@ public final class CustodianCommands {
     if (!Custodian.isName(name)) {
       throw new ToolException("a custodian's name must be " + Custodian.NAMES);
     }
-    P384KeyPair keys = new KeyFile(file, crypto).create(terminal.newPassword());
-    Custodian custodian = new Custodian(name, keys.publicKey());
+    Optional<Path> former = arguments.path(EXTEND);
+    if (former.isPresent() && arguments.has(FOR_OLDER_NODES)) {
+      throw new ToolException(EXTEND + " and " + FOR_OLDER_NODES + " exclude each other");
+    }
+    char[] password = former.isPresent() ? terminal.password() : terminal.newPassword();
+    PrivateKeys base =
+        former
+            .map(path -> new KeyFile(path, crypto).read(password))
+            .orElseGet(() -> PrivateKeys.generate(crypto));
+    if (base.hybrid().isPresent()) {
+      throw new ToolException(former.orElseThrow() + " already has a hybrid key: keep using it");
+    }
+    PrivateKeys keys = arguments.has(FOR_OLDER_NODES) ? base : base.extended(crypto);
+    new KeyFile(file, crypto).create(keys, password);
+    Custodian custodian = keys.custodian(crypto).named(name);
     terminal.out().println(custodian);
-    report.json().put("custodian", custodian.toString());
+    terminal.progress("The key's fingerprint is " + Fingerprints.describe(custodian) + ".");
+    report
+        .json()
+        .put("custodian", custodian.toString())
+        .put("fingerprint", custodian.fingerprint());
+    return true;
+  }
+
+  private boolean fingerprint(Arguments arguments) {
+    Fingerprints.show(arguments.path(1, "FILE"), report);
     return true;
   }
 
@@ -112,6 +140,12 @@ public final class CustodianCommands {
     key.open(file).destroy();
     report.line(
         "share " + entry.index(), "of " + entry.custodian().name() + " opens, and is right");
+    Custodian own = key.named(entry.custodian().name());
+    report.line("", "your key's fingerprint is " + Fingerprints.describe(own));
+    if (!own.equals(entry.custodian())) {
+      report.line(
+          "warning", "this file does not use your hybrid key, so only P-384 protects the share");
+    }
     return true;
   }
 
@@ -204,6 +238,6 @@ public final class CustodianCommands {
 
   private CustodianKey key(Arguments arguments) {
     KeyFile file = new KeyFile(arguments.required("--key", TypedPath::parse), crypto);
-    return new CustodianKey(file.read(terminal.password()), crypto);
+    return file.read(terminal.password()).custodian(crypto);
   }
 }

@@ -28,7 +28,11 @@ public final class CustodianTool {
   private static final String USAGE =
       """
       usage: CustodianTool COMMAND
-        new-key NAME KEYFILE         make a key; prints what to put into KMS_CUSTODIANS
+        new-key NAME KEYFILE [--extend FORMER_KEYFILE | --for-older-nodes]
+                                     make a key; prints what to put into KMS_CUSTODIANS;
+                                     --extend: it also opens the former key's files;
+                                     --for-older-nodes: P-384 only, for nodes before 1.11.0
+        fingerprint FILE             show the fingerprints of such lines
         look FILE [--rpc URL]        show a custody file, and what the chain says of it
         check FILE --key KEYFILE     open your share, and compare it with the file
         attest --node URL [--measurement HEX]
@@ -54,6 +58,7 @@ public final class CustodianTool {
           "--root",
           "--ca",
           "--moved-to",
+          CustodianCommands.EXTEND,
           OriginCheck.IMAGES);
 
   private static final int DONE = 0;
@@ -86,7 +91,10 @@ public final class CustodianTool {
     }
     try {
       Arguments arguments =
-          Arguments.parse(WITH_VALUE, Set.of("--rehearse", "--yes", OriginCheck.WAIVER), args);
+          Arguments.parse(
+              WITH_VALUE,
+              Set.of("--rehearse", "--yes", CustodianCommands.FOR_OLDER_NODES, OriginCheck.WAIVER),
+              args);
       return new CustodianCommands(
               terminal,
               clock,

@@ -2,9 +2,6 @@ package io.novakms.custodian;
 
 import io.novakms.config.Pem;
 import io.novakms.crypto.CryptoProviders;
-import io.novakms.crypto.InsecureSecretAccess;
-import io.novakms.crypto.P384;
-import io.novakms.crypto.P384KeyPair;
 import io.novakms.tool.ToolException;
 import io.novakms.tool.ToolFiles;
 import java.io.IOException;
@@ -31,8 +28,8 @@ import org.bouncycastle.asn1.x509.AlgorithmIdentifier;
 
 /**
  * A custodian's private key in a file: PKCS#8, encrypted with a password (RFC 5958; PBES2 of RFC
- * 8018 with PBKDF2-HMAC-SHA256 and AES-256-CBC), in PEM (RFC 7468). OpenSSL reads the same, and
- * what it writes is read here.
+ * 8018 with PBKDF2-HMAC-SHA256 and AES-256-CBC), in PEM (RFC 7468). {@link PrivateKeys} describes
+ * the content. A P-384 key that OpenSSL wrote is read too.
  */
 final class KeyFile {
   /** As little as a password may have. */
@@ -49,28 +46,28 @@ final class KeyFile {
   private static final int LINE_CHARS = 64;
 
   private final Path path;
-  private final P384 p384;
+  private final CryptoProviders crypto;
 
   /** The file at {@code path}. */
   KeyFile(Path path, CryptoProviders providers) {
     this.path = path;
-    this.p384 = new P384(providers);
+    this.crypto = providers;
   }
 
   /**
-   * Makes a key, and the file, which only its owner may read where the file system knows owners.
+   * Writes {@code keys} to a new file, which only its owner may read where the file system knows
+   * owners.
    *
    * @param password 12 characters of printable ASCII at least
    * @throws ToolException where the file is there already or can't be written, or the password is
    *     none
    */
-  P384KeyPair create(char[] password) {
+  void create(PrivateKeys keys, char[] password) {
     requireGood(password);
-    P384KeyPair keys = p384.generate();
-    byte[] plain = InsecureSecretAccess.pkcs8(keys);
+    byte[] plain = new byte[0];
     try {
+      plain = keys.pkcs8();
       write(encrypted(plain, password));
-      return keys;
     } catch (IOException | GeneralSecurityException e) {
       throw new IllegalStateException("this Java can't encrypt a key", e);
     } finally {
@@ -83,12 +80,12 @@ final class KeyFile {
    *
    * @throws ToolException where there is none, or the password is another; it says which
    */
-  P384KeyPair read(char[] password) {
+  PrivateKeys read(char[] password) {
     EncryptedPrivateKeyInfo info = encrypted();
     byte[] plain = new byte[0];
     try {
       plain = EncryptedKey.decrypt(info, password);
-      return p384.importPkcs8(plain);
+      return PrivateKeys.of(plain, crypto);
     } catch (NoSuchAlgorithmException e) {
       throw new ToolException(path + " uses an unsupported encryption; " + CONVERSION);
     } catch (IllegalBlockSizeException e) {

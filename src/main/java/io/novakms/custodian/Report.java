@@ -2,6 +2,7 @@ package io.novakms.custodian;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.novakms.model.Custodian;
 import io.novakms.secret.custody.CustodyEntry;
 import io.novakms.secret.custody.CustodyFile;
 import java.io.PrintStream;
@@ -53,9 +54,11 @@ final class Report {
     line("signed by", file.signer() + registry.map(r -> signer(file, r)).orElse(""));
     line("threshold", file.threshold() + " of " + file.entries().size() + " shares");
     for (CustodyEntry entry : file.entries()) {
-      line(
-          "share " + entry.index(),
-          entry.custodian().name() + " " + entry.custodian().publicKey().hex());
+      Custodian custodian = entry.custodian();
+      String key =
+          custodian.hybridKey().isPresent() ? "(a hybrid key)" : custodian.publicKey().hex();
+      line("share " + entry.index(), custodian.name() + " " + key);
+      line("", "fingerprint " + Fingerprints.describe(custodian));
     }
   }
 
@@ -75,7 +78,7 @@ final class Report {
     out.println();
     out.println(
         "A node needs these settings to accept the shares. It will make new shares for these");
-    out.println("keys, so first confirm the threshold and every key with the custodians.");
+    out.println("keys, so first confirm the threshold and every fingerprint with the custodians.");
     settings.forEachEntry((name, value) -> out.println(name + "=" + value.asText()));
   }
 

@@ -2,6 +2,8 @@ package io.novakms.custodian;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.attestation.OriginRecord;
+import io.novakms.crypto.CryptoProviders;
+import io.novakms.crypto.Eip191;
 import io.novakms.crypto.SecretShare;
 import io.novakms.model.TeePublicKey;
 import io.novakms.registry.Member;
@@ -11,6 +13,7 @@ import io.novakms.secret.custody.CustodyFile;
 import io.novakms.secret.custody.CustodyOrigins;
 import io.novakms.secret.custody.Purpose;
 import io.novakms.secret.custody.ShareOffer;
+import io.novakms.secret.custody.ShareReceiver;
 import io.novakms.tee.Envelope;
 import io.novakms.tool.NodeClient;
 import io.novakms.tool.Terminal;
@@ -26,9 +29,11 @@ import java.util.function.Supplier;
  * Gives one custodian's share to one node. Nothing leaves before the registry was seen to vouch for
  * the node, with the wallet and the teePubkey that the node says it has, the node has proven that
  * it runs the image that was named, and the custodian has agreed; and then only in an envelope for
- * that registered key.
+ * that registered key, and sealed for a hybrid key that the node's wallet has signed.
  */
 final class ShareDelivery {
+  private static final int NOT_FOUND = 404;
+
   private final SavedCopy copy;
   private final CustodyFile file;
   private final CustodianKey key;
@@ -74,7 +79,8 @@ final class ShareDelivery {
       if (objection.isPresent()) {
         throw new ToolException(objection.get() + ": nothing was sent");
       }
-      TeePublicKey receiver = receiver();
+      NodeClient.ReportedIdentity receiver = receiver();
+      Optional<ShareReceiver> hybrid = shareKeyOf(receiver);
       List<OriginRecord> origins = origin.showOf(copy, node);
       CustodyEntry entry = key.entryIn(file);
       report.line("giver", entry.custodian().name() + ", share " + entry.index());
@@ -83,16 +89,57 @@ final class ShareDelivery {
       if (!agrees.getAsBoolean()) {
         throw new ToolException("not confirmed: nothing was sent");
       }
-      return sendWith(
-              origins, () -> new ShareOffer(purpose, file, share, clock.instant()), receiver)
+      return sendWith(origins, () -> offer(purpose, share, hybrid), receiver.key())
           .show(report, image.isRequired());
     } finally {
       share.destroy();
     }
   }
 
-  /** The registered key of the node, which has to be the one that it says it has. */
-  private TeePublicKey receiver() {
+  private ObjectNode offer(Purpose purpose, SecretShare share, Optional<ShareReceiver> hybrid) {
+    ShareOffer offer = new ShareOffer(purpose, file, share, clock.instant());
+    return hybrid.map(receiver -> key.hybridForm(offer, receiver)).orElseGet(offer::toJson);
+  }
+
+  /**
+   * Returns the node's signed hybrid key. A front can feign an older node, so going without one is
+   * allowed only for a file whose shares rest on P-384 anyway.
+   */
+  private Optional<ShareReceiver> shareKeyOf(NodeClient.ReportedIdentity receiver) {
+    NodeClient.Content response = node.getContent(ShareReceiver.ROUTE);
+    if (response.status() == NOT_FOUND) {
+      if (file.isHybrid()) {
+        throw new ToolException(
+            "the node has no hybrid key for shares, which this custody file requires. Use a node"
+                + " of release 1.11.0 or later, whose front passes "
+                + ShareReceiver.ROUTE
+                + " on: nothing was sent");
+      }
+      report.line("sealing", "P-384 only, because the node offers no hybrid key");
+      return Optional.empty();
+    }
+    if (!response.isGood()) {
+      throw new ToolException(
+          "the node answered "
+              + ShareReceiver.ROUTE
+              + " with status "
+              + response.status()
+              + ". Try again: nothing was sent");
+    }
+    Eip191 signatures = new Eip191(CryptoProviders.available());
+    ShareReceiver signed =
+        ShareReceiver.verified(
+                node.json(response).body(), receiver.wallet(), receiver.key(), signatures)
+            .orElseThrow(
+                () ->
+                    new ToolException(
+                        "the node's wallet did not sign its key for shares: nothing was sent"));
+    report.line("sealing", "hybrid, for a key that the node's wallet signed");
+    return Optional.of(signed);
+  }
+
+  /** Returns the node's identity, once the registry and the image have confirmed it. */
+  private NodeClient.ReportedIdentity receiver() {
     NodeClient.ReportedIdentity reported = node.status();
     Member member =
         registry
@@ -111,7 +158,7 @@ final class ShareDelivery {
     report.line("", "registered at " + Terminal.shown(member.instance().url()));
     report.line("teePubkey", reported.key().hex() + " (as registered)");
     image.show(node, reported);
-    return reported.key();
+    return reported;
   }
 
   private static boolean isRegistered(TeePublicKey key, Member member) {
@@ -127,11 +174,11 @@ final class ShareDelivery {
    * threshold is at least two, so the first custodian delivers all pages.
    */
   private ShareResponse sendWith(
-      List<OriginRecord> origins, Supplier<ShareOffer> offer, TeePublicKey receiver) {
+      List<OriginRecord> origins, Supplier<ObjectNode> offer, TeePublicKey receiver) {
     Iterator<List<OriginRecord>> pages = CustodyOrigins.pages(origins).iterator();
-    ShareResponse response = send(OriginRecord.addTo(offer.get().toJson(), pages.next()), receiver);
+    ShareResponse response = send(OriginRecord.addTo(offer.get(), pages.next()), receiver);
     while (pages.hasNext() && response.awaitsMoreShares()) {
-      ShareResponse next = send(OriginRecord.addTo(offer.get().toJson(), pages.next()), receiver);
+      ShareResponse next = send(OriginRecord.addTo(offer.get(), pages.next()), receiver);
       if (!next.isAccepted()) {
         report.line(
             "records", "the node took the share, but not all older origin records: rehearse later");

@@ -75,7 +75,8 @@ final class ClusterTie {
     return nonce.put(Sha256.of(identity()), 0, nonce.remaining()).array();
   }
 
-  private byte[] identity() {
+  /** Returns the text that names this cluster, in ASCII. */
+  byte[] identity() {
     return String.join(
             ":",
             "NovaKMS:Cluster",

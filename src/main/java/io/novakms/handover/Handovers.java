@@ -83,6 +83,7 @@ public final class Handovers {
   private final AttestationVerifier verifier;
   private final OwnImage own;
   private final ClusterTie tie;
+  private final HybridHandovers hybrid;
   private final OriginRecords origins;
   private final AuditLog audit;
   private final Clock clock;
@@ -117,6 +118,7 @@ public final class Handovers {
       Clock clock,
       Supplier<BigInteger> chainId) {
     this.tie = new ClusterTie(config.chain(), chainId);
+    this.hybrid = new HybridHandovers(config.secret().requiresHybrid(), tee, signatures, tie);
     this.policy = config.secret().attestation();
     this.custody = config.secret().custody();
     this.rules = new ImageRules(policy);
@@ -141,6 +143,11 @@ public final class Handovers {
   /** Whether this node can have anything to prove or to judge: outside an enclave it may not. */
   public boolean isOn() {
     return proves || !policy.images().isEmpty() || policy.signer().isPresent();
+  }
+
+  /** Returns the hybrid form of a handover. */
+  public HybridHandovers hybrid() {
+    return hybrid;
   }
 
   /** Returns the origin records, which travel with the secret. */
@@ -267,18 +274,23 @@ public final class Handovers {
   }
 
   /**
-   * Seals {@code secret} for a peer that was not refused. If only {@code KMS_PEER_SIGNER} admits
-   * its image, which may have been built for another cluster, the secret is tied to this one.
+   * Returns whether the secret for a peer that proved {@code image} is tied to this cluster. It is
+   * if only {@code KMS_PEER_SIGNER} admits the image, which may have been built for another one.
+   */
+  public boolean ties(Optional<Measurement> image) {
+    return policy.required()
+        && !image.equals(own.known().map(Attestation::measurement))
+        && image.filter(policy.images()::contains).isEmpty();
+  }
+
+  /**
+   * Seals {@code secret} in the former form, for a peer that was not refused.
    *
    * @param image the image that the peer proved
    */
   public SealedSecret seal(
       SecretSealing sealing, TeePublicKey key, MasterSecret secret, Optional<Measurement> image) {
-    boolean isOnlySigned =
-        policy.required()
-            && !image.equals(own.known().map(Attestation::measurement))
-            && image.filter(policy.images()::contains).isEmpty();
-    return isOnlySigned
+    return ties(image)
         ? tie.seal(sealing, key, secret, policy.older().tiedOnly())
         : sealing.seal(key, secret);
   }

@@ -58,7 +58,7 @@ public record SecretAccess(KmsConfig.PeerAttestation policy, KmsConfig.Custody c
   /** Returns a fingerprint of the custodians' keys, in any order; empty without custodians. */
   public Optional<String> custodianGroup() {
     return custody.custodians().stream()
-        .map(custodian -> custodian.publicKey().hex())
+        .map(custodian -> Hex.encode(custodian.keyBytes()))
         .sorted()
         .reduce(String::concat)
         .map(keys -> Sha256.hexOf(Hex.decode(keys)).substring(0, GROUP_DIGITS));

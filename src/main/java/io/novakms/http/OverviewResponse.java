@@ -56,6 +56,7 @@ public record OverviewResponse(
           new Endpoint("POST", "/sync", "peer", "replication between nodes"),
           new Endpoint("GET", "/custody", "anyone", "the custody file, if custodians are set"),
           new Endpoint("GET", "/custody/copy", "anyone", "the same with its origin records"),
+          new Endpoint("GET", "/custody/key", "anyone", "the key that receives shares"),
           new Endpoint("POST", "/custody/shares", "custodian", "takes a share of the secret"),
           new Endpoint("GET", "/prometheus", "operator", "metrics, if they are enabled"),
           new Endpoint("GET", "/openapi.json", "anyone", "this interface in OpenAPI 3.1"),

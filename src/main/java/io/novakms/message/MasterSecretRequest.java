@@ -3,6 +3,8 @@ package io.novakms.message;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.handover.HandoverProof;
+import io.novakms.handover.HybridOffer;
+import io.novakms.model.HybridPublicKey;
 import io.novakms.model.KmsException;
 import io.novakms.model.KmsException.Kind;
 import io.novakms.model.SecretHash;
@@ -15,6 +17,7 @@ import java.util.Optional;
  * x-sync-signature}. {@link MasterSecretResponse} answers it.
  *
  * @param ecdhPubkey a key that was made for this one request
+ * @param hybrid a hybrid key that was made for it too; nodes before 1.11.0 send none
  * @param attestation proves what the sender runs; empty where it can't, or the giver does not ask
  * @param candidate the hash of a rotation's candidate, to ask for that instead of the current
  *     secret
@@ -22,19 +25,23 @@ import java.util.Optional;
 public record MasterSecretRequest(
     Optional<Wallet> senderWallet,
     TeePublicKey ecdhPubkey,
+    Optional<HybridOffer> hybrid,
     Optional<HandoverProof> attestation,
     Optional<SecretHash> candidate) {
   /** The value of {@code type}. */
   public static final String TYPE = "master_secret_request";
 
   static final String ECDH_PUBKEY = "ecdh_pubkey";
+  private static final String HYBRID_PUBKEY = "hybrid_pubkey";
+  private static final String HYBRID_SIGNATURE = "hybrid_signature";
   private static final String ATTESTATION = "attestation";
   private static final String KEY_SIGNATURE = "key_signature";
 
   /**
    * Reads a request.
    *
-   * @throws KmsException BAD_REQUEST where {@code ecdh_pubkey} is no P-384 public key
+   * @throws KmsException BAD_REQUEST where {@code ecdh_pubkey} is no P-384 public key, or the
+   *     hybrid key is malformed or lacks its signature
    */
   public static MasterSecretRequest of(JsonNode body) {
     String hex = SyncJson.text(body, ECDH_PUBKEY);
@@ -42,10 +49,24 @@ public record MasterSecretRequest(
       return new MasterSecretRequest(
           SyncJson.sender(body),
           TeePublicKey.parse(hex),
+          hybrid(body),
           attestation(body),
           RotationRequest.candidate(body));
     } catch (IllegalArgumentException e) {
       throw new KmsException(Kind.BAD_REQUEST, "'ecdh_pubkey' is not a P-384 public key");
+    }
+  }
+
+  private static Optional<HybridOffer> hybrid(JsonNode body) {
+    if (!body.hasNonNull(HYBRID_PUBKEY) && !body.hasNonNull(HYBRID_SIGNATURE)) {
+      return Optional.empty();
+    }
+    try {
+      HybridPublicKey key = HybridPublicKey.parse(SyncJson.text(body, HYBRID_PUBKEY));
+      return Optional.of(new HybridOffer(key, SyncJson.text(body, HYBRID_SIGNATURE)));
+    } catch (IllegalArgumentException e) {
+      throw new KmsException(
+          Kind.BAD_REQUEST, "'hybrid_pubkey' is not an MLKEM1024-P384 public key in Base64url");
     }
   }
 
@@ -61,13 +82,17 @@ public record MasterSecretRequest(
     proof.keySignature().ifPresent(signature -> message.put(KEY_SIGNATURE, signature));
   }
 
-  private static Optional<String> text(JsonNode message, String name) {
+  static Optional<String> text(JsonNode message, String name) {
     return message.hasNonNull(name) ? Optional.of(message.get(name).asText()) : Optional.empty();
   }
 
   /** The request as it goes into the envelope. */
   public ObjectNode toJson() {
     ObjectNode json = SyncJson.request(TYPE, senderWallet).put(ECDH_PUBKEY, ecdhPubkey.hex());
+    hybrid.ifPresent(
+        offer ->
+            json.put(HYBRID_PUBKEY, offer.key().toString())
+                .put(HYBRID_SIGNATURE, offer.signature()));
     attestation.ifPresent(proof -> put(json, proof));
     candidate.ifPresent(hash -> json.put(RotationRequest.CANDIDATE, hash.toString()));
     return json;

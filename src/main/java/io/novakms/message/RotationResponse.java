@@ -15,13 +15,15 @@ import java.util.Optional;
  * @param refusal why it did not do what was asked; empty if it did
  * @param missingBytes the disk space that it lacks for rewriting its journal. If this is not 0,
  *     {@code refusal} is {@code NOT_STORED}, which also stops a node of release 1.1.0
+ * @param hybrid empty if the member does not support hybrid sealing
  */
 public record RotationResponse(
     String custodians,
     Optional<SecretHash> candidate,
     Optional<CandidateState> state,
     Optional<RotationRefusal> refusal,
-    long missingBytes) {
+    long missingBytes,
+    Optional<HybridStanding> hybrid) {
   private static final String CUSTODIANS = "custodians";
   private static final String STATE = "state";
   private static final String REFUSED = "refused";
@@ -40,13 +42,14 @@ public record RotationResponse(
         RotationRequest.candidate(answer),
         constant(answer, STATE).map(CandidateState::valueOf),
         constant(answer, REFUSED).map(RotationRefusal::valueOf),
-        answer.path(MISSING_BYTES).asLong(0));
+        answer.path(MISSING_BYTES).asLong(0),
+        HybridStanding.in(answer));
   }
 
   /** Returns this response with {@code why} as its refusal, unless it has one. */
   public RotationResponse refusing(RotationRefusal why) {
     return new RotationResponse(
-        custodians, candidate, state, refusal.or(() -> Optional.of(why)), missingBytes);
+        custodians, candidate, state, refusal.or(() -> Optional.of(why)), missingBytes, hybrid);
   }
 
   /** Returns why the member refused, as the rest of a sentence that starts with its name. */
@@ -71,6 +74,7 @@ public record RotationResponse(
     candidate.ifPresent(hash -> json.put(RotationRequest.CANDIDATE, hash.toString()));
     state.ifPresent(known -> json.put(STATE, known.word()));
     refusal.ifPresent(why -> json.put(REFUSED, why.name().toLowerCase(Locale.ROOT)));
+    hybrid.ifPresent(standing -> standing.addTo(json));
     return missingBytes > 0 ? json.put(MISSING_BYTES, missingBytes) : json;
   }
 }

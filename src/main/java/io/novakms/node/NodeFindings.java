@@ -90,10 +90,25 @@ public final class NodeFindings {
             interval.flatMap(time -> BlockFindings.maxAge(time, chain.maxAge())),
             store(now.store()),
             when(showsDevIdentity, DEV_IDENTITY),
-            when(needsCustodians, NO_CUSTODIANS))
+            when(needsCustodians, NO_CUSTODIANS),
+            formerCustodianKeys(config.secret()).filter(any -> config.secret().requiresHybrid()))
         .flatMap(Optional::stream)
         .sorted(Finding.BY_URGENCY)
         .toList();
+  }
+
+  /** Returns a finding that names the custodians who have no hybrid key, if there are any. */
+  public static Optional<Finding> formerCustodianKeys(KmsConfig.Secret secret) {
+    List<String> names = secret.custody().withFormerKeys();
+    return when(
+        !names.isEmpty(),
+        Finding.warning(
+            "former_custodian_keys",
+            "These custodians have only a P-384 key: " + String.join(", ", names) + ".",
+            secret.requiresHybrid()
+                ? "With KMS_POST_QUANTUM=require, the node makes no custody file and can't rotate."
+                : "Anyone who keeps the public custody file gets their shares once P-384 is broken.",
+            "Have them create new keys. See docs/guide/post-quantum.md."));
   }
 
   private static Finding lostJournal(String problem) {

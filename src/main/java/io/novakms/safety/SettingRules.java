@@ -84,6 +84,15 @@ public final class SettingRules {
     if (!config.secret().custody().isOn()) {
       found.add(NodeFindings.NO_CUSTODIANS);
     }
+    NodeFindings.formerCustodianKeys(config.secret()).ifPresent(found::add);
+    if (!config.secret().requiresHybrid()) {
+      found.warn(
+          "post_quantum_not_required",
+          "KMS_POST_QUANTUM is prefer.",
+          "The node gives the master secret to older nodes under P-384 alone, which a recording"
+              + " may outlast.",
+          "Set KMS_POST_QUANTUM=require. See docs/guide/post-quantum.md.");
+    }
   }
 
   private void checkSecret() {

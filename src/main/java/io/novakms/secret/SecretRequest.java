@@ -4,13 +4,17 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.attestation.OriginRecord;
 import io.novakms.crypto.DecryptionException;
+import io.novakms.crypto.HybridBox;
+import io.novakms.crypto.HybridKeyPair;
 import io.novakms.crypto.MasterSecret;
 import io.novakms.crypto.P384KeyPair;
+import io.novakms.crypto.SealedSecret;
 import io.novakms.crypto.SecretSealing;
 import io.novakms.handover.HandoverProof;
 import io.novakms.handover.HandoverRole;
 import io.novakms.handover.Handovers;
 import io.novakms.handover.Handovers.Terms;
+import io.novakms.handover.HybridOffer;
 import io.novakms.handover.ProvenImage;
 import io.novakms.message.MasterSecretRequest;
 import io.novakms.message.MasterSecretResponse;
@@ -27,7 +31,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * One request to one peer for the master secret, under a key of its own. In an enclave it proves
+ * One request to one peer for the master secret, under keys of its own. In an enclave it proves
  * what this node runs to a peer that looks at that, and what the peer proves is judged before its
  * answer is opened.
  */
@@ -38,6 +42,7 @@ final class SecretRequest {
   private final Peer peer;
   private final Optional<SecretHash> candidate;
   private final P384KeyPair key;
+  private final HybridKeyPair hybridKey;
   private final CompletableFuture<JsonNode> answer;
   // Of the request that is answered: the transport may prove one anew before.
   private volatile String signature = "";
@@ -58,6 +63,7 @@ final class SecretRequest {
     this.peer = peer;
     this.candidate = candidate;
     this.key = sealing.requestKeys();
+    this.hybridKey = sealing.hybridKeys();
     this.answer = handovers.isOn() ? askAttested(budget) : ask(false, budget);
   }
 
@@ -73,7 +79,7 @@ final class SecretRequest {
   }
 
   /**
-   * Returns the secret in {@code inner}, the peer's answer. Destroys the request's key, so it may
+   * Returns the secret in {@code inner}, the peer's answer. Destroys the request's keys, so it may
    * be called only once.
    *
    * @throws IllegalArgumentException where there is none
@@ -85,6 +91,7 @@ final class SecretRequest {
       return judgeAndOpen(inner);
     } finally {
       key.destroy();
+      hybridKey.destroy();
     }
   }
 
@@ -106,7 +113,10 @@ final class SecretRequest {
     }
     Optional<MasterSecret> secret;
     try {
-      secret = handovers.open(sealing, key, given.sealed());
+      secret =
+          given.sealed() instanceof HybridBox box
+              ? handovers.hybrid().open(sealing, hybridKey, box, given.cluster())
+              : openFormerForm((SealedSecret) given.sealed());
     } catch (ChainException e) {
       throw new PeerException(
           PeerException.Fault.TIMED_OUT, "this node could not read the chain's id", e);
@@ -117,6 +127,18 @@ final class SecretRequest {
             PeerException.unproven(
                 "it belongs to a cluster with another chain, registry or KMS_APP_ID. Sign each"
                     + " cluster's images with a certificate of its own"));
+  }
+
+  /** An existing secret is taken as it comes, but a new one need not start its life exposed. */
+  private Optional<MasterSecret> openFormerForm(SealedSecret sealed) {
+    if (candidate.isPresent() && handovers.hybrid().isRequired()) {
+      throw new PeerException(
+          PeerException.Fault.REFUSED,
+          "it sent the new generation under P-384 alone, which KMS_POST_QUANTUM=require forbids:"
+              + " upgrade it, abort the rotation, and prepare again");
+    }
+    handovers.hybrid().logFormerForm(peer.wallet());
+    return handovers.open(sealing, key, sealed);
   }
 
   /** Returns the image that the peer proved in the response that {@link #open} has read. */
@@ -157,7 +179,10 @@ final class SecretRequest {
     signature = proof;
     Optional<HandoverProof> attestation =
         proves ? handovers.prove(HandoverRole.REQUEST, proof, key.publicKey()) : Optional.empty();
-    return new MasterSecretRequest(Optional.empty(), key.publicKey(), attestation, candidate)
+    // Whatever /status says: it is not signed, and older nodes ignore the fields.
+    HybridOffer offer = handovers.hybrid().offer(proof, key.publicKey(), hybridKey.publicKey());
+    return new MasterSecretRequest(
+            Optional.empty(), key.publicKey(), Optional.of(offer), attestation, candidate)
         .toJson();
   }
 }

@@ -3,12 +3,13 @@ package io.novakms.sync;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.attestation.OriginRecord;
 import io.novakms.crypto.MasterSecret;
-import io.novakms.crypto.SealedSecret;
+import io.novakms.crypto.Sealed;
 import io.novakms.crypto.SecretSealing;
 import io.novakms.handover.HandoverProof;
 import io.novakms.handover.HandoverRole;
 import io.novakms.handover.Handovers;
 import io.novakms.handover.Handovers.Terms;
+import io.novakms.handover.HybridHandovers;
 import io.novakms.handover.ProvenImage;
 import io.novakms.message.MasterSecretRequest;
 import io.novakms.message.MasterSecretResponse;
@@ -47,13 +48,22 @@ public final class MasterSecretHandler implements SyncHandler {
   @Override
   public ObjectNode answer(SyncRequest request) {
     MasterSecretRequest asked = MasterSecretRequest.of(request.inner());
+    Terms terms =
+        new Terms(HandoverRole.REQUEST, request.caller(), request.proof(), asked.ecdhPubkey());
+    HybridHandovers hybrid = handovers.hybrid();
+    hybrid.admit(terms, asked.hybrid());
     Optional<Measurement> image =
-        handovers.isOn() ? requireAllowed(request, asked).image() : Optional.empty();
+        handovers.isOn() ? requireAllowed(terms, asked).image() : Optional.empty();
     MasterSecret secret =
         asked.candidate().isPresent()
             ? candidates.apply(request.caller(), asked.candidate().get())
             : request.secret().secret();
-    SealedSecret sealed = handovers.seal(sealing, asked.ecdhPubkey(), secret, image);
+    Optional<String> cluster =
+        asked.hybrid().filter(offer -> handovers.ties(image)).map(offer -> hybrid.cluster());
+    Sealed sealed =
+        asked.hybrid().isPresent()
+            ? hybrid.seal(sealing, asked.hybrid().get().key(), secret, cluster.isPresent())
+            : sealInFormerForm(terms, secret, image);
     Optional<HandoverProof> proof =
         asked
             .attestation()
@@ -62,15 +72,18 @@ public final class MasterSecretHandler implements SyncHandler {
                     handovers.prove(
                         HandoverRole.ANSWER, request.proof(), sealed.ephemeralPublicKey()));
     return OriginRecord.addTo(
-        new MasterSecretResponse(sealed, proof).toJson(), handovers.origins().of(secret));
+        new MasterSecretResponse(sealed, cluster, proof).toJson(), handovers.origins().of(secret));
   }
 
-  private ProvenImage requireAllowed(SyncRequest request, MasterSecretRequest asked) {
+  private Sealed sealInFormerForm(Terms terms, MasterSecret secret, Optional<Measurement> image) {
+    handovers.hybrid().logFormerForm(terms.wallet());
+    return handovers.seal(sealing, terms.key(), secret, image);
+  }
+
+  private ProvenImage requireAllowed(Terms terms, MasterSecretRequest asked) {
     if (asked.attestation().isPresent()) {
       handovers.learnOwnImage();
     }
-    Terms terms =
-        new Terms(HandoverRole.REQUEST, request.caller(), request.proof(), asked.ecdhPubkey());
     ProvenImage finding = handovers.judge(terms, asked.attestation());
     Optional<KmsException> refusal = handovers.refusal(finding);
     if (refusal.isPresent()) {

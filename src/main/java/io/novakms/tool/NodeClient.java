@@ -28,7 +28,7 @@ import java.util.concurrent.TimeoutException;
 public final class NodeClient {
   private static final Duration CONNECT = Duration.ofSeconds(10);
   private static final Duration WHOLE = Duration.ofSeconds(30);
-  private static final int MOST_BYTES = 1 << 20;
+  private static final int MOST_BYTES = 2 << 20;
   private static final int OK = 200;
   private static final UrlPolicy ANY = new UrlPolicy(false, true);
 

@@ -8,6 +8,7 @@ import io.novakms.model.Hex;
 import io.novakms.secret.MasterSecretHolder;
 import io.novakms.secret.custody.Custody;
 import io.novakms.secret.custody.CustodyFileMaker;
+import io.novakms.secret.custody.ShareKey;
 import jakarta.enterprise.inject.Produces;
 import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
@@ -32,11 +33,13 @@ final class HeldSecret {
             new Custody.Settings(settings, config.tick().lease(), config.auth().popTimeout()),
             new CustodyFileMaker(
                 settings,
+                config.secret().refusedCustodians(),
                 config.chain(),
                 registry.chain::chainId,
                 node.tee,
                 node.crypto,
                 node.clock),
+            new ShareKey(node.tee, node.crypto),
             holder,
             new SecretSharing(node.crypto),
             node.ticks::tickNow,

@@ -2,6 +2,7 @@ package io.novakms.wiring;
 
 import io.novakms.crypto.SecretSealing;
 import io.novakms.handover.Handovers;
+import io.novakms.message.HybridStanding;
 import io.novakms.message.MasterSecretRequest;
 import io.novakms.message.OriginRequest;
 import io.novakms.message.RotationRefusal;
@@ -23,6 +24,7 @@ import io.novakms.sync.SyncRequest;
 import jakarta.enterprise.inject.Produces;
 import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
+import java.util.List;
 import java.util.Map;
 
 /** The parts of a node that hand over and rotate the master secret. */
@@ -57,7 +59,16 @@ final class RotationGraph {
             node.secretFiles("the candidates of a rotation"), access.audit, node.clock, scheduler);
     this.ticks =
         new RotationTicks(candidates, node.tee::wallet, node.ticks::tickNow, scheduler, ticker);
-    this.member = new RotationMember(candidates, ticks, fetch, secret.custody::custodiansDigest);
+    this.member =
+        new RotationMember(
+            candidates,
+            ticks,
+            fetch,
+            secret.custody,
+            () ->
+                new HybridStanding(
+                    handovers.hybrid().isRequired(),
+                    List.copyOf(node.metrics.envelopeCallers().recent())));
     MemberPoll poll =
         new MemberPoll(
             member, peers.transport, handovers::excludes, scheduler, ticker, node.requestTime());

@@ -45,7 +45,7 @@ class SecretAccessTest {
     assertThat(usersOf(InsecureSecretAccess.class))
         .containsExactly(
             "crypto.SecretSealing",
-            "custodian.KeyFile",
+            "custodian.PrivateKeys",
             "secret.custody.ShareOffer",
             "tee.KeystoreFile",
             "tee.SealedCandidateFile",

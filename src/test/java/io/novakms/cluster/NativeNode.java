@@ -5,6 +5,7 @@ import io.novakms.config.KmsConfig;
 import io.novakms.crypto.CryptoProviders;
 import io.novakms.crypto.MasterSecret;
 import io.novakms.crypto.P384KeyPair;
+import io.novakms.crypto.SealedSecret;
 import io.novakms.crypto.SecretSealing;
 import io.novakms.devnet.DevChain;
 import io.novakms.devnet.Devnet;
@@ -112,12 +113,18 @@ final class NativeNode implements AutoCloseable {
             .sync(
                 Members.peer(node.wallet(), node.teePublicKey(), node.url().toString()),
                 new MasterSecretRequest(
-                        Optional.empty(), key.publicKey(), Optional.empty(), Optional.empty())
+                        Optional.empty(),
+                        key.publicKey(),
+                        Optional.empty(),
+                        Optional.empty(),
+                        Optional.empty())
                     .toJson(),
                 Optional.empty(),
                 CALL)
             .join();
-    return sealing.open(key, MasterSecretResponse.of(answer).sealed()).equals(secret);
+    return sealing
+        .open(key, (SealedSecret) MasterSecretResponse.of(answer).sealed())
+        .equals(secret);
   }
 
   @Override

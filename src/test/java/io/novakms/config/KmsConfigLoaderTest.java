@@ -82,7 +82,8 @@ class KmsConfigLoaderTest {
                     Optional.empty(),
                     Optional.empty(),
                     TestSettings.NO_OLDER_IMAGES),
-                TestSettings.FOLLOWS_CHAIN));
+                TestSettings.FOLLOWS_CHAIN,
+                false));
     assertThat(config.tick())
         .isEqualTo(
             new KmsConfig.Tick(
@@ -179,6 +180,8 @@ class KmsConfigLoaderTest {
             SEED,
             "KMS_BOOTSTRAP",
             "generate",
+            "KMS_POST_QUANTUM",
+            "require",
             "KMS_NEW_SECRET",
             "ask",
             "KMS_EMPTY_START",
@@ -330,7 +333,8 @@ class KmsConfigLoaderTest {
                         Optional.of(SIGNER),
                         Optional.of(SEED),
                         TestSettings.NO_OLDER_IMAGES),
-                    new KmsConfig.Continuity(true, true, Optional.of(new SecretHash(KEY)))),
+                    new KmsConfig.Continuity(true, true, Optional.of(new SecretHash(KEY))),
+                    true),
                 new KmsConfig.Tick(
                     Duration.ofSeconds(10), Duration.ofSeconds(21), Duration.ofSeconds(22)),
                 new Egress(

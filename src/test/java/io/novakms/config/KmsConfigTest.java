@@ -69,7 +69,8 @@ class KmsConfigTest {
                         Optional.empty(),
                         Optional.empty(),
                         TestSettings.NO_OLDER_IMAGES),
-                    TestSettings.FOLLOWS_CHAIN));
+                    TestSettings.FOLLOWS_CHAIN,
+                    false));
   }
 
   @Test

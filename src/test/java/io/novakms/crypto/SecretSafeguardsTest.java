@@ -23,6 +23,7 @@ import java.lang.ref.WeakReference;
 import java.security.PrivateKey;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
@@ -158,7 +159,7 @@ class SecretSafeguardsTest {
   void custodianWipesThePlaintextOfAnEnvelope() {
     CryptoProviders libraries = watched.libraries();
 
-    new CustodianKey(new P384(libraries).generate(), libraries)
+    new CustodianKey(new P384(libraries).generate(), Optional.empty(), libraries)
         .seal(Members.KEY, StrictJson.object("{}"));
 
     assertThat(watched.plaintexts).containsExactly(new byte[2]);

@@ -112,7 +112,7 @@ class KeyFileTest {
     EncryptionStrength strength = new EncryptionStrength();
     for (int i = 0; i < 2; i++) {
       Files.deleteIfExists(file);
-      keyFile().create("twelve chars".toCharArray());
+      keyFile().create(PrivateKeys.generate(CRYPTO).extended(CRYPTO), "twelve chars".toCharArray());
 
       byte[] der = Base64.getMimeDecoder().decode(Files.readString(file).replaceAll("-.*-", ""));
       strength.assertStrongKey(EncryptedPrivateKeyInfo.getInstance(der), 600_000);
@@ -124,7 +124,7 @@ class KeyFileTest {
   @ParameterizedTest
   @ValueSource(strings = {"eleven char", "twelve\tchars", "twelve ch\u00e4rs"})
   void shortOrUnportablePasswordCreatesNoFile(String password) {
-    assertThatThrownBy(() -> keyFile().create(password.toCharArray()))
+    assertThatThrownBy(() -> keyFile().create(PrivateKeys.generate(CRYPTO), password.toCharArray()))
         .isInstanceOf(ToolException.class)
         .hasMessageContaining("the password must");
     assertThat(file).doesNotExist();
@@ -132,7 +132,7 @@ class KeyFileTest {
 
   private void assertOpens(String saved, Charset charset) throws IOException {
     Files.write(file, saved.getBytes(charset));
-    assertThat(keyFile().read(PASSWORD.toCharArray()).publicKey())
+    assertThat(keyFile().read(PASSWORD.toCharArray()).envelope().publicKey())
         .as(saved)
         .isEqualTo(key.publicKey());
   }

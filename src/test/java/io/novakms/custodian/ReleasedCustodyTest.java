@@ -4,11 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.novakms.crypto.CryptoProviders;
 import io.novakms.crypto.MasterSecret;
-import io.novakms.crypto.P384KeyPair;
 import io.novakms.crypto.SecretShare;
 import io.novakms.crypto.SecretSharing;
 import io.novakms.secret.TestSecrets;
-import io.novakms.secret.custody.CustodianKey;
 import io.novakms.secret.custody.CustodyFile;
 import io.novakms.secret.custody.CustodyFileReader;
 import io.novakms.testing.RotatedSecrets;
@@ -43,10 +41,10 @@ class ReleasedCustodyTest {
 
     List<SecretShare> shares = new ArrayList<>();
     for (String name : List.of("anna", "ben")) {
-      P384KeyPair keys =
+      PrivateKeys keys =
           new KeyFile(RELEASED.resolve(name + ".pem"), CRYPTO)
               .read("correct horse battery".toCharArray());
-      shares.add(new CustodianKey(keys, CRYPTO).open(file));
+      shares.add(keys.custodian(CRYPTO).open(file));
     }
 
     return file.secretFrom(shares, new SecretSharing(CRYPTO)).orElseThrow();

@@ -8,6 +8,7 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.crypto.CryptoProviders;
 import io.novakms.crypto.P384KeyPair;
+import io.novakms.crypto.SealedSecret;
 import io.novakms.crypto.SecretSealing;
 import io.novakms.dev.capsule.AttestationAuthority;
 import io.novakms.dev.capsule.EnclaveImage;
@@ -261,13 +262,14 @@ class HandoverTest {
   }
 
   private void assertGiven(ObjectNode answer) {
-    assertThat(SEALING.open(key, MasterSecretResponse.of(answer).sealed()))
+    assertThat(SEALING.open(key, (SealedSecret) MasterSecretResponse.of(answer).sealed()))
         .isEqualTo(TestSecrets.secret(3));
   }
 
   private SyncRequest request(String signature, Optional<HandoverProof> attestation) {
     JsonNode inner =
-        new MasterSecretRequest(Optional.empty(), key.publicKey(), attestation, Optional.empty())
+        new MasterSecretRequest(
+                Optional.empty(), key.publicKey(), Optional.empty(), attestation, Optional.empty())
             .toJson();
     return new SyncRequest(
         TestSecrets.verified(3),

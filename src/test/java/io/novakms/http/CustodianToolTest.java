@@ -1,5 +1,6 @@
 package io.novakms.http;
 
+import io.novakms.model.Custodian;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -151,7 +152,7 @@ class CustodianToolTest extends ServedNode {
 
   @Test
   void newKeyPrintsItsSettingAndIsForItsOwnerAlone() throws IOException {
-    assertThat(anna).matches("anna=[0-9a-f]{240}");
+    assertThat(anna).matches("anna=pq1\\.[A-Za-z0-9_-]{2355}");
     assertThat(Files.readString(Path.of(path("anna.pem"))))
         .startsWith("-----BEGIN ENCRYPTED PRIVATE KEY-----\n");
     assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(keyOf("anna"))))
@@ -202,7 +203,8 @@ class CustodianToolTest extends ServedNode {
         .contains(
             "chain      31337, KMS app 1",
             "threshold  2 of 2 shares",
-            "share 1    " + anna.replace('=', ' '),
+            "share 1    anna (a hybrid key)",
+"fingerprint " + Custodian.parse(anna).fingerprint(),
             "signed by  " + node.tee.wallet())
         .doesNotContain("registry vouches");
 
@@ -603,7 +605,7 @@ class CustodianToolTest extends ServedNode {
                 "--key",
                 path("anna.pem")));
 
-    assertThat(run.printed()).isEqualTo("share 1    of anna opens, and is right");
+    assertThat(run.printed()).startsWith("share 1    of anna opens, and is right").endsWith(Custodian.parse(anna).fingerprint());
     assertThat(run.exit()).isZero();
   }
 

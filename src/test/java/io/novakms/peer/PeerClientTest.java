@@ -10,6 +10,7 @@ import io.novakms.config.KmsConfig;
 import io.novakms.crypto.CryptoProviders;
 import io.novakms.crypto.MasterSecret;
 import io.novakms.crypto.P384KeyPair;
+import io.novakms.crypto.SealedSecret;
 import io.novakms.crypto.SecretSealing;
 import io.novakms.crypto.StrictJson;
 import io.novakms.crypto.SyncMac;
@@ -74,7 +75,8 @@ class PeerClientTest {
   void honestPeerHandsOverTheSecret() throws Exception {
     JsonNode answer = get(ask(peer));
 
-    assertThat(SEALING.open(fresh, MasterSecretResponse.of(answer).sealed())).isEqualTo(secret);
+    assertThat(SEALING.open(fresh, (SealedSecret) MasterSecretResponse.of(answer).sealed()))
+        .isEqualTo(secret);
     assertThat(peer.asked()).map(PeerClientTest::unbound).containsExactly(secretRequest());
   }
 
@@ -277,7 +279,8 @@ class PeerClientTest {
     peer.lying(Lie.WRONG_SECRET);
     JsonNode answer = get(ask(peer));
 
-    assertThat(SEALING.open(fresh, MasterSecretResponse.of(answer).sealed())).isNotEqualTo(secret);
+    assertThat(SEALING.open(fresh, (SealedSecret) MasterSecretResponse.of(answer).sealed()))
+        .isNotEqualTo(secret);
   }
 
   @Test

@@ -10,6 +10,7 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
@@ -28,7 +29,7 @@ class SurfaceTest {
     Collection<String> gone = new TreeSet<>(Released.lines(surface));
     assertThat(gone).as("the record of " + surface.word()).isNotEmpty();
 
-    gone.removeAll(surface.lines());
+    gone.removeAll(withNarrowerForms(surface.lines()));
     gone.removeAll(Released.corrected(surface));
 
     assertThat(gone)
@@ -56,12 +57,19 @@ class SurfaceTest {
     for (Surface surface : Surface.values()) {
       Collection<String> lines = surface.lines();
       List<String> lost = new java.util.ArrayList<>(Released.lines(surface));
-      lost.removeAll(lines);
+      lost.removeAll(withNarrowerForms(lines));
       lost.removeAll(Released.corrected(surface));
       assertThat(lost).as("released, and not there: nothing is recorded").isEmpty();
       present.put(surface, lines);
     }
 
     Released.write(present);
+  }
+
+  /** A setting that allows "X; or, Y" still allows the X that was released. */
+  private static List<String> withNarrowerForms(Collection<String> lines) {
+    return lines.stream()
+        .flatMap(line -> Stream.of(line, line.replaceFirst("^(\\w+ allows .*); or, .*", "$1")))
+        .toList();
   }
 }

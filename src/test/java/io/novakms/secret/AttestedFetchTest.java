@@ -10,7 +10,7 @@ import io.novakms.attestation.AttestationVerifier;
 import io.novakms.config.KmsConfig;
 import io.novakms.crypto.CryptoProviders;
 import io.novakms.crypto.MasterSecret;
-import io.novakms.crypto.SealedSecret;
+import io.novakms.crypto.Sealed;
 import io.novakms.crypto.SecretSealing;
 import io.novakms.crypto.StrictJson;
 import io.novakms.crypto.SyncMac;
@@ -317,10 +317,11 @@ class AttestedFetchTest {
       if (offer == null) {
         return answer;
       }
-      SealedSecret sealed = MasterSecretResponse.of(answer).sealed();
+      MasterSecretResponse given = MasterSecretResponse.of(answer);
+      Sealed sealed = given.sealed();
       Terms terms =
           new Terms(HandoverRole.ANSWER, GIVER.wallet(), signature, sealed.ephemeralPublicKey());
-      return new MasterSecretResponse(sealed, offer.apply(terms)).toJson();
+      return new MasterSecretResponse(sealed, given.cluster(), offer.apply(terms)).toJson();
     }
   }
 }

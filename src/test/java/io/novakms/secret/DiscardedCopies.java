@@ -11,6 +11,7 @@ import io.novakms.crypto.MasterSecret;
 import io.novakms.crypto.SecretShare;
 import io.novakms.crypto.SecretSharing;
 import io.novakms.crypto.WalletKey;
+import io.novakms.message.HybridStanding;
 import io.novakms.message.RotationRefusal;
 import io.novakms.message.RotationRequest;
 import io.novakms.message.RotationRequest.Action;
@@ -176,7 +177,12 @@ final class DiscardedCopies {
     RotationRequest hold =
         new RotationRequest(
             Action.HOLD, Optional.of(candidate.hash()), List.of(node.wallet, giver));
-    new RotationMember(node.candidates, node.ticks, fetch, () -> "")
+    new RotationMember(
+            node.candidates,
+            node.ticks,
+            fetch,
+            node.custody,
+            () -> new HybridStanding(false, List.of()))
         .answer(node.served(), giver, hold)
         .refusal()
         .filter(RotationRefusal.HANDOVER_FAILED::equals)
@@ -194,7 +200,9 @@ final class DiscardedCopies {
   private void offerShare(String hex) {
     SecretShare share = withBytes(hex, bytes -> SecretShare.of(1, bytes));
     JsonNode offer = new ShareOffer(Purpose.RECOVER, custodyFile(), share, time.instant()).toJson();
-    ShareOffer.parse(offer, new CustodyFileReader(CRYPTO)).share().destroy();
+    ShareOffer.parse(offer, new CustodyFileReader(CRYPTO), CustodyFiles.SHARE_KEY)
+        .share()
+        .destroy();
     share.commitment();
     share.destroy();
   }

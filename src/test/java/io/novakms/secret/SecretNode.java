@@ -13,6 +13,7 @@ import io.novakms.disk.Disk;
 import io.novakms.disk.TestFiles;
 import io.novakms.handover.Handovers;
 import io.novakms.handover.OriginRecords;
+import io.novakms.message.HybridStanding;
 import io.novakms.message.RotationRequest;
 import io.novakms.model.Reason;
 import io.novakms.model.Scheduler;
@@ -44,6 +45,7 @@ import io.novakms.testing.TestHandovers;
 import io.novakms.testing.TestParts;
 import io.novakms.testing.TestSettings;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -129,7 +131,9 @@ public final class SecretNode {
         new Candidates(
             Optional.of(keystore), TestParts.auditLog(true, time, time), time, TestFiles.NO_WAITS);
     ticks = new RotationTicks(candidates, () -> wallet, this::requestedTick, scheduler, time);
-    member = new RotationMember(candidates, ticks, fetch, custody::custodiansDigest);
+    member =
+        new RotationMember(
+            candidates, ticks, fetch, custody, () -> new HybridStanding(false, List.of()));
     MemberPoll poll =
         new MemberPoll(member, transport, handovers::excludes, scheduler, time, REQUEST_TIME);
     OriginRecords origins = handovers.origins();
@@ -225,6 +229,8 @@ public final class SecretNode {
     if (body.path("type").asText().equals(RotationRequest.TYPE)) {
       return member.answer(served(), caller, RotationRequest.of(body)).toJson();
     }
+    // The wallets of these nodes have no keys, so none could sign a hybrid key.
+    body.remove(List.of("hybrid_pubkey", "hybrid_signature"));
     SyncRequest request =
         new SyncRequest(
             served(), caller, ScriptedPeers.SIGNATURE, body, body, Optional.empty(), bytes -> {});

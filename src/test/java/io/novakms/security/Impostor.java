@@ -10,6 +10,7 @@ import io.novakms.auth.CallerKind;
 import io.novakms.crypto.CryptoProviders;
 import io.novakms.crypto.MasterSecret;
 import io.novakms.crypto.P384KeyPair;
+import io.novakms.crypto.SealedSecret;
 import io.novakms.crypto.SecretSealing;
 import io.novakms.crypto.StrictJson;
 import io.novakms.dev.capsule.CapsuleEmulator;
@@ -113,7 +114,11 @@ final class Impostor {
         new HandoverProof(base64(document(bait, nonce, own.publicKey())), Optional.empty());
     ObjectNode request =
         new MasterSecretRequest(
-                Optional.empty(), own.publicKey(), Optional.of(proof), Optional.empty())
+                Optional.empty(),
+                own.publicKey(),
+                Optional.empty(),
+                Optional.of(proof),
+                Optional.empty())
             .toJson();
     TeePublicKey targetKey = target.address().publicKey();
     Envelope sealed =
@@ -125,7 +130,8 @@ final class Impostor {
     if (reply.status() == 200) {
       String plain = tee.decrypt(targetKey, Envelope.parse(json(reply.body())).sealed());
       MasterSecretResponse given = MasterSecretResponse.of(StrictJson.object(plain));
-      handover.complete(new Handover(Optional.of(sealing.open(own, given.sealed())), response));
+      handover.complete(
+          new Handover(Optional.of(sealing.open(own, (SealedSecret) given.sealed())), response));
     } else if (response.contains("attestation_required")) {
       handover.complete(new Handover(Optional.empty(), response));
     }

@@ -122,7 +122,8 @@ final class SecretThief implements Network.Host {
         forgery
             .offer(terms, SimulatedEnclaves.AUTHORITY, image)
             .map(forged -> forgery == Forgery.CHOSEN_KEY ? forged : signed(forged, terms));
-    return new MasterSecretRequest(Optional.empty(), key, offer, Optional.empty()).toJson();
+    return new MasterSecretRequest(Optional.empty(), key, Optional.empty(), offer, Optional.empty())
+        .toJson();
   }
 
   /** Signs the key, because a missing signature would hide whether the other checks work. */

@@ -59,7 +59,8 @@ final class SimulatedEnclaves {
             secret.custody(),
             new KmsConfig.PeerAttestation(
                 true, policy.images(), policy.signer(), policy.root(), policy.older()),
-            secret.continuity()),
+            secret.continuity(),
+            secret.requiresHybrid()),
         config.sync(),
         config.store());
   }

@@ -76,7 +76,9 @@ class StolenSecretTest {
     SealedSecrets keystore = removed.sealedSecrets().orElseThrow();
     TeePublicKey key = new SecretSealing(CryptoProviders.available()).requestKeys().publicKey();
     ObjectNode request =
-        new MasterSecretRequest(Optional.empty(), key, Optional.empty(), Optional.empty()).toJson();
+        new MasterSecretRequest(
+                Optional.empty(), key, Optional.empty(), Optional.empty(), Optional.empty())
+            .toJson();
 
     assertThat(keystore.latest()).contains(stolen);
     assertThat(keystore.candidates()).isEmpty();

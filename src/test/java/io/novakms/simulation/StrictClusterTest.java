@@ -98,7 +98,8 @@ class StrictClusterTest {
                 policy.signer(),
                 Optional.of(SimulatedEnclaves.AUTHORITY.root()),
                 policy.older()),
-            secret.continuity()),
+            secret.continuity(),
+            secret.requiresHybrid()),
         machine.sync(),
         machine.store());
   }

@@ -8,6 +8,7 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.crypto.CryptoProviders;
 import io.novakms.crypto.P384KeyPair;
+import io.novakms.crypto.SealedSecret;
 import io.novakms.crypto.SecretSealing;
 import io.novakms.message.MasterSecretRequest;
 import io.novakms.message.MasterSecretResponse;
@@ -45,7 +46,7 @@ class SyncServiceTest {
     ObjectNode answer = answer(secretRequest(fresh), Optional.empty());
 
     assertThat(answer.path("status").textValue()).isEqualTo("ok");
-    assertThat(SEALING.open(fresh, MasterSecretResponse.of(answer).sealed()))
+    assertThat(SEALING.open(fresh, (SealedSecret) MasterSecretResponse.of(answer).sealed()))
         .isEqualTo(TestSecrets.secret(3));
   }
 

@@ -4,6 +4,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.config.KmsConfig;
 import io.novakms.crypto.CryptoProviders;
+import io.novakms.crypto.Hpke;
+import io.novakms.crypto.HybridKeyPair;
 import io.novakms.crypto.P384;
 import io.novakms.crypto.P384KeyPair;
 import io.novakms.model.Custodian;
@@ -15,7 +17,9 @@ import io.novakms.secret.custody.ShareOffer;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** Custodians with keys of their own: anna, ben and carla. */
@@ -26,11 +30,28 @@ public final class TestCustodians {
   private final List<P384KeyPair> pairs =
       Stream.generate(new P384(CRYPTO)::generate).limit(NAMES.size()).toList();
 
+  private final List<Optional<HybridKeyPair>> hybridKeys;
+
+  /** Creates custodians with former keys. */
+  public TestCustodians() {
+    this(0);
+  }
+
+  /** Creates custodians of whom the first {@code hybrid} have hybrid keys. */
+  public TestCustodians(int hybrid) {
+    hybridKeys =
+        IntStream.range(0, NAMES.size())
+            .mapToObj(
+                i ->
+                    i < hybrid
+                        ? Optional.of(new Hpke(CRYPTO).generate())
+                        : Optional.<HybridKeyPair>empty())
+            .toList();
+  }
+
   /** Who they are. */
   public List<Custodian> all() {
-    return NAMES.stream()
-        .map(name -> new Custodian(name, pairs.get(NAMES.indexOf(name)).publicKey()))
-        .toList();
+    return NAMES.stream().map(name -> key(NAMES.indexOf(name) + 1).named(name)).toList();
   }
 
   /** The settings of a node whose secret any two of them make. */
@@ -49,7 +70,7 @@ public final class TestCustodians {
 
   /** The custodian with this index in a custody file, from 1. */
   public CustodianKey key(int index) {
-    return new CustodianKey(pairs.get(index - 1), CRYPTO);
+    return new CustodianKey(pairs.get(index - 1), hybridKeys.get(index - 1), CRYPTO);
   }
 
   /** The keys of the custodian with this index. */
@@ -69,7 +90,7 @@ public final class TestCustodians {
 
   /** {@code body} in an envelope of {@code sender}. */
   public static ObjectNode seal(P384KeyPair sender, TeePublicKey node, JsonNode body) {
-    return new CustodianKey(sender, CRYPTO).seal(node, body);
+    return new CustodianKey(sender, Optional.empty(), CRYPTO).seal(node, body);
   }
 
   /** What is in an envelope that {@code node} sealed for the custodian with this index. */

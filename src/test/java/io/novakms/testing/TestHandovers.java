@@ -6,7 +6,9 @@ import io.novakms.crypto.CryptoProviders;
 import io.novakms.crypto.Eip191;
 import io.novakms.dev.capsule.AttestationAuthority;
 import io.novakms.handover.Handovers;
+import io.novakms.tee.KeystoreTee;
 import io.novakms.tee.Tee;
+import io.novakms.tee.TeeKeys;
 import java.math.BigInteger;
 import java.time.Clock;
 import java.util.HashMap;
@@ -14,11 +16,14 @@ import java.util.Map;
 
 /** Handovers of nodes that tests build in part. */
 public final class TestHandovers {
+  private static final Tee SIGNER =
+      new KeystoreTee(TeeKeys.generate(CryptoProviders.available()), CryptoProviders.available());
+
   private TestHandovers() {}
 
   /** Those of a node outside an enclave, which proves nothing and asks for no proof. */
   public static Handovers off() {
-    return of(TestSettings.with(Map.of()), new FakeTee(Members.wallet(1), null), Clock.systemUTC());
+    return of(TestSettings.with(Map.of()), SIGNER, Clock.systemUTC());
   }
 
   /**

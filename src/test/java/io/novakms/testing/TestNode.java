@@ -199,7 +199,8 @@ public final class TestNode {
             false,
             config.secret().custody(),
             config.secret().attestation(),
-            config.secret().continuity()),
+            config.secret().continuity(),
+            config.secret().requiresHybrid()),
         config.sync(),
         config.store());
   }

@@ -29,6 +29,11 @@ import picocli.CommandLine.Option;
       "  nova-kms rotate prepare --custody-file custody-1.json --dir node-1 --dry-run"
     })
 final class RotatePrepareCommand extends NodeSubcommand {
+  private static final String EXPOSURES = "exposures";
+  private static final String OLDER_NODE =
+      "this node would hand over the new generation under P-384 alone: upgrade it to release"
+          + " 1.11.0 or later";
+
   @Option(
       names = "--custody-file",
       paramLabel = "FILE",
@@ -45,13 +50,17 @@ final class RotatePrepareCommand extends NodeSubcommand {
     NodeSecret secret = NodeSecret.at(node);
     Optional<CustodyDownload> download = Optional.ofNullable(target).map(CustodyDownload::new);
     output().progress("Checking the conditions at every member.");
-    List<String> problems = new ArrayList<>(NodeSecret.check(node, "problems"));
+    JsonNode check = node.call(AdminOperation.ROTATE_CHECK, Output.object());
+    List<String> problems = new ArrayList<>(NodeSecret.texts(check.required("problems")));
+    List<String> exposures =
+        check.has(EXPOSURES) ? NodeSecret.texts(check.get(EXPOSURES)) : List.of(OLDER_NODE);
+    warnOf(exposures.stream().filter(exposure -> !problems.contains(exposure)).toList());
     fileProblem(secret, download).ifPresent(problems::add);
     if (secret.custodians() == 0) {
       output().progress(NodeSecret.NO_CUSTODIANS);
     }
     if (isDryRun || !problems.isEmpty()) {
-      return report(problems);
+      return report(problems, exposures);
     }
 
     output().progress("Giving the new generation to every member.");
@@ -62,8 +71,18 @@ final class RotatePrepareCommand extends NodeSubcommand {
     output().progress("Telling every member that the rotation is prepared.");
     node.call(
         AdminOperation.ROTATE_CONFIRM, Output.object().put("hash", candidate.hash().toString()));
-    print(candidate, proposal.at("/rotation/recipients"), file);
+    print(candidate, proposal.at("/rotation/recipients"), file, exposures);
     return ExitCode.OK;
+  }
+
+  private void warnOf(List<String> exposures) {
+    if (!exposures.isEmpty()) {
+      output()
+          .progress(
+              "Warning: a recording could reveal the new keys once P-384 is broken. See"
+                  + " docs/guide/post-quantum.md.");
+      exposures.forEach(exposure -> output().progress("  " + exposure));
+    }
   }
 
   private static Optional<String> fileProblem(
@@ -79,9 +98,10 @@ final class RotatePrepareCommand extends NodeSubcommand {
         : download.get().problem(secret.candidate().map(Candidate::hash));
   }
 
-  private ExitCode report(List<String> problems) {
+  private ExitCode report(List<String> problems, List<String> exposures) {
     ObjectNode json = Output.object().put("prepared", false);
     problems.forEach(json.putArray("problems")::add);
+    exposures.forEach(json.putArray(EXPOSURES)::add);
     String text =
         problems.isEmpty()
             ? "All conditions are met. Nothing was changed."
@@ -96,7 +116,8 @@ final class RotatePrepareCommand extends NodeSubcommand {
     return okIf(problems.isEmpty());
   }
 
-  private void print(Candidate candidate, JsonNode members, Optional<CustodyFile> file) {
+  private void print(
+      Candidate candidate, JsonNode members, Optional<CustodyFile> file, List<String> exposures) {
     ObjectNode json =
         Output.object()
             .put("prepared", true)
@@ -106,6 +127,7 @@ final class RotatePrepareCommand extends NodeSubcommand {
             .put("custody_digest", file.map(CustodyFile::digest).orElse(null));
     json.set("members", members);
     json.putArray("problems");
+    exposures.forEach(json.putArray(EXPOSURES)::add);
     List<List<String>> rows = new ArrayList<>();
     rows.add(List.of("generation", String.valueOf(candidate.generation())));
     rows.add(List.of("hash", candidate.hash().toString()));

@@ -43,7 +43,7 @@ import jakarta.ws.rs.core.Response;
 @Path("/custody")
 @Produces(MediaType.APPLICATION_JSON)
 public class CustodyResource {
-  private static final int MOST_BYTES = 256 * 1024;
+  private static final int MOST_BYTES = 1024 * 1024;
   private static final BodyLimit LIMIT =
       new BodyLimit(MOST_BYTES, MOST_BYTES + " bytes, the limit for a share with its custody file");
   private static final String ACTION = "custody.share";
@@ -99,6 +99,15 @@ public class CustodyResource {
     return Response.ok(copy, MediaType.APPLICATION_JSON_TYPE).build();
   }
 
+  /** Returns the hybrid key for which custodians seal their shares, signed by the node's wallet. */
+  @GET
+  @Path("key")
+  @PubliclyLimited
+  public Response key() {
+    return Response.ok(custody.shareKey().receiver().toJson(), MediaType.APPLICATION_JSON_TYPE)
+        .build();
+  }
+
   /**
    * Takes a custodian's share: to recover the master secret on a node that lost it, or to rehearse
    * that on one that has it. The sender's key in the envelope is the custodian's own.
@@ -126,7 +135,7 @@ public class CustodyResource {
     Binding binding = ShareOffer.bindingOf(envelope);
     ShareVerdict verdict;
     try {
-      ShareOffer offer = ShareOffer.parse(opened.body(), files);
+      ShareOffer offer = ShareOffer.parse(opened.body(), files, custody.shareKey());
       verdict = custody.give(giver, offer);
       origins.learn(offer.file().cluster().secretHash(), OriginRecord.listIn(opened.body()));
       audit(audit, offer, verdict);

@@ -48,10 +48,12 @@ final class CurrentFile {
           made.entries().size(),
           secret.hash());
     } catch (KmsException e) {
-      // The chain or the TEE does not answer; the next tick tries again.
+      // If the chain or the TEE did not answer, the next tick may succeed.
       file = null;
+      if (!whyNone.equals(e.getMessage())) {
+        LOG.log(Level.WARNING, "no custody file could be made: " + e.getMessage());
+      }
       whyNone = e.getMessage();
-      LOG.log(Level.WARNING, "no custody file could be made: " + e.getMessage());
     }
   }
 

@@ -6,10 +6,14 @@ import io.novakms.crypto.Aes256Gcm;
 import io.novakms.crypto.CryptoProviders;
 import io.novakms.crypto.DecryptionException;
 import io.novakms.crypto.EnvelopeCipher;
+import io.novakms.crypto.HybridBox;
+import io.novakms.crypto.HybridKeyPair;
 import io.novakms.crypto.P384KeyPair;
+import io.novakms.crypto.SealedSecret;
 import io.novakms.crypto.SecretSealing;
 import io.novakms.crypto.SecretShare;
 import io.novakms.crypto.StrictJson;
+import io.novakms.model.Custodian;
 import io.novakms.model.KmsException;
 import io.novakms.model.KmsException.Kind;
 import io.novakms.model.TeePublicKey;
@@ -18,23 +22,31 @@ import io.novakms.tee.Envelope;
 import java.nio.charset.StandardCharsets;
 import java.security.SecureRandom;
 import java.util.Arrays;
+import java.util.Optional;
 
 /** A custodian's side of a custody file. Safe for use by many threads. */
 public final class CustodianKey {
   private final P384KeyPair keys;
+  private final Optional<HybridKeyPair> hybrid;
   private final SecretSealing sealing;
   private final EnvelopeCipher envelopes;
   private final SecureRandom random;
 
-  /** The custodian who holds {@code keys}. */
-  public CustodianKey(P384KeyPair keys, CryptoProviders providers) {
+  /** The custodian who holds {@code keys} and, unless it is a former key, {@code hybrid}. */
+  public CustodianKey(P384KeyPair keys, Optional<HybridKeyPair> hybrid, CryptoProviders providers) {
+    this.hybrid = hybrid;
     this.keys = keys;
     this.sealing = new SecretSealing(providers);
     this.envelopes = new EnvelopeCipher(providers, keys);
     this.random = providers.random();
   }
 
-  /** The public key, in the form of {@code KMS_CUSTODIANS}. */
+  /** Returns the entry of {@code KMS_CUSTODIANS} for these keys. */
+  public Custodian named(String name) {
+    return new Custodian(name, publicKey(), hybrid.map(HybridKeyPair::publicKey));
+  }
+
+  /** Returns the public key of the custodian's envelopes. */
   public TeePublicKey publicKey() {
     return keys.publicKey();
   }
@@ -61,11 +73,9 @@ public final class CustodianKey {
    */
   public SecretShare open(CustodyFile file) {
     CustodyEntry entry = entryIn(file);
-    byte[] context =
-        CustodyFile.sealingContext(file.cluster(), entry.custodian().name(), entry.index());
     SecretShare share;
     try {
-      share = sealing.open(keys, context, entry.index(), entry.sealed());
+      share = open(file.cluster(), entry);
     } catch (DecryptionException e) {
       throw bad(
           "the share of "
@@ -78,6 +88,23 @@ public final class CustodianKey {
       throw bad("the share of " + entry.custodian().name() + " is not what the file commits to");
     }
     return share;
+  }
+
+  private SecretShare open(ClusterIdentity cluster, CustodyEntry entry) {
+    String name = entry.custodian().name();
+    int index = entry.index();
+    if (entry.sealed() instanceof SealedSecret former) {
+      return sealing.open(keys, CustodyFile.sealingContext(cluster, name, index), index, former);
+    }
+    HybridKeyPair own =
+        hybrid.orElseThrow(
+            () ->
+                bad(
+                    "the share of "
+                        + name
+                        + " is sealed to a hybrid key, which this key file lacks"));
+    return sealing.open(
+        own, CustodyFile.hybridInfo(cluster, name, index), index, (HybridBox) entry.sealed());
   }
 
   /**
@@ -94,6 +121,11 @@ public final class CustodianKey {
     } finally {
       Arrays.fill(text, (byte) 0);
     }
+  }
+
+  /** Returns {@code offer} with its share sealed for {@code receiver}. */
+  public ObjectNode hybridForm(ShareOffer offer, ShareReceiver receiver) {
+    return offer.toJson(receiver, sealing);
   }
 
   /**

@@ -7,6 +7,7 @@ import io.novakms.crypto.SecretSharing;
 import io.novakms.crypto.Sha256;
 import io.novakms.diagnostics.LogContext;
 import io.novakms.model.Custodian;
+import io.novakms.model.Hex;
 import io.novakms.model.KmsException;
 import io.novakms.model.KmsException.Kind;
 import io.novakms.model.SecretHash;
@@ -56,6 +57,7 @@ public final class Custody implements SecretListener {
 
   private final Settings settings;
   private final CurrentFile file;
+  private final ShareKey shareKey;
   private final MasterSecretHolder holder;
   private final SecretSharing sharing;
   private final Runnable onRecovery;
@@ -72,6 +74,7 @@ public final class Custody implements SecretListener {
    *
    * @param settings how it behaves
    * @param maker makes the custody file
+   * @param shareKey receives shares
    * @param holder takes a recovered secret
    * @param sharing combines shares
    * @param onRecovery told when a secret was recovered; returns at once
@@ -81,6 +84,7 @@ public final class Custody implements SecretListener {
   public Custody(
       Settings settings,
       CustodyFileMaker maker,
+      ShareKey shareKey,
       MasterSecretHolder holder,
       SecretSharing sharing,
       Runnable onRecovery,
@@ -88,6 +92,7 @@ public final class Custody implements SecretListener {
       Ticker ticker) {
     this.settings = settings;
     this.file = new CurrentFile(settings.custody(), maker);
+    this.shareKey = shareKey;
     this.holder = holder;
     this.sharing = sharing;
     this.onRecovery = onRecovery;
@@ -126,8 +131,19 @@ public final class Custody implements SecretListener {
 
   /** Destroys all shares: the node is stopping. */
   public void destroy() {
+    shareKey.destroy();
     recovery.forgetAll();
     rehearsal.forgetAll();
+  }
+
+  /** Returns the key with which this process receives shares. */
+  public ShareKey shareKey() {
+    return shareKey;
+  }
+
+  /** Returns the names of the custodians who have no hybrid key. */
+  public List<String> withFormerKeys() {
+    return settings.custody().withFormerKeys();
   }
 
   /** How many custodians there are. */
@@ -172,7 +188,7 @@ public final class Custody implements SecretListener {
     }
     String keys =
         settings.custody().custodians().stream()
-            .map(custodian -> custodian.publicKey().hex())
+            .map(custodian -> Hex.encode(custodian.keyBytes()))
             .sorted()
             .collect(Collectors.joining(","));
     return Sha256.hexOf(

@@ -3,12 +3,16 @@ package io.novakms.secret.custody;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.crypto.Aes256Gcm;
+import io.novakms.crypto.HybridBox;
+import io.novakms.crypto.Sealed;
 import io.novakms.crypto.SealedSecret;
 import io.novakms.crypto.SecretShare;
 import io.novakms.model.Custodian;
 import io.novakms.model.Hex;
+import io.novakms.model.HybridPublicKey;
 import io.novakms.model.TeePublicKey;
 import java.util.Objects;
+import java.util.Optional;
 
 /**
  * One custodian's part of a custody file.
@@ -16,14 +20,17 @@ import java.util.Objects;
  * @param custodian who
  * @param index of the share, from 1
  * @param commitment {@link SecretShare#commitment()} in hex
- * @param sealed the share, for the custodian alone
+ * @param sealed the share, for the custodian alone, in the hybrid form exactly if the custodian has
+ *     a hybrid key
  */
-public record CustodyEntry(Custodian custodian, int index, String commitment, SealedSecret sealed) {
+public record CustodyEntry(Custodian custodian, int index, String commitment, Sealed sealed) {
   static final String NAME = "name";
   static final String PUBLIC_KEY = "public_key";
   private static final String INDEX = "index";
   private static final String COMMITMENT = "commitment";
   static final String SEALED = "sealed_share";
+  private static final String HYBRID_KEY = "hybrid_key";
+  private static final String HYBRID_SHARE = "hybrid_share";
 
   /** Checks the index and the form of the commitment, and that all is there. */
   public CustodyEntry {
@@ -32,6 +39,9 @@ public record CustodyEntry(Custodian custodian, int index, String commitment, Se
     commitment = Hex.encode(Hex.decode(commitment, SecretShare.COMMITMENT_BYTES));
     if (sealed.ciphertext().length != SecretShare.BYTES + Aes256Gcm.TAG_BYTES) {
       throw new IllegalArgumentException("a sealed share must have 48 bytes of data");
+    }
+    if (custodian.hybridKey().isPresent() != sealed instanceof HybridBox) {
+      throw new IllegalArgumentException("a share must be sealed in the form of its key");
     }
     if (index < 1 || index > SecretShare.MAX_INDEX) {
       throw new IllegalArgumentException("an index must be from 1 to 255");
@@ -49,12 +59,19 @@ public record CustodyEntry(Custodian custodian, int index, String commitment, Se
    * @throws IllegalArgumentException where a field is missing or malformed
    */
   static CustodyEntry parse(JsonNode json) {
+    boolean isHybrid = json.has(HYBRID_KEY);
     return new CustodyEntry(
         new Custodian(
-            json.path(NAME).textValue(), TeePublicKey.parse(json.path(PUBLIC_KEY).textValue())),
+            json.path(NAME).textValue(),
+            TeePublicKey.parse(json.path(PUBLIC_KEY).textValue()),
+            isHybrid
+                ? Optional.of(HybridPublicKey.parse(json.path(HYBRID_KEY).textValue()))
+                : Optional.empty()),
         json.path(INDEX).isInt() ? json.path(INDEX).intValue() : 0,
         json.path(COMMITMENT).textValue(),
-        SealedSecret.parse(json.path(SEALED)));
+        isHybrid
+            ? HybridBox.parse(json.path(HYBRID_SHARE))
+            : SealedSecret.parse(json.path(SEALED)));
   }
 
   /** Writes the JSON form. */
@@ -63,6 +80,7 @@ public record CustodyEntry(Custodian custodian, int index, String commitment, Se
         .put(PUBLIC_KEY, custodian.publicKey().hex())
         .put(INDEX, index)
         .put(COMMITMENT, commitment)
-        .set(SEALED, sealed.toJson());
+        .set(sealed instanceof HybridBox ? HYBRID_SHARE : SEALED, sealed.toJson());
+    custodian.hybridKey().ifPresent(key -> json.put(HYBRID_KEY, key.toString()));
   }
 }

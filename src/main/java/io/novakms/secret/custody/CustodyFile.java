@@ -14,6 +14,7 @@ import io.novakms.model.Hex;
 import io.novakms.model.TeePublicKey;
 import io.novakms.model.Wallet;
 import io.novakms.tee.Tee;
+import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -45,10 +46,11 @@ public record CustodyFile(
   public static final int MAX_ENTRIES = 64;
 
   /** The longest file, in bytes. */
-  public static final int MAX_BYTES = 96 * 1024;
+  public static final int MAX_BYTES = 384 * 1024;
 
   static final String FORMAT = "nova-kms-custody-1";
   static final String FORMAT_WITH_GENERATIONS = "nova-kms-custody-2";
+  static final String FORMAT_HYBRID = "nova-kms-custody-3";
   static final String ENCRYPTED_SECRET = "encrypted_secret";
   static final String FORMAT_FIELD = "format";
   static final String CLUSTER = "cluster";
@@ -111,6 +113,11 @@ public record CustodyFile(
     }
   }
 
+  /** Returns whether any share is sealed to a hybrid key, which makes it the third format. */
+  public boolean isHybrid() {
+    return entries.stream().anyMatch(entry -> entry.custodian().hybridKey().isPresent());
+  }
+
   /** The entry of the custodian with {@code key}; empty where there is none. */
   public Optional<CustodyEntry> entryOf(TeePublicKey key) {
     return entries.stream().filter(entry -> entry.custodian().publicKey().equals(key)).findFirst();
@@ -143,6 +150,12 @@ public record CustodyFile(
     return CanonicalJson.encode(context);
   }
 
+  /** Returns HPKE's info for the share of the custodian called {@code name}. */
+  static byte[] hybridInfo(ClusterIdentity cluster, String name, int index) {
+    String context = new String(sealingContext(cluster, name, index), StandardCharsets.UTF_8);
+    return ("NovaKMS:StoredShare:1:" + context).getBytes(StandardCharsets.UTF_8);
+  }
+
   /** The file with these parts, signed by {@code signer}. */
   static CustodyFile signed(
       ClusterIdentity cluster,
@@ -168,7 +181,8 @@ public record CustodyFile(
   private ObjectNode unsigned() {
     ObjectNode json = JsonNodeFactory.instance.objectNode();
     encryptedSecret.ifPresent(hex -> json.put(ENCRYPTED_SECRET, hex));
-    json.put(FORMAT_FIELD, encryptedSecret.isEmpty() ? FORMAT : FORMAT_WITH_GENERATIONS);
+    String former = encryptedSecret.isEmpty() ? FORMAT : FORMAT_WITH_GENERATIONS;
+    json.put(FORMAT_FIELD, isHybrid() ? FORMAT_HYBRID : former);
     json.put(THRESHOLD, threshold).put(SIGNER, signer.address());
     json.put(CREATED_AT, createdAt.toEpochMilli()).set(CLUSTER, cluster.toJson());
     ArrayNode custodians = json.putArray(CUSTODIANS);

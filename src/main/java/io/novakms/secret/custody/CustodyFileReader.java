@@ -26,7 +26,7 @@ public final class CustodyFileReader {
   public static final String BAD_FILE = "bad_custody_file";
 
   /** The longest copy, in bytes: origin records, layout and UTF-16 make a file longer. */
-  public static final int MAX_COPY_BYTES = 2 * 1024 * 1024;
+  public static final int MAX_COPY_BYTES = 4 * 1024 * 1024;
 
   static final Pattern LAYOUT = Pattern.compile("[\\s\\p{Z}\\p{Cf}\\x{fffd}>=]+");
   private static final Pattern CURLY_QUOTES = Pattern.compile("[\\x{201c}-\\x{201f}]");
@@ -86,10 +86,19 @@ public final class CustodyFileReader {
   static CustodyFile parse(JsonNode json) {
     JsonNode custodians = json.path(CustodyFile.CUSTODIANS);
     String format = json.path(CustodyFile.FORMAT_FIELD).textValue();
-    boolean isRotated = CustodyFile.FORMAT_WITH_GENERATIONS.equals(format);
-    if (!isRotated && !CustodyFile.FORMAT.equals(format)) {
+    boolean isHybrid = CustodyFile.FORMAT_HYBRID.equals(format);
+    boolean isRotated =
+        isHybrid
+            ? json.has(CustodyFile.ENCRYPTED_SECRET)
+            : CustodyFile.FORMAT_WITH_GENERATIONS.equals(format);
+    if (!isHybrid && !isRotated && !CustodyFile.FORMAT.equals(format)) {
       throw bad(
-          "its format is not " + CustodyFile.FORMAT + " or " + CustodyFile.FORMAT_WITH_GENERATIONS);
+          "its format is not "
+              + CustodyFile.FORMAT
+              + ", "
+              + CustodyFile.FORMAT_WITH_GENERATIONS
+              + " or "
+              + CustodyFile.FORMAT_HYBRID);
     }
     if (!custodians.isArray() || custodians.size() > CustodyFile.MAX_ENTRIES) {
       throw bad("it has no list of up to " + CustodyFile.MAX_ENTRIES + " custodians");

@@ -4,7 +4,9 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.auth.Binding;
+import io.novakms.crypto.HybridBox;
 import io.novakms.crypto.InsecureSecretAccess;
+import io.novakms.crypto.SecretSealing;
 import io.novakms.crypto.SecretShare;
 import io.novakms.model.Hex;
 import io.novakms.model.KmsException;
@@ -36,6 +38,7 @@ public record ShareOffer(Purpose purpose, CustodyFile file, SecretShare share, I
   static final String FILE = "custody_file";
   static final String INDEX = "index";
   static final String SHARE = "share";
+  static final String HYBRID_SHARE = "hybrid_share";
   static final String AT = "at_ms";
 
   /** Checks that all is there. */
@@ -50,10 +53,11 @@ public record ShareOffer(Purpose purpose, CustodyFile file, SecretShare share, I
    * Reads the JSON form.
    *
    * @param files reads the file
+   * @param key opens a share in the hybrid form
    * @throws KmsException BAD_REQUEST where a field is missing or malformed, which it names, and
    *     with the code {@link CustodyFileReader#BAD_FILE} where it is the file
    */
-  public static ShareOffer parse(JsonNode json, CustodyFileReader files) {
+  public static ShareOffer parse(JsonNode json, CustodyFileReader files, ShareKey key) {
     if (!TYPE.equals(json.path(TYPE_FIELD).textValue())) {
       throw malformed(TYPE_FIELD, TYPE);
     }
@@ -63,10 +67,15 @@ public record ShareOffer(Purpose purpose, CustodyFile file, SecretShare share, I
     if (!json.path(AT).isIntegralNumber() || !json.path(AT).canConvertToLong()) {
       throw malformed(AT, "the time in Unix milliseconds");
     }
+    CustodyFile file = files.read(json.path(FILE));
+    boolean isHybrid = json.hasNonNull(HYBRID_SHARE);
+    if (json.hasNonNull(SHARE) && (isHybrid || file.isHybrid())) {
+      throw malformed(HYBRID_SHARE, "in place of share, for a file of the third format");
+    }
     return new ShareOffer(
         purpose,
-        files.read(json.path(FILE)),
-        share(json),
+        file,
+        isHybrid ? hybridShare(json, key, file, purpose) : share(json),
         Instant.ofEpochMilli(json.path(AT).longValue()));
   }
 
@@ -78,24 +87,54 @@ public record ShareOffer(Purpose purpose, CustodyFile file, SecretShare share, I
     return Binding.of("POST", ROUTE, Hex.encode(envelope.sealed().ciphertext()));
   }
 
-  /** The JSON form, with the share in it: to be sealed at once. */
+  /** Returns the hybrid form, in which only {@code receiver} can open the share. */
+  ObjectNode toJson(ShareReceiver receiver, SecretSealing sealing) {
+    byte[] info = ShareReceiver.info(receiver.wallet(), file, share.index(), purpose);
+    return withoutShare().set(HYBRID_SHARE, sealing.seal(receiver.key(), info, share).toJson());
+  }
+
+  /**
+   * Returns the former form, which has the share itself and must go into an envelope at once.
+   *
+   * @throws IllegalStateException if the file has the third format
+   */
   public ObjectNode toJson() {
+    if (file.isHybrid()) {
+      throw new IllegalStateException(
+          "a share of the third format must be sealed for a hybrid key");
+    }
     byte[] bytes = InsecureSecretAccess.bytes(share);
     try {
-      ObjectNode json = JsonNodeFactory.instance.objectNode();
-      json.put(TYPE_FIELD, TYPE).put(PURPOSE, purpose.word()).put(AT, at.toEpochMilli());
-      json.put(INDEX, share.index()).put(SHARE, Hex.encode(bytes)).set(FILE, file.toJson());
-      return json;
+      return withoutShare().put(SHARE, Hex.encode(bytes));
     } finally {
       Arrays.fill(bytes, (byte) 0);
     }
+  }
+
+  private ObjectNode withoutShare() {
+    ObjectNode json = JsonNodeFactory.instance.objectNode();
+    json.put(TYPE_FIELD, TYPE).put(PURPOSE, purpose.word()).put(AT, at.toEpochMilli());
+    return json.put(INDEX, share.index()).set(FILE, file.toJson());
+  }
+
+  private static SecretShare hybridShare(
+      JsonNode json, ShareKey key, CustodyFile file, Purpose purpose) {
+    try {
+      return key.open(HybridBox.parse(json.path(HYBRID_SHARE)), file, index(json), purpose);
+    } catch (IllegalArgumentException e) {
+      throw malformed("index or hybrid_share", "1 to 255, and a box with 32 bytes");
+    }
+  }
+
+  private static int index(JsonNode json) {
+    return json.path(INDEX).isInt() ? json.path(INDEX).intValue() : 0;
   }
 
   private static SecretShare share(JsonNode json) {
     byte[] bytes = new byte[0];
     try {
       bytes = Hex.decode(json.path(SHARE).textValue());
-      return SecretShare.of(json.path(INDEX).isInt() ? json.path(INDEX).intValue() : 0, bytes);
+      return SecretShare.of(index(json), bytes);
     } catch (IllegalArgumentException e) {
       throw malformed("index or share", "1 to 255, and hex of 32 bytes");
     } finally {

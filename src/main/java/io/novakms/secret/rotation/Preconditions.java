@@ -23,12 +23,14 @@ import java.util.stream.Stream;
  * @param view the chain as this node has just read it
  * @param replies the members' states, this node's first
  * @param own this node's active candidate
+ * @param exposures who would expose the new generation
  * @param whyUnpayable says why a wallet can't pay for setting the hash; asks the chain
  */
 record Preconditions(
     ChainView view,
     List<Reply> replies,
     Optional<Candidate> own,
+    Exposures exposures,
     Function<Wallet, Optional<String>> whyUnpayable) {
 
   RotationCheck check() {
@@ -39,6 +41,7 @@ record Preconditions(
                 outsiders(),
                 noHashSetter().stream(),
                 otherCustodians(),
+                exposures.forbidden(),
                 otherCandidates(),
                 newMembers())
             .flatMap(Function.identity())
@@ -48,7 +51,8 @@ record Preconditions(
         view.secret().generation(),
         problems,
         Stream.concat(problems.stream(), unprepared()).toList(),
-        own.filter(facts -> facts.state() == CandidateState.PREPARED).map(Candidate::hash));
+        own.filter(facts -> facts.state() == CandidateState.PREPARED).map(Candidate::hash),
+        exposures.all());
   }
 
   private Stream<String> limits() {

@@ -3,6 +3,7 @@ package io.novakms.secret.rotation;
 import io.novakms.crypto.MasterSecret;
 import io.novakms.diagnostics.LogContext;
 import io.novakms.disk.DiskWork;
+import io.novakms.message.HybridStanding;
 import io.novakms.message.RotationRefusal;
 import io.novakms.message.RotationRequest;
 import io.novakms.message.RotationResponse;
@@ -13,6 +14,7 @@ import io.novakms.peer.Peer;
 import io.novakms.peer.PeerException;
 import io.novakms.secret.SecretFetch;
 import io.novakms.secret.VerifiedSecret;
+import io.novakms.secret.custody.Custody;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.util.List;
@@ -28,16 +30,22 @@ public final class RotationMember {
   private final Candidates candidates;
   private final RotationTicks ticks;
   private final SecretFetch fetch;
-  private final Supplier<String> custodians;
+  private final Custody custody;
+  private final Supplier<HybridStanding> hybrid;
   private volatile DiskWork<Long> spaceMissingForRewrite = () -> 0L;
 
-  /** Creates a member; {@code custodians} gives the digest of this node's custodians. */
+  /** Creates a member; {@code hybrid} supplies what it reports about hybrid sealing. */
   public RotationMember(
-      Candidates candidates, RotationTicks ticks, SecretFetch fetch, Supplier<String> custodians) {
+      Candidates candidates,
+      RotationTicks ticks,
+      SecretFetch fetch,
+      Custody custody,
+      Supplier<HybridStanding> hybrid) {
     this.candidates = candidates;
     this.ticks = ticks;
     this.fetch = fetch;
-    this.custodians = custodians;
+    this.custody = custody;
+    this.hybrid = hybrid;
   }
 
   /** Makes the disk space for rewriting the journal a condition of every later rotation. */
@@ -53,20 +61,28 @@ public final class RotationMember {
    */
   public RotationResponse answer(VerifiedSecret secret, Wallet caller, RotationRequest request) {
     long missingBytes = request.action() == RotationRequest.Action.STATUS ? missingSpace() : 0;
+    HybridStanding standing = hybrid.get();
+    Optional<RotationRefusal> formerKeys =
+        Optional.of(RotationRefusal.FORMER_CUSTODIAN_KEYS)
+            .filter(any -> standing.isRequired() && !custody.withFormerKeys().isEmpty());
     Optional<RotationRefusal> refusal =
         switch (request.action()) {
-          case STATUS -> Optional.of(RotationRefusal.NOT_STORED).filter(full -> missingBytes > 0);
-          case HOLD -> hold(secret, caller, request);
+          case STATUS ->
+              Optional.of(RotationRefusal.NOT_STORED)
+                  .filter(full -> missingBytes > 0)
+                  .or(() -> formerKeys);
+          case HOLD -> formerKeys.or(() -> hold(secret, caller, request));
           case CONFIRM -> confirm(request.candidate().orElseThrow(), caller);
           case CANCEL -> candidates.cancel(request.candidate(), caller, "it was aborted");
         };
     Optional<Candidate> active = candidates.active().map(KeptCandidate::facts);
     return new RotationResponse(
-        custodians.get(),
+        custody.custodiansDigest(),
         active.map(Candidate::hash),
         active.map(Candidate::state),
         refusal,
-        missingBytes);
+        missingBytes,
+        Optional.of(standing));
   }
 
   private long missingSpace() {

@@ -66,7 +66,8 @@ public final class Rotations {
   private RotationCheck check(ChainView view) {
     List<Reply> replies = ask(view, new RotationRequest(Action.STATUS, Optional.empty()));
     Optional<Candidate> own = candidates.active().map(KeptCandidate::facts);
-    return new Preconditions(view, replies, own, whyUnpayable).check();
+    Exposures exposures = new Exposures(replies, custody.withFormerKeys());
+    return new Preconditions(view, replies, own, exposures, whyUnpayable).check();
   }
 
   /**

@@ -27,6 +27,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -244,7 +245,8 @@ class CustodyFileTest {
   @Test
   void whoIsNoCustodianHasNoShare() {
     CustodianKey stranger =
-        new CustodianKey(new P384(CustodyFiles.CRYPTO).generate(), CustodyFiles.CRYPTO);
+        new CustodianKey(
+            new P384(CustodyFiles.CRYPTO).generate(), Optional.empty(), CustodyFiles.CRYPTO);
 
     assertThatThrownBy(() -> stranger.open(file)).hasMessageContaining("no share");
   }
@@ -308,7 +310,8 @@ class CustodyFileTest {
   @Test
   void envelopeForANodeOpensThereAndTheAnswerHere() {
     CustodianKey node =
-        new CustodianKey(new P384(CustodyFiles.CRYPTO).generate(), CustodyFiles.CRYPTO);
+        new CustodianKey(
+            new P384(CustodyFiles.CRYPTO).generate(), Optional.empty(), CustodyFiles.CRYPTO);
     CustodianKey anna = custodians.key(1);
     ObjectNode body = file.toJson();
 

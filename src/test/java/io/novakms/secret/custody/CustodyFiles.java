@@ -12,6 +12,7 @@ import io.novakms.testing.ManualTime;
 import io.novakms.testing.TestSettings;
 import java.math.BigInteger;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 
 /** Makes custody files, and the custody of a node, for tests. */
@@ -22,6 +23,8 @@ public final class CustodyFiles {
   static final Duration FRESH = Duration.ofSeconds(45);
   static final Duration OFFERS = Duration.ofSeconds(120);
 
+  public static final ShareKey SHARE_KEY = new ShareKey(tee(), CRYPTO);
+
   private CustodyFiles() {}
 
   public static Tee tee() {
@@ -30,7 +33,7 @@ public final class CustodyFiles {
 
   static CustodyFileMaker maker(KmsConfig.Custody settings, Tee tee, ManualTime time) {
     return new CustodyFileMaker(
-        settings, CHAIN, () -> BigInteger.valueOf(31_337), tee, CRYPTO, time);
+        settings, List.of(), CHAIN, () -> BigInteger.valueOf(31_337), tee, CRYPTO, time);
   }
 
   static CustodyFile make(KmsConfig.Custody settings, VerifiedSecret secret) {
@@ -47,6 +50,7 @@ public final class CustodyFiles {
     return new Custody(
         new Custody.Settings(settings, FRESH, OFFERS),
         maker(settings, tee, time),
+        new ShareKey(tee, CRYPTO),
         holder,
         new SecretSharing(CRYPTO),
         onRecovery,

@@ -82,9 +82,11 @@ class CustodySafeguardsTest {
     for (ObjectNode other :
         List.of(json.deepCopy().put("index", 2), json.deepCopy().put("index", 1.5))) {
       assertRefusedAs(
-          Kind.BAD_REQUEST, () -> custody.give(key(1), ShareOffer.parse(other, reader)));
+          Kind.BAD_REQUEST,
+          () -> custody.give(key(1), ShareOffer.parse(other, reader, CustodyFiles.SHARE_KEY)));
     }
-    assertThat(custody.give(key(1), ShareOffer.parse(json, reader)).given()).isOne();
+    assertThat(custody.give(key(1), ShareOffer.parse(json, reader, CustodyFiles.SHARE_KEY)).given())
+        .isOne();
   }
 
   @Test
@@ -252,9 +254,11 @@ class CustodySafeguardsTest {
   void offerWithAFractionalTimeIsRefused() {
     ObjectNode json = offer(1, FILE).toJson();
 
-    assertThat(ShareOffer.parse(json.put("at_ms", 1), reader).at())
+    assertThat(ShareOffer.parse(json.put("at_ms", 1), reader, CustodyFiles.SHARE_KEY).at())
         .isEqualTo(Instant.ofEpochMilli(1));
-    assertRefusedAs(Kind.BAD_REQUEST, () -> ShareOffer.parse(json.put("at_ms", 1.5), reader));
+    assertRefusedAs(
+        Kind.BAD_REQUEST,
+        () -> ShareOffer.parse(json.put("at_ms", 1.5), reader, CustodyFiles.SHARE_KEY));
   }
 
   @ParameterizedTest

@@ -30,7 +30,7 @@ class ShareOfferTest {
   void whatIsSentIsReadAsItWas() {
     ShareOffer sent = custodians.offer(2, Purpose.REHEARSE, file, NOW);
 
-    ShareOffer read = ShareOffer.parse(overTheWire(sent.toJson()), reader);
+    ShareOffer read = ShareOffer.parse(overTheWire(sent.toJson()), reader, CustodyFiles.SHARE_KEY);
 
     assertThat(read.purpose()).isEqualTo(Purpose.REHEARSE);
     assertThat(read.at()).isEqualTo(NOW);
@@ -55,7 +55,7 @@ class ShareOfferTest {
     ObjectNode json = custodians.offer(1, Purpose.RECOVER, file, NOW).toJson();
     json.put(field, value);
 
-    assertRefusedAs(Kind.BAD_REQUEST, () -> ShareOffer.parse(json, reader))
+    assertRefusedAs(Kind.BAD_REQUEST, () -> ShareOffer.parse(json, reader, CustodyFiles.SHARE_KEY))
         .hasMessageContaining(named);
   }
 
@@ -63,9 +63,11 @@ class ShareOfferTest {
   void timeThatNoLongHoldsIsRefused() {
     ObjectNode json = custodians.offer(1, Purpose.RECOVER, file, NOW).toJson();
     json.put("at_ms", 1e300);
-    assertThatThrownBy(() -> ShareOffer.parse(json, reader)).hasMessageContaining("at_ms");
+    assertThatThrownBy(() -> ShareOffer.parse(json, reader, CustodyFiles.SHARE_KEY))
+        .hasMessageContaining("at_ms");
     json.put("at_ms", new java.math.BigInteger("9".repeat(30)));
-    assertThatThrownBy(() -> ShareOffer.parse(json, reader)).hasMessageContaining("at_ms");
+    assertThatThrownBy(() -> ShareOffer.parse(json, reader, CustodyFiles.SHARE_KEY))
+        .hasMessageContaining("at_ms");
   }
 
   private static ObjectNode overTheWire(ObjectNode json) {

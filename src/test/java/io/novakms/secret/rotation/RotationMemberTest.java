@@ -4,11 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.novakms.config.KmsConfig;
 import io.novakms.crypto.InsecureSecretAccess;
 import io.novakms.crypto.MasterSecret;
 import io.novakms.crypto.StrictJson;
 import io.novakms.disk.TestFiles;
 import io.novakms.message.CandidateState;
+import io.novakms.message.HybridStanding;
 import io.novakms.message.RotationRefusal;
 import io.novakms.message.RotationRequest;
 import io.novakms.message.RotationRequest.Action;
@@ -20,9 +22,11 @@ import io.novakms.model.Wallet;
 import io.novakms.peer.Peer;
 import io.novakms.registry.ChainSnapshot;
 import io.novakms.registry.Member;
+import io.novakms.secret.MasterSecretHolder;
 import io.novakms.secret.SecretCheck;
 import io.novakms.secret.TestSecrets;
 import io.novakms.secret.VerifiedSecret;
+import io.novakms.secret.custody.CustodyFiles;
 import io.novakms.tee.SealedSecrets;
 import io.novakms.tee.TeeException;
 import io.novakms.testing.AuditLines;
@@ -266,7 +270,16 @@ class RotationMemberTest {
                 CompletableFuture.completedFuture(TestSecrets.sealedAnswer(body, given)));
     member =
         new RotationMember(
-            candidates, ticks, TestSecrets.fetch(giver, time, Duration.ofSeconds(30)), () -> "");
+            candidates,
+            ticks,
+            TestSecrets.fetch(giver, time, Duration.ofSeconds(30)),
+            CustodyFiles.custody(
+                KmsConfig.Custody.NONE,
+                CustodyFiles.tee(),
+                new MasterSecretHolder(),
+                () -> {},
+                time),
+            () -> new HybridStanding(false, List.of()));
     tick(own);
   }
 

@@ -1,0 +1,75 @@
+package io.novakms.secret.rotation;
+
+import io.novakms.message.HybridStanding;
+import io.novakms.message.RotationResponse;
+import io.novakms.secret.rotation.MemberPoll.Reply;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * Names everyone through whom a new generation would be protected by P-384 alone.
+ *
+ * @param replies the members' states, this node's first
+ * @param formerKeys the names of this node's custodians who have no hybrid key
+ */
+record Exposures(List<Reply> replies, List<String> formerKeys) {
+  /** Returns a sentence for each member, custodian and app. */
+  List<String> all() {
+    return Stream.of(olderMembers(), lenientMembers(), custodians(), apps())
+        .flatMap(sentences -> sentences)
+        .toList();
+  }
+
+  /** Returns the exposures that this node's {@code KMS_POST_QUANTUM=require} forbids. */
+  Stream<String> forbidden() {
+    return standing(replies.get(0)).filter(HybridStanding::isRequired).isPresent()
+        ? Stream.concat(olderMembers(), custodians())
+        : Stream.empty();
+  }
+
+  private Stream<String> olderMembers() {
+    return members(
+        replies.stream().filter(reply -> reply.response().isPresent() && standing(reply).isEmpty()),
+        "would receive the new generation under P-384 alone: upgrade it to release 1.11.0 or later");
+  }
+
+  private Stream<String> lenientMembers() {
+    return members(
+        replies.stream()
+            .filter(reply -> standing(reply).filter(is -> !is.isRequired()).isPresent()),
+        "would give the new generation to older nodes under P-384 alone: set"
+            + " KMS_POST_QUANTUM=require");
+  }
+
+  private Stream<String> custodians() {
+    return formerKeys.stream()
+        .map(
+            name ->
+                "custodian "
+                    + name
+                    + " has only a P-384 key for a share of the new generation: replace it with"
+                    + " one from 'nova-kms custodian new-key'");
+  }
+
+  private Stream<String> apps() {
+    return replies.stream()
+        .flatMap(reply -> standing(reply).stream())
+        .flatMap(standing -> standing.envelopeApps().stream())
+        .distinct()
+        .map(
+            app ->
+                "app "
+                    + app
+                    + " has recently called without a channel, which exposes its keys and values:"
+                    + " upgrade its clients, and set NOVA_KMS_CLIENT_POST_QUANTUM=require");
+  }
+
+  private static Stream<String> members(Stream<Reply> members, String predicate) {
+    return members.map(reply -> MemberPoll.about(reply.wallet(), predicate));
+  }
+
+  private static Optional<HybridStanding> standing(Reply reply) {
+    return reply.response().flatMap(RotationResponse::hybrid);
+  }
+}
