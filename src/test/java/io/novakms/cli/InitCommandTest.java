@@ -107,7 +107,8 @@ class InitCommandTest {
         shell.run("init", node, "--dev-ca", ca, "--set=KMS_DEV_IDENTITY=true", "--json");
 
     assertThat(result.json().path("findings").findValuesAsText("code"))
-        .containsExactly("dev_identity", "no_custodians", "post_quantum_not_required", "private_peers");
+        .containsExactly(
+            "dev_identity", "no_custodians", "post_quantum_not_required", "private_peers");
     assertThat(result.err()).contains("Warning (dev_identity)", "can fetch the master secret");
   }
 

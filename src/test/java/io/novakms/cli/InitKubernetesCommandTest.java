@@ -30,7 +30,7 @@ class InitKubernetesCommandTest {
   @AutoClose
   private final ScriptedProvider provider = ScriptedProvider.answering(new MemoryRegistry());
 
-  private final String custodians = new TestCustodians().asSettings().get("KMS_CUSTODIANS");
+  private final String custodians = new TestCustodians(3).asSettings().get("KMS_CUSTODIANS");
   private final TestShell shell = new TestShell();
   @TempDir private Path directory;
   private Path kms;
@@ -55,7 +55,8 @@ class InitKubernetesCommandTest {
 
     JsonNode result = init("example.com:5000/kms/", "KMS_METRICS_TOKEN=" + TOKEN).ok().json();
 
-    assertThat(result.get("findings").findValuesAsText("code")).containsExactly("few_providers");
+    assertThat(result.get("findings").findValuesAsText("code"))
+        .containsExactly("post_quantum_not_required", "few_providers");
     String text = Files.readString(kms.resolve("permanent/secrets.yaml"));
     List<JsonNode> secrets =
         new YAMLMapper().readerFor(JsonNode.class).<JsonNode>readValues(text).readAll();

@@ -1,6 +1,5 @@
 package io.novakms.http;
 
-import io.novakms.model.Custodian;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -14,6 +13,7 @@ import io.novakms.dev.capsule.AttestationAuthority;
 import io.novakms.dev.capsule.CapsuleAttestation;
 import io.novakms.dev.capsule.EnclaveImage;
 import io.novakms.devnet.Capsules;
+import io.novakms.model.Custodian;
 import io.novakms.model.Hex;
 import io.novakms.model.SecretHash;
 import io.novakms.model.TeePublicKey;
@@ -204,7 +204,7 @@ class CustodianToolTest extends ServedNode {
             "chain      31337, KMS app 1",
             "threshold  2 of 2 shares",
             "share 1    anna (a hybrid key)",
-"fingerprint " + Custodian.parse(anna).fingerprint(),
+            "fingerprint " + Custodian.parse(anna).fingerprint(),
             "signed by  " + node.tee.wallet())
         .doesNotContain("registry vouches");
 
@@ -605,7 +605,9 @@ class CustodianToolTest extends ServedNode {
                 "--key",
                 path("anna.pem")));
 
-    assertThat(run.printed()).startsWith("share 1    of anna opens, and is right").endsWith(Custodian.parse(anna).fingerprint());
+    assertThat(run.printed())
+        .startsWith("share 1    of anna opens, and is right")
+        .endsWith(Custodian.parse(anna).fingerprint());
     assertThat(run.exit()).isZero();
   }
 

@@ -187,7 +187,7 @@ class CustodyRouteTest extends ServedNode {
 
   @Test
   void bodyOverTheLimitIsRefused() {
-    String body = "{\"encrypted_data\":\"" + "00".repeat(1 << 17) + "\"}";
+    String body = "{\"encrypted_data\":\"" + "00".repeat(1 << 19) + "\"}";
 
     assertRefused(post(body), 413, "too_large");
   }

@@ -274,6 +274,7 @@ class RecoveryTest {
                   continuity,
                   peers -> Map.of(),
                   TestHandovers.off().origins(),
+                  Optional.empty(),
                   time),
               continuity,
               TestSecrets.fetch(

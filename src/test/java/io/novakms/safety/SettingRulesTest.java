@@ -22,11 +22,12 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class SettingRulesTest {
-  private final Map<String, String> settings = new HashMap<>(new TestCustodians().asSettings());
+  private final Map<String, String> settings = new HashMap<>(new TestCustodians(3).asSettings());
 
   SettingRulesTest() {
     set("NOVA_APP_REGISTRY_ADDRESS=0x" + "11".repeat(20));
     set("KMS_REGISTRY_ADDRESS=0x" + "22".repeat(20));
+    set("KMS_POST_QUANTUM=require");
     set("KMS_APP_ID=1 IN_ENCLAVE=false KMS_KEYSTORE_PASSWORD=hidden KMS_DATA_DIR=data");
     set("KMS_NEW_SECRET=ask KMS_EMPTY_START=ask CHAIN_CONFIRMATIONS=2 CHAIN_MAX_AGE_SECONDS=60");
   }
@@ -41,6 +42,7 @@ class SettingRulesTest {
           seed_set | MASTER_SECRET_HEX=5a5a5a5a5a5a5a5a5a5a5a5a5a5a5a5a5a5a5a5a5a5a5a5a5a5a5a5a5a5a5a5a
           trust_not_strict | IN_ENCLAVE=true KMS_KEYSTORE_PASSWORD= NODE_URL=https://a,https://b,https://c
           no_keystore_password | KMS_KEYSTORE_PASSWORD=
+          post_quantum_not_required | KMS_POST_QUANTUM=
           new_secret_accepted | KMS_NEW_SECRET=
           empty_start_accepted | KMS_EMPTY_START=
           weak_write_concern | KMS_WRITE_CONCERN=local
@@ -68,6 +70,16 @@ class SettingRulesTest {
     assertThat(found).map(Finding::code).containsExactly(code);
     assertThat(found + " " + SharedSettings.of(config())).doesNotContain("hidden", "5a5a5a5a5a");
     assertThat(Files.readString(Path.of("docs/reference/findings.md"))).contains("`" + code + "`");
+  }
+
+  @Test
+  void custodiansWithFormerKeysAreNamed() {
+    settings.putAll(new TestCustodians(1).asSettings());
+
+    List<Finding> found = SettingRules.check(config(), false);
+
+    assertThat(found).map(Finding::code).containsExactly("former_custodian_keys");
+    assertThat(found.toString()).contains("ben, carla", "no custody file").doesNotContain("anna");
   }
 
   @ParameterizedTest
@@ -102,7 +114,7 @@ class SettingRulesTest {
     assertThat(SharedSettings.of(config())).isEqualTo(before);
 
     String key = TeeKeys.generate(CryptoProviders.available()).envelopeKeys().publicKey().hex();
-    set("KMS_CUSTODIANS=" + String.join(",", custodians).replaceFirst("=\\w+", "=" + key));
+    set("KMS_CUSTODIANS=" + String.join(",", custodians).replaceFirst("=[^,]+", "=" + key));
     assertThat(SharedSettings.of(config())).isNotEqualTo(before);
   }
 

@@ -9,9 +9,11 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.attestation.AttestationVerifier;
 import io.novakms.config.KmsConfig;
 import io.novakms.crypto.CryptoProviders;
+import io.novakms.crypto.Eip191;
 import io.novakms.crypto.MasterSecret;
 import io.novakms.crypto.Sealed;
 import io.novakms.crypto.SecretSealing;
+import io.novakms.crypto.Sha256;
 import io.novakms.crypto.StrictJson;
 import io.novakms.crypto.SyncMac;
 import io.novakms.dev.capsule.AttestationAuthority;
@@ -23,6 +25,8 @@ import io.novakms.handover.Handovers;
 import io.novakms.handover.Handovers.Terms;
 import io.novakms.message.MasterSecretRequest;
 import io.novakms.message.MasterSecretResponse;
+import io.novakms.model.Hex;
+import io.novakms.model.HybridPublicKey;
 import io.novakms.model.KmsException;
 import io.novakms.model.SecretHash;
 import io.novakms.peer.Peer;
@@ -38,16 +42,21 @@ import io.novakms.testing.TestEnclave;
 import io.novakms.testing.TestHandovers;
 import io.novakms.testing.TestParts;
 import io.novakms.testing.TestSettings;
+import java.nio.charset.StandardCharsets;
 import java.time.Clock;
 import java.time.Duration;
+import java.util.Base64;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** From whom a node takes the master secret, by what the giver proves of its program. */
 class AttestedFetchTest {
@@ -222,6 +231,132 @@ class AttestedFetchTest {
     assertThat(wire.asked.has("attestation")).isFalse();
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"[]", "[\"attested_secret\"]"})
+  void handoverIsHybridWhateverTheStatusSays(String protocol) throws InterruptedException {
+    Wire wire = new Wire(giver("observe", IMAGE));
+    wire.protocol = protocol;
+    Handovers taker = TestHandovers.of("observe", AUTHORITY, tee);
+
+    assertThat(fetch(wire, taker).fetched()).isPresent();
+    assertThat(wire.answered.fieldNames())
+        .toIterable()
+        .contains("sealed_hybrid")
+        .doesNotContain("sealed");
+    String firstKey = wire.asked.path("hybrid_pubkey").textValue();
+
+    assertThat(candidate(wire, taker)).isEqualTo(TestSecrets.secret(4));
+    assertThat(wire.answered.fieldNames())
+        .toIterable()
+        .contains("sealed_hybrid")
+        .doesNotContain("sealed");
+    assertThat(wire.asked.path("hybrid_pubkey").textValue()).isNotEqualTo(firstKey);
+  }
+
+  @Test
+  void hybridSignatureHasTheDocumentedText() {
+    Wire wire = new Wire(giver("observe", IMAGE));
+    fetch(wire, TestHandovers.of("observe", AUTHORITY, tee));
+
+    String text =
+        String.join(
+            ":",
+            "NovaKMS:HybridHandoverKey",
+            Sha256.hexOf(("0x" + "0".repeat(129) + "1").getBytes(StandardCharsets.US_ASCII)),
+            Sha256.hexOf(Hex.decode(wire.asked.path("ecdh_pubkey").asText())),
+            Sha256.hexOf(Base64.getUrlDecoder().decode(wire.asked.path("hybrid_pubkey").asText())));
+
+    assertThat(
+            new Eip191(CryptoProviders.available())
+                .recover(text, wire.asked.path("hybrid_signature").asText()))
+        .isEqualTo(tee.wallet());
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"another key", "earlier key", "no signature", "no key", "short key"})
+  void changedHybridKeyGetsNoSecretInAnyForm(String change) {
+    Wire wire = new Wire(giver("observe", IMAGE));
+    Handovers taker = TestHandovers.of("observe", AUTHORITY, tee);
+    fetch(wire, taker);
+    ObjectNode earlier = wire.asked.retain("ecdh_pubkey", "hybrid_pubkey", "hybrid_signature");
+    wire.answered = null;
+    wire.request =
+        asked -> {
+          switch (change) {
+            case "another key" ->
+                asked.put("hybrid_pubkey", SEALING.hybridKeys().publicKey().toString());
+            case "earlier key" -> asked.setAll(earlier);
+            case "no signature" -> asked.remove("hybrid_signature");
+            case "no key" -> asked.remove("hybrid_pubkey");
+            default -> asked.put("hybrid_pubkey", "AAAA");
+          }
+        };
+
+    fetch(wire, taker);
+
+    assertThat(wire.answered).isNull();
+    assertThat(wire.refusal).hasMessageContaining("hybrid_");
+  }
+
+  @Test
+  void requiringNodeRefusesTheFormerFormAndNamesThePeer() {
+    Wire wire = inFormerForm(giverWith("KMS_POST_QUANTUM", "require"));
+
+    SecretFetch.Outcome outcome = fetch(wire, TestHandovers.of("require", AUTHORITY, tee));
+
+    assertThat(wire.answered).isNull();
+    assertThat(outcome.detail()).contains("post_quantum_required");
+    assertThat(wire.refusal).hasMessageContaining(tee.wallet().address());
+  }
+
+  @Test
+  void requiringNodeTakesTheSecretFromAnOlderNodeButNoCandidate() throws InterruptedException {
+    Wire wire = inFormerForm(giver("require", IMAGE));
+    Handovers requiring =
+        TestHandovers.of("require", AUTHORITY, tee, "KMS_POST_QUANTUM", "require");
+
+    assertThat(fetch(wire, requiring).fetched()).isPresent();
+    assertThat(wire.answered.has("sealed")).isTrue();
+    assertThatThrownBy(() -> candidate(wire, requiring)).hasMessageContaining("P-384 alone");
+    assertThat(candidate(wire, TestHandovers.of("require", AUTHORITY, tee)))
+        .isEqualTo(TestSecrets.secret(4));
+  }
+
+  @Test
+  void tieOfAHybridHandoverCannotBeRemovedOrReplaced() {
+    TestEnclave signed = new TestEnclave(OWN_KEYS, AUTHORITY, NEXT);
+    Handovers staging = TestHandovers.of("observe", AUTHORITY, signed, "KMS_APP_ID", "77");
+    Wire wire = new Wire(giverWith("KMS_PEER_SIGNER", NEXT.pcr8().hex()));
+
+    wire.response = answer -> answer.remove("cluster");
+    assertThat(fetch(wire, staging).detail()).contains("not a sealed secret");
+
+    wire.response = answer -> answer.put("cluster", staging.hybrid().cluster());
+    assertThat(fetch(wire, staging).detail()).contains("not a sealed secret");
+  }
+
+  @Test
+  void attestationDoesNotCoverAnotherBox() {
+    Wire wire = new Wire(giver("require", IMAGE));
+    Handovers taker = TestHandovers.of("require", AUTHORITY, tee);
+    wire.response =
+        answer -> {
+          HybridPublicKey key = HybridPublicKey.parse(wire.asked.path("hybrid_pubkey").asText());
+          answer.set(
+              "sealed_hybrid",
+              taker.hybrid().seal(SEALING, key, TestSecrets.secret(5), false).toJson());
+        };
+
+    assertThatThrownBy(() -> candidate(wire, taker)).hasMessageContaining("does not have the key");
+  }
+
+  /** Has {@code giver} see requests without the hybrid fields, as a node of 1.10.0 does. */
+  private static Wire inFormerForm(Handovers giver) {
+    Wire wire = new Wire(giver);
+    wire.request = asked -> asked.remove(List.of("hybrid_pubkey", "hybrid_signature"));
+    return wire;
+  }
+
   private TestEnclave ownTee(AttestationAuthority trusted) {
     return new TestEnclave(OWN_KEYS, trusted, IMAGE);
   }
@@ -267,6 +402,10 @@ class AttestedFetchTest {
     private int sent;
     private String protocol = "[\"attested_secret\"]";
     private ObjectNode asked;
+    private Consumer<ObjectNode> request = unchanged -> {};
+    private Consumer<ObjectNode> response = unchanged -> {};
+    private ObjectNode answered;
+    private KmsException refusal;
     private Function<Terms, Optional<HandoverProof>> offer;
 
     Wire(Handovers giver) {
@@ -295,7 +434,8 @@ class AttestedFetchTest {
         Peer peer, Function<String, ObjectNode> body, Duration deadline) {
       String signature = "0x" + String.format("%0130x", ++sent);
       asked = body.apply(signature);
-      SyncRequest request =
+      request.accept(asked);
+      SyncRequest received =
           new SyncRequest(
               TestSecrets.verified(3),
               OWN_KEYS.walletKey().wallet(),
@@ -305,8 +445,11 @@ class AttestedFetchTest {
               Optional.empty(),
               bytes -> {});
       try {
-        return CompletableFuture.completedFuture(changed(signature, service.answer(request)));
+        answered = service.answer(received);
+        response.accept(answered);
+        return CompletableFuture.completedFuture(changed(signature, answered));
       } catch (KmsException e) {
+        refusal = e;
         String word = e.getMessage().replaceFirst(":.*", "");
         return CompletableFuture.failedFuture(
             PeerException.refused(403, e.code() + " (" + word + ")"));

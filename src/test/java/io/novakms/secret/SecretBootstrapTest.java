@@ -202,7 +202,14 @@ class SecretBootstrapTest {
     FakeTee tee = new FakeTee(Members.wallet(1), KEY);
     bootstrap =
         new SecretBootstrap(
-            holder, tee, chain, continuity, this::search, TestHandovers.off().origins(), time);
+            holder,
+            tee,
+            chain,
+            continuity,
+            this::search,
+            TestHandovers.off().origins(),
+            Optional.empty(),
+            time);
   }
 
   private Reason advance() {

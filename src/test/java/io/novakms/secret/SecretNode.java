@@ -144,7 +144,8 @@ public final class SecretNode {
     reconciler =
         new MasterSecretReconciler(
             holder,
-            new SecretBootstrap(holder, tee, cluster.chain, continuity, search, origins, time),
+            new SecretBootstrap(
+                holder, tee, cluster.chain, continuity, search, origins, Optional.empty(), time),
             continuity,
             fetch,
             peer -> statusOf(peer).hasSecret(),
