@@ -10,6 +10,7 @@ public final class BenchMain {
           new LedgerPart(),
           new LoadPart(),
           new EnclavePart(),
+          new ChannelPart(),
           new BatchPart(),
           new WritesPart(),
           new BudgetPart(),

@@ -12,7 +12,7 @@ import java.util.Optional;
 
 /** Authenticated requests of several identities to a real node, over real HTTP. */
 final class LoadPart implements Part {
-  private static final int KEYS_PER_THREAD = 100;
+  static final int KEYS_PER_THREAD = 100;
   private static final int WARM_UP_ROUNDS = 3;
   private static final double TARGET_PER_CORE = 2_000;
   private static final double CAPSULE_TARGET_MICROS = 400;
@@ -24,12 +24,11 @@ final class LoadPart implements Part {
 
   private static final byte[] VALUE = Samples.bytes(Samples.VALUE_BYTES, 12);
 
-  private static final Request PUT =
-      (client, thread, number) -> client.put(key(thread, number), VALUE, 0);
-  private static final Request GET =
+  static final Request PUT = (client, thread, number) -> client.put(key(thread, number), VALUE, 0);
+  static final Request GET =
       (client, thread, number) -> client.get(key(thread, number)).orElseThrow();
   private static final Request NONCE = (client, thread, number) -> client.nonce();
-  private static final Request DERIVE_ONE =
+  static final Request DERIVE_ONE =
       (client, thread, number) -> client.derive("wallet/" + thread + "/" + number, "", 32);
   private static final Request SIGN_ONE =
       (client, thread, number) ->

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.caller.CallException;
 import io.novakms.caller.NodeCaller;
 import io.novakms.model.Wallet;
+import io.novakms.tool.ChannelUse;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -31,8 +32,17 @@ public final class AppClient {
 
   /** A client with {@code keys} of {@code node}. */
   public AppClient(AppKeys keys, NodeContact node, AppHttp http) {
-    this.node = NodeCaller.asApp(node.address(), keys.forCaller(), http);
-    this.timeout = http.timeout();
+    this(NodeCaller.asApp(node.address(), keys.forCaller(), http), http.timeout());
+  }
+
+  private AppClient(NodeCaller node, Duration timeout) {
+    this.node = node;
+    this.timeout = timeout;
+  }
+
+  /** Returns a client of the same instance that uses channels only. */
+  public AppClient inChannels() {
+    return new AppClient(node.withChannels(ChannelUse.REQUIRE), timeout);
   }
 
   /**

@@ -87,6 +87,7 @@ final class AppDataOperations {
     return UsageReport.of(
         withRecords(RecordsUnderSecret::storage),
         metrics.appLoads().totals(),
+        metrics.envelopeCallers().recent(),
         store.limits(),
         settings.current().apps(),
         registry);

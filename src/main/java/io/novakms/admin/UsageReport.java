@@ -30,8 +30,9 @@ import java.util.function.ToLongFunction;
  * @param apps the largest first, followed by the busiest of the others
  * @param omitted the number of further apps with values or requests
  * @param quotaBytes the quota of an app without an exception
+ * @param withoutChannel the apps that have recently called without a channel
  */
-record UsageReport(List<Row> apps, long omitted, long quotaBytes) {
+record UsageReport(List<Row> apps, long omitted, long quotaBytes, List<String> withoutChannel) {
   private static final Shown<Row> ROW =
       new Fields<Row>()
           .with("appId", STRING.of(row -> row.storage().app().toString()))
@@ -54,6 +55,7 @@ record UsageReport(List<Row> apps, long omitted, long quotaBytes) {
           .with("omitted", LONG.of(UsageReport::omitted))
           .with("quotaBytes", LONG.of(UsageReport::quotaBytes))
           .with("windowSeconds", LONG.of(report -> RecentRequests.WINDOW.toSeconds()))
+          .with("appsWithoutChannel", all(STRING).of(UsageReport::withoutChannel))
           .as("AppUsageData");
 
   private static final int MAX_LARGEST = 1_000;
@@ -81,6 +83,7 @@ record UsageReport(List<Row> apps, long omitted, long quotaBytes) {
   static UsageReport of(
       List<AppStorage> stored,
       Map<AppId, Totals> loads,
+      Set<AppId> withoutChannel,
       StoreLimits limits,
       AppLimits settings,
       AppStatuses registry) {
@@ -102,7 +105,14 @@ record UsageReport(List<Row> apps, long omitted, long quotaBytes) {
                         settings.rateOf(app),
                         Optional.ofNullable(statuses.get(app))))
             .toList();
-    return new UsageReport(rows, storage.size() - rows.size(), limits.maxAppBytes());
+    return new UsageReport(
+        rows,
+        storage.size() - rows.size(),
+        limits.maxAppBytes(),
+        withoutChannel.stream()
+            .sorted(Comparator.comparing(AppId::value))
+            .map(AppId::toString)
+            .toList());
   }
 
   private static <T> List<AppId> top(Map<AppId, T> apps, ToLongFunction<T> size, int max) {

@@ -240,7 +240,7 @@ public final class NodeCaller {
       return exchange(
           channel.get().request(method, route, body, unused, clock.instant()), deadline);
     } catch (CallException e) {
-      if (mayBeStale(e) || e.code().equals(ChannelRoute.EXPIRED)) {
+      if (e.sealed().isMissingNode() ? mayBeStale(e) : e.code().equals(ChannelRoute.EXPIRED)) {
         channels.drop(channel.get());
       }
       throw e;

@@ -16,6 +16,7 @@ import io.novakms.registry.Instance;
 import io.novakms.registry.Member;
 import io.novakms.registry.Web3Chain;
 import io.novakms.registry.rpc.ChainException;
+import io.novakms.tool.ChannelUse;
 import io.novakms.tool.ClusterSettings;
 import io.novakms.tool.Machine;
 import java.nio.file.Path;
@@ -39,6 +40,7 @@ public final class ClusterNodes implements AutoCloseable {
   private final Web3Chain chain;
   private final HttpTransport transport;
   private final Optional<Wallet> clusterKey;
+  private ChannelUse channels;
 
   /**
    * Prepares the connections, without using them yet.
@@ -53,6 +55,7 @@ public final class ClusterNodes implements AutoCloseable {
   public ClusterNodes(ClusterOptions options, Optional<Wallet> clusterKey) {
     ClusterSettings settings = options.settings();
     this.clusterKey = clusterKey;
+    this.channels = settings.safeguards().channels();
     this.shell = options.shell();
     this.cache = LastKnownNodes.fileFor(settings, shell);
     this.chain =
@@ -118,6 +121,11 @@ public final class ClusterNodes implements AutoCloseable {
         .toList();
   }
 
+  /** Makes the callers that are created from now on refuse nodes without channels. */
+  public void requireChannels() {
+    channels = ChannelUse.REQUIRE;
+  }
+
   /** Returns the HTTP client for nodes. */
   public Transport transport() {
     return transport;
@@ -161,7 +169,9 @@ public final class ClusterNodes implements AutoCloseable {
         clusterKey.isPresent()
             ? new ClusterKeyPin(clusterKey.get(), transport)::require
             : node -> {};
-    return new ClusterCaller(select.apply(nodes).stream().map(caller).toList(), check);
+    return new ClusterCaller(
+        select.apply(nodes).stream().map(caller).map(one -> one.withChannels(channels)).toList(),
+        check);
   }
 
   @Override

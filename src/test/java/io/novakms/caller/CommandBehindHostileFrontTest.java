@@ -17,6 +17,7 @@ import io.novakms.model.Hex;
 import io.novakms.tee.TeeKeys;
 import io.novakms.testing.Payments;
 import io.novakms.testing.TlsEnd;
+import io.novakms.tool.ChannelUse;
 import io.novakms.tool.ClusterSettings;
 import java.io.IOException;
 import java.net.URI;
@@ -37,11 +38,15 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.Parameter;
+import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Behind a seeded hostile front, each command returns its own result or an error that is true. */
 @Tag("ci")
+@ParameterizedClass
+@ValueSource(strings = {"off", "require"})
 class CommandBehindHostileFrontTest {
   private static final long SEED = System.getProperty("kms.seed", "1").hashCode();
   private static final int CALLS = 24;
@@ -60,6 +65,8 @@ class CommandBehindHostileFrontTest {
 
   private final HostileFront hostile = new HostileFront(SEED);
   @TempDir private Path directory;
+
+  @Parameter private String channels;
 
   @BeforeEach
   void registerTheFrontAsTheNode() {
@@ -87,8 +94,8 @@ class CommandBehindHostileFrontTest {
   @Test
   void exitCodeOfAnAppsWriteIsTrue() {
     assertTrueOutcomes(
-        i -> behindFront("kv", "put", "key" + i, "--if-absent"),
-        i -> direct("kv", "get", "key" + i).status() == 0);
+        i -> behindFront("kv", "put", channels + i, "--if-absent"),
+        i -> direct("kv", "get", channels + i).status() == 0);
   }
 
   @Test
@@ -99,8 +106,8 @@ class CommandBehindHostileFrontTest {
     Path file = Files.writeString(directory.resolve("payment"), payment.toString());
 
     assertTrueOutcomes(
-        i -> behindFront("sign", "agent" + i, "--policy", policy, "--transaction", file),
-        i -> used(payments.usage().put("key", "agent" + i)) > 0);
+        i -> behindFront("sign", channels + i, "--policy", policy, "--transaction", file),
+        i -> used(payments.usage().put("key", channels + i)) > 0);
   }
 
   private static long used(ObjectNode request) {
@@ -115,8 +122,8 @@ class CommandBehindHostileFrontTest {
   @Test
   void exitCodeOfAnOwnersWriteIsTrue() {
     assertTrueOutcomes(
-        i -> behindFront("secret", "set", "token" + i, "--app", APP),
-        i -> direct("kv", "get", "nova-kms/secrets/token" + i).status() == 0);
+        i -> behindFront("secret", "set", channels + i, "--app", APP),
+        i -> direct("kv", "get", "nova-kms/secrets/" + channels + i).status() == 0);
   }
 
   @Test
@@ -163,16 +170,16 @@ class CommandBehindHostileFrontTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"/", "/nonce", "/kms/data?key=", "/apps/"})
+  @ValueSource(strings = {"/", "/nonce", "/kms/data?", "/apps/.*/delete"})
   void unsignedNotFoundNeverMeansThatThereIsNoValue(String prefix) {
     front.does(
         (node, asked) ->
-            asked.target().startsWith(prefix)
+            asked.target().matches(prefix.replace("?", "[?]") + ".*")
                 ? new TlsEnd.Told(404, Map.of(), "{\"code\": \"not_found\"}")
                 : node.ask(asked));
 
     Result result =
-        prefix.equals("/apps/")
+        prefix.startsWith("/apps/")
             ? behindFront("secret", "delete", "absent", "--app", APP, "--json")
             : behindFront("kv", "get", "absent", "--json");
 
@@ -225,14 +232,18 @@ class CommandBehindHostileFrontTest {
   private Result behindFront(Object... words) {
     List<Object> line = new ArrayList<>(List.of(words));
     line.addAll(List.of("--rpc", registry.url()));
-    return direct(line.toArray());
+    return shell().with(ChannelUse.SETTING, channels).run(line.toArray());
   }
 
   private static Result direct(Object... words) {
+    return shell().run(words);
+  }
+
+  private static TestShell shell() {
     TestShell shell = new TestShell().piping("value");
     JsonNode environment = CLUSTER.description().path("env");
     environment.properties().forEach(one -> shell.with(one.getKey(), one.getValue().asText()));
-    return shell.run(words);
+    return shell;
   }
 
   /** Ephemeral ports have five digits, so both URLs have the same length. */

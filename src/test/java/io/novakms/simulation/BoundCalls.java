@@ -14,6 +14,7 @@ import io.novakms.model.AppId;
 import io.novakms.peer.PeerHttp;
 import io.novakms.tee.TeeKeys;
 import io.novakms.testing.Payments;
+import io.novakms.tool.ChannelUse;
 import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -52,7 +53,7 @@ final class BoundCalls {
   private long results;
 
   /** Registers an instance of an app, which calls {@code holders}. */
-  BoundCalls(QuietNodes nodes, List<Machine> holders, Chance chance) {
+  BoundCalls(QuietNodes nodes, List<Machine> holders, Chance chance, ChannelUse channels) {
     this.nodes = nodes;
     this.holders = holders;
     this.chance = chance;
@@ -66,7 +67,10 @@ final class BoundCalls {
       NodeAddress address =
           new NodeAddress(
               URI.create(node.url()), node.wallet(), node.keys().envelopeKeys().publicKey());
-      callers.put(node, NodeCaller.asApp(address, keys, this::send, node.clock(), node.clock()));
+      callers.put(
+          node,
+          NodeCaller.asApp(address, keys, this::send, node.clock(), node.clock())
+              .withChannels(channels));
     }
   }
 

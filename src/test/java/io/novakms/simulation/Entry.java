@@ -1,6 +1,6 @@
 package io.novakms.simulation;
 
-import io.novakms.auth.CallerKind;
+import io.novakms.http.guard.RequestGuard;
 import io.novakms.model.Permits;
 import io.novakms.peer.PeerHttp;
 import io.novakms.testing.NodeEntry;
@@ -41,12 +41,14 @@ final class Entry {
     int before = audit.written();
     PeerHttp.Answer answer = routes.answer(client, request);
     boolean isOfApp = request.url().getPath().startsWith("/kms/");
-    boolean isKnown = answer.head().header(CallerKind.APP.responseHeader()).isPresent();
+    boolean isKnown = answer.head().header(RequestGuard.NEXT_NONCE).isPresent();
     int lines = audit.written() - before;
     // An executed batch has a line for each operation, and only its envelope says how many it has.
     boolean isBatch =
         request.url().getPath().equals("/kms/batch") && answer.status() == PeerHttp.Head.OK;
-    if (isOfApp && isKnown && (isBatch ? lines < 1 : lines != 1)) {
+    boolean isOpening =
+        request.url().getPath().equals("/kms/channel") && answer.status() == PeerHttp.Head.OK;
+    if (isOfApp && isKnown && (isBatch ? lines < 1 : lines != (isOpening ? 0 : 1))) {
       throw new IllegalStateException(
           "an answer to an app has " + lines + " lines in the audit log");
     }

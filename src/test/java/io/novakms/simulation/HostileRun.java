@@ -2,6 +2,7 @@ package io.novakms.simulation;
 
 import io.novakms.simulation.KeylessMember.Disguise;
 import io.novakms.testing.TestSettings;
+import io.novakms.tool.ChannelUse;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -24,10 +25,16 @@ final class HostileRun {
 
   private final long seed;
   private final Chance chance;
+  private final ChannelUse channels;
   private final List<HostileFront> fronts = new ArrayList<>();
   private long results;
 
   HostileRun(long seed) {
+    this(seed, ChannelUse.OFF);
+  }
+
+  HostileRun(long seed, ChannelUse channels) {
+    this.channels = channels;
     this.seed = seed;
     this.chance = new Chance(seed).of("hostile");
   }
@@ -49,7 +56,7 @@ final class HostileRun {
         node.equipWith(tee -> isReleased ? tee.real().asRelease120() : tee.real());
         fronts.add(new HostileFront(node, nodes.network(), chance.of(node.name())));
       }
-      BoundCalls app = new BoundCalls(nodes, holders, chance.of("app"));
+      BoundCalls app = new BoundCalls(nodes, holders, chance.of("app"), channels);
       nodes.serving();
       awaitCaughtUp(nodes, holders);
       if (chance.once(0.7)) {

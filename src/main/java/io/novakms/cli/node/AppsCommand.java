@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import io.novakms.admin.AdminOperation;
 import io.novakms.cli.ExitCode;
 import io.novakms.cli.Output;
+import io.novakms.metrics.EnvelopeCallers;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -110,5 +111,16 @@ final class AppsCommand extends NodeSubcommand {
             minutes > 0
                 ? "Requests are those of the last " + minutes + " minutes."
                 : "This node is older than release 1.4.0, and does not count requests by app.");
+    List<String> withoutChannel =
+        usage.path("apps_without_channel").valueStream().map(JsonNode::asText).toList();
+    if (!withoutChannel.isEmpty()) {
+      output()
+          .line(
+              "Apps that called without a post-quantum channel in the last "
+                  + EnvelopeCallers.WINDOW.toHours()
+                  + " hours: "
+                  + String.join(", ", withoutChannel)
+                  + ".");
+    }
   }
 }

@@ -132,7 +132,7 @@ class AppDataCommandsTest {
 
     assertThat(run(node, "apps").ok().out().replaceAll(" +", " "))
         .containsSubsequence("3 active 1 ", " 10485760 0 0 0 -", "2 active 0 0 5000 2 0 1 600")
-        .contains("last 5 minutes");
+        .contains("last 5 minutes", "without a post-quantum channel in the last 25 hours: 2");
     assertThat(run(node, "apps", "--sort=requests", "--json").json().findValuesAsText("app_id"))
         .containsExactly("2", "3");
   }
