@@ -22,4 +22,6 @@ else
     --dir /opt/payara6/glassfish/domains/domain1 --dir /opt/wildfly "$@"
 fi
 # WildFly's client library uses sun.misc.Unsafe, about which Java 24 and newer would print four warnings.
-exec "$java" -Xmx256m -XX:TieredStopAtLevel=1 -Dsun.misc.unsafe.memory.access=allow -cp "$tools" "$program" "$@"
+# By default, Java's own warnings would go to standard output.
+exec "$java" -Xmx256m -XX:TieredStopAtLevel=1 -Dsun.misc.unsafe.memory.access=allow \
+  -Xlog:all=off:stdout -Xlog:all=warning:stderr -XX:+DisplayVMOutputToStderr -cp "$tools" "$program" "$@"

@@ -57,8 +57,9 @@ public final class Main {
   public static int run(Shell shell, String... args) {
     CommandLine line = commandLine(shell, args);
     int status = line.execute(withHyphens(line, args));
-    return StandardStreams.checked(
-        status, shell.out(), shell.err(), Products.isPrintedBy(line.getParseResult()));
+    boolean isProduct = Products.isPrintedBy(line.getParseResult());
+    status = StandardStreams.checked(status, shell.out(), shell.err(), isProduct);
+    return isProduct ? JavaWarnings.checked(status, shell.err()) : status;
   }
 
   /**

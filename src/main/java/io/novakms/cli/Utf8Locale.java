@@ -74,6 +74,7 @@ final class Utf8Locale {
     line.add(
         LauncherPipe.escaped(Path.of(System.getProperty("java.home"), "bin", "java").toString()));
     line.add("-D" + PARENT_PROPERTY + "=" + ProcessHandle.current().pid());
+    line.addAll(JavaWarnings.optionsOfChild());
     ProcessText.undecoded("cmdline").stream()
         .skip(1)
         .forEach(word -> line.add(LauncherPipe.escaped(reachable(word))));

@@ -23,6 +23,7 @@ import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The packaged command under cron, in containers, on full disks and with users' Java options. */
@@ -202,9 +203,60 @@ class LauncherIT {
   @ParameterizedTest
   @ValueSource(strings = {"JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS", "NOVA_KMS_JAVA_OPTIONS"})
   void collectorOfTheUserWins(String variable) {
-    launcher.with(variable, "-Xlog:gc -XX:+UseG1GC");
+    launcher.with(variable, "-Xlog:gc:file=gc.log -XX:+UseG1GC");
 
-    assertThat(launcher.run("nova-kms --version").ok()).contains("Using G1", "nova-kms 1.");
+    assertThat(launcher.run("nova-kms --version; cat gc.log").ok())
+        .contains("Using G1", "nova-kms 1.");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "JAVA_TOOL_OPTIONS, -XX:+PrintGCDetails",
+    "JDK_JAVA_OPTIONS, -verbose:gc",
+    "NOVA_KMS_JAVA_OPTIONS, -Xlog:gc"
+  })
+  void logOfJavaStaysOutOfTheResult(String variable, String options) {
+    launcher.with(variable, options);
+
+    assertThat(launcher.run("nova-kms derive db").ok())
+        .isEqualTo(reference.run("derive", "db").ok().out().strip());
+  }
+
+  @Test
+  void warningOfJavaGoesToStandardError() {
+    Result result = withLockedCounters("nova-kms derive db");
+
+    assertThat(result.ok()).isEqualTo(reference.run("derive", "db").ok().out().strip());
+    assertThat(result.err()).contains("locked by another process");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"C", "C.UTF-8"})
+  void jarFailsIfAWarningOfJavaPrecedesItsResult(String locale) {
+    launcher.with("LC_ALL", locale);
+
+    Result result = withLockedCounters(JAR + " derive db");
+
+    assertThat(result.out()).contains("locked by another process");
+    assertThat(result.status()).isEqualTo(74);
+    assertThat(result.err()).contains("java -Xlog:disable -Xlog:all=warning:stderr -jar");
+    assertThat(
+            withLockedCounters("java -Xlog:disable -Xlog:all=warning:stderr -jar $JAR derive db")
+                .ok())
+        .isEqualTo(reference.run("derive", "db").ok().out().strip());
+  }
+
+  /** Locks the file of the command's counters, as a JVM with its id in another container does. */
+  private Result withLockedCounters(String command) {
+    return launcher.run(
+        """
+        counters=/tmp/hsperfdata_$(id -un)
+        [ -d "$counters" ] || mkdir -m 755 "$counters"
+        export counters
+        trap 'rm -f "$counters/$(cat pid)"' EXIT
+        sh -c 'echo $$ > pid; exec 9> "$counters/$$"; flock 9; exec %s'
+        """
+            .formatted(command));
   }
 
   @Test
