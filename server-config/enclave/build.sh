@@ -9,6 +9,7 @@
 # capsule-cli asks for its images by the tag "latest", and prefers a local image to a download. This
 # script therefore moves those two local tags to the pinned images.
 set -eu
+case ${1:-} in -h | --help) sed -n '2,/^set /s/^# \{0,1\}//p' "$0" && exit ;; esac
 
 [ $# -le 1 ] || {
   echo "usage: build.sh [PINS]" >&2

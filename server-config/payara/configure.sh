@@ -18,6 +18,7 @@
 # must be running, and the instance stopped. Run this as the domain's user. If the domain has its own master
 # password, AS_ADMIN_PASSWORDFILE names asadmin's file with it.
 set -eu
+case ${1:-} in -h | --help) sed -n '2,/^set /s/^# \{0,1\}//p' "$0" && exit ;; esac
 
 here=$(cd "$(dirname "$0")" && pwd)
 . "$here/domain.sh"

@@ -13,6 +13,7 @@
 # and no port open to others. Do it again after an update of the server, the WAR or Java: what is out of
 # date does no harm, but costs time at each start.
 set -eu
+case ${1:-} in -h | --help) sed -n '2,/^set /s/^# \{0,1\}//p' "$0" && exit ;; esac
 
 fail() {
   echo "prepare-micro.sh: $*" >&2

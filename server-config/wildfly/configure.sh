@@ -13,6 +13,7 @@
 # The server must not be running. The commands are applied to a copy, which takes the place of the
 # configuration when all of them have succeeded.
 set -eu
+case ${1:-} in -h | --help) sed -n '2,/^set /s/^# \{0,1\}//p' "$0" && exit ;; esac
 
 here=$(cd "$(dirname "$0")" && pwd)
 . "$here/server.sh"

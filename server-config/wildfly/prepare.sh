@@ -12,6 +12,7 @@
 # of the configuration, with no node to reach and no port open to others. Do it again after an update of
 # the server, the WAR or Java: what is out of date does no harm, but costs time at each start.
 set -eu
+case ${1:-} in -h | --help) sed -n '2,/^set /s/^# \{0,1\}//p' "$0" && exit ;; esac
 
 here=$(cd "$(dirname "$0")" && pwd)
 . "$here/server.sh"

@@ -5,6 +5,7 @@
 #
 #   restore.sh WILDFLY [CONFIG]
 set -eu
+case ${1:-} in -h | --help) sed -n '2,/^set /s/^# \{0,1\}//p' "$0" && exit ;; esac
 
 here=$(cd "$(dirname "$0")" && pwd)
 . "$here/server.sh"

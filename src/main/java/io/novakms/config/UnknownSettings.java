@@ -18,6 +18,10 @@ final class UnknownSettings {
   /** What a server reads that the files of {@code server-config} have set up. */
   private static final Set<String> OF_SERVERS = Set.of("TLS_KEYSTORE_PASSWORD");
 
+  /** The passwords of people, which a server inherits if it starts from their shell. */
+  private static final Set<String> OF_COMMAND =
+      Set.of("KMS_OWNER_PASSWORD", "KMS_CUSTODIAN_PASSWORD", "KMS_JMX_PASSWORD");
+
   /** How many letters there are to each wrong one where a name is surely meant. */
   private static final int SURE = 5;
 
@@ -103,6 +107,11 @@ final class UnknownSettings {
   }
 
   private String warning(String name) {
+    if (OF_COMMAND.contains(name)) {
+      return name
+          + " is a password for the nova-kms command, and no node needs it; remove it from the"
+          + " server's environment";
+    }
     return name
         + " is not a setting of this node and has no effect"
         + nearest(capitals(name)).map(near -> "; did you mean " + near + "?").orElse("");

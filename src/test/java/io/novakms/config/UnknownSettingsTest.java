@@ -39,6 +39,15 @@ class UnknownSettingsTest {
   }
 
   @Test
+  void personsPasswordIsNotTakenForAMisspelledSetting() {
+    assertThat(warnings("KMS_OWNER_PASSWORD", "hidden"))
+        .singleElement()
+        .asString()
+        .contains("remove it from the server's environment")
+        .doesNotContain("KMS_KEYSTORE_PASSWORD", "hidden");
+  }
+
+  @Test
   void suggestsNothingWhereNothingIsNear() {
     assertThat(warnings("KMS_COLOUR", "blue"))
         .containsExactly("KMS_COLOUR is not a setting of this node and has no effect");

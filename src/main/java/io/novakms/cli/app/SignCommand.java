@@ -24,7 +24,7 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "sign",
     description = {
-      "Sign with one of an app's keys, for development.",
+      "Sign with one of an app's keys.",
       "Name exactly one thing to sign. A FILE of - is standard input."
     },
     footer = {
@@ -49,7 +49,10 @@ public final class SignCommand extends AppCommand {
   @Option(names = "--policy", paramLabel = "FILE", description = "The key's policy, in JSON.")
   private Path policy;
 
-  @Option(names = "--raw", description = "Write only the signature's bytes, as OpenSSL reads them.")
+  @Option(
+      names = "--raw",
+      description =
+          "Write only the signature's bytes. OpenSSL reads those of every algorithm but secp256k1, which has Ethereum's r, s and v.")
   private boolean isRaw;
 
   @Mixin private GenerationOption generation;

@@ -35,6 +35,12 @@ final class EventFilter {
   private Wallet wallet;
 
   @Option(
+      names = "--request",
+      paramLabel = "ID",
+      description = "Of the request with this id, which the caller's error shows.")
+  private String request;
+
+  @Option(
       names = "--name",
       paramLabel = "NAME",
       description =
@@ -68,7 +74,13 @@ final class EventFilter {
     return period().contains(event.time())
         && (app == null || fields.path("app_id").asText().equals(app.toString()))
         && (wallet == null || fields.path("wallet").asText().equals(wallet.address()))
+        && (request == null || event.field("request").filter(requestId()::equals).isPresent())
         && (name == null || names().matches(event));
+  }
+
+  /** Accepts the id as errors show it, too: {@code [request ID]}. */
+  private String requestId() {
+    return request.strip().replaceFirst("^\\[?request +", "").replaceFirst("]$", "");
   }
 
   /** Takes note of every event, for the {@link #advice}. */

@@ -15,6 +15,19 @@ final class HeadAge {
 
   private static final long NANOS_PER_MS = 1_000_000;
 
+  private static final String BY_WALL_CLOCK =
+      "this node's clock is ahead, or "
+          + JsonRpc.NAME
+          + " stands still: its newest block is %s s old by this node's clock, and"
+          + " CHAIN_MAX_AGE_SECONDS is %s. Check the clock (NTP). If it is right, the provider has"
+          + " stalled, or the chain makes no empty blocks";
+
+  private static final String BY_MONOTONIC_CLOCK =
+      JsonRpc.NAME
+          + " stands still: its newest block is %s s old by the monotonic clock, and"
+          + " CHAIN_MAX_AGE_SECONDS is %s; the provider has stalled, or the chain makes no empty"
+          + " blocks";
+
   private final Duration maxAge;
   private final Clock clock;
   private final Ticker ticker;
@@ -63,29 +76,20 @@ final class HeadAge {
     if (maxAge.isZero()) {
       return;
     }
-    require(Duration.between(head.timestamp(), clock.instant()), "this node's clock");
+    require(Duration.between(head.timestamp(), clock.instant()), BY_WALL_CLOCK);
     long now = ticker.nanos();
     if (freshest != null) {
       long ageMs = freshest.chainMsAt(now) - head.timestamp().toEpochMilli();
-      require(Duration.ofMillis(ageMs), "the monotonic clock");
+      require(Duration.ofMillis(ageMs), BY_MONOTONIC_CLOCK);
     }
     if (head.equals(latest)) {
-      require(Duration.ofNanos(now - latestSinceNanos), "the monotonic clock");
+      require(Duration.ofNanos(now - latestSinceNanos), BY_MONOTONIC_CLOCK);
     }
   }
 
-  private void require(Duration age, String measuredBy) {
+  private void require(Duration age, String message) {
     if (age.compareTo(maxAge) > 0) {
-      throw new ChainException(
-          JsonRpc.NAME
-              + " stands still: its newest block is "
-              + age.toSeconds()
-              + " s old by "
-              + measuredBy
-              + ", and CHAIN_MAX_AGE_SECONDS is "
-              + maxAge.toSeconds()
-              + "; the provider has stalled, or the chain makes no empty blocks",
-          null);
+      throw new ChainException(message.formatted(age.toSeconds(), maxAge.toSeconds()), null);
     }
   }
 }

@@ -284,6 +284,15 @@ class AuditCommandTest {
     }
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"9f0c", " 9f0c ", "[request 9f0c]"})
+  void selectsTheEventsOfOneRequest(String typed) {
+    String wanted = with(2, "request", "9f0c");
+    String log = event(1, 0) + wanted + with(3, "request", "9f0c1");
+
+    assertThat(audit(log, "--request", typed).ok().out()).isEqualTo(wanted);
+  }
+
   private static Result audit(String log, Object... options) {
     return new TestShell()
         .piping(log)

@@ -29,6 +29,15 @@ class HeadAgeTest {
           ticker);
 
   @Test
+  void blockThatOnlyTheWallClockFindsOldPointsToThatClock() {
+    wall = START.plus(Duration.ofHours(1));
+
+    assertThatThrownBy(() -> read(1, START))
+        .hasMessageStartingWith("this node's clock is ahead, or")
+        .hasMessageContaining("Check the clock");
+  }
+
+  @Test
   void stoppedChainIsNoticedWhileTheWallClockStandsStill() {
     read(1, START);
     ticker.advance(MAX_AGE);
