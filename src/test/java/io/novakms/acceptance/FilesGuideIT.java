@@ -88,6 +88,13 @@ class FilesGuideIT {
   }
 
   @Test
+  void dumpForThePostQuantumRecipientOpensWithTheCluster() {
+    assertThat(directory.resolve("offline.pub")).content().startsWith("age1pq1");
+
+    asApp(0).run("age -d -j nova-kms dump.age | cmp - model").ok();
+  }
+
+  @Test
   void anotherAppDoesNotMatch() {
     Result result = asApp(1).run("age -d -j nova-kms dump.age");
 
@@ -123,10 +130,17 @@ class FilesGuideIT {
   /** Unlike age 1.3, rage tries the identities in the order given. */
   @Test
   void outageDoesNotHideALaterOfflineIdentity() {
+    asApp(0)
+        .run(
+            """
+            age-keygen -o classic.key
+            age -e -j nova-kms -r "$(age-keygen -y classic.key)" -o classic.age model
+            """)
+        .ok();
     String script =
         """
         echo AGE-PLUGIN-NOVA-KMS-1HJ7MET > cluster.key
-        rage -d -i cluster.key -i offline.key dump.age | cmp - model
+        rage -d -i cluster.key -i classic.key classic.age | cmp - model
         """;
 
     Result result = duringAnOutage().run(script);

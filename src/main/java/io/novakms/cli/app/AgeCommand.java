@@ -31,9 +31,16 @@ public final class AgeCommand {
     @Option(names = "--erasable-key", paramLabel = "NAME", description = "Also require this key.")
     private Optional<String> erasableKey = Optional.empty();
 
+    @Option(
+        names = "--post-quantum",
+        description =
+            "Require a channel to the node, so that age accepts this recipient beside keys from age-keygen -pq.")
+    private boolean isPostQuantum;
+
     @Override
     protected ExitCode run() {
-      String recipient = AgeRecipient.encode(erasableKey.map(ErasableKey::new));
+      String recipient =
+          new AgeRecipient(erasableKey.map(ErasableKey::new), isPostQuantum).encode();
       output().result(Output.object().put("recipient", recipient), () -> output().line(recipient));
       return ExitCode.OK;
     }

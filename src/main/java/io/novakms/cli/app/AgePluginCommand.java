@@ -32,6 +32,10 @@ import picocli.CommandLine.Parameters;
 @Command(name = "plugin", hidden = true, footer = "  nova-kms age plugin identity-v1")
 final class AgePluginCommand extends AppCommand {
   private static final String TYPE = "nova-kms";
+
+  /** The type of a post-quantum recipient's stanzas, so that decrypting also requires a channel. */
+  private static final String POST_QUANTUM_TYPE = "nova-kms-pq";
+
   private static final String ASSOCIATED_DATA = "nova-kms/age/v1";
   private static final int WRAPPED_KEY_BYTES = 70;
 
@@ -44,11 +48,13 @@ final class AgePluginCommand extends AppCommand {
       description = "Write to this pipe, because Java itself may log to standard output.")
   private Optional<Path> pipe = Optional.empty();
 
-  private final Set<Optional<ErasableKey>> recipients = new LinkedHashSet<>();
+  private final Set<AgeRecipient> recipients = new LinkedHashSet<>();
   private final List<byte[]> fileKeys = new ArrayList<>();
   private final Map<String, List<WrappedKey>> files = new LinkedHashMap<>();
   private AgeConnection age;
   private boolean hasOtherRecipients;
+  private boolean hasPostQuantumStanza;
+  private boolean acceptsLabels;
 
   private record WrappedKey(Optional<ErasableKey> erasable, byte[] ciphertext) {}
 
@@ -62,12 +68,17 @@ final class AgePluginCommand extends AppCommand {
         case "recipient-v1 add-identity", "identity-v1 add-identity" -> {
           require(
               argument.equals(AgeCommand.IDENTITY), "the identity must be " + AgeCommand.IDENTITY);
-          recipients.add(Optional.empty());
+          recipients.add(AgeRecipient.PLAIN);
         }
         case "recipient-v1 wrap-file-key" -> fileKeys.add(command.body());
+        case "recipient-v1 extension-labels" -> acceptsLabels = true;
         case "identity-v1 recipient-stanza" -> addIfOurs(command.arguments(), command.body());
         default -> {} // The protocol requires that unknown commands are ignored.
       }
+    }
+    if (isForPostQuantumRecipient() && !recipients.stream().allMatch(AgeRecipient::isPostQuantum)) {
+      throw new ToolException(
+          "A file is post-quantum only if all of its recipients are. Print each with 'nova-kms age recipient --post-quantum'");
     }
     // A file for other recipients must open without a cluster.
     if (!fileKeys.isEmpty() || !files.isEmpty()) {
@@ -93,6 +104,15 @@ final class AgePluginCommand extends AppCommand {
     }
   }
 
+  private boolean isForPostQuantumRecipient() {
+    return recipients.stream().anyMatch(AgeRecipient::isPostQuantum);
+  }
+
+  @Override
+  boolean requiresChannel() {
+    return hasPostQuantumStanza || isForPostQuantumRecipient();
+  }
+
   @Override
   void run(ClusterCaller nodes) {
     AppCipher cipher = new AppCipher(nodes, Optional.empty());
@@ -115,10 +135,12 @@ final class AgePluginCommand extends AppCommand {
 
   /** The arguments are the file's index, the stanza's type, and any erasable key's name. */
   private void addIfOurs(List<String> arguments, byte[] body) {
-    if (arguments.indexOf(TYPE) != 1) {
+    boolean isPostQuantum = arguments.indexOf(POST_QUANTUM_TYPE) == 1;
+    if (!isPostQuantum && arguments.indexOf(TYPE) != 1) {
       hasOtherRecipients = true;
       return;
     }
+    hasPostQuantumStanza |= isPostQuantum;
     boolean isValid =
         CiphertextHeader.of(body)
             .filter(header -> header.format() == 2 && body.length == WRAPPED_KEY_BYTES)
@@ -134,15 +156,20 @@ final class AgePluginCommand extends AppCommand {
   private void wrap(AppCipher cipher) {
     Map<String, byte[]> stanzas = new LinkedHashMap<>();
     for (int file = 0; file < fileKeys.size(); file++) {
-      for (Optional<ErasableKey> key : recipients) {
+      for (AgeRecipient recipient : recipients) {
+        Optional<ErasableKey> key = recipient.erasable();
+        String type = recipient.isPostQuantum() ? POST_QUANTUM_TYPE : TYPE;
         String name =
             key.map(one -> " " + AgeConnection.encode(one.name().getBytes(UTF_8))).orElse("");
         byte[] wrapped = cipher.encrypt(fileKeys.get(file), ASSOCIATED_DATA, key);
-        stanzas.put("recipient-stanza " + file + " " + TYPE + name, wrapped);
+        stanzas.put("recipient-stanza " + file + " " + type + name, wrapped);
       }
     }
     if (cipher.nodes().isDevelopment()) {
       age.send("msg", AppCipher.DEVELOPMENT_WARNING.getBytes(UTF_8));
+    }
+    if (acceptsLabels && isForPostQuantumRecipient()) {
+      age.send("labels postquantum", new byte[0]);
     }
     stanzas.forEach(age::send);
   }

@@ -6,8 +6,17 @@ import io.novakms.tool.ToolException;
 import java.util.Arrays;
 import java.util.Optional;
 
-/** Writes and reads the plugin's recipients, in Bech32 (BIP 173) without its length limit. */
-final class AgeRecipient {
+/**
+ * A recipient of the plugin, which means the calling app. Its text is in Bech32 (BIP 173) without
+ * the length limit.
+ *
+ * @param erasable a key that is also required
+ * @param isPostQuantum whether the app's key may be fetched only through a channel
+ */
+record AgeRecipient(Optional<ErasableKey> erasable, boolean isPostQuantum) {
+  /** The recipient that the plugin's identity stands for. */
+  static final AgeRecipient PLAIN = new AgeRecipient(Optional.empty(), false);
+
   private static final String PREFIX = "age1nova-kms";
   private static final String ALPHABET = "qpzry9x8gf2tvdw0s3jn54khce6mua7l";
   private static final int[] GENERATOR = {
@@ -16,28 +25,34 @@ final class AgeRecipient {
   private static final int CHECKSUM_DIGITS = 6;
   private static final char ERASABLE = 1;
 
-  private AgeRecipient() {}
+  /** Precedes the data of an ordinary recipient. Earlier releases refuse it. */
+  private static final char POST_QUANTUM = 2;
 
-  /** Returns the recipient that means the calling app, with an erasable key if one is given. */
-  static String encode(Optional<ErasableKey> key) {
-    return bech32(key.map(named -> ERASABLE + named.name()).orElse("").getBytes(UTF_8));
+  /** Returns the text that age takes. */
+  String encode() {
+    String key = erasable.map(named -> ERASABLE + named.name()).orElse("");
+    return bech32((isPostQuantum ? POST_QUANTUM + key : key).getBytes(UTF_8));
   }
 
-  /** Returns the erasable key that a recipient names, or throws if the recipient is invalid. */
-  static Optional<ErasableKey> decode(String recipient) {
+  /** Parses a recipient, or throws a {@link ToolException} if it is invalid. */
+  static AgeRecipient decode(String recipient) {
     int[] digits = recipient.chars().skip(PREFIX.length() + 1).map(ALPHABET::indexOf).toArray();
     byte[] data = new byte[Math.max(0, digits.length - CHECKSUM_DIGITS) * 5 / 8];
     for (int bit = 0; bit < data.length * 8; bit++) {
       data[bit / 8] |= (byte) ((digits[bit / 5] >> (4 - bit % 5) & 1) << (7 - bit % 8));
     }
+    boolean isPostQuantum = data.length > 0 && data[0] == POST_QUANTUM;
+    byte[] key = Arrays.copyOfRange(data, isPostQuantum ? 1 : 0, data.length);
     // Encoding again checks the prefix, the alphabet, the padding and the checksum.
-    if (!bech32(data).equals(recipient) || data.length > 0 && data[0] != ERASABLE) {
+    if (!bech32(data).equals(recipient) || key.length > 0 && key[0] != ERASABLE) {
       throw new ToolException(
           "The recipient is mistyped or from a newer release. See 'nova-kms age recipient'");
     }
-    return data.length == 0
-        ? Optional.empty()
-        : Optional.of(ErasableKey.decode(Arrays.copyOfRange(data, 1, data.length)));
+    return new AgeRecipient(
+        key.length == 0
+            ? Optional.empty()
+            : Optional.of(ErasableKey.decode(Arrays.copyOfRange(key, 1, key.length))),
+        isPostQuantum);
   }
 
   static String bech32(byte[] data) {

@@ -47,6 +47,11 @@ abstract class AppCommand extends Subcommand {
   /** Does the work. A failure is an exception. */
   abstract void run(ClusterCaller nodes);
 
+  /** Returns whether the work must not fall back to envelopes, whatever the settings allow. */
+  boolean requiresChannel() {
+    return false;
+  }
+
   @Override
   protected ExitCode run() {
     callCluster();
@@ -66,6 +71,9 @@ abstract class AppCommand extends Subcommand {
     CryptoProviders crypto = CryptoProviders.available();
     CallerKeys caller = new CallerKeys(new AppKeyFiles(directory).read(crypto), crypto);
     try (ClusterNodes nodes = new ClusterNodes(cluster, pin.of(cluster))) {
+      if (requiresChannel()) {
+        nodes.requireChannels();
+      }
       run(
           nodes
               .asApp(caller)

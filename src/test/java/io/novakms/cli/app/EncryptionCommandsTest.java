@@ -11,12 +11,15 @@ import io.novakms.cli.TestShell.Result;
 import io.novakms.dev.DevCluster;
 import io.novakms.dev.DevSetup;
 import io.novakms.devnet.FreePorts;
+import io.novakms.testing.TlsEnd;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Base64;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -166,6 +169,57 @@ class EncryptionCommandsTest {
   }
 
   @Test
+  void onlyThePostQuantumRecipientHasTheLabel() {
+    String labels = "-> extension-labels\n\n";
+
+    assertThat(wrapping(postQuantum() + labels).ok().out()).contains("-> labels postquantum\n\n");
+    assertThat(wrapping(postQuantum()).ok().out()).doesNotContain("-> labels");
+    assertThat(wrapping(IDENTITY + labels).ok().out()).doesNotContain("-> labels");
+    assertFails(wrapping(postQuantum() + IDENTITY + labels), 2, "all of its recipients");
+  }
+
+  @Test
+  void postQuantumRecipientCanRequireAnErasableKey() {
+    store("third", LIVE);
+    String stanza = wrap(postQuantum("--erasable-key", "third"));
+    assertThat(unwrap(app(0), stanza).ok().out()).contains(FILE_KEY);
+
+    store("third", "\0");
+
+    assertThat(unwrap(app(0), stanza).out()).doesNotContain("file-key");
+  }
+
+  @Test
+  void postQuantumFileIsNeitherWrittenNorReadThroughAFrontThatHidesChannels() {
+    String stanza = wrap(postQuantum());
+    List<String> requests = new CopyOnWriteArrayList<>();
+    try (TlsEnd front = new TlsEnd(cluster.url())) {
+      front.does(
+          (node, request) -> {
+            requests.add(request.target());
+            TlsEnd.Told truth = node.ask(request);
+            return truth.saying(truth.status(), truth.body().replace("\"channels\"", "\"hidden\""));
+          });
+      NodeAddress address =
+          new NodeAddress(front.url(), cluster.node().wallet(), cluster.node().publicKey());
+      TestShell shell = DevApps.appShellFor(cluster, List.of(address), directory);
+
+      Result written =
+          plugin(shell, "recipient-v1", postQuantum() + "-> wrap-file-key\n" + FILE_KEY + "\n");
+      Result read = unwrap(shell, stanza);
+
+      assertThat(List.of(written, read))
+          .allSatisfy(
+              result -> {
+                assertThat(result.err()).contains("a post-quantum channel is required");
+                assertThat(result.out()).isEmpty();
+              });
+      assertThat(requests).noneMatch(target -> target.startsWith("/kms/"));
+      assertThat(unwrap(shell, wrap(IDENTITY)).ok().out()).contains(FILE_KEY);
+    }
+  }
+
+  @Test
   void ignoresUnknownCommandsAndStanzasWithoutACluster() {
     assertThat(
             unwrap(new TestShell(), "-> grease x\nAA\n-> recipient-stanza 0 X25519 nova-kms\n\n")
@@ -197,6 +251,13 @@ class EncryptionCommandsTest {
     return "-> add-recipient "
         + app(0).run("age", "recipient", "--erasable-key", name).out()
         + "\n";
+  }
+
+  private static String postQuantum(String... options) {
+    Object[] words =
+        Stream.concat(Stream.of("age", "recipient", "--post-quantum"), Stream.of(options))
+            .toArray();
+    return "-> add-recipient " + new TestShell().run(words).ok().out() + "\n";
   }
 
   private static String wrap(String recipients) {
