@@ -33,6 +33,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
+import java.util.function.Function;
 import javax.crypto.Cipher;
 import javax.crypto.EncryptedPrivateKeyInfo;
 import javax.crypto.SecretKeyFactory;
@@ -75,9 +76,33 @@ final class Custodians {
 
   /** Makes their keys; returns what {@code KMS_CUSTODIANS} has to be. */
   String makeKeys() {
+    return makeKeys(name -> List.of());
+  }
+
+  /** Makes keys for nodes before release 1.11.0. */
+  String makeFormerKeys() {
+    return makeKeys(name -> List.of("--for-older-nodes"));
+  }
+
+  /** Adds a hybrid key to each former key. */
+  String extendKeys() {
+    return makeKeys(
+        name -> {
+          try {
+            Path former = Files.move(key(name), key(name + "-former"));
+            return List.of("--extend", former.toString());
+          } catch (IOException e) {
+            throw new UncheckedIOException(e);
+          }
+        });
+  }
+
+  private String makeKeys(Function<String, List<String>> options) {
     List<String> lines = new ArrayList<>();
     for (String name : NAMES) {
-      Given made = tool("new-key", name, key(name).toString());
+      List<String> words = new ArrayList<>(List.of("new-key", name, key(name).toString()));
+      words.addAll(options.apply(name));
+      Given made = tool(words.toArray(String[]::new));
       if (!made.taken()) {
         throw new DevnetException("the custodian's tool makes no key: " + made.reported());
       }

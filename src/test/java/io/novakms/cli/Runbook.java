@@ -24,7 +24,7 @@ final class Runbook {
   private static final Pattern BLOCK = Pattern.compile("(?s)```sh\n(.*?) *```");
   private static final Pattern ASSIGNMENT = Pattern.compile("(\\w+)=\\$\\((.*)\\)");
   private static final Pattern FILE =
-      Pattern.compile(".*\\.(json|key|pem|backup)|shop(-.)?|temporary");
+      Pattern.compile(".*\\.(json|key|pem|backup|txt)|shop(-.)?|temporary");
 
   private final String page;
   private final TestShell shell;

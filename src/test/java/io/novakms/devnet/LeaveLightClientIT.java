@@ -95,7 +95,7 @@ class LeaveLightClientIT {
     Custodians custodians = new Custodians(directory.resolve("custodians"), cluster.devnet());
     Map<String, String> arguments =
         new HashMap<>(
-            Map.of("KMS_CUSTODIANS", custodians.makeKeys(), "KMS_CUSTODY_THRESHOLD", "2"));
+            Map.of("KMS_CUSTODIANS", custodians.makeFormerKeys(), "KMS_CUSTODY_THRESHOLD", "2"));
     Image old = new Image(former, FORMER, Map.copyOf(arguments));
     startMembers(old, number -> cluster.plan("old-" + number, old));
     List<DevnetNode> stranded = List.copyOf(members);

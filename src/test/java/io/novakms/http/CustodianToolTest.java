@@ -7,7 +7,11 @@ import io.novakms.attestation.OriginRecord;
 import io.novakms.attestation.OriginStatement;
 import io.novakms.caller.HostileFront;
 import io.novakms.cli.TestShell;
+import io.novakms.config.KmsConfig;
+import io.novakms.crypto.CryptoProviders;
+import io.novakms.crypto.Hpke;
 import io.novakms.crypto.MasterSecret;
+import io.novakms.crypto.P384;
 import io.novakms.custodian.CustodianTool;
 import io.novakms.dev.capsule.AttestationAuthority;
 import io.novakms.dev.capsule.CapsuleAttestation;
@@ -22,9 +26,13 @@ import io.novakms.registry.MemoryRegistry;
 import io.novakms.registry.ScriptedProvider;
 import io.novakms.registry.Structs;
 import io.novakms.secret.TestSecrets;
+import io.novakms.secret.custody.CustodianKey;
 import io.novakms.secret.custody.CustodyFile;
+import io.novakms.secret.custody.CustodyFileMaker;
+import io.novakms.secret.custody.CustodyFiles;
 import io.novakms.secret.custody.CustodyOrigins;
 import io.novakms.secret.custody.Purpose;
+import io.novakms.secret.custody.ShareKey;
 import io.novakms.testing.ControlTool;
 import io.novakms.testing.ManualTime;
 import io.novakms.testing.TestOrigins;
@@ -33,6 +41,7 @@ import io.novakms.testing.TlsEnd;
 import java.io.IOException;
 import java.io.StringWriter;
 import java.io.UncheckedIOException;
+import java.math.BigInteger;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -44,6 +53,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.bouncycastle.asn1.pkcs.PrivateKeyInfo;
 import org.bouncycastle.jce.provider.BouncyCastleProvider;
 import org.bouncycastle.openssl.PEMParser;
@@ -61,12 +71,15 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The custodian's tool, against a node over HTTP and a chain over JSON-RPC. */
 @Tag("ci")
 class CustodianToolTest extends ServedNode {
   private static final String PASSWORD = "correct horse battery";
 
+  private static final CryptoProviders CRYPTO = CryptoProviders.available();
   private static final EnclaveImage IMAGE = EnclaveImage.named("image");
 
   private static final AttestationAuthority ORIGINS = AttestationAuthority.create();
@@ -359,21 +372,7 @@ class CustodianToolTest extends ServedNode {
   @Test
   void firstShareBringsBackTheOriginRecordsOfAllGenerations() throws IOException {
     CustodyFile custody = node.custody.requireFile();
-    List<OriginRecord> records = new ArrayList<>();
-    Optional<SecretHash> hash = Optional.of(node.secret.hash());
-    for (int generation = MasterSecret.MAX_GENERATION; generation >= 0; generation--) {
-      Optional<SecretHash> previous =
-          Optional.of(generation).filter(n -> n > 0).map(n -> TestSecrets.secret(100 + n).hash());
-      OriginStatement statement =
-          new OriginStatement(
-              custody.cluster().chainId(),
-              custody.cluster().kmsRegistry(),
-              hash.orElseThrow(),
-              generation,
-              previous);
-      records.add(TestOrigins.record(ORIGINS, IMAGE, statement));
-      hash = previous;
-    }
+    List<OriginRecord> records = recordsOfAllGenerations(custody);
     Files.write(file, CustodyOrigins.copyOf(custody, records));
     node.custody.missing(node.secret.hash());
 
@@ -452,6 +451,109 @@ class CustodianToolTest extends ServedNode {
       }
     }
     assertThat(seen).containsExactlyInAnyOrder(0, 1, 2);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"404, has no hybrid key", "503, with status 503", "200, did not sign its key"})
+  void frontThatWithholdsOrReplacesTheHybridKeyGetsNoShare(int status, String why) {
+    String other = new ShareKey(CustodyFiles.tee(), CRYPTO).receiver().toJson().toString();
+    try (TlsEnd front = frontThatAnswersForTheKey(status, other)) {
+      url = front.url().toString();
+
+      assertNothingIsSent(why);
+    }
+  }
+
+  @Test
+  void formerFileIsGivenInTheFormerFormOnlyToANodeWithoutAHybridKey() throws IOException {
+    List<Custodian> former =
+        Stream.of(anna, ben)
+            .map(Custodian::parse)
+            .map(one -> new Custodian(one.name(), one.publicKey()))
+            .toList();
+    Files.write(file, fileFor(former, node.secret.secret()).bytes());
+    node.custody.missing(node.secret.hash());
+
+    assertThat(run(0, "check", file.toString(), "--key", path("ben.pem")))
+        .contains("does not use your hybrid key");
+    assertThat(give(0, "anna")).contains("sealing    hybrid");
+    try (TlsEnd front = frontThatAnswersForTheKey(404, "{}")) {
+      url = front.url().toString();
+
+      assertThat(give(0, "ben")).contains("P-384 only, because", "has the master secret again");
+    }
+  }
+
+  @Test
+  void largestFileRecoversANodeWithAllGenerationsAndOriginRecords() throws IOException {
+    List<Custodian> all = new ArrayList<>(List.of(Custodian.parse(anna), Custodian.parse(ben)));
+    while (all.size() < CustodyFile.MAX_ENTRIES) {
+      CustodianKey key =
+          new CustodianKey(
+              new P384(CRYPTO).generate(), Optional.of(new Hpke(CRYPTO).generate()), CRYPTO);
+      all.add(key.named("c".repeat(62) + all.size()));
+    }
+    MasterSecret secret = MasterSecret.of(Hex.decode("5e".repeat(64 * MasterSecret.BYTES)));
+    CustodyFile largest = fileFor(all, secret);
+    List<OriginRecord> records = recordsOfAllGenerations(largest);
+    Files.write(file, CustodyOrigins.copyOf(largest, records));
+    registry.answer(registry.kms.masterSecretHash(), secret.hash().toString());
+    node.custody.missing(secret.hash());
+
+    give(0, "anna");
+
+    assertThat(give(0, "ben")).contains("generation 63", "the node has the master secret again");
+    assertThat(node.graph.origins().from(secret.hash())).isEqualTo(records);
+    assertThat(largest.bytes()).hasSizeLessThan(CustodyFile.MAX_BYTES);
+  }
+
+  @Test
+  void keyThatIsAlreadyHybridIsNotExtended() {
+    assertThat(run(2, "new-key", "anna", path("again.pem"), "--extend", path("anna.pem")))
+        .contains("already has a hybrid key");
+    assertThat(keyOf("again")).doesNotExist();
+  }
+
+  private static List<OriginRecord> recordsOfAllGenerations(CustodyFile custody) {
+    List<OriginRecord> records = new ArrayList<>();
+    Optional<SecretHash> hash = Optional.of(custody.cluster().secretHash());
+    for (int generation = MasterSecret.MAX_GENERATION; generation >= 0; generation--) {
+      Optional<SecretHash> previous =
+          Optional.of(generation).filter(n -> n > 0).map(n -> TestSecrets.secret(100 + n).hash());
+      OriginStatement statement =
+          new OriginStatement(
+              custody.cluster().chainId(),
+              custody.cluster().kmsRegistry(),
+              hash.orElseThrow(),
+              generation,
+              previous);
+      records.add(TestOrigins.record(ORIGINS, IMAGE, statement));
+      hash = previous;
+    }
+    return records;
+  }
+
+  private CustodyFile fileFor(List<Custodian> custodians, MasterSecret secret) {
+    BigInteger chainId = node.custody.requireFile().cluster().chainId();
+    return new CustodyFileMaker(
+            new KmsConfig.Custody(custodians, 2),
+            List.of(),
+            node.config.chain(),
+            () -> chainId,
+            node.tee,
+            CRYPTO,
+            time)
+        .make(secret);
+  }
+
+  private TlsEnd frontThatAnswersForTheKey(int status, String body) {
+    TlsEnd front = new TlsEnd(http.base());
+    front.does(
+        (real, asked) ->
+            asked.target().equals("/custody/key")
+                ? real.ask(asked).saying(status, body)
+                : real.ask(asked));
+    return front;
   }
 
   private static boolean isShare(TlsEnd.Asked asked) {

@@ -51,6 +51,7 @@ class SecretBootstrapTest {
   private final Map<Wallet, PeerStatus> statuses = new HashMap<>();
   @TempDir private Path data;
   private boolean isInterrupted;
+  private Optional<String> whyNoCustody = Optional.empty();
   private SecretContinuity continuity;
   private SecretBootstrap bootstrap;
 
@@ -59,6 +60,15 @@ class SecretBootstrapTest {
     statuses.put(SECOND, says(SecretState.UNINITIALIZED));
     statuses.put(THIRD, says(SecretState.UNINITIALIZED));
     start(TestSettings.FOLLOWS_CHAIN);
+  }
+
+  @Test
+  void noSecretIsGeneratedThatCustodiansCouldNotRecover() throws IOException {
+    whyNoCustody = Optional.of("anna has a former key");
+    start(TestSettings.FOLLOWS_CHAIN);
+
+    assertThat(advance()).isEqualTo(Reason.AWAITING_BOOTSTRAP);
+    assertThat(holder.secret()).isEmpty();
   }
 
   @Test
@@ -208,7 +218,7 @@ class SecretBootstrapTest {
             continuity,
             this::search,
             TestHandovers.off().origins(),
-            Optional.empty(),
+            whyNoCustody,
             time);
   }
 

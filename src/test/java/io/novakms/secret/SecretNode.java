@@ -71,6 +71,9 @@ public final class SecretNode {
 
   public Function<Wallet, Optional<String>> whyUnpayable = payer -> Optional.empty();
 
+  /** What it reports before a rotation. A node of release 1.10.0 reports nothing. */
+  public Optional<HybridStanding> hybrid = Optional.of(new HybridStanding(false, List.of()));
+
   /** How many of the next requested ticks end before they check the secret. */
   public int failingTicks;
 
@@ -133,7 +136,11 @@ public final class SecretNode {
     ticks = new RotationTicks(candidates, () -> wallet, this::requestedTick, scheduler, time);
     member =
         new RotationMember(
-            candidates, ticks, fetch, custody, () -> new HybridStanding(false, List.of()));
+            candidates,
+            ticks,
+            fetch,
+            custody,
+            () -> hybrid.orElse(new HybridStanding(false, List.of())));
     MemberPoll poll =
         new MemberPoll(member, transport, handovers::excludes, scheduler, time, REQUEST_TIME);
     OriginRecords origins = handovers.origins();
@@ -228,7 +235,8 @@ public final class SecretNode {
 
   private JsonNode handle(Wallet caller, ObjectNode body) {
     if (body.path("type").asText().equals(RotationRequest.TYPE)) {
-      return member.answer(served(), caller, RotationRequest.of(body)).toJson();
+      ObjectNode response = member.answer(served(), caller, RotationRequest.of(body)).toJson();
+      return hybrid.isPresent() ? response : response.without("post_quantum");
     }
     // The wallets of these nodes have no keys, so none could sign a hybrid key.
     body.remove(List.of("hybrid_pubkey", "hybrid_signature"));

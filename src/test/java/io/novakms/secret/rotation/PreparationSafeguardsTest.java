@@ -5,11 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.novakms.config.KmsConfig;
 import io.novakms.crypto.CryptoProviders;
 import io.novakms.crypto.MasterSecret;
 import io.novakms.dev.capsule.AttestationAuthority;
 import io.novakms.dev.capsule.EnclaveImage;
 import io.novakms.message.CandidateState;
+import io.novakms.message.HybridStanding;
+import io.novakms.model.AppId;
 import io.novakms.model.KmsException.Kind;
 import io.novakms.model.SecretHash;
 import io.novakms.model.Wallet;
@@ -26,6 +29,7 @@ import io.novakms.testing.RotatedSecrets;
 import io.novakms.testing.TestCustodians;
 import io.novakms.testing.TestEnclave;
 import io.novakms.testing.TestHandovers;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -39,6 +43,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** The conditions of an operator's steps. Each test breaks one in a cluster that could rotate. */
 class PreparationSafeguardsTest {
   private static final SecretHash OLD = RotatedSecrets.of(1).hash();
+  private static final KmsConfig.Custody FORMER_KEYS = new TestCustodians().twoOfThree();
   private static final AttestationAuthority NITRO = AttestationAuthority.create();
   private static final EnclaveImage IMAGE = EnclaveImage.named("current");
 
@@ -61,6 +66,45 @@ class PreparationSafeguardsTest {
     first.rotations.confirm(candidate);
     assertThat(first.rotations.check().commitProblems()).isEmpty();
     assertThat(first.rotations.check().prepared()).contains(candidate);
+  }
+
+  @Test
+  void olderMemberIsNamedAndPreventsARotationOnlyUnderRequire() {
+    String exposure = second.wallet + " would receive the new generation under P-384 alone";
+    second.hybrid = Optional.empty();
+    assertThat(first.rotations.check().exposures()).anyMatch(text -> text.contains(exposure));
+    assertThat(first.rotations.check().problems()).isEmpty();
+
+    first.hybrid = Optional.of(new HybridStanding(true, List.of()));
+
+    assertRefused(first.rotations::prepare, exposure);
+  }
+
+  @Test
+  void appThatCalledAnyMemberWithoutAChannelIsNamedOnce() {
+    first.hybrid = Optional.of(new HybridStanding(true, List.of(AppId.of(7))));
+    second.hybrid = Optional.of(new HybridStanding(true, List.of(AppId.of(7), AppId.of(8))));
+
+    RotationCheck check = first.rotations.check();
+
+    assertThat(check.exposures())
+        .map(text -> text.substring(0, 5))
+        .containsExactly("app 7", "app 8");
+    assertThat(check.problems()).isEmpty();
+  }
+
+  @Test
+  void requiringMemberRefusesARotationForFormerCustodianKeys() {
+    for (SecretNode node : List.of(first, second)) {
+      node.custodians = FORMER_KEYS;
+      node.restart();
+      node.tick();
+    }
+    assertThat(first.rotations.check().problems()).isEmpty();
+
+    second.hybrid = Optional.of(new HybridStanding(true, List.of()));
+
+    assertRefused(first.rotations::prepare, second.wallet + " has KMS_POST_QUANTUM=require");
   }
 
   @Test
