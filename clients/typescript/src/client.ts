@@ -1,4 +1,5 @@
 import { kmsAccount, type SweepingAccount } from './account.js';
+import type { Algorithm, MlDsa } from './algorithms.js';
 import { Batches } from './batches.js';
 import { usage } from './budgets.js';
 import { Deadline, DefaultDeadline, Session } from './deadline.js';
@@ -8,9 +9,10 @@ import { pinOf, type Environment } from './environment.js';
 import { ErasableKeys } from './erasable.js';
 import { NovaKmsError, UnexpectedKey } from './errors.js';
 import { checksummed, fromHex, prefixed, readAddress, type Hex } from './ethereum.js';
+import { signFile, type FileSource } from './files.js';
 import { readGeneration } from './generations.js';
 import { readText } from './json.js';
-import { jwtSigner, type JwtSigner } from './jwt.js';
+import { jwtSigner, type Jwk, type JwtSigner, type MlDsaJwk } from './jwt.js';
 import { CAPSULE_URL } from './keys.js';
 import { LatestKeys } from './latest.js';
 import { keyIterator, MAX_PAGE_SIZE, type KeyIterator, type ListOptions } from './listing.js';
@@ -416,6 +418,22 @@ export class NovaKms {
     return this.#perform(op.sign(key, content, options), this.#deadline(options));
   }
 
+  /**
+   * Signs a file of any size, which stays in this process. The signature is that of the file as a
+   * message, so any verifier accepts it. The time limit applies to each request, and not to reading.
+   */
+  async signFile(
+    key: string,
+    file: FileSource,
+    options: KeyOptions & CallOptions & { algorithm: Exclude<Algorithm, 'secp256k1' | 'ed25519'> },
+  ): Promise<Signature> {
+    checkOptions(options, 'algorithm', 'policy', 'generation');
+    const fixed = { ...options, policy: asPolicy(options?.policy) };
+    const publicKey = () => this.publicKey(key, fixed);
+    const sign = (digest: Uint8Array) => this.sign(key, { digest }, fixed);
+    return signFile(file, { algorithm: fixed.algorithm, publicKey, sign }, fixed.signal);
+  }
+
   /** Returns a viem account. `KmsSigner` from `nova-kms/ethers` turns it into an ethers signer. */
   async account(key: string, options?: AccountOptions): Promise<SweepingAccount> {
     checkOptions(options, 'policy', 'generation', 'address', 'unsafeSignHash', 'nonceManager');
@@ -439,8 +457,17 @@ export class NovaKms {
     });
   }
 
-  /** Returns a signer of JSON Web Tokens. The default algorithm is `p256`, which gives ES256. */
-  async jwtSigner(key: string, options?: KeyOptions & CallOptions): Promise<JwtSigner> {
+  /** Returns a signer of post-quantum JSON Web Tokens (RFC 9964). */
+  jwtSigner(
+    key: string,
+    options: KeyOptions & CallOptions & { algorithm: MlDsa },
+  ): Promise<JwtSigner<MlDsaJwk>>;
+  /** Returns a signer of JSON Web Tokens: ES256 by default, ES384 for `p384`, EdDSA for `ed25519`. */
+  jwtSigner(key: string, options?: KeyOptions & CallOptions): Promise<JwtSigner>;
+  async jwtSigner(
+    key: string,
+    options?: KeyOptions & CallOptions,
+  ): Promise<JwtSigner<Jwk | MlDsaJwk>> {
     checkOptions(options, 'algorithm', 'policy', 'generation');
     const { algorithm = 'p256', policy, signal, ...rest } = options ?? {};
     const fixed = { ...rest, algorithm, policy: asPolicy(policy) };

@@ -1,4 +1,5 @@
 // The operations that a client performs, alone or in a batch.
+import { digestBytes, pemOf, type Algorithm } from './algorithms.js';
 import { malformed } from './answer.js';
 import { Doubt } from './doubt.js';
 import { Refused } from './errors.js';
@@ -20,8 +21,7 @@ import { wireAuthorization, wireTransaction, type Delegation } from './transacti
 import { wireTypedData, type TypedData } from './typed-data.js';
 import { Secret, Value, type PublicKey, type Signature, type Written } from './values.js';
 
-/** The algorithm of a signing key. */
-export type Algorithm = 'secp256k1' | 'p256' | 'ed25519';
+export type { Algorithm };
 
 /** How many nodes must hold a write before it is acknowledged. */
 export type WriteConcern = 'local' | 'one' | 'majority' | 'all';
@@ -70,7 +70,10 @@ export interface PublicKeyOptions extends KeyOptions {
   proof?: boolean;
 }
 
-/** One thing to sign. Only secp256k1 keys sign the last three. */
+/**
+ * One thing to sign. Only secp256k1 keys sign the last three. A digest has 32 bytes, 48 for P-384,
+ * and 64 for ML-DSA, where it is the message representative mu. `signFile` computes it.
+ */
 export type Content =
   | { message: string | Uint8Array }
   | { digest: string | Uint8Array }
@@ -145,6 +148,7 @@ export const op = {
       request: () => request,
       result: (response = {}) => ({
         publicKey: hex(response, 'public_key'),
+        pem: pemOf(algorithm, Buffer.from(hex(response, 'public_key').slice(2), 'hex')),
         address: algorithm === 'secp256k1' ? checksummed(hex(response, 'address')) : undefined,
         policyHash: optionalHex(response, 'policy_hash'),
         proof: proof ? defined({ ...response, bound: undefined, status: undefined }) : undefined,
@@ -156,7 +160,7 @@ export const op = {
   sign(key: string, content: Content, options: KeyOptions = {}): Operation<Signature> {
     checkOptions(options, 'algorithm', 'policy', 'generation');
     const { algorithm = 'secp256k1' } = options;
-    const converted = convert(content);
+    const converted = convert(content, algorithm);
     const request = keyRequest(
       'sign',
       { key: readText('key', key), algorithm, ...converted },
@@ -179,7 +183,7 @@ export const op = {
   },
 };
 
-function convert(content: Content): Json {
+function convert(content: Content, algorithm: Algorithm): Json {
   const given = defined(content);
   const [name = '', ...others] = Object.keys(given);
   // A policy or an algorithm in this argument must not be ignored: it would name another key.
@@ -190,7 +194,8 @@ function convert(content: Content): Json {
   }
   const value = given[name] as object;
   try {
-    if (name === 'digest') return { digest: toHex(fromHex(name, value, 32)).slice(2) };
+    if (name === 'digest')
+      return { digest: toHex(fromHex(name, value, digestBytes(algorithm))).slice(2) };
     if (name === 'typedData') return { typed_data: wireTypedData(value) };
     if (name === 'transaction') return { transaction: wireTransaction(value) };
     if (name === 'authorization') return { authorization: exact(wireAuthorization(value)) };

@@ -94,8 +94,10 @@ export interface Generations {
 
 /** The public half of a signing key. */
 export interface PublicKey extends Generations {
-  /** The uncompressed point, or the 32 bytes of an Ed25519 key. */
+  /** The uncompressed point, or the encoded Ed25519 or ML-DSA key. */
   publicKey: Hex;
+  /** The same key as a `PUBLIC KEY` in PEM, for OpenSSL and `crypto.createPublicKey`. */
+  pem?: string;
   /** The checksummed Ethereum address of a secp256k1 key. */
   address?: Hex;
   policyHash?: Hex;

@@ -130,17 +130,17 @@ export async function contract(t: TestContext, kms: NovaKms): Promise<void> {
   });
 
   await t.test('jose verifies tokens with the published key', async () => {
-    for (const algorithm of [undefined, 'ed25519'] as const) {
+    for (const [algorithm, alg] of [
+      [undefined, 'ES256'],
+      ['p384', 'ES384'],
+      ['ed25519', 'EdDSA'],
+    ] as const) {
       const { jwk, sign } = await kms.jwtSigner('issuer', { algorithm });
       const token = await sign({ sub: 'ü' }, { header: { typ: 'at+jwt', alg: 'none' } });
       const verified = await jose.jwtVerify(token, jose.createLocalJWKSet({ keys: [jwk] }));
       const kid = await jose.calculateJwkThumbprint(jwk);
       assert.deepEqual(verified.payload, { sub: 'ü' });
-      assert.deepEqual(verified.protectedHeader, {
-        typ: 'at+jwt',
-        kid,
-        alg: algorithm ? 'EdDSA' : 'ES256',
-      });
+      assert.deepEqual(verified.protectedHeader, { typ: 'at+jwt', kid, alg });
     }
     await assert.rejects(kms.jwtSigner('issuer', { algorithm: 'secp256k1' }), /p256 or ed25519/);
   });
@@ -181,6 +181,18 @@ export async function contract(t: TestContext, kms: NovaKms): Promise<void> {
       const { signature } = await kms.sign('k', { message: 'hello' }, { algorithm });
       assert.ok(verify(hash, Buffer.from('hello'), key, bytes(signature)));
       if (!hash) assert.equal(await kms.solanaAddress('k'), encodeBase58(publicKey));
+    }
+  });
+
+  await t.test('each algorithm signs a file as it signs a message', async () => {
+    const message = Buffer.from('a file');
+    for (const algorithm of ['p256', 'p384', 'ml-dsa-65', 'ml-dsa-87'] as const) {
+      const { signature, digest = '' } = await kms.signFile('k', message, { algorithm });
+      assert.equal(signature, (await kms.sign('k', { message }, { algorithm })).signature);
+      assert.equal(signature, (await kms.sign('k', { digest }, { algorithm })).signature);
+      await assert.rejects(kms.sign('k', { digest: `${digest}00` }, { algorithm }), Refused);
+      const authorization = { chainId: 1, address: `0x${'35'.repeat(20)}`, nonce: 0 };
+      await assert.rejects(kms.sign('k', { authorization }, { algorithm }), Refused);
     }
   });
 

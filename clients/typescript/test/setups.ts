@@ -5,7 +5,13 @@ import { join } from 'node:path';
 import type { TestContext } from 'node:test';
 
 /** What the set-ups need beside the package. They are too large for `devDependencies`. */
-export const TOOLS = ['bun@1.5.0', 'esbuild@0.28.2', 'jest@30.5.2', 'jsonwebtoken@9.0.3'];
+export const TOOLS = [
+  'bun@1.5.0',
+  'esbuild@0.28.2',
+  'jest@30.5.2',
+  'jose6@npm:jose@6.3.2',
+  'jsonwebtoken@9.0.3',
+];
 
 const IMPORTS = `
 import assert from 'node:assert/strict';
@@ -26,6 +32,7 @@ async function app() {
   assert.equal((await kms.decrypt(await kms.encrypt(new Uint8Array(99_999)))).length, 99_999);
   assert.ok(await kms.delete(name));
   await new KmsSigner(await kms.account('k')).signMessage('hello');
+  await kms.signFile('k', [Buffer.from('a file')], { algorithm: 'ml-dsa-65' });
   assert.equal((await new FakeKms().derive('k')).toString('hex').length, 64);
   return 'ok';
 }`;
@@ -84,6 +91,26 @@ for (const given of [(key) => key, (key) => key.toString('hex'), (key) => \`\${k
 }
 console.log('ok');`;
 
+// jose and Node's OpenSSL share no code with the client. They have ML-DSA from Node 24 on.
+const OUTSIDE_VERIFIERS = `
+import assert from 'node:assert/strict';
+import { verify } from 'node:crypto';
+import { readFileSync } from 'node:fs';
+import * as jose from 'jose6';
+import { NovaKms } from 'nova-kms';
+import { FakeKms } from 'nova-kms/testing';
+for (const kms of [NovaKms.configured(), new FakeKms()]) {
+  for (const [algorithm, alg, hash] of [['p384', 'ES384', 'sha384'], ['ml-dsa-65', 'ML-DSA-65'], ['ml-dsa-87', 'ML-DSA-87']]) {
+    const { jwk, sign } = await kms.jwtSigner('k', { algorithm });
+    const token = await jose.jwtVerify(await sign({ sub: 'ada' }), jose.createLocalJWKSet({ keys: [jwk] }));
+    assert.deepEqual(token.protectedHeader, { typ: 'JWT', alg, kid: await jose.calculateJwkThumbprint(jwk) });
+    const { signature } = await kms.signFile('k', 'package.json', { algorithm });
+    const { pem } = await kms.publicKey('k', { algorithm });
+    assert.ok(verify(hash ?? null, readFileSync('package.json'), pem, Buffer.from(signature.slice(2), 'hex')));
+  }
+}
+console.log('ok');`;
+
 /**
  * @param folder a project in which the package, `TOOLS` and ethers are installed
  * @param run runs a command there, requires success, and returns its standard output
@@ -99,6 +126,7 @@ export async function setups(
     'app.cjs': REQUIRES + APP + PRINT,
     'app.test.js': `${REQUIRES + APP} test('app', app, 120_000);`,
     'jwt.mjs': JWT,
+    'verifiers.mjs': OUTSIDE_VERIFIERS,
     'library.mjs': LIBRARY,
     'bundles.mjs': TWO_BUNDLES,
     'signer.cts': SIGNER_TYPE,
@@ -107,6 +135,7 @@ export async function setups(
   Object.entries(files).forEach(([name, text]) => writeFileSync(join(folder, name), text));
   const node = process.execPath;
   const oldestNode = process.env.NOVA_KMS_OLDEST_NODE ?? node;
+  const newestNode = process.env.NOVA_KMS_NEWEST_NODE;
   const tool = (name: string) => join(folder, 'node_modules', '.bin', name);
   const prints = async (...command: string[]) => assert.equal(await run(command), 'ok\n');
 
@@ -134,6 +163,11 @@ export async function setups(
     await run([...check, '--module', 'nodenext']);
     await run([...check, '--module', 'commonjs', '--moduleResolution', 'node10']);
   });
+  await t.test(
+    'jose and OpenSSL verify P-384 and ML-DSA',
+    { skip: !newestNode && 'NOVA_KMS_NEWEST_NODE does not name a Node 24' },
+    () => prints(newestNode ?? node, 'verifiers.mjs'),
+  );
   await t.test('a JWT of another key, or of the text of release 1.1.0, is refused', () =>
     prints(node, 'jwt.mjs'),
   );

@@ -1,6 +1,4 @@
 // The fake's keys, derived and used exactly as a node does.
-import { ed25519 } from '@noble/curves/ed25519';
-import { p256 } from '@noble/curves/nist';
 import { secp256k1 } from '@noble/curves/secp256k1';
 import { hkdf } from '@noble/hashes/hkdf';
 import { sha256 } from '@noble/hashes/sha2';
@@ -14,8 +12,6 @@ import {
   messageHash,
   signDigest,
   toHex,
-  toNumber,
-  word,
 } from '../ethereum.js';
 import { MAX_GENERATION } from '../generations.js';
 import type { Json } from '../json.js';
@@ -24,6 +20,7 @@ import { proofDigest } from '../proofs.js';
 import type { Delegation, WireTransaction } from '../transactions.js';
 import { typedDataDigest, type WireTypedData } from '../typed-data.js';
 import { authorizationDigest, checkTransaction, encodeTransaction } from '../encoding.js';
+import { keyPairOf, secp256k1Secret, type KeyPair } from './key-pairs.js';
 import { checkCaller, checkContent, type Caller, type Rules } from './rules.js';
 
 const GENERATION_BYTES = 32;
@@ -117,11 +114,7 @@ export class Keyring {
   /** Its proofs name a cluster that does not exist. */
   publicKey(fields: KeyFields): Json {
     const { key, algorithm, policy } = fields;
-    const secret = this.#signingKey(fields);
-    const point =
-      algorithm === 'ed25519'
-        ? ed25519.getPublicKey(secret)
-        : curveOf(algorithm).getPublicKey(secret, false);
+    const point = this.#signingKey(fields).publicKey();
     const response: Json = {
       app_id: String(this.#appId),
       key,
@@ -133,7 +126,9 @@ export class Keyring {
     const normal = asPolicy(policy);
     if (normal) Object.assign(response, { policy: normal.toJSON(), policy_hash: normal.hash });
     if (fields.proof) {
-      const signer = scalar(this.#secret(this.#latest), 'nova-kms:cluster', 'proofs', 'secp256k1');
+      const signer = secp256k1Secret((length) =>
+        expand(this.#secret(this.#latest), 'nova-kms:cluster', 'proofs', length),
+      );
       response.proof = {
         chain_id: CHAIN_ID,
         kms_registry: KMS_REGISTRY,
@@ -146,17 +141,13 @@ export class Keyring {
 
   sign(fields: KeyFields, caller: Caller, now: bigint): Json {
     const { algorithm, policy = {}, transaction } = fields;
-    const secret = this.#signingKey(fields);
+    const { secret, sign } = this.#signingKey(fields);
     const text = fields.message ?? fields.message_base64;
     const message =
       text === undefined ? undefined : Buffer.from(text, 'message' in fields ? 'utf8' : 'base64');
     checkCaller(policy, caller, now);
-    if (algorithm === 'ed25519' && message)
-      return { signature: toHex(ed25519.sign(message, secret)) };
-    if (algorithm === 'p256' && (message || fields.digest)) {
-      const digest = message ? sha256(message) : fromHex('digest', fields.digest);
-      return { signature: toHex(p256.sign(digest, secret).toDERRawBytes()), digest: toHex(digest) };
-    }
+    const signed = sign?.(message, fields.digest ? fromHex('digest', fields.digest) : undefined);
+    if (signed) return signed;
     if (algorithm !== 'secp256k1')
       throw new Refused(`a ${algorithm} key can't sign this kind of content`);
     const self = addressOf(secp256k1.getPublicKey(secret, false));
@@ -172,13 +163,10 @@ export class Keyring {
     };
   }
 
-  #signingKey({ key, algorithm, policy, generation }: KeyFields): Uint8Array {
+  #signingKey({ key, algorithm, policy, generation }: KeyFields): KeyPair {
     const salt = this.#salt('signing', policy, algorithm);
     const secret = this.#secret(generation);
-    const info = `${algorithm}:${key}`;
-    return algorithm === 'ed25519'
-      ? expand(secret, salt, info, 32)
-      : scalar(secret, salt, info, algorithm);
+    return keyPairOf(algorithm, (length) => expand(secret, salt, `${algorithm}:${key}`, length));
   }
 
   #salt(purpose: string, policy?: Rules, algorithm?: string): string {
@@ -206,18 +194,8 @@ export function notEvaluated(extension: string): Refused {
   );
 }
 
-function scalar(secret: Uint8Array, salt: string, info: string, algorithm: string): Uint8Array {
-  return word((toNumber(expand(secret, salt, info, 48)) % (curveOf(algorithm).CURVE.n - 1n)) + 1n);
-}
-
 function expand(secret: Uint8Array, salt: string, info: string, length: number): Uint8Array {
   return hkdf(sha256, secret, Buffer.from(salt), Buffer.from(info), length);
-}
-
-function curveOf(algorithm: string) {
-  if (algorithm === 'secp256k1') return secp256k1;
-  if (algorithm === 'p256') return p256;
-  throw new Refused("'algorithm' must be secp256k1, p256 or ed25519");
 }
 
 function ethereumDigest({ transaction, authorization, typed_data, digest }: KeyFields): Uint8Array {

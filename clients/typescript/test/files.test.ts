@@ -1,0 +1,54 @@
+// A file's signature is that of its bytes as a message, however the file is given.
+import assert from 'node:assert/strict';
+import { createReadStream, readFileSync } from 'node:fs';
+import { test } from 'node:test';
+import { fileURLToPath } from 'node:url';
+import { FakeKms } from 'nova-kms/testing';
+
+const FILE = new URL('../package-lock.json', import.meta.url);
+const ML_DSA = { algorithm: 'ml-dsa-65' } as const;
+const kms = new FakeKms();
+
+test('a path, a URL, a stream and bytes give the signature of the message', async () => {
+  const message = readFileSync(FILE);
+  const { signature } = await kms.sign('k', { message }, ML_DSA);
+  const chunks = [message.subarray(0, 7), message.subarray(7)];
+  for (const file of [fileURLToPath(FILE), FILE, message, chunks]) {
+    assert.equal((await kms.signFile('k', file, ML_DSA)).signature, signature);
+  }
+  assert.equal((await kms.signFile('k', createReadStream(FILE), ML_DSA)).signature, signature);
+  assert.equal(
+    (await kms.signFile('k', [], ML_DSA)).signature,
+    (await kms.sign('k', { message: '' }, ML_DSA)).signature,
+  );
+});
+
+test('a file that cannot be signed as given is refused', async () => {
+  await assert.rejects(kms.signFile('k', 'no such file', ML_DSA), { code: 'ENOENT' });
+  await assert.rejects(kms.signFile('k', createReadStream('none'), ML_DSA), { code: 'ENOENT' });
+  await assert.rejects(kms.signFile('k', createReadStream(FILE, 'utf8'), ML_DSA), /encoding/);
+  for (const options of [undefined, { algorithm: 'ed25519' }, { algorithm: 'secp256k1' }]) {
+    await assert.rejects(kms.signFile('k', FILE, options as never), /must be p256, p384, ml-dsa/);
+  }
+});
+
+test('a signal ends the reading', async () => {
+  const controller = new AbortController();
+  function* chunks(): Generator<Uint8Array> {
+    yield Uint8Array.of(1);
+    controller.abort(new Error('enough'));
+    yield Uint8Array.of(2);
+    assert.fail('the file was read on');
+  }
+
+  await assert.rejects(kms.signFile('k', chunks(), { ...ML_DSA, signal: controller.signal }), /enough/);
+});
+
+test('an ML-DSA signature of another key is not returned', async () => {
+  const [changing, replacement] = [new FakeKms(), new FakeKms('another cluster')];
+  const issuer = await changing.jwtSigner('k', ML_DSA);
+  changing.sign = (...given) => replacement.sign(...given);
+
+  await assert.rejects(changing.signFile('k', FILE, ML_DSA), { name: 'UnexpectedKey' });
+  await assert.rejects(issuer.sign({}), { name: 'UnexpectedKey' });
+});
