@@ -35,7 +35,7 @@ function connect(ask) {
         rpcUrl: ask.rpcUrl,
       })
     : ask.nodes;
-  return nova.NovaKms.nodes(nodes, { keys });
+  return nova.NovaKms.nodes(nodes, { keys, postQuantum: ask.post_quantum });
 }
 
 async function perform(kms, ask) {
@@ -137,7 +137,8 @@ for await (const line of createInterface({ input: process.stdin })) {
     await kms?.close();
     kms = connect(ask);
   }
-  const answer = ask.do === 'connect' ? { mode: ask.mode } : await perform(kms, ask).catch(failure);
+  const connected = { mode: ask.mode, post_quantum: ask.post_quantum };
+  const answer = ask.do === 'connect' ? connected : await perform(kms, ask).catch(failure);
   process.stdout.write(`${JSON.stringify(answer)}\n`);
 }
 await kms?.close();

@@ -12,6 +12,7 @@ import {
   isEchoed,
   isInDoubt,
   isWrite,
+  lacksAlgorithm,
   mayBeAbsent,
   NoBatches,
   type Request,
@@ -137,8 +138,9 @@ function outcomeOf(request: Request, answer: Answer): Entry['outcome'] {
       : undefined;
   }
   if (status === 404 && mayBeAbsent(request)) return { response: undefined };
-  // The node may be too old for the policy. A single request finds out, and tries the others.
-  if (status === 400 && extensionsOf(request).length > 0) return undefined;
+  // The node may be too old for the request. A single request finds out, and tries the others.
+  if (status === 400 && (extensionsOf(request).length > 0 || lacksAlgorithm(request, fields)))
+    return undefined;
   // A retry may still learn that an earlier attempt took the last free space.
   if (isFinal(answer) && !(status === 507 && isInDoubt(request)))
     return unlessInDoubt(isInDoubt(request), errorOf(answer));

@@ -5,7 +5,7 @@ import { usage } from './budgets.js';
 import { Deadline, DefaultDeadline, Session } from './deadline.js';
 import type { Directory, Node } from './directory.js';
 import type { Bytes, CiphertextFormat } from './encryption.js';
-import { pinOf, type Environment } from './environment.js';
+import { pinOf, postQuantumOf, type Environment } from './environment.js';
 import { ErasableKeys } from './erasable.js';
 import { NovaKmsError, UnexpectedKey } from './errors.js';
 import { checksummed, fromHex, prefixed, readAddress, type Hex } from './ethereum.js';
@@ -167,10 +167,14 @@ export class NovaKms {
     return new NovaKms(clusterWay(nodes, options), options.timeoutMs);
   }
 
-  /** Returns a client that calls the Capsule runtime, which has no conditions, lists or signing. */
+  /**
+   * Returns a client that calls the Capsule runtime, which has no conditions, lists or signing,
+   * and no post-quantum channels.
+   */
   static capsule(options: CapsuleOptions = {}): NovaKms {
     const { url = CAPSULE_URL, trustsAbsence = false, timeoutMs } = options;
-    return new NovaKms(capsuleWay(url, trustsAbsence, pinOf(options as object)), timeoutMs);
+    const [pin, postQuantum] = [pinOf(options as object), postQuantumOf(options as object)];
+    return new NovaKms(capsuleWay(url, trustsAbsence, pin, postQuantum), timeoutMs);
   }
 
   /** Ends the calls in progress and closes all connections. Later calls open new ones. */

@@ -10,6 +10,7 @@ import { Call, type Failure, type Outcome } from './call.js';
 import { Choice, PROBE_MS } from './choice.js';
 import { Deadline, DefaultDeadline, Session, TimeUp } from './deadline.js';
 import { areSame, identity, type Directory, type Node } from './directory.js';
+import type { PostQuantum } from './environment.js';
 import { Refused, Undecided } from './errors.js';
 import type { Hex } from './ethereum.js';
 import { NodeClient } from './exchange.js';
@@ -18,6 +19,7 @@ import { NoAnswer, type Http } from './http.js';
 import type { Json } from './json.js';
 import type { Keys } from './keys.js';
 import { OwnWrites } from './own-writes.js';
+import { NoChannels } from './passes.js';
 import { NOT_CERTIFIED, NotCertified } from './pin.js';
 import { Race, type Attempt } from './race.js';
 import { Registry } from './registry.js';
@@ -28,6 +30,7 @@ import {
   ignored,
   isPlainGet,
   isPlainRead,
+  lacksAlgorithm,
   mayBeAbsent,
   NoBatches,
   writesOf,
@@ -49,13 +52,21 @@ export class Cluster implements Way {
   readonly #keys: Keys;
   readonly #http: Http;
   readonly #clusterKey?: Hex;
+  readonly #postQuantum: PostQuantum;
   readonly #slots = new Slots(MAX_IN_FLIGHT);
   readonly #choice: Choice<NodeClient>;
   readonly #writes = new OwnWrites<NodeClient>();
   #clients = new Map<string, NodeClient>();
   #probes = new Session();
 
-  constructor(directory: Directory, keys: Keys, http: Http, clusterKey?: Hex) {
+  constructor(
+    directory: Directory,
+    keys: Keys,
+    http: Http,
+    clusterKey: Hex | undefined,
+    postQuantum: PostQuantum,
+  ) {
+    this.#postQuantum = postQuantum;
     this.#directory = directory;
     this.#keys = keys;
     this.#http = http;
@@ -169,7 +180,7 @@ export class Cluster implements Way {
       nodes.map((node) => [
         identity(node),
         this.#clients.get(identity(node)) ??
-          new NodeClient(node, this.#keys, this.#http, this.#clusterKey, measured),
+          new NodeClient(node, this.#keys, this.#http, this.#clusterKey, measured, this.#postQuantum),
       ]),
     );
     return [...this.#clients.values()];
@@ -217,6 +228,7 @@ export class Cluster implements Way {
       if (error instanceof TimeUp) return { error, isLate: true, isOvertaken: attempt.isOvertaken };
       // As after a 403, the listed keys may be those of a node that has restarted since.
       if (error instanceof NotCertified) return { error, status: 403, code: NOT_CERTIFIED };
+      if (error instanceof NoChannels) return { error, code: 'unsupported' };
       if (error instanceof NoAnswer) return { error, isPermanent: error.isPermanent };
       throw error;
     }
@@ -237,6 +249,10 @@ async function outcomeOf(
     return reason
       ? { error: new Refused(reason), code: 'unsupported' }
       : { response: answer.fields };
+  }
+  if (status === 400 && isProven && lacksAlgorithm(request, answer.fields)) {
+    const reason = `it lacks the algorithm ${String(request.fields.algorithm)}; upgrade the node to 1.11.0 or later`;
+    return { error: new Refused(reason), code: 'unsupported' };
   }
   const missing = status === 400 ? await client.lacks(extensionsOf(request), signal) : [];
   if (missing.length > 0) {

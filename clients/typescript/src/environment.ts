@@ -5,6 +5,10 @@ import { warnOnce } from './warnings.js';
 
 export const PREFIX = 'NOVA_KMS_CLIENT_';
 export const PIN = `${PREFIX}CLUSTER_KEY`;
+export const POST_QUANTUM = `${PREFIX}POST_QUANTUM`;
+
+/** Whether a client uses post-quantum channels: if a node offers them, always, or never. */
+export type PostQuantum = 'prefer' | 'require' | 'off';
 
 const KNOWN = [
   'VIA',
@@ -13,6 +17,7 @@ const KNOWN = [
   'KMS_APP_ID',
   'CLUSTER_KEY',
   'FALLBACK_NODES',
+  'POST_QUANTUM',
   'CAPSULE_URL',
   'WALLET_KEY_FILE',
   'TEE_KEY_FILE',
@@ -107,6 +112,29 @@ export function pinOf(options: { clusterKey?: string }, settings?: Variables): H
     warnOnce('NOVA_KMS_SETTING', `a client is pinned to ${pin}, and not to the key in ${PIN}`);
   }
   return pin;
+}
+
+/**
+ * Returns how a new client uses channels: as its options say, or else its settings, or else the
+ * process's environment. If any of them requires channels, the others can't lift that.
+ */
+export function postQuantumOf(options: { postQuantum?: string }, settings?: Variables): PostQuantum {
+  const misspelled = Object.keys(options).find(
+    (name) => name !== 'postQuantum' && resembles(name, 'postQuantum'),
+  );
+  if (misspelled) throw new TypeError(`'${misspelled}' is not an option; rename it to 'postQuantum'`);
+  const read = (name: string, text: unknown): PostQuantum => {
+    const mode = String(text).trim().toLowerCase();
+    if (mode === 'prefer' || mode === 'require' || mode === 'off') return mode;
+    throw new TypeError(`${name} must be 'prefer', 'require' or 'off'`);
+  };
+  const modes = [
+    options.postQuantum === undefined ? undefined : read("'postQuantum'", options.postQuantum),
+    ...[settings, new Variables(process.env)].map((variables) =>
+      variables?.optional('POST_QUANTUM', (text) => read('it', text)),
+    ),
+  ];
+  return modes.includes('require') ? 'require' : (modes.find((mode) => mode) ?? 'prefer');
 }
 
 /** Reads an address with or without `0x`. */

@@ -1,30 +1,26 @@
-// One request to one node: its proof and its envelope, and the checks of the response.
-import { createHash } from 'node:crypto';
+// One request to one node, in a channel or an envelope, and what its response proves.
 import { ATTESTATION_REQUIRED, provesOutcome, type Answer } from './answer.js';
+import { ChannelForm } from './channel-form.js';
 import { readNode, type Node } from './directory.js';
-import { fromHex, messageHash, recover, toHex, type Hex } from './ethereum.js';
-import { NoAnswer, type Http, type Progress, type Response } from './http.js';
-import { isObject, parseObject, type Json } from './json.js';
+import { ANOTHER_REQUEST, EnvelopeForm, readResponse } from './envelope-form.js';
+import type { PostQuantum } from './environment.js';
+import { fromHex, type Hex } from './ethereum.js';
+import { NoAnswer, type Http, type Progress } from './http.js';
+import { isObject } from './json.js';
 import type { Keys } from './keys.js';
+import { Passes, type Pass } from './passes.js';
 import { requireCertificate } from './pin.js';
 import {
   doubtsOf,
   isEchoed,
   isLocal,
   MAJORITY_PROBE,
-  nextAttempt,
   PROBE,
-  routeOf,
   writesOf,
   type Request,
 } from './request.js';
 
-const KEPT_NONCES = 64;
-// The refusal of an expired nonce has no seal, so it would leave a write in doubt.
-const NONCE_LIFE_MS = 30_000;
-const KEPT_ENVELOPES = 100_000;
 const MAX_TIMED_BYTES = 4000;
-const ANOTHER_REQUEST = 'its response belongs to another request';
 const NO_ENCLAVE =
   "the key's policy needs an attestation, which only keys in an enclave can give; use CapsuleKeys, or unset NOVA_KMS_CLIENT_WALLET_KEY_FILE and NOVA_KMS_CLIENT_TEE_KEY_FILE";
 
@@ -32,17 +28,14 @@ const NO_ENCLAVE =
 export class NodeClient {
   readonly node: Node;
   readonly #url: URL;
-  readonly #publicKey: Uint8Array;
   readonly #keys: Keys;
   readonly #http: Http;
-  /** Each response brings a nonce for a later request. They expire, so the newest is used first. */
-  readonly #nonces: { nonce: string; expires: number }[] = [];
-  /** An older node's envelopes do not name their request, so none may count twice. */
-  readonly #opened = new Set<string>();
+  readonly #envelopes: EnvelopeForm;
+  readonly #channels: ChannelForm;
+  readonly #passes: Passes;
   readonly #clusterKey?: Hex;
   readonly #onLatency: (client: NodeClient, ms: number) => void;
   #isCertified = false;
-  #isOlder?: boolean;
   /** Whether the node has sealed a response, and has not turned this instance away since. */
   #admits = false;
 
@@ -52,14 +45,20 @@ export class NodeClient {
     http: Http,
     clusterKey: Hex | undefined,
     onLatency: (client: NodeClient, ms: number) => void,
+    postQuantum: PostQuantum = 'prefer',
   ) {
     this.node = readNode(node);
     this.#url = new URL(this.node.url);
-    this.#publicKey = fromHex('teePubkey', this.node.teePubkey);
     this.#keys = keys;
     this.#http = http;
     this.#clusterKey = clusterKey;
     this.#onLatency = onLatency;
+    const wallet = this.node.wallet as Hex;
+    const party = { wallet, publicKey: fromHex('teePubkey', this.node.teePubkey) };
+    this.#envelopes = new EnvelopeForm(party, keys);
+    this.#channels = new ChannelForm(party, keys, this.#envelopes);
+    const onOpened = () => void (this.#admits = true);
+    this.#passes = new Passes(this.#url, http, this.#channels, postQuantum, onOpened);
   }
 
   /** Sends a request, and once more with an attestation if the node asks for one. */
@@ -68,12 +67,11 @@ export class NodeClient {
       await requireCertificate(this.#http, this.node, this.#clusterKey, signal);
       this.#isCertified = true;
       // Every node that has certificates also binds its responses.
-      this.#isOlder = false;
+      this.#envelopes.isOlder = false;
     }
     if (!this.#admits && doubtsOf(request).length > 0) {
-      // A node can't seal its refusal of an unknown instance. Only a read can take that for a no.
-      const probed = await this.#ask(PROBE, signal);
-      if (!probed.isProven) return { ...probed, isSigned: false };
+      const refusal = await this.#checkAdmission(signal);
+      if (refusal) return refusal;
     }
     const answer = await this.#ask(request, signal, onProgress);
     if (!answer.isProven || answer.fields.code !== ATTESTATION_REQUIRED) return answer;
@@ -81,17 +79,6 @@ export class NodeClient {
     return attestation
       ? this.#ask({ ...request, fields: { ...request.fields, attestation } }, signal, onProgress)
       : { ...answer, fields: { ...answer.fields, message: NO_ENCLAVE } };
-  }
-
-  async #ask(request: Request, signal: AbortSignal, onProgress?: Progress): Promise<Answer> {
-    const kept = this.#nonces.pop();
-    if (kept && performance.now() < kept.expires) {
-      const answer = await this.#send(request, kept.nonce, signal, onProgress);
-      const isStale =
-        answer.status === 403 && answer.fields.code === 'unauthorized' && !answer.isProven;
-      if (!isStale) return answer;
-    }
-    return this.#send(request, await this.#fetchNonce(signal), signal, onProgress);
   }
 
   /** Returns whether the node derives a key for this instance, which also measures it. */
@@ -109,8 +96,8 @@ export class NodeClient {
 
   /** Returns whether the node is one that seals no refusals. Its own envelopes prove that. */
   async isOlder(signal: AbortSignal): Promise<boolean> {
-    if (this.#isOlder === undefined) await this.ask(PROBE, signal);
-    return this.#isOlder === true;
+    if (this.#envelopes.isOlder === undefined) await this.ask(PROBE, signal);
+    return this.#envelopes.isOlder === true;
   }
 
   /** Returns those of `extensions` that the node's unsigned status does not list. */
@@ -127,55 +114,58 @@ export class NodeClient {
     return extensions.filter((name) => !Array.isArray(listed) || !listed.includes(name));
   }
 
-  async #fetchNonce(signal: AbortSignal): Promise<string> {
-    const { status, json, label } = await this.#http
-      .send(this.#url, { method: 'GET', route: '/nonce', signal })
-      .catch((error: NoAnswer) => {
-        throw new NoAnswer(error.message, false, error.isPermanent);
-      });
-    if (status !== 200 || !isNonce(json.nonce)) {
-      throw new NoAnswer(`it answered /nonce with status ${status} and no nonce${label}`, false);
-    }
-    return json.nonce;
+  /**
+   * Returns the refusal if the node turns this instance away. A node can't seal its refusal of an
+   * unknown instance, and only a request that changes nothing can take that for a no.
+   */
+  async #checkAdmission(signal: AbortSignal): Promise<Answer | undefined> {
+    const pass = this.#passes.take() ?? (await this.#passes.fetch(signal));
+    if ('status' in pass) return pass;
+    this.#passes.keep(pass.nonce, pass.form);
+    // Opening a channel has already shown it.
+    if (this.#admits) return undefined;
+    const probed = await this.#ask(PROBE, signal);
+    return probed.isProven ? undefined : { ...probed, isSigned: false };
+  }
+
+  async #ask(request: Request, signal: AbortSignal, onProgress?: Progress): Promise<Answer> {
+    const sendWithFreshNonce = async () => {
+      const pass = await this.#passes.fetch(signal);
+      return 'status' in pass ? pass : this.#send(request, pass, signal, onProgress);
+    };
+    const kept = this.#passes.take();
+    let answer = kept && (await this.#send(request, kept, signal, onProgress));
+    if (!answer || (kept && isStale(answer, kept))) answer = await sendWithFreshNonce();
+    if (isExpired(answer)) answer = await sendWithFreshNonce();
+    if (isExpired(answer)) throw new NoAnswer('it says that a new channel has expired', false);
+    return answer;
   }
 
   async #send(
     request: Request,
-    nonce: string,
+    pass: Pass,
     signal: AbortSignal,
     onProgress?: Progress,
   ): Promise<Answer> {
-    const { method } = request;
-    const { wallet } = this.node;
-    const route = routeOf(request);
-    const timestamp = String(Math.floor(Date.now() / 1000));
-    const signature = await this.#keys.sign(
-      `NovaKMS:AppAuth:${nonce}:${wallet}:${timestamp}`,
-      signal,
-    );
-    const headers = {
-      'x-app-signature': signature,
-      'x-app-nonce': nonce,
-      'x-app-timestamp': timestamp,
-    };
-    const bound = { method, route, request: createHash('sha256').update(signature).digest('hex') };
-    const body = method === 'GET' ? undefined : await this.#seal(request, bound, signal);
+    const { nonce, form } = pass;
+    const prepared = await (form.cipher
+      ? this.#channels.prepare(request, nonce, form, signal)
+      : this.#envelopes.prepare(request, nonce, signal));
 
     signal.throwIfAborted();
     const doubts = doubtsOf(request);
     doubts.forEach((doubt) => doubt.raise());
     const start = performance.now();
     const response = await this.#http
-      .send(this.#url, { method, route, headers, body, signal, onProgress })
+      .send(this.#url, { ...prepared, signal, onProgress })
       .catch((error: NoAnswer) => {
         if (!error.mayHaveActed) doubts.forEach((doubt) => doubt.settle());
         throw error;
       });
     const ms = performance.now() - start;
-    const answer = await this.#answer(response, signature, bound, signal).catch((error: Error) => {
-      if (error instanceof NoAnswer) error.message += response.label;
-      throw error;
-    });
+    const answer = await readResponse(prepared, response);
+    if (isStale(answer, pass) || isExpired(answer)) this.#passes.drop(pass);
+    if (answer.isSigned) this.#passes.keep(response.headers['x-kms-next-nonce'], form);
     if (answer.status === 200 && !isEchoed(request, answer.fields))
       throw new NoAnswer(ANOTHER_REQUEST + response.label);
     const { results } = answer.fields;
@@ -186,108 +176,27 @@ export class NodeClient {
     }
     // After a time-out, the call has gone on without this answer.
     signal.throwIfAborted();
-    const size = response.bytes.length + (body?.encrypted_data?.length ?? 0);
+    const { encrypted_data: envelope, in_channel: sealed = envelope } = prepared.body ?? {};
+    const size = response.bytes.length + (sealed?.length ?? 0);
     if (answer.status === 200 && isLocal(request) && size <= MAX_TIMED_BYTES)
       this.#onLatency(this, ms);
     if (provesOutcome(answer)) doubts.forEach((doubt) => doubt.settle());
-    if (answer.isProven && answer.status === 429)
-      writesOf(request).forEach((once) => once.rateLimited());
+    if ((answer.isProven && answer.status === 429) || isExpired(answer))
+      writesOf(request).forEach((once) => once.hadNoEffect());
     if (answer.isProven) this.#admits = true;
     else if (answer.status === 403 || answer.status === 503) this.#admits = false;
     return answer;
   }
-
-  async #answer(
-    response: Response,
-    signature: string,
-    bound: Json,
-    signal: AbortSignal,
-  ): Promise<Answer> {
-    const { wallet } = this.node;
-    const receipt = messageHash(`NovaKMS:Response:${signature}:${wallet}`);
-    const isSigned = recover(receipt, response.headers['x-kms-response-signature']) === wallet;
-    const nonce = response.headers['x-kms-next-nonce'];
-    if (isSigned && isNonce(nonce)) {
-      this.#nonces.push({ nonce, expires: performance.now() + NONCE_LIFE_MS });
-      if (this.#nonces.length > KEPT_NONCES) this.#nonces.shift();
-    }
-    const { status } = response;
-    const asked = { ...bound, status };
-    if (status !== 200) return { ...(await this.#refusal(response, asked, signal)), isSigned };
-    if (!isSigned) throw new NoAnswer('its response is not signed by its wallet');
-    const fields = await this.#open(response.json, asked, signal);
-    return { status, fields, isProven: true, isSigned };
-  }
-
-  async #seal(
-    request: Request,
-    attempt: Json,
-    signal: AbortSignal,
-  ): Promise<Record<string, string>> {
-    // A node accepts the body with no other route, signature or time.
-    const bound = { ...attempt, at_ms: Date.now() };
-    const text = JSON.stringify({ ...nextAttempt(request), bound });
-    const { sender, nonce, ciphertext } = await this.#keys.seal(this.#publicKey, text, signal);
-    const bare = (data: Uint8Array) => toHex(data).slice(2);
-    return {
-      sender_tee_pubkey: bare(sender),
-      nonce: bare(nonce),
-      encrypted_data: bare(ciphertext),
-    };
-  }
-
-  async #refusal(
-    { status, headers, json }: Response,
-    asked: Json,
-    signal: AbortSignal,
-  ): Promise<Answer> {
-    // If the envelope does not open, the plain text is only a hint.
-    const proven = isObject(json.sealed)
-      ? await this.#open(json.sealed, asked, signal).catch(() => undefined)
-      : undefined;
-    const retryAfterMs = 1000 * Number(headers['retry-after']) || 0;
-    return { status, fields: proven ?? json, isProven: proven !== undefined, retryAfterMs };
-  }
-
-  /** Returns an envelope's contents if the node sealed it as the response to exactly this request. */
-  async #open(envelope: Json, asked: Json, signal: AbortSignal): Promise<Json> {
-    let nonce, fields;
-    try {
-      nonce = fromHex('nonce', envelope.nonce);
-      const ciphertext = fromHex('encrypted_data', envelope.encrypted_data);
-      // The sender is the registered key, whatever the envelope claims.
-      fields = parseObject(
-        await this.#keys.open({ sender: this.#publicKey, nonce, ciphertext }, signal),
-      );
-    } catch (error) {
-      if (error instanceof NoAnswer) throw new NoAnswer(error.message);
-    }
-    if (!nonce || !fields) throw new NoAnswer('its response is not sealed with its registered key');
-    const { bound } = fields;
-    if (bound === undefined) {
-      this.#acceptUnbound(toHex(nonce), fields, asked);
-    } else if (isObject(bound) && Object.keys(asked).every((name) => bound[name] === asked[name])) {
-      this.#isOlder = false;
-    } else {
-      throw new NoAnswer(ANOTHER_REQUEST);
-    }
-    return fields;
-  }
-
-  /** Both directions share a key, so `app_id` tells a response from a reflected request. */
-  #acceptUnbound(nonce: string, fields: Json, asked: Json): void {
-    if (asked.status !== 200 || !('app_id' in fields) || this.#opened.has(nonce)) {
-      throw new NoAnswer(ANOTHER_REQUEST);
-    }
-    if (this.#isOlder === false) {
-      throw new NoAnswer('its earlier responses named their requests, and this one does not');
-    }
-    this.#isOlder = true;
-    const [oldest = nonce] = this.#opened;
-    if (this.#opened.add(nonce).size > KEPT_ENVELOPES) this.#opened.delete(oldest);
-  }
 }
 
-function isNonce(value: unknown): value is string {
-  return typeof value === 'string' && /^[!-~]{1,256}$/.test(value);
+/** Returns whether the node may have forgotten the nonce or the channel, as after a restart. */
+function isStale({ status, fields, isProven }: Answer, { form }: Pass): boolean {
+  // A node that went back to an earlier release has no POST for reads.
+  const lacksRoute = status === 405 && form.cipher !== undefined;
+  return !isProven && ((status === 403 && fields.code === 'unauthorized') || lacksRoute);
+}
+
+/** Returns whether the node has sealed that it did nothing, because the channel has ended. */
+function isExpired({ status, fields, isProven }: Answer): boolean {
+  return isProven === true && status === 403 && fields.code === 'channel_expired';
 }

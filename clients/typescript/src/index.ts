@@ -16,7 +16,7 @@ export type { Deadline } from './deadline.js';
 export type { Directory, Node } from './directory.js';
 export { ciphertextGeneration, type CiphertextFormat } from './encryption.js';
 export type { Envelope } from './envelope.js';
-export type { Environment } from './environment.js';
+export type { Environment, PostQuantum } from './environment.js';
 export * from './errors.js';
 export type { Hex } from './ethereum.js';
 export type { FileSource } from './files.js';

@@ -1,4 +1,5 @@
 import { randomBytes, randomUUID } from 'node:crypto';
+import { isMlDsa } from './algorithms.js';
 import type { Deadline } from './deadline.js';
 import type { Doubt } from './doubt.js';
 import { isObject, type Json } from './json.js';
@@ -47,10 +48,10 @@ export class Once {
   }
 
   /**
-   * Records a sealed 429, which proves that the latest attempt had no effect. If that was the only
-   * attempt, the next one is a first attempt again. A retry would cost the busy nodes two more rounds.
+   * Records a sealed 429 or `channel_expired`, which proves that the latest attempt had no effect. If
+   * that was the only attempt, the next one is a first attempt again. A retry costs two more rounds.
    */
-  rateLimited(): void {
+  hadNoEffect(): void {
     if (!this.#wasRetried) this.#first = undefined;
   }
 
@@ -93,14 +94,24 @@ export class NoBatches extends Error {}
  * Returns the path and query of one attempt exactly as they are sent, and as the response must name
  * them. The random `r` tells attempts apart even if a repeated nonce gives them the same signature.
  */
-export function routeOf({ method, path, fields }: Request): string {
+export function routeOf(request: Request): string {
+  const query = request.method === 'GET' ? queryOf(request) : [];
+  return `${request.path}?${[...query, `r=${randomBytes(16).toString('hex')}`].join('&')}`;
+}
+
+/** Returns the path and query of a GET, which a channel carries in the body. */
+export function readRouteOf(request: Request): string {
+  const query = queryOf(request);
+  return query.length > 0 ? `${request.path}?${query.join('&')}` : request.path;
+}
+
+function queryOf({ fields }: Request): string[] {
   const escape = (value: unknown) =>
     encodeURIComponent(String(value)).replace(
       /[!'()*]/g,
       (c) => `%${c.charCodeAt(0).toString(16).toUpperCase()}`,
     );
-  const query = method === 'GET' ? Object.entries(fields).map(([k, v]) => `${k}=${escape(v)}`) : [];
-  return `${path}?${[...query, `r=${randomBytes(16).toString('hex')}`].join('&')}`;
+  return Object.entries(fields).map(([name, value]) => `${name}=${escape(value)}`);
 }
 
 /** Returns the body of the attempt that is about to be sent. */
@@ -170,6 +181,12 @@ export function isInDoubt(request: Request): boolean {
 export function extensionsOf(request: Request): string[] {
   const policies = [request, ...(request.entries ?? [])].map(({ fields }) => fields.policy);
   return [...new Set(policies.flatMap((policy) => (policy ? new Policy(policy).extensions : [])))];
+}
+
+/** Returns whether a refusal says that the node is older than the request's algorithm. */
+export function lacksAlgorithm({ fields: { algorithm } }: Request, refusal: Json): boolean {
+  const isNew = algorithm === 'p384' || isMlDsa(algorithm);
+  return isNew && String(refusal.message).includes('secp256k1, p256 or ed25519');
 }
 
 /** Returns whether a successful response names the request's key or path. */

@@ -8,10 +8,13 @@ import {
   address,
   PIN,
   pinOf,
+  POST_QUANTUM,
+  postQuantumOf,
   PREFIX,
   unusable,
   Variables,
   type Environment,
+  type PostQuantum,
 } from './environment.js';
 import { readUnsigned, type Hex } from './ethereum.js';
 import { Fallback } from './fallback.js';
@@ -39,18 +42,25 @@ export interface ClusterOptions {
    * cluster key. The default is `NOVA_KMS_CLIENT_FALLBACK_NODES`.
    */
   fallbackNodes?: readonly string[];
+  /**
+   * With `prefer`, calls use a post-quantum channel if the node offers one, which protects against
+   * recording. `require` skips all other nodes, so a front can't feign an older one. `off` uses only
+   * envelopes. The default is `NOVA_KMS_CLIENT_POST_QUANTUM`, whose `require` no option can lift.
+   */
+  postQuantum?: PostQuantum;
 }
 
 /** Returns the way and the time limit that the variables describe. */
 export function configuredWay(environment: Environment): [way: Way, timeoutMs?: number] {
   const variables = new Variables(environment);
   const pin = pinOf({}, variables);
+  const postQuantum = postQuantumOf({}, variables);
   const timeoutMs = variables.optional('DEADLINE', duration);
   const via = variables.required('VIA', (text) => text.toLowerCase());
   const capsule = variables.optional('CAPSULE_URL', url) ?? CAPSULE_URL;
   if (via === 'capsule') {
     const trustsAbsence = variables.optional('TRUSTS_ABSENCE', boolean) ?? false;
-    return [capsuleWay(capsule, trustsAbsence, pin, variables), timeoutMs];
+    return [capsuleWay(capsule, trustsAbsence, pin, postQuantum, variables), timeoutMs];
   }
   if (via !== 'nodes') throw new TypeError(`${PREFIX}VIA must be 'nodes' or 'capsule'`);
   const http = variables.optional('CA_FILE', (path) => new Http(path)) ?? new Http();
@@ -62,7 +72,7 @@ export function configuredWay(environment: Environment): [way: Way, timeoutMs?: 
     trustsPublic: true,
   });
   const directory = withFallback(registry, variables.optional('FALLBACK_NODES', urls), http, pin);
-  return [new Cluster(directory, keysOf(variables, capsule), http, pin), timeoutMs];
+  return [new Cluster(directory, keysOf(variables, capsule), http, pin, postQuantum), timeoutMs];
 }
 
 /** Returns the default format of `encrypt`, if it is set. */
@@ -77,18 +87,19 @@ export function configuredFormat(environment: Environment): CiphertextFormat | u
 export function clusterWay(nodes: readonly Node[] | Directory, options: ClusterOptions): Way {
   const { keys = new CapsuleKeys(), caFile, fallbackNodes } = options;
   const pin = pinOf(options);
+  const postQuantum = postQuantumOf(options);
   const http = new Http(caFile);
   const given: unknown = fallbackNodes;
   if (given !== undefined && !(Array.isArray(given) && nodes instanceof Registry)) {
     throw new TypeError("'fallbackNodes' must be an array of URLs, and needs a Registry");
   }
   if (!(nodes instanceof Registry)) {
-    return new Cluster('nodes' in nodes ? nodes : listed(nodes), keys, http, pin);
+    return new Cluster('nodes' in nodes ? nodes : listed(nodes), keys, http, pin, postQuantum);
   }
   const fallbacks =
     fallbackNodes?.map((text) => readNodeUrl("each of 'fallbackNodes'", text)) ??
     new Variables(process.env).optional('FALLBACK_NODES', urls);
-  return new Cluster(withFallback(nodes, fallbacks, http, pin), keys, http, pin);
+  return new Cluster(withFallback(nodes, fallbacks, http, pin), keys, http, pin, postQuantum);
 }
 
 /** Returns the way through the Capsule runtime, unless a setting needs the client to choose nodes. */
@@ -96,8 +107,14 @@ export function capsuleWay(
   url: string,
   trustsAbsence: boolean,
   pin: Hex | undefined,
+  postQuantum: PostQuantum,
   variables = new Variables(process.env),
 ): Way {
+  if (postQuantum === 'require') {
+    throw new TypeError(
+      `${POST_QUANTUM}=require needs ${PREFIX}VIA=nodes or NovaKms.nodes(), because the Capsule runtime has no post-quantum channels`,
+    );
+  }
   if (pin || variables.has('FALLBACK_NODES')) {
     throw new TypeError(
       `${pin ? PIN : `${PREFIX}FALLBACK_NODES`} needs ${PREFIX}VIA=nodes or NovaKms.nodes(), because in Capsule mode the runtime chooses the nodes`,

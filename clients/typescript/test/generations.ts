@@ -54,7 +54,7 @@ export async function generations(t: TestContext, dev: Dev, rotated: Dev): Promi
 
   await t.test('what every node ignores is refused after one round', async () => {
     const older = withoutNewFields(keys);
-    const kms = NovaKms.nodes(dev.nodes, { keys: older, timeoutMs });
+    const kms = NovaKms.nodes(dev.nodes, { keys: older, postQuantum: 'off', timeoutMs });
     const policy = { policy: 1, callers: { min_version: 1 } };
     for (const options of [{ generation: 1 }, { policy }, { proof: true }]) {
       const before = older.responses;

@@ -1,8 +1,10 @@
 // Everything that needs a real node or a chain, so that each starts once.
 import assert from 'node:assert/strict';
+import { randomBytes } from 'node:crypto';
 import { test, type TestContext } from 'node:test';
-import { NovaKms, Policy, Registry, verifyKeyProof, type Keys } from 'nova-kms';
+import { NovaKms, Policy, Registry, verifyKeyProof } from 'nova-kms';
 import { FakeKms } from 'nova-kms/testing';
+import { ChannelCipher } from '../dist/channel.js';
 import { binding } from './binding.js';
 import { budgets } from './budgets.js';
 import { contract } from './contract.js';
@@ -16,6 +18,8 @@ import { rows } from './rows.js';
 import { sending } from './sending.js';
 import { startAnvil, startDev, type Dev } from './programs.js';
 
+const LARGEST_VALUE_BYTES = 784_632;
+
 /** Returns a client behind a proxy, which loses the responses that `loses` picks, and what it sealed. */
 async function behindProxy(t: TestContext, dev: Dev, loses: (request: Asked) => boolean) {
   const seen = { inFlight: 0, peak: 0, bodies: [] as Record<string, Record<string, unknown>>[] };
@@ -25,16 +29,13 @@ async function behindProxy(t: TestContext, dev: Dev, loses: (request: Asked) => 
     seen.inFlight--;
     return loses(asked) ? undefined : told;
   });
-  const own = keysOf(dev);
-  const keys: Keys = {
-    sign: (text) => own.sign(text),
-    open: (envelope) => own.open(envelope),
-    seal(receiver, plaintext) {
-      seen.bodies.push(JSON.parse(plaintext));
-      return own.seal(receiver, plaintext);
-    },
-  };
-  return { seen, kms: NovaKms.nodes([{ ...dev.nodes[0], url }], { keys, timeoutMs: 120_000 }) };
+  const { seal } = ChannelCipher.prototype;
+  const kms = NovaKms.nodes([{ ...dev.nodes[0], url }], { keys: keysOf(dev), timeoutMs: 120_000 });
+  t.mock.method(ChannelCipher.prototype, 'seal', function (this: ChannelCipher, context: string, text: string) {
+    seen.bodies.push(JSON.parse(text));
+    return seal.call(this, context, text);
+  });
+  return { seen, kms };
 }
 
 test('with a real node and anvil', async (t) => {
@@ -63,7 +64,9 @@ test('with a real node and anvil', async (t) => {
 
   await t.test('providers and rollups', (t) => providers(t, anvil));
 
-  await t.test('a hostile front', (t) => binding(t, real, dev));
+  await t.test('a hostile front before a channel', (t) => binding(t, real, dev, 'require'));
+
+  await t.test('a hostile front before envelopes', (t) => binding(t, real, dev, 'off'));
 
   await t.test('fallback nodes', (t) => fallback(t, real, dev));
 
@@ -105,10 +108,10 @@ test('with a real node and anvil', async (t) => {
   });
 
   await t.test('pages of rows use batches and read a seed once', async (t) => {
+    await real.createErasableKey('pages');
     const { kms, seen } = await behindProxy(t, dev, () => false);
     const toRow = <T>(data: T) => ({ data, erasableKey: 'pages' });
     const texts = Array.from({ length: 1002 }, (_, i) => String(i));
-    await real.createErasableKey('pages');
     const sealed = await kms.encryptMany(texts.map(toRow));
     assert.equal(seen.bodies.length, 12);
     assert.equal(JSON.stringify(seen.bodies).match(/"consistent":true/g)?.length, 1);
@@ -122,6 +125,16 @@ test('with a real node and anvil', async (t) => {
     const keys = await Promise.all(Array.from({ length: 100 }, (_, i) => kms.derive(`p/${i}`)));
     assert.equal(new Set(keys.map((key) => key.hex())).size, 100);
     assert.ok(seen.peak <= 8);
+  });
+
+  await t.test('the largest value passes in a channel as in an envelope', async () => {
+    for (const postQuantum of ['require', 'off'] as const) {
+      const kms = NovaKms.nodes(dev.nodes, { keys: keysOf(dev), postQuantum, timeoutMs: 120_000 });
+      const value = randomBytes(LARGEST_VALUE_BYTES);
+      await kms.put('largest', value);
+      assert.ok(value.equals((await kms.get('largest')) ?? new Uint8Array()));
+      await kms.delete('largest');
+    }
   });
 
   await t.test("the node's key proof is accepted", async () => {

@@ -152,6 +152,24 @@ test("an error has the request's id of each node", async (t) => {
   );
 });
 
+test('a node that is older than the algorithm is skipped, also in a batch', async (t) => {
+  const refusal = { code: 'bad_request', message: "'algorithm' has to be secp256k1, p256 or ed25519" };
+  const older = await start(t, { status: 400, fields: refusal });
+  const results = Array(2).fill({ ...refusal, status: 400 });
+  const newer = await start(t, { fields: { public_key: '04', results } });
+  const kms = (...nodes: Node[]) => NovaKms.nodes(nodes, { keys: app, timeoutMs: 120_000 });
+
+  for (const algorithm of ['p384', 'ml-dsa-65'] as const) {
+    const operation = op.publicKey('k', { algorithm });
+    await assert.rejects(kms(older).publicKey('k', { algorithm }), {
+      code: 'unsupported',
+      message: /upgrade the node to 1\.11\.0/,
+    });
+    const key = await kms(older, newer).publicKey('k', { algorithm });
+    assert.deepEqual(await kms(newer).batch([operation, operation]), [key, key]);
+  }
+});
+
 test('only a genuine response shows a majority', async (t) => {
   const cases: [Conduct, boolean][] = [
     [{ status: 404 }, true],

@@ -92,3 +92,21 @@ test('fallback nodes need a pin, a registry and valid URLs', (t) => {
     /FALLBACK_NODES is not usable: each entry must be a URL/,
   );
 });
+
+test('no way of building a client lifts the requirement of channels', (t) => {
+  environment(t, { NOVA_KMS_CLIENT_POST_QUANTUM: ' "Require"\r' });
+  const capsule = { NOVA_KMS_CLIENT_VIA: 'capsule', NOVA_KMS_CLIENT_POST_QUANTUM: 'off' };
+
+  assert.throws(() => NovaKms.capsule(), /POST_QUANTUM=require needs .*no post-quantum channels/);
+  assert.throws(() => NovaKms.configured(capsule), /POST_QUANTUM=require needs/);
+});
+
+test('an unknown value or a misspelled option for channels is an error', (t) => {
+  environment(t, {});
+  const wrong = { ...NODES, NOVA_KMS_CLIENT_POST_QUANTUM: 'required' };
+
+  assert.throws(() => NovaKms.configured(wrong), /POST_QUANTUM is not usable: it must be 'prefer'/);
+  assert.throws(() => NovaKms.nodes(registry, { postQuantum: true as never }), /'postQuantum' must/);
+  assert.throws(() => NovaKms.nodes(registry, { post_quantum: 'require' } as never), /rename it/);
+  assert.throws(() => NovaKms.capsule({ postQuantum: 'require' } as never), /require needs/);
+});

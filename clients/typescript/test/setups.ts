@@ -21,10 +21,10 @@ import { FakeKms } from 'nova-kms/testing';`;
 
 const REQUIRES = IMPORTS.replace(/import (.*) from (.*);/g, 'const $1 = require($2);');
 
-// It reads the registry, and calls the Capsule API and a node.
+// It reads the registry, and calls the Capsule API, and calls a node in a channel.
 const APP = `
 async function app() {
-  const kms = NovaKms.configured();
+  const kms = NovaKms.configured({ ...process.env, NOVA_KMS_CLIENT_POST_QUANTUM: 'require' });
   const name = String(Math.random());
   await kms.put(name, Buffer.from('v'), { ifAbsent: true });
   await assert.rejects(kms.put(name, new Uint8Array(1), { ifAbsent: true }), Conflict);

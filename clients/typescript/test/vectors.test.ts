@@ -25,6 +25,20 @@ const bytes = (hex: string) => Buffer.from(hex, 'hex');
 const fakeOf = (v: { master_secret: string; app_id: string }) =>
   new FakeKms(bytes(v.master_secret), { appId: BigInt(v.app_id) });
 
+test("the fake's P-384 and ML-DSA keys and signatures are the known ones", async () => {
+  const { master_secret, keys } = JSON.parse(vectors('signing-algorithms.json'));
+  for (const v of keys.filter((v: { policy_hash?: string }) => !v.policy_hash)) {
+    const [kms, options] = [fakeOf({ ...v, master_secret }), { algorithm: v.algorithm }];
+    const { publicKey, pem } = await kms.publicKey(v.key, options);
+    const file = await kms.signFile(v.key, Buffer.from(v.message), options);
+
+    assert.deepEqual([publicKey, pem], [`0x${v.public_key}`, v.pem]);
+    assert.deepEqual((await kms.jwtSigner(v.key, options)).jwk, v.jwk);
+    assert.deepEqual([file.digest, file.signature], [`0x${v.digest}`, v.signature]);
+    assert.equal((await kms.sign(v.key, { message: v.message }, options)).signature, v.signature);
+  }
+});
+
 test('proofs of possession and envelopes are the known ones', () => {
   for (const v of protocol.proof_of_possession) {
     const keys = new AppKeys(v.private_key, protocol.envelope[0].sender_private_pkcs8);
