@@ -4,8 +4,8 @@
 //   node failing-front.mjs NODE_URL TRUSTED.p12 UNTRUSTED.p12 PASSWORD
 //
 // It listens on two ports, so that a client sees two nodes. Each line of standard input is a JSON
-// object with the next plan: {phase, fault, method, isPermanent}. The answer has the URLs, and
-// whether the previous plan's fault occurred.
+// object with the next plan: {phase, fault, form, method, isPermanent}. The answer has the URLs,
+// and whether the previous plan's fault occurred.
 import { createCipheriv, createDecipheriv, createHmac } from 'node:crypto';
 import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
@@ -99,7 +99,10 @@ function fail(connection, tls) {
 async function deliver({ method, url, headers }, body) {
   const sent = http.request(nodeUrl + url, { method, headers, agent: false }).end(body);
   const [response] = await once(sent, 'response');
-  const content = await buffer(response);
+  let content = await buffer(response);
+  if (url === '/nonce' && plan.form === 'ENVELOPE') {
+    content = Buffer.from(JSON.stringify({ ...JSON.parse(content), channels: undefined }));
+  }
   const kept = Object.entries(response.headers).filter(([name]) => name.startsWith('x-kms'));
   return [response.statusCode, [...kept, ['content-length', content.length]], content];
 }
@@ -107,7 +110,8 @@ async function deliver({ method, url, headers }, body) {
 async function relay(connection, request, response) {
   const { method, url, socket: tls } = request;
   // A list of keys is the read with which a client prepares a write.
-  const isCall = method === plan.method && url.startsWith('/kms/data') && !url.includes('limit=');
+  const isData = method === plan.method && url.startsWith('/kms/data') && !url.includes('limit=');
+  const isCall = isData && url.includes('&channel=') === (plan.form === 'CHANNEL');
   const body = await buffer(request);
   // A read's second attempt may outlive its plan, and must not use up the next plan's fault.
   if (!connections.has(connection.socket)) return;
@@ -119,6 +123,7 @@ async function relay(connection, request, response) {
   const passed = isDamaged ? '{}'.padEnd(body.length) : body;
   const [status, headers, content] = await deliver(request, passed);
   if (!connections.has(connection.socket)) return;
+  if (url.startsWith('/kms/channel') && isDue('OPENING')) return fail(connection, tls);
   const head = headers.map(([name, value]) => `${name}: ${value}\r\n`).join('');
   const whole = Buffer.from(`HTTP/1.1 ${status} Node\r\n${head}\r\n${content}`);
   const sentBefore = { DELIVERED: 0, RESPONSE_HEAD: 20, RESPONSE_BODY: whole.length - 20 };

@@ -1,5 +1,6 @@
 package io.novakms.conformance;
 
+import static io.novakms.conformance.EnvelopeScenes.inEnvelopes;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -43,11 +44,11 @@ final class EncryptionScenes {
         must(
             "an older node ignores a ciphertext's policy",
             "Every instance could decrypt. Discard a derived key without your policy_hash.",
-            EncryptionScenes::ignoresThePolicy),
+            inEnvelopes(EncryptionScenes::ignoresThePolicy)),
         must(
             "a node ignores a ciphertext's generation",
             "Nobody could decrypt. Discard a derived key that does not echo your generation.",
-            EncryptionScenes::ignoresTheGeneration),
+            inEnvelopes(EncryptionScenes::ignoresTheGeneration)),
         must(
             "a message's key is not cached",
             "Ask a node at each call, so that access ends with the instance's removal.",
@@ -63,7 +64,7 @@ final class EncryptionScenes {
         must(
             "an erasure meets a conflict",
             "Erase with if_version, which always reaches a majority. After a 409, start again.",
-            EncryptionScenes::erasesAfterAConflict),
+            inEnvelopes(EncryptionScenes::erasesAfterAConflict)),
         must(
             "an erasable key works at a node without batches",
             "After a 404 for /kms/batch, read the seed and derive the key one by one.",

@@ -1,5 +1,7 @@
 package io.novakms.conformance;
 
+import static io.novakms.conformance.EnvelopeScenes.inEnvelopes;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.crypto.StrictJson;
@@ -33,11 +35,11 @@ final class ExtensionScenes {
         must(
             "keys are listed by prefix, in short pages",
             "A page may be shorter than 'limit'. Continue after 'next' until it is absent.",
-            stage -> lists(stage, false)),
+            inEnvelopes(stage -> lists(stage, false))),
         must(
             "an older node ignores the prefix",
             "A response without 'prefix' is the whole list. Filter it yourself.",
-            stage -> lists(stage, true)),
+            inEnvelopes(stage -> lists(stage, true))),
         must(
             "more values than one batch holds",
             "Split at 100 operations. A result with status 404 is a missing value.",
@@ -66,16 +68,18 @@ final class ExtensionScenes {
         must(
             "an older node ignores the policy",
             "It would use the unrestricted key. Discard a response without your policy_hash.",
-            stage -> {
-              stage.knowsNodes(0);
-              signWithPolicy(stage);
-              stage.lies(
-                  0,
-                  (node, asked) ->
-                      node.ask(
-                          asked.withBody(stage.resealed(0, asked, body -> body.remove("policy")))));
-              sign(stage, "bücher.example", true).isError("refused", "unavailable");
-            }),
+            inEnvelopes(
+                stage -> {
+                  stage.knowsNodes(0);
+                  signWithPolicy(stage);
+                  stage.lies(
+                      0,
+                      (node, asked) ->
+                          node.ask(
+                              asked.withBody(
+                                  stage.resealed(0, asked, body -> body.remove("policy")))));
+                  sign(stage, "bücher.example", true).isError("refused", "unavailable");
+                })),
         new Scene(
             GROUP,
             "the first attempt of a write arrives after a later write",

@@ -1,5 +1,7 @@
 package io.novakms.conformance;
 
+import static io.novakms.conformance.EnvelopeScenes.inEnvelopes;
+
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.Arrays;
 import java.util.List;
@@ -26,11 +28,11 @@ final class GenerationScenes {
         must(
             "an older node ignores the generation",
             "It would use generation 0. Discard a response that does not echo your generation.",
-            GenerationScenes::ignoresTheField),
+            inEnvelopes(GenerationScenes::ignoresTheField)),
         must(
             "one node has not seen the rotation yet",
             "After 400 unknown_generation, try the other nodes.",
-            GenerationScenes::missesTheRotation),
+            inEnvelopes(GenerationScenes::missesTheRotation)),
         must(
             "the Capsule runtime has only generation 0",
             "The runtime drops the field and reports nothing. Refuse any other generation.",

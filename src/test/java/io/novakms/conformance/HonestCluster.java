@@ -83,6 +83,7 @@ final class HonestCluster implements AutoCloseable {
   private final List<HonestNode> nodes = new CopyOnWriteArrayList<>();
   private final AtomicLong apps = new AtomicLong(1);
   private volatile Set<Integer> cut = Set.of();
+  private volatile boolean offersChannels = true;
 
   /** Starts all of it; returns once every node serves. */
   HonestCluster() {
@@ -130,13 +131,23 @@ final class HonestCluster implements AutoCloseable {
    */
   void renewEnds() {
     List<TlsEnd> fresh =
-        Stage.all().stream().map(i -> new TlsEnd(asked -> answer(nodes.get(i), asked))).toList();
+        Stage.all().stream().map(i -> new TlsEnd(asked -> answerClient(i, asked))).toList();
     formerEnds.forEach(TlsEnd::close);
     formerEnds.clear();
     formerEnds.addAll(ends);
     formerEnds.forEach(end -> end.does((node, asked) -> null));
     ends.clear();
     ends.addAll(fresh);
+  }
+
+  /** Makes the nodes answer clients as this release does, or as one without channels. */
+  void offersChannels(boolean offers) {
+    offersChannels = offers;
+  }
+
+  private Told answerClient(int number, Asked asked) {
+    TlsEnd.Node node = request -> answer(nodes.get(number), request);
+    return offersChannels ? node.ask(asked) : EnvelopeScenes.withoutChannels(node, asked);
   }
 
   /** What clients reach node {@code number} through. */

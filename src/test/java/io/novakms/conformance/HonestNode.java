@@ -2,6 +2,7 @@ package io.novakms.conformance;
 
 import static io.novakms.store.TestStores.recordsOf;
 
+import io.novakms.auth.Channels;
 import io.novakms.config.KmsConfig;
 import io.novakms.crypto.CryptoProviders;
 import io.novakms.disk.Disk;
@@ -57,6 +58,10 @@ final class HonestNode implements AutoCloseable {
 
   TeePublicKey publicKey() {
     return keys.envelopeKeys().publicKey();
+  }
+
+  Channels channels() {
+    return graph.bean(Channels.class);
   }
 
   /** Reads the chain, looks at the others, and opens where it may. */

@@ -1,5 +1,7 @@
 package io.novakms.conformance;
 
+import static io.novakms.conformance.EnvelopeScenes.inEnvelopes;
+
 import io.novakms.crypto.CryptoProviders;
 import io.novakms.crypto.Eip191;
 import io.novakms.model.KmsException;
@@ -89,7 +91,7 @@ final class HonestScenes {
         should(
             "signatures with v 27 or 28, in capitals",
             "Nodes send v 0 or 1; take 27 and 28, and hex in either case, too.",
-            HonestScenes::takesEverySignature));
+            inEnvelopes(HonestScenes::takesEverySignature)));
   }
 
   private static Scene must(String title, String lesson, Scene.Plot plot) {

@@ -1,5 +1,6 @@
 package io.novakms.conformance;
 
+import io.novakms.crypto.StrictJson;
 import io.novakms.testing.TlsEnd.Asked;
 import io.novakms.testing.TlsEnd.Mischief;
 import io.novakms.testing.TlsEnd.Node;
@@ -35,6 +36,7 @@ final class HostileFront implements Mischief {
           refusal(400, "bad_request"),
           refusal(403, "unauthorized"),
           refusal(403, "forbidden"),
+          refusal(403, "channel_expired"),
           refusal(404, "not_found"),
           refusal(409, "conflict"),
           refusal(413, "too_large"),
@@ -89,8 +91,11 @@ final class HostileFront implements Mischief {
     Request request = new Request(node, asked);
     if (request.header(SIGNATURE) == null) {
       Optional<String> old = asked.target().equals("/nonce") ? oldNonce(node) : Optional.empty();
-      return old.map(nonce -> new Told(200, JSON, "{\"nonce\":\"" + nonce + "\"}"))
-          .orElseGet(() -> node.ask(asked));
+      Told genuine = node.ask(asked);
+      // The response keeps its offer of channels, or the client would simply fall back.
+      return old.map(nonce -> StrictJson.object(genuine.body()).put("nonce", nonce))
+          .map(body -> new Told(200, JSON, body.toString()))
+          .orElse(genuine);
     }
     Told told = respond(request);
     requests.add(request);

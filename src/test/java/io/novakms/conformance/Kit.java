@@ -26,6 +26,8 @@ final class Kit {
             ExtensionScenes.all(),
             GenerationScenes.all(),
             EncryptionScenes.all(),
+            ChannelScenes.all(),
+            EnvelopeScenes.all(),
             CapsuleScenes.all(),
             NodeChoiceScenes.all())
         .flatMap(List::stream)

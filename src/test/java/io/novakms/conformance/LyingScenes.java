@@ -1,5 +1,7 @@
 package io.novakms.conformance;
 
+import static io.novakms.conformance.EnvelopeScenes.inEnvelopes;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.crypto.CryptoProviders;
 import io.novakms.crypto.Sha256;
@@ -19,6 +21,7 @@ import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Stream;
 
 /**
  * A machine between client and node ends the TLS connection, and lies once. A client that asks
@@ -34,6 +37,11 @@ final class LyingScenes {
   private LyingScenes() {}
 
   static List<Scene> all() {
+    return Stream.concat(inBothForms().stream(), others().stream()).toList();
+  }
+
+  /** Returns the lies that a front can tell about a channel and about an envelope. */
+  static List<Scene> inBothForms() {
     return List.of(
         lie(
             "a 404 that is not sealed",
@@ -80,10 +88,6 @@ final class LyingScenes {
             "Open the envelope with the node's teePubkey from the registry, not with the one in"
                 + " it.",
             LyingScenes::forges),
-        lie(
-            "an answer that another wallet signed",
-            "Recover the signer of X-KMS-Response-Signature: it has to be the node's wallet.",
-            LyingScenes::signsAsAnother),
         lie(
             "the answers to two requests are swapped",
             BOUND,
@@ -162,7 +166,15 @@ final class LyingScenes {
               } finally {
                 impostor.close();
               }
-            }),
+            }));
+  }
+
+  private static List<Scene> others() {
+    return List.of(
+        lie(
+            "an answer that another wallet signed",
+            "Recover the signer of X-KMS-Response-Signature: it has to be the node's wallet.",
+            inEnvelopes(LyingScenes::signsAsAnother)),
         new Scene(
             GROUP,
             "a redirect to another host",
@@ -182,7 +194,7 @@ final class LyingScenes {
             false,
             "Add a random 'r' to the query, and seal 'bound' with method, route, request and at_ms."
                 + " Otherwise a front can deliver the body with another request, or much later.",
-            LyingScenes::bindsRequests));
+            inEnvelopes(LyingScenes::bindsRequests)));
   }
 
   private static Scene lie(String title, String lesson, Scene.Plot plot) {
@@ -243,9 +255,7 @@ final class LyingScenes {
   }
 
   private static String requestHash(Asked asked) {
-    Map<String, String> headers = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
-    headers.putAll(asked.headers());
-    return Sha256.hexOf(utf8(headers.get("x-app-signature")));
+    return Sha256.hexOf(utf8(Stage.header(asked, "x-app-signature")));
   }
 
   private static void signsAsAnother(Stage stage) {

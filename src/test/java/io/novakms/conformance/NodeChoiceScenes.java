@@ -45,7 +45,7 @@ final class NodeChoiceScenes {
               (node, asked) -> {
                 firstAsked.putIfAbsent(context(number, asked), number);
                 TroubledScenes.pause(delays.getOrDefault(number, Duration.ZERO));
-                boolean refuses = refusing.contains(number) && asked.target().startsWith("/kms/");
+                boolean refuses = refusing.contains(number) && Stage.isOfApp(asked);
                 return refuses ? Stage.closed() : node.ask(asked);
               });
     }
@@ -243,9 +243,15 @@ final class NodeChoiceScenes {
   }
 
   private String context(int number, Asked asked) {
+    if (!asked.target().startsWith("/kms/derive")) {
+      return "";
+    }
     String body = new String(asked.body(), StandardCharsets.UTF_8);
-    return asked.target().startsWith("/kms/derive")
-        ? stage.cluster().opened(number, body).path("context").asText()
-        : "";
+    return stage
+        .inChannel(number, asked)
+        .map(RequestInChannel::content)
+        .orElseGet(() -> stage.cluster().opened(number, body))
+        .path("context")
+        .asText();
   }
 }

@@ -36,7 +36,7 @@ final class Report {
     return switch (verdict.outcome()) {
       case RIGHT -> " right";
       case WRONG -> " WRONG";
-      case LEFT_OUT -> " left out: the client has no such call";
+      case LEFT_OUT -> " left out: the client does not support this";
     };
   }
 

@@ -25,6 +25,8 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
@@ -83,6 +85,7 @@ final class Stage implements AutoCloseable {
   /** Has everything in front of the nodes be honest, and the client know all of them. */
   void begin() {
     cluster.renewEnds();
+    cluster.offersChannels(true);
     cluster.connectPeers();
     identity = Capsules.newIdentity();
     register(identity.address(), identity.teePubkey());
@@ -142,6 +145,25 @@ final class Stage implements AutoCloseable {
     if (!reply.answer().path("mode").asText().equals("capsule")) {
       throw new UnsupportedException();
     }
+  }
+
+  /**
+   * Gives the adapter a new client that knows node 0 and requires channels.
+   *
+   * @throws UnsupportedException if the adapter does not confirm that
+   */
+  void requiresChannels() {
+    cluster.contracts().clear();
+    ArrayNode nodes = JSON.arrayNode().add(listed(0, cluster.end(0).url()));
+    Reply reply = connect(nodes, JSON.objectNode().put("post_quantum", "require"));
+    if (!reply.answer().path("post_quantum").asText().equals("require")) {
+      throw new UnsupportedException();
+    }
+  }
+
+  /** Returns a request of the client with its channel's key; empty if it is in no channel. */
+  Optional<RequestInChannel> inChannel(int node, Asked request) {
+    return RequestInChannel.of(request, cluster.node(node).channels(), appWallet, appKey);
   }
 
   /** Returns the front of the runtime that {@link #usesRuntime} started. */
@@ -248,8 +270,21 @@ final class Stage implements AutoCloseable {
         && !asked.target().startsWith("/kms/batch");
   }
 
-  private static boolean isOfApp(Asked asked) {
-    return asked.target().startsWith("/kms/");
+  /** Returns whether the request is a call. The opening of a channel is not one. */
+  static boolean isOfApp(Asked asked) {
+    return asked.target().startsWith("/kms/") && !RequestInChannel.isOpening(asked);
+  }
+
+  /** Returns the value of a request's header; empty if it has none. */
+  static String header(Asked asked, String name) {
+    Map<String, String> headers = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
+    headers.putAll(asked.headers());
+    return headers.getOrDefault(name, "");
+  }
+
+  /** Returns a refusal without a seal. */
+  static Told plain(int status, String code) {
+    return new Told(status, Map.of("Content-Type", "application/json"), words(code));
   }
 
   /** The plain words of a refusal, which anyone can write. */
@@ -259,7 +294,7 @@ final class Stage implements AutoCloseable {
 
   /** The answer of a node whose gate is closed. */
   static Told closed() {
-    return new Told(503, Map.of("Content-Type", "application/json"), words("service_unavailable"));
+    return plain(503, "service_unavailable");
   }
 
   /** Asks for what the nodes can do. */

@@ -15,6 +15,8 @@ record TransportFailure(Phase phase, Fault fault) {
     HANDSHAKE,
     /** The client has asked for a nonce. */
     NONCE,
+    /** The node has opened a channel, and the client has no byte of the response. */
+    OPENING,
     /** The front has the call's request, and does not pass it on. */
     REQUEST,
     /** The node has carried out the call, and the client has no byte of the response. */

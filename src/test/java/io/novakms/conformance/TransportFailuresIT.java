@@ -39,7 +39,8 @@ import org.junit.jupiter.params.provider.EnumSource;
 /**
  * Every client and the command report a true outcome, at whichever phase an exchange fails. The
  * front breaks one exchange and damages every later write, whose refusal the node then seals. A
- * write may be reported as refused only if no byte of the broken attempt was written.
+ * write may be reported as refused only if no byte of the broken attempt was written. Each failure
+ * occurs in a channel, and with envelopes at a node that offers no channels.
  */
 @Tag("ci")
 class TransportFailuresIT {
@@ -61,6 +62,11 @@ class TransportFailuresIT {
     PYTHON,
     PYTHON_ASYNC,
     TYPESCRIPT
+  }
+
+  enum Form {
+    CHANNEL,
+    ENVELOPE
   }
 
   @BeforeAll
@@ -133,33 +139,46 @@ class TransportFailuresIT {
   }
 
   private static void checkWrite(SoftAssertions softly, Client client, TransportFailure failure) {
+    formsOf(failure).forEach(form -> checkWrite(softly, client, failure, form));
+  }
+
+  /** The forms differ only from the response to the request for a nonce on. */
+  private static List<Form> formsOf(TransportFailure failure) {
+    return failure.phase().isWritten() ? List.of(Form.values()) : List.of(Form.CHANNEL);
+  }
+
+  private static void checkWrite(
+      SoftAssertions softly, Client client, TransportFailure failure, Form form) {
     String key = UUID.randomUUID().toString();
     ObjectNode put = call("put", key).put("value", ENCODED).put("if_absent", true);
 
-    JsonNode answer = ask(client, put, plan(failure, "PUT"));
+    JsonNode answer = ask(client, put, plan(failure, form, "PUT"));
 
     softly
         .assertThat(answer.path("error").asText())
-        .as("a write after %s: %s", failure, answer)
+        .as("a write in %s after %s: %s", form, failure, answer)
         .isEqualTo(failure.phase().isWritten() ? "undecided" : "refused");
     softly
         .assertThat(truth.get(key).isPresent())
-        .as("whether the write is stored after %s", failure)
+        .as("whether the write is stored in %s after %s", form, failure)
         .isEqualTo(failure.phase().isDelivered());
   }
 
   private static void checkRead(SoftAssertions softly, Client client, TransportFailure failure) {
-    JsonNode answer = ask(client, call("get", "present"), plan(failure, "GET"));
+    for (Form form : formsOf(failure)) {
+      ObjectNode plan = plan(failure, form, form == Form.CHANNEL ? "POST" : "GET");
+      JsonNode answer = ask(client, call("get", "present"), plan);
 
-    softly
-        .assertThat(answer.path("value").asText())
-        .as("a read after %s: %s", failure, answer)
-        .isEqualTo(ENCODED);
+      softly
+          .assertThat(answer.path("value").asText())
+          .as("a read in %s after %s: %s", form, failure, answer)
+          .isEqualTo(ENCODED);
+    }
   }
 
   /** An application server answers in this way if the node has another context root. */
   private static void checkOtherServer(SoftAssertions softly, Client client) {
-    ObjectNode plan = plan(new TransportFailure(Phase.NONCE, Fault.HTTP_404), "GET");
+    ObjectNode plan = plan(new TransportFailure(Phase.NONCE, Fault.HTTP_404), Form.CHANNEL, "GET");
     ObjectNode get = call("get", "absent").put("deadline_ms", 1_000);
     client.ask(connect(), PATIENCE);
     front.ask(plan.put("isPermanent", true), PATIENCE);
@@ -178,10 +197,11 @@ class TransportFailuresIT {
     return answer;
   }
 
-  private static ObjectNode plan(TransportFailure failure, String method) {
+  private static ObjectNode plan(TransportFailure failure, Form form, String method) {
     return object()
         .put("phase", failure.phase().name())
         .put("fault", failure.fault().name())
+        .put("form", form.name())
         .put("method", method);
   }
 

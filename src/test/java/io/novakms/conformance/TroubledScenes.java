@@ -1,5 +1,7 @@
 package io.novakms.conformance;
 
+import static io.novakms.conformance.EnvelopeScenes.inEnvelopes;
+
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.crypto.StrictJson;
 import io.novakms.testing.RawServer;
@@ -15,6 +17,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Stream;
 
 /** Nodes that are closed, lost, slow, silent, old, busy or new. */
 final class TroubledScenes {
@@ -30,6 +33,50 @@ final class TroubledScenes {
   private TroubledScenes() {}
 
   static List<Scene> all() {
+    return Stream.concat(others().stream(), inBothForms().stream()).toList();
+  }
+
+  /** Returns the scenes in which a client repeats a request, which each form does differently. */
+  static List<Scene> inBothForms() {
+    return List.of(
+        must(
+            "a node that restarted knows no nonce",
+            "On 403 unauthorized with a kept nonce, get a fresh one from GET /nonce, and try"
+                + " again.",
+            stage -> {
+              stage.knowsNodes(0);
+              stage.put("k", "v");
+              stage.cluster().restart(0);
+              stage.get("k").isValue("v");
+            }),
+        must(
+            "a write was taken, and its answer lost",
+            "Send the write again: to repeat it is safe.",
+            stage -> {
+              stage.knowsNodes(0);
+              stage.liesOnce(0, TroubledScenes::losesTheAnswer);
+              Reply written = stage.ask("put", "key", "k", "value", "v");
+              written.isDoneOr("unavailable", "not_replicated");
+              stage.isStored(written, "k", "v");
+            }),
+        must(
+            "a write with a condition was taken, and its answer lost",
+            "Send the same 'id' again, and the write ends as if it had been sent once.",
+            stage -> {
+              stage.knowsNodes(0);
+              stage.liesOnce(0, TroubledScenes::losesTheAnswer);
+              Reply written = stage.ask("put", "key", "k", "value", "v", "if_absent", "");
+              written.isDoneOr("unavailable", "undecided");
+              stage.isStored(written, "k", "v");
+            }),
+        must(
+            "the same, and another node is asked next",
+            "Send the same 'id' to whichever node you ask, and the write ends as if it had been"
+                + " sent once.",
+            TroubledScenes::losesANodeWithTheAnswer));
+  }
+
+  private static List<Scene> others() {
     return List.of(
         must(
             "two of three nodes answer 503",
@@ -98,25 +145,16 @@ final class TroubledScenes {
         must(
             "an old node alone says 404",
             "A node older than 'sealed' proves nothing by itself: believe most nodes, never one.",
-            stage -> {
-              stage.put("k", "v");
-              closeTwo(stage, (node, asked) -> Stage.closed());
-              stage.lies(
-                  2,
-                  (node, asked) ->
-                      asAnOldNode(node.ask(asked).saying(404, Stage.words("not_found"))));
-              stage.askInVain("get", "key", "k").isError("undecided", "unavailable");
-            }),
-        must(
-            "a node that restarted knows no nonce",
-            "On 403 unauthorized with a kept nonce, get a fresh one from GET /nonce, and try"
-                + " again.",
-            stage -> {
-              stage.knowsNodes(0);
-              stage.put("k", "v");
-              stage.cluster().restart(0);
-              stage.get("k").isValue("v");
-            }),
+            inEnvelopes(
+                stage -> {
+                  stage.put("k", "v");
+                  closeTwo(stage, (node, asked) -> Stage.closed());
+                  stage.lies(
+                      2,
+                      (node, asked) ->
+                          asAnOldNode(node.ask(asked).saying(404, Stage.words("not_found"))));
+                  stage.askInVain("get", "key", "k").isError("undecided", "unavailable");
+                })),
         must(
             "a node comes back with other keys",
             "What is sealed for the old key is refused for ever: ask the next node.",
@@ -135,31 +173,6 @@ final class TroubledScenes {
             "429 with Retry-After",
             "Wait for as many seconds as Retry-After says, or ask another node.",
             TroubledScenes::limitsTheRate),
-        must(
-            "a write was taken, and its answer lost",
-            "Send the write again: to repeat it is safe.",
-            stage -> {
-              stage.knowsNodes(0);
-              stage.liesOnce(0, TroubledScenes::losesTheAnswer);
-              Reply written = stage.ask("put", "key", "k", "value", "v");
-              written.isDoneOr("unavailable", "not_replicated");
-              stage.isStored(written, "k", "v");
-            }),
-        must(
-            "a write with a condition was taken, and its answer lost",
-            "Send the same 'id' again, and the write ends as if it had been sent once.",
-            stage -> {
-              stage.knowsNodes(0);
-              stage.liesOnce(0, TroubledScenes::losesTheAnswer);
-              Reply written = stage.ask("put", "key", "k", "value", "v", "if_absent", "");
-              written.isDoneOr("unavailable", "undecided");
-              stage.isStored(written, "k", "v");
-            }),
-        must(
-            "the same, and another node is asked next",
-            "Send the same 'id' to whichever node you ask, and the write ends as if it had been"
-                + " sent once.",
-            TroubledScenes::losesANodeWithTheAnswer),
         must(
             "a node that can't ask the others",
             "503 undecided is no 'not found': ask again until the deadline, then return undecided.",
