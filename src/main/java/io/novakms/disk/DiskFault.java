@@ -19,7 +19,7 @@ public final class DiskFault {
   private static final Pattern FULL = Pattern.compile("(?i)no space left|quota exceeded");
   private static final Pattern UNSUPPORTED =
       Pattern.compile("(?i)invalid argument|not supported|not implemented");
-  private static final String IO_ERROR = "Input/output error";
+  private static final Pattern IO_ERROR = Pattern.compile("^Input/output error$");
   private static final Path THIS_PROCESS = Path.of("/proc/self");
 
   private DiskFault() {}
@@ -40,8 +40,9 @@ public final class DiskFault {
     return reason == null ? "the system gave no reason" : reason;
   }
 
-  private static String inEnglish(IOException failure) {
-    return SystemMessages.OF_PROCESS.inEnglish(reason(failure));
+  private static boolean says(IOException failure, Pattern english) {
+    return SystemMessages.OF_PROCESS.inEnglish(reason(failure)).stream()
+        .anyMatch(english.asPredicate());
   }
 
   /** Returns {@code failure} with the name of the operation in its message. */
@@ -54,7 +55,7 @@ public final class DiskFault {
    * does not offer that operation.
    */
   static IOException refused(String operation, IOException failure) {
-    if (inEnglish(failure).equals(IO_ERROR)) {
+    if (says(failure, IO_ERROR)) {
       return of(operation, failure);
     }
     return new DiskAccessException(
@@ -67,7 +68,7 @@ public final class DiskFault {
    * Returns whether an fsync failed because the file system has none, and not because of a fault.
    */
   static boolean isUnsupportedSync(IOException failure) {
-    if (UNSUPPORTED.matcher(inEnglish(failure)).find()) {
+    if (says(failure, UNSUPPORTED)) {
       return true;
     }
     // Java reports EINVAL only as translated text, so this compares it with a real one.
@@ -99,9 +100,7 @@ public final class DiskFault {
 
   /** {@code failure} of writing {@code bytes} bytes, as one of a full disk where it is one. */
   static IOException ofWrite(IOException failure, Path directory, long bytes) throws IOException {
-    boolean isFull =
-        FULL.matcher(inEnglish(failure)).find()
-            || Files.getFileStore(directory).getUsableSpace() < bytes;
+    boolean isFull = says(failure, FULL) || Files.getFileStore(directory).getUsableSpace() < bytes;
     return isFull ? new DiskFullException(reason(failure), failure) : failure;
   }
 

@@ -9,9 +9,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -50,29 +50,27 @@ final class SystemMessages {
             .toList();
   }
 
-  /** Returns the original of {@code message}, or the message itself if no catalog has it. */
-  String inEnglish(String message) {
-    return catalogs.stream()
-        .flatMap(catalog -> original(catalog, message).stream())
-        .findFirst()
-        .orElse(message);
+  /** Returns {@code message} and its originals, of which one translation can have several. */
+  List<String> inEnglish(String message) {
+    return Stream.concat(
+            Stream.of(message),
+            catalogs.stream().flatMap(file -> originals(file, message).stream()))
+        .toList();
   }
 
-  private static Optional<String> original(Path file, String message) {
+  private static List<String> originals(Path file, String message) {
     try {
       ByteBuffer catalog = ByteBuffer.wrap(Files.readAllBytes(file));
       catalog.order(catalog.getInt(0) == MAGIC ? ByteOrder.BIG_ENDIAN : ByteOrder.LITTLE_ENDIAN);
       Matcher header = CHARSET.matcher(text(catalog, TRANSLATIONS_AT, 0, StandardCharsets.UTF_8));
       Charset charset = header.find() ? Charset.forName(header.group(1)) : StandardCharsets.UTF_8;
-      for (int index = 0; index < catalog.getInt(COUNT_AT); index++) {
-        if (text(catalog, TRANSLATIONS_AT, index, charset).equals(message)) {
-          return Optional.of(text(catalog, ORIGINALS_AT, index, charset));
-        }
-      }
-      return Optional.empty();
+      return IntStream.range(0, catalog.getInt(COUNT_AT))
+          .filter(index -> text(catalog, TRANSLATIONS_AT, index, charset).equals(message))
+          .mapToObj(index -> text(catalog, ORIGINALS_AT, index, charset))
+          .toList();
     } catch (IOException | IndexOutOfBoundsException | IllegalArgumentException e) {
       // The C library can't have used a catalog that is missing or damaged.
-      return Optional.empty();
+      return List.of();
     }
   }
 

@@ -18,6 +18,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class SystemMessagesTest {
   private static final String ENGLISH = "Disk quota exceeded";
+  private static final String OTHER = "Another text with the same translation";
   private static final String GERMAN = "Kontingent \u00fcberschritten";
 
   @TempDir private Path locales;
@@ -33,8 +34,8 @@ class SystemMessagesTest {
     install(catalog(charset));
     SystemMessages messages = new SystemMessages(Map.of(variable, locale), List.of(locales));
 
-    assertThat(messages.inEnglish(GERMAN)).isEqualTo(ENGLISH);
-    assertThat(messages.inEnglish("Input/output error")).isEqualTo("Input/output error");
+    assertThat(messages.inEnglish(GERMAN)).containsExactly(GERMAN, OTHER, ENGLISH);
+    assertThat(messages.inEnglish("Input/output error")).containsExactly("Input/output error");
   }
 
   @Test
@@ -44,7 +45,7 @@ class SystemMessagesTest {
 
     for (int length = 0; length < whole.length - 1; length++) {
       install(Arrays.copyOf(whole, length));
-      assertThat(messages.inEnglish(GERMAN)).isEqualTo(GERMAN);
+      assertThat(messages.inEnglish(GERMAN)).containsExactly(GERMAN);
     }
   }
 
@@ -53,13 +54,14 @@ class SystemMessagesTest {
         Files.createDirectories(locales.resolve("de/LC_MESSAGES")).resolve("libc.mo"), catalog);
   }
 
-  /** Returns a catalog with its header entry and one message. */
+  /** Returns a catalog with its header entry and two messages. */
   private static byte[] catalog(String charset) {
-    ByteBuffer file = ByteBuffer.allocate(256).order(ByteOrder.LITTLE_ENDIAN);
-    file.putInt(0x950412de).putInt(0).putInt(2).putInt(28).putInt(44).putInt(0).putInt(0);
-    int end = 60;
+    ByteBuffer file = ByteBuffer.allocate(512).order(ByteOrder.LITTLE_ENDIAN);
+    file.putInt(0x950412de).putInt(0).putInt(3).putInt(28).putInt(52).putInt(0).putInt(0);
+    int end = 76;
     for (String text :
-        List.of("", ENGLISH, "Content-Type: text/plain; charset=" + charset, GERMAN)) {
+        List.of(
+            "", OTHER, ENGLISH, "Content-Type: text/plain; charset=" + charset, GERMAN, GERMAN)) {
       byte[] bytes = text.getBytes(Charset.forName(charset));
       file.putInt(bytes.length).putInt(end).put(end, bytes);
       end += bytes.length + 1;
