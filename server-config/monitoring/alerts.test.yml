@@ -190,6 +190,25 @@ tests:
           - labels: '{instance="waits"}'
             value: 1
 
+  - name: a damaged journal is named in place of the missing majority
+    interval: 1m
+    input_series:
+      - series: 'nova_kms_gate_state{cluster="c",instance="waits",state="journal_damaged"}'
+        values: '1x5'
+      - series: 'nova_kms_majority_available{cluster="c",instance="waits"}'
+        values: '0x5'
+      - series: 'nova_kms_gate_state{cluster="other",instance="heals",state="journal_damaged"}'
+        values: '1 0x4'
+    promql_expr_test:
+      - expr: sum by (instance) (ALERTS{alertname="KmsJournalDamaged",alertstate="firing"})
+        eval_time: 3m
+        exp_samples:
+          - labels: '{instance="waits"}'
+            value: 1
+      - expr: ALERTS{alertname="KmsNoMajority"}
+        eval_time: 3m
+        exp_samples: []
+
   - name: a lost journal is named unless the others replace it, and a copy of a node at once
     interval: 1m
     input_series:

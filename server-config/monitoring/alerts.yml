@@ -298,16 +298,19 @@ groups:
 
   - name: nova-kms-replication
     rules:
+      # KmsJournalDamaged has the step that applies to a damaged journal.
       - alert: KmsNoMajority
-        expr: max by (cluster) (nova_kms_majority_available) == 0
+        expr: >-
+          max by (cluster) (nova_kms_majority_available) == 0
+          unless on (cluster) nova_kms_gate_state{state="journal_damaged"} == 1
         for: 1m
         labels:
           severity: critical
         annotations:
           summary: 'No node of {{ $labels.cluster }} reaches a majority of the members, so writes fail.'
           description: >-
-            KmsRecordBlocksMajority and cluster.unreachable_members in /status name the members that
-            do not respond. Start them, or remove their records from the registry.
+            'nova-kms cluster status' names the members that are down, closed or without their
+            data, and gives the next step.
           runbook: docs/guide/recover.md#most-nodes-are-lost
 
       # A node that is cut off sees all others as unreachable, so every node has to agree.
@@ -817,6 +820,18 @@ groups:
             No other member has sent it the data. Check first that the volume of KMS_DATA_DIR is
             mounted.
           runbook: docs/guide/recover.md#the-journal-is-lost
+
+      - alert: KmsJournalDamaged
+        expr: max by (cluster, instance) (nova_kms_gate_state{state="journal_damaged"}) == 1
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: 'The journal of {{ $labels.instance }} is damaged, and too few members can replace it.'
+          description: >-
+            The node has changed no file, and a restart does not help. 'nova-kms node status' at
+            that node gives the next step.
+          runbook: docs/guide/recover.md#a-damaged-journal
 
       - alert: KmsDuplicateNode
         expr: max by (cluster, instance) (nova_kms_gate_state{state="duplicate_node"}) == 1

@@ -4215,6 +4215,7 @@ components:
         - journal_unusable
         - journal_needs_consent
         - journal_lost
+        - journal_damaged
         - duplicate_node
         - awaiting_copy
         - awaiting_snapshot

@@ -86,6 +86,10 @@ export const REASONS = {
     means: 'this node has lost its journal, has an old copy of it, or started empty, and no member has sent it the data',
     todo: 'mount the volume, start another member, or restore a complete backup; see \'The journal is lost\' in docs/guide/recover.md',
   },
+  journal_damaged: {
+    means: 'this node\'s journal is damaged, and too few members can replace it',
+    todo: 'do what the detail says; see \'A damaged journal\' in docs/guide/recover.md',
+  },
   duplicate_node: {
     means: 'another process with this node\'s keys answers at the registered URL',
     todo: 'stop this copy; see \'A copy of a node\' in docs/guide/members.md',

@@ -22,6 +22,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /** Writes, checks and restores the backups on a node's disk. */
 @Dependent
@@ -110,6 +111,7 @@ final class BackupOperations {
   }
 
   Restoration restore(String file, boolean allowsOlder) throws InterruptedException {
+    cluster.prepare(() -> check(file, allowsOlder));
     BackupReport report;
     try (GatePermit permit = gate.enterAsPeer()) {
       BackupUse use = new BackupUse(true, allowsOlder);
@@ -125,6 +127,10 @@ final class BackupOperations {
   AppRestore.Result restoreApp(String file, boolean allowsOlder, AppRestore request)
       throws InterruptedException {
     return copy(request, read(file, request.use(allowsOlder)));
+  }
+
+  void prepareUpload(Supplier<BackupReport> preview) {
+    cluster.prepare(preview::get);
   }
 
   /** Pushes restored records, so that they do not depend on this node alone. */

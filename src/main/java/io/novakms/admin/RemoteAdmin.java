@@ -13,6 +13,7 @@ import io.novakms.secret.custody.Custody;
 import jakarta.enterprise.context.Dependent;
 import jakarta.inject.Inject;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
  * Offers the attributes and operations of the JMX bean as JSON, for operators who cannot reach JMX.
@@ -56,6 +57,11 @@ public class RemoteAdmin {
       Thread.currentThread().interrupt();
       throw new KmsException(Kind.UNAVAILABLE, "the operation was interrupted", e);
     }
+  }
+
+  /** Must be called before an uploaded backup is merged, whose beginning {@code preview} checks. */
+  public void prepareRestore(Supplier<BackupReport> preview) {
+    operations.backups.prepareUpload(preview);
   }
 
   /** Pushes the records of an uploaded backup, and returns the same result as a restore. */

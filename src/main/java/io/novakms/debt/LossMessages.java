@@ -1,6 +1,7 @@
 package io.novakms.debt;
 
 import io.novakms.trust.Debt;
+import io.novakms.trust.LossRemedies;
 import io.novakms.trust.Trust;
 import io.novakms.trust.TrustEvent;
 import java.util.Optional;
@@ -17,15 +18,11 @@ final class LossMessages {
           + " holds. To give up all writes that no running member holds, run 'nova-kms node lost"
           + " self'";
 
-  private static final String INTACT_COPY =
-      "To use an intact copy, stop the node, move all journal-* files away, and put the copy in"
-          + " their place. ";
-
   private LossMessages() {}
 
   /** Returns what was lost and what to do; empty if the node reports no loss. */
-  static Optional<String> problem(Trust trust) {
-    String rest = ", so acknowledged values may be missing. " + step(trust) + REMEDY;
+  static Optional<String> problem(Trust trust, boolean missesMembers) {
+    String rest = ", so acknowledged values may be missing. " + steps(trust, missesMembers);
     return trust.debt().filter(any -> trust.isLost()).map(debt -> cause(debt) + rest);
   }
 
@@ -38,12 +35,23 @@ final class LossMessages {
         .map(cause -> cause + ". Wait while it is " + progress);
   }
 
-  private static String step(Trust trust) {
-    if (trust.directory().isEmpty()) {
-      return START;
+  private static String steps(Trust trust, boolean missesMembers) {
+    if (trust.maySalvage()) {
+      return "The node is reading the intact records. When it has, repeat the operator's command"
+          + " if that did not finish";
     }
-    if (trust.lostBytes() > 0) {
-      return INTACT_COPY + START;
+    if (trust.holdsSalvage()) {
+      return LossRemedies.UNFINISHED_SALVAGE;
+    }
+    if (trust.hasUnreadDamage()) {
+      return missesMembers ? LossRemedies.DAMAGE_AND_ABSENCE : LossRemedies.DAMAGE;
+    }
+    return step(trust) + REMEDY;
+  }
+
+  private static String step(Trust trust) {
+    if (trust.directory().isEmpty() || trust.isDamaged()) {
+      return START;
     }
     return trust.awaitsJournal() ? MOUNT : NEWER + START;
   }
@@ -53,7 +61,8 @@ final class LossMessages {
       case STARTING, NO_SOURCE ->
           "this node started empty, and has found no member with the cluster's data";
       case MISSING -> "this node has had a journal, but KMS_DATA_DIR has none";
-      case DAMAGED ->
+      case UNREAD_DAMAGE, SALVAGE_ALLOWED -> "this node's journal is damaged";
+      case DAMAGED, SALVAGED ->
           "this node's journal was damaged, and about "
               + debt.lostBytes()
               + " bytes of it could not be used";

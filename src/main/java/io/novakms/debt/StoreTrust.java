@@ -40,6 +40,7 @@ public final class StoreTrust implements TrustKeeper, JournalListener {
   private final Optional<NoteFiles> files;
   private volatile Trust state = Trust.NO_STORE;
   private volatile boolean isLoaded;
+  private volatile boolean missesMembers;
 
   // Guarded by the lock of this object.
   private final JournalNotes notes;
@@ -218,9 +219,19 @@ public final class StoreTrust implements TrustKeeper, JournalListener {
     }
   }
 
+  /**
+   * Notes that the journal is damaged, and that the other members cannot replace it now.
+   *
+   * @param areAnyAbsent whether one of them might, once it serves
+   */
+  public void damageFound(boolean areAnyAbsent) {
+    missesMembers = areAnyAbsent;
+    apply(TrustEvent.Simple.DAMAGE_FOUND);
+  }
+
   /** Returns what was lost and what to do; empty if nothing is known to be missing. */
   public Optional<String> problem() {
-    return LossMessages.problem(state);
+    return LossMessages.problem(state, missesMembers);
   }
 
   /** As {@link #problem()}, but shows the progress of a running transfer in place of remedies. */
@@ -263,6 +274,11 @@ public final class StoreTrust implements TrustKeeper, JournalListener {
   @Override
   public long lostBytes() {
     return state.lostBytes();
+  }
+
+  @Override
+  public boolean holdsSalvage() {
+    return state.holdsSalvage();
   }
 
   /**

@@ -145,6 +145,19 @@ public final class BackupTransfers {
   }
 
   /**
+   * Checks the first chunk of an upload, and changes nothing.
+   *
+   * @throws KmsException BAD_REQUEST as {@link #upload}
+   */
+  public BackupReport preview(
+      MasterSecret secret, boolean allowsOlder, byte[] bytes, boolean isLast) {
+    BackupUse use = new BackupUse(false, allowsOlder);
+    BackupReading reading = new BackupReading(store, secret.hash(), self.get(), use);
+    return uploads.exclusively(
+        () -> new BackupUpload(maxRecordBytes, reading).append(secret, 0, bytes, isLast));
+  }
+
+  /**
    * Takes the chunk at {@code offset}, and returns the totals so far once they are durable. The
    * latest request may be repeated.
    *

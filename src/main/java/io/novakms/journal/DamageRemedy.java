@@ -4,6 +4,6 @@ package io.novakms.journal;
 public enum DamageRemedy {
   /** Uses none of it, because a missing tombstone would bring a deleted value back. */
   DISCARD,
-  /** Reads its intact records, because the other members cannot replace them. */
+  /** Reads its intact records, which needs an operator's consent. */
   SALVAGE
 }

@@ -17,7 +17,8 @@ import java.util.Map;
  * copy's first frame and is sealed, so a host can't present the salvaged records without the debt.
  *
  * <p>Only the newest generation of the master secret is read, because older journals can be forged.
- * Journals of other members are left alone. The directory must be locked.
+ * Journals of other members are left alone, and superseded ones are only set aside. The directory
+ * must be locked.
  */
 final class DamagedJournals {
   private static final System.Logger LOG = LogContext.logger("io.novakms.journal");
@@ -28,18 +29,26 @@ final class DamagedJournals {
   /** Oldest first, as {@link InheritedJournals} reads them. */
   private final List<JournalRemains> all = new ArrayList<>();
 
+  /** Those of {@link #all} that no later journal has replaced. */
+  private final List<JournalRemains> needed;
+
   /** Surveys the journals of this wallet and of former ones. */
   DamagedJournals(JournalSetup setup, SegmentFiles own, Succession succession) throws IOException {
     this.setup = setup;
     this.own = own;
     FormerFiles.requireRoom(setup.disk());
+    long caughtUp = 0;
     for (List<String> names : own.namesByWallet()) {
       JournalRemains remains = new JournalRemains(setup, own, names);
+      caughtUp = Math.max(caughtUp, remains.caughtUpIncarnation());
       if (isOwn(remains) || remains.wallet().filter(succession.isMember()).isEmpty()) {
         all.add(remains);
       }
     }
     all.sort(Comparator.comparing(this::isOwn).thenComparingLong(JournalRemains::latestMs));
+    long since = caughtUp;
+    needed =
+        all.stream().filter(one -> isOwn(one) || !one.isSuperseded(since, succession)).toList();
   }
 
   /**
@@ -50,15 +59,15 @@ final class DamagedJournals {
   Void replace(DamageRemedy remedy, StoreReplay replay, RecordsUnderSecret store)
       throws IOException {
     boolean salvages = remedy == DamageRemedy.SALVAGE;
-    long unreadable = all.stream().mapToLong(JournalRemains::unreadableBytes).sum();
-    long readable = all.stream().mapToLong(JournalRemains::readableBytes).sum();
+    long unreadable = needed.stream().mapToLong(JournalRemains::unreadableBytes).sum();
+    long readable = needed.stream().mapToLong(JournalRemains::readableBytes).sum();
     if (salvages) {
-      for (JournalRemains remains : all) {
+      for (JournalRemains remains : needed) {
         remains.deliver(new Salvage(replay, store));
       }
       replay.requireComplete();
     }
-    writeCopy(store, Math.max(1, unreadable + (salvages ? 0 : readable)));
+    writeCopy(store, Math.max(1, unreadable + (salvages ? 0 : readable)), salvages);
     LOG.log(
         Level.WARNING,
         "about {0} bytes of the journal are unreadable, and {1} are intact. This node {2}. It has"
@@ -66,19 +75,21 @@ final class DamagedJournals {
         Long.toString(unreadable),
         Long.toString(readable),
         salvages
-            ? "uses the intact records, because too few other members can replace them"
+            ? "uses the intact records, as an operator has allowed"
             : "uses none of them, and copies the data from the other members",
         setAside());
     return null;
   }
 
-  private void writeCopy(RecordsUnderSecret store, long lostBytes) throws IOException {
+  private void writeCopy(RecordsUnderSecret store, long lostBytes, boolean salvages)
+      throws IOException {
     long last = all.stream().mapToLong(JournalRemains::lastIncarnation).max().orElse(0);
     long number = own.numbers().isEmpty() ? 1 : own.numbers().last() + 1;
     try (JournalCopy copy = new JournalCopy(own, number)) {
       long nowMs = setup.clock().millis();
       copy.addIncarnation(
-          new IncarnationMark(Math.max(nowMs, last + 1), false, Map.of(), nowMs, lostBytes));
+          new IncarnationMark(
+              Math.max(nowMs, last + 1), false, Map.of(), nowMs, lostBytes, salvages));
       copy.addRecords(store);
       copy.seal(all.stream().anyMatch(JournalRemains::isRewritten));
       // Before the files are set aside: a crash in between must not look like an empty start.

@@ -18,9 +18,15 @@ import java.util.TreeMap;
  * @param atMs when this was so, by the node's clock, in Unix milliseconds
  * @param lostBytes about how much of a damaged journal the node could not use, while that debt
  *     lasts; otherwise 0
+ * @param isSalvage whether that debt lasts and the journal may hold records of the damaged one
  */
 public record IncarnationMark(
-    long incarnation, boolean isComplete, Map<Wallet, Long> known, long atMs, long lostBytes) {
+    long incarnation,
+    boolean isComplete,
+    Map<Wallet, Long> known,
+    long atMs,
+    long lostBytes,
+    boolean isSalvage) {
   private static final byte FORMAT = 1;
   private static final byte COMPLETE = 1;
   private static final int FIXED_BYTES = 2 + 2 * Long.BYTES;
@@ -28,6 +34,13 @@ public record IncarnationMark(
 
   /** Stands for {@link #lostBytes} among the members, where earlier releases ignore it. */
   private static final Wallet LOST_BYTES = new Wallet("0x" + "ff".repeat(Wallet.BYTES));
+
+  /**
+   * Says that no record comes from the damaged journal. Release 1.10.0 salvaged without saying so,
+   * which is why the absence of this entry means a salvage. Its value is the incarnation, so that
+   * the entry does not apply if an earlier release repeats it in a later incarnation.
+   */
+  private static final Wallet DISCARDED = new Wallet("0x" + "fe".repeat(Wallet.BYTES));
 
   /** Copies the map, and checks the incarnations. */
   public IncarnationMark {
@@ -39,11 +52,11 @@ public record IncarnationMark(
 
   /** Creates the mark of a node that has no debt from a damaged journal. */
   public IncarnationMark(long incarnation, boolean isComplete, Map<Wallet, Long> known, long atMs) {
-    this(incarnation, isComplete, known, atMs, 0);
+    this(incarnation, isComplete, known, atMs, 0, false);
   }
 
-  IncarnationMark withLostBytes(long bytes) {
-    return new IncarnationMark(incarnation, isComplete, known, atMs, bytes);
+  IncarnationMark afterDamage(long bytes, boolean holdsSalvage) {
+    return new IncarnationMark(incarnation, isComplete, known, atMs, bytes, holdsSalvage);
   }
 
   /** The plaintext of a frame that says it (docs/design/journal.md). */
@@ -51,6 +64,9 @@ public record IncarnationMark(
     Map<Wallet, Long> entries = new TreeMap<>(known);
     if (lostBytes > 0) {
       entries.put(LOST_BYTES, lostBytes);
+      if (!isSalvage) {
+        entries.put(DISCARDED, incarnation);
+      }
     }
     ByteBuffer buffer = ByteBuffer.allocate(FIXED_BYTES + entries.size() * MEMBER_BYTES);
     buffer.put(FORMAT).put(isComplete ? COMPLETE : 0).putLong(incarnation).putLong(atMs);
@@ -80,8 +96,11 @@ public record IncarnationMark(
         known.put(Wallet.of(wallet), buffer.getLong());
       }
       long lostBytes = known.getOrDefault(LOST_BYTES, 0L);
+      boolean isSalvage = lostBytes > 0 && known.getOrDefault(DISCARDED, 0L) != incarnation;
       known.remove(LOST_BYTES);
-      return new IncarnationMark(incarnation, complete == COMPLETE, known, atMs, lostBytes);
+      known.remove(DISCARDED);
+      return new IncarnationMark(
+          incarnation, complete == COMPLETE, known, atMs, lostBytes, isSalvage);
     } catch (BufferUnderflowException e) {
       throw new IllegalArgumentException("an incarnation that is too short", e);
     }

@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -27,6 +28,9 @@ import java.util.stream.Stream;
  * <p>One that is so old that members may have forgotten deletions that it never received is not
  * read where a later one had everything. Where it has what is held no more, it is set aside in the
  * place of being deleted.
+ *
+ * <p>A damaged journal is ignored, and later set aside, if a later one has caught up. A salvaged
+ * one needs an operator's consent, and is ignored without it if any later journal has followed it.
  *
  * <p>A journal that has lost its oldest segments, and with them every incarnation, is
  * <em>undated</em>. Its records do not date it, because they may be copies of older ones. It is
@@ -49,6 +53,9 @@ final class InheritedJournals {
   private final JournalSetup setup;
   private final Succession succession;
   private final List<Inherited> all = new ArrayList<>();
+
+  /** The damaged journals that a later one has replaced, and their {@link Inherited#absences}. */
+  private final Map<SegmentFiles, Integer> superseded = new LinkedHashMap<>();
 
   /** One of them, and what is to become of it. */
   private static final class Inherited {
@@ -159,15 +166,39 @@ final class InheritedJournals {
   }
 
   private void find(SegmentFiles own) throws IOException {
+    Map<SegmentFiles, DamagedException> damaged = new LinkedHashMap<>();
     for (SegmentFiles files : own.ofOtherWallets()) {
       try {
         all.add(new Inherited(files));
+      } catch (DamagedException e) {
+        damaged.put(files, e);
       } catch (IOException e) {
         requireMember(files.wallet(), e);
       }
     }
+    for (Map.Entry<SegmentFiles, DamagedException> found : damaged.entrySet()) {
+      skipDamaged(own, found.getKey(), found.getValue());
+    }
     // Oldest first, or a value would return whose successor a later journal has forgotten.
     all.sort(Comparator.comparing(left -> left.history, BY_AGE));
+  }
+
+  private void skipDamaged(SegmentFiles own, SegmentFiles files, DamagedException damage)
+      throws IOException {
+    if (succession.isMember().test(files.wallet())) {
+      requireMember(files.wallet(), damage);
+      return;
+    }
+    long caughtUp =
+        Stream.concat(Stream.of(SegmentHistory.of(own)), all.stream().map(left -> left.history))
+            .mapToLong(SegmentHistory::caughtUpIncarnation)
+            .max()
+            .orElseThrow();
+    List<String> names = files.numbers().stream().map(files::name).toList();
+    if (!new JournalRemains(setup, files, names).isSuperseded(caughtUp, succession)) {
+      throw damage;
+    }
+    superseded.put(files, 0);
   }
 
   /** Whoever is a member may be alive, and change its files while they are read. */
@@ -182,18 +213,35 @@ final class InheritedJournals {
     List<SegmentHistory> later = new ArrayList<>(all.stream().map(left -> left.history).toList());
     // Damage in this wallet's journal must be found before any record reaches the store.
     if (!all.isEmpty()) {
-      later.add(SegmentHistory.of(own));
+      SegmentHistory ownHistory = SegmentHistory.of(own);
+      ownHistory.requireReadableBy(records);
+      later.add(ownHistory);
     }
-    for (Inherited left : all) {
-      SegmentHistory mine = left.history;
-      boolean isSuperseded =
-          !left.isUndated()
-              && isOld(mine)
-              && later.stream().anyMatch(one -> one != mine && hadAllBehind(one, mine.latestMs()));
-      if (!isSuperseded) {
-        deliver(left, records);
-      }
+    List<Inherited> needed = all.stream().filter(left -> isNeeded(left, later, records)).toList();
+    for (Inherited left : needed) {
+      left.history.requireReadableBy(records);
     }
+    for (Inherited left : needed) {
+      deliver(left, records);
+    }
+  }
+
+  private boolean isNeeded(Inherited left, List<SegmentHistory> others, JournalReader records) {
+    SegmentHistory mine = left.history;
+    if (mine.isSalvage() && !records.takesSalvage()) {
+      // A later journal has either discarded it, or has its records together with any debt.
+      return others.stream().noneMatch(one -> isSuccessor(one, mine));
+    }
+    return left.isUndated()
+        || !isOld(mine)
+        || others.stream()
+            .noneMatch(one -> one != mine && one.caughtUpIncarnation() > mine.latestMs());
+  }
+
+  private static boolean isSuccessor(SegmentHistory one, SegmentHistory earlier) {
+    long last = earlier.incarnation().orElseThrow().incarnation();
+    return one.gap().isEmpty()
+        && one.incarnation().filter(mark -> mark.incarnation() > last).isPresent();
   }
 
   private void deliver(Inherited left, JournalReader records) throws IOException {
@@ -225,17 +273,6 @@ final class InheritedJournals {
   }
 
   /**
-   * Whether it is of an incarnation that began after {@code atMs}, and had all that counted by
-   * then.
-   */
-  private static boolean hadAllBehind(SegmentHistory one, long atMs) {
-    return one.gap().isEmpty()
-        && one.incarnation()
-            .filter(incarnation -> incarnation.isComplete() && incarnation.incarnation() > atMs)
-            .isPresent();
-  }
-
-  /**
    * Lets go of those that are of no more use. To be called every second, by one thread at a time,
    * while the journal that has their records takes more.
    *
@@ -248,6 +285,25 @@ final class InheritedJournals {
       if (left.absences >= GONE) {
         end(left, held);
       }
+    }
+    superseded.replaceAll((files, n) -> succession.isMember().test(files.wallet()) ? 0 : n + 1);
+    for (SegmentFiles files : List.copyOf(superseded.keySet())) {
+      if (superseded.get(files) >= GONE) {
+        setAsideDamaged(files);
+      }
+    }
+  }
+
+  private void setAsideDamaged(SegmentFiles files) {
+    try {
+      markReplaced(files);
+      List<String> names = files.setAside(setup.clock().millis());
+      files.deleteUnfinished();
+      superseded.remove(files);
+      LOG.log(Level.WARNING, "set aside a damaged journal that a later one replaced: {0}", names);
+    } catch (IOException e) {
+      superseded.put(files, 0);
+      LOG.log(Level.WARNING, "can't set aside the damaged journal of " + files.wallet(), e);
     }
   }
 

@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.LongSupplier;
+import java.util.function.UnaryOperator;
 
 /**
  * A log of sealed records on disk (docs/design/journal.md).
@@ -44,7 +44,7 @@ public final class Journal {
   private final AtomicReference<Closeable> diskLock;
   private volatile boolean isRewritten;
   private volatile Optional<JournalException> decay = Optional.empty();
-  private volatile LongSupplier lostBytes = () -> 0;
+  private volatile UnaryOperator<IncarnationMark> damage = UnaryOperator.identity();
 
   private Journal(JournalSetup setup, SegmentFiles files, Closeable diskLock, LoadedSegments loaded)
       throws IOException {
@@ -136,13 +136,13 @@ public final class Journal {
    * DataRecord)}, but in what is left of a full disk, too.
    */
   public CompletableFuture<Void> append(IncarnationMark incarnation) {
-    byte[] mark = incarnation.withLostBytes(lostBytes.getAsLong()).encoded();
+    byte[] mark = damage.apply(incarnation).encoded();
     return writer.append(FrameKind.INCARNATION, mark, true).copy();
   }
 
-  /** Takes {@link IncarnationMark#lostBytes} of all further incarnations from {@code bytes}. */
-  void markDamageWith(LongSupplier bytes) {
-    lostBytes = bytes;
+  /** Lets {@code addition} add the debt of a damaged journal to all further incarnations. */
+  void markDamageWith(UnaryOperator<IncarnationMark> addition) {
+    damage = addition;
   }
 
   /** Notes that a record was forgotten; as {@link #append(AppId, DataRecord)}. */

@@ -51,10 +51,8 @@ public final class JournalException extends KmsException {
     /** What is on the disk is not what was written. */
     DAMAGED(
         Kind.UNAVAILABLE,
-        "this node's journal is damaged (%s). Wait a minute, because the node usually heals by"
-            + " itself. If it stays closed, start the other members, or put back any missing file"
-            + " and restart the node. Move its"
-            + " files away only as a last resort: see 'A damaged journal' in docs/guide/recover.md"),
+        "this node's journal is damaged (%s). Start the other members, or put back any missing"
+            + " file and restart the node. See 'A damaged journal' in docs/guide/recover.md"),
     /** A later release wrote it. */
     LATER(
         Kind.UNAVAILABLE,

@@ -24,6 +24,11 @@ public interface JournalListener {
     return 0;
   }
 
+  /** Returns whether that debt lasts, and the store has records of the damaged journal. */
+  default boolean holdsSalvage() {
+    return false;
+  }
+
   /** Returns whether the store lacks data that a missing journal could bring back. */
   default boolean lacksData() {
     return false;

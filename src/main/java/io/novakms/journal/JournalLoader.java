@@ -28,6 +28,7 @@ final class JournalLoader {
    */
   LoadedSegments load(JournalReader records) throws IOException {
     SegmentHistory history = SegmentHistory.of(files);
+    history.requireReadableBy(records);
     long seal = history.last() == 0 ? 0 : repair(history);
     long torn = history.end() == null ? 0 : history.end().tornBytes();
     tidy(history);

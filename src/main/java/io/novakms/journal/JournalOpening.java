@@ -1,6 +1,7 @@
 package io.novakms.journal;
 
 import io.novakms.crypto.MasterSecret;
+import io.novakms.diagnostics.LogContext;
 import io.novakms.journal.FoundJournals.Found;
 import io.novakms.journal.FoundJournals.Reading;
 import io.novakms.journal.JournalException.Problem;
@@ -13,8 +14,10 @@ import io.novakms.model.Wallet;
 import io.novakms.store.DataRecord;
 import io.novakms.store.DataStore;
 import io.novakms.store.RecordsUnderSecret;
+import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
@@ -25,6 +28,7 @@ import java.util.concurrent.Executor;
 
 /** The journal under one master secret, from the moment it begins to be read until it is closed. */
 final class JournalOpening {
+  private static final System.Logger LOG = LogContext.logger("io.novakms.journal");
   private static final Set<Problem> LASTING =
       EnumSet.of(Problem.DAMAGED, Problem.LATER, Problem.HEAP);
 
@@ -53,8 +57,10 @@ final class JournalOpening {
     DURABLE
   }
 
+  private final MasterSecret secret;
   private final SecretHash hash;
   private final Mode mode;
+  private final Optional<DamageRemedy> remedy;
   private final Runnable nudged;
   private final DataStore target;
   private final CompletableFuture<Journal> done = new CompletableFuture<>();
@@ -75,13 +81,25 @@ final class JournalOpening {
   /**
    * One that was not begun.
    *
+   * @param remedy what to do about the damage that the previous opening found
    * @param nudged called at the end where {@link #nudge} was called before
    */
-  JournalOpening(SecretHash hash, Mode mode, DataStore target, Runnable nudged) {
+  JournalOpening(
+      MasterSecret secret,
+      Mode mode,
+      Optional<DamageRemedy> remedy,
+      DataStore target,
+      Runnable nudged) {
     this.target = target;
-    this.hash = hash;
+    this.secret = secret;
+    this.hash = secret.hash();
+    this.remedy = remedy;
     this.mode = mode;
     this.nudged = nudged;
+  }
+
+  MasterSecret secret() {
+    return secret;
   }
 
   SecretHash hash() {
@@ -149,6 +167,11 @@ final class JournalOpening {
     return failure != null && damage().isPresent() && records == 0 && mode != Mode.READ_OLDER;
   }
 
+  /** Returns whether a remedy applies, and no file that could be put back is missing. */
+  boolean canBeSalvaged() {
+    return awaitsRemedy() && !(damage().orElseThrow() instanceof MissingSegmentException);
+  }
+
   /** Completes when the journal can be used; fails with the reason where it can't. */
   CompletableFuture<Journal> done() {
     return done.thenApply(first -> journal);
@@ -169,13 +192,30 @@ final class JournalOpening {
     journal = next;
   }
 
-  /** Replaces the damaged journals, so that {@link #read} finds a whole one. */
-  void applyRemedy(
-      DamageRemedy remedy, JournalSetup setup, SegmentFiles own, Succession succession) {
+  /** Reads the journal. If that finds damage, applies the remedy, and reads the replacement. */
+  Journal read(
+      JournalSetup setup, Wallet self, Succession succession, Memory memory, Scheduler scheduler) {
+    try {
+      return readWhole(setup, self, succession, memory, scheduler);
+    } catch (JournalException e) {
+      if (remedy.isEmpty() || e.problem() != Problem.DAMAGED || records > 0) {
+        throw e;
+      }
+    }
+    SegmentFiles own = new SegmentFiles(setup, self, secret);
     RecordsUnderSecret store = target.under(hash);
-    StoreReplay replay = new StoreReplay(target, store, setup.heap(), () -> records++);
     Journal.whileClosed(
-        setup, () -> new DamagedJournals(setup, own, succession).replace(remedy, replay, store));
+        setup,
+        () ->
+            new DamagedJournals(setup, own, succession)
+                .replace(remedy.get(), replay(setup, store), store));
+    return readWhole(setup, self, succession, memory, scheduler);
+  }
+
+  private StoreReplay replay(JournalSetup setup, RecordsUnderSecret store) {
+    boolean takesSalvage =
+        mode == Mode.READ_OLDER || remedy.equals(Optional.of(DamageRemedy.SALVAGE));
+    return new StoreReplay(target, store, setup.heap(), takesSalvage, () -> records++);
   }
 
   /** Returns the journals that {@link #read} has read; {@code own} is its result. */
@@ -206,10 +246,10 @@ final class JournalOpening {
   private void inheritDamage(Journal read) {
     if (read.formerIncarnation().isEmpty()) {
       othersAfterDamage().values().stream()
-          .findFirst()
+          .max(Comparator.comparing(IncarnationMark::isSalvage))
           .ifPresent(
               mark -> {
-                read.markDamageWith(mark::lostBytes);
+                read.markDamageWith(next -> next.afterDamage(mark.lostBytes(), mark.isSalvage()));
                 read.append(mark);
               });
     }
@@ -241,8 +281,8 @@ final class JournalOpening {
   }
 
   /**
-   * Reads the journal into {@code store}, and those of former wallets before it, and writes to it
-   * what the store holds beside what it has. The store need not be empty: a former reading may have
+   * Reads the journal into the store, and those of former wallets before it, and writes to it what
+   * the store holds beside what it has. The store need not be empty: a former reading may have
    * failed halfway, and records that were set aside with their secret may include some that the
    * journal failed to write.
    *
@@ -252,15 +292,10 @@ final class JournalOpening {
    *
    * @throws KmsException where it can't be used
    */
-  Journal read(
-      JournalSetup setup,
-      Wallet self,
-      MasterSecret secret,
-      Succession succession,
-      RecordsUnderSecret store,
-      Memory memory,
-      Scheduler scheduler) {
-    StoreReplay replay = new StoreReplay(target, store, setup.heap(), () -> records++);
+  private Journal readWhole(
+      JournalSetup setup, Wallet self, Succession succession, Memory memory, Scheduler scheduler) {
+    RecordsUnderSecret store = target.under(hash);
+    StoreReplay replay = replay(setup, store);
     SegmentFiles own = new SegmentFiles(setup, self, secret);
     older = new OlderJournals(setup, self, secret, succession);
     inherited = new InheritedJournals(setup, succession);
@@ -314,6 +349,32 @@ final class JournalOpening {
   /** Resumes the rewrite, if one is unfinished. Returns at once. */
   void advanceRewrite(Executor executor) {
     Optional.ofNullable(rewrite).ifPresent(begun -> begun.advance(executor));
+  }
+
+  /** Logs what {@link #read} has found. */
+  void logReading(Journal read) {
+    JournalStatus status = read.status();
+    LOG.log(Level.INFO, "read the journal: {0} records", status.loadedRecords());
+    if (status.tornBytes() > 0) {
+      LOG.log(
+          Level.WARNING,
+          "cut {0} bytes of the journal, from a write that a crash interrupted and that "
+              + "was never acknowledged",
+          status.tornBytes());
+    }
+    if (!status.others().isEmpty()) {
+      LOG.log(
+          Level.INFO,
+          "{0} files in KMS_DATA_DIR belong to journals under other master secrets, and stay as"
+              + " they are",
+          status.others().size());
+    }
+    if (isUnread(read)) {
+      LOG.log(
+          Level.WARNING,
+          "the journal was not rewritten after a rotation, so the older one is not read: this node"
+              + " needs the data of other members, or an operator's consent");
+    }
   }
 
   void complete(Journal read) {

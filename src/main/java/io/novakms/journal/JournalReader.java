@@ -14,6 +14,11 @@ public interface JournalReader {
    */
   default void begin(long latestMs, boolean wasAlone) {}
 
+  /** Returns whether an operator allows this reader the records of a salvaged journal. */
+  default boolean takesSalvage() {
+    return false;
+  }
+
   /** Receives a record that the journal's writer stored. */
   void stored(Change change);
 

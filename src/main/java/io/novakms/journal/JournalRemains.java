@@ -20,6 +20,7 @@ final class JournalRemains {
   private long released;
   private long latestMs;
   private long lastIncarnation;
+  private long caughtUpIncarnation;
   private boolean wasAlone;
   private boolean isRewritten;
   private long readableBytes;
@@ -74,6 +75,24 @@ final class JournalRemains {
     return lastIncarnation;
   }
 
+  /** Returns the highest incarnation that an intact frame shows as caught up; 0 if none does. */
+  long caughtUpIncarnation() {
+    return caughtUpIncarnation;
+  }
+
+  /**
+   * Returns whether a later journal has replaced this one. Its records must then not be salvaged,
+   * because the members may have forgotten their deletions since.
+   *
+   * @param caughtUpSince the latest incarnation that has caught up in any journal of the directory
+   */
+  boolean isSuperseded(long caughtUpSince, Succession succession) {
+    // Records do not date a journal, because they may be copies of older ones.
+    return lastIncarnation > 0
+        && caughtUpSince > Math.max(latestMs, lastIncarnation)
+        && wallet.filter(succession.wasLastUser()).isEmpty();
+  }
+
   /** Returns whether the completion mark of a rotation is intact. */
   boolean isRewritten() {
     return isRewritten;
@@ -113,6 +132,9 @@ final class JournalRemains {
         IncarnationMark mark = codec.decode(frame, plaintext, IncarnationMark::decode);
         latestMs = Math.max(latestMs, mark.atMs());
         lastIncarnation = Math.max(lastIncarnation, mark.incarnation());
+        if (mark.isComplete()) {
+          caughtUpIncarnation = Math.max(caughtUpIncarnation, mark.incarnation());
+        }
         wasAlone = mark.known().isEmpty();
       }
       case ENTRY ->

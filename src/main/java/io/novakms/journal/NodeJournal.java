@@ -5,6 +5,10 @@ import io.novakms.diagnostics.LogContext;
 import io.novakms.disk.DiskFault;
 import io.novakms.journal.JournalOpening.Memory;
 import io.novakms.journal.JournalOpening.Mode;
+import io.novakms.journal.JournalState.Ended;
+import io.novakms.journal.JournalState.InUse;
+import io.novakms.journal.JournalState.Outdated;
+import io.novakms.journal.JournalState.Reading;
 import io.novakms.model.KmsException;
 import io.novakms.model.KmsException.Kind;
 import io.novakms.model.NotReady;
@@ -58,31 +62,11 @@ public final class NodeJournal {
   private final Scheduler scheduler;
   private final Runnable opened;
   private final JournalMaintenance maintenance;
-  private volatile JournalOpening current;
-  private volatile boolean ended;
   private volatile JournalListener listener = JournalListener.NONE;
-  private volatile Optional<JournalPosition> base = Optional.empty();
-  private volatile Wallet lastUser;
-  private SecretHash aside;
-  private boolean isOutdated;
 
-  /** The master secret of {@link #current}. */
-  private MasterSecret openedWith;
-
-  /** What the next opening does about the damage that {@link #current} has found. */
-  private Optional<DamageRemedy> remedy = Optional.empty();
-
-  /** Why the latest attempt to replace the journal failed; empty once one has succeeded. */
-  private volatile Optional<String> healingProblem = Optional.empty();
-
-  /** The secret under which an operator has allowed to read older journals. */
-  private SecretHash consent;
-
-  /** The epoch of the store that wrote to {@link #current}; null if none did. */
-  private UUID usedBy;
-
-  /** The epoch of a store that holds everything in the journals of older generations. */
-  private volatile UUID completeMemory;
+  // Both are replaced only under the lock of this object.
+  private volatile JournalState state = new JournalState.Unopened();
+  private volatile JournalHistory history = JournalHistory.NONE;
 
   /**
    * A journal that is not open yet.
@@ -106,7 +90,7 @@ public final class NodeJournal {
     this.succession =
         new Succession(
             incarnations::isOtherMember,
-            wallet -> wallet.equals(lastUser),
+            wallet -> history.lastUser().filter(wallet::equals).isPresent(),
             store.limits().tombstoneRetention());
     this.self = self;
     this.store = store;
@@ -116,7 +100,7 @@ public final class NodeJournal {
     this.opened = opened;
     this.maintenance =
         new JournalMaintenance(
-            () -> current,
+            () -> state.latest().orElseThrow(),
             store,
             log,
             incarnations,
@@ -136,20 +120,21 @@ public final class NodeJournal {
    * Names the wallet that last used the data directory before this process, which shows that no
    * other wallet's journal is later. Must be called before the journal is read.
    */
-  public void wasLastUsedBy(Wallet wallet) {
-    lastUser = wallet;
+  public synchronized void wasLastUsedBy(Wallet wallet) {
+    history = history.lastUsedBy(wallet);
   }
 
   /** Returns how far the journal reached that this process found at its start, if it found one. */
   public Optional<JournalPosition> base() {
-    return base;
+    return history.base();
   }
 
   /** Returns how far the journal in use reaches on the disk; empty while none is in use. */
   public Optional<JournalPosition> position() {
-    return Optional.ofNullable(current)
+    return state
+        .latest()
         .flatMap(JournalOpening::journal)
-        .filter(journal -> ended || log.isOf(journal))
+        .filter(journal -> state instanceof Ended || log.isOf(journal))
         .flatMap(Journal::position);
   }
 
@@ -163,7 +148,11 @@ public final class NodeJournal {
    * @return why it is not open yet; empty where it is
    */
   public Optional<NotReady> missing(MasterSecret secret, Supplier<Optional<NotReady>> replacement) {
-    JournalOpening opening = opening(secret);
+    Optional<JournalOpening> latest = opening(secret);
+    if (latest.isEmpty()) {
+      return Optional.of(new NotReady(Reason.STOPPING, "the node stops"));
+    }
+    JournalOpening opening = latest.get();
     try {
       Journal journal = scheduler.await(opening.done(), MOMENT);
       boolean isReplaced = log.isOf(journal) && incarnations.hasCaughtUp();
@@ -191,8 +180,8 @@ public final class NodeJournal {
    * begins a new one.
    */
   public synchronized void setAside(SecretHash secret) {
-    aside = secret;
-    isOutdated = true;
+    history = history.settingAside(Optional.of(secret));
+    state = state.outdated(Optional.empty());
   }
 
   /**
@@ -209,38 +198,38 @@ public final class NodeJournal {
               + rewriteState().code()
               + "'. Nothing was changed");
     }
-    consent = current.hash();
-    isOutdated = true;
+    history = history.allowingOlder(state.latest().map(JournalOpening::hash));
+    state = state.outdated(Optional.empty());
   }
 
   /** Returns which file is damaged and how, until the journal has been replaced. Does no I/O. */
   public Optional<String> damage() {
-    return Optional.ofNullable(current).flatMap(JournalOpening::damage).map(Throwable::getMessage);
+    return state.latest().flatMap(JournalOpening::damage).map(Throwable::getMessage);
   }
 
   /** Returns whether the journal was found damaged, and stays unread until {@link #apply}. */
   public boolean awaitsRemedy() {
-    return Optional.ofNullable(current).filter(JournalOpening::awaitsRemedy).isPresent();
+    return state.latest().filter(JournalOpening::awaitsRemedy).isPresent();
   }
 
   /**
-   * Lets the next call of {@link #missing} apply {@code chosen}, if the journal {@link
-   * #awaitsRemedy}. A journal that lacks a file is not salvaged, because putting the file back
-   * would lose nothing.
+   * Returns whether {@link DamageRemedy#SALVAGE} applies. A journal that lacks a file is not
+   * salvaged, because putting the file back would lose nothing.
    */
+  public boolean canBeSalvaged() {
+    return state.latest().filter(JournalOpening::canBeSalvaged).isPresent();
+  }
+
+  /** Lets the next call of {@link #missing} apply {@code chosen}, if it applies. */
   public synchronized void apply(DamageRemedy chosen) {
-    if (awaitsRemedy()
-        && (chosen == DamageRemedy.DISCARD
-            || !(current.damage().orElseThrow() instanceof MissingSegmentException))) {
-      remedy = Optional.of(chosen);
-      isOutdated = true;
+    if (chosen == DamageRemedy.SALVAGE ? canBeSalvaged() : awaitsRemedy()) {
+      state = state.outdated(Optional.of(chosen));
     }
   }
 
   /** Returns whether the journal has replaced those of older generations. */
   public RewriteState rewriteState() {
-    JournalOpening now = current;
-    return now == null ? RewriteState.UNKNOWN : now.rewriteState();
+    return state.latest().map(JournalOpening::rewriteState).orElse(RewriteState.UNKNOWN);
   }
 
   /**
@@ -257,17 +246,28 @@ public final class NodeJournal {
 
   /** The journal now; empty while it is not open. */
   public Optional<JournalStatus> status() {
-    return Optional.ofNullable(current)
+    return state
+        .latest()
         .flatMap(JournalOpening::journal)
         .map(Journal::status)
         .map(this::withHealingProblem);
   }
 
   private JournalStatus withHealingProblem(JournalStatus status) {
-    return healingProblem
+    return healingProblem()
         .filter(any -> status.state() == JournalStatus.State.FAILED)
         .map(why -> status.withProblem(status.problem().orElseThrow() + ". " + why))
         .orElse(status);
+  }
+
+  private Optional<String> healingProblem() {
+    return state instanceof InUse used ? used.healingProblem() : Optional.empty();
+  }
+
+  private synchronized void noteHealing(JournalOpening opening, Optional<String> problem) {
+    if (state instanceof InUse used && used.isAt(opening)) {
+      state = new InUse(opening, used.writer(), problem);
+    }
   }
 
   /**
@@ -276,18 +276,20 @@ public final class NodeJournal {
    * @return completes once that is done; fails where it could not be
    */
   public CompletableFuture<Void> close() {
-    JournalOpening last;
+    Optional<JournalOpening> last;
     synchronized (this) {
-      ended = true;
+      last = state.latest();
+      state = new Ended(last);
       maintenance.end();
-      last = current;
     }
     log.shut();
-    return last == null ? CompletableFuture.completedFuture(null) : last.close(setup.executor());
+    return last.map(opening -> opening.close(setup.executor()))
+        .orElseGet(() -> CompletableFuture.completedFuture(null));
   }
 
   private void vanished(JournalOpening opening) {
-    if (!ended && current == opening) {
+    JournalState now = state;
+    if (!(now instanceof Ended) && now.latest().equals(Optional.of(opening))) {
       listener.vanished();
     }
   }
@@ -305,10 +307,10 @@ public final class NodeJournal {
     } catch (KmsException e) {
       Optional<String> problem =
           Optional.of("The latest attempt to write a new journal failed: " + cause(e));
-      if (!problem.equals(healingProblem)) {
+      if (!problem.equals(healingProblem())) {
         LOG.log(Level.WARNING, "{0}", problem.get());
       }
-      healingProblem = problem;
+      noteHealing(opening, problem);
     }
   }
 
@@ -322,41 +324,41 @@ public final class NodeJournal {
   private Optional<JournalReplacement> replacement(JournalOpening opening) {
     synchronized (this) {
       Journal broken = opening.journal().orElseThrow();
-      if (ended || current != opening || isOutdated || !log.isOf(broken)) {
+      if (!state.isAt(opening) || !log.isOf(broken)) {
         return Optional.empty();
       }
       if (opening.replacement().isPresent()) {
         return opening.replacement();
       }
       if (!listener.lacksData() && !opening.isUnread(broken)) {
-        opening.beginReplacement(new JournalReplacement(replacementParts(), broken));
+        opening.beginReplacement(new JournalReplacement(replacementParts(opening), broken));
         return opening.replacement();
       }
       // A store that lacks data replaces nothing: the files may be a volume that mounted late.
       log.shut();
-      isOutdated = true;
+      state = state.outdated(Optional.empty());
     }
     opened.run();
     return Optional.empty();
   }
 
-  private JournalReplacement.Parts replacementParts() {
+  private JournalReplacement.Parts replacementParts(JournalOpening opening) {
     return new JournalReplacement.Parts(
         setup,
         self.get(),
-        openedWith,
+        opening.secret(),
         succession,
-        store.under(current.hash()),
+        store.under(opening.hash()),
         incarnations,
         listener::vanished);
   }
 
   private void continueWith(Journal next, JournalOpening opening) {
-    next.markDamageWith(listener::lostBytes);
+    next.markDamageWith(this::withDebt);
     synchronized (this) {
       Journal broken = opening.journal().orElseThrow();
       opening.replaceWith(next);
-      healingProblem = Optional.empty();
+      noteHealing(opening, Optional.empty());
       store.whileUnder(
           opening.hash(),
           () -> {
@@ -378,56 +380,56 @@ public final class NodeJournal {
             "this node reads its journal; " + opening.records() + " records so far"));
   }
 
-  private synchronized JournalOpening opening(MasterSecret secret) {
-    JournalOpening now = current;
-    if (now == null
-        || !now.hash().equals(secret.hash())
-        || now.mayBeRepeated(setup.clock().millis())
-        || isOutdated
-        // The memory that was being copied has been set aside.
-        || now.replacement().isPresent() && !store.feed().epoch().equals(usedBy)) {
-      now = begin(secret, now);
-      current = now;
-    }
-    return now;
+  private IncarnationMark withDebt(IncarnationMark mark) {
+    // In this order, a debt that ends in between leaves a mark that is too cautious.
+    boolean holdsSalvage = listener.holdsSalvage();
+    long lostBytes = listener.lostBytes();
+    return mark.afterDamage(lostBytes, holdsSalvage && lostBytes > 0);
   }
 
-  private JournalOpening begin(MasterSecret secret, JournalOpening former) {
+  /** Returns the opening under {@code secret}, which may begin now; empty if the node stops. */
+  private synchronized Optional<JournalOpening> opening(MasterSecret secret) {
+    if (state instanceof Ended) {
+      return Optional.empty();
+    }
+    return state
+        .latest()
+        .filter(now -> state.isAt(now) && now.hash().equals(secret.hash()))
+        .filter(now -> !now.mayBeRepeated(setup.clock().millis()))
+        // The memory that was being copied may have been set aside.
+        .filter(now -> now.replacement().isEmpty() || state.isUsedBy(store.feed().epoch()))
+        .or(() -> Optional.of(begin(secret)));
+  }
+
+  private JournalOpening begin(MasterSecret secret) {
     log.shut();
-    isOutdated = false;
-    JournalOpening next = new JournalOpening(secret.hash(), mode(secret), store, opened);
-    boolean isHandedOver = former != null && handOver(former, secret);
-    usedBy = null;
-    openedWith = secret;
-    Optional<DamageRemedy> chosen = remedy.filter(any -> former.hash().equals(secret.hash()));
-    remedy = Optional.empty();
-    CompletableFuture<Boolean> isSealed =
-        former == null
-            ? CompletableFuture.completedFuture(false)
-            : former.close(setup.executor()).handle((none, failure) -> failure == null);
-    isSealed.thenAcceptAsync(
-        isClosed -> open(secret, next, chosen, isHandedOver && isClosed), setup.executor());
+    Optional<JournalOpening> former = state.latest();
+    Optional<DamageRemedy> remedy =
+        state instanceof Outdated due
+            ? due.remedy().filter(any -> former.orElseThrow().hash().equals(secret.hash()))
+            : Optional.empty();
+    JournalOpening next = new JournalOpening(secret, history.mode(secret), remedy, store, opened);
+    boolean isHandedOver = former.isPresent() && handOver(former.get(), secret);
+    state = new Reading(next);
+    former
+        .map(last -> last.close(setup.executor()).handle((none, failure) -> failure == null))
+        .orElseGet(() -> CompletableFuture.completedFuture(false))
+        .thenAcceptAsync(isClosed -> open(next, isHandedOver && isClosed), setup.executor());
     return next;
-  }
-
-  private Mode mode(MasterSecret secret) {
-    if (aside != null && secret.continues(aside)) {
-      return Mode.AFRESH;
-    }
-    return secret.hash().equals(consent) ? Mode.READ_OLDER : Mode.READ;
   }
 
   /** Returns whether this is a rotation, and the store holds everything that was ever journaled. */
   private boolean handOver(JournalOpening former, MasterSecret secret) {
+    UUID epoch = store.feed().epoch();
     Optional<Journal> used =
         former
             .journal()
             .filter(journal -> secret.earlierHashes().contains(former.hash()))
-            .filter(journal -> store.feed().epoch().equals(usedBy) && !former.isUnread(journal));
+            .filter(journal -> state.isUsedBy(epoch) && !former.isUnread(journal));
     if (used.isEmpty()) {
       return false;
     }
-    completeMemory = usedBy;
+    history = history.completeIn(epoch);
     try {
       incarnations.leave(used.get()::append);
     } catch (KmsException e) {
@@ -437,62 +439,20 @@ public final class NodeJournal {
     return true;
   }
 
-  private Memory memory(boolean isDurable) {
-    if (!store.feed().epoch().equals(completeMemory)) {
-      return Memory.PARTIAL;
-    }
-    return isDurable ? Memory.DURABLE : Memory.COMPLETE;
-  }
-
-  private void open(
-      MasterSecret secret,
-      JournalOpening opening,
-      Optional<DamageRemedy> chosen,
-      boolean isDurable) {
+  private void open(JournalOpening opening, boolean isDurable) {
     try {
-      if (chosen.isPresent()) {
-        SegmentFiles own = new SegmentFiles(setup, self.get(), secret);
-        opening.applyRemedy(chosen.get(), setup, own, succession);
-      }
       if (opening.mode() == Mode.AFRESH) {
-        FormerFiles.setAside(setup, self.get(), secret, succession);
+        FormerFiles.setAside(setup, self.get(), opening.secret(), succession);
         forgetAside(opening);
       }
-      Journal journal =
-          opening.read(
-              setup,
-              self.get(),
-              secret,
-              succession,
-              store.under(secret.hash()),
-              memory(isDurable),
-              scheduler);
+      Memory memory = history.memory(store.feed().epoch(), isDurable);
+      Journal journal = opening.read(setup, self.get(), succession, memory, scheduler);
       if (opening.mode() != Mode.AFRESH) {
-        base = base.or(journal::loadedPosition);
+        noteBase(journal);
       }
-      reportOrClose(secret, journal, opening);
-      JournalStatus status = journal.status();
-      LOG.log(Level.INFO, "read the journal: {0} records", status.loadedRecords());
-      if (status.tornBytes() > 0) {
-        LOG.log(
-            Level.WARNING,
-            "cut {0} bytes of the journal, from a write that a crash interrupted and that "
-                + "was never acknowledged",
-            status.tornBytes());
-      }
-      if (!status.others().isEmpty()) {
-        LOG.log(
-            Level.INFO,
-            "{0} files in KMS_DATA_DIR belong to journals under other master secrets, and stay as"
-                + " they are",
-            status.others().size());
-      }
-      if (opening.isUnread(journal)) {
-        LOG.log(
-            Level.WARNING,
-            "the journal was not rewritten after a rotation, so the older one is not read: this node"
-                + " needs the data of other members, or an operator's consent");
-      } else {
+      reportOrClose(journal, opening);
+      opening.logReading(journal);
+      if (!opening.isUnread(journal)) {
         useOrClose(journal, opening);
       }
       opening.complete(journal);
@@ -505,7 +465,12 @@ public final class NodeJournal {
     }
   }
 
-  private void reportOrClose(MasterSecret secret, Journal journal, JournalOpening opening) {
+  private synchronized void noteBase(Journal journal) {
+    history = history.found(journal.loadedPosition());
+  }
+
+  private void reportOrClose(Journal journal, JournalOpening opening) {
+    MasterSecret secret = opening.secret();
     try {
       listener.found(secret.firstHash(), opening.found(self.get(), journal, secret.generation()));
     } catch (IOException e) {
@@ -525,15 +490,15 @@ public final class NodeJournal {
   }
 
   private synchronized void forgetAside(JournalOpening done) {
-    if (current == done) {
-      aside = null;
+    if (state.latest().equals(Optional.of(done))) {
+      history = history.settingAside(Optional.empty());
     }
   }
 
   /** Unless the node ended, or the secret changed, while it was read. */
   private synchronized void use(Journal journal, JournalOpening opening) {
     boolean isReplaced = opening.journal().filter(now -> now != journal).isPresent();
-    if (ended || current != opening || isOutdated || isReplaced) {
+    if (!state.isAt(opening) || isReplaced) {
       return;
     }
     store.whileUnder(opening.hash(), () -> writeTo(journal, opening));
@@ -544,11 +509,14 @@ public final class NodeJournal {
     if (log.isOf(journal)) {
       return;
     }
-    journal.markDamageWith(listener::lostBytes);
-    usedBy = store.feed().epoch();
-    consent = opening.mode() == Mode.READ_OLDER ? null : consent;
+    journal.markDamageWith(this::withDebt);
+    UUID epoch = store.feed().epoch();
+    state = new InUse(opening, epoch, Optional.empty());
+    if (opening.mode() == Mode.READ_OLDER) {
+      history = history.allowingOlder(Optional.empty());
+    }
     // Before any record of this incarnation, so that none is there without it.
-    if (usedBy.equals(completeMemory)) {
+    if (history.isComplete(epoch)) {
       incarnations.keepIn(journal::append);
     } else {
       if (opening.isUnread(journal)) {

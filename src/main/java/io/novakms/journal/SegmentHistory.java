@@ -100,6 +100,25 @@ final class SegmentHistory {
     return incarnation == null ? 0 : incarnation.lostBytes();
   }
 
+  /** Returns {@link IncarnationMark#isSalvage} of the last incarnation. */
+  boolean isSalvage() {
+    return incarnation != null && incarnation.isSalvage();
+  }
+
+  /** Throws if this is a salvaged journal, and {@code records} may not have its records. */
+  void requireReadableBy(JournalReader records) throws SalvagedJournalException {
+    if (isSalvage() && !records.takesSalvage()) {
+      throw new SalvagedJournalException(files.name(incarnationSegment));
+    }
+  }
+
+  /** Returns the last incarnation if it had caught up and no segment is missing; otherwise 0. */
+  long caughtUpIncarnation() {
+    return gap.isEmpty() && incarnation != null && incarnation.isComplete()
+        ? incarnation.incarnation()
+        : 0;
+  }
+
   /** The segment that says so; 0 where none does. */
   long incarnationSegment() {
     return incarnationSegment;

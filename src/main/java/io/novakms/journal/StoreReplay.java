@@ -14,15 +14,27 @@ final class StoreReplay implements JournalReader {
   private final HeapLimit limit;
   private final long heapBytes;
   private final Runnable progress;
+  private final boolean takesSalvage;
   private UnloggedForgetting unlogged;
 
   /** Creates a replay into {@code records} that runs {@code progress} after each record. */
-  StoreReplay(DataStore store, RecordsUnderSecret records, HeapShares heap, Runnable progress) {
+  StoreReplay(
+      DataStore store,
+      RecordsUnderSecret records,
+      HeapShares heap,
+      boolean takesSalvage,
+      Runnable progress) {
+    this.takesSalvage = takesSalvage;
     this.store = store;
     this.records = records;
     this.limit = new HeapLimit(heap, store.totals()::bytes);
     this.heapBytes = heap.maxOfStore();
     this.progress = progress;
+  }
+
+  @Override
+  public boolean takesSalvage() {
+    return takesSalvage;
   }
 
   @Override

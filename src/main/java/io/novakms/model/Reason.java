@@ -59,6 +59,8 @@ public enum Reason {
    * This node has lost its journal, has an old copy, or belongs to a cluster that started empty.
    */
   JOURNAL_LOST("journal_lost"),
+  /** The journal is damaged, too few members can replace it, and no operator has consented. */
+  JOURNAL_DAMAGED("journal_damaged"),
   /** Another process with this node's keys answers at the registered URL. */
   DUPLICATE_NODE("duplicate_node"),
   /** This node made the master secret, and no other member has it yet. */
@@ -110,6 +112,11 @@ public enum Reason {
   /** Returns whether a start without faults can show this reason, which then ends by itself. */
   public boolean isStartStep() {
     return START_STEPS.contains(this);
+  }
+
+  /** Returns whether the node waits for lost data, which a complete backup would replace. */
+  public boolean isLossOfData() {
+    return this == JOURNAL_LOST || this == JOURNAL_DAMAGED;
   }
 
   /** The code that answers and logs carry. */

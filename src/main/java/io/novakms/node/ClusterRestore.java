@@ -2,6 +2,7 @@ package io.novakms.node;
 
 import io.novakms.debt.StoreTrust;
 import io.novakms.journal.BackupReport;
+import io.novakms.model.KmsException;
 import io.novakms.model.Wallet;
 import io.novakms.peer.Peer;
 import io.novakms.peer.PeerSet;
@@ -35,7 +36,8 @@ public final class ClusterRestore {
 
   private static final Duration MAJORITY_POLL = Duration.ofSeconds(2);
 
-  private static final Duration CONSENT_TIME = Duration.ofSeconds(5);
+  /** Leaves time for the response within the 30 seconds that released commands wait for it. */
+  private static final Duration SALVAGE_TIME = Duration.ofSeconds(20);
 
   private final StoreTrust trust;
   private final Gate gate;
@@ -67,12 +69,49 @@ public final class ClusterRestore {
     this.context = cluster.context();
   }
 
+  /**
+   * Salvages this node's journal before a backup is merged, if it is damaged and unread, so that
+   * the restore loses no intact later write.
+   *
+   * @param preview checks the backup, or its beginning, without merging it
+   * @throws KmsException CONFLICT if the backup is incomplete, and so no consent to a loss;
+   *     UNAVAILABLE if the salvage takes long
+   */
+  public <E extends Exception> void prepare(Preview<E> preview) throws E {
+    if (!trust.current().hasUnreadDamage()) {
+      return;
+    }
+    if (!preview.read().replacesLostData()) {
+      throw new KmsException(
+          KmsException.Kind.CONFLICT,
+          "this node's journal is damaged, and an incomplete backup cannot replace it. Restore a"
+              + " complete backup, or first run 'nova-kms node lost self'. Nothing was changed");
+    }
+    salvage().salvageOwn();
+  }
+
+  /** Reads a backup without changing anything. */
+  @FunctionalInterface
+  public interface Preview<E extends Exception> {
+    /** Returns the backup's label, and the totals of the part that was read. */
+    BackupReport read() throws E;
+  }
+
+  private ClusterSalvage salvage() {
+    return new ClusterSalvage(trust, gate, maintenance, cluster, SALVAGE_TIME);
+  }
+
   /** Pushes the merged records within {@code time}, and ends losses if the backup is complete. */
   public Result finish(BackupReport backup, Duration time) {
     if (!backup.replacesLostData()) {
       return new Result(maintenance.pushNow(time), trust.problem());
     }
     long end = context.ticker().nanos() + time.toNanos();
+    try {
+      salvage().salvageAll();
+    } catch (KmsException e) {
+      return new Result(maintenance.pushNow(SALVAGE_TIME), Optional.of(e.getMessage()));
+    }
     long patience = context.ticker().nanos() + (trust.isLost() ? MAJORITY_TIME.toNanos() : 0);
     trust.apply(new TrustEvent.Restored(Optional.empty(), trust.current().currentLoss()));
     awaitOpening();
@@ -102,21 +141,16 @@ public final class ClusterRestore {
   /**
    * Accepts the loss of this node's data. If a damaged journal caused it, the consent also applies
    * to the members that report a damaged journal now: no volume can bring their data back either.
+   *
+   * @throws KmsException UNAVAILABLE if their {@link ClusterSalvage} takes long
    */
   public void acceptLoss() {
-    boolean isDamage = trust.lostBytes() > 0;
-    trust.apply(TrustEvent.Simple.LOSS_ACCEPTED);
-    if (isDamage) {
-      afterTheirReports(
-          context.ticker().nanos() + CONSENT_TIME.toNanos(),
-          (secret, peer) -> {
-            cluster.losses().acceptDamage(peer.wallet());
-            // Data that was merged during the member's debt does not count towards catching up.
-            return cluster
-                .process()
-                .push(peer, secret)
-                .thenCompose(none -> cluster.repair().copyFrom(secret, peer));
-          });
+    if (trust.current().isDamaged()) {
+      ClusterSalvage salvage = salvage();
+      salvage.salvageAll();
+      salvage.acceptLosses();
+    } else {
+      trust.apply(TrustEvent.Simple.LOSS_ACCEPTED);
     }
   }
 

@@ -69,7 +69,7 @@ final class GateStatus {
       return closed.reason() == Reason.STOPPING
           ? closed
           : new Unavailable(
-              closed.reason() == Reason.JOURNAL_LOST ? Reason.DRAINED : closed.reason(),
+              closed.reason().isLossOfData() ? Reason.DRAINED : closed.reason(),
               closed.detail() + "; an operator has also drained this node",
               closed.since());
     }

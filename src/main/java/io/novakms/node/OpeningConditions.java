@@ -60,6 +60,7 @@ public final class OpeningConditions {
             () -> pull.prepare(secret),
             () -> journal.flatMap(own -> own.missing(secret, peers)),
             () -> process.introduce(secret, peers),
+            () -> journal.flatMap(JournalReading::unfinishedSalvage),
             () -> second.missing(secret, peers),
             () -> trust.missingSnapshot(secret, peers),
             warmUp::missing));

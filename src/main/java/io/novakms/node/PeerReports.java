@@ -50,6 +50,21 @@ record PeerReports(PeerSet members, Function<Wallet, Optional<Probe>> probes) {
         .toList();
   }
 
+  /** Returns which of {@code those} serve other nodes, whether or not they have caught up. */
+  List<Peer> serving(Set<Wallet> those) {
+    return members.peers().stream()
+        .filter(peer -> those.contains(peer.wallet()) && reports(peer, PeerStatus::servesPeers))
+        .toList();
+  }
+
+  /** Returns whether one neither serves nor reports a loss of its data. */
+  boolean isAnyAbsent() {
+    return !members.peers().stream()
+        .allMatch(
+            peer ->
+                reports(peer, status -> status.servesPeers() || status.details().hasLostData()));
+  }
+
   private boolean any(Predicate<PeerStatus> what) {
     return members.peers().stream().anyMatch(peer -> reports(peer, what));
   }

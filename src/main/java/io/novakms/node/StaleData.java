@@ -22,6 +22,7 @@ import java.lang.System.Logger.Level;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -231,29 +232,44 @@ public final class StaleData {
                 + " node's disk, run 'nova-kms node read-older-journal'"));
   }
 
-  /** Returns whether a journal can be the only holder of a write, whatever other members do. */
-  boolean isJournalIrreplaceable(PeerSet members) {
-    return !isReplaceable || members.isAlone();
-  }
-
-  /** Returns whether enough other members confirm that they have every acknowledged write. */
-  boolean canOthersReplaceJournal(VerifiedSecret secret, PeerSet members) {
+  /**
+   * Returns whether enough other members confirm that they hold every acknowledged write between
+   * them. Below a write concern of a majority, they never do.
+   *
+   * @param withTheirJournals returns which of the given members confirm that they have restarted
+   *     with their journals. They hold all that they acknowledged, but may be unable to catch up
+   *     while this node is closed
+   */
+  boolean canOthersReplaceJournal(
+      VerifiedSecret secret, PeerSet members, Function<List<Peer>, Set<Wallet>> withTheirJournals) {
+    if (!isReplaceable || members.isAlone()) {
+      return false;
+    }
     PeerReports others = reported(members);
     List<Peer> claimants = others.caughtUp(askable());
-    // A former member may have been the only other holder of a write.
-    return areEnoughCaughtUp(others)
-        && parts
-            .catchUp()
-            .wouldRepay(claimants.stream().map(Peer::wallet).collect(Collectors.toSet()))
-        && unconfirmed(secret, claimants, claimants.size(), "").isEmpty();
+    Set<Wallet> sources =
+        claimants.stream().map(Peer::wallet).collect(Collectors.toCollection(HashSet::new));
+    if (!areEnough(sources)) {
+      Set<Wallet> rest = new HashSet<>(askable());
+      rest.removeAll(sources);
+      sources.addAll(withTheirJournals.apply(others.serving(rest)));
+    }
+    return areEnough(sources) && unconfirmed(secret, claimants, claimants.size(), "").isEmpty();
   }
 
-  /**
-   * Returns whether a member that has caught up may have forgotten deletions since the journal was
-   * last used. Nothing would then replace a value whose tombstone in the journal is unreadable.
-   */
-  boolean mayHaveForgottenDeletions(PeerSet members) {
-    return hasOldJournal && !reported(members).caughtUp(askable()).isEmpty();
+  private boolean areEnough(Set<Wallet> sources) {
+    // A former member may have been the only other holder of a write.
+    return sources.size() >= needed(askable()) && parts.catchUp().wouldRepay(sources);
+  }
+
+  /** Returns whether a member that does not serve now could help to replace the journal. */
+  boolean awaitsMembers(PeerSet members) {
+    return isReplaceable && reported(members).isAnyAbsent();
+  }
+
+  /** Returns whether each other member has been asked for its status. */
+  boolean hasAsked(PeerSet members) {
+    return reported(members).areAsked();
   }
 
   private boolean areEnoughCaughtUp(PeerReports others) {

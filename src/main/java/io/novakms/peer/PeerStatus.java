@@ -101,9 +101,12 @@ public record PeerStatus(
 
   /** Returns whether the peer says that it is closed because its data was lost, drained or not. */
   public boolean awaitsLostData() {
-    String reason = details.reason().orElse("");
     return !servesPeers
-        && (reason.equals(Reason.JOURNAL_LOST.code()) || reason.equals(Reason.DRAINED.code()));
+        && details
+            .reason()
+            .flatMap(Reason::of)
+            .filter(reason -> reason.isLossOfData() || reason == Reason.DRAINED)
+            .isPresent();
   }
 
   /** Returns this status if it names all of {@code extensions}, and otherwise a copy that does. */

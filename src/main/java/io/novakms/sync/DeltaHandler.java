@@ -1,5 +1,6 @@
 package io.novakms.sync;
 
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.message.DeltaRequest;
 import io.novakms.model.KmsException;
@@ -23,6 +24,9 @@ import java.util.function.BooleanSupplier;
  * its incarnation from before the records were merged, and what it knew of by the time they were.
  */
 public final class DeltaHandler implements SyncHandler {
+  /** Marks a request that needs only the fields of every response, and so no open journal. */
+  public static final String REPORTS_ONLY = "reports_only";
+
   private final RecordIntake intake;
   private final DataStore store;
   private final KnownIncarnations incarnations;
@@ -49,6 +53,9 @@ public final class DeltaHandler implements SyncHandler {
 
   @Override
   public ObjectNode answer(SyncRequest request) {
+    if (request.inner().path(REPORTS_ONLY).booleanValue()) {
+      return JsonNodeFactory.instance.objectNode();
+    }
     // Read before the merge: where the store is emptied meanwhile, the sender gets the old epoch.
     String epoch = store.feed().epoch().toString();
     DeltaRequest delta = DeltaRequest.of(request.inner(), request.caller());

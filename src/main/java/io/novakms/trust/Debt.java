@@ -31,7 +31,13 @@ public record Debt(Cause cause, Optional<Wallet> witness, long limit, long lostB
     MISSING,
     /** The journal ends before the noted or reported position. */
     OLD_COPY,
-    /** The journal was damaged, and the present one has at most its intact records. */
+    /** The journal is damaged, and none of its records has been read. */
+    UNREAD_DAMAGE,
+    /** As {@link #UNREAD_DAMAGE}, but an operator has allowed reading the intact records. */
+    SALVAGE_ALLOWED,
+    /** The store has the intact records of a damaged journal, and must not serve them yet. */
+    SALVAGED,
+    /** The journal was damaged, and the present one has none of its records. */
     DAMAGED,
     /** An earlier process found the loss. */
     EARLIER

@@ -3,10 +3,13 @@ package io.novakms.trust;
 import io.novakms.journal.FoundJournals;
 import io.novakms.journal.FoundJournals.Found;
 import io.novakms.journal.FoundJournals.Reading;
+import io.novakms.journal.IncarnationMark;
 import io.novakms.journal.JournalPosition;
 import io.novakms.model.Wallet;
 import io.novakms.trust.JournalNote.Reach;
+import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * The evidence in a data directory.
@@ -65,6 +68,15 @@ public record Directory(FoundJournals found, Set<Found> marked, long incarnation
    * ended since.
    */
   long lostBytes(Wallet self, JournalNote note) {
+    return afterDamage(self, note).mapToLong(IncarnationMark::lostBytes).max().orElse(0);
+  }
+
+  /** Returns whether a journal that counts for {@link #lostBytes} has salvaged records. */
+  boolean hasSalvage(Wallet self, JournalNote note) {
+    return afterDamage(self, note).anyMatch(IncarnationMark::isSalvage);
+  }
+
+  private Stream<IncarnationMark> afterDamage(Wallet self, JournalNote note) {
     long provenIn =
         note.reach()
             .filter(at -> at.wallet().equals(self) && !note.isLost())
@@ -72,9 +84,7 @@ public record Directory(FoundJournals found, Set<Found> marked, long incarnation
             .orElse(0L);
     return found.afterDamage().entrySet().stream()
         .filter(mark -> mark.getKey().equals(self) || mark.getValue().incarnation() > provenIn)
-        .mapToLong(mark -> mark.getValue().lostBytes())
-        .max()
-        .orElse(0);
+        .map(Map.Entry::getValue);
   }
 
   /** Returns whether the noted journal may be one of those that were not read. */

@@ -12,5 +12,29 @@ public final class LossRemedies {
           + " members is not enough, but conditional writes need it as well. See 'One dead disk and"
           + " one dead machine' in docs/guide/recover.md";
 
+  /** What an operator risks by allowing a salvage. */
+  public static final String SALVAGE_PRICE =
+      "a key can vanish or show an older value, and a deleted or erased one can return";
+
+  private static final String DAMAGE_SECTION = ". See 'A damaged journal' in docs/guide/recover.md";
+
+  /** The step for a damaged journal while a member that may replace it does not serve. */
+  public static final String DAMAGE_AND_ABSENCE =
+      "Start the members that do not serve, which may heal the damage without a loss"
+          + DAMAGE_SECTION;
+
+  /** The step for a damaged journal that no member can replace. */
+  public static final String DAMAGE =
+      "Run 'nova-kms node lost self' at one damaged node, so that all of them use their intact"
+          + " records: "
+          + SALVAGE_PRICE
+          + DAMAGE_SECTION;
+
+  /** The step after a salvage whose command did not finish. */
+  public static final String UNFINISHED_SALVAGE =
+      "The node has read the intact records, and serves them once the operator's command finishes."
+          + " Repeat the restore, or 'nova-kms node lost self'"
+          + DAMAGE_SECTION;
+
   private LossRemedies() {}
 }

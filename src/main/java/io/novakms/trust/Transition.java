@@ -41,6 +41,10 @@ final class Transition {
       settleIf(backup.loss() == before.currentLoss(), Outcome.RESTORED);
     } else if (event instanceof TrustEvent.DamageAccepted consent) {
       settleIf(before.lostBytes() > 0 && consent.loss() == before.currentLoss(), Outcome.SETTLED);
+    } else if (event instanceof TrustEvent.SalvageAllowed consent) {
+      if (before.hasUnreadDamage() && consent.loss() == before.currentLoss()) {
+        because(Cause.SALVAGE_ALLOWED);
+      }
     } else {
       happened((TrustEvent.Simple) event);
     }
@@ -50,6 +54,7 @@ final class Transition {
 
   private void happened(TrustEvent.Simple event) {
     switch (event) {
+      case DAMAGE_FOUND -> damageFound();
       case SNAPSHOT_TAKEN -> settleIf(before.isEmptyStart(), outcome);
       // With KMS_EMPTY_START=accept, the setting is the consent.
       case SERVED_APPS -> settleIf(!before.needsData(), outcome);
@@ -58,12 +63,27 @@ final class Transition {
     }
   }
 
+  /** Changes no note, because an intact copy of the journal may take the damaged one's place. */
+  private void damageFound() {
+    if (!before.hasUnreadDamage()) {
+      debt = debt.or(() -> Optional.of(Debt.of(Cause.STARTING, Debt.ANY_JOURNAL)));
+      because(Cause.UNREAD_DAMAGE);
+    }
+  }
+
+  private void because(Cause cause) {
+    debt = debt.map(open -> open.because(cause));
+  }
+
   /** The first way out of a debt: the journal is back. */
   private void read(Directory found) {
     long lostBytes = found.lostBytes(self, note.orElse(JournalNote.UNKNOWN));
     if (lostBytes > 0) {
       damaged(found, lostBytes);
       return;
+    }
+    if (before.hasUnreadDamage()) {
+      because(Cause.STARTING);
     }
     if (isProven() && !found.is(Reading.WITHOUT_OLDER)) {
       // The memory has everything, and the node writes a new journal from it.
@@ -87,13 +107,14 @@ final class Transition {
   private void damaged(Directory found, long lostBytes) {
     directory = Optional.of(found);
     JournalNote unnoted = new JournalNote(before.subject().origin(), Optional.empty(), false);
-    owe(note.orElse(unnoted), Cause.DAMAGED, Optional.empty());
+    boolean isSalvage = found.hasSalvage(self, note.orElse(JournalNote.UNKNOWN));
+    owe(note.orElse(unnoted), isSalvage ? Cause.SALVAGED : Cause.DAMAGED, Optional.empty());
     debt = debt.map(open -> open.withLostBytes(lostBytes));
   }
 
   private Cause cause(Directory found) {
     if (before.owesJournal() && (before.isLost() || found.hasJournalOf(self))) {
-      boolean staysTheSame = before.isLost() && before.lostBytes() == 0;
+      boolean staysTheSame = before.isLost() && !before.isDamaged();
       return staysTheSame ? debt.orElseThrow().cause() : Cause.EARLIER;
     }
     return found.hasJournalOf(self) || found.is(Reading.WITHOUT_OLDER)
@@ -156,7 +177,8 @@ final class Transition {
 
   /** Ends the debt without its journal, whose position then no longer matters. */
   private void settleIf(boolean isDue, Outcome next) {
-    if (isDue && debt.isPresent()) {
+    // Unread damage would begin the debt again as soon as the journal is read.
+    if (isDue && debt.isPresent() && !before.hasUnreadDamage()) {
       debt = Optional.empty();
       outcome = next;
       if (before.owesJournal()) {

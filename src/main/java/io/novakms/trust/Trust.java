@@ -87,7 +87,7 @@ public record Trust(
 
   /** Returns whether the gate must stay closed although no other member serves. */
   public boolean needsData() {
-    return debt.isPresent() && (subject.asks() || !isEmptyStart());
+    return debt.isPresent() && (subject.asks() || !isEmptyStart() || hasUnreadDamage());
   }
 
   /** Returns whether the node reports a loss to its operator. */
@@ -98,6 +98,30 @@ public record Trust(
   /** Returns about how much of a damaged journal was not used, while that debt lasts; else 0. */
   public long lostBytes() {
     return debt.map(Debt::lostBytes).orElse(0L);
+  }
+
+  /** Returns whether a damaged journal has caused the debt. */
+  public boolean isDamaged() {
+    return hasUnreadDamage() || lostBytes() > 0;
+  }
+
+  /** Returns whether the journal is damaged, and has been neither salvaged nor replaced. */
+  public boolean hasUnreadDamage() {
+    return isBecause(Cause.UNREAD_DAMAGE) || maySalvage();
+  }
+
+  /** Returns whether an operator has allowed a salvage that has not happened yet. */
+  public boolean maySalvage() {
+    return isBecause(Cause.SALVAGE_ALLOWED);
+  }
+
+  /** Returns whether the store has salvaged records, which keep the gate closed during the debt. */
+  public boolean holdsSalvage() {
+    return isBecause(Cause.SALVAGED);
+  }
+
+  private boolean isBecause(Cause cause) {
+    return debt.filter(open -> open.cause() == cause).isPresent();
   }
 
   /** Returns whether an empty store is the only evidence for the debt. */

@@ -41,8 +41,17 @@ public sealed interface TrustEvent {
    */
   record DamageAccepted(Wallet at, long loss) implements TrustEvent {}
 
+  /**
+   * An operator, here or at another member, allows reading the intact records of a damaged journal.
+   *
+   * @param loss the {@link Trust#currentLoss} that the operator was told about
+   */
+  record SalvageAllowed(long loss) implements TrustEvent {}
+
   /** The events without details. */
   enum Simple implements TrustEvent {
+    /** The journal is damaged, and the other members cannot replace it now. */
+    DAMAGE_FOUND,
     /** A member without debt has given its snapshot. */
     SNAPSHOT_TAKEN,
     /** A tick has found the node ready, although it may be drained. */

@@ -49,12 +49,13 @@ final class OpeningGraph {
         new OpeningConditions(
             replication.legacy,
             stale,
-            storage.journal.map(journal -> new JournalReading(journal, stale, node.ticker)),
+            storage.journal.map(journal -> new JournalReading(journal, stale, trust, process)),
             secret.secondHolder,
             pull,
             trustDuties,
             process,
             warmUp);
+    processes.fence.losses().onConsent(node.ticks::tickNow);
     node.shutdown.register(NodeShutdown.Part.JOURNAL_NOTE, trustDuties::note);
   }
 

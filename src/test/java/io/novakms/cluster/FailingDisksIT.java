@@ -37,8 +37,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * The promise {@code contained} on real servers. {@code SickDiskTest} and {@code DiskHealingTest}
- * check its time limits in the simulation.
+ * The promise {@code contained} on real servers. {@code SickDiskTest}, {@code DamageAtStartTest}
+ * and {@code DiskHealingTest} check its time limits in the simulation.
  */
 @Tag("long")
 @SuppressWarnings("try") // A fault only has to last for its block.
@@ -188,11 +188,10 @@ class FailingDisksIT {
 
     nodes.parallelStream().forEach(node -> node.process().start());
 
-    Clusters.awaitServing(nodes);
-    nodes.forEach(FailingDisksIT::assertServesAllValues);
-    assertUnavailable(() -> clients.get(0).put("early", VALUE, 0));
+    nodes.forEach(FailingDisksIT::awaitConsentRequest);
     operator.run(nodes.get(0).url(), "node", "lost", "self").ok();
     nodes.forEach(FailingDisksIT::awaitWrites);
+    nodes.forEach(FailingDisksIT::assertServesAllValues);
   }
 
   /** Damages a value in the newest segment that has several, counted from that segment's end. */
@@ -245,6 +244,13 @@ class FailingDisksIT {
           assertThat(node.hasCaughtUp()).as(node.name() + " has caught up").isTrue();
           client(node).put("trial", new byte[1], 0);
         });
+  }
+
+  private static void awaitConsentRequest(DevnetNode node) {
+    await()
+        .atMost(Clusters.DEADLINE)
+        .ignoreExceptions()
+        .until(() -> Clusters.status(node).at("/node/reason").asText(), "journal_damaged"::equals);
   }
 
   private static void awaitFinding(DevnetNode node, String code) {

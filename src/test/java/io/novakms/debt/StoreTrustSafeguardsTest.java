@@ -291,7 +291,7 @@ class StoreTrustSafeguardsTest {
   private Trust startAfterDamage(Wallet wallet, FoundJournals.Found at) throws IOException {
     node.startUnder(ORIGIN);
     IncarnationMark mark =
-        new IncarnationMark(at.position().incarnation(), false, Map.of(), 0, LOST_BYTES);
+        new IncarnationMark(at.position().incarnation(), false, Map.of(), 0, LOST_BYTES, false);
     node.trust.found(
         ORIGIN, new FoundJournals(Reading.COMPLETE, 0, List.of(NOTED), Map.of(wallet, mark)));
     return node.trust.current();

@@ -5,22 +5,33 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.novakms.model.Wallet;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A mark keeps its lost bytes among the members, where earlier releases ignore them. */
 class IncarnationMarkTest {
   private final IncarnationMark plain =
       new IncarnationMark(7, true, Map.of(Fixtures.wallet(2), 5L), Fixtures.NOW_MS);
 
-  @Test
-  void lostBytesAreNotReadAsAMember() {
-    IncarnationMark marked = plain.withLostBytes(77);
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void damageIsNotReadAsAMember(boolean isSalvage) {
+    IncarnationMark marked = plain.afterDamage(77, isSalvage);
 
     assertThat(IncarnationMark.decode(marked.encoded())).isEqualTo(marked);
   }
 
   @Test
+  void discardThatAnEarlierReleaseRepeatsInALaterIncarnationCountsAsASalvage() {
+    Map<Wallet, Long> repeated = Map.of(new Wallet("0x" + "fe".repeat(Wallet.BYTES)), 7L);
+    IncarnationMark later = new IncarnationMark(8, false, repeated, Fixtures.NOW_MS, 77, true);
+
+    assertThat(IncarnationMark.decode(later.encoded()).isSalvage()).isTrue();
+  }
+
+  @Test
   void onlyADebtAddsAnEntry() {
-    assertThat(plain.withLostBytes(77).encoded())
+    assertThat(plain.afterDamage(77, true).encoded())
         .hasSize(plain.encoded().length + Wallet.BYTES + Long.BYTES);
   }
 }

@@ -211,7 +211,7 @@ class NodeJournalTest {
     node = newNode();
     NotReady notReady = node.missing().orElseThrow();
     assertThat(notReady.reason()).isEqualTo(Reason.JOURNAL_UNUSABLE);
-    assertThat(notReady.detail()).contains(name, "Move its files away");
+    assertThat(notReady.detail()).contains(name, "See 'A damaged journal'");
     long operations = disk.operations();
     assertThat(node.missing()).isPresent();
     assertThat(disk.operations()).isEqualTo(operations);

@@ -157,6 +157,8 @@ class RemedySafeguardsTest extends ThreeValues {
     node.close();
     List<String> salvaged = disk.segments();
     JournaledNode heir = JournaledNode.started(disk, Fixtures.wallet(9), 9);
+    heir.missing();
+    heir.journal.apply(DamageRemedy.SALVAGE);
     heir.open();
     heir.flush();
     disk.processEnds();
@@ -170,10 +172,8 @@ class RemedySafeguardsTest extends ThreeValues {
     Arrays.fill(content, Forgery.frames(content).get(2), content.length, (byte) 0);
     disk.content(name, content);
     start();
-    node.open();
 
-    assertThat(node.values()).isNotEmpty();
-    assertThat(found.afterDamage()).containsKey(Fixtures.wallet(9));
+    assertWithheld();
   }
 
   @Test
@@ -375,7 +375,7 @@ class RemedySafeguardsTest extends ThreeValues {
     node.close();
 
     start(Fixtures.wallet(9));
-    node.open();
+    openWith(DamageRemedy.SALVAGE);
     assertThat(found.afterDamage()).containsOnlyKeys(Fixtures.WALLET);
 
     disk = intact;

@@ -1,6 +1,7 @@
 package io.novakms.journal;
 
 import static io.novakms.testing.Refusals.assertRefusedAs;
+import static org.assertj.core.api.Assertions.assertThat;
 
 import io.novakms.model.KmsException.Kind;
 import io.novakms.model.SecretHash;
@@ -57,6 +58,11 @@ abstract class ThreeValues {
           }
 
           @Override
+          public boolean holdsSalvage() {
+            return found.afterDamage().values().stream().anyMatch(IncarnationMark::isSalvage);
+          }
+
+          @Override
           public long lostBytes() {
             return debtBytes
                 + found.afterDamage().values().stream().mapToLong(IncarnationMark::lostBytes).sum();
@@ -69,6 +75,15 @@ abstract class ThreeValues {
     node.journal.apply(remedy);
     node.open();
     node.flush();
+  }
+
+  /** Asserts that the node has read no record, has changed no file, and waits for consent. */
+  void assertWithheld() {
+    List<String> files = disk.files();
+    assertThat(node.missing()).isPresent();
+    assertThat(node.journal.canBeSalvaged()).isTrue();
+    assertThat(node.values()).isEmpty();
+    assertThat(disk.files()).isEqualTo(files);
   }
 
   void failOnce() {

@@ -1,7 +1,9 @@
 package io.novakms.simulation;
 
 import io.novakms.journal.SimulatedDisk;
+import io.novakms.model.KmsException;
 import io.novakms.model.WriteConcern;
+import io.novakms.node.ClusterRestore;
 import io.novakms.trust.TrustEvent;
 import java.time.Duration;
 import java.util.HashSet;
@@ -265,11 +267,24 @@ final class Accidents {
     for (Machine machine : cluster.machines()) {
       if (touched.contains(machine) && machine.isRunning() && machine.node().trust().isLost()) {
         cluster.trace("the operator accepts the loss at " + machine.name());
-        machine.node().trust().apply(TrustEvent.Simple.LOSS_ACCEPTED);
+        ClusterRestore operations = machine.node().bean(ClusterRestore.class);
+        if (machine.node().trust().current().isDamaged()) {
+          machine.process().after(Duration.ZERO, () -> salvage(operations));
+        } else {
+          machine.node().trust().apply(TrustEvent.Simple.LOSS_ACCEPTED);
+        }
       }
     }
     if (!touched.isEmpty()) {
       world.after(Duration.ofSeconds(30), this::consent);
+    }
+  }
+
+  private void salvage(ClusterRestore operations) {
+    try {
+      operations.acceptLoss();
+    } catch (KmsException e) {
+      cluster.trace("the operator will repeat the consent: " + e.getMessage());
     }
   }
 }

@@ -1,5 +1,6 @@
 package io.novakms.simulation;
 
+import io.novakms.admin.RemoteAdmin;
 import io.novakms.crypto.MasterSecret;
 import io.novakms.journal.BackupReport;
 import io.novakms.journal.BackupSource;
@@ -57,6 +58,8 @@ final class BackupCalls {
     try (GatePermit permit = node.gate().enterAsPeer()) {
       MasterSecret secret = permit.secret().secret();
       BackupUse use = new BackupUse(true, false);
+      node.bean(RemoteAdmin.class)
+          .prepareRestore(() -> node.transfers().preview(secret, false, backup.file(), true));
       String transfer = node.transfers().beginUpload(secret, use);
       BackupReport report = node.transfers().upload(secret, transfer, use, 0, backup.file(), true);
       node.maintenance().pushNow(Duration.ofSeconds(30));

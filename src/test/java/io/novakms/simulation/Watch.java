@@ -107,7 +107,7 @@ final class Watch {
               cluster.plan().rates().containsKey(Faults.Kind.CLOCK_JUMP)
                   || cluster.plan().rates().containsKey(Faults.Kind.CLOCK_DRIFT);
           case TEE_KEY_MISMATCH, TEE_UNREACHABLE, INTERNAL_ERROR, DUPLICATE_NODE -> false;
-          case JOURNAL_LOST -> cluster.accidents().hasTouchedJournalOf(machine);
+          case JOURNAL_LOST, JOURNAL_DAMAGED -> cluster.accidents().hasTouchedJournalOf(machine);
           case DISK_STALLED -> cluster.diskFaults().wasSick(machine, READ) || mayBeUnread(machine);
           case HASH_REFUSED ->
               cluster.plan().rates().containsKey(Faults.Kind.HASH_RESET) || wasHashJustSet();

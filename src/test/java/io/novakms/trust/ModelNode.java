@@ -131,7 +131,9 @@ record ModelNode(
         .collect(
             Collectors.toMap(
                 Found::wallet,
-                found -> new IncarnationMark(found.position().incarnation(), false, Map.of(), 0, 1),
+                found ->
+                    new IncarnationMark(
+                        found.position().incarnation(), false, Map.of(), 0, 1, false),
                 (earlier, later) -> later));
   }
 

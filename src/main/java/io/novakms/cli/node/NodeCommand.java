@@ -5,6 +5,7 @@ import io.novakms.admin.AdminOperation;
 import io.novakms.cli.ExitCode;
 import io.novakms.cli.Output;
 import io.novakms.model.Wallet;
+import io.novakms.trust.LossRemedies;
 import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -120,7 +121,10 @@ public final class NodeCommand {
       name = "lost",
       description =
           "Declare that members will not return with their data, so that the node stops waiting"
-              + " for them. Values that only they held are then reported as absent.",
+              + " for them. Values that only they held are then reported as absent. With 'self' at a"
+              + " node whose journal is damaged, all damaged members use their intact records: "
+              + LossRemedies.SALVAGE_PRICE
+              + ".",
       footer = "  nova-kms node lost awaited --dir node-1")
   static final class Lost extends NodeSubcommand {
     @Parameters(
@@ -134,6 +138,9 @@ public final class NodeCommand {
     @Override
     ExitCode run(NodeAccess node) {
       String all = String.join(",", wallets).replaceAll(",+", ",");
+      if (all.equals("self")) {
+        output().progress("If a journal is damaged, " + LossRemedies.SALVAGE_PRICE + ".");
+      }
       JsonNode awaited =
           node.call(AdminOperation.LOST, Output.object().put("wallets", all)).path("result");
       String text =

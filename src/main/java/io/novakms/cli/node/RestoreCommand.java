@@ -30,7 +30,7 @@ import picocli.CommandLine.Parameters;
     description =
         "Merge a backup, and push it to the other members. Newer values are kept. Succeeds if a"
             + " majority holds every record. A complete backup also opens the nodes that wait for"
-            + " lost data.",
+            + " lost data, and first salvages damaged journals as 'node lost self' does.",
     footer = {
       "  nova-kms node restore backup-20261226-120000-000-2518c46a.backup --dir node-1",
       "  nova-kms node restore --upload kms.backup --node https://kms-1.example.org",

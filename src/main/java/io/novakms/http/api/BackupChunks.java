@@ -88,6 +88,9 @@ public class BackupChunks {
             .map(app -> app.use(allowsOlder))
             .orElse(new BackupUse(fields.flag("merge"), allowsOlder));
     MasterSecret secret = secretFor(use);
+    if (use.merges() && named.isEmpty()) {
+      admin.prepareRestore(() -> transfers.preview(secret, allowsOlder, bytes, isLast));
+    }
     String transfer = named.orElseGet(() -> transfers.beginUpload(secret, use));
     BackupReport report = transfers.upload(secret, transfer, use, offset, bytes, isLast);
     String note = allowsOlder ? "; older generations allowed" : "";

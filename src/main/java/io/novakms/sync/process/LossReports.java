@@ -10,6 +10,7 @@ import io.novakms.trust.TrustEvent;
 import io.novakms.trust.TrustKeeper;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
@@ -25,6 +26,8 @@ public final class LossReports {
   private static final String POSITION = "position";
   private static final String RESTORED = "restored";
   private static final String DAMAGED = "damaged";
+  private static final String UNREAD = "unread";
+  private static final String SALVAGE = "salvage";
   private static final String CONSENTED = "consented";
 
   private final String process;
@@ -32,7 +35,10 @@ public final class LossReports {
   private final Map<Wallet, Loss> reported = new ConcurrentHashMap<>();
   private final Map<Wallet, Loss> restored = new ConcurrentHashMap<>();
   private final Map<Wallet, Loss> consented = new ConcurrentHashMap<>();
+  private final Map<Wallet, Loss> maySalvage = new ConcurrentHashMap<>();
+  private final Set<Wallet> unread = ConcurrentHashMap.newKeySet();
   private final TrustKeeper trust;
+  private volatile Runnable onConsent = () -> {};
 
   /** One loss of one process of a member, and whether a damaged journal caused it. */
   public record Loss(String process, long number, boolean isDamage) {}
@@ -53,9 +59,29 @@ public final class LossReports {
     restored.put(member, loss);
   }
 
-  /** Passes an operator's consent on to {@code member}, if it reports a damaged journal now. */
-  public void acceptDamage(Wallet member) {
-    of(member).filter(Loss::isDamage).ifPresent(loss -> consented.put(member, loss));
+  /** Runs {@code action}, which must return at once, when a member passes on a consent. */
+  public void onConsent(Runnable action) {
+    onConsent = action;
+  }
+
+  /** Returns whether the latest response of {@code member} reports an unread damaged journal. */
+  public boolean hasUnreadDamage(Wallet member) {
+    return unread.contains(member);
+  }
+
+  /** Tells {@code member} in the next messages that it may salvage the journal of this loss. */
+  public void allowSalvage(Wallet member, Loss loss) {
+    maySalvage.put(member, loss);
+  }
+
+  /** Returns whether the sender of this field {@code process} has no debt. */
+  static boolean statesNoLoss(JsonNode field) {
+    return field.path(LOSS).asLong() == 0;
+  }
+
+  /** Tells {@code member} in the next messages that an operator has accepted this loss. */
+  public void acceptDamage(Wallet member, Loss loss) {
+    consented.put(member, loss);
   }
 
   /** Adds the reports for {@code receiver} to {@code field}, and returns it. */
@@ -66,12 +92,16 @@ public final class LossReports {
       if (own.mayVouch()) {
         field.put(ACCEPTED, true);
       }
-      if (own.lostBytes() > 0) {
+      if (own.isDamaged()) {
         field.put(DAMAGED, true);
+      }
+      if (own.hasUnreadDamage()) {
+        field.put(UNREAD, true);
       }
     }
     positions.objection(receiver).ifPresent(objection -> add(objection, field));
     addEnd(RESTORED, restored.get(receiver), field);
+    addEnd(SALVAGE, maySalvage.get(receiver), field);
     addEnd(CONSENTED, consented.get(receiver), field);
     return field;
   }
@@ -108,9 +138,21 @@ public final class LossReports {
     if (process.equals(backup.path(ID).textValue())) {
       trust.apply(new TrustEvent.Restored(Optional.of(sender), backup.path(LOSS).asLong()));
     }
+    boolean isWaiting = trust.current().hasUnreadDamage() || trust.current().holdsSalvage();
+    JsonNode salvage = field.path(SALVAGE);
+    if (process.equals(salvage.path(ID).textValue())) {
+      consent(new TrustEvent.SalvageAllowed(salvage.path(LOSS).asLong()), isWaiting);
+    }
     JsonNode consent = field.path(CONSENTED);
     if (process.equals(consent.path(ID).textValue())) {
-      trust.apply(new TrustEvent.DamageAccepted(sender, consent.path(LOSS).asLong()));
+      consent(new TrustEvent.DamageAccepted(sender, consent.path(LOSS).asLong()), isWaiting);
+    }
+  }
+
+  private void consent(TrustEvent event, boolean isWaiting) {
+    trust.apply(event);
+    if (isWaiting) {
+      onConsent.run();
     }
   }
 
@@ -133,6 +175,13 @@ public final class LossReports {
     reported.compute(member, (wallet, before) -> loss.number() == 0 ? null : loss);
     restored.computeIfPresent(member, (wallet, ended) -> ended.equals(loss) ? ended : null);
     consented.computeIfPresent(member, (wallet, ended) -> ended.equals(loss) ? ended : null);
+    if (response.path(UNREAD).asBoolean()) {
+      unread.add(member);
+      maySalvage.computeIfPresent(member, (wallet, given) -> given.equals(loss) ? given : null);
+    } else {
+      unread.remove(member);
+      maySalvage.remove(member);
+    }
   }
 
   /** Stops repeating the objection in {@code request}, if its process has responded. */
@@ -148,5 +197,7 @@ public final class LossReports {
     reported.keySet().removeIf(wallet -> !peers.mayBePeer(wallet));
     restored.keySet().removeIf(wallet -> !peers.mayBePeer(wallet));
     consented.keySet().retainAll(reported.keySet());
+    maySalvage.keySet().retainAll(reported.keySet());
+    unread.retainAll(reported.keySet());
   }
 }

@@ -1,5 +1,7 @@
 package io.novakms.sync.process;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.message.DeltaRequest;
 import io.novakms.message.DeltaResponse;
 import io.novakms.message.RecordData;
@@ -8,13 +10,16 @@ import io.novakms.model.Wallet;
 import io.novakms.peer.Peer;
 import io.novakms.peer.PeerSet;
 import io.novakms.secret.VerifiedSecret;
+import io.novakms.sync.DeltaHandler;
 import io.novakms.sync.SyncContext;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * The periodic work against copies of a node. It tells members of this process by a push without
@@ -91,18 +96,54 @@ public final class ProcessWatch {
 
   /** Exchanges statements with {@code peer}. Unlike the other methods, any thread may call it. */
   public CompletableFuture<?> push(Peer peer, VerifiedSecret secret) {
-    DeltaRequest empty =
-        new DeltaRequest(
-            Optional.of(context.self().get()),
-            RecordData.of(List.of()),
-            false,
-            context.catchUp().reported());
     return context
-        .tryAsk(peer, empty.toJson(), secret, context.requestTime())
+        .tryAsk(peer, emptyPush(), secret, context.requestTime())
         .thenAccept(
             response ->
                 DeltaResponse.of(response, 0, peer.wallet())
                     .view()
                     .ifPresent(context.catchUp()::learn));
+  }
+
+  /**
+   * Exchanges only the {@link LossReports} with {@code peer}, which works even if its journal is
+   * not open. Earlier releases take it for a {@link #push}. Any thread may call it.
+   */
+  public CompletableFuture<JsonNode> exchangeReports(Peer peer, VerifiedSecret secret) {
+    ObjectNode request = emptyPush().put(DeltaHandler.REPORTS_ONLY, true);
+    return context.tryAsk(peer, request, secret, context.requestTime());
+  }
+
+  /**
+   * Returns which of {@code peers} state, in sealed responses and in bounded time, that they found
+   * their journal at their start and have no debt.
+   */
+  public Set<Wallet> withTheirJournals(VerifiedSecret secret, List<Peer> peers) {
+    Set<Wallet> found = ConcurrentHashMap.newKeySet();
+    CompletableFuture<?>[] all =
+        peers.stream()
+            .map(
+                peer ->
+                    exchangeReports(peer, secret)
+                        .thenApply(response -> hasItsJournal(response) && found.add(peer.wallet())))
+            .toArray(CompletableFuture<?>[]::new);
+    Waits.atMost(INTRODUCTION, CompletableFuture.allOf(all), context.scheduler());
+    return Set.copyOf(found);
+  }
+
+  private static boolean hasItsJournal(JsonNode response) {
+    return ProcessStatement.of(response)
+            .filter(stated -> stated.base().isPresent() && stated.position().isPresent())
+            .isPresent()
+        && LossReports.statesNoLoss(response.path(ProcessStatement.FIELD));
+  }
+
+  private ObjectNode emptyPush() {
+    return new DeltaRequest(
+            Optional.of(context.self().get()),
+            RecordData.of(List.of()),
+            false,
+            context.catchUp().reported())
+        .toJson();
   }
 }

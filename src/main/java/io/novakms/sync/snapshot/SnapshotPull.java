@@ -234,10 +234,8 @@ public final class SnapshotPull {
     return Optional.of(sources.endOfAttempt(peers));
   }
 
-  /** The intact records of a damaged journal are served like those of a whole one, but in debt. */
   private boolean lacksData(Trust own) {
-    boolean hasSalvaged = own.lostBytes() > 0 && intake.storedBytes() > 0;
-    return reliesOnOthers || own.needsData() && !hasSalvaged;
+    return reliesOnOthers || own.needsData();
   }
 
   private static Optional<NotReady> awaiting(String why) {

@@ -161,7 +161,7 @@ class LossReportsSafeguardsTest {
   @Test
   void consentAppliesOnlyToTheProcessAndTheDamageThatWereReported() {
     reports.answered(MEMBER, damage(7));
-    reports.acceptDamage(MEMBER);
+    reports.acceptDamage(MEMBER, reports.of(MEMBER).orElseThrow());
     reports.answered(MEMBER, damage(7));
     reports.retain(MEMBERS);
 
@@ -173,11 +173,17 @@ class LossReportsSafeguardsTest {
   }
 
   @Test
-  void consentIsNotPassedOnForALossOtherThanDamage() {
-    reports.answered(MEMBER, response(COPY).put("loss", 7));
+  void salvageIsAllowedOnlyToTheReportingProcessAndUntilItHasRead() {
+    reports.answered(MEMBER, damage(7).put("unread", true));
+    reports.allowSalvage(MEMBER, reports.of(MEMBER).orElseThrow());
+    reports.answered(MEMBER, damage(7).put("unread", true));
 
-    reports.acceptDamage(MEMBER);
+    assertThat(reports.hasUnreadDamage(MEMBER)).isTrue();
+    assertThat(eventsAt(COPY, message())).containsExactly(new TrustEvent.SalvageAllowed(7));
+    assertThat(eventsAt(THIRD, message())).isEmpty();
 
+    reports.answered(MEMBER, damage(7));
+    assertThat(reports.hasUnreadDamage(MEMBER)).isFalse();
     assertThat(eventsAt(COPY, message())).isEmpty();
   }
 
@@ -208,7 +214,7 @@ class LossReportsSafeguardsTest {
   void formerMemberIsForgotten() {
     reports.answered(MEMBER, damage(7));
     reports.restored(MEMBER, reports.of(MEMBER).orElseThrow());
-    reports.acceptDamage(MEMBER);
+    reports.acceptDamage(MEMBER, reports.of(MEMBER).orElseThrow());
     positions.accept(MEMBER, startedAt(COPY, OLD));
 
     reports.retain(Members.peers());
