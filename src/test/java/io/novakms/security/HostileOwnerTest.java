@@ -33,6 +33,7 @@ import io.novakms.security.Platform.Node;
 import io.novakms.tee.TeeKeys;
 import io.novakms.testing.TestCustodians;
 import io.novakms.testing.TlsEnd;
+import io.novakms.tool.ChannelUse;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
@@ -173,7 +174,7 @@ class HostileOwnerTest {
   }
 
   @Test
-  void falseNodeGetsAShareOnlyFromACustodianWhoNamesNoImage() throws IOException {
+  void falseNodeGetsNoShareOfAHybridFileEvenIfTheCustodianNamesNoImage() throws IOException {
     Node genuine = cluster(Map.of());
     await().atMost(PATIENCE).until(() -> genuine.get("/custody").contains("anna"));
     Path file =
@@ -209,8 +210,8 @@ class HostileOwnerTest {
     assertThat(refused.out()).contains("did not sign its teePubkey");
     assertThat(impostor.received).isEmpty();
 
-    run(give);
-    assertThat(impostor.received).singleElement().asString().contains("\"share\"");
+    assertThat(run(give).err()).contains("did not sign its key for shares");
+    assertThat(impostor.received).isEmpty();
   }
 
   @Test
@@ -260,6 +261,8 @@ class HostileOwnerTest {
     impostor.copiesSignature = true;
     assertThat(run(set, "--measurement", CURRENT.measurement()).err())
         .contains("whose keys are not the node's");
+    assertThat(platform.shell().with(ChannelUse.SETTING, "require").piping("x").run(set).err())
+        .contains("a post-quantum channel is required");
     assertThat(impostor.received).isEmpty();
 
     run(set);

@@ -85,7 +85,10 @@ final class Impostor {
     }
     Reply reply = call.forwardTo(genuine.plain());
     String body =
-        new String(reply.body(), UTF_8).replace(genuine.address().publicKey().hex(), key().hex());
+        new String(reply.body(), UTF_8)
+            .replace(genuine.address().publicKey().hex(), key().hex())
+            // Without the wallet it can't open a channel, so it pretends to be an older node.
+            .replaceFirst(",\"channels\":\"\\w+\"", "");
     return new Reply(reply.status(), reply.headers(), body.getBytes(UTF_8));
   }
 
