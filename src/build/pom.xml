@@ -62,8 +62,9 @@
     <sim.releases>false</sim.releases>
     <sim.native>false</sim.native>
     <sim.disks>false</sim.disks>
+    <sim.channels>false</sim.channels>
     <sim.mutant />
-    <sim.main>SimulationMain</sim.main>
+    <sim.main>Simulation</sim.main>
     <!-- The command of the adapter that mvn -Pconformance asks; and a part of the title of the scenes to play. -->
     <client />
     <scene />
@@ -325,7 +326,7 @@
                   <executable>${java.home}/bin/java</executable>
                   <classpathScope>test</classpathScope>
                   <inheritIo>true</inheritIo>
-                  <commandlineArgs>-Xmx1g -XX:+UseSerialGC -Dsim.seeds=${sim.seeds} -Dsim.seed=${sim.seed} -Dsim.first=${sim.first} -Dsim.hours=${sim.hours} -Dsim.nodes=${sim.nodes} "-Dsim.trace=${sim.trace}" -Dsim.shrink=${sim.shrink} -Dsim.releases=${sim.releases} -Dsim.native=${sim.native} -Dsim.disks=${sim.disks} "-Dsim.mutant=${sim.mutant}" -classpath %classpath io.novakms.simulation.${sim.main}</commandlineArgs>
+                  <commandlineArgs>-Xmx1g -XX:+UseSerialGC -Dsim.seeds=${sim.seeds} -Dsim.seed=${sim.seed} -Dsim.first=${sim.first} -Dsim.hours=${sim.hours} -Dsim.nodes=${sim.nodes} "-Dsim.trace=${sim.trace}" -Dsim.shrink=${sim.shrink} -Dsim.releases=${sim.releases} -Dsim.native=${sim.native} -Dsim.disks=${sim.disks} "-Dsim.mutant=${sim.mutant}" -Dsim.channels=${sim.channels} -Dsim.main=${sim.main} -classpath %classpath io.novakms.simulation.SimulationMain</commandlineArgs>
                 </configuration>
               </execution>
             </executions>

@@ -12,8 +12,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** The simulation and the benchmarks run in their own JVM, which gets only what Maven passes on. */
 class ProfileOptionsTest {
-  /** Maven uses this option itself, to choose the class. */
-  private static final String MAIN_CLASS = "sim.main";
 
   @ParameterizedTest
   @CsvSource({
@@ -28,7 +26,6 @@ class ProfileOptionsTest {
             .matcher(Files.readString(page))
             .results()
             .map(match -> match.group(1))
-            .filter(name -> !MAIN_CLASS.equals(name))
             .toList();
 
     assertThat(documented).isNotEmpty();

@@ -34,7 +34,7 @@ public final class AbsenceMutants implements Callable<String> {
 
   @Override
   public String call() {
-    return MutantMain.Search.among(
+    return MutantRuns.Search.among(
         LongStream.iterate(1, seed -> seed + 1)
             .mapToObj(seed -> Plan.of(seed, RUN, 3))
             .filter(plan -> plan.writeConcern() == WriteConcern.MAJORITY && !plan.hasLiar())

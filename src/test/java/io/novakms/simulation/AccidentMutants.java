@@ -64,6 +64,6 @@ public final class AccidentMutants implements Callable<String> {
 
   @Override
   public String call() {
-    return MutantMain.Search.among(plans());
+    return MutantRuns.Search.among(plans());
   }
 }

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.auth.CallerKind;
 import io.novakms.auth.ProofOfPossession;
+import io.novakms.caller.CallerKeys;
 import io.novakms.crypto.CryptoProviders;
 import io.novakms.crypto.Eip191;
 import io.novakms.crypto.RepeatableCrypto;
@@ -27,6 +28,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
 
 /** An instance of an app, which speaks the protocol as deployed clients do. */
 final class AppClient {
@@ -46,6 +48,8 @@ final class AppClient {
   private final Envelopes envelopes;
   private final Eip191 signatures;
   private final Map<String, String> nonces = new HashMap<>();
+  private final Supplier<ChannelCalls> newChannels;
+  private Optional<ChannelCalls> channels = Optional.empty();
   private Duration patience = Duration.ofSeconds(10);
 
   /** An instance of {@code app} with keys of its own. */
@@ -56,7 +60,12 @@ final class AppClient {
     this.process = new Process(name, timeline, chance.of("threads"), 1);
     this.http = network.open(name, process);
     CryptoProviders crypto = RepeatableCrypto.of(chance.secure());
-    this.tee = new SimulatedTee(TeeKeys.generate(crypto), crypto);
+    TeeKeys keys = TeeKeys.generate(crypto);
+    this.tee = new SimulatedTee(keys, crypto);
+    this.newChannels =
+        () ->
+            new ChannelCalls(
+                new CallerKeys(keys, crypto), new MachineClock(timeline, 0), this::send);
     this.envelopes = new Envelopes(tee, new ReplayGuard(crypto, 1 << 12));
     this.signatures = new Eip191(crypto);
   }
@@ -83,6 +92,11 @@ final class AppClient {
     boolean isOk() {
       return status == PeerHttp.Head.OK;
     }
+  }
+
+  /** Sends further calls of the instance in channels, in place of envelopes. */
+  void useChannels() {
+    channels = Optional.of(newChannels.get());
   }
 
   /** Sets the time-out of each further request. */
@@ -118,6 +132,9 @@ final class AppClient {
 
   /** Sends {@code inner}, sealed. */
   Reply call(Machine node, String method, String target, ObjectNode inner) {
+    if (channels.isPresent()) {
+      return channels.get().call(node, method, target, inner, patience);
+    }
     boolean kept = nonces.containsKey(node.name());
     Reply reply = once(node, method, target, inner);
     return kept && reply.status() == FORBIDDEN

@@ -28,7 +28,7 @@ public final class BackupMutants implements Callable<String> {
 
   @Override
   public String call() {
-    return MutantMain.Search.among(
+    return MutantRuns.Search.among(
         LongStream.iterate(1, seed -> seed + 1)
             .mapToObj(seed -> Plan.of(seed, TIME, 3))
             .filter(

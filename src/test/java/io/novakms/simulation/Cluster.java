@@ -124,6 +124,12 @@ final class Cluster implements LegacyMember.Surroundings {
     machines.forEach(machine -> machine.onTaken(disturbances::answered));
   }
 
+  /** Makes all apps call in channels, and returns this cluster. */
+  Cluster inChannels() {
+    apps.forEach(app -> app.client().useChannels());
+    return this;
+  }
+
   /**
    * The settings of a node, as they are at first, or as an upgrade changes them. One upgrade in
    * three begins, or ends, keeping a journal.

@@ -21,7 +21,7 @@ public final class DurabilityMutants implements Callable<String> {
 
   @Override
   public String call() {
-    return MutantMain.Search.among(
+    return MutantRuns.Search.among(
         LongStream.iterate(1, seed -> seed + 1)
             .mapToObj(seed -> Plan.of(seed, Duration.ofMinutes(30), 0))
             .filter(

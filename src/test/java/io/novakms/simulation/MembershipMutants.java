@@ -58,7 +58,7 @@ public final class MembershipMutants implements Callable<String> {
   /** Returns the first violation of any seed; empty if there is none. */
   @Override
   public String call() {
-    for (long seed = 1; seed <= (long) MutantMain.Search.number("sim.seeds", 200); seed++) {
+    for (long seed = 1; seed <= (long) MutantRuns.Search.number("sim.seeds", 200); seed++) {
       List<String> violations = new MembershipRun(seed).run();
       if (!violations.isEmpty()) {
         return "by seed " + seed + ", " + violations.get(0);

@@ -13,7 +13,7 @@ class MutantTest {
     List<String> misplaced = new ArrayList<>();
     for (Mutant mutant : allOfThem()) {
       for (Mutant.Edit edit : mutant.edits()) {
-        if (MutantMain.mutated(edit).isEmpty()) {
+        if (MutantRuns.mutated(edit).isEmpty()) {
           misplaced.add(mutant.name());
         }
       }
@@ -22,6 +22,6 @@ class MutantTest {
   }
 
   private static List<Mutant> allOfThem() {
-    return MutantMain.groups().stream().flatMap(group -> group.mutants().stream()).toList();
+    return MutantRuns.groups().stream().flatMap(group -> group.mutants().stream()).toList();
   }
 }

@@ -37,7 +37,7 @@ public final class RecoveryMutants implements Callable<String> {
 
   @Override
   public String call() {
-    for (long seed = 1; seed <= (long) MutantMain.Search.number("sim.seeds", 200); seed++) {
+    for (long seed = 1; seed <= (long) MutantRuns.Search.number("sim.seeds", 200); seed++) {
       List<String> violations = new RecoveryRun(seed).run();
       if (!violations.isEmpty()) {
         return "by seed " + seed + ", " + violations.get(0);

@@ -64,7 +64,7 @@ public final class RetryMutants implements Callable<String> {
   /** Returns the first violation of any seed; empty if there is none. */
   @Override
   public String call() {
-    for (long seed = 1; seed <= (long) MutantMain.Search.number("sim.seeds", 200); seed++) {
+    for (long seed = 1; seed <= (long) MutantRuns.Search.number("sim.seeds", 200); seed++) {
       Optional<String> violation = new RetryRun(seed).run(KEYS);
       if (violation.isPresent()) {
         return "by seed " + seed + ", " + violation.get();

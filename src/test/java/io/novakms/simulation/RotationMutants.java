@@ -42,7 +42,7 @@ public final class RotationMutants implements Callable<String> {
 
   @Override
   public String call() {
-    for (long seed = 1; seed <= (long) MutantMain.Search.number("sim.seeds", 200); seed++) {
+    for (long seed = 1; seed <= (long) MutantRuns.Search.number("sim.seeds", 200); seed++) {
       List<String> violations = new RotationRun(seed).run();
       if (!violations.isEmpty()) {
         return "by seed " + seed + ", " + violations.get(0);

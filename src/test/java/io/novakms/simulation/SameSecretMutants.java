@@ -27,7 +27,7 @@ public final class SameSecretMutants implements Callable<String> {
 
   @Override
   public String call() {
-    for (long seed = 1; seed <= (long) MutantMain.Search.number("sim.seeds", 200); seed++) {
+    for (long seed = 1; seed <= (long) MutantRuns.Search.number("sim.seeds", 200); seed++) {
       List<String> violations = new SameSecretRun(seed).run();
       if (!violations.isEmpty()) {
         return "by seed " + seed + ", " + violations.get(0);

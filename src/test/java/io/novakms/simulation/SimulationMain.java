@@ -1,161 +1,100 @@
 package io.novakms.simulation;
 
-import java.io.BufferedOutputStream;
-import java.io.FileOutputStream;
-import java.io.IOException;
-import java.io.PrintStream;
-import java.nio.charset.StandardCharsets;
-import java.time.Duration;
-import java.util.EnumMap;
-import java.util.LinkedHashMap;
+import io.novakms.sync.claim.RegisterExploration;
+import io.novakms.tool.ChannelUse;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+import java.util.function.LongFunction;
 import java.util.logging.Level;
 import java.util.logging.LogManager;
-import java.util.logging.LogRecord;
 import java.util.logging.Logger;
-import java.util.logging.SimpleFormatter;
-import java.util.logging.StreamHandler;
 
 /**
- * Runs the simulation: {@code -Dsim.seeds} seeds from {@code -Dsim.first} on, or {@code -Dsim.seed}
- * alone with its trace. Each run takes {@code -Dsim.hours} of simulated time, and has {@code
- * -Dsim.nodes} nodes, or as many as its seed says.
+ * Starts the kind of run that {@code -Dsim.main} names (docs/design/simulation.md), for {@code
+ * -Dsim.seeds} seeds from {@code -Dsim.first} on. Exits with 1 if a promise was broken.
  */
 public final class SimulationMain {
-  private static final int REPORTED_EVERY = 20;
-  private static final Logger NODES = Logger.getLogger("io.novakms");
-
-  private final Map<Faults.Kind, Long> faults = new EnumMap<>(Faults.Kind.class);
-  private final Map<Long, List<Violation>> violations = new LinkedHashMap<>();
-  private double hours;
-  private long runs;
-  private long operations;
-  private long done;
-  private long lost;
-  private long misses;
-
   private SimulationMain() {}
 
-  /** Ends with 1 where a promise was broken. */
-  public static void main(String[] arguments) throws IOException {
+  /** Takes its settings from system properties. */
+  public static void main(String[] arguments) throws Exception {
     quiet();
-    SimulationMain main = new SimulationMain();
-    String seed = System.getProperty("sim.seed", "");
-    if (seed.isEmpty()) {
-      main.many(
-          Long.getLong("sim.first", System.nanoTime() & 0xffff_ffffL), number("sim.seeds", 20));
-    } else {
-      main.one(Long.parseLong(seed));
-    }
-    main.report();
-    System.exit(main.violations.isEmpty() ? 0 : 1);
+    System.exit(holds(System.getProperty("sim.main", "Simulation")) ? 0 : 1);
   }
 
-  /** Nodes log much when everything goes wrong; a run's trace tells it better. */
+  /** Nodes log much when everything goes wrong, and a run's trace explains it better. */
   static void quiet() {
     LogManager.getLogManager().reset();
     Logger.getLogger("").setLevel(Level.OFF);
   }
 
-  private static int number(String property, int otherwise) {
-    String text = System.getProperty(property, "");
-    return text.isEmpty() ? otherwise : Integer.parseInt(text);
+  private static boolean holds(String name) throws Exception {
+    return switch (name.replaceFirst("Main$", "")) {
+      case "Simulation" -> ClusterRuns.hold();
+      case "Mutant" -> MutantRuns.findAll();
+      case "Exploration" -> explore();
+      case "Register" -> seeds(seed -> new RegisterRun(seed).run(keys(40)));
+      case "Retry" -> seeds(seed -> list(new RetryRun(seed).run(keys(20))));
+      case "Impatient" -> seeds(SimulationMain::impatient);
+      case "Membership" -> seeds(seed -> new MembershipRun(seed).run());
+      case "Rotation" -> seeds(seed -> new RotationRun(seed).run());
+      case "SameSecret" -> seeds(seed -> new SameSecretRun(seed).run());
+      case "Recovery" -> seeds(seed -> new RecoveryRun(seed).run());
+      case "SameProgram" -> seeds(seed -> new SameProgramRun(seed).run());
+      case "Hostile" -> seeds(SimulationMain::hostile);
+      default ->
+          throw new IllegalArgumentException(
+              "sim.main must be a run that docs/design/simulation.md lists, not " + name);
+    };
   }
 
-  private static Plan plan(long seed) {
-    String hours = System.getProperty("sim.hours", "");
-    double time = hours.isEmpty() ? 1 : Double.parseDouble(hours);
-    return Releases.plan(seed, Duration.ofSeconds((long) (time * 3600)), number("sim.nodes", 0));
-  }
-
-  private void many(long first, int seeds) {
-    System.out.println("starting with seed " + first);
+  private static boolean seeds(LongFunction<List<String>> run) {
+    long first = firstSeed();
+    int seeds = Integer.getInteger("sim.seeds", 20);
+    int violating = 0;
     for (long seed = first; seed < first + seeds; seed++) {
-      Plan plan = plan(seed);
-      add(plan, silent(plan));
-      if (runs % REPORTED_EVERY == 0) {
-        System.out.printf("%d runs, %.1f cluster-hours so far%n", runs, hours);
-      }
-      if (Boolean.getBoolean("sim.stop") && !violations.isEmpty()) {
-        return;
-      }
+      List<String> violations = run.apply(seed);
+      violating += violations.isEmpty() ? 0 : 1;
+      System.out.println("seed " + seed + ": " + (violations.isEmpty() ? "ok" : violations));
     }
+    System.out.println(seeds + " seeds from " + first + ", violating: " + violating);
+    return violating == 0;
   }
 
-  private static Cluster.Result silent(Plan plan) {
-    try {
-      return new Cluster(plan, Promises.TODAY, new Trace(null)).run();
-    } catch (RuntimeException e) {
-      throw new IllegalStateException("seed " + plan.seed() + " could not be run", e);
+  private static boolean explore() {
+    int histories = Integer.getInteger("sim.seeds", 100_000);
+    String found = RegisterExploration.search(firstSeed(), histories);
+    System.out.println(
+        found.isEmpty() ? "one order explains each of " + histories + " histories" : found);
+    return found.isEmpty();
+  }
+
+  private static List<String> impatient(long seed) {
+    List<String> violations = new ArrayList<>();
+    for (ImpatientRun.Episode episode : ImpatientRun.Episode.values()) {
+      int count = episode == ImpatientRun.Episode.CROWD ? 1 : 3;
+      new ImpatientRun(seed).run(episode, count).ifPresent(violations::add);
     }
+    new QuotaRun(seed).run().ifPresent(violations::add);
+    return violations;
   }
 
-  private void one(long seed) throws IOException {
-    Plan plan = plan(seed);
-    System.out.println(plan);
-    String file = System.getProperty("sim.trace", "");
-    try (PrintStream out =
-        file.isEmpty()
-            ? System.out
-            : new PrintStream(
-                new BufferedOutputStream(new FileOutputStream(file)),
-                false,
-                StandardCharsets.UTF_8)) {
-      tellLogs(out);
-      Cluster.Result result = new Cluster(plan, Promises.TODAY, new Trace(out)).run();
-      out.println("digest " + result.digest());
-      out.flush();
-      add(plan, result);
-      if (file.isEmpty()) {
-        report();
-      }
-    }
+  private static List<String> hostile(long seed) {
+    ChannelUse use = Boolean.getBoolean("sim.channels") ? ChannelUse.REQUIRE : ChannelUse.OFF;
+    return list(new HostileRun(seed, use).run(HostileRun.CALLS));
   }
 
-  /** Has the lines of the nodes' logs stand in the trace, where they were written. */
-  private static void tellLogs(PrintStream out) {
-    NODES.setLevel(Level.INFO);
-    NODES.addHandler(
-        new StreamHandler() {
-          @Override
-          public synchronized void publish(LogRecord line) {
-            out.println("              log: " + new SimpleFormatter().formatMessage(line));
-          }
-        });
+  private static long firstSeed() {
+    return Long.getLong("sim.first", new Random().nextInt(1 << 30));
   }
 
-  private void add(Plan plan, Cluster.Result result) {
-    runs++;
-    hours += result.time().toSeconds() / 3600.0;
-    operations += result.operations();
-    done += result.done();
-    lost += result.lost();
-    misses += result.misses();
-    result.faults().forEach((kind, count) -> faults.merge(kind, count, Long::sum));
-    if (!result.violations().isEmpty()) {
-      violations.put(plan.seed(), result.violations());
-      Shrinker.Found found = new Shrinker.Found(plan, result.violations());
-      show(found);
-      if (Boolean.getBoolean("sim.shrink")) {
-        System.out.println("and smaller:");
-        show(new Shrinker(SimulationMain::silent).shrink(found));
-      }
-    }
+  private static int keys(int otherwise) {
+    return Integer.getInteger("sim.keys", otherwise);
   }
 
-  private static void show(Shrinker.Found found) {
-    System.out.println("seed " + found.plan().seed() + " " + found.plan());
-    found.violations().forEach(violation -> System.out.println("  " + violation));
-  }
-
-  private void report() {
-    System.out.printf("runs               %d%n", runs);
-    System.out.printf("cluster-hours      %.1f%n", hours);
-    System.out.printf(
-        "operations         %d (%d writes answered with 200, %d of them lost; %d false misses)%n",
-        operations, done, lost, misses);
-    System.out.printf("faults             %s%n", faults);
-    System.out.printf("violating seeds    %s%n", violations.keySet());
+  private static List<String> list(Optional<String> violation) {
+    return violation.stream().toList();
   }
 }

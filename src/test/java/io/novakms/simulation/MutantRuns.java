@@ -24,15 +24,14 @@ import javax.tools.ToolProvider;
  * those in whose name it is found. Compiles the mutated class, and loads all of the node and of the
  * simulation anew with it.
  */
-public final class MutantMain {
+public final class MutantRuns {
   private static final Path SOURCES = Path.of("src/main/java/io/novakms");
   private static final Path MUTANTS = Path.of("target/mutants");
 
-  private MutantMain() {}
+  private MutantRuns() {}
 
-  /** Ends with 1 where a mutant was not found, or can't be made. */
-  public static void main(String[] arguments) throws Exception {
-    SimulationMain.quiet();
+  /** Returns whether every mutant could be made and was found. */
+  static boolean findAll() throws Exception {
     Pattern only = Pattern.compile(System.getProperty("sim.mutant", ""));
     int missed = 0;
     Files.createDirectories(MUTANTS);
@@ -40,7 +39,7 @@ public final class MutantMain {
       missed += missed(group, only);
     }
     System.out.println(missed == 0 ? "every mutant was found" : missed + " mutants were not found");
-    System.exit(missed == 0 ? 0 : 1);
+    return missed == 0;
   }
 
   /** Mutants, and the search that must find each of them. */
@@ -133,7 +132,7 @@ public final class MutantMain {
                       .filter(Files::isDirectory))
               .map(Mutated::url)
               .toArray(URL[]::new),
-          MutantMain.class.getClassLoader());
+          MutantRuns.class.getClassLoader());
     }
 
     private static URL url(Path directory) {
