@@ -4477,6 +4477,8 @@ components:
       properties:
         type: {description: "`callers`", type: string, const: callers}
         idle_ms: {$ref: "#/components/schemas/IdleTimes", description: The sender's callers}
+        page: {description: "The page's number; 0 if it is missing", type: integer, minimum: 0, maximum: 19}
+        more: {description: "Whether a further page exists. Missing before 1.11.0", type: boolean}
         sender_wallet: {description: The sender, $ref: "#/components/schemas/WalletKey"}
         bound:
           $ref: "#/components/schemas/BoundRequest"
@@ -4488,6 +4490,8 @@ components:
       properties:
         status: {description: "`ok`", type: string, const: ok}
         idle_ms: {$ref: "#/components/schemas/IdleTimes", description: The receiver's callers}
+        page: {description: "The page's number; 0 if it is missing", type: integer, minimum: 0, maximum: 19}
+        more: {description: "Whether a further page exists. Missing before 1.11.0", type: boolean}
         bound:
           $ref: "#/components/schemas/BoundAnswer"
           description: What the message belongs to.

@@ -26,6 +26,7 @@ import java.util.function.Function;
  */
 public final class RateLimiter {
   static final int MAX_CLIENTS = 16_384;
+  static final String TOO_MANY_UNKNOWN = "too many callers that this node does not know yet";
 
   private static final Duration MINUTE = Duration.ofMinutes(1);
   private static final long NANOS_PER_SECOND = 1_000_000_000L;
@@ -137,7 +138,7 @@ public final class RateLimiter {
    */
   void checkNewcomer(ClientAddress client) {
     if (client.isShared()) {
-      count(client.network(), 1, 1, "too many callers that this node does not know yet");
+      count(client.network(), 1, 1, TOO_MANY_UNKNOWN);
     }
   }
 

@@ -24,26 +24,26 @@ public final class RateLimits {
   /** Whether {@link #wallets} replaces {@link #requests} for registered wallets. */
   private volatile boolean limitsPerWallet;
 
-  private RateLimits(KmsConfig config, Ticker ticker) {
+  private RateLimits(Ticker ticker) {
     this.requests = new RateLimiter(Integer.MAX_VALUE, ticker);
     this.nonces = new RateLimiter(Integer.MAX_VALUE, ticker);
     this.looks = new RateLimiter(Integer.MAX_VALUE, ticker);
     this.pace = new RateLimiter(Integer.MAX_VALUE, ticker);
     this.known = new KnownCallers(ticker);
-    this.wallets = WalletRates.standard(config, ticker);
+    this.wallets = WalletRates.standard(ticker);
     this.apps = new AppRates(ticker);
   }
 
   /** Returns the limits of a node with this {@code config}, with no request counted yet. */
   public static RateLimits of(KmsConfig config, Ticker ticker) {
-    RateLimits limits = new RateLimits(config, ticker);
+    RateLimits limits = new RateLimits(ticker);
     limits.follow(config);
     return limits;
   }
 
-  /** Returns limits that no caller reaches, whatever {@code config} says about rates. */
-  public static RateLimits unlimited(KmsConfig config, Ticker ticker) {
-    return new RateLimits(config, ticker);
+  /** Returns limits that no caller reaches. */
+  public static RateLimits unlimited(Ticker ticker) {
+    return new RateLimits(ticker);
   }
 
   /** Adopts the rates and the operators of {@code config}. No bucket is refilled by that. */
@@ -100,15 +100,45 @@ public final class RateLimits {
    * @throws RateLimitedException where it is one too many
    */
   public void checkProven(ClientAddress client, Wallet wallet) {
-    if (limitsPerWallet && !client.isShared()) {
-      nonces.refund(client, NONCES_PER_PROOF);
-    }
+    refund(nonces, client, NONCES_PER_PROOF);
     if (!known.contains(wallet)) {
       requests.checkNewcomer(client);
     } else if (limitsPerWallet) {
       wallets.answered().checkWallet(wallet, 1, 1);
     } else {
       requests.checkCaller(client, wallet);
+    }
+  }
+
+  /**
+   * Like {@link #checkProven}, for an instance of an app. With the default limits, {@linkplain
+   * UnknownWallets unknown wallets} have a limit of their own, so they lock out no known one.
+   *
+   * @throws RateLimitedException if the request is over a limit
+   */
+  public void checkInstance(ClientAddress client, Wallet wallet) {
+    if (!limitsPerWallet || known.contains(wallet)) {
+      checkProven(client, wallet);
+      return;
+    }
+    refund(nonces, client, NONCES_PER_PROOF);
+    try {
+      wallets.unknown().check(client, wallet);
+    } catch (RateLimitedException e) {
+      refundRequest(client);
+      throw e;
+    }
+  }
+
+  /** Returns a proven request to its address's limit, as when the registry can't be asked. */
+  public void refundRequest(ClientAddress client) {
+    refund(requests, client, 1);
+  }
+
+  /** A shared address was not charged, and a limit that the operator has set gives no refunds. */
+  private void refund(RateLimiter limiter, ClientAddress client, int tokens) {
+    if (limitsPerWallet && !client.isShared()) {
+      limiter.refund(client, tokens);
     }
   }
 
@@ -120,27 +150,24 @@ public final class RateLimits {
    */
   public void checkRegistered(ClientAddress client, Wallet wallet) {
     if (limitsPerWallet) {
-      if (!client.isShared()) {
-        requests.refund(client, 1);
-      }
+      refundRequest(client);
+      wallets.unknown().admitted(wallet);
       wallets.admitted().checkWallet(wallet, 1, 1);
     }
   }
 
   /**
-   * Counts a request whose proven {@code wallet} the registry has refused. It stays charged to its
-   * address only if it may have caused a call to the chain.
+   * Moves a request that the registry has refused from its address's limit to that of {@code
+   * wallet}.
    *
    * @throws RateLimitedException if the wallet is over its limit
    */
   public void checkUnregistered(ClientAddress client, Wallet wallet) {
     if (limitsPerWallet) {
-      RefusedWallets unregistered = wallets.unregistered();
-      boolean wasCharged = !client.isShared() || !known.contains(wallet);
-      if (unregistered.isRepeated(wallet) && wasCharged) {
-        requests.refund(client, 1);
-      }
-      unregistered.check(wallet);
+      refundRequest(client);
+      wallets
+          .unregistered()
+          .count(wallet, 1, 1, "too many requests from a wallet that the registry does not admit");
     }
   }
 

@@ -1,6 +1,5 @@
 package io.novakms.auth;
 
-import io.novakms.config.KmsConfig;
 import io.novakms.model.Ticker;
 
 /**
@@ -11,8 +10,10 @@ import io.novakms.model.Ticker;
  * @param answered limits the requests that get a sealed response, be it a refusal. Sealing costs
  *     calls to the TEE, so a wallet that ignores its refusals must not cause any number of them
  * @param unregistered limits the requests that the registry refuses
+ * @param unknown limits the wallets at an address that the registry has not admitted
  */
-public record WalletRates(RateLimiter admitted, RateLimiter answered, RefusedWallets unregistered) {
+public record WalletRates(
+    RateLimiter admitted, RateLimiter answered, RateLimiter unregistered, UnknownWallets unknown) {
   /** 100 requests a second. */
   private static final int PER_MINUTE = 6_000;
 
@@ -20,15 +21,16 @@ public record WalletRates(RateLimiter admitted, RateLimiter answered, RefusedWal
   private static final int UNREGISTERED_PER_MINUTE = 120;
 
   /** Returns the default limits, with no request counted yet. */
-  public static WalletRates standard(KmsConfig config, Ticker ticker) {
+  public static WalletRates standard(Ticker ticker) {
     return new WalletRates(
         new RateLimiter(PER_MINUTE, ticker),
         new RateLimiter(2 * PER_MINUTE, ticker),
-        new RefusedWallets(UNREGISTERED_PER_MINUTE, config.chain().registryCacheTtl(), ticker));
+        new RateLimiter(UNREGISTERED_PER_MINUTE, ticker),
+        new UnknownWallets(UNREGISTERED_PER_MINUTE, ticker));
   }
 
   /** Returns how many requests were refused. */
   long refused() {
-    return admitted.refused() + answered.refused() + unregistered.refused();
+    return admitted.refused() + answered.refused() + unregistered.refused() + unknown.refused();
   }
 }

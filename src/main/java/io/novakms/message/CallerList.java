@@ -5,18 +5,25 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.model.KmsException;
 import io.novakms.model.KmsException.Kind;
 import io.novakms.model.Wallet;
-import io.novakms.registry.RecentCallers;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 
 /**
- * The request {@code callers} and its response: the app instances that called recently.
+ * The request {@code callers} and its response: one page of the app instances that called recently.
  *
  * @param idleTimes for each instance's wallet, the time since its last call at any member
+ * @param page the page's number, from 0. A response has the page with the request's number
+ * @param hasMore whether the sender has a further page; empty if its release knows no pages
  */
-public record CallerList(Map<Wallet, Duration> idleTimes) {
+public record CallerList(Map<Wallet, Duration> idleTimes, int page, Optional<Boolean> hasMore) {
+  /** The maximum number of wallets in a page. Releases before 1.11.0 refuse more. */
+  public static final int PAGE_SIZE = 500;
+
+  /** The number of pages that hold all callers that a node can remember. */
+  public static final int MAX_PAGES = 20;
+
   /** The value of {@code type}. */
   public static final String TYPE = "callers";
 
@@ -24,6 +31,18 @@ public record CallerList(Map<Wallet, Duration> idleTimes) {
   public static final String EXTENSION = "recent_callers";
 
   private static final String IDLE = "idle_ms";
+  private static final String PAGE = "page";
+  private static final String MORE = "more";
+
+  /** Returns the page with this number of {@code all}, in the map's order. */
+  public static CallerList page(Map<Wallet, Duration> all, int page) {
+    Map<Wallet, Duration> some = new LinkedHashMap<>();
+    all.entrySet().stream()
+        .skip((long) page * PAGE_SIZE)
+        .limit(PAGE_SIZE)
+        .forEach(entry -> some.put(entry.getKey(), entry.getValue()));
+    return new CallerList(some, page, Optional.of(all.size() > (page + 1) * PAGE_SIZE));
+  }
 
   /**
    * Reads a request or a response.
@@ -32,7 +51,7 @@ public record CallerList(Map<Wallet, Duration> idleTimes) {
    */
   public static CallerList of(JsonNode message) {
     JsonNode list = message.path(IDLE);
-    if (!list.isObject() || list.size() > RecentCallers.MAX) {
+    if (!list.isObject() || list.size() > PAGE_SIZE) {
       throw malformed();
     }
     Map<Wallet, Duration> idleTimes = new LinkedHashMap<>();
@@ -47,7 +66,14 @@ public record CallerList(Map<Wallet, Duration> idleTimes) {
         throw malformed();
       }
     }
-    return new CallerList(idleTimes);
+    JsonNode page = message.path(PAGE);
+    if (!page.isMissingNode()
+        && !(page.isInt() && page.intValue() >= 0 && page.intValue() < MAX_PAGES)) {
+      throw new KmsException(
+          Kind.BAD_REQUEST, "'page' must be a whole number from 0 to " + (MAX_PAGES - 1));
+    }
+    Optional<JsonNode> more = Optional.of(message.path(MORE)).filter(JsonNode::isBoolean);
+    return new CallerList(idleTimes, page.intValue(), more.map(JsonNode::booleanValue));
   }
 
   /** Returns the list as a request. */
@@ -63,12 +89,12 @@ public record CallerList(Map<Wallet, Duration> idleTimes) {
   private ObjectNode addTo(ObjectNode message) {
     ObjectNode list = message.putObject(IDLE);
     idleTimes.forEach((wallet, idle) -> list.put(wallet.address(), idle.toMillis()));
+    hasMore.ifPresent(more -> message.put(PAGE, page).put(MORE, more));
     return message;
   }
 
   private static KmsException malformed() {
     return new KmsException(
-        Kind.BAD_REQUEST,
-        "'idle_ms' must map at most " + RecentCallers.MAX + " wallets to milliseconds");
+        Kind.BAD_REQUEST, "'idle_ms' must map at most " + PAGE_SIZE + " wallets to milliseconds");
   }
 }

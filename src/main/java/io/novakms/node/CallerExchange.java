@@ -21,11 +21,15 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * Exchanges the lists of recent callers with the other members, so that an app that sticks to one
- * node can fail over in an outage of the chain. A new caller is announced at once. Thread-safe.
+ * node can fail over in an outage of the chain. The first new caller after a quiet tick is
+ * announced and read at once. Further ones wait for the ticks, so that they share a reading.
+ * Thread-safe.
  */
 public final class CallerExchange {
   private static final System.Logger LOG = LogContext.logger("io.novakms.registry");
@@ -39,6 +43,8 @@ public final class CallerExchange {
   private final Scheduler scheduler;
   private final Ticker ticker;
   private final BackgroundRead named;
+  private final AtomicBoolean mayAnnounce = new AtomicBoolean(true);
+  private final AtomicBoolean mayRead = new AtomicBoolean(true);
 
   // Guarded by the lock of this object.
   private final Map<Wallet, Link> links = new HashMap<>();
@@ -66,13 +72,16 @@ public final class CallerExchange {
     this.requestTime = config.peers().requestTimeout();
     this.scheduler = scheduler;
     this.ticker = ticker;
-    this.named = new BackgroundRead("the members' callers", node.callers()::readNamed, scheduler);
+    this.named =
+        new BackgroundRead(
+            "the members' callers",
+            () -> node.callers().readNamed(node.peers().current().phase()),
+            scheduler);
   }
 
   /** Answers a member's list with this node's. */
   public ObjectNode answer(JsonNode request) {
-    learn(request);
-    return ownList().response();
+    return ownPage(learn(request).page()).response();
   }
 
   /** Announces that an instance has called which this node did not know. Returns at once. */
@@ -83,6 +92,9 @@ public final class CallerExchange {
     synchronized (this) {
       arrivals++;
     }
+    if (!mayAnnounce.getAndSet(false)) {
+      return;
+    }
     try {
       scheduler.execute(this::exchangeNow);
     } catch (RejectedExecutionException e) {
@@ -90,7 +102,7 @@ public final class CallerExchange {
     }
   }
 
-  /** Starts an exchange with each member for which one is due. Returns at once. */
+  /** Starts a tick's reading of the named callers, and the exchanges that are due. */
   void exchange(VerifiedSecret secret, PeerSet members) {
     if (!hasGrace) {
       return;
@@ -98,7 +110,16 @@ public final class CallerExchange {
     synchronized (this) {
       links.keySet().retainAll(members.wallets());
     }
-    readNamed();
+    mayAnnounce.set(true);
+    boolean hasNamed = node.callers().hasNamed();
+    mayRead.set(!hasNamed);
+    if (hasNamed) {
+      named.start();
+    }
+    exchangeDue(secret, members);
+  }
+
+  private void exchangeDue(VerifiedSecret secret, PeerSet members) {
     members.peers().stream().filter(this::hasExtension).forEach(peer -> exchange(secret, peer));
   }
 
@@ -114,29 +135,40 @@ public final class CallerExchange {
       }
       link.isUnderWay = true;
     }
-    node.transport()
-        .sync(peer, ownList().request(), Optional.of(secret.syncMac()), requestTime)
-        .thenAccept(this::learn)
+    exchangeFrom(0, secret, peer)
         .whenComplete((none, failure) -> ended(link, told, failure == null));
   }
 
-  private void ended(Link link, long told, boolean hasSucceeded) {
-    synchronized (this) {
-      link.isUnderWay = false;
-      if (!hasSucceeded) {
-        return;
-      }
+  private CompletableFuture<Void> exchangeFrom(int page, VerifiedSecret secret, Peer peer) {
+    CallerList own = ownPage(page);
+    return node.transport()
+        .sync(peer, own.request(), Optional.of(secret.syncMac()), requestTime)
+        .thenApply(this::learn)
+        .thenCompose(
+            theirs ->
+                continues(own, theirs)
+                    ? exchangeFrom(page + 1, secret, peer)
+                    : CompletableFuture.completedFuture(null));
+  }
+
+  /** A member that knows no pages gets only the first, because it renews no more than that. */
+  private static boolean continues(CallerList own, CallerList theirs) {
+    return own.page() + 1 < CallerList.MAX_PAGES
+        && theirs.hasMore().map(more -> more || own.hasMore().orElseThrow()).orElse(false);
+  }
+
+  private synchronized void ended(Link link, long told, boolean hasSucceeded) {
+    link.isUnderWay = false;
+    if (hasSucceeded) {
       link.toldArrivals = told;
       link.toldAt = ticker.nanos();
-      if (told == arrivals) {
-        return;
-      }
     }
-    exchangeNow();
   }
 
   private void exchangeNow() {
-    node.gate().lastVerifiedSecret().ifPresent(secret -> exchange(secret, node.peers().current()));
+    node.gate()
+        .lastVerifiedSecret()
+        .ifPresent(secret -> exchangeDue(secret, node.peers().current()));
   }
 
   private boolean hasExtension(Peer peer) {
@@ -147,21 +179,18 @@ public final class CallerExchange {
         .isPresent();
   }
 
-  private CallerList ownList() {
-    return new CallerList(node.callers().idleTimes());
+  private CallerList ownPage(int page) {
+    return CallerList.page(node.callers().idleTimes(), page);
   }
 
-  private void learn(JsonNode message) {
+  private CallerList learn(JsonNode message) {
     CallerList list = CallerList.of(message);
     if (hasGrace) {
       node.callers().learn(list.idleTimes());
-      readNamed();
+      if (node.callers().hasNamed() && mayRead.getAndSet(false)) {
+        named.start();
+      }
     }
-  }
-
-  private void readNamed() {
-    if (node.callers().hasNamed()) {
-      named.start();
-    }
+    return list;
   }
 }

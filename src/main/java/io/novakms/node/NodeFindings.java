@@ -56,6 +56,14 @@ public final class NodeFindings {
           "It will not warn before the certificate expires, and will not load a renewed one.",
           "Remove the cause that the node's log names, or restart the node after each renewal.");
 
+  private static final Finding LOOKUPS_FAILING =
+      Finding.warning(
+          "lookups_failing",
+          "The node could not read the permissions of some app instances in the last minute.",
+          "New instances get 503 and must retry. The node's log names the cause.",
+          "Raise the providers' rate limits, give apps a provider account of their own, or start"
+              + " fewer instances at once. See 'Tested sizes' in docs/guide/operate.md.");
+
   private NodeFindings() {}
 
   /** Returns the findings at the time of {@code now}, critical ones first. Reads only memory. */
@@ -88,6 +96,7 @@ public final class NodeFindings {
             SettingsFindings.ignored(settings),
             interval.flatMap(time -> BlockFindings.confirmations(time, chain.confirmations())),
             interval.flatMap(time -> BlockFindings.maxAge(time, chain.maxAge())),
+            lookups(node, now),
             store(now.store()),
             when(showsDevIdentity, DEV_IDENTITY),
             when(needsCustodians, NO_CUSTODIANS),
@@ -131,6 +140,12 @@ public final class NodeFindings {
                     "The node is " + progress + ".",
                     "It serves no apps until it has them.",
                     "Wait, and do not restart either node."));
+  }
+
+  /** A closed gate and the grace period explain such failures already. */
+  private static Optional<Finding> lookups(NodeObserver node, NodeSnapshot now) {
+    boolean readsChain = now.gate().isOpen() && now.gate().graceLeft().isEmpty();
+    return when(readsChain && node.vitals().areLookupsFailing().getAsBoolean(), LOOKUPS_FAILING);
   }
 
   private static Finding wrongUrl(String problem) {

@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /**
@@ -17,6 +18,7 @@ import java.util.function.Supplier;
  * @param audit returns the state of the audit log
  * @param blockInterval returns the time between the chain's blocks; empty until it is measured
  * @param providers returns the findings about the chain's providers, from memory
+ * @param areLookupsFailing returns whether a call has just failed for want of a permission
  */
 public record NodeVitals(
     boolean isDevelopment,
@@ -24,4 +26,5 @@ public record NodeVitals(
     Supplier<Optional<BigInteger>> balance,
     Supplier<AuditStatus> audit,
     Supplier<Optional<Duration>> blockInterval,
-    Supplier<List<Finding>> providers) {}
+    Supplier<List<Finding>> providers,
+    BooleanSupplier areLookupsFailing) {}

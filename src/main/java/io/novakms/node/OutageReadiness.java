@@ -14,7 +14,6 @@ import java.time.Duration;
 /** Keeps up to date what a node needs in an outage of the chain. Thread-safe. */
 public final class OutageReadiness {
   private final Parts node;
-  private final boolean hasGrace;
   private final BackgroundRead chainId;
   private final BackgroundRead renewal;
 
@@ -30,12 +29,13 @@ public final class OutageReadiness {
   /** Creates the readiness of one node. */
   public OutageReadiness(Parts node, KmsConfig config, Scheduler scheduler) {
     this.node = node;
-    this.hasGrace = !config.chain().grace().isZero();
     this.chainId = new BackgroundRead("the chain's id", node.chain()::chainId, scheduler);
     Duration horizon = config.tick().lease().plus(config.tick().interval());
     this.renewal =
         new BackgroundRead(
-            "the apps' permissions", () -> node.callers().renewExpiringWithin(horizon), scheduler);
+            "the apps' permissions",
+            () -> node.callers().renewExpiringWithin(horizon, node.peers().current().phase()),
+            scheduler);
   }
 
   /**
@@ -58,9 +58,7 @@ public final class OutageReadiness {
 
   /** Starts to read what requests will need if this tick is the last good one. Returns at once. */
   public void renewPermissionsSoon() {
-    if (hasGrace) {
-      renewal.start();
-    }
+    renewal.start();
   }
 
   /** Starts to exchange the recent callers with the other members. Returns at once. */

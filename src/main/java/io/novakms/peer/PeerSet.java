@@ -119,4 +119,15 @@ public record PeerSet(
   public boolean isAlone() {
     return byWallet.isEmpty() && unknown.isEmpty();
   }
+
+  /** Returns this node's position among the members, from 0 to 1, by which they can take turns. */
+  public double phase() {
+    long before =
+        self().stream()
+            .flatMap(
+                own ->
+                    wallets().stream().filter(peer -> peer.compareTo(own.instance().wallet()) < 0))
+            .count();
+    return before / (wallets().size() + 1.0);
+  }
 }

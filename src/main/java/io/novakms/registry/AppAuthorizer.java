@@ -3,6 +3,7 @@ package io.novakms.registry;
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import io.novakms.diagnostics.CacheCounts;
+import io.novakms.model.Attempt;
 import io.novakms.model.KmsException;
 import io.novakms.model.KmsException.Kind;
 import io.novakms.model.Permits;
@@ -10,14 +11,15 @@ import io.novakms.model.Scheduler;
 import io.novakms.model.Ticker;
 import io.novakms.model.Wallet;
 import io.novakms.registry.Permissions.Permission;
+import io.novakms.registry.SharedLookups.Priority;
 import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.IntSupplier;
 
 /**
  * Tells which app a wallet may call for. Asks {@code NovaAppRegistry}, and caches its answers for a
@@ -29,14 +31,12 @@ import java.util.concurrent.atomic.LongAdder;
  *   <li>From three quarters of its TTL on, the next call starts a refresh, and is answered at once.
  *   <li>A refusal counts for the TTL, 10 seconds at most, and is cached separately: a client that
  *       calls with ever new wallets evicts no permission.
- *   <li>Calls that miss at the same time share one reading. A failed reading is not cached.
- *   <li>Of the executor's threads, readings take 16 at most, and those for wallets without a
- *       permission 12 at most: a client that calls with ever new wallets exhausts neither the
- *       server's threads nor the refreshes of other wallets. Further misses wait for a permit, for
- *       a bounded time.
- *   <li>32 calls at most wait for readings, their own or shared ones; one more is refused at once.
- *       So a registry that does not answer blocks no more of the server's threads than that, even
- *       where a single busy app makes all calls.
+ *   <li>Calls that miss at about the same time {@linkplain SharedLookups share a reading}, even if
+ *       their wallets differ. A failed reading is not cached.
+ *   <li>32 calls at most wait for readings, and 8 more of wallets that were refused recently; one
+ *       more is refused at once. So a registry that does not answer blocks no more of the server's
+ *       threads than that, even where a single busy app makes all calls. The refused call's wallet
+ *       is still looked up.
  * </ul>
  *
  * <p>Everything is bounded. Safe for use by many threads.
@@ -50,29 +50,36 @@ public final class AppAuthorizer {
    */
   static final int WAITING_AT_ONCE = 32;
 
-  /** Look-ups under way for wallets without a permission. */
-  static final int LOOKUPS_AT_ONCE = 12;
+  /** Further calls that wait, of wallets that were refused recently. */
+  static final int WAITING_AGAIN_AT_ONCE = 8;
 
-  /** Refreshes under way of permissions that are kept. */
-  static final int REFRESHES_AT_ONCE = 4;
+  /** A call may wait this part of its patience longer, for its reading to begin. */
+  private static final int QUEUE_PART = 4;
 
-  /** The part of its patience that a call waits for a permit to read. */
-  private static final int PERMIT_PART = 4;
+  /** The time between the readings of a busy node, which a new instance may have to wait. */
+  private static final Duration GATHERING = Duration.ofMillis(1_900);
+
+  /** Members usually share a provider's account, so each gathers longer in a larger cluster. */
+  private static final Duration LONG_GATHERING = Duration.ofSeconds(3);
+
+  private static final int SMALL_CLUSTER = 3;
+
+  /** For this long after a refusal, other wallets are looked up first. */
+  private static final Duration REFUSAL_MEMORY = Duration.ofMinutes(1);
 
   private static final Duration REFUSAL_TTL = Duration.ofSeconds(10);
 
-  private final AppDirectory directory;
   private final Duration patience;
   private final Ticker ticker;
   private final Scheduler scheduler;
   private final Permissions permissions;
   private final RecentCallers recent;
   private final Cache<Wallet, KmsException> refusals;
-  private final ConcurrentMap<Wallet, CompletableFuture<AppCaller>> readings =
-      new ConcurrentHashMap<>();
-  private final Permits lookups;
-  private final Permits refreshes;
+  private final Cache<Wallet, Boolean> formerRefusals;
+  private final SharedLookups lookups;
+  private final LookupFailures failures;
   private final Permits waiting;
+  private final Permits waitingAgain;
   private final LongAdder hits = new LongAdder();
   private final LongAdder misses = new LongAdder();
 
@@ -81,33 +88,40 @@ public final class AppAuthorizer {
    *
    * @param directory the registry
    * @param ttl how long a permission counts
-   * @param patience how long a call waits for the registry; a quarter more where it has to wait for
-   *     a permit
+   * @param patience how long a call waits for the registry; a quarter more is allowed for the queue
    * @param ticker measures both
    * @param scheduler runs the readings, and waits for them
    */
   public AppAuthorizer(
       AppDirectory directory, Duration ttl, Duration patience, Ticker ticker, Scheduler scheduler) {
-    this(directory, ttl, Duration.ZERO, patience, ticker, scheduler);
+    this(directory, ttl, Duration.ZERO, patience, () -> 1, ticker, scheduler);
   }
 
-  /** As above, and remembers an expired permission for {@code retention}; see {@link #recent}. */
+  /**
+   * As above, and remembers an expired permission for {@code retention}; see {@link #recent}.
+   *
+   * @param members returns the number of the cluster's members
+   */
   public AppAuthorizer(
       AppDirectory directory,
       Duration ttl,
       Duration retention,
       Duration patience,
+      IntSupplier members,
       Ticker ticker,
       Scheduler scheduler) {
-    this.directory = directory;
-    this.patience = patience;
+    this.patience = patience.plus(patience.dividedBy(QUEUE_PART));
     this.ticker = ticker;
     this.scheduler = scheduler;
-    this.lookups = new Permits(LOOKUPS_AT_ONCE, scheduler);
-    this.refreshes = new Permits(REFRESHES_AT_ONCE, scheduler);
+    this.lookups =
+        new SharedLookups(
+            directory, this::keep, () -> gathering(members.getAsInt()), ticker, scheduler);
+    this.failures = new LookupFailures(ticker);
+    this.formerRefusals = cache(REFUSAL_MEMORY, ticker);
     this.waiting = new Permits(WAITING_AT_ONCE, scheduler);
+    this.waitingAgain = new Permits(WAITING_AGAIN_AT_ONCE, scheduler);
     this.permissions = new Permissions(ttl, retention, ticker);
-    this.recent = new RecentCallers(directory, permissions, ticker);
+    this.recent = new RecentCallers(directory, permissions, ticker, scheduler);
     this.refusals = cache(ttl.compareTo(REFUSAL_TTL) < 0 ? ttl : REFUSAL_TTL, ticker);
   }
 
@@ -124,8 +138,7 @@ public final class AppAuthorizer {
     if (kept != null) {
       hits.increment();
       if (kept.takeRefresh(now)) {
-        // Never waits: where no permit is free, one of the next calls tries again.
-        read(wallet, refreshes, Duration.ZERO);
+        lookups.request(wallet, Priority.REFRESH);
       }
       return kept.caller();
     }
@@ -135,17 +148,28 @@ public final class AppAuthorizer {
       throw again(refusal);
     }
     misses.increment();
-    if (!waiting.tryAcquire(Duration.ZERO)) {
-      throw crowded();
+    boolean wasRefused = formerRefusals.getIfPresent(wallet) != null;
+    CompletableFuture<AppCaller> lookup =
+        lookups.request(wallet, wasRefused ? Priority.REFUSED : Priority.NEW);
+    // Wallets that keep being refused have places of their own, so they take none from others.
+    Permits places = wasRefused ? waitingAgain : waiting;
+    if (!places.tryAcquire(Duration.ZERO)) {
+      KmsException crowded = SharedLookups.crowded();
+      throw wasRefused ? crowded : unavailable(crowded.getMessage(), crowded);
     }
     try {
-      return await(read(wallet, lookups, patience.dividedBy(PERMIT_PART)));
+      return await(lookup);
     } finally {
-      waiting.release();
+      places.release();
     }
   }
 
-  /** Returns the callers whose permissions are kept current for an outage of the chain. */
+  /** Returns whether a call failed in the last minute because its wallet could not be read. */
+  public boolean areLookupsFailing() {
+    return failures.areRecent();
+  }
+
+  /** Returns the callers whose permissions are kept current. */
   public RecentCallers recent() {
     return recent;
   }
@@ -164,58 +188,28 @@ public final class AppAuthorizer {
         .build();
   }
 
-  /** The reading of {@code wallet} that is under way, or a new one, once it has a permit. */
-  private CompletableFuture<AppCaller> read(Wallet wallet, Permits permits, Duration wait) {
-    CompletableFuture<AppCaller> reading = new CompletableFuture<>();
-    CompletableFuture<AppCaller> underWay = readings.putIfAbsent(wallet, reading);
-    if (underWay != null) {
-      return underWay;
-    }
-    if (!permits.tryAcquire(wait)) {
-      giveUp(wallet, reading, crowded());
-      return reading;
-    }
-    try {
-      scheduler.execute(
-          () -> {
-            try {
-              carryOut(wallet, reading);
-            } finally {
-              permits.release();
-            }
-          });
-    } catch (RejectedExecutionException e) {
-      permits.release();
-      giveUp(wallet, reading, unavailable("this node is too busy, or shutting down", e));
-    }
-    return reading;
+  /** Returns the longest time between two readings, which leaves a call time for its own. */
+  private Duration gathering(int members) {
+    Duration time = members > SMALL_CLUSTER ? LONG_GATHERING : GATHERING;
+    return Collections.min(List.of(time, patience.dividedBy(2)));
   }
 
-  private void giveUp(Wallet wallet, CompletableFuture<AppCaller> reading, KmsException why) {
-    readings.remove(wallet, reading);
-    reading.completeExceptionally(why);
-  }
-
-  private void carryOut(Wallet wallet, CompletableFuture<AppCaller> reading) {
-    long start = ticker.nanos();
+  private AppCaller keep(Wallet wallet, Attempt<AppCaller> found, long readAt) {
     try {
-      AppCaller caller = directory.find(wallet);
-      boolean isNew = permissions.put(wallet, caller, start);
+      AppCaller caller = found.get();
+      boolean isNew = permissions.put(wallet, caller, readAt);
       refusals.invalidate(wallet);
-      reading.complete(caller);
       if (isNew) {
         recent.arrived();
       }
+      return caller;
     } catch (KmsException e) {
       if (isRefusal(e)) {
         permissions.remove(wallet);
         refusals.put(wallet, e);
+        formerRefusals.put(wallet, true);
       }
-      reading.completeExceptionally(e);
-    } finally {
-      readings.remove(wallet, reading);
-      // Whatever was thrown, the waiting calls end.
-      reading.completeExceptionally(new IllegalStateException("a look-up failed unexpectedly"));
+      throw e;
     }
   }
 
@@ -247,11 +241,8 @@ public final class AppAuthorizer {
     return new KmsException(refusal.kind(), refusal.getMessage());
   }
 
-  private static KmsException crowded() {
-    return unavailable("too many other wallets are being looked up", null);
-  }
-
-  private static KmsException unavailable(String why, Throwable cause) {
+  private KmsException unavailable(String why, Exception cause) {
+    failures.record(cause instanceof KmsException ? cause.getMessage() : why);
     return new KmsException(
         Kind.UNAVAILABLE, "this wallet's permission is not known right now: " + why, cause);
   }

@@ -2,6 +2,7 @@ package io.novakms.registry;
 
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
+import io.novakms.model.AppId;
 import io.novakms.model.Ticker;
 import io.novakms.model.Wallet;
 import java.time.Duration;
@@ -17,7 +18,7 @@ import java.util.concurrent.atomic.AtomicLong;
  * are nanoseconds of the ticker. Bounded and thread-safe.
  */
 final class Permissions {
-  private static final int MAX_KEPT = 10_000;
+  static final int MAX_KEPT = 10_000;
 
   private final Duration ttl;
   private final Ticker ticker;
@@ -52,7 +53,7 @@ final class Permissions {
   }
 
   /** The time of an instance's last call, copied so that it stays the same during a sort. */
-  record Use(Wallet wallet, long idleNanos, long expiresAt) {}
+  record Use(Wallet wallet, AppId app, long idleNanos, long expiresAt) {}
 
   /**
    * Creates an empty cache.
@@ -139,17 +140,16 @@ final class Permissions {
   }
 
   /**
-   * Returns the {@code max} instances that called most recently.
+   * Returns the instances, beginning with the one that called most recently.
    *
    * @param maxIdle instances that have not called for this long are left out
    */
-  List<Use> recent(Duration maxIdle, int max) {
+  List<Use> recent(Duration maxIdle) {
     long now = ticker.nanos();
     return kept.asMap().entrySet().stream()
         .map(entry -> use(entry, now))
         .filter(use -> use.idleNanos() < maxIdle.toNanos())
         .sorted(Comparator.comparingLong(Use::idleNanos).thenComparing(Use::wallet))
-        .limit(max)
         .toList();
   }
 
@@ -166,6 +166,8 @@ final class Permissions {
   }
 
   private static Use use(Map.Entry<Wallet, Permission> entry, long now) {
-    return new Use(entry.getKey(), now - entry.getValue().usedAt, entry.getValue().expiresAt);
+    Permission permission = entry.getValue();
+    return new Use(
+        entry.getKey(), permission.caller.appId(), now - permission.usedAt, permission.expiresAt);
   }
 }

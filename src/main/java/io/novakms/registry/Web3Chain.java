@@ -26,7 +26,6 @@ import io.novakms.registry.rpc.Provider;
 import io.novakms.registry.rpc.ProviderDissent;
 import io.novakms.registry.rpc.ProviderPoll;
 import io.novakms.registry.rpc.ProviderQuorum;
-import io.novakms.registry.rpc.ReadPlan;
 import io.novakms.registry.rpc.RetryDeadline;
 import io.novakms.registry.rpc.Round;
 import io.novakms.registry.rpc.RpcCall;
@@ -38,13 +37,13 @@ import java.math.BigInteger;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.LinkedHashSet;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * The chain over JSON-RPC. Safe for use by many threads. Every HTTP request is bounded in time by
@@ -114,8 +113,8 @@ public final class Web3Chain
             config.confirmations(),
             config.timeout(),
             ticker);
-    this.renewal = new CallerRenewal(reads);
     this.apps = new AppRegistryContract(config.appRegistry());
+    this.renewal = new CallerRenewal(reads, apps);
     this.membership = new MembershipPlan(kms, apps, config.kmsAppId());
     this.assembler = new SnapshotAssembler(membership, config.kmsAppId());
     this.binding = new RegistryBinding(config, reads, ticker);
@@ -310,48 +309,38 @@ public final class Web3Chain
 
   @Override
   public AppCaller find(Wallet wallet) {
-    CallerPlan plan = new CallerPlan(apps, wallet);
-    return judge(plan, reads.read(plan, Optional.empty(), LastKnown.NONE));
+    return findAll(List.of(wallet)).get(0).get();
   }
 
   /** Reads all of them at one block, in as many requests as a single one takes. */
   @Override
   public List<Attempt<AppCaller>> findAll(List<Wallet> wallets) {
-    return judgeAll(wallets, readAll(wallets));
+    Reading reading = reads.read(new CallersPlan(apps, wallets), Optional.empty(), LastKnown.NONE);
+    return wallets.stream().map(wallet -> Attempt.of(() -> admit(wallet, reading))).toList();
   }
 
   @Override
   public Renewed renew(List<Wallet> wallets, long now) {
     Known tick = known;
-    Optional<CallResults> same =
+    Map<Wallet, AppCaller> same =
         tick == null || tick.reading.doubt().isPresent()
-            ? Optional.empty()
+            ? Map.of()
             : renewal.unchangedAt(tick.snapshot.block(), wallets);
-    if (same.isPresent()) {
-      return new Renewed(
-          plans(wallets).map(plan -> Attempt.of(() -> plan.judge(same.get()))).toList(),
-          tick.readAt);
+    List<Wallet> others = wallets.stream().filter(wallet -> !same.containsKey(wallet)).toList();
+    Iterator<Attempt<AppCaller>> fresh =
+        others.isEmpty() ? Collections.emptyIterator() : findAll(others).iterator();
+    List<Attempt<AppCaller>> found = new ArrayList<>();
+    for (Wallet wallet : wallets) {
+      found.add(same.containsKey(wallet) ? Attempt.of(() -> same.get(wallet)) : fresh.next());
     }
-    Reading reading = readAll(wallets);
-    renewal.remember(wallets, reading.answers());
-    return new Renewed(judgeAll(wallets, reading), now);
+    return new Renewed(found, same.isEmpty() ? now : tick.readAt);
   }
 
-  private Stream<CallerPlan> plans(List<Wallet> wallets) {
-    return wallets.stream().map(wallet -> new CallerPlan(apps, wallet));
-  }
-
-  private Reading readAll(List<Wallet> wallets) {
-    ReadPlan all =
-        answers ->
-            plans(wallets)
-                .flatMap(plan -> plan.needed(answers).stream())
-                .collect(Collectors.toCollection(LinkedHashSet::new));
-    return reads.read(all, Optional.empty(), LastKnown.NONE);
-  }
-
-  private List<Attempt<AppCaller>> judgeAll(List<Wallet> wallets, Reading reading) {
-    return plans(wallets).map(plan -> Attempt.of(() -> judge(plan, reading))).toList();
+  private AppCaller admit(Wallet wallet, Reading reading) {
+    renewal.forget(wallet);
+    AppCaller caller = judge(new CallerPlan(apps, wallet), reading);
+    renewal.remember(wallet, reading.answers());
+    return caller;
   }
 
   private static AppCaller judge(CallerPlan plan, Reading reading) {

@@ -52,7 +52,13 @@ public class RegistryBean implements Chain {
     Duration retention = GraceGraph.retention(node.config);
     this.apps =
         new AppAuthorizer(
-            substitutes.apps(chain), ttl, retention, settings.timeout(), ticker, scheduler);
+            substitutes.apps(chain),
+            ttl,
+            retention,
+            settings.timeout(),
+            () -> node.members.current().peers().size() + 1,
+            ticker,
+            scheduler);
     this.owners = new AppOwners(substitutes.owners(chain), ttl, ticker, scheduler);
     this.registered =
         new RegisteredApps(substitutes.register(chain), settings.timeout(), ticker, scheduler);

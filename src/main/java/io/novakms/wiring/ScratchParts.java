@@ -85,7 +85,7 @@ public record ScratchParts(
         new Channels(tee, world.crypto(), ticker),
         new CallerAuthentication(
             new ProofOfPossession(self, new Eip191(world.crypto()), nonces, clock, window), false),
-        RateLimits.unlimited(config, ticker),
+        RateLimits.unlimited(ticker),
         new AppAuthorizer(
             directory, Duration.ofSeconds(1), config.chain().timeout(), ticker, world.scheduler()),
         store,

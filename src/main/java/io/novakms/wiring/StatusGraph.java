@@ -62,6 +62,7 @@ public final class StatusGraph {
         balance::wei,
         audit::describe,
         registry.chain::blockInterval,
-        () -> ProviderRules.ofRunningNode(node.config, registry.chain.dissent()));
+        () -> ProviderRules.ofRunningNode(node.config, registry.chain.dissent()),
+        registry.apps::areLookupsFailing);
   }
 }

@@ -19,7 +19,9 @@ import java.math.BigInteger;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -41,6 +43,7 @@ class AppAuthorizerTest {
   private final ExecutorService threads = Executors.newCachedThreadPool();
   private final CompletableFuture<Void> answer = new CompletableFuture<>();
   private final AtomicInteger readings = new AtomicInteger();
+  private final Queue<Wallet> asked = new ConcurrentLinkedQueue<>();
   private volatile Supplier<AppCaller> registry = () -> caller(1);
   private final List<Runnable> queue = new ArrayList<>();
   private AppAuthorizer authorizer = authorizer(Runnable::run);
@@ -85,6 +88,7 @@ class AppAuthorizerTest {
 
   private AppCaller find(Wallet wallet) {
     readings.incrementAndGet();
+    asked.add(wallet);
     return registry.get();
   }
 
@@ -107,7 +111,7 @@ class AppAuthorizerTest {
     ticker.advance(TTL.dividedBy(2));
     registry = failing(forbidden());
 
-    authorizer.recent().renewExpiringWithin(TTL);
+    authorizer.recent().renewExpiringWithin(TTL, 0);
 
     assertRefused(Kind.FORBIDDEN);
   }
@@ -319,63 +323,71 @@ class AppAuthorizerTest {
   }
 
   @Test
-  void tooManyReadingsAtOnceAreRefusedButKeptPermissionsAreServed() {
-    authorizer = impatient();
-    assertRefused(Kind.UNAVAILABLE);
-    queue.remove(0).run();
-    strangersAreRefused(1_000);
-
-    assertThat(queue).hasSize(AppAuthorizer.LOOKUPS_AT_ONCE);
-    assertThat(authorizer.authorize(wallet(1))).isEqualTo(caller(1));
-  }
-
-  @Test
-  void strangersWhoTakeAllTurnsDelayNoRefresh() {
+  void strangersTakeOneThreadAndKeptPermissionsAreServed() {
     authorizer = impatient();
     assertRefused(Kind.UNAVAILABLE);
     queue.remove(0).run();
     strangersAreRefused(100);
-    ticker.advance(TTL.multipliedBy(3).dividedBy(4));
 
-    authorizer.authorize(wallet(1));
-
-    assertThat(queue).hasSize(AppAuthorizer.LOOKUPS_AT_ONCE + 1);
+    assertThat(queue).hasSize(1);
+    assertThat(authorizer.authorize(wallet(1))).isEqualTo(caller(1));
   }
 
   @Test
-  void refreshesTakeFewThreadsToo() {
+  void refreshesAndNewWalletsAreReadBeforeThoseThatWereRefused() {
     authorizer = impatient();
-    for (int i = 1; i <= 20; i++) {
-      Wallet wallet = wallet(i);
-      assertThatExceptionOfType(KmsException.class).isThrownBy(() -> authorizer.authorize(wallet));
-      queue.remove(0).run();
-    }
+    assertRefused(Kind.UNAVAILABLE);
+    queue.remove(0).run();
+    registry = failing(forbidden());
+    strangersAreRefused(3);
+    queue.remove(0).run();
     ticker.advance(TTL.multipliedBy(3).dividedBy(4));
+    asked.clear();
 
-    for (int i = 1; i <= 20; i++) {
-      assertThat(authorizer.authorize(wallet(i))).isEqualTo(caller(1));
-    }
+    strangersAreRefused(4);
+    authorizer.authorize(wallet(1));
+    queue.remove(0).run();
 
-    assertThat(queue).hasSize(AppAuthorizer.REFRESHES_AT_ONCE);
+    assertThat(asked).containsExactly(wallet(1), wallet(3), wallet(2));
   }
 
   @Test
-  void missesThatComeAtOnceAreServedInTurn() {
-    AtomicInteger underWay = new AtomicInteger();
-    AtomicInteger most = new AtomicInteger();
-    registry =
-        () -> {
-          most.accumulateAndGet(underWay.incrementAndGet(), Math::max);
-          answer.join();
-          underWay.decrementAndGet();
-          return caller(1);
-        };
-    List<Future<AppCaller>> calls = callAtOnce(AppAuthorizer.WAITING_AT_ONCE, Structs::wallet);
-    await().until(() -> underWay.get() == AppAuthorizer.LOOKUPS_AT_ONCE);
+  void walletThatFoundNoPlaceToWaitIsLookedUpAllTheSame() {
+    registryWaits();
+    List<Future<AppCaller>> calls = callAtOnce(AppAuthorizer.WAITING_AT_ONCE + 1, Structs::wallet);
+    await().until(() -> calls.stream().anyMatch(Future::isDone));
+
     answer.complete(null);
 
-    assertThat(calls).allSatisfy(call -> assertThat(call).succeedsWithin(PATIENCE));
-    assertThat(most).hasValueLessThanOrEqualTo(AppAuthorizer.LOOKUPS_AT_ONCE);
+    await().until(() -> readings.get() == calls.size());
+  }
+
+  @Test
+  void walletThatCallsDuringAnOverdueReadingGetsAReadingOfItsOwn() {
+    registry =
+        () -> {
+          answer.join();
+          throw forbidden();
+        };
+    callAtOnce(1, i -> wallet(2));
+    await().until(() -> answer.getNumberOfDependents() == 1);
+    registry = () -> caller(1);
+
+    assertThat(authorizer.authorize(wallet(1))).isEqualTo(caller(1));
+  }
+
+  @Test
+  void onlyCallsThatFailedWithinAMinuteAreReported() {
+    registry = failing(forbidden());
+    strangersAreRefused(3);
+    assertThat(authorizer.areLookupsFailing()).isFalse();
+
+    registry = failing(away());
+    assertRefused(Kind.UNAVAILABLE);
+    assertThat(authorizer.areLookupsFailing()).isTrue();
+
+    ticker.advance(Duration.ofMinutes(1));
+    assertThat(authorizer.areLookupsFailing()).isFalse();
   }
 
   @Test
@@ -402,7 +414,7 @@ class AppAuthorizerTest {
 
   @Test
   void rejectedLookupsKeepNoPermitAndDoNotLockTheirWalletOut() {
-    AtomicInteger rejections = new AtomicInteger(AppAuthorizer.LOOKUPS_AT_ONCE);
+    AtomicInteger rejections = new AtomicInteger(SharedLookups.READINGS_AT_ONCE);
     authorizer =
         authorizer(
             TTL,
@@ -414,23 +426,9 @@ class AppAuthorizerTest {
               task.run();
             });
 
-    for (int i = 0; i < AppAuthorizer.LOOKUPS_AT_ONCE; i++) {
+    for (int i = 0; i < SharedLookups.READINGS_AT_ONCE; i++) {
       assertRefused(Kind.UNAVAILABLE);
     }
-
-    assertThat(authorizer.authorize(wallet(1))).isEqualTo(caller(1));
-  }
-
-  @Test
-  void walletThatFoundNoFreePermitIsLookedUpAtItsNextCall() {
-    authorizer = impatient();
-    strangersAreRefused(2 + AppAuthorizer.LOOKUPS_AT_ONCE);
-    assertRefusedAs(Kind.UNAVAILABLE, () -> authorizer.authorize(wallet(1)))
-        .hasStackTraceContaining("too many other wallets");
-    queue.remove(0).run();
-
-    assertRefused(Kind.UNAVAILABLE);
-    queue.forEach(Runnable::run);
 
     assertThat(authorizer.authorize(wallet(1))).isEqualTo(caller(1));
   }

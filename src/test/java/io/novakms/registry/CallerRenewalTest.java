@@ -69,6 +69,30 @@ class CallerRenewalTest extends OnMemoryRegistry {
     assertThat(renewed.callers().get(2).get().wallet()).isEqualTo(wallet(4));
   }
 
+  @Test
+  void instanceThatWasLookedUpSinceIsRenewedInTheSameRequest() {
+    chain.find(wallet(3));
+    chain.read();
+    node.forget();
+
+    Renewed renewed = renew(List.of(wallet(1), wallet(2), wallet(3)));
+
+    assertThat(renewed.callers()).allMatch(found -> found.result().isPresent());
+    assertThat(node.requests()).isOne();
+  }
+
+  @Test
+  void unreadableRecordFailsOnlyItsOwnWallet() {
+    chain.read();
+    registry.answer(
+        registry.apps.getInstanceByWallet(wallet(1)), ScriptedProvider.error(1, "failed", ""));
+
+    for (var found : List.of(renew(callers).callers(), chain.findAll(callers))) {
+      assertRefusedAs(Kind.UNAVAILABLE, () -> found.get(0).get());
+      assertThat(found.get(1).get().wallet()).isEqualTo(wallet(2));
+    }
+  }
+
   private Renewed renew(List<Wallet> wallets) {
     return chain.renew(wallets, ticker.nanos());
   }

@@ -8,6 +8,7 @@ import io.novakms.model.Wallet;
 import io.novakms.registry.rpc.ChainException;
 import io.novakms.testing.LocalServer;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -55,6 +56,22 @@ class ProviderBackOffTest extends OnMemoryRegistry {
     for (int i = 0; i < 10; i++) {
       ticker.advance(TICK);
       assertThatThrownBy(() -> chain.find(stranger)).isInstanceOf(ChainException.class);
+    }
+
+    assertThat(chain.read().members()).hasSize(3);
+  }
+
+  @Test
+  void failingLookUpsOfSeveralWalletsDoNotPauseTheTicks() {
+    List<Wallet> strangers = List.of(Structs.wallet(77), Structs.wallet(78));
+    for (Wallet stranger : strangers) {
+      registry.answer(
+          registry.apps.getInstanceByWallet(stranger), ScriptedProvider.error(1, "failed", ""));
+    }
+
+    for (int i = 0; i < 10; i++) {
+      ticker.advance(TICK);
+      assertThat(chain.findAll(strangers)).allMatch(found -> found.result().isEmpty());
     }
 
     assertThat(chain.read().members()).hasSize(3);

@@ -34,7 +34,8 @@ class RecentCallersSafeguardsTest {
   private final Map<Wallet, Kind> errors = new HashMap<>();
   private final List<Wallet> lookups = new ArrayList<>();
   private final AppAuthorizer authorizer =
-      new AppAuthorizer(this::find, TTL, DAY, TTL, ticker, TestParts.scheduler(Runnable::run));
+      new AppAuthorizer(
+          this::find, TTL, DAY, TTL, () -> 1, ticker, TestParts.scheduler(Runnable::run));
   private final RecentCallers recent = authorizer.recent();
 
   @Test
@@ -57,7 +58,7 @@ class RecentCallersSafeguardsTest {
     authorizer.authorize(wallet(1));
     recent.honorUntil(ticker.nanos() + DAY.toNanos());
 
-    recent.renewExpiringWithin(DAY);
+    recent.renewExpiringWithin(DAY, 0);
 
     assertThat(recent.honored(wallet(1))).isEmpty();
   }
@@ -68,10 +69,10 @@ class RecentCallersSafeguardsTest {
     ticker.advance(TTL.minus(SECOND));
     authorizer.authorize(wallet(2));
     lookups.clear();
-    recent.renewExpiringWithin(SECOND);
+    recent.renewExpiringWithin(SECOND, 0);
     assertThat(lookups).isEmpty();
 
-    recent.renewExpiringWithin(SECOND.plusNanos(1));
+    recent.renewExpiringWithin(SECOND.plusNanos(1), 0);
 
     assertThat(lookups).containsExactlyInAnyOrder(wallet(1), wallet(2));
     assertThat(recent.validAt(wallet(1), ticker.nanos() + TTL.toNanos() - 1)).isPresent();
@@ -86,7 +87,7 @@ class RecentCallersSafeguardsTest {
     errors.put(wallet(1), error);
     ticker.advance(SECOND);
 
-    recent.renewExpiringWithin(TTL);
+    recent.renewExpiringWithin(TTL, 0);
 
     assertThat(recent.validAt(wallet(1), before).isEmpty()).isEqualTo(isRefusal);
     assertThat(recent.withdrawnAt().isPresent()).isEqualTo(isRefusal);
@@ -100,13 +101,13 @@ class RecentCallersSafeguardsTest {
     learn(3, SECOND);
     assertThat(recent.idleTimes()).isEmpty();
 
-    recent.readNamed();
+    recent.readNamed(0);
 
     assertThat(recent.idleTimes()).containsExactly(entry(wallet(1), SECOND));
     errors.clear();
     lookups.clear();
     assertThat(recent.hasNamed()).isTrue();
-    recent.readNamed();
+    recent.readNamed(0);
     assertThat(lookups).containsExactly(wallet(3));
     assertThat(recent.hasNamed()).isFalse();
   }
@@ -115,7 +116,7 @@ class RecentCallersSafeguardsTest {
   void memberCausesALimitedNumberOfLookups() {
     learn(RecentCallers.MAX + 1, SECOND);
 
-    recent.readNamed();
+    recent.readNamed(0);
 
     assertThat(lookups).hasSize(RecentCallers.MAX);
   }
@@ -129,7 +130,7 @@ class RecentCallersSafeguardsTest {
 
     learn(2, DAY.minus(SECOND));
     ticker.advance(SECOND);
-    recent.readNamed();
+    recent.readNamed(0);
 
     assertThat(lookups).containsExactly(wallet(1));
   }

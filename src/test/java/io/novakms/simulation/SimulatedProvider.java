@@ -5,8 +5,12 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.github.bucket4j.Bandwidth;
+import io.github.bucket4j.Bucket;
+import io.github.bucket4j.TimeMeter;
 import io.novakms.model.Scheduler;
 import io.novakms.registry.ProviderLimits;
+import io.novakms.registry.Reply;
 import io.novakms.registry.ScriptedProvider;
 import io.novakms.registry.ScriptedProvider.Script;
 import io.novakms.registry.rpc.RpcTransport;
@@ -19,6 +23,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
@@ -35,12 +40,13 @@ final class SimulatedProvider {
   private final Process world;
   private final Faults faults;
   private final Chance chance;
-  private final ProviderLimits limits;
+  private ProviderLimits limits;
   private final Map<String, ObjectNode> fixedAnswers = new HashMap<>();
 
   /** What the provider sees of the chain during the current request. */
   private SimulatedChain.View view;
 
+  private Optional<Script> account = Optional.empty();
   private long calls;
   private long silentUntil;
   private long stuckUntil;
@@ -68,7 +74,8 @@ final class SimulatedProvider {
       @Override
       public InputStream post(String json) throws IOException {
         CompletableFuture<byte[]> answer = new CompletableFuture<>();
-        timeline.after(latency(), world, () -> arrived(parsed(json), meter, answer));
+        timeline.after(
+            latency(), world, () -> arrived(parsed(json), account.orElse(meter), answer));
         try {
           return new ByteArrayInputStream(scheduler.await(answer, timeout));
         } catch (TimeoutException e) {
@@ -91,6 +98,34 @@ final class SimulatedProvider {
   /** Returns the number of JSON-RPC calls that have arrived. */
   long calls() {
     return calls;
+  }
+
+  /** Becomes one account at a hosted provider, whose token bucket all connections share. */
+  void host(int callsASecond) {
+    limits = ProviderLimits.TYPICAL.get(0);
+    Bandwidth rate =
+        Bandwidth.builder()
+            .capacity(callsASecond)
+            .refillGreedy(callsASecond, Duration.ofSeconds(1))
+            .build();
+    Bucket bucket =
+        Bucket.builder().addLimit(rate).withCustomTimePrecision(new VirtualTime(timeline)).build();
+    Script answers = limits.script(timeline::now, () -> view.head(), this::answerTo);
+    account =
+        Optional.of(
+            batch -> bucket.tryConsume(batch.size()) ? answers.reply(batch) : Reply.of(BUSY, ""));
+  }
+
+  private record VirtualTime(Timeline timeline) implements TimeMeter {
+    @Override
+    public long currentTimeNanos() {
+      return timeline.now();
+    }
+
+    @Override
+    public boolean isWallClockBased() {
+      return false;
+    }
   }
 
   /** Answers nothing until {@code nanos} of the timeline. */
@@ -136,7 +171,11 @@ final class SimulatedProvider {
     return fixed == null ? chain.answer(call, view) : fixed.deepCopy();
   }
 
+  /** Returns the time for one direction. A hosted provider answers in 50 to 150 ms. */
   private Duration latency() {
+    if (account.isPresent()) {
+      return Duration.ofMillis(chance.between(25, 75));
+    }
     return Duration.ofNanos((long) (chance.spread(2, 40) * 1_000_000));
   }
 

@@ -26,6 +26,9 @@ interface CallerRates<C> {
   /** Counts a request whose {@code wallet} the registry has refused. */
   default void unregistered(InboundRequest request, Wallet wallet) {}
 
+  /** Counts a request for which the registry could not be asked. */
+  default void unanswered(InboundRequest request) {}
+
   /** Counts a request whose {@code wallet} the registry knows as {@code caller}. */
   default void registered(InboundRequest request, Wallet wallet, C caller) {}
 
@@ -44,12 +47,17 @@ interface CallerRates<C> {
 
     @Override
     public void proven(InboundRequest request, Wallet wallet) {
-      limits.checkProven(request.client(), wallet);
+      limits.checkInstance(request.client(), wallet);
     }
 
     @Override
     public void unregistered(InboundRequest request, Wallet wallet) {
       limits.checkUnregistered(request.client(), wallet);
+    }
+
+    @Override
+    public void unanswered(InboundRequest request) {
+      limits.refundRequest(request.client());
     }
 
     @Override

@@ -337,6 +337,8 @@ public class RequestGuard {
     } catch (KmsException e) {
       if (e.kind() == KmsException.Kind.UNAUTHORIZED || e.kind() == KmsException.Kind.FORBIDDEN) {
         policy.rates().unregistered(request, wallet);
+      } else {
+        policy.rates().unanswered(request);
       }
       throw e;
     }

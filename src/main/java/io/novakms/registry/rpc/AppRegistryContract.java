@@ -13,6 +13,9 @@ import org.web3j.abi.datatypes.generated.Uint256;
  * @param address where it is
  */
 public record AppRegistryContract(Wallet address) {
+  /** The selector of {@code getInstanceByWallet(address)}. */
+  private static final String BY_WALLET = "0x9863f8a2";
+
   /** Answered with the struct {@code App}. */
   public ContractRead getApp(AppId app) {
     return read("getApp", new Uint256(app.value()));
@@ -41,6 +44,11 @@ public record AppRegistryContract(Wallet address) {
   /** Answered with an array of instance ids. */
   public ContractRead getInstancesForVersion(AppId app, BigInteger version) {
     return read("getInstancesForVersion", new Uint256(app.value()), new Uint256(version));
+  }
+
+  /** Returns whether {@code read} is a call of {@link #getInstanceByWallet}. */
+  static boolean isOfWallet(ContractRead read) {
+    return read.data().startsWith(BY_WALLET);
   }
 
   private ContractRead read(String function, Type<?>... arguments) {

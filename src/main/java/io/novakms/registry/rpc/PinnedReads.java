@@ -123,17 +123,12 @@ public final class PinnedReads {
   }
 
   /**
-   * Returns whether the contracts give all of {@code answers} again at {@code block}, which an
-   * earlier reading has verified.
+   * Returns the answers to {@code reads} at {@code block}, which an earlier reading has verified.
    *
    * @throws ChainException if no provider can be read, or the block is missing or replaced
    */
-  public boolean stillHold(CallResults answers, ChainBlock block) {
-    return answers.areComplete()
-        && source
-            .at(block, answers.reads(), DeeperRead.NONE, RetryDeadline.of(ticker, time))
-            .answers()
-            .equals(answers);
+  public CallResults at(ChainBlock block, Set<ContractRead> reads) {
+    return source.at(block, reads, DeeperRead.NONE, RetryDeadline.of(ticker, time)).answers();
   }
 
   private record Look(Round newest, Optional<String> doubt) {
@@ -187,7 +182,9 @@ public final class PinnedReads {
   private Round confirmed(
       Round newest, ReadPlan plan, CallResults seen, LastKnown former, RetryDeadline patience) {
     long number = Math.max(0, newest.block().number() - confirmations);
-    Set<ContractRead> unseen = new LinkedHashSet<>(plan.needed(seen));
+    // These reads only show what else to ask at the confirmed block.
+    Set<ContractRead> unseen =
+        new LinkedHashSet<>(plan.isKnownAfterOneRound() ? Set.of() : plan.needed(seen));
     unseen.removeAll(newest.answers().reads());
     Round found = source.at(newest.block(), unseen, new DeeperRead(number, Set.of()), patience);
     ChainBlock pin =

@@ -81,8 +81,10 @@ public final class Provider implements ChainSource {
       backOff.failed(e.getMessage());
       throw e;
     }
-    // Anybody can cause the single read of a wallet, so its failure must not make ticks pause.
-    if (reads.size() <= 1 || reads.stream().anyMatch(round.answers()::isAnswered)) {
+    // Anybody can cause reads of wallets, so their failure must not make ticks pause.
+    boolean isLookup =
+        reads.size() <= 1 || reads.stream().allMatch(AppRegistryContract::isOfWallet);
+    if (isLookup || reads.stream().anyMatch(round.answers()::isAnswered)) {
       backOff.answered();
     } else {
       backOff.failed(name() + " returns blocks, but answers no call of a contract");

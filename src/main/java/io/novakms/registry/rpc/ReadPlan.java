@@ -20,4 +20,9 @@ public interface ReadPlan {
   default boolean mayKeep(ContractRead read) {
     return false;
   }
+
+  /** Returns whether the answers to the first reads show all the others. */
+  default boolean isKnownAfterOneRound() {
+    return false;
+  }
 }

@@ -6,9 +6,11 @@ import static io.novakms.testing.TestApp.object;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.novakms.auth.CallerKind;
+import io.novakms.auth.RateLimitedException;
 import io.novakms.auth.RateLimiter;
 import io.novakms.model.KmsException;
 import io.novakms.model.KmsException.Kind;
+import io.novakms.model.Wallet;
 import io.novakms.testing.GuardedNode;
 import io.novakms.testing.TestCaller;
 import java.time.Duration;
@@ -18,6 +20,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Which rate limits the guard charges for a request. Time stands still unless a test moves it. */
 class RateLimitsSafeguardsTest {
@@ -40,7 +43,7 @@ class RateLimitsSafeguardsTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"false, '', 0", "true, '', 1", "false, 120, 2"})
+  @CsvSource({"false, '', 0", "true, '', 0", "false, 120, 2"})
   void twoRequestsOfARegisteredWalletAreChargedToItsAddressAsConfigured(
       boolean isShared, String rate, int charged) {
     start(isShared, rate);
@@ -57,9 +60,10 @@ class RateLimitsSafeguardsTest {
     "false, false, UNAUTHORIZED, 1",
     "false, true, FORBIDDEN, 1",
     "true, false, FORBIDDEN, 1",
-    "false, false, UNAVAILABLE, 3"
+    "false, false, UNAVAILABLE, 3",
+    "false, true, UNAVAILABLE, 3"
   })
-  void refusedWalletCostsItsAddressOneRequestForEachLookup(
+  void walletThatIsNotAdmittedTakesNoRequestFromItsNeighbours(
       boolean isShared, boolean isKnown, Kind registryError, int lookups) {
     start(isShared, "");
     TestCaller app = guarded.newCaller(CallerKind.APP);
@@ -75,20 +79,44 @@ class RateLimitsSafeguardsTest {
     IntStream.range(0, 3).forEach(i -> guarded.asApp(app));
 
     assertThat(guarded.node.readings).hasValue(lookups);
-    assertThat(chargedToAddress()).isEqualTo(lookups);
+    assertThat(chargedToAddress()).isZero();
   }
 
   @ParameterizedTest
-  @CsvSource({"2, 2", "60, 10"})
-  void refusalIsChargedAgainOnceItIsNoLongerCached(String ttl, int cachedSeconds) {
-    guarded = new GuardedNode(Map.of("REGISTRY_CACHE_TTL_SECONDS", ttl));
+  @ValueSource(booleans = {false, true})
+  void unknownWalletCountsOnceUntilItIsAdmitted(boolean isShared) {
+    start(isShared, "");
+    TestCaller unregistered = guarded.newCaller(CallerKind.APP);
+
+    assertOk(guarded.asApp(guarded.newInstance()));
+    guarded.asApp(unregistered);
+    guarded.asApp(unregistered);
+
+    assertThat(takeAllUnknown()).isEqualTo(PER_ADDRESS - 1);
+  }
+
+  @Test
+  void unknownWalletCountsAgainAfterAMinute() {
+    start(false, "");
     TestCaller unregistered = guarded.newCaller(CallerKind.APP);
     guarded.asApp(unregistered);
-    guarded.time.advance(Duration.ofSeconds(cachedSeconds));
+    guarded.time.advance(Duration.ofMinutes(1));
+    guarded.node.heart.open();
 
     guarded.asApp(unregistered);
 
-    assertThat(chargedToAddress()).isOne();
+    assertThat(takeAllUnknown()).isEqualTo(PER_ADDRESS - 1);
+  }
+
+  @Test
+  void unknownWalletsOverTheirLimitCauseNoLookupAndLockOutNoKnownOne() {
+    start(false, "");
+    takeAllUnknown();
+
+    assertStatus(guarded.asApp(guarded.newInstance()), 429, "does not know yet");
+
+    assertThat(guarded.node.readings).hasValue(0);
+    assertThat(chargedToAddress()).isZero();
   }
 
   @Test
@@ -96,7 +124,7 @@ class RateLimitsSafeguardsTest {
     start(true, "");
     TestCaller revoked = guarded.newCaller(CallerKind.APP);
     guarded.node.limits.known().add(revoked.wallet());
-    takeAll(guarded.node.limits.requests());
+    takeAllUnknown();
 
     assertStatus(guarded.asApp(revoked), 403, "forbidden");
     assertStatus(guarded.asApp(revoked), 403, "forbidden");
@@ -113,7 +141,7 @@ class RateLimitsSafeguardsTest {
 
     guarded.time.advance(Duration.ofHours(idleHours));
     guarded.node.heart.open();
-    takeAll(guarded.node.limits.requests());
+    takeAllUnknown();
 
     assertThat(guarded.asApp(app).status()).isEqualTo(status);
   }
@@ -188,6 +216,19 @@ class RateLimitsSafeguardsTest {
 
   private long chargedToAddress() {
     return PER_ADDRESS - takeAll(guarded.node.limits.requests());
+  }
+
+  /** Uses up the address's limit of unknown wallets, and returns how many were left. */
+  private int takeAllUnknown() {
+    for (int taken = 0; taken <= PER_ADDRESS; taken++) {
+      try {
+        guarded.node.limits.checkInstance(
+            guarded.client(), Wallet.parse("0x%040x".formatted(1_000 + taken)));
+      } catch (RateLimitedException e) {
+        return taken;
+      }
+    }
+    throw new AssertionError("unknown wallets have no limit");
   }
 
   /** Uses up the limit of the address, and returns how many requests were left. */
