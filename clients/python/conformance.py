@@ -60,13 +60,14 @@ def connect(ask: dict[str, Any]) -> NovaKms:
         return NovaKms.configured()
     app = ask["app"]
     keys = AppKeys(app["walletPrivateKey"], app["teePrivateKeyPkcs8"])
+    mode = ask.get("post_quantum")
     if "--registry" in sys.argv:
         registry = Registry(ask["novaAppRegistry"], ask["kmsAppId"], ask["rpcUrl"])
-        return NovaKms.nodes(registry, keys)
+        return NovaKms.nodes(registry, keys, post_quantum=mode)
     nodes = [Node(node["url"], node["wallet"], node["teePubkey"]) for node in ask["nodes"]]
     if "--async" in sys.argv:
-        return cast(NovaKms, Awaited(AsyncNovaKms.nodes(nodes, keys)))
-    return NovaKms.nodes(nodes, keys)
+        return cast(NovaKms, Awaited(AsyncNovaKms.nodes(nodes, keys, post_quantum=mode)))
+    return NovaKms.nodes(nodes, keys, post_quantum=mode)
 
 
 def carry_out(kms: NovaKms, ask: dict[str, Any]) -> dict[str, Any]:
@@ -166,7 +167,8 @@ def main() -> None:
             if ask["do"] == "connect":
                 if kms is not None:
                     kms.close()
-                kms, answer = connect(ask), {"mode": ask["mode"]} if "mode" in ask else {}
+                kms = connect(ask)
+                answer = {name: ask[name] for name in ("mode", "post_quantum") if name in ask}
             elif kms is None:
                 raise ValueError("a scene begins with 'connect'")
             else:

@@ -14,6 +14,11 @@ from nova_kms import AppKeys, NovaKms, capsule, choice, cluster, registry
 from nova_kms.testing import FakeKms
 
 
+def pytest_generate_tests(metafunc: pytest.Metafunc) -> None:
+    if metafunc.definition.get_closest_marker("both_forms") and "channels" in metafunc.fixturenames:
+        metafunc.parametrize("channels", [True, False], ids=["channels", "envelopes"])
+
+
 class Clock:
     now = 0.0
 
@@ -38,9 +43,15 @@ def app() -> AppKeys:
 
 
 @pytest.fixture
-def nodes(app: AppKeys) -> Iterator[list[MockNode]]:
+def channels() -> bool:
+    """Whether the mock nodes offer channels. The mark ``both_forms`` runs a test twice."""
+    return True
+
+
+@pytest.fixture
+def nodes(app: AppKeys, channels: bool) -> Iterator[list[MockNode]]:
     store: dict[str, Any] = {}
-    nodes = [MockNode(app, store) for _ in range(3)]
+    nodes = [MockNode(app, store, channels=channels) for _ in range(3)]
     yield nodes
     for node in nodes:
         node.stop()

@@ -16,6 +16,7 @@ from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from typing import Any
 from urllib.parse import parse_qsl, urlsplit
 
+import mock_channels
 from cryptography.hazmat.primitives.asymmetric import ec
 from cryptography.hazmat.primitives.serialization import Encoding, NoEncryption, PrivateFormat
 
@@ -53,6 +54,7 @@ class Asked:
     fields: dict[str, Any]
     signature: str
     body: dict[str, Any]
+    channel_key: bytes | None = None
 
 
 class Refusal(Exception):
@@ -67,7 +69,7 @@ class Refusal(Exception):
 class MockNode:
     """One node; all nodes of a cluster have one store."""
 
-    def __init__(self, app: AppKeys, store: dict[str, Any]) -> None:
+    def __init__(self, app: AppKeys, store: dict[str, Any], *, channels: bool = True) -> None:
         self.app = app
         self.store = store
         self.wallet = secp256k1.PrivateKey(os.urandom(32))
@@ -77,6 +79,9 @@ class MockNode:
         self.probes: list[Asked] = []
         self.calls = 0
         self.is_older = False
+        self.channels = mock_channels.Channels() if channels else None
+        self.openings: list[Asked] = []
+        self.refuse_opening: Callable[[Asked], Refusal | None] = lambda asked: None
         self.protocol: list[str] = []
         self.v = 0
         # So that `refuse` and `lie` meet a test's write, and not the read that precedes it.
@@ -96,6 +101,15 @@ class MockNode:
         url = f"http://127.0.0.1:{self.server.server_port}"
         return Node(url, self.address, self.envelopes.public_key.hex())
 
+    @property
+    def has_channels(self) -> bool:
+        return self.channels is not None and not self.is_older
+
+    def restart(self, *, channels: bool = True) -> None:
+        """Forgets nonces and channels. Without ``channels``, the node has an earlier release."""
+        self.nonces.clear()
+        self.channels = mock_channels.Channels() if channels else None
+
     def stop(self) -> None:
         self.server.shutdown()
         self.server.server_close()
@@ -106,14 +120,28 @@ class MockNode:
             identity = {"tee_wallet": self.address, "tee_pubkey": self.node.public_key}
             return Reply(200, {"node": {"protocol": self.protocol, **identity}})
         if route == "/nonce":
-            return Reply(200, {"nonce": self.new_nonce()})
+            offer = {"channels": self.channels.id} if self.has_channels else {}
+            return Reply(200, {"nonce": self.new_nonce(), **offer})
+        path, query = urlsplit(route).path, dict(parse_qsl(urlsplit(route).query))
+        if not self.has_channels and path == "/kms/channel":
+            return Reply(404, {"code": "not_found", "message": "no such route"})
+        if not self.has_channels and (method, path) == ("POST", "/kms/data"):
+            return Reply(405, {"code": "method_not_allowed", "message": "not this method"})
         signature, nonce = headers["x-app-signature"], headers["x-app-nonce"]
         proof = f"NovaKMS:AppAuth:{nonce}:{self.address}:{headers['x-app-timestamp']}"
+        if uses_channels := self.has_channels and "digest" in query:
+            proof = f"{proof.replace('AppAuth', 'ChannelAuth')}:{method}:{route}"
         if nonce not in self.nonces or eip191.signer(proof, signature) != self.app.address:
             return Reply(403, {"code": "unauthorized", "message": "the nonce is none"})
         self.nonces.remove(nonce)
         asked = Asked(method, route, {}, signature, json.loads(body or b"{}"))
-        if body:
+        if uses_channels:
+            assert query["digest"] == hashlib.sha256(body).hexdigest()
+            if path == "/kms/channel":
+                return self.signed(asked, self._open_channel(asked, query["digest"]))
+            if refusal := self._enter_channel(asked, query["channel"], headers):
+                return refusal
+        elif body:
             asked.fields = json.loads(self.envelopes.open(_envelope(asked.body)))
             bound = asked.fields.pop("bound")
             assert (bound["method"], bound["route"]) == (method, route)
@@ -128,6 +156,37 @@ class MockNode:
             return self.signed(asked, Reply(200, self.seal(asked, 200, fields)))
         self.asked.append(asked)
         return self.lie(asked, self.signed(asked, self.reply(asked)))
+
+    def _open_channel(self, asked: Asked, digest: str) -> Reply:
+        asked.fields = json.loads(self.envelopes.open(_envelope(asked.body)))
+        bound = asked.fields["bound"]
+        assert abs(bound.pop("at_ms") / 1000 - time.time()) < 60
+        assert bound == {"method": "POST", "route": "/kms/channel", "signer": self.app.address}
+        self.openings.append(asked)
+        if e := self.refuse_opening(asked):
+            return Reply(e.status, {**e.fields, "sealed": self.seal(asked, e.status, e.fields)})
+        parties = bytes.fromhex(self.app.address[2:]) + self.app.public_key[-97:]
+        parties += bytes.fromhex(self.address[2:]) + self.envelopes.public_key[-97:]
+        fields = self.channels.open(parties + bytes.fromhex(digest), asked.fields)
+        return Reply(200, self.seal(asked, 200, fields))
+
+    def _enter_channel(self, asked: Asked, ticket: str, headers: Any) -> Reply | None:
+        """Decrypts the request, or returns the refusal of its ticket."""
+        asked.channel_key = self.channels.keys.get(ticket)
+        if asked.channel_key is None or headers["x-app-wallet"] != self.app.address:
+            return Reply(403, {"code": "unauthorized", "message": "unknown channel"})
+        proof = f"{headers['x-app-nonce']}:{headers['x-app-timestamp']}"
+        context = f"request:{asked.method}:{urlsplit(asked.route).path}:{proof}"
+        asked.fields = mock_channels.decrypt(asked.channel_key, context, asked.body)
+        if self.channels.is_expired(ticket):
+            fields = {"code": "channel_expired"}
+            return self.signed(
+                asked, Reply(403, {**fields, "sealed": self.seal(asked, 403, fields)})
+            )
+        if asked.method == "POST" and "route" in asked.fields:
+            query = urlsplit(asked.fields["route"]).query
+            asked.method, asked.fields = "GET", dict(parse_qsl(query, keep_blank_values=True))
+        return None
 
     def new_nonce(self) -> str:
         nonce = base64.b64encode(secrets.token_bytes(16)).decode()
@@ -151,11 +210,15 @@ class MockNode:
         text = f"NovaKMS:Response:{asked.signature}:{self.address}"
         signature = eip191.sign(self.wallet, text)
         signature = signature[:-2] + f"{int(signature[-2:], 16) + self.v:02x}"
-        reply.headers["X-KMS-Response-Signature"] = signature
+        if asked.channel_key is None:
+            reply.headers["X-KMS-Response-Signature"] = signature
         reply.headers["X-KMS-Next-Nonce"] = self.new_nonce()
         return reply
 
     def seal(self, asked: Asked, status: int, fields: dict[str, Any]) -> dict[str, str]:
+        if asked.channel_key is not None:
+            digest = dict(parse_qsl(urlsplit(asked.route).query)).get("digest")
+            return mock_channels.encrypt(asked.channel_key, f"response:{status}:{digest}", fields)
         if not self.is_older:
             request = hashlib.sha256(asked.signature.encode()).hexdigest()
             bound = {"method": asked.method, "route": asked.route, "status": status}

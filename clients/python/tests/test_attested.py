@@ -14,6 +14,8 @@ from programs import client_of, dev_cluster, nova_kms
 
 from nova_kms import AppKeys, Derive, NovaKms, PolicyDenied, Put, Refused
 
+pytestmark = pytest.mark.both_forms
+
 OTHER_IMAGE = "0x" + "11" * 32
 
 

@@ -22,6 +22,8 @@ from nova_kms import (
     exchange,
 )
 
+pytestmark = pytest.mark.both_forms
+
 RULE = {"chain_id": 1, "to": ["0x" + "1a" * 20], "max_value": 1, "max_fee": 1, "charge": ["b"]}
 BUDGETED = {
     "policy": 1,
@@ -51,7 +53,7 @@ every_change = pytest.mark.parametrize("change", CHANGES.values(), ids=CHANGES)
 @pytest.mark.parametrize("call", [NovaKms.derive, NovaKms.get], ids=["body", "no body"])
 @pytest.mark.usefixtures("one_round")
 def test_response_does_not_fit_another_request_with_the_same_signature(
-    app: AppKeys, nodes: list[MockNode], monkeypatch: pytest.MonkeyPatch, call: Any
+    app: AppKeys, nodes: list[MockNode], monkeypatch: pytest.MonkeyPatch, call: Any, channels: bool
 ) -> None:
     node, replies, now = nodes[0], [], time.time()
     monkeypatch.setattr(time, "time", lambda: now)
@@ -63,7 +65,8 @@ def test_response_does_not_fit_another_request_with_the_same_signature(
         with pytest.raises(Unavailable):
             call(kms, "k")
 
-    assert node.asked[0].signature == node.asked[1].signature
+    # In a channel, the proof also covers the body.
+    assert (node.asked[0].signature != node.asked[1].signature) == channels
 
 
 @every_change

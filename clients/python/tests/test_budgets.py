@@ -12,6 +12,8 @@ from test_libraries import PAYEE, connect
 from nova_kms import BudgetExceeded, BudgetUsage, NovaKms, PolicyDenied, Refused, Sign
 from nova_kms.testing import FakeKms
 
+pytestmark = pytest.mark.both_forms
+
 ETHER = 10**18
 DAY = 86_400
 RULE = {"chain_id": 31337, "to": [PAYEE], "max_value": 9 * ETHER, "max_fee": ETHER}

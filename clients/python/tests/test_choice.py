@@ -236,7 +236,9 @@ def test_only_a_genuine_response_shows_a_majority(
     async def probe() -> bool:
         http = Http()
         try:
-            client = NodeClient(nodes[0].node, app, http, None, lambda *_: None)
+            client = NodeClient(
+                nodes[0].node, app, http, None, lambda *_: None, post_quantum="prefer"
+            )
             return await client.reaches_majority()
         finally:
             await http.close()

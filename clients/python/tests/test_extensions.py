@@ -22,6 +22,8 @@ from nova_kms import (
     Undecided,
 )
 
+pytestmark = pytest.mark.both_forms
+
 POLICY = {"policy": 1, "callers": {"min_version": 1}}
 
 
@@ -216,4 +218,4 @@ def test_burst_keeps_eight_requests_in_flight(
 
     assert len(set(keys)) == 64
     # A request needs a new nonce only if all earlier ones are in use.
-    assert nodes[0].calls == 64 + 8
+    assert nodes[0].calls == 64 + 8 + len(nodes[0].openings)

@@ -34,6 +34,8 @@ from nova_kms.jobs import Job
 from nova_kms.network_errors import NoAnswer
 from nova_kms.runtime import Session, within
 
+pytestmark = pytest.mark.both_forms
+
 UNDER_GEVENT = """
 from gevent import monkey; monkey.patch_all()
 import socket, gevent

@@ -20,6 +20,8 @@ from nova_kms import AppKeys, AsyncNovaKms, Derive, Node, NovaKms, Unavailable
 from nova_kms.request import MAX_IN_FLIGHT
 from nova_kms.testing import AsyncFakeKms
 
+pytestmark = pytest.mark.both_forms
+
 HOUR = 3600
 WORKERS = MAX_IN_FLIGHT + 4
 lengths = pytest.mark.parametrize("calls", [400, pytest.param(20_000, marks=pytest.mark.soak)])

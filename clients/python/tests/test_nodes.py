@@ -24,6 +24,8 @@ from nova_kms import (
 )
 from nova_kms.envelope import EnvelopeCipher
 
+pytestmark = pytest.mark.both_forms
+
 SHORT = 0.5
 
 
@@ -81,16 +83,18 @@ def test_answer_brings_the_nonce_of_the_next_request(kms: NovaKms, nodes: list[M
     for _ in range(5):
         kms.put("k", b"v")
 
-    # One nonce, the read before the first write, and the writes.
+    # One nonce, the opening or read before the first write, and the writes.
     assert nodes[0].calls == 1 + 1 + 5
 
 
-def test_node_that_restarted_gives_a_new_nonce(kms: NovaKms, nodes: list[MockNode]) -> None:
+def test_node_that_restarted_gives_a_new_nonce(
+    kms: NovaKms, nodes: list[MockNode], channels: bool
+) -> None:
     kms.put("k", b"v")
-    nodes[0].nonces.clear()
+    nodes[0].restart(channels=channels)
 
     assert kms.get("k") == b"v"
-    assert [node.calls for node in nodes] == [6, 0, 0]
+    assert [node.calls for node in nodes] == [7 if channels else 6, 0, 0]
 
 
 def test_signature_with_v_27_is_taken(kms: NovaKms, nodes: list[MockNode]) -> None:
@@ -141,6 +145,10 @@ def signed_by_the_client(asked: Asked, reply: Reply) -> Reply:
     return Reply(reply.status, reply.body, {"X-KMS-Response-Signature": asked.signature})
 
 
+def lost(asked: Asked, reply: Reply) -> Reply:
+    return Reply(reply.status, {}, reply.headers)
+
+
 def other_status(asked: Asked, reply: Reply) -> Reply:
     return Reply(404, {"code": "not_found", "message": "", "sealed": reply.body}, reply.headers)
 
@@ -149,7 +157,7 @@ def plain(asked: Asked, reply: Reply) -> Reply:
     return Reply(200, {"app_id": 49, **asked.fields, "version": "forged"}, reply.headers)
 
 
-@pytest.mark.parametrize("lie", [reflected, unsigned, signed_by_the_client, other_status, plain])
+@pytest.mark.parametrize("lie", [reflected, lost, other_status, plain])
 def test_answer_that_is_not_the_nodes_is_passed_over(
     kms: NovaKms, nodes: list[MockNode], lie: Any
 ) -> None:
@@ -159,12 +167,22 @@ def test_answer_that_is_not_the_nodes_is_passed_over(
     assert len(nodes[1].asked) == 1
 
 
+@pytest.mark.parametrize("lie", [unsigned, signed_by_the_client])
+def test_envelope_without_the_nodes_signature_is_passed_over(
+    kms: NovaKms, nodes: list[MockNode], lie: Any
+) -> None:
+    nodes[0].channels, nodes[0].lie = None, lie
+
+    kms.put("k", b"v")
+    assert len(nodes[1].asked) == 1
+
+
 def test_answer_without_end_is_passed_over(
     kms: NovaKms, nodes: list[MockNode], monkeypatch: pytest.MonkeyPatch
 ) -> None:
     kms.put("k", b"v")
-    monkeypatch.setattr("nova_kms.transport._MAX_ANSWER_BYTES", 5000)
-    nodes[0].lie = lambda asked, reply: Reply(200, {**reply.body, "more": "x" * 5000})
+    monkeypatch.setattr("nova_kms.transport._MAX_ANSWER_BYTES", 10_000)
+    nodes[0].lie = lambda asked, reply: Reply(200, {**reply.body, "more": "x" * 10_000})
 
     assert kms.get("k") == b"v"
     assert len(nodes[1].asked) == 1
@@ -362,7 +380,7 @@ def test_writes_from_one_state_have_one_winner(kms: NovaKms) -> None:
 
 
 def test_condition_whose_answer_is_lost_holds_once(kms: NovaKms, nodes: list[MockNode]) -> None:
-    nodes[0].lie = unsigned
+    nodes[0].lie = lost
 
     assert kms.put("lock", b"a", if_absent=True).version
     assert nodes[0].asked[0].fields["id"] == nodes[1].asked[0].fields["id"]
@@ -371,7 +389,7 @@ def test_condition_whose_answer_is_lost_holds_once(kms: NovaKms, nodes: list[Moc
 @pytest.mark.usefixtures("one_round")
 def test_condition_without_any_answer_is_undecided(kms: NovaKms, nodes: list[MockNode]) -> None:
     for node in nodes:
-        node.lie = unsigned
+        node.lie = lost
 
     with pytest.raises(Undecided):
         kms.put("lock", b"a", if_absent=True)

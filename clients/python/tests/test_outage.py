@@ -24,6 +24,8 @@ from nova_kms import (
     fallback,
 )
 
+pytestmark = pytest.mark.both_forms
+
 HOUR = 3600
 SETTING = "NOVA_KMS_CLIENT_FALLBACK_NODES"
 OUTAGE = Refusal(503, "service_unavailable", reason="chain_unreachable")

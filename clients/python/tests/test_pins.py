@@ -18,6 +18,9 @@ from nova_kms import (
     eip191,
 )
 from nova_kms.secp256k1 import PrivateKey
+from nova_kms import variables
+
+pytestmark = pytest.mark.both_forms
 
 CLUSTER_KEY = PrivateKey(b"\x01" * 32)
 OTHER_KEY = PrivateKey(b"\x02" * 32)
@@ -159,6 +162,7 @@ def test_misspelled_pin_is_an_error_unless_a_pin_is_set(
     caplog: pytest.LogCaptureFixture,
     name: str,
 ) -> None:
+    variables._warn.cache_clear()
     monkeypatch.setenv(name, OTHER_KEY.address)
 
     for make in (NovaKms.configured, NovaKms.capsule, lambda: NovaKms.nodes([nodes[0].node], app)):

@@ -11,12 +11,14 @@ from mock_node import MockNode, Reply
 
 from nova_kms import NovaKms, Unavailable
 
+pytestmark = pytest.mark.both_forms
+
 
 @pytest.mark.parametrize("part", ["method", "route", "signature"])
 def test_response_that_is_bound_to_another_request_is_discarded(
     kms: NovaKms, nodes: list[MockNode], part: str
 ) -> None:
-    seal = nodes[0].seal
+    seal, nodes[0].channels = nodes[0].seal, None
     nodes[0].seal = lambda asked, *rest: seal(dataclasses.replace(asked, **{part: "x"}), *rest)
 
     assert kms.get("k") is None

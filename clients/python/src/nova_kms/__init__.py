@@ -2,6 +2,7 @@
 
 from .batches import BatchResult
 from .blocking import NovaKms
+from .channel import PostQuantum
 from .client import AsyncNovaKms
 from .cluster import Directory
 from .encryption import ciphertext_generation
@@ -83,6 +84,7 @@ __all__ = [
     "Policy",
     "PolicyDenied",
     "PolicyLike",
+    "PostQuantum",
     "PublicKey",
     "Put",
     "Refused",

@@ -89,6 +89,20 @@ class Answer:
         is_named = self._text("reason") == _OUTAGE or f"({_OUTAGE})" in self._text("message")
         return self.is_proven and self.status == UNAVAILABLE and is_named
 
+    def is_unsealed(self, status: int) -> bool:
+        """Returns whether it has ``status``, and a front or an older node may have sent it."""
+        return self.status == status and not self.is_proven
+
+    @property
+    def is_unauthorized(self) -> bool:
+        """Whether the node seems not to know the request's nonce, channel or wallet."""
+        return self.is_unsealed(FORBIDDEN) and self.code == "unauthorized"
+
+    @property
+    def is_channel_expired(self) -> bool:
+        """Whether the node has proven that it did nothing, because the channel has ended."""
+        return self.is_proven and self.status == FORBIDDEN and self.code == "channel_expired"
+
     @property
     def lacks_algorithm(self) -> bool:
         """Whether a node before release 1.11.0 refuses the signing key's algorithm."""

@@ -9,6 +9,7 @@ from types import TracebackType
 from typing import TYPE_CHECKING, Any, Literal, TypeVar, cast, overload
 
 from .batches import BatchResult
+from .channel import PostQuantum
 from .client import DEFAULT_TIMEOUT, AsyncNovaKms
 from .cluster import Directory
 from .ethereum import ChecksumAddress
@@ -57,6 +58,7 @@ class NovaKms:
         ca: str | os.PathLike[str] | None = None,
         cluster_key: str | None = None,
         fallback_nodes: Iterable[str] | None = None,
+        post_quantum: PostQuantum | None = None,
         timeout: float = DEFAULT_TIMEOUT,
     ) -> NovaKms:
         """A client that asks the nodes themselves, and believes only what they are proven to say.
@@ -69,6 +71,10 @@ class NovaKms:
                 If left out, ``NOVA_KMS_CLIENT_CLUSTER_KEY`` applies.
             fallback_nodes: URLs of nodes to use until a :class:`Registry` has been read once. They
                 need a ``cluster_key``. If left out, ``NOVA_KMS_CLIENT_FALLBACK_NODES`` applies.
+            post_quantum: ``"prefer"`` uses a channel with each node that offers one, if
+                ``cryptography`` has ML-KEM. ``"require"`` calls no node without a channel, and
+                ``"off"`` uses only envelopes. If left out, ``NOVA_KMS_CLIENT_POST_QUANTUM``
+                applies, or else ``"prefer"``.
             timeout: Seconds that a call may take.
         """
         return cls(
@@ -78,6 +84,7 @@ class NovaKms:
                 ca=ca,
                 cluster_key=cluster_key,
                 fallback_nodes=fallback_nodes,
+                post_quantum=post_quantum,
                 timeout=timeout,
             )
         )
@@ -94,7 +101,8 @@ class NovaKms:
 
         The runtime has ``derive``, ``get``, ``put`` with a ``ttl``, and ``delete``; all else raises
         :class:`Refused`. It takes the word of any node for it that there is no value, so ``get``
-        and ``delete`` raise :class:`Undecided` then.
+        and ``delete`` raise :class:`Undecided` then. It has no post-quantum channels, so this
+        raises a ValueError with ``NOVA_KMS_CLIENT_POST_QUANTUM=require``.
 
         Args:
             url: Where it listens.

@@ -15,6 +15,7 @@ from typing import TYPE_CHECKING, Any, Literal, overload
 from .batches import Batches, BatchResult, successes
 from .budgets import usage_of, usage_request
 from .capsule import Capsule
+from .channel import PostQuantum
 from .cluster import Cluster, Directory, Listed
 from .erasable import ErasableKeys
 from .errors import (
@@ -107,6 +108,7 @@ class AsyncNovaKms:
         ca: str | os.PathLike[str] | None = None,
         cluster_key: str | None = None,
         fallback_nodes: Iterable[str] | None = None,
+        post_quantum: PostQuantum | None = None,
         timeout: float = DEFAULT_TIMEOUT,
     ) -> AsyncNovaKms:
         """As :meth:`nova_kms.NovaKms.nodes`."""
@@ -122,7 +124,8 @@ class AsyncNovaKms:
             directory = ForeignDirectory(directory)
         if keys is not None and type(keys) not in (AppKeys, CapsuleKeys):
             keys = ForeignKeys(keys)
-        return cls(Cluster(directory, keys or CapsuleKeys(), http, pin), timeout)
+        mode = settings.post_quantum(post_quantum)
+        return cls(Cluster(directory, keys or CapsuleKeys(), http, pin, mode), timeout)
 
     @classmethod
     def capsule(
@@ -133,7 +136,7 @@ class AsyncNovaKms:
         timeout: float = DEFAULT_TIMEOUT,
     ) -> AsyncNovaKms:
         """As :meth:`nova_kms.NovaKms.capsule`."""
-        Settings(os.environ).require_no_pin()
+        Settings(os.environ).check_capsule_mode()
         return cls(Capsule(url, trusts_absence=trusts_absence), timeout)
 
     @classmethod

@@ -24,6 +24,7 @@ from .answer import (
     UNKNOWN_GENERATION,
     Answer,
 )
+from .channel import PostQuantum
 from .choice import PROBE_SECONDS, Choice
 from .constraints import BOUNDED
 from .errors import (
@@ -34,7 +35,7 @@ from .errors import (
     Unavailable,
     Undecided,
 )
-from .exchange import NodeClient
+from .exchange import NoChannels, NodeClient
 from .fallback import Fallback
 from .jobs import Job
 from .keys import Keys
@@ -198,8 +199,14 @@ class Cluster:
     """
 
     def __init__(
-        self, directory: Directory, keys: Keys, http: Http, cluster_key: str | None = None
+        self,
+        directory: Directory,
+        keys: Keys,
+        http: Http,
+        cluster_key: str | None,
+        post_quantum: PostQuantum,
     ) -> None:
+        self._post_quantum = post_quantum
         self._cluster_key = cluster_key
         self._directory = directory
         self._keys = keys
@@ -315,7 +322,15 @@ class Cluster:
 
     def _client(self, node: Node) -> NodeClient:
         return self._clients.get(node) or self._clients.setdefault(
-            node, NodeClient(node, self._keys, self._http, self._cluster_key, self._choice.measured)
+            node,
+            NodeClient(
+                node,
+                self._keys,
+                self._http,
+                self._cluster_key,
+                self._choice.measured,
+                post_quantum=self._post_quantum,
+            ),
         )
 
     def _start_probes(self, members: Sequence[Node]) -> None:
@@ -359,6 +374,8 @@ class Cluster:
         except NotCertified as e:
             # As after a 403, the listed keys may be those of a node that has restarted since.
             return _Failure(node, Refused, str(e), is_forbidden=True, code=NOT_CERTIFIED)
+        except NoChannels as e:
+            return _Failure(node, Refused, str(e), code="unsupported")
         except NoAnswer as e:
             return _Failure(node, Unavailable, str(e), is_permanent=e.is_permanent)
         except TimeUp:

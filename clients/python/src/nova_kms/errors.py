@@ -77,7 +77,7 @@ class Refused(NovaKmsError):
         code: The node's code for the reason, such as ``reserved_path``; ``forbidden`` where every
             node refuses this instance, ``unknown_generation`` if no node has the generation,
             ``not_certified`` if no node belongs to the pinned cluster, and ``unsupported`` if the
-            Capsule runtime or all nodes lack the feature.
+            Capsule runtime or all nodes lack the feature, or a required channel.
     """
 
     def __init__(self, message: str, code: str = "") -> None:

@@ -1,20 +1,19 @@
-"""One request to one node: its proof and its envelope, and the checks of the answer."""
+"""One request to one node: its nonce, its channel, and what the response proves."""
 
 from __future__ import annotations
 
 import contextlib
 import dataclasses
-import hashlib
-import json
+import logging
 import time
-from collections import OrderedDict, deque
-from collections.abc import Callable, Mapping
-from typing import Any
+from collections import deque
+from collections.abc import Callable
 
-from . import eip191
 from .answer import (
     ATTESTATION_REQUIRED,
+    BAD_REQUEST,
     FORBIDDEN,
+    NOT_ALLOWED,
     NOT_FOUND,
     OK,
     REQUEST_ID,
@@ -22,24 +21,52 @@ from .answer import (
     TOO_MANY,
     Answer,
 )
-from .envelope import Envelope
-from .keys import Keys, attestation_of, from_hex
+from .channel import Channel, PostQuantum
+from .forms import Forms, Outgoing
+from .keys import Keys, attestation_of
 from .network_errors import NoAnswer
 from .pin import require_certificate
 from .request import DATA, PROBE_PATH, Node, Request
-from .transport import Http, Response, parse_object
+from .runtime import Slot, Slots
+from .transport import Http, Response
 
 _KEPT_NONCES = 64
 # A node refuses an expired nonce without a seal, which would leave a write in doubt.
 _NONCE_SECONDS = 30.0
 _PROBE = Request("POST", "/kms/derive", {"path": PROBE_PATH, "context": "", "length": 32}, "path")
+# A probe that only has to bring a sealed response, for which an opening is enough.
+_ADMISSION = dataclasses.replace(_PROBE)
 _MAJORITY_PROBE = Request("GET", DATA, {"key": PROBE_PATH, "consistent": "true"}, "key")
 _MAX_TIMED_BYTES = 4000
-_KEPT_ENVELOPES = 100_000
+# After this time, a call that waits for the opening of another call opens its own channel.
+_OPENING_SECONDS = 1.0
+# A front that hides a node's channels once must not keep a busy client in envelopes.
+_FALLBACK_SECONDS = 300.0
+_BLOCKED_CHANNEL = (
+    "a front or a proxy seems to refuse channels; have it pass on every request under /kms/ "
+    "unchanged, or set NOVA_KMS_CLIENT_POST_QUANTUM=off"
+)
 _NO_ENCLAVE = (
     "the key's policy needs an attestation, which only keys in an enclave can give; use "
     "CapsuleKeys, or unset NOVA_KMS_CLIENT_WALLET_KEY_FILE and NOVA_KMS_CLIENT_TEE_KEY_FILE"
 )
+_NO_CHANNELS = (
+    "it offers no post-quantum channel, which this client requires (post_quantum or "
+    "NOVA_KMS_CLIENT_POST_QUANTUM); upgrade the node to 1.11.0 or later, and check that its front "
+    "passes on /nonce and /kms/channel unchanged"
+)
+
+
+class NoChannels(NoAnswer):
+    """The client requires channels, and the node offers none."""
+
+
+class _NotOpened(Exception):
+    """The node refused to open a channel, so the request itself was not sent."""
+
+    def __init__(self, refusal: Answer) -> None:
+        super().__init__()
+        self.refusal = refusal
 
 
 class NodeClient:
@@ -52,20 +79,26 @@ class NodeClient:
         http: Http,
         cluster_key: str | None,
         on_latency: Callable[[Node, float], None],
+        *,
+        post_quantum: PostQuantum,
     ) -> None:
         self._on_latency = on_latency
         self.node = node
         self._cluster_key = cluster_key
         self._is_certified = False
         self._knows_caller = False
-        self._public_key = bytes.fromhex(node.public_key)
+        self._forms = Forms(node, keys)
         self._keys = keys
         self._http = http
         # Each answer brings one for a later request. They end by time: the latest goes first.
         self._nonces: deque[tuple[str, float]] = deque(maxlen=_KEPT_NONCES)
-        # An older node's envelopes don't say which request they answer: none counts twice.
-        self._opened: OrderedDict[bytes, object] = OrderedDict()
-        self._is_older: bool | None = None
+        self._post_quantum = post_quantum
+        # The id with which the node last offered channels; None while envelopes are used.
+        self._node_run: str | None = None
+        self._channel: Channel | None = None
+        self._had_channel = False
+        self._next_fresh_nonce = 0.0
+        self._openings = Slots(1)
 
     async def ask(self, request: Request) -> Answer:
         """Sends a request, and once more with an attestation if the node asks for one.
@@ -73,10 +106,16 @@ class NodeClient:
         Raises:
             NoAnswer: Where none came that can be believed.
         """
+        try:
+            return await self._ask_attested(request)
+        except _NotOpened as e:
+            return e.refusal
+
+    async def _ask_attested(self, request: Request) -> Answer:
         if self._cluster_key is not None and not self._is_certified:
             await require_certificate(self._http, self.node, self._cluster_key)
             # Every node that has certificates also binds its responses.
-            self._is_certified, self._is_older = True, False
+            self._is_certified, self._forms.is_older = True, False
         if not self._knows_caller and request.changes and (refusal := await self._probe()):
             return refusal
         answer = await self._ask(request)
@@ -106,7 +145,7 @@ class NodeClient:
         A node can't seal a refusal for a caller that it does not know, and an unsealed refusal
         does not prove that a write failed. So a write is sent only after a sealed response.
         """
-        answer = await self._ask(_PROBE)
+        answer = await self._ask(_ADMISSION)
         if answer.is_proven:
             return None
         if answer.status in (FORBIDDEN, TOO_MANY) or answer.status >= SERVER_ERROR:
@@ -114,13 +153,86 @@ class NodeClient:
         raise NoAnswer(f"it refused a read with {answer.error()}")
 
     async def _ask(self, request: Request) -> Answer:
-        if nonce := self._kept_nonce():
-            answer = await self._send(request, nonce)
-            if answer.status != FORBIDDEN or answer.code != "unauthorized" or answer.is_proven:
+        """Sends a request. Repeats it once after a restart, and once if its channel has expired."""
+        nonce, has_restarted, has_expired = self._kept_nonce(), False, False
+        while True:
+            try:
+                answer, channel = await self._ask_with(request, nonce or await self._fetch_nonce())
+            except _NotOpened as e:
+                if not (nonce and e.refusal.is_unauthorized):
+                    raise
+                answer, channel = e.refusal, None
+            if channel and answer.is_channel_expired:
+                self._drop(channel)
+                if has_expired:
+                    raise NoAnswer("it says that a new channel has expired; check its clock")
+                nonce, has_expired = self._kept_nonce(), True
+                continue
+            # The node has restarted, perhaps with an older release, or its nonces expire early.
+            if channel and (answer.is_unauthorized or answer.is_unsealed(NOT_ALLOWED)):
+                self._drop(channel)
+            elif not (nonce and answer.is_unauthorized):
                 return answer
-            # The node has restarted, or its nonces expire early.
+            if has_restarted:
+                return answer
             self._nonces.clear()
-        return await self._send(request, await self._fetch_nonce())
+            nonce, has_restarted = None, True
+
+    async def _ask_with(self, request: Request, nonce: str) -> tuple[Answer, Channel | None]:
+        """Sends one attempt in the best form that the node offers, and returns its channel too."""
+        channel = self._usable_channel()
+        if channel is None and self._node_run is not None:
+            with Slot(self._openings) as turn:
+                await turn.take_within_attempt(_OPENING_SECONDS)
+                if (channel := self._usable_channel()) is None:
+                    channel = await self._open_channel(nonce)
+                    if channel and request is _ADMISSION:
+                        return Answer(OK, {}, is_proven=True), channel
+                    nonce = self._kept_nonce() or await self._fetch_nonce()
+                    if channel is None:
+                        self._node_run = None
+        if channel is not None:
+            return await self._send(
+                request, await self._forms.in_channel(request, nonce, channel)
+            ), channel
+        if self._post_quantum == "require":
+            raise NoChannels(_NO_CHANNELS, may_have_acted=False)
+        if self._had_channel:
+            self._had_channel = False
+            logging.getLogger("nova_kms").warning(
+                "Nova KMS: %s no longer offers channels, so calls to it are not post-quantum",
+                self.node,
+            )
+        return await self._send(request, await self._forms.in_envelope(request, nonce)), None
+
+    def _usable_channel(self) -> Channel | None:
+        channel = self._channel
+        is_usable = channel and channel.node_run == self._node_run and not channel.ends_soon
+        return channel if is_usable else None
+
+    def _drop(self, channel: Channel) -> None:
+        # Another call may have replaced it already.
+        if self._channel is channel:
+            self._channel = None
+
+    async def _open_channel(self, nonce: str) -> Channel | None:
+        """Returns a new channel, or None if the node has no route for that."""
+        outgoing, finish = await self._forms.opening(nonce)
+        answer = await self._read(outgoing, await self._transmit(outgoing))
+        if answer.is_unsealed(NOT_FOUND) or answer.is_unsealed(NOT_ALLOWED):
+            self._nonces.clear()
+            return None
+        if answer.status in (FORBIDDEN, TOO_MANY) or answer.status >= SERVER_ERROR:
+            raise _NotOpened(answer)
+        if answer.status != OK:
+            # The caller would take a 400 or a 404 for the final word on its own request.
+            raise NoAnswer(f"it refused a channel with {answer.error()}")
+        try:
+            channel = finish(answer.fields)
+        except ValueError:
+            raise NoAnswer("it opened a channel with an invalid response") from None
+        self._channel, self._node_run, self._had_channel = channel, channel.node_run, True
+        return channel
 
     async def is_older(self) -> bool:
         """Whether the node is one that seals no refusals. Its own envelopes prove that.
@@ -128,9 +240,9 @@ class NodeClient:
         Raises:
             NoAnswer: Where that can't be found out.
         """
-        if self._is_older is None:
+        if self._forms.is_older is None:
             await self.ask(_PROBE)
-        return self._is_older is True
+        return self._forms.is_older is True
 
     async def lacks(self, extensions: frozenset[str]) -> list[str]:
         """Returns those of ``extensions`` that the node's unsigned status does not list.
@@ -150,6 +262,10 @@ class NodeClient:
         )
 
     def _kept_nonce(self) -> str | None:
+        # Only a fresh nonce shows whether the node offers channels by now.
+        is_due = self._post_quantum == "prefer" and time.monotonic() >= self._next_fresh_nonce
+        if self._node_run is None and (is_due or self._post_quantum == "require"):
+            return None
         try:
             nonce, received = self._nonces.pop()
         except IndexError:
@@ -158,145 +274,88 @@ class NodeClient:
 
     async def _fetch_nonce(self) -> str:
         response = await self._http.send("GET", self.node.url + "/nonce")
-        nonce = response.json().get("nonce")
+        nonce, node_run = map(response.json().get, ("nonce", "channels"))
         if response.status != OK or not isinstance(nonce, str) or not nonce.isascii():
             raise NoAnswer(f"it gave no nonce, but {response.status}{response.label}")
+        is_offered = isinstance(node_run, str) and self._post_quantum != "off"
+        self._node_run = node_run if is_offered else None
+        self._next_fresh_nonce = time.monotonic() + _FALLBACK_SECONDS
         return nonce
 
-    async def _send(self, request: Request, nonce: str) -> Answer:
-        now = time.time()
-        proof = f"NovaKMS:AppAuth:{nonce}:{self.node.wallet}:{int(now)}"
-        signature = await self._keys.sign(proof)
-        headers = {
-            "x-app-signature": signature,
-            "x-app-nonce": nonce,
-            "x-app-timestamp": str(int(now)),
-        }
-        route = request.next_route()
-        # A node accepts the body only with these headers, and repeats this in its response.
-        bound = {
-            "method": request.method,
-            "route": route,
-            "request": hashlib.sha256(signature.encode()).hexdigest(),
-        }
-        body = await self._seal(request, bound, now) if request.has_body else None
+    async def _transmit(self, outgoing: Outgoing) -> Response:
+        url = self.node.url + outgoing.route
+        return await self._http.send(outgoing.method, url, outgoing.headers, outgoing.body)
+
+    async def _send(self, request: Request, outgoing: Outgoing) -> Answer:
         request.open_attempt()
         start = time.monotonic()
         try:
-            response = await self._http.send(request.method, self.node.url + route, headers, body)
+            response = await self._transmit(outgoing)
         except NoAnswer as e:
             if not e.may_have_acted:
                 request.settle_attempt()
             raise
         seconds = time.monotonic() - start
-        try:
-            answer = await self._check(request, response, signature, bound)
-        except NoAnswer as e:
-            raise NoAnswer(f"{e}{response.label}", is_permanent=e.is_permanent) from None
-        size = len(response.body) + (len(body["encrypted_data"]) if body else 0)
-        if answer.status == OK and request.is_local and size <= _MAX_TIMED_BYTES:
-            self._on_latency(self.node, seconds)
+        answer = await self._read(outgoing, response)
+        if answer.status == OK:
+            _check_success(request, answer, response)
+            size = len(response.body) + len(outgoing.body or b"")
+            if request.is_local and size <= _MAX_TIMED_BYTES:
+                self._on_latency(self.node, seconds)
         if answer.is_settled:
             request.settle_attempt()
-        if answer.is_proven and answer.status == TOO_MANY:
+        if answer.is_channel_expired or (answer.is_proven and answer.status == TOO_MANY):
             for write in request.writes:
-                write.rate_limited()
+                write.not_executed()
+        return answer
+
+    async def _read(self, outgoing: Outgoing, response: Response) -> Answer:
+        is_signed = outgoing.is_signed is not None and outgoing.is_signed(response)
+        if response.status != OK:
+            answer = await _refusal(outgoing, response, is_signed)
+        elif outgoing.is_signed is not None and not is_signed:
+            raise NoAnswer(f"its answer is not signed by its wallet{response.label}")
+        else:
+            try:
+                fields = await outgoing.open(response.json(), OK)
+            except NoAnswer as e:
+                raise NoAnswer(f"{e}{response.label}", is_permanent=e.is_permanent) from None
+            answer = Answer(OK, fields, is_proven=True, is_signed=is_signed)
+        next_nonce = response.headers.get("x-kms-next-nonce")
+        if (is_signed or answer.is_proven) and next_nonce and next_nonce.isascii():
+            self._nonces.append((next_nonce, time.monotonic()))
         if answer.is_proven or answer.status == FORBIDDEN:
             self._knows_caller = answer.is_proven
         return answer
 
-    async def _check(
-        self, request: Request, response: Response, signature: str, bound: Mapping[str, str]
-    ) -> Answer:
-        is_signed = self._is_signed(response, signature)
-        next_nonce = response.headers.get("x-kms-next-nonce")
-        if is_signed and next_nonce and next_nonce.isascii():
-            self._nonces.append((next_nonce, time.monotonic()))
-        asked = {**bound, "status": response.status}
-        if response.status != OK:
-            return await self._refusal(response, asked, is_signed)
-        if not is_signed:
-            raise NoAnswer("its answer is not signed by its wallet")
-        fields = await self._open(response.json(), asked)
-        if not request.is_echoed_by(fields):
-            raise NoAnswer("its answer belongs to another request")
-        results = fields.get("results") if request.entries else None
-        for result in results if isinstance(results, list) else ():
-            if isinstance(result, dict) and result.get("status") != OK:
-                result[REQUEST_ID] = response.request_id
-        return Answer(OK, fields, is_proven=True, is_signed=True)
 
-    async def _seal(self, request: Request, bound: Mapping[str, str], now: float) -> dict[str, str]:
-        fields = {**request.next_attempt(), "bound": {**bound, "at_ms": int(now * 1000)}}
-        text = json.dumps(fields, ensure_ascii=False)
-        envelope = await self._keys.seal(self._public_key, text)
-        return {
-            "sender_tee_pubkey": envelope.sender.hex(),
-            "nonce": envelope.nonce.hex(),
-            "encrypted_data": envelope.ciphertext.hex(),
-        }
+def _check_success(request: Request, answer: Answer, response: Response) -> None:
+    if not request.is_echoed_by(answer.fields):
+        raise NoAnswer(f"its answer belongs to another request{response.label}")
+    results = answer.fields.get("results") if request.entries else None
+    for result in results if isinstance(results, list) else ():
+        if isinstance(result, dict) and result.get("status") != OK:
+            result[REQUEST_ID] = response.request_id
 
-    def _is_signed(self, response: Response, signature: str) -> bool:
-        text = f"NovaKMS:Response:{signature}:{self.node.wallet}"
-        try:
-            by = eip191.signer(text, response.headers.get("x-kms-response-signature", ""))
-        except ValueError:
-            return False
-        return by == self.node.wallet
 
-    async def _refusal(
-        self, response: Response, asked: Mapping[str, object], is_signed: bool
-    ) -> Answer:
-        fields, is_proven = response.json(), False
-        sealed = fields.get("sealed")
-        if isinstance(sealed, dict):
-            # Where it can't be opened, the plain words are a hint, as they are without it.
-            with contextlib.suppress(NoAnswer):
-                fields, is_proven = await self._open(sealed, asked), True
-        after = response.headers.get("retry-after", "")
-        return Answer(
-            response.status,
-            {**fields, REQUEST_ID: response.request_id},
-            is_proven=is_proven,
-            is_signed=is_signed,
-            retry_after=float(after) if after.isdecimal() else 0,
-        )
-
-    async def _open(
-        self, envelope: Mapping[str, Any], asked: Mapping[str, object]
-    ) -> dict[str, Any]:
-        """What is in ``envelope``, if the node sealed it as the answer to just this request."""
-        try:
-            nonce = from_hex(str(envelope.get("nonce")))
-            ciphertext = from_hex(str(envelope.get("encrypted_data")))
-            # From the registry's key, whatever the envelope says.
-            text = await self._keys.open(Envelope(self._public_key, nonce, ciphertext))
-            fields = parse_object(text)
-        except ValueError:
-            raise NoAnswer("its answer is not sealed with its registered key") from None
-        if "bound" not in fields:
-            self._note_older(nonce, fields, asked)
-            return fields
-        bound = fields["bound"]
-        if not isinstance(bound, dict) or any(bound.get(k) != v for k, v in asked.items()):
-            raise NoAnswer("its answer belongs to another request")
-        self._is_older = False
-        return fields
-
-    def _note_older(
-        self, nonce: bytes, fields: Mapping[str, Any], asked: Mapping[str, object]
-    ) -> None:
-        """Takes an answer that is not bound, as older nodes give it; only those do.
-
-        What this instance sealed itself has no ``app_id``: both directions have the same key.
-        """
-        # One step checks and records the nonce, since other threads may get the same envelope.
-        mark = object()
-        is_new = self._opened.setdefault(nonce, mark) is mark
-        if len(self._opened) > _KEPT_ENVELOPES:
-            self._opened.popitem(last=False)
-        if asked["status"] != OK or "app_id" not in fields or not is_new:
-            raise NoAnswer("its answer belongs to another request")
-        if self._is_older is False:
-            raise NoAnswer("its answer lacks 'bound', which its earlier answers had")
-        self._is_older = True
+async def _refusal(outgoing: Outgoing, response: Response, is_signed: bool) -> Answer:
+    fields, is_proven = response.json(), False
+    sealed = fields.get("sealed")
+    if isinstance(sealed, dict):
+        # Where it can't be opened, the plain words are a hint, as they are without it.
+        with contextlib.suppress(NoAnswer):
+            fields, is_proven = await outgoing.open(sealed, response.status), True
+    elif (
+        outgoing.needs_channels
+        and "code" not in fields
+        and response.status in (BAD_REQUEST, FORBIDDEN, NOT_ALLOWED)
+    ):
+        fields = {"message": _BLOCKED_CHANNEL}
+    after = response.headers.get("retry-after", "")
+    return Answer(
+        response.status,
+        {**fields, REQUEST_ID: response.request_id},
+        is_proven=is_proven,
+        is_signed=is_signed,
+        retry_after=float(after) if after.isdecimal() else 0,
+    )

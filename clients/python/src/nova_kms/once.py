@@ -26,8 +26,8 @@ class Once:
         self._first = (int(time.time() * 1000), time.monotonic())
         return {"id": self.id, "sent_at_ms": self._first[0]}
 
-    def rate_limited(self) -> None:
-        """Records a sealed 429, which proves that the latest attempt had no effect.
+    def not_executed(self) -> None:
+        """Records a sealed 429 or ``channel_expired``: the latest attempt had no effect.
 
         If that was the only attempt, the next one is a first attempt again. A retry would cost
         the busy nodes two more rounds.

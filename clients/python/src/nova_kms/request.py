@@ -75,6 +75,10 @@ class Request:
         query = {**({} if self.has_body else self.fields), "r": secrets.token_hex(_RANDOM_BYTES)}
         return self.path + "?" + urlencode(query, quote_via=quote, safe="")
 
+    def read_route(self) -> str:
+        """Returns the path and query of a read, which a channel carries in the body."""
+        return self.path + "?" + urlencode(self.fields, quote_via=quote, safe="")
+
     @property
     def is_about_a_value(self) -> bool:
         """Whether the answer may be that there is no value."""

@@ -26,6 +26,7 @@ from .turns import Turns
 T = TypeVar("T")
 
 _MAX_WAIT = 86_400.0
+_POLL_SECONDS = 0.1
 
 
 class TimeUp(Exception):
@@ -365,6 +366,14 @@ class Slot:
         with contextlib.suppress(TimeUp):
             self._release = self._release or await self._slots.acquire(seconds)
         return self._release is not None
+
+    async def take_within_attempt(self, seconds: float) -> None:
+        """As :meth:`take`, but an enclosing limit or a closed client raises its error."""
+        call, end = _CALL.get(), time.monotonic() + seconds
+        while (left := end - time.monotonic()) > 0:
+            # Under asyncio, both cancel the task.
+            if await self.take(min(left, call.next_wait(), _POLL_SECONDS) if call else left):
+                return
 
     def free(self) -> None:
         """Lets the next call have the slot."""

@@ -5,9 +5,10 @@ from __future__ import annotations
 import re
 from collections.abc import Callable, Iterable, Mapping
 from pathlib import Path
-from typing import TypeVar
+from typing import TypeVar, cast, get_args
 
 from .capsule import Capsule
+from .channel import PostQuantum, has_ml_kem
 from .cluster import Cluster, Directory
 from .ethereum import prefixed, read_address
 from .fallback import Fallback
@@ -47,8 +48,28 @@ class Settings:
         check_names(self._environment, is_pinned=pin is not None)
         return pin
 
-    def require_no_pin(self) -> None:
-        """Refuses Capsule mode if there is a pin, which that mode can't honour."""
+    def post_quantum(self, given: str | None = None) -> PostQuantum:
+        """Returns whether channels can and must be used. An argument overrides the variable."""
+        if given is None:
+            name, mode = f"{PREFIX}POST_QUANTUM", self._optional("POST_QUANTUM", _mode)
+        else:
+            name, mode = "post_quantum", _mode(given, "post_quantum")
+        if mode == "off" or has_ml_kem():
+            return mode or "prefer"
+        if mode == "require":
+            raise ValueError(
+                f"{name}=require needs ML-KEM, which the installed cryptography lacks; install "
+                "version 48 or newer from a wheel: pip install --upgrade cryptography"
+            )
+        return "off"
+
+    def check_capsule_mode(self) -> None:
+        """Refuses Capsule mode if there is a pin or channels are required, since it has neither."""
+        if self._optional("POST_QUANTUM", _mode) == "require":
+            raise ValueError(
+                f"{PREFIX}POST_QUANTUM=require needs {PREFIX}VIA=nodes or NovaKms.nodes(), because "
+                "the Capsule runtime calls the nodes without a post-quantum channel"
+            )
         if self.pin():
             raise ValueError(
                 f"{PREFIX}CLUSTER_KEY needs {PREFIX}VIA=nodes or NovaKms.nodes(), because in "
@@ -78,7 +99,7 @@ class Settings:
         via = self._required("VIA", str.lower)
         capsule = self._optional("CAPSULE_URL", _url) or CAPSULE_URL
         if via == "capsule":
-            self.require_no_pin()
+            self.check_capsule_mode()
             if self._text("FALLBACK_NODES"):
                 raise ValueError(f"{PREFIX}FALLBACK_NODES needs {PREFIX}VIA=nodes and a pin")
             return Capsule(capsule, trusts_absence=bool(self._optional("TRUSTS_ABSENCE", _boolean)))
@@ -93,7 +114,8 @@ class Settings:
             trusts_public=True,
         )
         keys = self._keys(capsule)
-        return Cluster(self.with_fallback(registry, http, cluster_key), keys, http, cluster_key)
+        directory = self.with_fallback(registry, http, cluster_key)
+        return Cluster(directory, keys, http, cluster_key, self.post_quantum())
 
     def _keys(self, capsule: str) -> Keys:
         if self._text("WALLET_KEY_FILE") or self._text("TEE_KEY_FILE"):
@@ -147,6 +169,13 @@ def _boolean(text: str) -> bool:
     if text.lower() not in ("true", "false"):
         raise ValueError("it must be true or false")
     return text.lower() == "true"
+
+
+def _mode(text: str, name: str = "it") -> PostQuantum:
+    mode = str(text).strip().lower()
+    if mode not in get_args(PostQuantum):
+        raise ValueError(f"{name} must be 'prefer', 'require' or 'off'")
+    return cast("PostQuantum", mode)
 
 
 def _format(text: str) -> int:

@@ -167,7 +167,7 @@ class Http:
         method: str,
         url: str,
         headers: Mapping[str, str] | None = None,
-        body: Mapping[str, Any] | None = None,
+        body: Mapping[str, Any] | bytes | None = None,
     ) -> Response:
         """Sends one request; never follows a redirect.
 
@@ -297,11 +297,14 @@ def _credentials(url: SplitResult) -> tuple[bytes, bytes] | None:
 
 
 def _request(
-    method: str, url: SplitResult, headers: Mapping[str, str], body: Mapping[str, Any] | None
+    method: str,
+    url: SplitResult,
+    headers: Mapping[str, str],
+    body: Mapping[str, Any] | bytes | None,
 ) -> dict[str, Any]:
     host = url.netloc.rpartition("@")[2]
     sent = {"host": host if host.isascii() else host.encode("idna").decode(), **_HEADERS, **headers}
-    content = None if body is None else json.dumps(body, ensure_ascii=False).encode()
+    content = json.dumps(body, ensure_ascii=False).encode() if isinstance(body, Mapping) else body
     if content is not None:
         sent["content-type"] = "application/json"
     if credentials := _credentials(url):

@@ -19,6 +19,7 @@ _KNOWN = tuple(
         "DEADLINE",
         "FALLBACK_NODES",
         "KMS_APP_ID",
+        "POST_QUANTUM",
         "REGISTRY",
         "RPC_URL",
         "TEE_KEY_FILE",
