@@ -20,7 +20,6 @@ from collections.abc import Callable, Iterator
 from pathlib import Path
 from typing import Any
 
-import httpcore
 import pytest
 from cryptography import x509
 from cryptography.hazmat.primitives import hashes, serialization
@@ -30,6 +29,7 @@ from mock_node import MockNode
 from programs import VECTORS
 
 from nova_kms import AppKeys, AsyncNovaKms, Node, NovaKms, Registry, Unavailable, sockets, transport
+from nova_kms.http_library import httpcore
 from nova_kms.jobs import Job
 from nova_kms.network_errors import NoAnswer
 from nova_kms.runtime import Session, within
@@ -298,7 +298,8 @@ def self_signed(file: Path) -> ssl.SSLContext:
     subject = x509.Name.from_rfc4514_string(f"CN={file.stem}")
     span = (datetime.datetime(2020, 1, 1), datetime.datetime(2120, 1, 1))
     names = x509.SubjectAlternativeName(
-        [x509.IPAddress(ipaddress.ip_address("127.0.0.1")), x509.DNSName("kms.invalid")]
+        [x509.IPAddress(ipaddress.ip_address(ip)) for ip in ("127.0.0.1", "::1")]
+        + [x509.DNSName("kms.invalid")]
     )
     builder = x509.CertificateBuilder(subject, subject, key.public_key(), 1, *span)
     pem = serialization.Encoding.PEM
@@ -554,6 +555,55 @@ def test_refusal_of_the_server_is_not_blamed_on_a_proxy(fetch: Any, tmp_path: Pa
         assert fetch("https://kms.invalid", f"http://{address}", tmp_path / "ca.pem") == 403
     with serving(tunnel) as address, pytest.raises(NoAnswer, match=r"^its TLS certificate"):
         fetch("https://kms.invalid", f"http://{address}")
+
+
+@pytest.mark.parametrize(
+    ("scheme", "line"), [("http", b"GET http://[::1]:8443/ "), ("https", b"CONNECT [::1]:8443 ")]
+)
+def test_ipv6_address_keeps_its_brackets_behind_a_proxy(
+    fetch: Any, tmp_path: Path, scheme: str, line: bytes
+) -> None:
+    tls, received = self_signed(tmp_path / "ca.pem"), []
+
+    def answer_as_the_server(connection: socket.socket) -> None:
+        received.append(connection.recv(len(line), socket.MSG_PEEK))
+        respond(connection, 200)
+        if scheme == "https":
+            with tls.wrap_socket(connection, True) as secured:
+                respond(secured, 200)
+
+    with serving(answer_as_the_server) as address:
+        assert fetch(f"{scheme}://[::1]:8443", f"http://{address}", tmp_path / "ca.pem") == 200
+
+    assert received == [line]
+
+
+def test_ipv6_address_is_reached_without_a_proxy(fetch: Any) -> None:
+    try:
+        server = socket.create_server(("::1", 0), family=socket.AF_INET6)
+    except OSError:
+        pytest.skip("this machine has no IPv6")
+
+    def serve() -> None:
+        with server.accept()[0] as connection:
+            respond(connection, 200)
+
+    with server:
+        threading.Thread(target=serve, daemon=True).start()
+        assert fetch(f"http://[::1]:{server.getsockname()[1]}", None) == 200
+
+
+def test_failed_handshake_behind_a_proxy_leaves_no_connection(
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
+    http = transport.Http()
+
+    with serving(lambda connection: respond(connection, 200)) as address:
+        monkeypatch.setattr(transport, "proxy_for", lambda _: f"http://{address}")
+        with pytest.raises(NoAnswer, match="can't connect through the proxy"):
+            Session().run(within(120, http.send("GET", "https://kms.invalid")))
+
+    assert [pool.connections for pool in http._of_process.get().blocking] in ([], [[]])
 
 
 def test_certificate_of_a_proxy_needs_the_ca_file(fetch: Any, tmp_path: Path) -> None:

@@ -16,9 +16,9 @@ from nova_kms import (
     Refused,
     Unavailable,
     eip191,
+    variables,
 )
 from nova_kms.secp256k1 import PrivateKey
-from nova_kms import variables
 
 pytestmark = pytest.mark.both_forms
 

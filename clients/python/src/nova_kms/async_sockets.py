@@ -16,8 +16,7 @@ import weakref
 from collections.abc import Callable, Iterable
 from typing import Any, TypeVar
 
-import httpcore
-
+from .http_library import bare_host, httpcore
 from .network_errors import HandshakeError
 from .runtime import TimeUp, within
 
@@ -52,6 +51,7 @@ class _Stream(httpcore.AsyncNetworkStream):
         server_hostname: str | None = None,
         timeout: float | None = None,
     ) -> httpcore.AsyncNetworkStream:
+        server_hostname = server_hostname and bare_host(server_hostname)
         secured = _TlsStream(self, self._socket, ssl_context, server_hostname)
         try:
             await secured.shake_hands()
@@ -140,7 +140,7 @@ class AsyncSockets(httpcore.AsyncNetworkBackend):
         socket_options: Iterable[httpcore.SOCKET_OPTION] | None = None,
     ) -> httpcore.AsyncNetworkStream:
         try:
-            *others, last = await _addresses(host, port)
+            *others, last = await _addresses(bare_host(host), port)
             for family, address in others:
                 with contextlib.suppress(OSError, TimeUp):
                     return await within(_SECONDS_PER_ADDRESS, self._connect(family, address))

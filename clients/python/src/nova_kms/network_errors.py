@@ -6,7 +6,7 @@ import ssl
 from http import HTTPStatus
 from urllib.parse import SplitResult
 
-import httpcore
+from .http_library import httpcore
 
 _PASSING = (HTTPStatus.REQUEST_TIMEOUT, HTTPStatus.TOO_MANY_REQUESTS)
 _ALLOW = (

@@ -18,9 +18,8 @@ import ssl
 from collections.abc import Callable, Iterable
 from typing import Any
 
-import httpcore
-
 from .background import in_thread
+from .http_library import bare_host, httpcore
 from .network_errors import HandshakeError
 from .runtime import BlockingCall, TimeUp, blocking_call, current_watch
 
@@ -79,7 +78,9 @@ class _Stream(httpcore.NetworkStream):
         server_hostname: str | None = None,
         timeout: float | None = None,
     ) -> httpcore.NetworkStream:
-        return _open(lambda: self._secure(ssl_context, server_hostname))
+        return _open(
+            lambda: self._secure(ssl_context, server_hostname and bare_host(server_hostname))
+        )
 
     def _secure(self, context: ssl.SSLContext, host: str | None) -> httpcore.NetworkStream:
         with contextlib.ExitStack() as on_failure:
@@ -109,7 +110,7 @@ class DeadlineSockets(httpcore.NetworkBackend):
         local_address: str | None = None,
         socket_options: Iterable[httpcore.SOCKET_OPTION] | None = None,
     ) -> httpcore.NetworkStream:
-        return _open(lambda: self._connect(host, port))
+        return _open(lambda: self._connect(bare_host(host), port))
 
     def _connect(self, host: str, port: int) -> httpcore.NetworkStream:
         call, sockets = _call(), httpcore.SyncBackend()

@@ -18,10 +18,10 @@ from typing import Any, NamedTuple
 from urllib.parse import SplitResult, quote, unquote, urlsplit
 
 import certifi
-import httpcore
 
 from .async_sockets import AsyncSockets
 from .errors import request_label
+from .http_library import httpcore, parse_url
 from .network_errors import NoAnswer, check_forwarded, connect_failure, through, tunnel_failure
 from .proxies import proxy_for
 from .runtime import PerLoop, PerProcess, TimeUp, blocking_call, current_watch
@@ -117,7 +117,8 @@ def _usual_trust(extra: str | None = None) -> ssl.SSLContext:
 @functools.cache
 def _proxy_trust(extra: str | None) -> ssl.SSLContext:
     """Trusts the system's authorities too, where a company installs that of its proxy."""
-    trust = httpcore.default_ssl_context()
+    trust = ssl.create_default_context()
+    trust.load_verify_locations(certifi.where())
     if extra:
         trust.load_verify_locations(cadata=extra)
     return trust
@@ -205,18 +206,18 @@ class Http:
                 **self._options(place), network_backend=DeadlineSockets()
             )
             pools.blocking.add(pool)
-        try:
+        with contextlib.ExitStack() as unless_kept:
+            # After a failed handshake behind a proxy, httpcore 1 would keep the connection.
+            unless_kept.callback(pool.close)
+            unless_kept.callback(pools.blocking.discard, pool)
             with pool.stream(**request) as answer:
                 read = bytearray()
                 for chunk in answer.iter_stream():
                     _append(read, chunk)
-                return _response(answer.status, answer.headers, read)
-        finally:
             if len(idle) < _MAX_IDLE_CONNECTIONS:
                 idle.append(pool)
-            else:
-                pools.blocking.discard(pool)
-                pool.close()
+                unless_kept.pop_all()
+        return _response(answer.status, answer.headers, read)
 
     async def _send_async(self, place: str, request: Mapping[str, Any]) -> Response:
         idle = self._of_loop.get().setdefault(place, [])
@@ -311,7 +312,7 @@ def _request(
         sent["authorization"] = "Basic " + base64.b64encode(b":".join(credentials)).decode()
     target = quote((url.path or "/") + ("?" + url.query if url.query else ""), _URL_CHARACTERS)
     address = f"{url.scheme}://{sent['host']}{target}"
-    return {"method": method, "url": address, "headers": sent, "content": content}
+    return {"method": method, "url": parse_url(address), "headers": sent, "content": content}
 
 
 def _append(read: bytearray, chunk: bytes) -> None:
