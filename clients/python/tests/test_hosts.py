@@ -67,7 +67,7 @@ nodes = [node] + [
     for scheme in ("http", "https")
 ]
 choice.Choice.take_early_attempt = lambda *_: 60
-choice.Choice.take_probes = lambda _: nodes[1:]
+choice.Choice.take_sweeps = lambda _: [[other] for other in nodes[1:]]
 """
 FORKS_UNDER_GEVENT = f"""
 from gevent import monkey; monkey.patch_all()
@@ -83,7 +83,7 @@ choice.Choice.probed = lambda *_: print("a probe went on", file=sys.stderr)
 if os.fork() == 0:
     for connection in connections:
         connection.shutdown(socket.SHUT_RDWR)
-    choice.Choice.take_probes = lambda _: []
+    choice.Choice.take_sweeps = lambda _: []
     print(len(kms.derive("p")), flush=True)
     gevent.idle()
     os._exit(0)

@@ -16,6 +16,7 @@ PROBE_SECONDS = 5.0
 """The time limit of a probe."""
 
 _PROBE_INTERVAL = 15.0
+_MAX_PROBE_INTERVAL = 600.0
 _PERIOD = 10.0
 _FRESH = 30.0
 _JOIN_FACTOR, _JOIN_MARGIN = 1.25, 0.010
@@ -34,6 +35,7 @@ class _Standing:
 
     rank: float
     probe_at: float
+    interval: float = _PROBE_INTERVAL
     is_spared: bool = False
     has_failed: bool = False
     failed_at: float = -math.inf
@@ -65,10 +67,16 @@ class Choice:
         self._search_at = -math.inf
         self._switched_at = -math.inf
         self._early_spent_until = -math.inf
+        self._sweep_lock = PerProcess(threading.Lock)
+        # A time rather than a flag, because a fork or a closed loop ends a sweep without notice.
+        self._sweep_ends_at = -math.inf
+        self._latency_at_sweep = math.inf
 
     def order(self, nodes: Sequence[Node], *, is_plain_read: bool = False) -> list[Node]:
         """Returns the nodes in the order in which a call tries them, and forgets all others."""
         with self._lock.get():
+            if self._nodes.keys() != set(nodes):
+                self._reset_intervals()
             known = self._nodes = {
                 node: self._nodes.get(node) or _Standing(random.random(), monotonic())  # noqa: S311
                 for node in nodes
@@ -96,12 +104,13 @@ class Choice:
                 self._is_home_only_slow &= is_overtaken
             elif standing is self._home:
                 self._is_home_only_slow, self._search_at = is_overtaken, now
+                self._reset_intervals()
             if standing is None or standing.has_failed:
                 return
             is_repeated = now - standing.failed_at < _FORGIVEN_AFTER
             standing.rest = min(2 * standing.rest, _MAX_REST) if is_repeated else _PERIOD
             standing.has_failed, standing.failed_at = True, now
-            standing.probe_at = now + standing.rest
+            standing.probe_at, standing.interval = now + standing.rest, _PROBE_INTERVAL
             standing.least = standing.least_before = math.inf
 
     def answered(self, node: Node) -> None:
@@ -124,25 +133,46 @@ class Choice:
             if (standing := self._nodes.get(node)) is None:
                 return
             if has_passed:
+                standing.interval = min(2 * standing.interval, _MAX_PROBE_INTERVAL)
                 if self._home.has_failed:
                     self._current = self._home = standing
+                    self._reset_intervals()
                 standing.has_failed, standing.passed_at = False, monotonic()
             elif standing is not self._home or standing.has_failed:
                 standing.has_failed = True
+                _reset_interval(standing)
             else:
                 # The process may have been suspended, so one probe does not end a node's use.
                 self._add_sample(standing, PROBE_SECONDS)
             self._reconsider()
 
+    def take_sweeps(self) -> list[list[Node]]:
+        """Returns lists of nodes to probe now, each one node after the other.
+
+        There is one list at a time, until :meth:`swept`, unless the node in use has failed.
+        """
+        with self._sweep_lock.get():
+            if self._home.has_failed:
+                return [[node] for node in self.take_probes()]
+            if monotonic() < self._sweep_ends_at or not (due := self.take_probes()):
+                return []
+            self._sweep_ends_at = monotonic() + len(due) * PROBE_SECONDS
+            self._latency_at_sweep = self._current.latency
+            return [due]
+
+    def swept(self) -> None:
+        """Records that the probes of one list have ended."""
+        self._sweep_ends_at = -math.inf
+
     def take_probes(self) -> list[Node]:
-        """Returns the nodes to probe now."""
+        """Returns the nodes whose probe is due, in the order of their ranks."""
         with self._lock.get():
             due, now, current = [], monotonic(), self._current
             margin = _STAY_MARGIN if current.samples >= _MIN_SAMPLES else _FIRST_SAMPLE_MARGIN
             is_searching = self._home.has_failed and now > self._search_at
             if is_searching:
                 self._search_at = now + _PROBE_INTERVAL
-            for node, standing in self._nodes.items():
+            for node, standing in sorted(self._nodes.items(), key=lambda item: item[1].rank):
                 if is_searching and standing is not self._home:
                     standing.probe_at = now + _PROBE_INTERVAL
                     due.append(node)
@@ -152,7 +182,7 @@ class Choice:
                     # The call that is starting may measure it.
                     standing.is_spared = True
                 elif standing.rank <= current.rank or current.latency > margin:
-                    standing.probe_at = now + _PROBE_INTERVAL
+                    standing.probe_at = now + standing.interval
                     due.append(node)
             return due
 
@@ -180,7 +210,16 @@ class Choice:
         node.least = min(node.least, seconds)
         node.samples += 1
         if node.samples >= _MIN_SAMPLES and not node.has_failed:
-            node.probe_at, node.is_spared = now + _PROBE_INTERVAL, False
+            node.probe_at, node.is_spared = now + node.interval, False
+        is_slower = node.latency > _STAY_FACTOR * self._latency_at_sweep + _STAY_MARGIN
+        if node is self._current and is_slower:
+            self._latency_at_sweep = node.latency
+            self._reset_intervals()
+
+    def _reset_intervals(self) -> None:
+        for node in self._nodes.values():
+            if not node.has_failed:
+                _reset_interval(node)
 
     def _reconsider(self) -> None:
         now, current = monotonic(), self._current
@@ -198,3 +237,10 @@ class Choice:
         first = min(near, key=lambda node: node.rank, default=current)
         if first is not current:
             self._current, self._home, self._switched_at = first, first, now
+            self._latency_at_sweep = first.latency
+            self._reset_intervals()
+
+
+def _reset_interval(node: _Standing) -> None:
+    node.interval = _PROBE_INTERVAL
+    node.probe_at = min(node.probe_at, monotonic() + _PROBE_INTERVAL)

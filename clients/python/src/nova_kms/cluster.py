@@ -212,7 +212,8 @@ class Cluster:
         self._keys = keys
         self._http = http
         self._clients: dict[Node, NodeClient] = {}
-        self._choice = Choice(is_ordered=not isinstance(directory, (Registry, Fallback)))
+        self._registry = directory if isinstance(directory, (Registry, Fallback)) else None
+        self._choice = Choice(is_ordered=self._registry is None)
         self._writes = OwnWrites()
         self._probes: list[Job[None]] = []
         self._slots = Slots(MAX_IN_FLIGHT)
@@ -299,6 +300,8 @@ class Cluster:
                 result = await race.outcome(position)
                 if not isinstance(result, _Failure):
                     self._choice.answered(node)
+                    if self._registry:
+                        self._registry.answered(node)
                     if call.is_guarded and position > 0:
                         self._choice.probed(node, has_passed=True)
                     self._writes.forget(call.failed_nodes - {node})
@@ -334,9 +337,16 @@ class Cluster:
         )
 
     def _start_probes(self, members: Sequence[Node]) -> None:
-        for node in self._choice.take_probes():
-            if node in members and (job := Job.start(self._probe(node))):
+        for due in self._choice.take_sweeps():
+            if job := Job.start(self._sweep([node for node in due if node in members])):
                 self._probes = [job, *(other for other in self._probes if not other.is_over)]
+
+    async def _sweep(self, nodes: Sequence[Node]) -> None:
+        try:
+            for node in nodes:
+                await self._probe(node)
+        finally:
+            self._choice.swept()
 
     async def _probe(self, node: Node) -> None:
         client, has_passed = self._client(node), False

@@ -42,6 +42,10 @@ class Fallback:
     async def close(self) -> None:
         await self._registry.close()
 
+    def answered(self, node: Node) -> None:
+        """As :meth:`Registry.answered`."""
+        self._registry.answered(node)
+
     async def nodes(self, deadline: Deadline, *, max_age: float = math.inf) -> Sequence[Node]:
         if not self._registry.has_nodes:
             with Slot(self._searcher) as slot:

@@ -7,8 +7,8 @@ import itertools
 import math
 import os
 import random
-import time
 from collections.abc import Sequence
+from time import monotonic
 from typing import Any, NamedTuple
 
 from .errors import InvalidProof, Unavailable
@@ -25,6 +25,10 @@ HELIOS_URL = "http://127.0.0.1:18545"
 
 _MAX_AGE = 300.0
 _PAUSE = 1.0
+_MAX_DOUBLINGS = 3
+# While calls keep failing: the seconds before each reading, and between two full ones.
+_STREAK_PAUSES = (0.0, 5.0, 10.0, 20.0, 30.0)
+_STREAK_FULL_AGE = 120.0
 _ACTIVE = 0
 _REVOKED = 2
 
@@ -54,6 +58,23 @@ class ClusterState(NamedTuple):
     unreachable: Sequence[str] = ()
 
 
+class _Reading(NamedTuple):
+    """The registry's results. ``wallets`` is None if it is too old to list the active instances."""
+
+    wallets: Sequence[str] | None
+    members: Sequence[Any]
+    versions: Sequence[Any]
+
+    def nodes(self) -> dict[str, Node | None]:
+        """Returns each member's wallet once, with None if the member can't be called."""
+        valid = {version[0] for version in self.versions if version[7] != _REVOKED}
+        nodes: dict[str, Node | None] = {}
+        for instance in (i for i in self.members if i[2] in valid):
+            wallet = instance[6].lower()
+            nodes[wallet] = _node(instance[4], wallet, instance[5]) or nodes.get(wallet)
+        return nodes
+
+
 class _RevertedError(Exception):
     """The contract refused the call, or does not have it."""
 
@@ -66,7 +87,7 @@ def _node(url: str, wallet: str, public_key: bytes) -> Node | None:
 
 
 class Registry:
-    """Finds the nodes on the chain: anew after five minutes, and where none of them answers.
+    """Finds the nodes on the chain: it checks them every five minutes, and if none answers.
 
     It needs the extra ``nova-kms[registry]``.
     """
@@ -100,7 +121,12 @@ class Registry:
         self._provider = Provider(self._http, self._rpc_url)
         self._nodes: Sequence[Node] = ()
         self._read_at = 0.0
-        self._first_reader = Slots(1)
+        self._reading: _Reading | None = None
+        self._fully_read_at = 0.0
+        self._in_use: Node | None = None
+        # How many readings failed calls have caused since a node last answered.
+        self._streak = 0
+        self._reader = Slots(1)
 
     @property
     def has_nodes(self) -> bool:
@@ -111,19 +137,33 @@ class Registry:
         await self._http.close()
 
     async def nodes(self, deadline: Deadline, *, max_age: float = math.inf) -> Sequence[Node]:
-        with Slot(self._first_reader) as slot:
+        with Slot(self._reader) as slot:
             # One call reads the chain for a whole burst.
             if not self._nodes and not await slot.take(deadline.remaining()):
                 raise Unavailable(self._failure(TimeUp()))
+            if max_age == 0:
+                # The caller gives up if the list is the same, so it waits for a running reading.
+                await slot.take(deadline.remaining() / 4)
             return await self._refreshed(deadline, max_age)
 
-    async def refresh(self, seconds: float) -> None:
+    def answered(self, node: Node) -> None:
+        """Records the node that ended a call. This is for the client's own use."""
+        self._in_use, self._streak = node, 0
+
+    async def refresh(self, seconds: float, *, is_full: bool = True) -> None:
         """Reads the nodes once. This is for the client's own use, and raises internal errors."""
-        self._read_at = time.monotonic()
-        found = await within(seconds, self._read())
+        self._read_at = monotonic()
+        await within(seconds, self._refresh(is_full))
+
+    async def _refresh(self, is_full: bool) -> None:
+        if not is_full and await self._is_unchanged():
+            return
+        self._fully_read_at = self._read_at
+        self._reading = await self._read()
+        found = [node for node in self._reading.nodes().values() if node]
         if set(found) != set(self._nodes):
             # Not in the registry's order, or all instances would ask the same node.
-            self._nodes = random.sample(found, len(found))
+            self._nodes, self._streak = random.sample(found, len(found)), 0
 
     async def cluster_state(self, kms_registry: str, deadline: Deadline) -> ClusterState:
         """Reads what a key proof is checked against. Nothing comes from a cache."""
@@ -143,7 +183,7 @@ class Registry:
         except _RevertedError:
             message = f"the proof names {kms_registry}, which is not a KMSRegistry on this chain"
             raise InvalidProof(message) from None
-        members = await self._members()
+        members = (await self._read()).nodes()
         nodes = [node for node in members.values() if node]
         unreachable = [wallet for wallet, node in members.items() if not node]
         return ClusterState(number, secret_hash, nodes, unreachable)
@@ -157,14 +197,23 @@ class Registry:
         return f"the chain at {origin(self._rpc_url)}: {str(error) or late}"
 
     async def _refreshed(self, deadline: Deadline, max_age: float) -> Sequence[Node]:
-        age = time.monotonic() - self._read_at
-        if self._nodes and age < min(max_age, _MAX_AGE):
-            return self._nodes
+        now, is_full = monotonic(), not self._nodes
+        if self._nodes:
+            if now - self._read_at > _STREAK_FULL_AGE:
+                # An app's own Directory may wrap this one, and does not report its successes.
+                self._streak = 0
+            pause = _STREAK_PAUSES[min(self._streak, len(_STREAK_PAUSES) - 1)]
+            if now - self._read_at < min(max(max_age, pause), _MAX_AGE):
+                return self._nodes
+            if max_age < _MAX_AGE:
+                is_full = not self._streak or now - self._fully_read_at >= _STREAK_FULL_AGE
+                self._streak += 1
+        doublings = 0
         while True:
             # A chain that is silent leaves time for the nodes that are known.
             share = deadline.remaining() / (4 if self._nodes else 1)
             try:
-                await self.refresh(share)
+                await self.refresh(share, is_full=is_full)
             except (NoAnswer, TimeUp) as e:
                 why = self._failure(e)
                 if isinstance(e, NoAnswer) and e.is_permanent and not self._nodes:
@@ -173,30 +222,43 @@ class Registry:
                 why = f"the registry has no node of the app {self._app_id}"
             if self._nodes:
                 return self._nodes
-            if deadline.remaining() <= _PAUSE:
+            pause = _PAUSE * 2**doublings * random.uniform(0.5, 1)  # noqa: S311
+            if deadline.remaining() <= pause:
                 raise Unavailable(why)
-            await sleep(_PAUSE)
+            await sleep(pause)
+            doublings = min(doublings + 1, _MAX_DOUBLINGS)
 
-    async def _read(self) -> list[Node]:
-        return [node for node in (await self._members()).values() if node]
-
-    async def _members(self) -> dict[str, Node | None]:
-        """Returns each member's wallet once, with None if the member can't be called."""
+    async def _is_unchanged(self) -> bool:
+        """Compares the list, the versions, and the record of the node in use with the kept ones."""
+        kept = self._reading
+        if kept is None or kept.wallets is None or not kept.members:
+            return False
+        wallet = self._in_use and self._in_use.wallet
+        member = next((m for m in kept.members if m[6].lower() == wallet), kept.members[0])
         try:
-            instances = await self._instances()
+            return bool(
+                await self._call(_GET_ACTIVE_INSTANCES, [self._app_id], "address[]") == kept.wallets
+                and await self._versions(kept.members) == kept.versions
+                # The node may have been registered again, on a version that is revoked.
+                and await self._call(_GET_INSTANCE_BY_WALLET, [int(member[6], 16)], _INSTANCE)
+                == member
+            )
+        except _RevertedError:
+            return False
+
+    async def _read(self) -> _Reading:
+        try:
+            wallets, instances = await self._instances()
             members = [i for i in instances if i[1] == self._app_id and i[7] and i[8] == _ACTIVE]
-            ids = sorted({instance[2] for instance in members})
-            versions = await self._each(_GET_VERSION, [[self._app_id, v] for v in ids], _VERSION)
+            return _Reading(wallets, members, await self._versions(members))
         except _RevertedError:
             raise NoAnswer(f"there is no NovaAppRegistry at {self._address}") from None
-        valid = {version[0] for version in versions if version[7] != _REVOKED}
-        nodes: dict[str, Node | None] = {}
-        for instance in (i for i in members if i[2] in valid):
-            wallet = instance[6].lower()
-            nodes[wallet] = _node(instance[4], wallet, instance[5]) or nodes.get(wallet)
-        return nodes
 
-    async def _instances(self) -> list[Any]:
+    async def _versions(self, members: Sequence[Any]) -> list[Any]:
+        ids = sorted({instance[2] for instance in members})
+        return await self._each(_GET_VERSION, [[self._app_id, v] for v in ids], _VERSION)
+
+    async def _instances(self) -> tuple[Sequence[str] | None, list[Any]]:
         try:
             wallets = await self._call(_GET_ACTIVE_INSTANCES, [self._app_id], "address[]")
         except _RevertedError:
@@ -205,9 +267,9 @@ class Registry:
             versions = [[self._app_id, version] for version in range(1, app[5] + 1)]
             lists = await self._each(_GET_INSTANCES_FOR_VERSION, versions, "uint256[]")
             ids = [[instance] for instance in itertools.chain(*lists)]
-            return await self._each(_GET_INSTANCE, ids, _INSTANCE)
+            return None, await self._each(_GET_INSTANCE, ids, _INSTANCE)
         by_wallet = [[int(wallet, 16)] for wallet in wallets]
-        return await self._each(_GET_INSTANCE_BY_WALLET, by_wallet, _INSTANCE)
+        return wallets, await self._each(_GET_INSTANCE_BY_WALLET, by_wallet, _INSTANCE)
 
     async def _each(self, selector: str, calls: Sequence[Sequence[int]], result: str) -> list[Any]:
         return await gather([functools.partial(self._call, selector, c, result) for c in calls])
