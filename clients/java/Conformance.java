@@ -8,6 +8,7 @@ import io.novakms.client.Nodes;
 import io.novakms.client.NovaKms;
 import io.novakms.client.NovaKmsException;
 import io.novakms.client.Policy;
+import io.novakms.client.PostQuantum;
 import io.novakms.client.Signature;
 import io.novakms.client.ToSign;
 import io.novakms.client.Write;
@@ -52,6 +53,9 @@ public final class Conformance {
         boolean isCapsule = text(ask, "mode").equals("capsule");
         kms = isCapsule ? capsule(ask) : connect(ask, List.of(args).contains("--registry"));
         answer.put("mode", isCapsule ? "capsule" : "direct");
+        if (requiresChannels(ask)) {
+          answer.put("post_quantum", "require");
+        }
       } else {
         // What is left of the time is for the way back.
         Duration deadline = Duration.ofMillis(ask.path("deadline_ms").asLong() * 4 / 5);
@@ -73,9 +77,14 @@ public final class Conformance {
       return NovaKms.configured();
     }
     JsonNode app = ask.path("app");
+    Nodes nodes = isByRegistry ? registered(ask) : listed(ask.path("nodes"));
     return NovaKms.nodes(
-        isByRegistry ? registered(ask) : listed(ask.path("nodes")),
+        requiresChannels(ask) ? nodes.withPostQuantum(PostQuantum.REQUIRE) : nodes,
         InstanceKeys.of(text(app, "walletPrivateKey"), text(app, "teePrivateKeyPkcs8")));
+  }
+
+  private static boolean requiresChannels(JsonNode ask) {
+    return text(ask, "post_quantum").equals("require");
   }
 
   private static NovaKms capsule(JsonNode ask) {

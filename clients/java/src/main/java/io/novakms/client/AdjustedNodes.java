@@ -10,8 +10,15 @@ final class AdjustedNodes extends Nodes {
   private final boolean mayBeOlder;
   private final Optional<String> clusterKey;
   private final List<URI> fallback;
+  private final Optional<PostQuantum> postQuantum;
 
-  AdjustedNodes(Nodes source, boolean mayBeOlder, Optional<String> clusterKey, List<URI> fallback) {
+  AdjustedNodes(
+      Nodes source,
+      boolean mayBeOlder,
+      Optional<String> clusterKey,
+      List<URI> fallback,
+      Optional<PostQuantum> postQuantum) {
+    this.postQuantum = postQuantum;
     this.source = source;
     this.mayBeOlder = mayBeOlder;
     this.clusterKey = clusterKey;
@@ -61,5 +68,10 @@ final class AdjustedNodes extends Nodes {
   @Override
   List<URI> fallback() {
     return fallback;
+  }
+
+  @Override
+  Optional<PostQuantum> postQuantum() {
+    return postQuantum;
   }
 }

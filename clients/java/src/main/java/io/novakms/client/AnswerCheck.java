@@ -81,6 +81,38 @@ final class AnswerCheck {
       return NodeException.proven(
           answer.status(), opened(answer, error.get("sealed")), answer.retryAfter());
     }
+    return unsealed(answer, isSigned);
+  }
+
+  /**
+   * Returns the content of a response in a channel, or throws the refusal that it holds.
+   *
+   * @param digest of the request's body, in hex
+   * @param onGenuine runs if the node sealed the response
+   */
+  JsonNode inChannel(Answer answer, ChannelCipher cipher, String digest, Runnable onGenuine) {
+    boolean isSuccess = answer.status() == 200;
+    JsonNode sealed = isSuccess ? answer.error() : answer.error().get("sealed");
+    if (sealed == null) {
+      throw unsealed(answer, false);
+    }
+    JsonNode content;
+    try {
+      content = Json.object(cipher.open("response:" + answer.status() + ":" + digest, sealed));
+    } catch (IllegalArgumentException e) {
+      throw notBelieved(answer, "the node did not seal it for this request", e);
+    }
+    if (!isBound(answer, content.path("bound"))) {
+      throw notBelieved(answer, "it is the response to another request", null);
+    }
+    onGenuine.run();
+    if (!isSuccess) {
+      throw NodeException.proven(answer.status(), content, answer.retryAfter());
+    }
+    return content;
+  }
+
+  private NodeException unsealed(Answer answer, boolean isSigned) {
     if (UNSEALED.contains(answer.status()) || !node.binds()) {
       return answer.refusal(isSigned);
     }

@@ -38,6 +38,8 @@ final class ClientSettings {
   static final Logger LOG = System.getLogger(NovaKms.class.getName());
 
   private static final String PIN = "cluster-key";
+  private static final String POST_QUANTUM = "post-quantum";
+  private static final Set<String> SAFEGUARDS = Set.of(PREFIX + PIN, PREFIX + POST_QUANTUM);
 
   private final UnaryOperator<String> lookup;
   private final Supplier<Set<String>> otherProperties;
@@ -61,8 +63,8 @@ final class ClientSettings {
   /** Returns a system property, or else its environment variable, or else null. */
   static String ofProcess(String name) {
     return Optional.ofNullable(System.getProperty(name))
-        // A start script with an unset variable must not lift the pin.
-        .filter(text -> !text.isBlank() || !name.equals(PREFIX + PIN))
+        // A start script with an unset variable must not lift a safeguard.
+        .filter(text -> !text.isBlank() || !SAFEGUARDS.contains(name))
         .orElseGet(() -> System.getenv(variable(name)));
   }
 
@@ -108,6 +110,13 @@ final class ClientSettings {
     if (find("fallback-nodes").isPresent()) {
       throw wrong("fallback-nodes", why, null);
     }
+    if (setting(POST_QUANTUM, ClientSettings::mode).equals(Optional.of(PostQuantum.REQUIRE))) {
+      throw wrong(
+          POST_QUANTUM,
+          "is 'require', but the Capsule runtime's KMS routes can't use a post-quantum channel; set"
+              + " NOVA_KMS_CLIENT_VIA=nodes, or use NovaKms.nodes(...)",
+          null);
+    }
     return new CapsuleKms(new CapsuleApi(url), trustsAbsence, deadline, ciphertextFormat());
   }
 
@@ -127,11 +136,39 @@ final class ClientSettings {
               + " NOVA_KMS_CLIENT_CLUSTER_KEY, or call Nodes.pinnedTo";
       throw wrong("fallback-nodes", why, null);
     }
+    nodes = nodes.withPostQuantum(postQuantum(nodes.postQuantum()));
     return new ClusterKms(
         new Cluster(nodes, keys, http),
         deadline.orElse(NovaKms.DEADLINE),
         deadline.isEmpty(),
         ciphertextFormat());
+  }
+
+  /**
+   * Returns the mode of the code, or else that of the settings, as far as the libraries support it.
+   *
+   * @throws IllegalStateException if channels are required, and Bouncy Castle is too old for them
+   */
+  PostQuantum postQuantum(Optional<PostQuantum> inCode) {
+    Optional<PostQuantum> configured = setting(POST_QUANTUM, ClientSettings::mode);
+    PostQuantum mode = inCode.or(() -> configured).orElse(PostQuantum.PREFER);
+    if (mode == PostQuantum.OFF || MlKem.isAvailable()) {
+      return mode;
+    }
+    String why =
+        "post-quantum channels need a newer org.bouncycastle:bcprov-jdk18on; use 1.87 or later";
+    if (mode == PostQuantum.REQUIRE) {
+      throw wrong(POST_QUANTUM, "is 'require', but " + why, null);
+    }
+    LOG.log(Level.WARNING, "Nova KMS: this client uses envelopes, because " + why);
+    return PostQuantum.OFF;
+  }
+
+  private static PostQuantum mode(String text) {
+    return Stream.of(PostQuantum.values())
+        .filter(mode -> mode.name().equalsIgnoreCase(text))
+        .findFirst()
+        .orElseThrow(() -> new IllegalArgumentException("it must be prefer, require or off"));
   }
 
   /** Returns the default format of {@code encrypt}. */

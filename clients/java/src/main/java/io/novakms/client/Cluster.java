@@ -24,6 +24,7 @@ final class Cluster implements Requests {
   private final Nodes nodes;
   private final InstanceKeys keys;
   private final Http http;
+  private final PostQuantum postQuantum;
   private final Function<Deadline, Pauses> retries;
   private final Map<Node, NodeClient> clients = new ConcurrentHashMap<>();
   private final Slots slots = new Slots();
@@ -78,6 +79,7 @@ final class Cluster implements Requests {
     this.writes = new OwnWrites(clock);
     this.retries = retries;
     this.nodes = nodes.fallback().isEmpty() ? nodes : new FallbackNodes(nodes, http, retries);
+    this.postQuantum = nodes.postQuantum().orElse(PostQuantum.PREFER);
     this.keys = keys;
     this.http = http;
     this.background = lifetime.covering(http::inBackground);
@@ -291,6 +293,7 @@ final class Cluster implements Requests {
         http,
         Clock.systemUTC(),
         nodes.clusterKey(),
+        postQuantum,
         time -> choice.measured(node, time));
   }
 }

@@ -3,11 +3,10 @@ package io.novakms.client;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.client.Requests.Request;
+import io.novakms.client.Session.Pass;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
-import java.security.SecureRandom;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.Base64;
@@ -19,9 +18,10 @@ import java.util.stream.StreamSupport;
 
 /**
  * One node, asked once: it proves the instance's wallet, seals what it sends, and believes only
- * what the node signed and sealed for this very request (protocol, sections 4 to 6). The nonce for
- * a request comes with the answer to an earlier one; where there is none, or the node does not take
- * it, {@code GET /nonce} is asked, once.
+ * what the node signed and sealed for this very request (protocol, sections 4 to 6 and 22). It
+ * opens a channel as {@code NOVA_KMS_CLIENT_POST_QUANTUM} says. The nonce for a request comes with
+ * the answer to an earlier one; where there is none, or the node does not take it, {@code GET
+ * /nonce} is asked, once.
  *
  * <p>Apps use {@link NovaKms}, which asks other nodes, too. This is for tools that need to know
  * what a certain node says. Safe for use by many threads.
@@ -33,18 +33,14 @@ public final class NodeClient {
   /** A path that the client derives only to learn about the node. */
   static final String PROBE_PATH = "nova-kms/version";
 
-  private static final int MAX_TIMED_BYTES = 4000;
-  private static final int RANDOM_BYTES = 16;
-  private static final SecureRandom RANDOM = new SecureRandom();
-
   private final Node node;
   private final InstanceKeys keys;
   private final Http http;
   private final Clock clock;
-  private final Nonces nonces = new Nonces();
-  private final AnswerCheck check;
+  private final Exchanges exchanges;
+  private final Session session;
+  private final PostQuantum mode;
   private final Optional<ClusterKeyPin> pin;
-  private final DoubleConsumer onLatency;
 
   /** Until when the node's last response is taken to show that it serves this instance. */
   private volatile Deadline admittedUntil = Deadline.in(Duration.ZERO);
@@ -60,6 +56,7 @@ public final class NodeClient {
         new Http(http),
         clock,
         ClientSettings.ofProcess().pin(Optional.empty()),
+        ClientSettings.ofProcess().postQuantum(Optional.empty()),
         seconds -> {});
   }
 
@@ -69,14 +66,16 @@ public final class NodeClient {
       Http http,
       Clock clock,
       Optional<String> clusterKey,
+      PostQuantum mode,
       DoubleConsumer onLatency) {
-    this.onLatency = onLatency;
+    this.mode = mode;
     this.pin = clusterKey.map(address -> new ClusterKeyPin(node, address, http));
     this.node = node;
     this.keys = keys;
     this.http = http;
     this.clock = clock;
-    this.check = new AnswerCheck(node, keys);
+    this.exchanges = new Exchanges(node, keys, http, clock, onLatency);
+    this.session = new Session(node, exchanges, mode, Session.FALLBACK);
   }
 
   /** Whom it asks. */
@@ -93,21 +92,35 @@ public final class NodeClient {
    * @return what the answer's envelope holds
    * @throws NodeException with the status and the code that the node answered, or with a code of
    *     that class's own
+   * @throws IllegalArgumentException if channels are required, and can't carry this request
    */
   public JsonNode call(String method, String route, Optional<ObjectNode> body, Duration limit) {
-    return call(
-        new Request(method, route, body.map(ObjectNode::deepCopy)), Deadline.in(limit), () -> {});
+    Request request = new Request(method, route, body.map(ObjectNode::deepCopy));
+    if (mode == PostQuantum.REQUIRE && !Channel.carries(request)) {
+      throw new IllegalArgumentException(
+          "a channel carries only a GET of /kms/data, or a request under /kms/ that has a body and"
+              + " no query");
+    }
+    return call(request, Deadline.in(limit), () -> {});
   }
 
   /**
-   * Checks with a read that the node serves this instance, unless it has just done so. A node can't
-   * seal its refusal of an unknown instance, so such a refusal of a write would prove nothing.
+   * Checks with a read or a new channel that the node serves this instance, unless it has just done
+   * so. A node can't seal its refusal of an unknown instance, so such a refusal of a write would
+   * prove nothing.
    *
    * @throws NodeException if it does not
    */
   void requireAdmission(TimeLimit limit) {
-    if (admittedUntil.hasPassed()) {
-      requireResponse(new Request("GET", ADMISSION_ROUTE, Optional.empty()), limit);
+    if (!admittedUntil.hasPassed()) {
+      return;
+    }
+    Pass pass = pass(limit);
+    if (pass.isNew()) {
+      admittedUntil = Deadline.in(Nonces.LIFETIME);
+      session.giveBack(pass);
+    } else {
+      requireResponse(new Request("GET", ADMISSION_ROUTE, Optional.empty()), pass, limit);
     }
   }
 
@@ -117,7 +130,7 @@ public final class NodeClient {
    * @throws NodeException if no genuine response arrives
    */
   boolean serves(TimeLimit limit) {
-    return requireResponse(Operation.derive(PROBE_PATH).newRequest(0), limit) == 200;
+    return requireResponse(Operation.derive(PROBE_PATH).newRequest(0), pass(limit), limit) == 200;
   }
 
   /**
@@ -126,14 +139,15 @@ public final class NodeClient {
    * @throws NodeException if no genuine response arrives
    */
   boolean reachesMajority(TimeLimit limit) {
-    int status = requireResponse(Operation.getConsistent(PROBE_PATH).newRequest(0), limit);
+    int status =
+        requireResponse(Operation.getConsistent(PROBE_PATH).newRequest(0), pass(limit), limit);
     return status == 200 || status == 404;
   }
 
   /** Returns the status of the node's genuine response to a read that precedes a call. */
-  private int requireResponse(Request read, TimeLimit limit) {
+  private int requireResponse(Request read, Pass pass, TimeLimit limit) {
     try {
-      call(read, limit, () -> {});
+      withRenewal(read, pass, limit, () -> {});
       return 200;
     } catch (NodeException e) {
       if (!e.isWordOf(node)) {
@@ -150,9 +164,8 @@ public final class NodeClient {
    * @param onDoubt runs after each failed attempt that the node may have carried out, or still may
    */
   JsonNode call(Request request, TimeLimit deadline, Runnable onDoubt) {
-    pin.ifPresent(pinned -> pinned.require(deadline));
     try {
-      return withNonce(request, deadline, onDoubt);
+      return withRenewal(request, pass(deadline), deadline, onDoubt);
     } catch (NodeException e) {
       if (!e.isProven()
           || !e.code().equals(NodeException.ATTESTATION_REQUIRED)
@@ -162,8 +175,8 @@ public final class NodeClient {
       // A shallow copy, so that both requests share the state of their Once members.
       ObjectNode body = Json.object().setAll(request.body().get());
       body.set("attestation", attestation().orElseThrow(e::withoutEnclave));
-      return withNonce(
-          new Request(request.method(), request.route(), Optional.of(body)), deadline, onDoubt);
+      Request attested = new Request(request.method(), request.route(), Optional.of(body));
+      return withRenewal(attested, pass(deadline), deadline, onDoubt);
     }
   }
 
@@ -182,39 +195,45 @@ public final class NodeClient {
     }
   }
 
-  private JsonNode withNonce(Request request, TimeLimit deadline, Runnable onDoubt) {
-    Optional<String> kept = nonces.take();
-    if (kept.isPresent()) {
-      try {
-        return attempt(request, kept.get(), deadline, onDoubt);
-      } catch (NodeException e) {
-        // A nonce has its time, and a node that restarted knows none of those it gave before.
-        if (e.status() != 403 || !e.code().equals("unauthorized")) {
-          throw e;
-        }
-        nonces.clear();
-      }
-    }
-    String fresh;
-    try {
-      fresh = nonce(deadline);
-    } catch (NodeException e) {
-      throw e.beforeRequest();
-    }
-    return attempt(request, fresh, deadline, onDoubt);
+  private Pass pass(TimeLimit limit) {
+    pin.ifPresent(pinned -> pinned.require(limit));
+    return session.next(limit);
   }
 
-  private JsonNode attempt(Request request, String nonce, TimeLimit deadline, Runnable onDoubt) {
+  /** Sends the request again, once, if the node no longer accepts the nonce or the channel. */
+  private JsonNode withRenewal(Request request, Pass pass, TimeLimit deadline, Runnable onDoubt) {
+    Pass renewed;
+    try {
+      return attempt(request, pass, deadline, onDoubt);
+    } catch (NodeException e) {
+      if (e.isChannelExpired()) {
+        renewed = session.afterExpiry(pass, deadline);
+      } else if (Session.isStale(pass, e)) {
+        renewed = session.fresh(deadline);
+      } else {
+        throw e;
+      }
+    }
+    try {
+      return attempt(request, renewed, deadline, onDoubt);
+    } catch (NodeException e) {
+      throw e.isChannelExpired()
+          ? NodeException.noAnswer("it says that a new channel has expired", e, false)
+          : e;
+    }
+  }
+
+  private JsonNode attempt(Request request, Pass pass, TimeLimit deadline, Runnable onDoubt) {
     Once once = new Once(request);
     once.beforeAttempt(clock.millis());
     try {
-      JsonNode response = send(request, nonce, deadline);
+      JsonNode response = session.send(request, pass, deadline);
       once.afterAttempt();
       admittedUntil = Deadline.in(Nonces.LIFETIME);
       return response;
     } catch (NodeException e) {
-      if (e.isProven() && e.status() == 429) {
-        once.rateLimited();
+      if ((e.isProven() && e.status() == 429) || e.isChannelExpired()) {
+        once.hadNoEffect();
       } else if (e.wasSent()) {
         once.afterAttempt();
       }
@@ -224,16 +243,6 @@ public final class NodeClient {
       admittedUntil = Deadline.in(e.isWordOf(node) ? Nonces.LIFETIME : Duration.ZERO);
       throw e;
     }
-  }
-
-  /**
-   * Makes the route unique to one attempt. The signature is not: a front can hand out a nonce
-   * twice, and signatures are deterministic.
-   */
-  private static String unique(String route) {
-    byte[] random = new byte[RANDOM_BYTES];
-    RANDOM.nextBytes(random);
-    return route + (route.contains("?") ? "&r=" : "?r=") + Hex.encode(random);
   }
 
   /**
@@ -286,90 +295,6 @@ public final class NodeClient {
 
   /** A nonce of {@code GET /nonce}, which {@link #call} fetches for itself. */
   public String nonce(Duration limit) {
-    return nonce(Deadline.in(limit));
-  }
-
-  private String nonce(TimeLimit limit) {
-    URI url = URI.create(node.url() + "/nonce");
-    HttpResponse<byte[]> response = http.send(HttpRequest.newBuilder(url).build(), limit);
-    Answer answer = new Answer(response, "GET", "/nonce", "");
-    if (answer.status() != 200) {
-      throw answer.refusal(false);
-    }
-    try {
-      return Json.text(answer.json(), "nonce");
-    } catch (IllegalArgumentException e) {
-      throw NodeException.notBelieved(200, "the response does not contain a nonce", e);
-    }
-  }
-
-  private JsonNode send(Request plain, String nonce, TimeLimit deadline) {
-    String method = plain.method();
-    String route = unique(plain.route());
-    Optional<ObjectNode> body = plain.body();
-    String timestamp = Long.toString(clock.instant().getEpochSecond());
-    String signature =
-        keys.sign("NovaKMS:AppAuth:" + nonce + ":" + node.wallet() + ":" + timestamp);
-    HttpRequest.Builder request =
-        HttpRequest.newBuilder(URI.create(node.url() + route))
-            .header("Accept", "application/json")
-            .header("x-app-signature", signature)
-            .header("x-app-nonce", nonce)
-            .header("x-app-timestamp", timestamp)
-            .header("x-app-wallet", keys.wallet());
-    if (body.isPresent()) {
-      String sealed = sealed(body.get(), method, route, signature).toString();
-      request
-          .header("Content-Type", "application/json")
-          .method(method, HttpRequest.BodyPublishers.ofString(sealed));
-    } else {
-      request.method(method, HttpRequest.BodyPublishers.noBody());
-    }
-    HttpRequest built = request.build();
-    long start = System.nanoTime();
-    HttpResponse<byte[]> response = http.send(built, deadline);
-    double seconds = (System.nanoTime() - start) / 1e9;
-    Answer answer = new Answer(response, method, route, signature);
-    JsonNode content;
-    try {
-      content = verified(answer);
-    } catch (NodeException e) {
-      throw e.in(answer.requestId());
-    }
-    if (plain.isBatch()) {
-      for (JsonNode result : content.path("results")) {
-        if (result instanceof ObjectNode fields && fields.path("status").asInt() != 200) {
-          fields.put(RequestIds.FIELD, answer.requestId());
-        }
-      }
-    }
-    long size = built.bodyPublisher().orElseThrow().contentLength() + response.body().length;
-    if (size <= MAX_TIMED_BYTES && plain.isLocal()) {
-      onLatency.accept(seconds);
-    }
-    return content;
-  }
-
-  private JsonNode verified(Answer answer) {
-    boolean isSigned = check.isSigned(answer);
-    if (isSigned) {
-      answer.header("X-KMS-Next-Nonce").ifPresent(nonces::keep);
-    }
-    if (answer.status() != 200) {
-      throw check.refusal(answer, isSigned);
-    }
-    return check.open(answer);
-  }
-
-  /** The envelope with {@code body}, which a node accepts only with this attempt, and only soon. */
-  private ObjectNode sealed(ObjectNode body, String method, String route, String signature) {
-    ObjectNode bound = body.deepCopy();
-    bound
-        .putObject("bound")
-        .put("method", method)
-        .put("route", route)
-        .put("request", AnswerCheck.sha256(signature))
-        .put("at_ms", clock.millis());
-    return keys.seal(node.teePubkey(), bound.toString()).json();
+    return exchanges.nonce(Deadline.in(limit)).get("nonce").asText();
   }
 }

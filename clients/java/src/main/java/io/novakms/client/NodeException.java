@@ -96,6 +96,29 @@ public final class NodeException extends RuntimeException {
         200, UNSUPPORTED, why, MissingNode.getInstance(), true, Duration.ZERO, true, null);
   }
 
+  /** Returns the failure of a node without channels, for a client that requires them. */
+  static NodeException withoutChannels() {
+    String why =
+        "it offers no post-quantum channel, which this client requires"
+            + " (NOVA_KMS_CLIENT_POST_QUANTUM); upgrade the node to 1.11.0 or later, and check that"
+            + " its proxy passes POST /kms/channel";
+    return new NodeException(
+        0, UNSUPPORTED, why, MissingNode.getInstance(), false, Duration.ZERO, false, null);
+  }
+
+  /** Returns this failure of a channel, with a remedy if it looks like a proxy's refusal. */
+  NodeException withProxyHint() {
+    if (isProven() || !(status == 405 || (status == 403 && code.equals("no_code")))) {
+      return this;
+    }
+    String why =
+        said
+            + "; a proxy must pass POST /kms/channel and POST /kms/data unchanged, or else set"
+            + " NOVA_KMS_CLIENT_POST_QUANTUM=off";
+    return new NodeException(status, code, why, proof, signed, retryAfter, sent, this)
+        .in(requestId().orElse(""));
+  }
+
   /** As after any 403, the listed keys may be those of a node that has restarted since. */
   static NodeException notCertified(String clusterKey) {
     String why =
@@ -168,6 +191,16 @@ public final class NodeException extends RuntimeException {
   /** The node's words, or why there are none that count. */
   public String said() {
     return said;
+  }
+
+  /** Returns whether the node did not accept the request's proof, nonce or ticket. */
+  boolean isUnauthorized() {
+    return status == 403 && code.equals("unauthorized");
+  }
+
+  /** Returns whether the node proved that it did nothing, because the channel had ended. */
+  boolean isChannelExpired() {
+    return isProven() && status == 403 && code.equals("channel_expired");
   }
 
   /** Whether there was no answer in time. */

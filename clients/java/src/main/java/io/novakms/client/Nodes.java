@@ -39,7 +39,7 @@ public abstract class Nodes {
    * request they are to, and a majority of all nodes has to say that there is no value.
    */
   public Nodes withOlderOnes() {
-    return new AdjustedNodes(this, true, clusterKey(), fallback());
+    return new AdjustedNodes(this, true, clusterKey(), fallback(), postQuantum());
   }
 
   /**
@@ -51,7 +51,8 @@ public abstract class Nodes {
    * @throws IllegalArgumentException if that is not an address
    */
   public Nodes pinnedTo(String clusterKey) {
-    return new AdjustedNodes(this, false, Optional.of(Wallets.checked(clusterKey)), fallback());
+    return new AdjustedNodes(
+        this, false, Optional.of(Wallets.checked(clusterKey)), fallback(), postQuantum());
   }
 
   /**
@@ -64,7 +65,20 @@ public abstract class Nodes {
    */
   public Nodes withFallback(List<URI> urls) {
     List<URI> checked = urls.stream().map(Node::checked).distinct().toList();
-    return new AdjustedNodes(this, false, clusterKey(), checked);
+    return new AdjustedNodes(this, false, clusterKey(), checked, postQuantum());
+  }
+
+  /**
+   * Returns the same nodes, which a client calls in the given way. This takes precedence over
+   * {@code NOVA_KMS_CLIENT_POST_QUANTUM}, whose default is {@link PostQuantum#PREFER}.
+   */
+  public Nodes withPostQuantum(PostQuantum mode) {
+    return new AdjustedNodes(this, false, clusterKey(), fallback(), Optional.of(mode));
+  }
+
+  /** Returns the app's choice, if it has made one. */
+  Optional<PostQuantum> postQuantum() {
+    return Optional.empty();
   }
 
   /** Returns whether the app chose the order of the nodes. */

@@ -36,8 +36,8 @@ public interface NovaKms extends AutoCloseable {
    *
    * @param trustsAbsence whether to believe the runtime that there is no value. It believes that of
    *     any one node, and of whoever answers in a node's place
-   * @throws IllegalStateException if {@code NOVA_KMS_CLIENT_CLUSTER_KEY} is set, because the
-   *     runtime can't honour a pin
+   * @throws IllegalStateException if {@code NOVA_KMS_CLIENT_CLUSTER_KEY} is set, or {@code
+   *     NOVA_KMS_CLIENT_POST_QUANTUM} is {@code require}, because the runtime can honour neither
    */
   static NovaKms capsule(boolean trustsAbsence) {
     return ClientSettings.ofProcess().capsule(CapsuleApi.LOCAL, trustsAbsence, DEADLINE);
@@ -46,7 +46,8 @@ public interface NovaKms extends AutoCloseable {
   /**
    * Speaks to the nodes, over the way out that the environment names ({@code https_proxy}). If
    * {@code nodes} has no pin or no fallback, those of {@code NOVA_KMS_CLIENT_CLUSTER_KEY} and
-   * {@code NOVA_KMS_CLIENT_FALLBACK_NODES} apply.
+   * {@code NOVA_KMS_CLIENT_FALLBACK_NODES} apply, and likewise {@code
+   * NOVA_KMS_CLIENT_POST_QUANTUM}.
    *
    * @param nodes where they are: {@link Nodes#listed} or {@link Nodes#registered}
    * @param keys those of this instance: {@link InstanceKeys#inEnclave} or {@link InstanceKeys#of}

@@ -46,10 +46,11 @@ final class Once {
   }
 
   /**
-   * Records a sealed 429, which proves that this attempt had no effect. If it was the only one, the
-   * next is a first attempt again. A retry would cost the busy nodes two more rounds.
+   * Records a sealed 429 or the end of a channel, which prove that this attempt had no effect. If
+   * it was the only one, the next is a first attempt again. A retry would cost the busy nodes two
+   * more rounds.
    */
-  void rateLimited() {
+  void hadNoEffect() {
     members.stream().filter(once -> !once.has("retry")).forEach(once -> once.remove(SENT_AT));
   }
 

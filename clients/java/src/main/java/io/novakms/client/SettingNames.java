@@ -26,6 +26,7 @@ final class SettingNames {
               "fallback-nodes",
               "kms-app-id",
               "older-nodes",
+              "post-quantum",
               "registry",
               "rpc-url",
               "tee-key-file",

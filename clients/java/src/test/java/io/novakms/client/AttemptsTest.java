@@ -23,9 +23,12 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.Parameter;
 
 /** What the client sends when it repeats a call, queues one, or meets an older node. */
+@BothForms
 class AttemptsTest {
   private static final byte[] ONE = {1};
 
@@ -40,6 +43,13 @@ class AttemptsTest {
               FewRounds::new,
               () -> 0),
           Duration.ofMinutes(2));
+
+  @Parameter private boolean hasChannels;
+
+  @BeforeEach
+  void chooseForm() {
+    node.channels.areOffered = hasChannels;
+  }
 
   @AfterEach
   void close() {

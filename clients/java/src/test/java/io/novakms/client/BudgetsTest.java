@@ -11,9 +11,12 @@ import java.net.http.HttpClient;
 import java.time.Duration;
 import java.util.Optional;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.Parameter;
 
 /** Budgets beside older nodes, and in the fake. {@code Web3jIT} has them on a real node. */
+@BothForms
 class BudgetsTest {
   static final Policy POLICY =
       Policy.parse(
@@ -37,6 +40,14 @@ class BudgetsTest {
               FewRounds::new,
               () -> 0),
           Duration.ofMinutes(2));
+
+  @Parameter private boolean hasChannels;
+
+  @BeforeEach
+  void chooseForm() {
+    node.channels.areOffered = hasChannels;
+    other.channels.areOffered = hasChannels;
+  }
 
   @Test
   void spentBudgetAsksNoOtherNode() {

@@ -23,11 +23,14 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.Parameter;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Three nodes, some of which lie, fail or know nothing, and what an app is told. */
+@BothForms
 class ClusterKmsTest {
   private static final byte[] BYTES = "some bytes".getBytes(StandardCharsets.UTF_8);
   private static final String BASE64 = Base64.getEncoder().encodeToString(BYTES);
@@ -42,6 +45,13 @@ class ClusterKmsTest {
     Nodes all = Nodes.listed(nodes.stream().map(FakeNode::node).toList());
     Http http = new Http(HttpClient.newHttpClient());
     return new ClusterKms(new Cluster(all, keys, http, FewRounds::new, () -> 0), NovaKms.DEADLINE);
+  }
+
+  @Parameter private boolean hasChannels;
+
+  @BeforeEach
+  void chooseForm() {
+    nodes.forEach(node -> node.channels.areOffered = hasChannels);
   }
 
   @AfterEach

@@ -9,9 +9,12 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.Parameter;
 
 /** An interrupt ends a call at once, keeps the thread's flag, and sends nothing more. */
+@BothForms
 class InterruptTest {
   private final InstanceKeys keys = TestKeys.random();
   @AutoClose private final FakeNode node = new FakeNode(keys.teePubkey());
@@ -27,6 +30,14 @@ class InterruptTest {
           Duration.ofMinutes(2));
 
   private final CompletableFuture<Void> over = new CompletableFuture<>();
+
+  @Parameter private boolean hasChannels;
+
+  @BeforeEach
+  void chooseForm() {
+    node.channels.areOffered = hasChannels;
+    other.channels.areOffered = hasChannels;
+  }
 
   @AfterEach
   void clearFlag() {

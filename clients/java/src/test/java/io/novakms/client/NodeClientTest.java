@@ -13,11 +13,14 @@ import java.util.concurrent.CountDownLatch;
 import java.util.stream.IntStream;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.Parameter;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What one node's answers are worth. */
+@BothForms
 class NodeClientTest {
   private static final Duration PLENTY = Duration.ofSeconds(30);
 
@@ -25,6 +28,13 @@ class NodeClientTest {
   private final FakeNode node = new FakeNode(keys.teePubkey());
   private NodeClient client =
       new NodeClient(node.node(), keys, HttpClient.newHttpClient(), Clock.systemUTC());
+
+  @Parameter private boolean hasChannels;
+
+  @BeforeEach
+  void chooseForm() {
+    node.channels.areOffered = hasChannels;
+  }
 
   @AfterEach
   void close() {

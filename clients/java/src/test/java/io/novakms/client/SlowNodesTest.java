@@ -16,8 +16,10 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.Parameter;
 
 /** Early attempts, reads of own writes and large transfers, on a clock that the test moves. */
+@BothForms
 class SlowNodesTest {
   private static final byte[] LARGEST = new byte[784_632];
   private static final Duration HOUR = Duration.ofHours(1);
@@ -39,6 +41,13 @@ class SlowNodesTest {
           FewRounds::new,
           () -> now);
   private final NovaKms kms = new ClusterKms(cluster, Duration.ofMinutes(2));
+
+  @Parameter private boolean hasChannels;
+
+  @BeforeEach
+  void chooseForm() {
+    nodes.forEach(node -> node.channels.areOffered = hasChannels);
+  }
 
   @BeforeEach
   void answer() {

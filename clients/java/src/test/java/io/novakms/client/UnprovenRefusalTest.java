@@ -14,12 +14,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Named;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.Parameter;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Only a sealed refusal of every attempt proves that a write or a charge did not happen. */
+@BothForms
 class UnprovenRefusalTest {
   private static final byte[] ONE = {1};
   private static final ToSign HELLO = ToSign.message("hello");
@@ -35,6 +38,13 @@ class UnprovenRefusalTest {
               FewRounds::new,
               () -> 0),
           Duration.ofMinutes(2));
+
+  @Parameter private boolean hasChannels;
+
+  @BeforeEach
+  void chooseForm() {
+    node.channels.areOffered = hasChannels;
+  }
 
   static List<Named<Consumer<NovaKms>>> callsWithEffect() {
     Operation<Signature> payment =

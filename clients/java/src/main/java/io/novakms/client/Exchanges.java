@@ -1,0 +1,220 @@
+package io.novakms.client;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.novakms.client.Requests.Request;
+import java.net.URI;
+import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublishers;
+import java.security.SecureRandom;
+import java.time.Clock;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.DoubleConsumer;
+import java.util.function.Function;
+
+/**
+ * Single HTTP exchanges with one node, in an envelope or in a channel. Each proves the instance's
+ * wallet, and believes only what the node sealed for this very request. Thread-safe.
+ */
+final class Exchanges {
+  private static final int MAX_TIMED_BYTES = 4000;
+  private static final SecureRandom RANDOM = new SecureRandom();
+  private static final String NEXT_NONCE = "X-KMS-Next-Nonce";
+
+  private final Node node;
+  private final InstanceKeys keys;
+  private final Http http;
+  private final Clock clock;
+  private final AnswerCheck check;
+  private final DoubleConsumer onLatency;
+
+  /** For channels, which only nodes that bind their responses have. */
+  private final AnswerCheck strictCheck;
+
+  /** The content of a request's headers that proves the wallet. */
+  private record Proof(String nonce, String timestamp, String signature) {}
+
+  Exchanges(Node node, InstanceKeys keys, Http http, Clock clock, DoubleConsumer onLatency) {
+    this.node = node;
+    this.keys = keys;
+    this.http = http;
+    this.clock = clock;
+    this.onLatency = onLatency;
+    this.check = new AnswerCheck(node, keys);
+    this.strictCheck = new AnswerCheck(new Node(node.url(), node.wallet(), node.teePubkey()), keys);
+  }
+
+  /** Returns the response of {@code GET /nonce}, which has a {@code nonce}. Nothing proves it. */
+  JsonNode nonce(TimeLimit limit) {
+    HttpRequest request = HttpRequest.newBuilder(URI.create(node.url() + "/nonce")).build();
+    Answer answer = new Answer(http.send(request, limit), "GET", "/nonce", "");
+    if (answer.status() != 200) {
+      throw answer.refusal(false);
+    }
+    JsonNode response = answer.error();
+    if (!response.path("nonce").isTextual()) {
+      throw NodeException.notBelieved(200, "the response does not contain a nonce", null);
+    }
+    return response;
+  }
+
+  /** Sends {@code plain} in an envelope (protocol, sections 4 to 6). */
+  JsonNode inEnvelope(Request plain, String nonce, TimeLimit limit, Consumer<String> nextNonce) {
+    String method = plain.method();
+    // A front can hand out a nonce twice, and signatures are deterministic.
+    String route =
+        plain.route() + (plain.route().contains("?") ? "&r=" : "?r=") + Hex.encode(random());
+    String timestamp = timestamp();
+    String signature =
+        keys.sign("NovaKMS:AppAuth:" + nonce + ":" + node.wallet() + ":" + timestamp);
+    ObjectNode bound = bound(method, route).put("request", AnswerCheck.sha256(signature));
+    Optional<String> body = plain.body().map(fields -> envelope(fields, bound));
+    HttpRequest request = request(method, route, body, new Proof(nonce, timestamp, signature));
+    return send(plain, request, route, limit, answer -> signed(check, answer, nextNonce));
+  }
+
+  /** Sends {@code plain} in a channel (protocol, section 22). */
+  JsonNode inChannel(
+      Request plain, Channel channel, String nonce, TimeLimit limit, Consumer<String> nextNonce) {
+    boolean isRead = plain.method().equals("GET");
+    String method = isRead ? "POST" : plain.method();
+    String path = isRead ? Requests.DATA : plain.route();
+    JsonNode fields =
+        isRead ? Json.object().put("route", plain.route()) : plain.body().orElseThrow();
+    String timestamp = timestamp();
+    String context = String.join(":", "request", method, path, nonce, timestamp);
+    String body = channel.cipher().seal(context, fields.toString(), random()).toString();
+    String digest = AnswerCheck.sha256(body);
+    String route = path + "?digest=" + digest + "&channel=" + channel.ticket();
+    Proof proof = channelProof(nonce, timestamp, method, route);
+    return send(
+        plain,
+        request(method, route, Optional.of(body), proof),
+        route,
+        limit,
+        answer ->
+            strictCheck.inChannel(
+                answer,
+                channel.cipher(),
+                digest,
+                () -> answer.header(NEXT_NONCE).ifPresent(nextNonce)));
+  }
+
+  /** Opens a channel with one request in an envelope. */
+  Channel open(String nonce, TimeLimit limit, Consumer<String> nextNonce) {
+    ChannelOffer offer = new ChannelOffer(RANDOM);
+    String wallet = keys.wallet();
+    HttpRequest request = opening(offer, nonce);
+    if (!wallet.equals(keys.wallet())) {
+      // Signing has shown that the enclave's runtime restarted with other keys.
+      request = opening(offer, nonce);
+    }
+    String query = request.uri().getRawQuery();
+    Answer answer = answer(request, ChannelOffer.ROUTE + "?" + query, limit);
+    try {
+      JsonNode response = signed(strictCheck, answer, nextNonce);
+      byte[] parties =
+          TeeKeys.concat(
+              ChannelOffer.party(keys.wallet(), keys.teePubkey()),
+              ChannelOffer.party(node.wallet(), node.teePubkey()));
+      return offer.accepted(response, parties, query.substring(query.indexOf('=') + 1));
+    } catch (IllegalArgumentException e) {
+      throw NodeException.notBelieved(200, "it opens no channel: " + e.getMessage(), e);
+    } catch (NodeException e) {
+      throw e.in(answer.requestId());
+    }
+  }
+
+  private HttpRequest opening(ChannelOffer offer, String nonce) {
+    String body =
+        envelope(offer.json(), bound("POST", ChannelOffer.ROUTE).put("signer", keys.wallet()));
+    String route = ChannelOffer.ROUTE + "?digest=" + AnswerCheck.sha256(body);
+    return request(
+        "POST", route, Optional.of(body), channelProof(nonce, timestamp(), "POST", route));
+  }
+
+  private Proof channelProof(String nonce, String timestamp, String method, String route) {
+    String text =
+        String.join(":", "NovaKMS:ChannelAuth", nonce, node.wallet(), timestamp, method, route);
+    return new Proof(nonce, timestamp, keys.sign(text));
+  }
+
+  private ObjectNode bound(String method, String route) {
+    return Json.object().put("method", method).put("route", route).put("at_ms", clock.millis());
+  }
+
+  private String envelope(ObjectNode fields, ObjectNode bound) {
+    String plaintext = fields.deepCopy().set("bound", bound).toString();
+    return keys.seal(node.teePubkey(), plaintext).json().toString();
+  }
+
+  private HttpRequest request(String method, String route, Optional<String> body, Proof proof) {
+    HttpRequest.Builder request =
+        HttpRequest.newBuilder(URI.create(node.url() + route))
+            .header("Accept", "application/json")
+            .header("x-app-signature", proof.signature())
+            .header("x-app-nonce", proof.nonce())
+            .header("x-app-timestamp", proof.timestamp())
+            .header("x-app-wallet", keys.wallet());
+    body.ifPresent(present -> request.header("Content-Type", "application/json"));
+    return request
+        .method(method, body.map(BodyPublishers::ofString).orElse(BodyPublishers.noBody()))
+        .build();
+  }
+
+  private Answer answer(HttpRequest request, String route, TimeLimit limit) {
+    String signature = request.headers().firstValue("x-app-signature").orElseThrow();
+    return new Answer(http.send(request, limit), request.method(), route, signature);
+  }
+
+  private JsonNode send(
+      Request plain,
+      HttpRequest request,
+      String route,
+      TimeLimit limit,
+      Function<Answer, JsonNode> verifier) {
+    long start = System.nanoTime();
+    Answer answer = answer(request, route, limit);
+    double seconds = (System.nanoTime() - start) / 1e9;
+    JsonNode content;
+    try {
+      content = verifier.apply(answer);
+    } catch (NodeException e) {
+      throw e.in(answer.requestId());
+    }
+    if (plain.isBatch()) {
+      for (JsonNode result : content.path("results")) {
+        if (result instanceof ObjectNode fields && fields.path("status").asInt() != 200) {
+          fields.put(RequestIds.FIELD, answer.requestId());
+        }
+      }
+    }
+    long size = request.bodyPublisher().orElseThrow().contentLength() + answer.http().body().length;
+    if (size <= MAX_TIMED_BYTES && plain.isLocal()) {
+      onLatency.accept(seconds);
+    }
+    return content;
+  }
+
+  private static JsonNode signed(AnswerCheck check, Answer answer, Consumer<String> nextNonce) {
+    boolean isSigned = check.isSigned(answer);
+    if (isSigned) {
+      answer.header(NEXT_NONCE).ifPresent(nextNonce);
+    }
+    if (answer.status() != 200) {
+      throw check.refusal(answer, isSigned);
+    }
+    return check.open(answer);
+  }
+
+  private String timestamp() {
+    return Long.toString(clock.instant().getEpochSecond());
+  }
+
+  private static byte[] random() {
+    byte[] random = new byte[ChannelCipher.SALT_BYTES];
+    RANDOM.nextBytes(random);
+    return random;
+  }
+}
