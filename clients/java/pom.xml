@@ -330,6 +330,13 @@
                       <artifactId>jackson-databind</artifactId>
                       <version>${oldest.jackson.version}</version>
                     </artifactItem>
+                    <artifactItem>
+                      <!-- It has no ML-KEM or ML-DSA. -->
+                      <groupId>org.bouncycastle</groupId>
+                      <artifactId>bcprov-jdk18on</artifactId>
+                      <version>1.78.1</version>
+                      <outputDirectory>${project.build.directory}/old-bouncy-castle</outputDirectory>
+                    </artifactItem>
                   </artifactItems>
                 </configuration>
               </execution>

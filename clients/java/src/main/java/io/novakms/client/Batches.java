@@ -170,8 +170,8 @@ final class Batches {
         succeed(Optional.empty());
         return true;
       }
-      if (status == 400 && !single.extensions().isEmpty()) {
-        // The node may be too old for the policy. A single request finds out, and tries the others.
+      if (refusal.isUnknownAlgorithm() || (status == 400 && !single.extensions().isEmpty())) {
+        // The node may be too old for it. A single request finds out, and tries the others.
         return false;
       }
       Optional<NovaKmsException> failure = Failures.finalRefusal("the node", refusal);

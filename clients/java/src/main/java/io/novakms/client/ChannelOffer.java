@@ -46,7 +46,7 @@ final class ChannelOffer {
     byte[] ciphertext = Base64.getDecoder().decode(Json.text(response, "kem_ciphertext"));
     String ticket = Json.text(response, "ticket");
     long seconds = Math.min(response.path("expires_in_seconds").asLong(), MAX_SECONDS);
-    if (!ticket.matches("[A-Za-z0-9_-]{1,256}") || seconds <= 0) {
+    if (!ticket.matches("[A-Za-z0-9_-]{1,512}") || seconds <= 0) {
       throw new IllegalArgumentException("the ticket or its lifetime is invalid");
     }
     byte[] key =

@@ -259,11 +259,14 @@ public final class NodeClient {
 
   /**
    * Returns {@code failure}, unless it is a 400 from a node that is too old for the request's
-   * policy. Another node may accept such a request.
+   * policy or algorithm. Another node may accept such a request.
    */
   NodeException explain(NodeException failure, Request request, TimeLimit limit) {
     if (failure.status() != 400 || !failure.isWordOf(node)) {
       return failure;
+    }
+    if (failure.isUnknownAlgorithm()) {
+      return NodeException.lackingAlgorithm();
     }
     Set<String> missing = request.extensions();
     try {

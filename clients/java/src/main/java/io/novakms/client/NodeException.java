@@ -96,6 +96,13 @@ public final class NodeException extends RuntimeException {
         200, UNSUPPORTED, why, MissingNode.getInstance(), true, Duration.ZERO, true, null);
   }
 
+  /** Returns the failure of a node that lacks the request's signing algorithm. */
+  static NodeException lackingAlgorithm() {
+    String why = "the node lacks P-384 and ML-DSA; upgrade it to 1.11.0 or later";
+    return new NodeException(
+        200, UNSUPPORTED, why, MissingNode.getInstance(), true, Duration.ZERO, true, null);
+  }
+
   /** Returns the failure of a node without channels, for a client that requires them. */
   static NodeException withoutChannels() {
     String why =
@@ -191,6 +198,11 @@ public final class NodeException extends RuntimeException {
   /** The node's words, or why there are none that count. */
   public String said() {
     return said;
+  }
+
+  /** Returns whether this is how a node before release 1.11.0 refuses the newer algorithms. */
+  boolean isUnknownAlgorithm() {
+    return status == 400 && said.startsWith("'algorithm'") && said.endsWith(" p256 or ed25519");
   }
 
   /** Returns whether the node did not accept the request's proof, nonce or ticket. */

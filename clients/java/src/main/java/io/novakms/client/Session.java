@@ -21,7 +21,7 @@ final class Session {
   static final Duration FALLBACK = Duration.ofMinutes(5);
 
   /** With any other nonce, a front could choose the route that a channel's proof is valid for. */
-  private static final Pattern NONCE = Pattern.compile("[A-Za-z0-9+/]{22}==");
+  private static final Pattern NONCE = Pattern.compile("[A-Za-z0-9+/=]{1,128}");
 
   private final Node node;
   private final Exchanges exchanges;

@@ -80,7 +80,8 @@ class NodeClientTest {
 
     assertThat(refusal.status()).isEqualTo(403);
     assertThat(refusal.code()).isEqualTo("unauthorized");
-    assertThat(node.requests).containsExactly("GET /nonce", "POST /kms/derive");
+    // The nonce that comes with a new channel is replaced once, like any other kept one.
+    assertThat(node.requests).filteredOn("POST /kms/derive"::equals).hasSize(hasChannels ? 2 : 1);
   }
 
   @Test
@@ -196,7 +197,8 @@ class NodeClientTest {
   }
 
   @Test
-  void requestSaysWhatItIsFor() {
+  void envelopeSaysWhatItIsFor() {
+    node.channels.areOffered = false;
     derive("p");
 
     JsonNode bound = node.bounds.get(0);

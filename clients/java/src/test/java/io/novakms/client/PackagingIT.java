@@ -15,7 +15,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The jar works as a module, and with the oldest supported Jackson. */
+/** The jar works as a module, and with the oldest supported Jackson or an old Bouncy Castle. */
 class PackagingIT {
   private static final String JAR = System.getProperty("kms.client.jar");
   private static final Path TARGET = Path.of("target").toAbsolutePath();
@@ -79,6 +79,37 @@ class PackagingIT {
 
     assertThat(run("java", "-cp", jars, "app/Main.java", BudgetsTest.POLICY.normalForm()))
         .isEqualToIgnoringNewLines("hello[ether]");
+  }
+
+  @Test
+  void oldBouncyCastleUsesEnvelopesAndSaysWhatItLacks() throws Exception {
+    Files.writeString(
+        app.resolve("Old.java"),
+        """
+        import io.novakms.client.*;
+        public class Old {
+          public static void main(String[] args) {
+            NovaKms kms = NovaKms.configured();
+            System.out.println("bytes: " + kms.derive("p").length);
+            new JwtSigner(kms, "k", Algorithm.P384).sign("{}");
+            new JwtSigner(new FakeKms("seed"), "k").sign("{}");
+            System.setProperty("nova-kms.client.post-quantum", "require");
+            for (Runnable step : new Runnable[] {
+                NovaKms::configured, () -> new JwtSigner(kms, "k", Algorithm.ML_DSA_65).sign("{}")}) {
+              try {
+                step.run();
+              } catch (IllegalStateException e) {
+                System.out.println(e.getMessage());
+              }
+            }
+          }
+        }
+        """);
+    String jars =
+        path(JAR, TARGET.resolve("old-bouncy-castle/*"), TARGET.resolve("oldest-jackson/*"));
+
+    assertThat(run("java", "-cp", jars, "Old.java"))
+        .contains("bytes: 32", "is 'require', but", "ML-DSA needs a newer");
   }
 
   private String run(String tool, String... arguments) throws IOException, InterruptedException {

@@ -72,6 +72,22 @@ class RealNodeIT implements StorageContract, SigningContract, GenerationContract
   }
 
   @Test
+  void channelsAndEnvelopesGiveTheSameResults() {
+    NovaKms channel = node.client(Map.of("NOVA_KMS_CLIENT_POST_QUANTUM", "require"));
+    NovaKms envelope = node.client(Map.of("NOVA_KMS_CLIENT_POST_QUANTUM", "off"));
+    byte[] largest = new byte[784_632];
+
+    channel.put("forms/a+b ü", largest);
+
+    assertThat(envelope.get("forms/a+b ü").orElseThrow().bytes()).isEqualTo(largest);
+    assertThat(channel.get("forms/a+b ü").orElseThrow().bytes()).isEqualTo(largest);
+    assertThat(channel.keys("forms/")).isEqualTo(envelope.keys("forms/"));
+    assertThat(channel.derive("p")).isEqualTo(envelope.derive("p"));
+    assertThat(channel.delete("forms/a+b ü")).isTrue();
+    assertThat(envelope.delete("forms/a+b ü")).isFalse();
+  }
+
+  @Test
   void verifierAcceptsOnlyTheLatestGenerationByDefault() {
     KeyProof latest = kms.inGeneration(2).keyProof("k", Algorithm.SECP256K1);
     KeyProof older = kms.inGeneration(1).keyProof("k", Algorithm.SECP256K1);

@@ -72,6 +72,8 @@ class UnprovenRefusalTest {
 
   @Test
   void writeIsInDoubtIfTheEnclavesRuntimeIsAwayWhenTheResponseArrives() {
+    // A response in a channel does not need the runtime.
+    node.channels.areOffered = false;
     InvocationHandler unableToOpen =
         (proxy, method, arguments) -> {
           if (method.getName().equals("open") && node.bodies.size() == 1 && node.errorStatus == 0) {

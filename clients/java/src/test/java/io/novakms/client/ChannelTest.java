@@ -1,0 +1,332 @@
+package io.novakms.client;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.novakms.client.NovaKmsException.Refused;
+import io.novakms.client.NovaKmsException.StorageFull;
+import io.novakms.client.NovaKmsException.Unavailable;
+import io.novakms.client.NovaKmsException.Undecided;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
+import java.net.http.HttpClient;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** When a client opens, replaces and gives up a channel, and what a write then knows. */
+class ChannelTest {
+  private static final byte[] ONE = {1};
+  private static final Duration PLENTY = Duration.ofMinutes(2);
+  private static final Http HTTP = new Http(HttpClient.newHttpClient());
+  private static final InstanceKeys KEYS = TestKeys.random();
+  private static final String SETTING = "nova-kms.client.post-quantum";
+
+  @AutoClose private final FakeNode node = serving();
+  @AutoClose private final FakeNode other = serving();
+  private final List<String> signed = new CopyOnWriteArrayList<>();
+  private final NovaKms kms = client(PostQuantum.PREFER, node);
+
+  @Test
+  void firstWriteTakesThreeRequestsAndEachLaterCallOne() {
+    kms.put("k", ONE);
+    kms.get("k");
+    kms.delete("k");
+
+    assertThat(node.requests).containsOnlyOnce("GET /nonce");
+    assertThat(node.wire)
+        .map(line -> line.replaceAll("=[^&]*", ""))
+        .containsExactly(
+            "POST /kms/channel?digest",
+            "PUT /kms/data?digest&channel",
+            "POST /kms/data?digest&channel",
+            "DELETE /kms/data?digest&channel");
+    assertThat(signed).hasSize(4).allMatch(text -> text.startsWith("NovaKMS:ChannelAuth:"));
+  }
+
+  @Test
+  void threadsShareOneOpeningAndNeverRepeatABody() {
+    var calls = Stream.generate(() -> Background.call(() -> kms.get("k"))).limit(40).toList();
+
+    assertThat(calls).allSatisfy(call -> assertThat(call.join()).isPresent());
+    assertThat(node.channels.openings).hasValue(1);
+    assertThat(node.wire).hasSize(41).doesNotHaveDuplicates();
+  }
+
+  @Test
+  void waitForAnotherThreadsOpeningEndsWithTheDeadline() throws Exception {
+    CompletableFuture<Void> arrived = new CompletableFuture<>();
+    CompletableFuture<Void> over = new CompletableFuture<>();
+    node.channels.beforeOpening =
+        () -> {
+          arrived.complete(null);
+          over.join();
+        };
+    NodeClient client = nodeClient(PostQuantum.PREFER);
+    var first = Background.call(() -> read(client, PLENTY));
+    try {
+      arrived.get(1, TimeUnit.MINUTES);
+
+      assertThatThrownBy(() -> read(client, Duration.ofMillis(500)))
+          .isInstanceOfSatisfying(NodeException.class, e -> assertThat(e.isLate()).isTrue());
+      assertThat(first).isNotDone();
+    } finally {
+      over.complete(null);
+    }
+  }
+
+  @Test
+  void expiredChannelLeavesNoDoubtAboutAWrite() {
+    kms.get("k");
+    node.channels.expire();
+    node.errorStatus = 507;
+
+    assertThatThrownBy(() -> kms.put("k", ONE)).isInstanceOf(StorageFull.class);
+    assertThat(node.bodies.get(1).get("once").has("retry")).isFalse();
+    assertThat(node.channels.openings).hasValue(2);
+    assertThat(node.requests).containsOnlyOnce("GET /nonce");
+  }
+
+  @Test
+  void expiryBetweenTwoAttemptsKeepsTheDoubtAboutTheFirst() {
+    kms.get("k");
+    node.beforeAnswer =
+        () -> {
+          node.signs = node.bodies.size() != 1;
+          if (node.signs && node.channels.openings.get() == 1) {
+            node.channels.expire();
+            node.errorStatus = 507;
+          }
+        };
+
+    assertThatThrownBy(() -> kms.put("k", ONE, Write.ifAbsent())).isInstanceOf(Undecided.class);
+    JsonNode first = node.bodies.get(1).get("once");
+    assertThat(node.bodies.get(2).get("once"))
+        .isEqualTo(Json.object(first.toString()).put("retry", true));
+  }
+
+  @Test
+  void nodeWhoseChannelsAlwaysExpireIsUnavailableAndPassedOver() {
+    node.channels.expireAtOnce = true;
+
+    assertThatThrownBy(() -> kms.put("k", ONE))
+        .isInstanceOf(Unavailable.class)
+        .hasMessageNotContaining("unknown");
+    assertThat(client(PostQuantum.PREFER, node, other).get("k")).isPresent();
+  }
+
+  @Test
+  void channelIsReplacedBeforeItEndsWithoutAFreshNonce() {
+    node.channels.openedAs = response -> response.put("expires_in_seconds", 1);
+
+    kms.get("k");
+    kms.get("k");
+
+    assertThat(node.channels.openings).hasValue(2);
+    assertThat(node.requests).containsOnlyOnce("GET /nonce");
+  }
+
+  @Test
+  void writeAfterARestartIsARetryInANewChannel() {
+    kms.get("k");
+    node.restart();
+
+    kms.put("k", ONE);
+
+    assertThat(node.channels.openings).hasValue(2);
+    assertThat(node.bodies.get(1).at("/once/retry").asBoolean()).isTrue();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void downgradedNodeGetsEnvelopesWithinOneCall(boolean isRead) {
+    NodeClient client = nodeClient(PostQuantum.PREFER);
+    read(client, PLENTY);
+    node.restart();
+    node.channels.areOffered = false;
+
+    JsonNode response =
+        isRead
+            ? read(client, PLENTY)
+            : client.call("POST", "/kms/derive", Optional.of(Json.object()), PLENTY);
+
+    assertThat(response.at("/bound/route").asText()).contains("r=");
+  }
+
+  @Test
+  void busyClientReturnsToChannelsAfterAFallback() {
+    Exchanges exchanges = new Exchanges(node.node(), KEYS, HTTP, Clock.systemUTC(), time -> {});
+    Session session = new Session(node.node(), exchanges, PostQuantum.PREFER, Duration.ZERO);
+    node.channels.areOffered = false;
+    session.giveBack(session.next(Deadline.in(PLENTY)));
+    node.channels.areOffered = true;
+
+    assertThat(session.next(Deadline.in(PLENTY)).channel()).isPresent();
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {404, 405})
+  void missingRouteAllowsEnvelopesUnlessChannelsAreRequired(int status) {
+    node.channels.openingStatus = status;
+
+    assertThatThrownBy(() -> client(PostQuantum.REQUIRE, node).get("k"))
+        .isInstanceOf(Refused.class);
+    assertThat(signed).noneMatch(text -> text.contains("AppAuth"));
+    assertThat(kms.get("k")).isPresent();
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "400, false",
+    "403, false",
+    "413, false",
+    "502, false",
+    "400, true",
+    "404, true",
+    "429, true"
+  })
+  void otherFailureOfAnOpeningAllowsNoEnvelopeAndRaisesNoDoubt(int status, boolean isSealed) {
+    node.channels.openingStatus = status;
+    node.channels.sealsOpeningErrors = isSealed;
+
+    assertThatThrownBy(() -> kms.put("k", ONE, Write.ifAbsent()))
+        .isInstanceOfAny(Unavailable.class, Refused.class)
+        .hasMessageNotContaining("unknown");
+    assertThat(node.wire).allMatch(line -> line.startsWith("POST /kms/channel"));
+    assertThat(client(PostQuantum.PREFER, node, other).get("k")).isPresent();
+  }
+
+  @Test
+  void proxysRefusalNamesTheWayOut() {
+    node.channels.openingStatus = 403;
+
+    assertThatThrownBy(() -> kms.get("k")).hasMessageContaining("NOVA_KMS_CLIENT_POST_QUANTUM=off");
+    assertThat(client(PostQuantum.OFF, node).get("k")).isPresent();
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "ticket, a&b=c",
+    "kem_ciphertext, AAAA",
+    "kem_ciphertext, *",
+    "expires_in_seconds, 0"
+  })
+  void malformedOpeningIsNotUsed(String field, String value) {
+    node.channels.openedAs = response -> response.put(field, value);
+
+    assertThatThrownBy(() -> kms.get("k")).hasMessageContaining("opens no channel");
+    assertThat(node.bodies).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 1, 2})
+  void nonceThatCouldNameAnotherRouteIsNeverSigned(int honestNonces) {
+    int[] left = {honestNonces};
+    node.nonceAs = nonce -> left[0]-- > 0 ? nonce : nonce + ":GET:/kms/data?x=";
+
+    assertThatThrownBy(() -> List.of(kms.get("k"), kms.get("k")))
+        .hasMessageContaining("nonce is malformed");
+    assertThat(signed).noneMatch(text -> text.contains("x="));
+  }
+
+  @Test
+  void requiringClientSkipsOlderNodesAndSignsNoFormerProof() {
+    node.channels.areOffered = false;
+
+    assertThatThrownBy(() -> client(PostQuantum.REQUIRE, node).put("k", ONE))
+        .isInstanceOf(Refused.class)
+        .hasMessageContainingAll("unsupported", "NOVA_KMS_CLIENT_POST_QUANTUM", "upgrade");
+    assertThat(client(PostQuantum.REQUIRE, node, other).get("k")).isPresent();
+    assertThatIllegalArgumentException()
+        .isThrownBy(
+            () -> nodeClient(PostQuantum.REQUIRE).call("GET", "/kms/x", Optional.empty(), PLENTY));
+    assertThat(node.wire).isEmpty();
+    assertThat(signed).noneMatch(text -> text.contains("AppAuth"));
+  }
+
+  @Test
+  void openingFollowsARuntimeThatHasNewKeys() {
+    InstanceKeys stale =
+        proxy(
+            (self, method, arguments) -> {
+              if (method.getName().equals("sign")) {
+                signed.add("a text");
+              }
+              boolean isStale = method.getName().equals("wallet") && signed.isEmpty();
+              return isStale ? FakeChain.CONTRACT : method.invoke(KEYS, arguments);
+            });
+
+    assertThat(NovaKms.nodes(Nodes.listed(node.node()), stale).get("k")).isPresent();
+    assertThat(node.channels.openings).hasValue(1);
+  }
+
+  @Test
+  void settingAppliesToClientsInCodeUnlessTheyChoose() {
+    node.channels.areOffered = false;
+    ClientSettings settings = new ClientSettings(Map.of(SETTING, " \"Require\"\r")::get);
+    Nodes nodes = Nodes.listed(node.node());
+    Nodes chosen = nodes.withPostQuantum(PostQuantum.PREFER).withOlderOnes();
+
+    assertThatThrownBy(() -> settings.cluster(nodes, KEYS, HTTP).get("k"))
+        .isInstanceOf(Refused.class);
+    assertThat(settings.cluster(chosen, KEYS, HTTP).get("k")).isPresent();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"require, NOVA_KMS_CLIENT_VIA=nodes", "true, 'must be prefer, require or off'"})
+  void capsuleModeRefusesASettingThatItCannotHonour(String value, String remedy) {
+    var settings = Map.of(SETTING, value, "nova-kms.client.via", "capsule");
+
+    assertThatIllegalStateException()
+        .isThrownBy(new ClientSettings(settings::get)::connect)
+        .withMessageContainingAll("NOVA_KMS_CLIENT_POST_QUANTUM", remedy);
+  }
+
+  private static FakeNode serving() {
+    FakeNode node = new FakeNode(KEYS.teePubkey());
+    node.answer = body -> Json.object().put("key", "k").put("value", "").put("updated_at_ms", 1);
+    return node;
+  }
+
+  private NovaKms client(PostQuantum mode, FakeNode... listed) {
+    InstanceKeys recording =
+        proxy(
+            (self, method, arguments) -> {
+              if (method.getName().equals("sign")) {
+                signed.add((String) arguments[0]);
+              }
+              return method.invoke(KEYS, arguments);
+            });
+    Nodes nodes = Nodes.listed(Stream.of(listed).map(FakeNode::node).toList());
+    return new ClusterKms(
+        new Cluster(nodes.withPostQuantum(mode), recording, HTTP, FewRounds::new, () -> 0), PLENTY);
+  }
+
+  private NodeClient nodeClient(PostQuantum mode) {
+    return new NodeClient(
+        node.node(), KEYS, HTTP, Clock.systemUTC(), Optional.empty(), mode, time -> {});
+  }
+
+  private static JsonNode read(NodeClient client, Duration limit) {
+    return client.call("GET", Requests.GET + "k", Optional.empty(), limit);
+  }
+
+  private static InstanceKeys proxy(InvocationHandler handler) {
+    Class<?>[] type = {InstanceKeys.class};
+    return (InstanceKeys) Proxy.newProxyInstance(type[0].getClassLoader(), type, handler);
+  }
+}
