@@ -74,4 +74,9 @@ final class AdjustedNodes extends Nodes {
   Optional<PostQuantum> postQuantum() {
     return postQuantum;
   }
+
+  @Override
+  void answered(Node node) {
+    source.answered(node);
+  }
 }

@@ -167,6 +167,7 @@ final class Cluster implements Requests {
         if (outcome.isPresent()) {
           Node node = order.get(i);
           choice.answered(node);
+          nodes.answered(node);
           if (call.isGuarded && i > 0) {
             choice.probed(node, true);
           }
@@ -259,10 +260,25 @@ final class Cluster implements Requests {
   }
 
   private void startProbes(List<Node> members) {
-    for (Node node : choice.takeProbes()) {
-      if (members.contains(node)) {
-        background.execute(() -> choice.probed(node, passesProbe(node)));
-      }
+    for (Node node : choice.takeSearch()) {
+      background.execute(() -> probe(node, members));
+    }
+    List<Node> sweep = choice.beginSweep();
+    if (!sweep.isEmpty()) {
+      background.execute(
+          () -> {
+            try {
+              sweep.forEach(node -> probe(node, members));
+            } finally {
+              choice.endSweep();
+            }
+          });
+    }
+  }
+
+  private void probe(Node node, List<Node> members) {
+    if (members.contains(node)) {
+      choice.probed(node, passesProbe(node));
     }
   }
 

@@ -48,6 +48,11 @@ final class ContractAnswer {
     return size.intValue();
   }
 
+  /** Returns whether the contract returned the same bytes. */
+  boolean isSameAs(ContractAnswer other) {
+    return Arrays.equals(all, other.all);
+  }
+
   private byte[] bytes(int from, int length) {
     if (from < 0 || length > all.length - from) {
       throw new IllegalArgumentException("the contract's answer is too short");

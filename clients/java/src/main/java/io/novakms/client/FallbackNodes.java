@@ -134,4 +134,9 @@ final class FallbackNodes extends Nodes {
   List<URI> fallback() {
     return registry.fallback();
   }
+
+  @Override
+  void answered(Node node) {
+    registry.answered(node);
+  }
 }

@@ -19,6 +19,7 @@ final class NodeChoice {
   private static final double UNKNOWN = Double.POSITIVE_INFINITY;
   private static final double NEVER = Double.NEGATIVE_INFINITY;
   private static final double PROBE_INTERVAL = 15;
+  private static final double MAX_PROBE_INTERVAL = 600;
   private static final double PERIOD = 10;
   private static final double FRESH = 30;
   private static final double JOIN_FACTOR = 1.25;
@@ -44,11 +45,15 @@ final class NodeChoice {
   private double searchAt = NEVER;
   private double switchedAt = NEVER;
   private double earlySpentUntil = NEVER;
+  private boolean isSweeping;
+  private double sweepAt = NEVER;
+  private double latencyAtSweep = UNKNOWN;
 
   /** What the client knows about one node. */
   private static final class Standing {
     private double rank = ThreadLocalRandom.current().nextDouble();
     private double probeAt;
+    private double interval = PROBE_INTERVAL;
     private boolean isSpared;
     private boolean hasFailed;
     private double failedAt = NEVER;
@@ -77,7 +82,7 @@ final class NodeChoice {
       }
       least = Math.min(least, seconds);
       if (++samples >= MIN_SAMPLES && !hasFailed) {
-        probeAt = now + PROBE_INTERVAL;
+        probeAt = now + interval;
         isSpared = false;
       }
     }
@@ -91,7 +96,9 @@ final class NodeChoice {
 
   /** Returns the nodes in the order in which a call tries them, and forgets all others. */
   synchronized List<Node> order(List<Node> all, boolean isPlainRead) {
-    nodes.keySet().retainAll(all);
+    if (nodes.keySet().retainAll(all) || !nodes.keySet().containsAll(all)) {
+      resetIntervals();
+    }
     for (Node node : all) {
       Standing standing = nodes.computeIfAbsent(node, added -> new Standing(clock.getAsDouble()));
       if (isOrdered) {
@@ -124,6 +131,7 @@ final class NodeChoice {
     } else if (standing == home) {
       isHomeOnlySlow = isOvertaken;
       searchAt = now;
+      resetIntervals();
     }
     if (standing == null || standing.hasFailed) {
       return;
@@ -131,6 +139,7 @@ final class NodeChoice {
     boolean isRepeated = now - standing.failedAt < FORGIVEN_AFTER;
     standing.rest = isRepeated ? Math.min(2 * standing.rest, MAX_REST) : PERIOD;
     standing.hasFailed = true;
+    standing.interval = PROBE_INTERVAL;
     standing.failedAt = now;
     standing.probeAt = now + standing.rest;
     standing.least = UNKNOWN;
@@ -150,7 +159,10 @@ final class NodeChoice {
     Standing standing = nodes.get(node);
     if (standing != null) {
       standing.addSample(seconds, clock.getAsDouble());
-      reconsider();
+      if (standing == current && current.latency() > STAY_FACTOR * latencyAtSweep + STAY_MARGIN) {
+        resetIntervals();
+      }
+      reconsider(FRESH);
     }
   }
 
@@ -167,16 +179,47 @@ final class NodeChoice {
       }
       standing.hasFailed = false;
       standing.passedAt = clock.getAsDouble();
+      standing.interval = Math.min(2 * standing.interval, MAX_PROBE_INTERVAL);
     } else if (standing != home || standing.hasFailed) {
       standing.hasFailed = true;
+      standing.interval = PROBE_INTERVAL;
     } else {
       // The process may have been suspended, so one probe does not end a node's use.
       standing.addSample(PROBE_SECONDS, clock.getAsDouble());
     }
-    reconsider();
+    reconsider(FRESH);
   }
 
-  /** Returns the nodes to probe now. */
+  /** Returns the nodes to probe all at once, because the node in use has failed. */
+  synchronized List<Node> takeSearch() {
+    return home.hasFailed ? takeProbes() : List.of();
+  }
+
+  /**
+   * Returns the nodes to probe one after the other. Unless there are none, the caller must call
+   * {@link #endSweep} afterwards.
+   */
+  synchronized List<Node> beginSweep() {
+    if (isSweeping || home.hasFailed) {
+      return List.of();
+    }
+    List<Node> due = takeProbes();
+    due.sort(Comparator.comparingDouble(node -> nodes.get(node).rank));
+    if (!due.isEmpty()) {
+      isSweeping = true;
+      sweepAt = clock.getAsDouble();
+      latencyAtSweep = current.latency();
+    }
+    return due;
+  }
+
+  /** Chooses among all nodes of the sweep, because an earlier switch would delay a better one. */
+  synchronized void endSweep() {
+    isSweeping = false;
+    reconsider(FRESH + clock.getAsDouble() - sweepAt);
+  }
+
+  /** Returns the nodes whose probes are due. */
   synchronized List<Node> takeProbes() {
     double now = clock.getAsDouble();
     double margin = current.samples >= MIN_SAMPLES ? STAY_MARGIN : FIRST_SAMPLE_MARGIN;
@@ -198,7 +241,7 @@ final class NodeChoice {
         // The call that is starting may measure it.
         standing.isSpared = true;
       } else if (standing.rank <= current.rank || current.latency() > margin) {
-        standing.probeAt = now + PROBE_INTERVAL;
+        standing.probeAt = now + standing.interval;
         due.add(entry.getKey());
       }
     }
@@ -224,15 +267,27 @@ final class NodeChoice {
     return 0;
   }
 
-  private void reconsider() {
+  /** Returns to frequent probes, because something has changed. */
+  private void resetIntervals() {
+    latencyAtSweep = UNKNOWN;
+    for (Standing standing : nodes.values()) {
+      standing.interval = PROBE_INTERVAL;
+      if (!standing.hasFailed) {
+        standing.probeAt = Math.min(standing.probeAt, clock.getAsDouble() + PROBE_INTERVAL);
+      }
+    }
+  }
+
+  /** Switches to a nearer node that has passed a probe within {@code maxAge}. */
+  private void reconsider(double maxAge) {
     double now = clock.getAsDouble();
     // A node's first response includes a handshake and a look-up in the registry.
-    if (current.samples < MIN_SAMPLES || now - switchedAt < PERIOD) {
+    if (isSweeping || current.samples < MIN_SAMPLES || now - switchedAt < PERIOD) {
       return;
     }
     List<Standing> usable =
         nodes.values().stream()
-            .filter(node -> !node.hasFailed && (node == current || now - node.passedAt < FRESH))
+            .filter(node -> !node.hasFailed && (node == current || now - node.passedAt < maxAge))
             .toList();
     double best = usable.stream().mapToDouble(Standing::latency).min().orElse(UNKNOWN);
     double stay = STAY_FACTOR * best + STAY_MARGIN;
@@ -246,6 +301,7 @@ final class NodeChoice {
       current = first;
       home = first;
       switchedAt = now;
+      resetIntervals();
     }
   }
 }

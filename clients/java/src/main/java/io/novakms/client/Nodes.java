@@ -121,4 +121,7 @@ public abstract class Nodes {
 
   /** That none of them gave an answer: there may be others by now. */
   abstract void noneAnswers();
+
+  /** Records that {@code node} has answered a call. */
+  void answered(Node node) {}
 }

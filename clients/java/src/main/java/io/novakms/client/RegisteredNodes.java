@@ -1,10 +1,14 @@
 package io.novakms.client;
 
+import io.novakms.client.RegistrySchedule.Due;
 import java.math.BigInteger;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.DoubleSupplier;
 import java.util.function.Function;
 
 /**
@@ -12,29 +16,39 @@ import java.util.function.Function;
  * being asked.
  */
 final class RegisteredNodes extends Nodes {
-  private static final Duration FRESH = Duration.ofMinutes(5);
-
-  /** How often the registry is asked about the same nodes at most, once it was asked again. */
-  private static final Duration BETWEEN = Duration.ofSeconds(5);
-
   /** Each attempt delays one call. If no node answers, the registry is asked sooner. */
   static final Duration AFTER_FAILURE = Duration.ofMinutes(1);
 
   static final int READ_SHARE = 4;
+
+  private static final long FIRST_PAUSE_MILLIS = 1000;
+  private static final int MAX_DOUBLINGS = 3;
 
   private final Registry registry;
   private final BigInteger appId;
   private final Function<Deadline, Pauses> retries;
   private final ReentrantLock reading = new ReentrantLock();
   private volatile List<Node> known = List.of();
-  private volatile Deadline freshUntil = Deadline.in(Duration.ZERO);
-  private volatile Deadline notBefore = Deadline.in(Duration.ZERO);
+  private final RegistrySchedule schedule;
 
-  /** Whether the registry was asked again because of the present nodes. */
-  private volatile boolean isDoubted;
+  /** Guarded by {@link #reading}. */
+  private Registry.Reading latest;
+
+  /** The node that last answered a call; null if none has. */
+  private volatile Node inUse;
 
   /** The nodes of app {@code appId}; a look that fails is repeated as {@code retries} says. */
   RegisteredNodes(Registry registry, BigInteger appId, Function<Deadline, Pauses> retries) {
+    this(registry, appId, retries, () -> System.nanoTime() / 1e9);
+  }
+
+  /** The same with a monotonic {@code clock} that counts seconds. */
+  RegisteredNodes(
+      Registry registry,
+      BigInteger appId,
+      Function<Deadline, Pauses> retries,
+      DoubleSupplier clock) {
+    this.schedule = new RegistrySchedule(clock);
     this.retries = retries;
     this.registry = registry;
     this.appId = appId;
@@ -42,31 +56,44 @@ final class RegisteredNodes extends Nodes {
 
   @Override
   List<Node> now(Deadline deadline) {
-    if (!freshUntil.hasPassed()) {
-      return known;
+    if (known.isEmpty()) {
+      return first(deadline);
     }
-    if (!known.isEmpty()) {
-      // One caller looks; the others need not wait.
-      if (reading.tryLock()) {
-        try {
-          // A silent provider must leave the call time for the nodes that are known.
-          read(Deadline.in(deadline.left().dividedBy(READ_SHARE)));
-        } catch (NodeException | IllegalArgumentException e) {
-          freshUntil = Deadline.in(AFTER_FAILURE);
-          notBefore = Deadline.in(BETWEEN);
-        } finally {
-          reading.unlock();
-        }
+    // One caller looks; the others need not wait.
+    if (reading.tryLock()) {
+      try {
+        // A silent provider must leave the call time for the nodes that are known.
+        refresh(schedule.take(), Deadline.in(deadline.left().dividedBy(READ_SHARE)));
+      } catch (NodeException | IllegalArgumentException e) {
+        schedule.failed();
+      } finally {
+        reading.unlock();
       }
-      return known;
     }
-    return first(deadline);
+    return known;
+  }
+
+  private void refresh(Due due, Deadline deadline) {
+    if (due == Due.NOTHING) {
+      return;
+    }
+    Node checked = Optional.ofNullable(inUse).flatMap(this::listedAs).orElse(known.get(0));
+    if (due == Due.CHECK && registry.isUnchanged(appId, latest, checked, deadline)) {
+      schedule.read(false, false);
+    } else {
+      read(deadline);
+    }
+  }
+
+  private Optional<Node> listedAs(Node node) {
+    return known.stream().filter(listed -> listed.wallet().equals(node.wallet())).findFirst();
   }
 
   private List<Node> first(Deadline deadline) {
     Pauses pauses = retries.apply(deadline);
-    while (true) {
+    for (int round = 0; ; round++) {
       RuntimeException failure;
+      Duration pause = Duration.ZERO;
       try {
         readUnlessKnown(deadline);
         if (!known.isEmpty()) {
@@ -75,13 +102,21 @@ final class RegisteredNodes extends Nodes {
         failure = new IllegalArgumentException("it lists no node of app " + appId + " that serves");
       } catch (NodeException | IllegalArgumentException e) {
         failure = e;
+        pause = backOff(round, deadline);
       }
       boolean isPermanent = failure instanceof NodeException e && e.isPermanent();
-      if (isPermanent || !pauses.await(Duration.ZERO)) {
+      if (isPermanent || !pauses.await(pause)) {
         throw new NovaKmsException.Unavailable(
             "no node was found in the registry: " + failure.getMessage(), failure);
       }
     }
+  }
+
+  /** Spreads the instances that start together over time, and leaves time for a last attempt. */
+  private static Duration backOff(int round, Deadline deadline) {
+    long longest = FIRST_PAUSE_MILLIS << Math.min(round, MAX_DOUBLINGS);
+    long millis = ThreadLocalRandom.current().nextLong(longest / 2, longest);
+    return Duration.ofMillis(Math.min(millis, deadline.left().toMillis() / 2));
   }
 
   @Override
@@ -110,12 +145,14 @@ final class RegisteredNodes extends Nodes {
   }
 
   private void read(Deadline deadline) {
-    List<Node> found = registry.nodes(appId, deadline);
+    Registry.Reading result = registry.read(appId, deadline);
+    List<Node> found = result.nodes();
     if (!found.isEmpty()) {
-      isDoubted &= found.equals(known);
+      schedule.read(true, !found.equals(known));
+      latest = result;
       known = found;
-      freshUntil = Deadline.in(FRESH);
-      notBefore = Deadline.in(BETWEEN);
+    } else {
+      schedule.failed();
     }
   }
 
@@ -126,9 +163,12 @@ final class RegisteredNodes extends Nodes {
 
   @Override
   void noneAnswers() {
-    if (!isDoubted || notBefore.hasPassed()) {
-      isDoubted = true;
-      freshUntil = Deadline.in(Duration.ZERO);
-    }
+    schedule.noneAnswers();
+  }
+
+  @Override
+  void answered(Node node) {
+    inUse = node;
+    schedule.answered();
   }
 }

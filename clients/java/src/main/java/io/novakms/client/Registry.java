@@ -71,6 +71,21 @@ final class Registry {
   /** The app whose instances are the members, and the address of the registry that lists them. */
   record MemberList(String appRegistry, BigInteger kmsAppId) {}
 
+  /**
+   * The results of one full reading of an app's instances.
+   *
+   * @param wallets the result of {@code getActiveInstances}; empty if the registry lacks it
+   * @param revoked whether each version of the instances is revoked
+   */
+  record Reading(
+      Optional<ContractAnswer> wallets,
+      Map<BigInteger, Boolean> revoked,
+      List<ContractAnswer> members) {
+    List<Node> nodes() {
+      return usable(members);
+    }
+  }
+
   /** Returns the list that this {@code KMSRegistry} names now. Its owner can change that. */
   MemberList namedList(Deadline deadline) {
     return new MemberList(
@@ -78,10 +93,10 @@ final class Registry {
         call("kmsAppId()", deadline).number(0));
   }
 
-  /** Reads the cluster whose {@code KMSRegistry} this contract is. Fails as {@link #nodes} does. */
+  /** Reads the cluster whose {@code KMSRegistry} this contract is. Fails as {@link #read} does. */
   Membership membership(MemberList list, Deadline deadline) {
     List<ContractAnswer> members =
-        new Registry(rpc, list.appRegistry(), http).members(list.kmsAppId(), deadline);
+        new Registry(rpc, list.appRegistry(), http).read(list.kmsAppId(), deadline).members();
     JsonNode chainId = result("eth_chainId", "eth_chainId", List.of(), deadline);
     return new Membership(
         new Fields("eth_chainId", chainId).unsigned(256),
@@ -91,13 +106,37 @@ final class Registry {
   }
 
   /**
-   * The active and verified instances of an app, on versions that are not revoked.
+   * Reads the active and verified instances of an app, on versions that are not revoked.
    *
    * @throws NodeException where the provider does not answer before {@code deadline}
    * @throws IllegalArgumentException where its answer is an error, or not as the contract has it
    */
-  List<Node> nodes(BigInteger appId, Deadline deadline) {
-    return usable(members(appId, deadline));
+  Reading read(BigInteger appId, Deadline deadline) {
+    Optional<ContractAnswer> wallets = activeWallets(appId, deadline);
+    List<ContractAnswer> instances =
+        wallets
+            .map(list -> instances(list, deadline))
+            .orElseGet(() -> instancesByVersion(appId, deadline));
+    Map<BigInteger, Boolean> revoked = new HashMap<>();
+    return new Reading(wallets, revoked, members(appId, instances, revoked, deadline));
+  }
+
+  /**
+   * Returns whether the list, its versions and the record of one member are as in {@code former}.
+   * That takes three calls for any number of members. Fails as {@link #read} does.
+   *
+   * @param inUse the member whose record is read, which may have registered on another version
+   */
+  boolean isUnchanged(BigInteger appId, Reading former, Node inUse, Deadline deadline) {
+    if (former.wallets().isEmpty()
+        || activeWallets(appId, deadline).filter(former.wallets().get()::isSameAs).isEmpty()) {
+      return false;
+    }
+    ContractAnswer instance = instanceOf(new BigInteger(1, Hex.decode(inUse.wallet())), deadline);
+    return former.members().stream().anyMatch(instance::isSameAs)
+        && former.revoked().entrySet().stream()
+            .allMatch(
+                version -> version.getValue() == isRevoked(appId, version.getKey(), deadline));
   }
 
   private static List<Node> usable(List<ContractAnswer> members) {
@@ -108,10 +147,13 @@ final class Registry {
     return String.format("0x%040x", word);
   }
 
-  private List<ContractAnswer> members(BigInteger appId, Deadline deadline) {
+  private List<ContractAnswer> members(
+      BigInteger appId,
+      List<ContractAnswer> instances,
+      Map<BigInteger, Boolean> revoked,
+      Deadline deadline) {
     Map<BigInteger, ContractAnswer> byWallet = new LinkedHashMap<>();
-    Map<BigInteger, Boolean> revoked = new HashMap<>();
-    for (ContractAnswer instance : instances(appId, deadline)) {
+    for (ContractAnswer instance : instances) {
       // id, appId, versionId, operator, instanceUrl, teePubkey, wallet, zkVerified, status, ...
       boolean isMember =
           instance.number(0).signum() != 0
@@ -127,18 +169,24 @@ final class Registry {
     return List.copyOf(byWallet.values());
   }
 
-  private List<ContractAnswer> instances(BigInteger appId, Deadline deadline) {
-    List<ContractAnswer> instances = new ArrayList<>();
-    ContractAnswer wallets;
+  private Optional<ContractAnswer> activeWallets(BigInteger appId, Deadline deadline) {
     try {
-      wallets = call("getActiveInstances(uint256)", deadline, appId).at(0);
+      return Optional.of(call("getActiveInstances(uint256)", deadline, appId).at(0));
     } catch (IllegalArgumentException e) {
-      return instancesByVersion(appId, deadline);
+      return Optional.empty();
     }
+  }
+
+  private List<ContractAnswer> instances(ContractAnswer wallets, Deadline deadline) {
+    List<ContractAnswer> instances = new ArrayList<>();
     for (int i = 1; i <= wallets.size(0); i++) {
-      instances.add(call("getInstanceByWallet(address)", deadline, wallets.number(i)).at(0));
+      instances.add(instanceOf(wallets.number(i), deadline));
     }
     return instances;
+  }
+
+  private ContractAnswer instanceOf(BigInteger wallet, Deadline deadline) {
+    return call("getInstanceByWallet(address)", deadline, wallet).at(0);
   }
 
   /** Older registries don't have the list. */

@@ -13,6 +13,7 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
@@ -36,6 +37,8 @@ final class FakeChain implements AutoCloseable {
 
   /** Changes each response. */
   volatile UnaryOperator<String> tamper = UnaryOperator.identity();
+
+  final AtomicInteger calls = new AtomicInteger();
 
   volatile long chainId = 8453;
 
@@ -155,6 +158,7 @@ final class FakeChain implements AutoCloseable {
   private String respond(HttpExchange exchange) throws IOException {
     JsonNode call =
         Json.object(new String(exchange.getRequestBody().readAllBytes(), StandardCharsets.UTF_8));
+    calls.incrementAndGet();
     JsonNode reply = replies.poll();
     status = reply == null ? 200 : reply.get("status").asInt();
     if (reply != null) {

@@ -44,6 +44,59 @@ class NodeChoiceTest {
     assertThat(choice.order(nodes("bc"), true)).isEqualTo(nodes("bc"));
   }
 
+  @Test
+  void firstSweepFindsTheNearestNodeAndLaterOnesBecomeRare() {
+    List<Node> all = nodes("abcdefghi");
+    double[] latencies = {0.9, 0.5, 0.3, 0.2, 0.1, 0.002, 0.3, 0.3, 0.05};
+    calls(2, all, latencies);
+    assertThat(choice.order(all, false)).startsWith(all.get(5));
+
+    calls(52, all, latencies);
+    int probes = calls(100, all, latencies);
+    assertThat(probes).isBetween(1, 35);
+
+    latencies[5] = 0.5;
+    calls(4, all, latencies);
+    assertThat(choice.order(all, false)).startsWith(all.get(8));
+  }
+
+  @Test
+  void sweepsDoNotOverlapButASearchStartsAtOnce() {
+    choice.order(nodes("abc"), false);
+    choice.measured(nodes("a").get(0), 0.2);
+    now = 1;
+    assertThat(choice.beginSweep()).isEqualTo(nodes("bc"));
+
+    now = 100;
+    assertThat(choice.beginSweep()).isEmpty();
+    assertThat(choice.takeSearch()).isEmpty();
+
+    choice.failed(nodes("a").get(0), false);
+    now = 101;
+    assertThat(choice.takeSearch()).isEqualTo(nodes("bc"));
+  }
+
+  /** Plays calls that are 35 seconds apart, and returns the number of their probes. */
+  private int calls(int count, List<Node> all, double[] latencies) {
+    int probes = 0;
+    for (int call = 0; call < count; call++) {
+      now += 35;
+      List<Node> sweep = choice.beginSweep();
+      Node used = choice.order(all, false).get(0);
+      choice.measured(used, latencies[all.indexOf(used)]);
+      for (Node node : sweep) {
+        choice.measured(node, latencies[all.indexOf(node)]);
+        choice.measured(node, latencies[all.indexOf(node)]);
+        choice.probed(node, true);
+      }
+      if (!sweep.isEmpty()) {
+        choice.endSweep();
+      }
+      probes += sweep.size();
+    }
+    return probes;
+  }
+
   private void play(String verb, List<Node> nodes, int number) {
     double seconds = number / 1000.0;
     switch (verb) {

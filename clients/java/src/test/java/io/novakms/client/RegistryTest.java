@@ -140,7 +140,8 @@ class RegistryTest {
     chain.replies.add(reply);
     Registry registry = new Registry(chain.url(), FakeChain.CONTRACT);
 
-    assertThat(registry.nodes(BigInteger.ONE, Deadline.in(Duration.ofSeconds(30)))).hasSize(3);
+    assertThat(registry.read(BigInteger.ONE, Deadline.in(Duration.ofSeconds(30))).nodes())
+        .hasSize(3);
     assertThat(chain.replies).isEmpty();
   }
 
@@ -149,7 +150,7 @@ class RegistryTest {
     chain.replies.addAll(Collections.nCopies(10, rateLimits().findFirst().orElseThrow()));
     Registry registry = new Registry(chain.url(), FakeChain.CONTRACT);
 
-    assertThatThrownBy(() -> registry.nodes(BigInteger.ONE, Deadline.in(Duration.ofSeconds(3))))
+    assertThatThrownBy(() -> registry.read(BigInteger.ONE, Deadline.in(Duration.ofSeconds(3))))
         .isInstanceOf(NodeException.class)
         .hasMessageContaining("rate limit");
   }

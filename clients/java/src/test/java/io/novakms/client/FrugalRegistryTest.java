@@ -1,0 +1,131 @@
+package io.novakms.client;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.math.BigInteger;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A client makes few calls to its provider, and still notices each change of its nodes. */
+class FrugalRegistryTest {
+  private static final String KEY = TestKeys.random().teePubkey();
+  private static final int ACTIVE = 0;
+  private static final int STOPPED = 1;
+
+  @AutoClose private final FakeChain chain = new FakeChain();
+  private double now;
+  private final Nodes nodes =
+      new RegisteredNodes(
+              new Registry(chain.url(), FakeChain.CONTRACT),
+              BigInteger.ONE,
+              FewRounds::new,
+              () -> now)
+          .withOlderOnes();
+
+  FrugalRegistryTest() throws IOException {}
+
+  @ParameterizedTest
+  @ValueSource(ints = {3, 15})
+  void refreshTakesThreeCallsIfNothingHasChanged(int members) {
+    start(members);
+
+    assertThat(callsAfter(299)).isZero();
+    assertThat(callsAfter(1)).isEqualTo(3);
+  }
+
+  @Test
+  void refreshNoticesAnotherList() {
+    start(3);
+    register(4, ACTIVE);
+
+    callsAfter(300);
+
+    assertThat(list()).hasSize(4);
+  }
+
+  @Test
+  void refreshNoticesAChangedRecordOfTheNodeInUse() {
+    start(3);
+    nodes.answered(list().get(2));
+    register(3, STOPPED);
+
+    callsAfter(300);
+
+    assertThat(list()).hasSize(2);
+  }
+
+  @Test
+  void refreshNoticesARevokedVersion() {
+    start(3);
+    Registry registry = new Registry(chain.url(), FakeChain.CONTRACT);
+    Registry.Reading former = registry.read(BigInteger.ONE, deadline());
+
+    chain.version(2);
+
+    assertThat(registry.isUnchanged(BigInteger.ONE, former, list().get(0), deadline())).isFalse();
+  }
+
+  @Test
+  void failingCallsBackOffAndStillFindAChangedNode() {
+    start(9);
+    List<Integer> readings = new ArrayList<>();
+
+    for (int second = 0; second < 300; second++) {
+      if (second == 10) {
+        register(5, STOPPED);
+      }
+      nodes.noneAnswers();
+      readings.add(callsAfter(1));
+    }
+
+    assertThat(list()).hasSize(8);
+    assertThat(readings).filteredOn(calls -> calls > 0).hasSizeLessThan(20);
+    assertThat(readings).filteredOn(calls -> calls > 3).hasSizeLessThan(5);
+  }
+
+  @Test
+  void answerEndsTheBackOff() {
+    start(9);
+    for (int round = 0; round < 4; round++) {
+      nodes.noneAnswers();
+      callsAfter(20);
+    }
+
+    nodes.answered(list().get(0));
+    nodes.noneAnswers();
+
+    assertThat(callsAfter(0)).isEqualTo(11);
+  }
+
+  private void start(int members) {
+    for (int id = 1; id <= members; id++) {
+      register(id, ACTIVE);
+    }
+    assertThat(list()).hasSize(members);
+  }
+
+  private void register(int id, int status) {
+    chain.instance(id, "0x%040x".formatted(id), KEY, "https://node.example", true, status);
+  }
+
+  private int callsAfter(double seconds) {
+    now += seconds;
+    chain.calls.set(0);
+    list();
+    return chain.calls.get();
+  }
+
+  private List<Node> list() {
+    return nodes.now(deadline());
+  }
+
+  private static Deadline deadline() {
+    return Deadline.in(Duration.ofMinutes(4));
+  }
+}
