@@ -16,10 +16,16 @@ const kindOf = (gate) => (isInGrace(gate) ? 'grace' : gate.open ? (gate.reason ?
 
 const isInGrace = (gate) => typeof gate.grace_left_ms === 'number';
 
+/** The findings under which an open node refuses writes. */
+const REFUSING = ['no_majority', 'writes_blocked', 'disk_stalled'];
+
+const failsWrites = ({ journal, replication, findings = [] }) =>
+  noWrites(journal) !== '' || !replication.majority.available || findings.some(({ code }) => REFUSING.includes(code));
+
 /** Shows the gate of `state`; `lost` where the node does not answer any more. */
 export function renderGate(state, lost) {
   const kind = lost ? 'lost' : kindOf(state.gate);
-  attr(document.body, 'data-gate', kind === 'grace' ? 'doubt' : kind);
+  attr(document.body, 'data-gate', kind === 'grace' || (kind === 'open' && failsWrites(state)) ? 'doubt' : kind);
   text($('gate-word'), WORDS[kind]);
   attr($('gate-bars'), 'href', `#s-bars-${BARS[kind]}`);
   attr($('icon'), 'href', `icon-${lost ? 'unknown' : state.gate.open ? 'open' : 'closed'}.svg`);

@@ -77,7 +77,7 @@ final class NodeFields {
       new Fields<JournalSnapshot>()
           .with("state", WORD.of(JournalSnapshot::state))
           .with("rewrite", WORD.maybe(JournalSnapshot::rewrite))
-          .with("problem", STRING.maybe(now -> now.journal().flatMap(JournalStatus::problem)))
+          .with("problem", STRING.maybe(JournalSnapshot::problem))
           .with("bytes", LONG.maybe(now -> now.journal().map(JournalStatus::bytes)))
           .with("segments", INTEGER.maybe(now -> now.journal().map(JournalStatus::segments)))
           .with("queuedRecords", LONG.maybe(now -> now.journal().map(JournalStatus::queuedRecords)))

@@ -44,7 +44,7 @@ final class LossMessages {
       return LossRemedies.UNFINISHED_SALVAGE;
     }
     if (trust.hasUnreadDamage()) {
-      return missesMembers ? LossRemedies.DAMAGE_AND_ABSENCE : LossRemedies.DAMAGE;
+      return LossRemedies.step(true, missesMembers);
     }
     return step(trust) + REMEDY;
   }

@@ -8,6 +8,7 @@ import java.util.Deque;
 import java.util.LinkedHashSet;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicReference;
 
 /** Times file operations, and knows those that hang, are slow or have failed. Thread-safe. */
 final class DiskMonitor {
@@ -20,9 +21,11 @@ final class DiskMonitor {
   /** An operation has the time limit once for each such amount of data, and at least once. */
   private static final int BYTES_PER_TIME_LIMIT = 1 << 20;
 
+  private static final Duration RECENT = Duration.ofSeconds(5);
+
   private final Ticker ticker;
   private final DiskListener listener;
-  private volatile Optional<String> lastFailure = Optional.empty();
+  private final AtomicReference<Failure> lastFailure = new AtomicReference<>();
 
   // Guarded by the lock of this object. Both are in the order of their start.
   private final Set<Operation> running = new LinkedHashSet<>();
@@ -66,7 +69,8 @@ final class DiskMonitor {
       return result;
     } catch (IOException e) {
       if (kind == DiskOperation.WRITE || kind == DiskOperation.SYNC) {
-        lastFailure = Optional.of(kind.on(file) + " failed: " + DiskFault.reason(e));
+        lastFailure.set(
+            new Failure(kind.on(file) + " failed: " + DiskFault.reason(e), ticker.nanos()));
       }
       throw e;
     } finally {
@@ -116,6 +120,14 @@ final class DiskMonitor {
 
   /** Describes the latest write or sync that has failed. */
   Optional<String> lastFailure() {
-    return lastFailure;
+    return Optional.ofNullable(lastFailure.get()).map(Failure::text);
   }
+
+  /** Forgets the latest failure, unless it is so recent that the journal may not report it yet. */
+  void works() {
+    lastFailure.updateAndGet(
+        last -> last != null && ticker.nanos() - last.at() < RECENT.toNanos() ? last : null);
+  }
+
+  private record Failure(String text, long at) {}
 }

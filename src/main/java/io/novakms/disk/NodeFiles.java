@@ -136,6 +136,7 @@ public final class NodeFiles {
     if (reported.state() != DiskState.WORKING) {
       return new DiskStatus(reported.state(), reported.cause().or(monitor::lastFailure));
     }
+    monitor.works();
     Optional<String> slowness = monitor.slowness();
     return slowness.isPresent() ? new DiskStatus(DiskState.SLOW, slowness) : DiskStatus.WORKING;
   }

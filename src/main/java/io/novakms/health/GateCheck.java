@@ -53,21 +53,12 @@ public class GateCheck implements HealthCheck {
                 response.withData("reason", why.reason().code()).withData("detail", why.detail()));
     if (gate.isDrained()) {
       response.withData(
-          "drain", maintenance.drainProgress().map(GateCheck::drain).orElse("not known yet"));
+          "drain", maintenance.drainProgress().map(DrainResult::progress).orElse("not known yet"));
     }
     return response
         .withData("tick", heartbeat.last().map(GateCheck::tick).orElse("none has ended yet"))
         .withData("peers", peers(observer.cluster()))
         .build();
-  }
-
-  private static String drain(DrainResult drain) {
-    if (!drain.complete()) {
-      return "in progress: " + drain.summary();
-    }
-    return drain.members().isEmpty()
-        ? "complete, but no other node has this node's data"
-        : "complete: " + drain.summary();
   }
 
   private static String tick(TickReport tick) {

@@ -99,6 +99,7 @@ final class DamagedJournals {
 
   private List<String> setAside() throws IOException {
     long atMs = setup.clock().millis();
+    FormerFiles.markDamaged(setup.disk(), atMs);
     List<String> names = new ArrayList<>();
     for (JournalRemains remains : all) {
       for (String name : remains.names()) {

@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -20,7 +21,27 @@ final class FormerFiles {
   private static final System.Logger LOG = LogContext.logger("io.novakms.journal");
   private static final Pattern NAME = Pattern.compile("former-([0-9]+)-journal-.*\\.segment");
 
+  private static final String DAMAGED = "-damaged";
+
   private FormerFiles() {}
+
+  /** Records with an empty file that the segments set aside at {@code atMs} are damaged. */
+  static void markDamaged(Disk disk, long atMs) throws IOException {
+    String name = "former-" + atMs + DAMAGED;
+    if (!disk.list().contains(name)) {
+      disk.create(name, 0).close();
+    }
+  }
+
+  /** Returns how many segments of damaged journals are still set aside. */
+  static int countDamaged(Disk disk) throws IOException {
+    Set<String> names = Set.copyOf(disk.list());
+    return (int)
+        names.stream()
+            .map(NAME::matcher)
+            .filter(name -> name.matches() && names.contains("former-" + name.group(1) + DAMAGED))
+            .count();
+  }
 
   /** Sets one file aside, and returns its new name. The directory must be synced afterwards. */
   static String rename(Disk disk, String name, long atMs) throws IOException {

@@ -1,10 +1,12 @@
 package io.novakms.journal;
 
 import io.novakms.diagnostics.LogContext;
+import io.novakms.disk.Disk;
 import io.novakms.journal.JournalStatus.State;
 import io.novakms.model.KmsException;
 import io.novakms.model.Scheduler;
 import io.novakms.store.DataStore;
+import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.concurrent.Executor;
@@ -30,16 +32,19 @@ final class JournalMaintenance {
   private final IncarnationKeeper incarnations;
   private final Scheduler scheduler;
   private final Executor executor;
+  private final Disk disk;
   private final Consumer<JournalOpening> heal;
   private final Consumer<JournalOpening> vanished;
   private final BooleanSupplier isLost;
   private volatile boolean ended;
+  private volatile int damagedFiles;
   private boolean begun;
 
   // For the one thread that maintains.
   private final HealingPauses pauses = new HealingPauses();
   private Journal last;
   private boolean isReplaced;
+  private boolean isCounted;
   private State reported = State.OPEN;
 
   /**
@@ -47,7 +52,7 @@ final class JournalMaintenance {
    *
    * @param current the journal that was opened last; it is left alone while {@code log} does not
    *     write to it
-   * @param executor the threads of the disk
+   * @param setup has the disk and its threads
    * @param heal tries once to replace a journal that has failed
    * @param vanished is told that the files of the journal were removed or replaced
    * @param isLost whether the node waits for a lost journal
@@ -58,7 +63,7 @@ final class JournalMaintenance {
       DurableLog log,
       IncarnationKeeper incarnations,
       Scheduler scheduler,
-      Executor executor,
+      JournalSetup setup,
       Consumer<JournalOpening> heal,
       Consumer<JournalOpening> vanished,
       BooleanSupplier isLost) {
@@ -67,7 +72,8 @@ final class JournalMaintenance {
     this.log = log;
     this.incarnations = incarnations;
     this.scheduler = scheduler;
-    this.executor = executor;
+    this.executor = setup.executor();
+    this.disk = setup.disk();
     this.heal = heal;
     this.vanished = vanished;
     this.isLost = isLost;
@@ -122,7 +128,9 @@ final class JournalMaintenance {
       last = journal;
       reported = State.OPEN;
       isReplaced = false;
+      isCounted = false;
     }
+    countDamagedFiles();
     if (!isReplaced && opening.replacement().isEmpty()) {
       noticeRemoval(opening, journal);
     }
@@ -141,6 +149,23 @@ final class JournalMaintenance {
       pauses.healthy();
     } else if (pauses.isDue()) {
       heal.accept(opening);
+    }
+  }
+
+  /** Returns how many files of damaged journals are set aside. Does no I/O. */
+  int damagedFiles() {
+    return damagedFiles;
+  }
+
+  /** Only the opening of a journal adds such files, so a count of 0 needs no further listing. */
+  private void countDamagedFiles() {
+    try {
+      if (!isCounted || damagedFiles > 0) {
+        damagedFiles = FormerFiles.countDamaged(disk);
+        isCounted = true;
+      }
+    } catch (IOException e) {
+      LOG.log(Level.DEBUG, "the files that were set aside could not be counted", e);
     }
   }
 

@@ -105,7 +105,7 @@ public final class NodeJournal {
             log,
             incarnations,
             scheduler,
-            setup.executor(),
+            setup,
             this::heal,
             this::vanished,
             () -> listener.lacksData());
@@ -205,6 +205,11 @@ public final class NodeJournal {
   /** Returns which file is damaged and how, until the journal has been replaced. Does no I/O. */
   public Optional<String> damage() {
     return state.latest().flatMap(JournalOpening::damage).map(Throwable::getMessage);
+  }
+
+  /** Returns how many files of damaged journals are still set aside. Does no I/O. */
+  public int damagedFiles() {
+    return maintenance.damagedFiles();
   }
 
   /** Returns whether the journal was found damaged, and stays unread until {@link #apply}. */

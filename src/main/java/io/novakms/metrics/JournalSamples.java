@@ -60,7 +60,11 @@ final class JournalSamples {
         .gauge(
             "journal_torn_bytes",
             "Bytes of an unfinished write that were cut off when the journal was opened",
-            value(now, JournalStatus::tornBytes));
+            value(now, JournalStatus::tornBytes))
+        .gauge(
+            "journal_damaged_files",
+            "Files of damaged journals that the node has set aside, and that still exist",
+            now.damagedFiles());
   }
 
   /** No number where it is not open. */

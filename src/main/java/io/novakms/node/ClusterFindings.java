@@ -84,6 +84,19 @@ public final class ClusterFindings {
       return isCaughtUp ? State.SERVING : State.CATCHING_UP;
     }
 
+    private boolean isDamaged() {
+      return reason.equals(Reason.JOURNAL_DAMAGED.code());
+    }
+
+    /** Returns whether it may have its data, but does not serve the other members. */
+    private boolean isAbsent() {
+      return state == State.DOWN
+          || state == State.CLOSED
+              && Reason.of(reason)
+                  .filter(known -> known.isLossOfData() || known == Reason.DRAINED)
+                  .isEmpty();
+    }
+
     private String fault() {
       return switch (state) {
         case CLOSED -> name + " is closed (" + reason + ")";
@@ -152,9 +165,12 @@ public final class ClusterFindings {
 
   private Finding failed(List<Member> failed, int spare) {
     List<String> steps = new ArrayList<>();
-    if (!in(State.WITHOUT_DATA).isEmpty()) {
+    boolean isDamage = failed.stream().anyMatch(Member::isDamaged);
+    if (isDamage) {
+      steps.add(LossRemedies.step(true, failed.stream().anyMatch(Member::isAbsent)) + ".");
+    } else if (!in(State.WITHOUT_DATA).isEmpty()) {
       // The usual advice, to remove a member that is gone, would not end the loss.
-      steps.add(spare < 0 ? LossRemedies.ALL + "." : HEALS);
+      steps.add(spare < 0 ? LossRemedies.step(false, !in(State.DOWN).isEmpty()) + "." : HEALS);
     } else if (!in(State.DOWN).isEmpty()) {
       // Removing a majority can lose writes, so that needs the runbook.
       String ifGone =
@@ -163,7 +179,7 @@ public final class ClusterFindings {
               : "remove its record with 'nova-kms registry remove'.";
       steps.add("Start the node, or repair the network. If it is gone for good, " + ifGone);
     }
-    if (!in(State.CLOSED).isEmpty()) {
+    if (!isDamage && !in(State.CLOSED).isEmpty()) {
       steps.add("A closed node's page and docs/reference/errors.md say what to do for its reason.");
     }
     if (spare <= 0) {

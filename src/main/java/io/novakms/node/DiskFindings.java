@@ -8,6 +8,14 @@ import java.util.Optional;
 final class DiskFindings {
   private static final String MANUAL = " See 'The journal's disk' in docs/guide/operate.md.";
 
+  private static final Finding REPLACED =
+      Finding.warning(
+          "disk_damaged",
+          "The node found its journal damaged at a start, and has replaced it.",
+          "The disk may damage files again.",
+          "Check the disk. Delete the files former-* in KMS_DATA_DIR once no app is missing a"
+              + " value. See 'A damaged journal' in docs/guide/recover.md.");
+
   private DiskFindings() {}
 
   /** Returns the finding for a state that the journal does not report itself. */
@@ -34,16 +42,19 @@ final class DiskFindings {
                   "Find out what else uses the volume, or move the node to a faster one."
                       + MANUAL));
       case DAMAGED ->
-          Optional.of(
-              Finding.warning(
-                  "disk_damaged",
-                  "A file of the journal is damaged" + cause,
-                  "The node needs a new journal, and takes no writes while it writes one.",
-                  "Do not restart a node that serves: it writes one from its memory once there is space"
-                      + " for a copy of its data. If the node stays closed, follow the detail of its"
-                      + " reason. Check the disk, and replace it if this happens again."
-                      + MANUAL));
-      case WORKING, FULL, FAILED -> Optional.empty();
+          // The reason of a node that could not read its journal has the diagnosis and the step.
+          journal.state() == JournalSnapshot.State.NOT_OPEN
+              ? Optional.empty()
+              : Optional.of(
+                  Finding.warning(
+                      "disk_damaged",
+                      "A file of the journal is damaged" + cause,
+                      "The node needs a new journal, and takes no writes while it writes one.",
+                      "Do not restart the node: it writes one from its memory once there is space for a"
+                          + " copy of its data. Check the disk, and replace it if this happens again."
+                          + MANUAL));
+      case WORKING -> Optional.of(REPLACED).filter(any -> journal.damagedFiles() > 0);
+      case FULL, FAILED -> Optional.empty();
     };
   }
 

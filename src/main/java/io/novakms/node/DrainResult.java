@@ -86,4 +86,14 @@ public record DrainResult(
     String took = "took " + member.records() + " records";
     return member.lacks() == null ? took : took + ", and " + member.lacks();
   }
+
+  /** Returns whether the drain is complete, followed by the {@link #summary}. */
+  public String progress() {
+    if (!complete()) {
+      return "in progress: " + summary();
+    }
+    return members().isEmpty()
+        ? "complete, but no other node has this node's data"
+        : "complete: " + summary();
+  }
 }

@@ -16,9 +16,14 @@ import java.util.Optional;
  * @param rewrite whether it has been rewritten under the newest generation; empty if it is off
  * @param disk the condition of the disk, which has the files beside the keystore even without a
  *     journal
+ * @param damagedFiles how many files of damaged journals are still set aside
  */
 public record JournalSnapshot(
-    State state, Optional<JournalStatus> journal, Optional<RewriteState> rewrite, DiskStatus disk) {
+    State state,
+    Optional<JournalStatus> journal,
+    Optional<RewriteState> rewrite,
+    DiskStatus disk,
+    int damagedFiles) {
   /** Whether a journal takes records. */
   public enum State {
     /** None is kept: {@code KMS_DATA_DIR} is not set. */
@@ -47,6 +52,21 @@ public record JournalSnapshot(
     return state == State.OFF || state == State.OPEN && !disk.isStalled();
   }
 
+  /** Returns what is wrong with the journal, or was wrong with the one that it has replaced. */
+  public Optional<String> problem() {
+    return journal
+        .flatMap(JournalStatus::problem)
+        .or(
+            () ->
+                disk.cause()
+                    .filter(any -> disk.state() == DiskState.DAMAGED)
+                    .map("damaged: "::concat))
+        .or(
+            () ->
+                Optional.of("a damaged journal was replaced, and its files are kept as former-*")
+                    .filter(any -> damagedFiles > 0));
+  }
+
   /** Returns what {@code journal} knows about its disk. */
   public static DiskStatus diskStatusOf(NodeJournal journal) {
     DiskState state =
@@ -61,7 +81,7 @@ public record JournalSnapshot(
   }
 
   static JournalSnapshot off(DiskStatus disk) {
-    return new JournalSnapshot(State.OFF, Optional.empty(), Optional.empty(), disk);
+    return new JournalSnapshot(State.OFF, Optional.empty(), Optional.empty(), disk, 0);
   }
 
   static JournalSnapshot of(NodeJournal journal, DiskStatus disk) {
@@ -78,6 +98,7 @@ public record JournalSnapshot(
                       case CLOSED -> State.NOT_OPEN;
                     })
             .orElse(State.NOT_OPEN);
-    return new JournalSnapshot(state, status, Optional.of(journal.rewriteState()), disk);
+    return new JournalSnapshot(
+        state, status, Optional.of(journal.rewriteState()), disk, journal.damagedFiles());
   }
 }

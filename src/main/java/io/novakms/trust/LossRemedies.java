@@ -2,15 +2,16 @@ package io.novakms.trust;
 
 /** The ways out of a {@link Debt} that keeps a cluster from a majority, in words for operators. */
 public final class LossRemedies {
-  /** Every remedy with its price, the cheapest first. The last sentence has no period. */
-  public static final String ALL =
-      "To lose nothing, start the members that are down, or restart the member that lost its data"
-          + " after you mount its volume. Otherwise restore a complete backup, which loses later"
-          + " writes that no running member holds, and can bring back deleted values. Or give up"
-          + " all writes that no running member holds: run 'nova-kms node lost self' at that member,"
-          + " or remove both it and the dead members from the registry. Removing only the dead"
-          + " members is not enough, but conditional writes need it as well. See 'One dead disk and"
-          + " one dead machine' in docs/guide/recover.md";
+  /** The step for lost journals while all members run. Like all others, it has no final period. */
+  public static final String LOSS =
+      "Mount the volumes of the members that lost their data, and restart them. If the data is"
+          + " gone, see 'The journal is lost' in docs/guide/recover.md";
+
+  /** The step for a lost journal while another member is down. */
+  public static final String LOSS_AND_ABSENCE =
+      "Start the members that are down, which loses nothing. If one is gone for good, removing its"
+          + " record is not enough: see 'One dead disk and one dead machine' in"
+          + " docs/guide/recover.md";
 
   /** What an operator risks by allowing a salvage. */
   public static final String SALVAGE_PRICE =
@@ -37,4 +38,17 @@ public final class LossRemedies {
           + DAMAGE_SECTION;
 
   private LossRemedies() {}
+
+  /**
+   * Returns the one step that applies to a loss.
+   *
+   * @param isDamage whether a member is closed with a damaged journal
+   * @param isAnyAbsent whether a member that may still have its data does not serve
+   */
+  public static String step(boolean isDamage, boolean isAnyAbsent) {
+    if (isDamage) {
+      return isAnyAbsent ? DAMAGE_AND_ABSENCE : DAMAGE;
+    }
+    return isAnyAbsent ? LOSS_AND_ABSENCE : LOSS;
+  }
 }

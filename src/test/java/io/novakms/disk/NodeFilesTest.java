@@ -270,6 +270,18 @@ class NodeFilesTest {
     }
 
     assertThat(files.status().cause()).contains("a sync of segment failed: Input/output error");
+
+    DiskStatus failed = new DiskStatus(DiskState.FAILED, Optional.empty());
+    files.follow(() -> DiskStatus.WORKING);
+    files.status();
+    files.follow(() -> failed);
+    assertThat(files.status().cause()).as("a failure that the journal reports late").isPresent();
+
+    files.follow(() -> DiskStatus.WORKING);
+    time.advance(Duration.ofMinutes(1));
+    files.status();
+    files.follow(() -> failed);
+    assertThat(files.status().cause()).as("a failure from before the disk worked").isEmpty();
   }
 
   @Test

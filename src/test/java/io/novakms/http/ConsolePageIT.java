@@ -114,6 +114,7 @@ class ConsolePageIT {
     assertThat(browser.text("#gate-lead"))
         .startsWith("Serving apps since")
         .endsWith("It takes no writes: the disk is full: make room on it.");
+    assertThat(browser.count("body[data-gate=doubt]")).isEqualTo(1);
   }
 
   @Test

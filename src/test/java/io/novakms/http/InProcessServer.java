@@ -28,6 +28,7 @@ import io.novakms.http.warmup.OwnRequests;
 import io.novakms.http.warmup.ScratchEntries;
 import io.novakms.metrics.NodeMetrics;
 import io.novakms.node.Gate;
+import io.novakms.node.Maintenance;
 import io.novakms.node.NodeObserver;
 import io.novakms.peer.PeerHealthMonitor;
 import io.novakms.registry.ChainFacts;
@@ -177,6 +178,7 @@ final class InProcessServer implements BeforeAllCallback, AfterAllCallback {
                 bindFactory(() -> node.audit).to(AuditLog.class);
                 bindFactory(() -> node.heart.gate()).to(Gate.class);
                 bindFactory(() -> node.observer).to(NodeObserver.class);
+                bindFactory(() -> node.maintenance).to(Maintenance.class);
                 bindFactory(() -> support).to(ServerSupport.class);
                 bindFactory(() -> node.health).to(PeerHealthMonitor.class);
                 bindFactory(() -> node.nonces).to(NonceStore.class);

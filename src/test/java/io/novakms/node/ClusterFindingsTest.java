@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.novakms.node.ClusterFindings.Member;
 import io.novakms.node.ClusterFindings.State;
-import io.novakms.trust.LossRemedies;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -30,11 +29,17 @@ class ClusterFindingsTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"SERVING WITHOUT_DATA DOWN", "SERVING WITHOUT_DATA WITHOUT_DATA"})
-  void lossThatStopsWritesGetsTheRemediesForALoss(String states) {
+  @CsvSource({
+    "SERVING WITHOUT_DATA DOWN, Start the members that are down, One dead disk",
+    "SERVING WITHOUT_DATA WITHOUT_DATA, Mount the volumes, The journal is lost",
+    "DAMAGED DAMAGED DAMAGED, Run 'nova-kms node lost self', A damaged journal",
+    "SERVING DAMAGED DOWN, Start the members that do not serve, A damaged journal"
+  })
+  void lossThatStopsWritesGetsOneStepAndOneSection(String states, String step, String section) {
     assertThat(findings(states).get(0).nextStep())
-        .startsWith(LossRemedies.ALL)
-        .doesNotContain("If it is gone for good");
+        .startsWith(step)
+        .contains(section)
+        .containsOnlyOnce("docs/");
   }
 
   private static List<Finding> findings(String states) {
@@ -43,6 +48,9 @@ class ClusterFindingsTest {
   }
 
   private static Member member(String state) {
+    if (state.equals("DAMAGED")) {
+      return new Member("node", State.CLOSED, "journal_damaged", false);
+    }
     return new Member(
         "node", State.valueOf(state.replace("*", "")), "unknown", state.endsWith("*"));
   }

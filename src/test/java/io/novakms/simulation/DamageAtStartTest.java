@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.novakms.crypto.InsecureSecretAccess;
 import io.novakms.journal.Forgery;
 import io.novakms.journal.SimulatedDisk;
+import io.novakms.trust.LossRemedies;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -18,7 +20,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("ci")
 class DamageAtStartTest extends EightValues {
   @Test
-  void damageAtAStartHealsFromTheOthersAndKeepsTheFiles() {
+  void damageAtAStartHealsFromTheOthersAndWarnsWhileItKeepsTheFiles() throws IOException {
     start(3, Map.of());
     first.kill();
     String damaged = damageRecord(first, 2);
@@ -31,6 +33,16 @@ class DamageAtStartTest extends EightValues {
         .filteredOn(name -> name.startsWith("former-") && name.endsWith(damaged))
         .singleElement()
         .satisfies(name -> assertThat(first.disk().content(name)).isEqualTo(content));
+    assertThat(findings(first)).contains("disk_damaged");
+    assertThat(cluster.snapshot(first).journal().problem()).isPresent();
+
+    for (String name : first.disk().files()) {
+      if (name.matches("former-.*segment")) {
+        first.disk().delete(name);
+      }
+    }
+    cluster.pass(TWO_TICKS);
+    assertThat(findings(first)).doesNotContain("disk_damaged");
   }
 
   @Test
@@ -85,6 +97,9 @@ class DamageAtStartTest extends EightValues {
         });
 
     all.forEach(this::assertAwaitsConsent);
+    assertThat(findings(first)).doesNotContain("disk_damaged");
+    assertThat(cluster.snapshot(first).journal().problem().orElseThrow()).contains(".segment at");
+    assertThat(first.node().observer().dataProblem().orElseThrow()).endsWith(LossRemedies.DAMAGE);
     operator.lost(all.get(1), "self");
     assertThat(all.get(1).node().catchUp().status().waitingFor()).isEmpty();
     assertWhole();
@@ -99,6 +114,8 @@ class DamageAtStartTest extends EightValues {
 
     restart(List.of(first), node -> damageRecord(node, 2));
     assertAwaitsConsent(first);
+    assertThat(first.node().observer().dataProblem().orElseThrow())
+        .endsWith(LossRemedies.DAMAGE_AND_ABSENCE);
 
     restart(List.of(down), node -> {});
     assertWhole();
@@ -313,5 +330,9 @@ class DamageAtStartTest extends EightValues {
 
     cluster.pass(HEALING);
     all.forEach(this::assertAwaitsConsent);
+  }
+
+  private List<String> findings(Machine node) {
+    return cluster.status(node).at("/node/findings").findValuesAsText("code");
   }
 }

@@ -46,19 +46,33 @@ class DeadDiskAndMachineTest {
   }
 
   @Test
-  void refusalAndFindingNameEveryRemedy() {
+  void refusalAndFindingNameTheStepForThisLoss() {
     loseBoth();
     cluster.pass(Duration.ofMinutes(1));
 
     for (Machine node : List.of(healthy, debtor)) {
-      assertThat(cluster.put(node, "new", "a", false).toString()).contains(LossRemedies.ALL);
-      assertThat(cluster.put(node, "new", "a", true).toString()).contains(LossRemedies.ALL);
+      assertThat(cluster.put(node, "new", "a", false).toString())
+          .contains(LossRemedies.LOSS_AND_ABSENCE);
+      assertThat(cluster.put(node, "new", "a", true).toString())
+          .contains(LossRemedies.LOSS_AND_ABSENCE);
       JsonNode page = node.node().bean(ConsoleResource.class).stateOf(false);
       Finding first = Finding.parse(page.at("/findings/0"));
       assertThat(first.code()).isEqualTo("no_majority");
       assertThat(first.consequence()).startsWith("Writes fail");
-      assertThat(first.nextStep()).startsWith(LossRemedies.ALL).doesNotContain("registry remove");
+      assertThat(first.nextStep())
+          .startsWith(LossRemedies.LOSS_AND_ABSENCE)
+          .doesNotContain("registry remove");
     }
+  }
+
+  @Test
+  void pageSaysWhenADrainIsComplete() {
+    new Remedies(cluster).drain(healthy);
+    cluster.pass(Duration.ofSeconds(10));
+
+    JsonNode page = healthy.node().bean(ConsoleResource.class).stateOf(false);
+
+    assertThat(page.at("/gate/detail").asText()).startsWith("the drain is complete");
   }
 
   @Test

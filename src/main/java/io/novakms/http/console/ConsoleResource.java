@@ -12,6 +12,7 @@ import io.novakms.http.message.Etags;
 import io.novakms.metrics.NodeMetrics;
 import io.novakms.metrics.RecentRequests.Totals;
 import io.novakms.node.CurrentFindings;
+import io.novakms.node.Maintenance;
 import io.novakms.node.NodeObserver;
 import io.novakms.node.NodeSnapshot;
 import jakarta.enterprise.context.ApplicationScoped;
@@ -67,19 +68,25 @@ public class ConsoleResource {
 
   private final ConsoleFiles files = new ConsoleFiles();
   private final NodeObserver observer;
+  private final Maintenance maintenance;
   private final KmsConfig config;
   private final NodeMetrics metrics;
   private final ClientAddressResolver clients;
 
   /** For the container's proxy, which calls no method of it. */
   public ConsoleResource() {
-    this(null, null, null, null);
+    this(null, null, null, null, null);
   }
 
   /** A console that shows what {@code observer} sees and {@code metrics} counted. */
   @Inject
   public ConsoleResource(
-      NodeObserver observer, KmsConfig config, NodeMetrics metrics, ClientAddressResolver clients) {
+      NodeObserver observer,
+      KmsConfig config,
+      NodeMetrics metrics,
+      ClientAddressResolver clients,
+      Maintenance maintenance) {
+    this.maintenance = maintenance;
     this.observer = observer;
     this.config = config;
     this.metrics = metrics;
@@ -117,7 +124,7 @@ public class ConsoleResource {
         showsTraffic ? Optional.of(metrics.requests().recent()) : Optional.empty();
     NodeSnapshot now = observer.snapshot();
     KmsConfig live = observer.settings().current();
-    return ConsoleResponse.of(now, live, metrics)
+    return ConsoleResponse.of(now, live, metrics, maintenance.drainProgress())
         .with("findings", CurrentFindings.of(observer, now, live, DisplayText::text))
         .with(
             "problems",

@@ -12,6 +12,7 @@ import io.novakms.metrics.NodeMetrics;
 import io.novakms.metrics.SecretMeters;
 import io.novakms.metrics.SignatureMeters;
 import io.novakms.model.Wallet;
+import io.novakms.node.DrainResult;
 import io.novakms.node.GateSnapshot;
 import io.novakms.node.GateState.Unavailable;
 import io.novakms.node.JournalSnapshot;
@@ -36,11 +37,12 @@ final class ConsoleResponse {
 
   private ConsoleResponse() {}
 
-  static Facts of(NodeSnapshot now, KmsConfig config, NodeMetrics metrics) {
+  static Facts of(
+      NodeSnapshot now, KmsConfig config, NodeMetrics metrics, Optional<DrainResult> drain) {
     return new Facts()
         .with("now", now.takenAt())
         .with("node", node(now, config.inEnclave()))
-        .with("gate", gate(now.gate(), config.tick().lease()))
+        .with("gate", gate(now.gate(), config.tick().lease(), drain))
         .with("master_secret", StatusResponse.secret(now))
         .with("ticks", ticks(now, config.tick().interval()))
         .with("chain", StatusResponse.chain(now))
@@ -64,12 +66,13 @@ final class ConsoleResponse {
         .with("attestation", StatusResponse.attestation(now));
   }
 
-  private static Facts gate(GateSnapshot gate, Duration lease) {
+  private static Facts gate(GateSnapshot gate, Duration lease, Optional<DrainResult> drain) {
+    String progress = drain.map(done -> "the drain is " + done.progress() + "; ").orElse("");
     Optional<Unavailable> why = gate.closed().or(gate::doubt);
     return new Facts()
         .with("open", gate.isOpen())
         .with("reason", why.map(seen -> seen.reason().code()))
-        .with("detail", why.map(seen -> DisplayText.text(seen.detail())))
+        .with("detail", why.map(seen -> DisplayText.text(progress + seen.detail())))
         .with("since", gate.since())
         .with("lease_left_ms", gate.isOpen() ? gate.leaseLeft() : null)
         .with("grace_left_ms", gate.graceLeft())

@@ -10,6 +10,7 @@ import io.novakms.peer.PeerSet;
 import io.novakms.peer.PeerStatus;
 import io.novakms.peer.Probe;
 import io.novakms.trust.LossRemedies;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -26,8 +27,7 @@ import java.util.stream.Collectors;
 public final class MemberJournals {
   private static final String LOST =
       ". A member has lost its data and does not count ('nova-kms cluster status' names it). If"
-          + " this lasts, an operator must act. "
-          + LossRemedies.ALL;
+          + " this lasts, an operator must act. ";
 
   private final Supplier<PeerSet> peers;
   private final Function<Wallet, Optional<Probe>> lastProbe;
@@ -83,7 +83,16 @@ public final class MemberJournals {
                     + " read-older-journal --node "
                     + peer.url()
                     + "'")
-        .collect(Collectors.joining("", "", isAnyLost ? LOST : ""));
+        .collect(Collectors.joining("", "", isAnyLost ? LOST + remedy() : ""));
+  }
+
+  private String remedy() {
+    List<Optional<PeerDetails>> others = peers.get().wallets().stream().map(this::details).toList();
+    boolean isDamage =
+        others.stream()
+            .flatMap(known -> known.flatMap(PeerDetails::reason).stream())
+            .anyMatch(Reason.JOURNAL_DAMAGED.code()::equals);
+    return LossRemedies.step(isDamage, others.stream().anyMatch(Optional::isEmpty));
   }
 
   private boolean needsConsent(Peer peer) {
