@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.caller.NodeAddress;
 import io.novakms.cli.TestShell;
 import io.novakms.crypto.CryptoProviders;
+import io.novakms.crypto.P384KeyPair;
 import io.novakms.crypto.StrictJson;
 import io.novakms.dev.capsule.ListenAddress;
 import io.novakms.devnet.AppCallException;
@@ -33,6 +34,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 
 /** Real nodes with journals in this process, and one app, on a real EVM. */
 public final class ClusterOnAnvil implements AutoCloseable {
@@ -68,7 +70,12 @@ public final class ClusterOnAnvil implements AutoCloseable {
 
   /** Registers and funds a node, without starting it. */
   public Node add() {
-    Node node = new Node();
+    return add(UnaryOperator.identity());
+  }
+
+  /** As {@link #add()}, at the URL of the front that {@code front} puts before the node's port. */
+  public Node add(UnaryOperator<URI> front) {
+    Node node = new Node(front);
     nodes.add(node);
     return node;
   }
@@ -100,10 +107,12 @@ public final class ClusterOnAnvil implements AutoCloseable {
   /** A member, which keeps its keys, port and journal across restarts. */
   public final class Node {
     private final TeeKeys keys = TeeKeys.generate(CRYPTO);
-    private final URI url = URI.create("http://127.0.0.1:" + FreePorts.next());
+    private final int port = FreePorts.next();
+    private final URI url;
     private DevNode running;
 
-    private Node() {
+    private Node(UnaryOperator<URI> front) {
+      this.url = front.apply(URI.create("http://127.0.0.1:" + port));
       register(chain.kmsAppId(), keys, url.toString());
       chain.fund(wallet(), DevChain.ONE_ETHER);
     }
@@ -116,6 +125,11 @@ public final class ClusterOnAnvil implements AutoCloseable {
     /** Returns how to call it. */
     public NodeAddress address() {
       return new NodeAddress(url, wallet(), keys.envelopeKeys().publicKey());
+    }
+
+    /** Returns the key pair of its envelopes. */
+    public P384KeyPair envelopeKeys() {
+      return keys.envelopeKeys();
     }
 
     /** Returns its wallet. */
@@ -140,7 +154,7 @@ public final class ClusterOnAnvil implements AutoCloseable {
       settings.put("MAX_CLOCK_SKEW_MS", "3600000");
       settings.putAll(more);
       DevNode node =
-          new DevNode(settings, keys, ListenAddress.LOOPBACK, url.getPort(), home.resolve("work"));
+          new DevNode(settings, keys, ListenAddress.LOOPBACK, port, home.resolve("work"));
       running = node;
       startTicking(node);
       return this;
