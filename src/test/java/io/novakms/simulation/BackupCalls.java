@@ -53,14 +53,22 @@ final class BackupCalls {
     }
   }
 
+  /** Does what precedes the merge of a restore's first chunk, and returns the upload's name. */
+  static String beginRestore(NodeGraph node, Backup backup) {
+    try (GatePermit permit = node.gate().enterAsPeer()) {
+      MasterSecret secret = permit.secret().secret();
+      node.bean(RemoteAdmin.class)
+          .prepareRestore(() -> node.transfers().preview(secret, false, backup.file(), true));
+      return node.transfers().beginUpload(secret, new BackupUse(true, false));
+    }
+  }
+
   /** Merges {@code backup}, as {@code nova-kms node restore} does. */
   static BackupReport restore(NodeGraph node, Backup backup) {
     try (GatePermit permit = node.gate().enterAsPeer()) {
       MasterSecret secret = permit.secret().secret();
       BackupUse use = new BackupUse(true, false);
-      node.bean(RemoteAdmin.class)
-          .prepareRestore(() -> node.transfers().preview(secret, false, backup.file(), true));
-      String transfer = node.transfers().beginUpload(secret, use);
+      String transfer = beginRestore(node, backup);
       BackupReport report = node.transfers().upload(secret, transfer, use, 0, backup.file(), true);
       node.maintenance().pushNow(Duration.ofSeconds(30));
       return report;

@@ -319,6 +319,20 @@ class DamageAtStartTest extends EightValues {
   }
 
   @Test
+  void salvageOfAnAbandonedRestoreIsNotServedAlthoughAMemberHasASnapshot() {
+    start(3, Map.of());
+    BackupCalls.Backup backup = operator.backUp(first);
+    all.get(2).kill();
+    restart(List.of(first), node -> damageRecord(node, 2));
+
+    cluster.nodes().within(first.process(), () -> BackupCalls.beginRestore(first.node(), backup));
+    cluster.pass(HEALING);
+
+    assertThat(cluster.snapshot(first).store().bytes()).isPositive();
+    assertThat(status(first, "k0")).isEqualTo(503);
+  }
+
+  @Test
   void incompleteBackupIsNoConsentToASalvage() {
     start(3, Map.of());
     cluster.isolate(List.of(first));
