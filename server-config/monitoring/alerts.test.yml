@@ -378,6 +378,20 @@ tests:
           - labels: 'ALERTS{alertname="KmsProviderDown",alertstate="firing",severity="warning",cluster="c",instance="a",provider="down",result="answered"}'
             value: 1
 
+  - name: a provider that the node reports raises one alert, even if it is silent too
+    interval: 1m
+    input_series:
+      - series: 'nova_kms_findings{cluster="c",instance="a",code="provider_down",severity="warning"}'
+        values: '1x45'
+      - series: 'nova_kms_chain_provider_requests_total{cluster="c",instance="a",provider="down",result="answered"}'
+        values: '80x45'
+    promql_expr_test:
+      - expr: ALERTS{alertname=~"KmsProviderDown|KmsFinding",alertstate="firing"}
+        eval_time: 40m
+        exp_samples:
+          - labels: 'ALERTS{alertname="KmsProviderDown",alertstate="firing",severity="warning",cluster="c",instance="a",code="provider_down"}'
+            value: 1
+
   - name: a chain that fails, and one that stands still
     interval: 15s
     input_series:

@@ -172,8 +172,9 @@ groups:
           runbook: docs/reference/findings.md
 
       # members_starting needs no action, and becomes another finding if it lasts.
+      # provider_down has its own alert.
       - alert: KmsFinding
-        expr: nova_kms_findings{severity="warning",code!="members_starting"} > 0
+        expr: nova_kms_findings{severity="warning",code!="members_starting",code!="provider_down"} > 0
         for: 5m
         labels:
           severity: warning
@@ -270,16 +271,21 @@ groups:
           runbook: docs/guide/outage.md
 
       # Nodes seldom ask a provider that keeps failing, so the alert above can miss it.
+      # The second part covers nodes that lack the finding, such as those of earlier releases.
       - alert: KmsProviderDown
-        expr: rate(nova_kms_chain_provider_requests_total{result="answered"}[15m]) == 0
+        expr: >-
+          nova_kms_findings{code="provider_down"} > 0
+          or on (cluster, instance)
+          rate(nova_kms_chain_provider_requests_total{result="answered"}[15m]) == 0
         for: 15m
         labels:
           severity: warning
         annotations:
-          summary: '{{ $labels.provider }} has not answered {{ $labels.instance }} for half an hour.'
+          summary: 'A provider of {{ $labels.instance }} is silent, or does not agree with the others.'
           description: >-
-            The node serves only while a majority of the providers in NODE_URL answers. Repair or
-            replace this one before another fails. An enclave needs a new image for that.
+            The node serves only while a majority of the providers in NODE_URL agrees. Its page, or
+            the label "provider", names this one. Repair or replace it
+            before another fails. An enclave needs a new image for that.
           runbook: docs/guide/outage.md
 
       # Fit the ten minutes to the chain: a few times what passes between two blocks.

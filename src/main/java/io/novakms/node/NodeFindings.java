@@ -77,31 +77,34 @@ public final class NodeFindings {
         isProduction && config.auth().devIdentity() && config.http().console();
     Optional<Duration> interval = node.vitals().blockInterval().get();
     KmsConfig.Chain chain = config.chain();
-    return Stream.of(
-            node.dataProblem().map(NodeFindings::lostJournal),
-            when(now.standing().replaced().isPresent(), SECRET_REPLACED),
-            copying(node, now),
-            DiskFindings.of(now.journal()),
-            journal(now.journal()),
-            writes(now),
-            AuditFindings.notWritten(audit),
-            AuditFindings.shortRetention(audit, now.takenAt()),
-            node.urlProblem().map(NodeFindings::wrongUrl),
-            certificate(node.certificates(), now.takenAt()),
-            when(node.certificates().reloadFailed(), NOT_LOADED),
-            when(node.certificates().unmonitored(), NOT_MONITORED),
-            SettingsFindings.refused(settings),
-            SettingsFindings.pendingRestart(settings),
-            SettingsFindings.overridden(settings),
-            SettingsFindings.ignored(settings),
-            interval.flatMap(time -> BlockFindings.confirmations(time, chain.confirmations())),
-            interval.flatMap(time -> BlockFindings.maxAge(time, chain.maxAge())),
-            lookups(node, now),
-            store(now.store()),
-            when(showsDevIdentity, DEV_IDENTITY),
-            when(needsCustodians, NO_CUSTODIANS),
-            formerCustodianKeys(config.secret()).filter(any -> config.secret().requiresHybrid()))
-        .flatMap(Optional::stream)
+    Stream<Finding> own =
+        Stream.of(
+                node.dataProblem().map(NodeFindings::lostJournal),
+                when(now.standing().replaced().isPresent(), SECRET_REPLACED),
+                copying(node, now),
+                DiskFindings.of(now.journal()),
+                journal(now.journal()),
+                writes(now),
+                AuditFindings.notWritten(audit),
+                AuditFindings.shortRetention(audit, now.takenAt()),
+                node.urlProblem().map(NodeFindings::wrongUrl),
+                certificate(node.certificates(), now.takenAt()),
+                when(node.certificates().reloadFailed(), NOT_LOADED),
+                when(node.certificates().unmonitored(), NOT_MONITORED),
+                SettingsFindings.refused(settings),
+                SettingsFindings.pendingRestart(settings),
+                SettingsFindings.overridden(settings),
+                SettingsFindings.ignored(settings),
+                interval.flatMap(time -> BlockFindings.confirmations(time, chain.confirmations())),
+                interval.flatMap(time -> BlockFindings.maxAge(time, chain.maxAge())),
+                lookups(node, now),
+                store(now.store()),
+                when(showsDevIdentity, DEV_IDENTITY),
+                when(needsCustodians, NO_CUSTODIANS),
+                formerCustodianKeys(config.secret())
+                    .filter(any -> config.secret().requiresHybrid()))
+            .flatMap(Optional::stream);
+    return Stream.concat(own, node.vitals().providers().get().stream())
         .sorted(Finding.BY_URGENCY)
         .toList();
   }

@@ -29,6 +29,23 @@ class FastChainTest {
     assertThat(findingsWith("60")).extracting(Finding::code).containsExactly("no_custodians");
   }
 
+  @Test
+  void statusNamesAProviderThatHasStoppedUntilItIsBack() {
+    findingsWith("60");
+
+    nodes.provider(2).silence(Long.MAX_VALUE);
+    nodes.pass(Duration.ofMinutes(3));
+    assertThat(findings())
+        .filteredOn(finding -> finding.code().equals("provider_down"))
+        .singleElement()
+        .asString()
+        .contains("Provider 2 in NODE_URL (chain-2:8545) can't be reached", "If another provider");
+
+    nodes.provider(2).recover();
+    nodes.pass(Duration.ofMinutes(1));
+    assertThat(findings()).extracting(Finding::code).containsExactly("no_custodians");
+  }
+
   private List<Finding> findingsWith(String confirmations) {
     Map<String, String> settings =
         Map.of(
@@ -40,6 +57,10 @@ class FastChainTest {
     nodes.provider(2).lag(1);
     nodes.provider(3).lag(2);
     nodes.serving().pass(Duration.ofMinutes(1));
+    return findings();
+  }
+
+  private List<Finding> findings() {
     StatusResource status = nodes.machines().get(0).node().bean(StatusResource.class);
     return status.status().at("/node/findings").valueStream().map(Finding::parse).toList();
   }
