@@ -30,7 +30,30 @@ interface JavaClientContract {
       throws IOException, InterruptedException {
     Matcher example = EXAMPLE.matcher(Files.readString(README));
     assertThat(example.find()).isTrue();
-    Files.writeString(empty.resolve("Greeting.java"), example.group(1));
+    assertThat(run(example.group(1), empty))
+        .hasSize(2)
+        .startsWith("hello")
+        .last()
+        .asString()
+        .matches("0x[0-9a-f]{130}");
+  }
+
+  @Test
+  default void javaExampleOfTheProjectsReadmePrintsItsValue(@TempDir Path empty)
+      throws IOException, InterruptedException {
+    Matcher example =
+        Pattern.compile("```java\n([^`]*)```").matcher(Files.readString(Path.of("README.md")));
+    assertThat(example.find()).isTrue();
+    String program =
+        "import io.novakms.client.*; class Greeting { public static void main(String[] a) {\n"
+            + example.group(1)
+            + "} }";
+
+    assertThat(run(program, empty)).containsExactly("32 hello");
+  }
+
+  private List<String> run(String program, Path empty) throws IOException, InterruptedException {
+    Files.writeString(empty.resolve("Greeting.java"), program);
     for (Path jar : ClientJars.all()) {
       Files.copy(jar, empty.resolve(jar.getFileName()));
     }
@@ -41,11 +64,6 @@ interface JavaClientContract {
             .collect(Collectors.toMap(line -> line[0], line -> line[1]));
     List<String> line = Jvm.line(List.of("-cp", "*", "Greeting.java"));
 
-    assertThat(new Program(line, empty, environment).run(Clusters.DEADLINE).lines())
-        .hasSize(2)
-        .startsWith("hello")
-        .last()
-        .asString()
-        .matches("0x[0-9a-f]{130}");
+    return new Program(line, empty, environment).run(Clusters.DEADLINE).lines().toList();
   }
 }
