@@ -35,10 +35,13 @@ public final class RecentCallers {
   private static final int RENEWED_AT_ONCE = 200;
 
   /** The wallets in one part of a first reading, which needs each record twice. */
-  private static final int NAMED_AT_ONCE = 96;
+  private static final int NAMED_AT_ONCE = 120;
 
   /** The longest pause between two parts, which leaves the provider's rate to look-ups. */
   private static final Duration MAX_PAUSE = Duration.ofSeconds(3);
+
+  /** A pause is at most this many times as long as its part, for a provider that is very near. */
+  private static final int PAUSE_FACTOR = 100;
 
   /** For how long after an instance's last call its permission is renewed. */
   private static final Duration MAX_IDLE = Duration.ofDays(1);
@@ -263,7 +266,9 @@ public final class RecentCallers {
       int to = Math.min(from + size, wallets.size());
       isComplete &= read.test(wallets.subList(from, to));
       if (to < wallets.size()) {
-        pause(ReadingPace.pauseAfter(ticker.nanos() - start, maxPause));
+        pause(
+            Duration.ofNanos(
+                Math.min(PAUSE_FACTOR * (ticker.nanos() - start), maxPause.toNanos())));
       }
     }
     return isComplete;

@@ -38,6 +38,13 @@ class FleetTest {
   }
 
   @Test
+  void nineMembersNeedFewerThanThreeCallsForEachNewInstance() {
+    fleet = new Fleet(9, 3 * CALLS_A_SECOND, GRACE);
+
+    assertArrive(fleet.register(1_000), Duration.ofSeconds(5));
+  }
+
+  @Test
   void loneInstancesWaitOnlyForTheirOwnReading() {
     fleet = new Fleet(3, CALLS_A_SECOND, GRACE);
 
