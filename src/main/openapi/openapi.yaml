@@ -2804,7 +2804,13 @@ components:
       description: A custodian and its share.
       type: object
       required: [name, public_key, index, commitment]
-      oneOf: [{required: [sealed_share]}, {required: [hybrid_key, hybrid_share]}]
+      oneOf:
+        - required: [name, public_key, index, commitment, sealed_share]
+          properties:
+            sealed_share: {description: For a former key, type: object}
+        - required: [name, public_key, index, commitment, hybrid_key, hybrid_share]
+          properties:
+            hybrid_share: {description: For a hybrid key, type: object}
       properties:
         name: {description: Name of the custodian, type: string}
         public_key:
@@ -3724,7 +3730,13 @@ components:
       description: The master secret, sealed.
       type: object
       required: [status]
-      oneOf: [{required: [sealed]}, {required: [sealed_hybrid]}]
+      oneOf:
+        - required: [status, sealed]
+          properties:
+            sealed: {description: For a request without a hybrid key, type: object}
+        - required: [status, sealed_hybrid]
+          properties:
+            sealed_hybrid: {description: For a request with a hybrid key, type: object}
       properties:
         status: {description: "`ok`", type: string, const: ok}
         sealed_hybrid:
@@ -4707,7 +4719,13 @@ components:
       description: A share of the master secret, offered by its custodian.
       type: object
       required: [type, purpose, custody_file, index, at_ms]
-      oneOf: [{required: [share]}, {required: [hybrid_share]}]
+      oneOf:
+        - required: [type, purpose, custody_file, index, share, at_ms]
+          properties:
+            share: {description: The former form, type: string}
+        - required: [type, purpose, custody_file, index, hybrid_share, at_ms]
+          properties:
+            hybrid_share: {description: The hybrid form, type: object}
       properties:
         type: {description: "`custody_share`", type: string, const: custody_share}
         index:
