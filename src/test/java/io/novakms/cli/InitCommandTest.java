@@ -13,6 +13,7 @@ import io.novakms.registry.ScriptedProvider;
 import io.novakms.tee.KeystoreFile;
 import io.novakms.testing.EncryptionStrength;
 import io.novakms.testing.ProviderOrder;
+import io.novakms.testing.TestCustodians;
 import io.novakms.tool.SettingsFile;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -99,6 +100,24 @@ class InitCommandTest {
 
     assertThat(SettingsFile.read(node.resolve("node.env")).get("CHAIN_MAX_AGE_SECONDS"))
         .isEqualTo(written);
+  }
+
+  @Test
+  void fiveHybridKeysFitIntoTheSettingsFile() {
+    String keys = TestCustodians.fiveHybridKeys();
+
+    TestShell.Result result =
+        shell.run(
+            "init",
+            node,
+            "--dev-ca",
+            ca,
+            "--set=KMS_CUSTODIANS=" + keys,
+            "--set=KMS_CUSTODY_THRESHOLD=3",
+            "--set=KMS_POST_QUANTUM=require");
+
+    assertThat(result.ok().err()).doesNotContain("post_quantum", "custodian_keys", "no_custodians");
+    assertThat(SettingsFile.read(node.resolve("node.env"))).containsEntry("KMS_CUSTODIANS", keys);
   }
 
   @Test

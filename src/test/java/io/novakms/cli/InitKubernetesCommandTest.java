@@ -30,7 +30,7 @@ class InitKubernetesCommandTest {
   @AutoClose
   private final ScriptedProvider provider = ScriptedProvider.answering(new MemoryRegistry());
 
-  private final String custodians = new TestCustodians(3).asSettings().get("KMS_CUSTODIANS");
+  private final String custodians = TestCustodians.fiveHybridKeys();
   private final TestShell shell = new TestShell();
   @TempDir private Path directory;
   private Path kms;
@@ -104,7 +104,7 @@ class InitKubernetesCommandTest {
   @CsvSource({
     "https://example.com, KMS_CONSOLE=true, --images must",
     "example.com/kms:1, KMS_CONSOLE=true, --images must",
-    "example.com, KMS_CUSTODY_THRESHOLD=4, KMS_CUSTODY_THRESHOLD",
+    "example.com, KMS_CUSTODY_THRESHOLD=6, KMS_CUSTODY_THRESHOLD",
     "example.com, KMS_NODE_TICK_SECONDS=abc, KMS_NODE_TICK_SECONDS",
     "example.com, KMS_DATA_DIR=/tmp, set KMS_DATA_DIR",
     "example.com, NODE_URL=http://localhost:1, the pod itself",

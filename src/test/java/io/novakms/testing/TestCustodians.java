@@ -49,6 +49,13 @@ public final class TestCustodians {
             .toList();
   }
 
+  /** Returns a {@code KMS_CUSTODIANS} of five hybrid keys, which has almost 12 kB. */
+  public static String fiveHybridKeys() {
+    return IntStream.rangeClosed(1, 5)
+        .mapToObj(i -> new TestCustodians(1).key(1).named("custodian-" + i).toString())
+        .collect(Collectors.joining(","));
+  }
+
   /** Who they are. */
   public List<Custodian> all() {
     return NAMES.stream().map(name -> key(NAMES.indexOf(name) + 1).named(name)).toList();
