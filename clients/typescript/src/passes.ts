@@ -91,7 +91,7 @@ export class Passes {
       return { nonce: (await this.#fetchNonce(signal)).nonce, form };
     }
     // Any other status would be taken for the outcome of the call, such as a missing value.
-    if (![400, 403, 429].includes(status) && status < 500) {
+    if (![403, 429].includes(status) && status < 500) {
       throw new NoAnswer(`it answered the opening of a channel with status ${status}${label}`, false);
     }
     const fields = { ...answer.fields, request_id: headers['x-request-id'] };

@@ -145,6 +145,7 @@ const FAILED_OPENINGS: Record<string, Reply> = {
   'an unsealed 400': { status: 400, plain: {} },
   'a 503': { status: 503, plain: {} },
   'a plain 200': { plain: {} },
+  'a sealed 400': { status: 400, fields: { code: 'bad_request' } },
   'a sealed 404': { status: 404 },
   'a sealed 409': { status: 409 },
   'an unbound response': { fields: { bound: undefined } },

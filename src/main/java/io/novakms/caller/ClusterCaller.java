@@ -9,6 +9,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -24,6 +25,14 @@ public final class ClusterCaller {
   private static final Duration NODE_TIMEOUT = Duration.ofSeconds(15);
   private static final int MAX_ROUNDS = 3;
   private static final Duration PAUSE = Duration.ofSeconds(1);
+
+  /** Refusals that depend on one node's view of a rotation, on its channel, or on its front. */
+  private static final Set<String> OF_ONE_NODE =
+      Set.of("unknown_generation", ChannelRoute.EXPIRED, "unauthorized");
+
+  /** How nodes before release 1.11.0 refuse an algorithm that an upgraded node may have. */
+  private static final String FORMER_ALGORITHMS =
+      "'algorithm' has to be secp256k1, p256 or ed25519";
 
   private final List<NodeCaller> nodes;
   private final Consumer<NodeAddress> check;
@@ -137,10 +146,9 @@ public final class ClusterCaller {
   }
 
   private static boolean isFinal(CallException failure) {
-    // Another node may already have seen the rotation that added a generation.
     return !failure.sealed().isMissingNode()
-        && !failure.code().equals("unknown_generation")
-        && !failure.code().equals(ChannelRoute.EXPIRED)
+        && !OF_ONE_NODE.contains(failure.code())
+        && !failure.said().equals(FORMER_ALGORITHMS)
         && failure.isRefusal();
   }
 

@@ -259,6 +259,10 @@ public final class NodeCaller {
       if (e.sealed().isMissingNode() && (e.status() == 404 || e.status() == 405)) {
         return Optional.empty();
       }
+      if (e.status() == 400) {
+        // The opening was damaged on the way to this node. That says nothing about the call.
+        throw CallException.untrusted(400, "the channel could not be opened: " + e.said(), e);
+      }
       throw e;
     }
   }

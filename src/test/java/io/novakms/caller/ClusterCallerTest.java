@@ -1,5 +1,6 @@
 package io.novakms.caller;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
@@ -13,6 +14,7 @@ import io.novakms.crypto.CryptoProviders;
 import io.novakms.dev.DevCluster;
 import io.novakms.dev.DevSetup;
 import io.novakms.peer.PeerHttp;
+import io.novakms.tool.ChannelUse;
 import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -125,6 +127,28 @@ class ClusterCallerTest {
                   .hasMessageContaining("belongs to another request");
               assertThat(signatures).hasSize(2).containsOnly(signatures.get(0));
             });
+  }
+
+  @Test
+  void failsOverFromAProxyThatReformatsBodies() {
+    Transport reformatting =
+        (request, limit) ->
+            http.send(
+                new PeerHttp.Request(
+                    request.method(),
+                    request.url(),
+                    request.headers(),
+                    request.body().map(body -> (" " + new String(body, UTF_8)).getBytes(UTF_8))),
+                limit);
+    NodeCaller first = asApp(reformatting).withChannels(ChannelUse.PREFER);
+
+    assertThatThrownBy(() -> first.call("GET", "/kms/data", Optional.empty(), PATIENCE))
+        .hasMessageContaining(ChannelUse.SETTING);
+    assertThat(inTurn(first).call("GET", "/kms/data", Optional.empty()).has("keys")).isTrue();
+  }
+
+  private ClusterCaller inTurn(NodeCaller first) {
+    return new ClusterCaller(List.of(first, asApp(http)), checked -> {});
   }
 
   private static NodeCaller asApp(Transport transport) {

@@ -123,7 +123,10 @@ class ChannelLifeTest extends ServedChannel {
   void noOtherFailureOfAnOpeningAllowsEnvelopes(int status) {
     front = request -> isOpening(request) ? unsealed(status, "unauthorized") : deliver(request);
 
-    assertThat(failure(() -> fetch(caller, DATA)).status()).isEqualTo(status);
+    CallException failure = failure(() -> fetch(caller, DATA));
+
+    assertThat(failure.status()).isEqualTo(status);
+    assertThat(failure.isRefusal()).isEqualTo(status == 403);
     assertThat(takeRoutes()).containsExactly(NONCE, OPEN);
   }
 

@@ -72,7 +72,9 @@ public final class SignCommand extends AppCommand {
     @Option(
         names = "--digest",
         paramLabel = "HEX",
-        description = "A hash of 32 bytes, of 48 for p384, or the 64 of ML-DSA's external mu.")
+        description =
+            "A hash of 32 bytes, of 48 for p384, or the 64 of ML-DSA's external mu, which is"
+                + " not SHA-512: use --file instead.")
     private String digest;
 
     @Option(names = "--typed-data", paramLabel = "FILE", description = "EIP-712 data, in JSON.")

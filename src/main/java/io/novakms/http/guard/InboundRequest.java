@@ -134,7 +134,8 @@ public final class InboundRequest {
       // Not 400, which clients take as final: the damage may be on the way to this node only.
       throw new KmsException(
           Kind.UNAUTHORIZED,
-          "the body is not the one that the proof names: 'digest' must be its SHA-256, and no proxy may change it");
+          "the body does not match 'digest', so a proxy may have changed it. Make the proxy pass"
+              + " bodies unchanged, or set NOVA_KMS_CLIENT_POST_QUANTUM=off in the client");
     }
 
     try {
