@@ -13,6 +13,10 @@ export class Abi {
     return toHex(this.slice(32 * field + 12, 20));
   }
 
+  equals(other: Abi | undefined): boolean {
+    return other !== undefined && Buffer.compare(this.data, other.data) === 0;
+  }
+
   /** Follows a field's offset to a dynamic value. */
   at(field: number): Abi {
     return new Abi(this.data.subarray(Number(this.number(field))));

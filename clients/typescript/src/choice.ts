@@ -4,6 +4,7 @@
 export const PROBE_MS = 5000;
 
 const PROBE_INTERVAL_MS = 15_000;
+const MAX_PROBE_INTERVAL_MS = 600_000;
 const PERIOD_MS = 10_000;
 const FRESH_MS = 30_000;
 const JOIN = { factor: 1.25, marginMs: 10 };
@@ -19,6 +20,7 @@ const EARLY_BURST = 32;
 /** What the client knows about one node. Times are in milliseconds. */
 class Standing {
   rank = Math.random();
+  interval = PROBE_INTERVAL_MS;
   isSpared = false;
   hasFailed = false;
   failedAt = -Infinity;
@@ -42,9 +44,14 @@ class Standing {
     }
     this.least = Math.min(this.least, ms);
     if (++this.samples >= MIN_SAMPLES && !this.hasFailed) {
-      this.probeAt = now + PROBE_INTERVAL_MS;
+      this.probeAt = now + this.interval;
       this.isSpared = false;
     }
+  }
+
+  resetInterval(): void {
+    this.interval = PROBE_INTERVAL_MS;
+    this.probeAt = Math.min(this.probeAt, performance.now() + PROBE_INTERVAL_MS);
   }
 }
 
@@ -59,6 +66,8 @@ export class Choice<N> {
   #searchAt = -Infinity;
   #switchedAt = -Infinity;
   #earlySpentUntil = -Infinity;
+  #sweeps = 0;
+  #latencyAtSweep = Infinity;
 
   /** @param isOrdered whether equally near nodes are preferred in their given order, or at random */
   constructor(isOrdered: boolean) {
@@ -67,6 +76,9 @@ export class Choice<N> {
 
   /** Returns the nodes in the order in which a call tries them, and forgets all others. */
   order(nodes: readonly N[], isPlainRead = false): N[] {
+    if (nodes.length !== this.#nodes.size || nodes.some((node) => !this.#nodes.has(node))) {
+      this.#resetIntervals();
+    }
     const known = nodes.map((node, rank): [N, Standing] => {
       const standing = this.#nodes.get(node) ?? new Standing(performance.now());
       if (this.#isOrdered) standing.rank = rank;
@@ -93,6 +105,8 @@ export class Choice<N> {
     if (standing === this.#home && standing.hasFailed) this.#isHomeOnlySlow &&= isOvertaken;
     else if (standing === this.#home) [this.#isHomeOnlySlow, this.#searchAt] = [isOvertaken, now];
     if (!standing || standing.hasFailed) return;
+    if (standing === this.#home) this.#resetIntervals();
+    standing.interval = PROBE_INTERVAL_MS;
     const isRepeated = now - standing.failedAt < FORGIVEN_AFTER_MS;
     standing.rest = isRepeated ? Math.min(2 * standing.rest, MAX_REST_MS) : PERIOD_MS;
     standing.hasFailed = true;
@@ -120,11 +134,13 @@ export class Choice<N> {
     const standing = this.#nodes.get(node);
     if (!standing) return;
     if (hasPassed) {
-      if (this.#home.hasFailed) this.#current = this.#home = standing;
+      standing.interval = Math.min(2 * standing.interval, MAX_PROBE_INTERVAL_MS);
+      if (this.#home.hasFailed) this.#moveTo(standing);
       standing.hasFailed = false;
       standing.passedAt = performance.now();
     } else if (standing !== this.#home || standing.hasFailed) {
       standing.hasFailed = true;
+      standing.resetInterval();
     } else {
       // The process may have been suspended, so one probe does not end a node's use.
       standing.addSample(PROBE_MS, performance.now());
@@ -132,14 +148,32 @@ export class Choice<N> {
     this.#reconsider();
   }
 
-  /** Returns the nodes to probe now. */
+  /**
+   * Returns lists of nodes to probe now, each one node after the other. There is one list at a time,
+   * unless the node in use has failed. The caller reports the end of each list with `swept`.
+   */
+  takeSweeps(): N[][] {
+    const isSearching = this.#home.hasFailed;
+    const due = isSearching || this.#sweeps === 0 ? this.takeProbes() : [];
+    if (due.length === 0) return [];
+    const sweeps = isSearching ? due.map((node) => [node]) : [due];
+    this.#sweeps += sweeps.length;
+    this.#latencyAtSweep = this.#current.latency;
+    return sweeps;
+  }
+
+  swept(): void {
+    this.#sweeps--;
+  }
+
+  /** Returns the nodes whose probe is due, in the order of their ranks. */
   takeProbes(): N[] {
     const [now, current] = [performance.now(), this.#current];
     const marginMs = current.samples >= MIN_SAMPLES ? STAY.marginMs : FIRST_SAMPLE_MARGIN_MS;
     const due = [];
     const isSearching = this.#home.hasFailed && now > this.#searchAt;
     if (isSearching) this.#searchAt = now + PROBE_INTERVAL_MS;
-    for (const [node, standing] of this.#nodes) {
+    for (const [node, standing] of [...this.#nodes].sort(([, a], [, b]) => a.rank - b.rank)) {
       if (isSearching && standing !== this.#home) {
         standing.probeAt = now + PROBE_INTERVAL_MS;
         due.push(node);
@@ -149,7 +183,7 @@ export class Choice<N> {
         // The call that is starting may measure it.
         standing.isSpared = true;
       } else if (standing.rank <= current.rank || current.latency > marginMs) {
-        standing.probeAt = now + PROBE_INTERVAL_MS;
+        standing.probeAt = now + standing.interval;
         due.push(node);
       }
     }
@@ -176,6 +210,11 @@ export class Choice<N> {
 
   #reconsider(): void {
     const [now, current] = [performance.now(), this.#current];
+    const { latency } = current;
+    if (latency < Infinity && latency > STAY.factor * this.#latencyAtSweep + STAY.marginMs) {
+      this.#latencyAtSweep = latency;
+      this.#resetIntervals();
+    }
     // A node's first response includes a handshake and a look-up in the registry.
     if (current.samples < MIN_SAMPLES || now - this.#switchedAt < PERIOD_MS) return;
     const usable = [...this.#nodes.values()].filter(
@@ -187,6 +226,18 @@ export class Choice<N> {
       return node.latency <= factor * best + marginMs;
     };
     const [first = current] = usable.filter(isNear).sort((a, b) => a.rank - b.rank);
-    if (first !== current) [this.#current, this.#home, this.#switchedAt] = [first, first, now];
+    if (first === current) return;
+    this.#switchedAt = now;
+    this.#moveTo(first);
+  }
+
+  #moveTo(standing: Standing): void {
+    this.#current = this.#home = standing;
+    this.#latencyAtSweep = standing.latency;
+    this.#resetIntervals();
+  }
+
+  #resetIntervals(): void {
+    for (const standing of this.#nodes.values()) if (!standing.hasFailed) standing.resetInterval();
   }
 }

@@ -136,8 +136,8 @@ export class Cluster implements Way {
     deadline: Deadline,
   ): Promise<Failure[] | { response: Json | undefined }> {
     const clients = this.#clientsOf(nodes);
-    for (const node of call.isFirstRound ? this.#choice.takeProbes() : []) {
-      if (clients.includes(node)) void this.#probe(node);
+    for (const due of call.isFirstRound ? this.#choice.takeSweeps() : []) {
+      void this.#sweep(due.filter((node) => clients.includes(node)));
     }
     const holder = this.#writes.holder(call.request);
     const order = this.#choice.order(clients, isPlainRead(call.request));
@@ -153,6 +153,7 @@ export class Cluster implements Way {
         const outcome = await race.outcome(client);
         if ('response' in outcome) {
           this.#choice.answered(client);
+          this.#directory.answered?.(client.node);
           if (call.isGuarded && client !== order[0]) this.#choice.probed(client, true);
           this.#writes.forget([...call.failedNodes].filter((failed) => failed !== client));
           this.#writes.record(call.request, outcome.response, client, order.length);
@@ -186,8 +187,13 @@ export class Cluster implements Way {
     return [...this.#clients.values()];
   }
 
-  async #probe(client: NodeClient): Promise<void> {
+  async #sweep(clients: NodeClient[]): Promise<void> {
     const session = this.#probes;
+    for (const client of clients) await this.#probe(client, session);
+    this.#choice.swept();
+  }
+
+  async #probe(client: NodeClient, session: Session): Promise<void> {
     const passes = async (signal: AbortSignal) => {
       // A node that is cut off from its peers still derives keys.
       if (!(await client.reachesMajority(signal))) return false;

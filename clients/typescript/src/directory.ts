@@ -16,6 +16,8 @@ export interface Node {
 export interface Directory {
   /** Returns at least one node. A cached list may be `maxAgeMs` old. */
   nodes(deadline: Deadline, maxAgeMs: number): Promise<readonly Node[]>;
+  /** Is told which node has ended a call. */
+  answered?(node: Node): void;
   close?(): Promise<void>;
 }
 

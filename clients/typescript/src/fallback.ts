@@ -43,6 +43,10 @@ export class Fallback implements Directory {
     return this.#isListed ? this.#registry.nodes(deadline, maxAgeMs) : this.#nodes;
   }
 
+  answered(node: Node): void {
+    this.#registry.answered(node);
+  }
+
   close(): Promise<void> {
     return this.#registry.close();
   }

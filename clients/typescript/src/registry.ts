@@ -15,12 +15,13 @@ import {
 import { Http, NoAnswer, wayTo } from './http.js';
 import { isObject, optionalText } from './json.js';
 import { RATE_LIMITED, ChainProvider } from './chain-provider.js';
+import { ReadingSchedule, type Extent } from './readings.js';
 import { mapLimited, Slots } from './slots.js';
 import { readUrl } from './urls.js';
 
 const HELIOS_URL = 'http://127.0.0.1:18545';
-const MAX_AGE_MS = 300_000;
-const PAUSE_MS = 1000;
+const FIRST_PAUSE_MS = 1000;
+const LONGEST_PAUSE_MS = 8000;
 const MAX_VERSIONS = 100_000n;
 
 // Positions of the fields in the registry's structs.
@@ -61,10 +62,17 @@ export interface ClusterState {
   unreachable?: readonly string[];
 }
 
+/** The results of a full reading. An older registry has no `list` of active instances. */
+interface Reading {
+  list?: Abi;
+  instances: Abi[];
+  versions: Abi[];
+}
+
 /** The contract refused the call, or does not exist. */
 class Reverted extends NoAnswer {}
 
-/** Finds the nodes on the chain. It reads them again after five minutes, or if none answers. */
+/** Finds the nodes on the chain. It checks them after five minutes, or if none answers. */
 export class Registry implements Directory {
   static {
     brand(this, 'Registry');
@@ -75,9 +83,11 @@ export class Registry implements Directory {
   readonly #url: URL;
   readonly #http: Http;
   readonly #provider: ChainProvider;
-  readonly #firstReader = new Slots(1);
+  readonly #reader = new Slots(1);
+  readonly #schedule = new ReadingSchedule();
   #nodes: readonly Node[] = [];
-  #readAt = 0;
+  #reading?: Reading;
+  #walletInUse?: string;
 
   constructor({ address, kmsAppId, rpcUrl = HELIOS_URL, caFile, trustsPublic }: RegistryOptions) {
     this.#address = readAddress('address', address);
@@ -88,14 +98,21 @@ export class Registry implements Directory {
   }
 
   nodes(deadline: Deadline, maxAgeMs: number): Promise<readonly Node[]> {
-    return this.#firstReader.use(async (slot) => {
+    return this.#reader.use(async (slot) => {
       // One call reads the chain for a whole burst.
       if (this.#nodes.length === 0 && !(await slot.take(deadline)))
         throw this.#failure(new TimeUp());
-      const isFresh = performance.now() - this.#readAt < Math.min(maxAgeMs, MAX_AGE_MS);
-      if (this.#nodes.length === 0 || !isFresh) await this.#refresh(deadline);
+      // Such a caller gives up if the list is the same, so it waits for a reading in progress.
+      if (maxAgeMs === 0) await slot.take(deadline.atMost(deadline.remaining() / 4));
+      const extent = this.#nodes.length === 0 ? 'full' : this.#schedule.take(maxAgeMs);
+      if (extent) await this.#refresh(deadline, extent);
       return this.#nodes;
     });
+  }
+
+  answered({ wallet }: Node): void {
+    this.#walletInUse = wallet;
+    this.#schedule.endStreak();
   }
 
   /**
@@ -104,7 +121,7 @@ export class Registry implements Directory {
    */
   async tryNodes(deadline: Deadline): Promise<readonly Node[] | Unavailable> {
     try {
-      if (this.#nodes.length === 0) await this.#read(deadline);
+      if (this.#nodes.length === 0) await this.#read(deadline, 'full');
     } catch (error) {
       if (!(error instanceof Reverted)) return this.#failure(error);
     }
@@ -124,7 +141,7 @@ export class Registry implements Directory {
         );
       }
       const masterSecretHash = toHex(word(hash.number(0)));
-      const members = [...(await this.#members(signal))];
+      const members = [...membersOf(await this.#readAll(signal))];
       return {
         chainId: BigInt(`0x0${chainId.slice(2)}`),
         masterSecretHash,
@@ -139,28 +156,51 @@ export class Registry implements Directory {
     return this.#http.close();
   }
 
-  async #refresh(deadline: Deadline): Promise<void> {
-    for (;;) {
+  async #refresh(deadline: Deadline, extent: Extent): Promise<void> {
+    for (let pause = FIRST_PAUSE_MS; ; pause = Math.min(2 * pause, LONGEST_PAUSE_MS)) {
       let failure = new Unavailable(`the registry has no node of the app ${this.#appId}`);
       let isPermanent = false;
       try {
         // A silent chain leaves time for the nodes that are already known.
-        await this.#read(deadline.atMost(deadline.remaining() / (this.#nodes.length > 0 ? 4 : 1)));
+        const shareMs = deadline.remaining() / (this.#nodes.length > 0 ? 4 : 1);
+        await this.#read(deadline.atMost(shareMs), extent);
       } catch (error) {
         failure = this.#failure(error);
         isPermanent = error instanceof NoAnswer && error.isPermanent;
       }
       if (this.#nodes.length > 0) return;
-      if (isPermanent || deadline.remaining() <= PAUSE_MS) throw failure;
-      await deadline.sleep(PAUSE_MS);
+      const wait = (pause * (1 + Math.random())) / 2;
+      if (isPermanent || deadline.remaining() <= wait) throw failure;
+      await deadline.sleep(wait);
     }
   }
 
-  async #read(deadline: Deadline): Promise<void> {
-    this.#readAt = performance.now();
-    const members = await deadline.run((signal) => this.#members(signal));
-    const found = [...members.values()].flatMap((node) => node ?? []);
-    if (!areSame(found, this.#nodes)) this.#nodes = rotated(found);
+  async #read(deadline: Deadline, extent: Extent): Promise<void> {
+    this.#schedule.started(extent);
+    if (extent === 'check') {
+      if (await deadline.run((signal) => this.#isUnchanged(signal).catch(ifReverted))) return;
+      this.#schedule.started('full');
+    }
+    this.#reading = await deadline.run((signal) => this.#readAll(signal));
+    const found = [...membersOf(this.#reading).values()].flatMap((node) => node ?? []);
+    if (areSame(found, this.#nodes)) return;
+    this.#nodes = rotated(found);
+    this.#schedule.endStreak();
+  }
+
+  /** Compares the list, the versions and the record of the node in use with the kept ones. */
+  async #isUnchanged(signal: AbortSignal): Promise<boolean> {
+    const { list, instances = [], versions = [] } = this.#reading ?? {};
+    const inUse =
+      instances.find((one) => one.address(INSTANCE.wallet) === this.#walletInUse) ?? instances[0];
+    if (!list || !inUse) return false;
+    const wallet = inUse.number(INSTANCE.wallet);
+    return (
+      list.equals(await this.#list(signal)) &&
+      (await this.#versions(instances, signal)).every((version, i) => version.equals(versions[i])) &&
+      // The node may have been registered again, on a version that is revoked.
+      inUse.equals(await this.#struct('getInstanceByWallet(address)', [wallet], signal))
+    );
   }
 
   /** Names the provider by its origin only, because the rest of its URL may be an API key. */
@@ -171,35 +211,34 @@ export class Registry implements Directory {
     return new Unavailable(`the chain at ${this.#url.origin}: ${why}`);
   }
 
-  /** Returns each member's wallet once, without a node if the member can't be called. */
-  async #members(signal: AbortSignal): Promise<Map<string, Node | undefined>> {
-    const instances = (await this.#instances(signal)).filter(
+  async #readAll(signal: AbortSignal): Promise<Reading> {
+    const list = await this.#list(signal);
+    const instances = (await this.#instances(list, signal)).filter(
       (instance) =>
         instance.number(INSTANCE.appId) === this.#appId &&
         instance.number(INSTANCE.zkVerified) === 1n &&
         instance.number(INSTANCE.status) === ACTIVE,
     );
-    const versions = [...new Set(instances.map((instance) => instance.number(INSTANCE.versionId)))];
-    const usable = await mapLimited(versions, async (id) => {
-      const version = (
-        await this.#call('getVersion(uint256,uint256)', [this.#appId, id], signal)
-      ).at(0);
-      return version.number(VERSION_STATUS) === REVOKED ? undefined : version.number(0);
-    });
-    const members = new Map<string, Node | undefined>();
-    for (const instance of instances.filter((i) => usable.includes(i.number(INSTANCE.versionId)))) {
-      const wallet = instance.address(INSTANCE.wallet);
-      members.set(wallet, nodeOf(instance) ?? members.get(wallet));
-    }
-    return members;
+    return { list, instances, versions: await this.#versions(instances, signal) };
   }
 
-  async #instances(signal: AbortSignal): Promise<Abi[]> {
-    const struct = async (signature: string, id: bigint) =>
-      (await this.#call(signature, [id], signal)).at(0);
-    const active = await this.#call('getActiveInstances(uint256)', [this.#appId], signal).catch(
-      ifReverted,
+  #list(signal: AbortSignal): Promise<Abi | undefined> {
+    return this.#call('getActiveInstances(uint256)', [this.#appId], signal).catch(ifReverted);
+  }
+
+  #versions(instances: Abi[], signal: AbortSignal): Promise<Abi[]> {
+    const ids = [...new Set(instances.map((instance) => instance.number(INSTANCE.versionId)))];
+    return mapLimited(ids, (id) =>
+      this.#struct('getVersion(uint256,uint256)', [this.#appId, id], signal),
     );
+  }
+
+  async #struct(signature: string, values: bigint[], signal: AbortSignal): Promise<Abi> {
+    return (await this.#call(signature, values, signal)).at(0);
+  }
+
+  async #instances(active: Abi | undefined, signal: AbortSignal): Promise<Abi[]> {
+    const struct = (signature: string, id: bigint) => this.#struct(signature, [id], signal);
     if (active)
       return mapLimited(active.numbers(0), (wallet) =>
         struct('getInstanceByWallet(address)', wallet),
@@ -242,6 +281,19 @@ export class Registry implements Directory {
   #reverted(): Reverted {
     return new Reverted(`there is no NovaAppRegistry at ${this.#address}`);
   }
+}
+
+/** Returns each member's wallet once, without a node if the member can't be called. */
+function membersOf({ instances, versions }: Reading): Map<string, Node | undefined> {
+  const usable = versions
+    .filter((version) => version.number(VERSION_STATUS) !== REVOKED)
+    .map((version) => version.number(0));
+  const members = new Map<string, Node | undefined>();
+  for (const instance of instances.filter((i) => usable.includes(i.number(INSTANCE.versionId)))) {
+    const wallet = instance.address(INSTANCE.wallet);
+    members.set(wallet, nodeOf(instance) ?? members.get(wallet));
+  }
+  return members;
 }
 
 /** Says why a call has no result, without the provider's text, which may quote an API key. */

@@ -154,6 +154,43 @@ test('the client leaves a stand-in that answers only plain reads', async (t) => 
   assert.equal(asked.at(-1), 'c get');
 });
 
+test('nine nodes are probed one at a time and ever less often, and the nearest is used', async (t) => {
+  const latencies = new Map([...'abcdefghi'].map((name) => [name, name === 'g' ? 50 : 200]));
+  const pass = stopTime(t);
+  const seen = { requests: 0, probes: 0, mostProbes: 0, inUse: '' };
+  const measured = t.mock.method(Choice.prototype, 'order');
+  t.mock.method(NodeClient.prototype, 'ask', async function (this: NodeClient, request: Request) {
+    const name = new URL(this.node.url).pathname.slice(1);
+    const isProbe = request.op !== 'derive';
+    seen.requests++;
+    seen.mostProbes = Math.max(seen.mostProbes, (seen.probes += Number(isProbe)));
+    if (!isProbe) seen.inUse = name;
+    await Promise.resolve();
+    seen.probes -= Number(isProbe);
+    const choice = measured.mock.calls[0]?.this as Choice<NodeClient>;
+    if (request.method === 'POST') choice.measured(this, latencies.get(name) ?? 0);
+    return { status: 200, isProven: true, fields: { key: 'dg==' } };
+  });
+  const teePubkey = JSON.parse(vectors('protocol.json')).envelope[0].receiver_tee_pubkey;
+  const wallet = `0x${'11'.repeat(20)}`;
+  const urls = [...latencies.keys()].map((name) => `http://127.0.0.1/${name}`);
+  const kms = NovaKms.nodes(urls.map((url) => ({ url, wallet, teePubkey })));
+  const call = async (times: number) => {
+    for (let i = 0; i < times; i++) await kms.derive('p').then(() => pass(35_000));
+  };
+
+  await call(4);
+  assert.equal(seen.inUse, 'g');
+  await call(48);
+  seen.requests = 0;
+  await call(100);
+  t.diagnostic(`${seen.requests / 100} requests for each call`);
+  assert.ok(seen.requests <= 400);
+  latencies.set('g', 900).set('i', 10);
+  await call(6);
+  assert.deepEqual([seen.inUse, seen.mostProbes], ['i', 1]);
+});
+
 test('a batch with a plain get is a plain read', () => {
   const get: Request = { method: 'GET', path: '', op: 'get', fields: { key: 'k' } };
   const put: Request = { ...get, method: 'PUT', op: 'put' };

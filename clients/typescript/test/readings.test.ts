@@ -1,0 +1,120 @@
+// What a client's readings of the registry cost, and which changes they notice.
+import assert from 'node:assert/strict';
+import { test, type TestContext } from 'node:test';
+import { AbiCoder, id, toBeHex, ZeroAddress, ZeroHash } from 'ethers';
+import { NovaKms, Registry } from 'nova-kms';
+import { ChainProvider } from '../dist/chain-provider.js';
+import { Deadline } from '../dist/deadline.js';
+import { NodeClient } from '../dist/exchange.js';
+import { vectors } from './programs.js';
+
+const TEE_KEY = `0x${JSON.parse(vectors('protocol.json')).envelope[0].receiver_tee_pubkey}`;
+const INSTANCE = '(uint,uint,uint,address,string,bytes,address,bool,uint8,uint)';
+const VERSION = '(uint,string,bytes32,string,string,string,string,uint8)';
+const REVOKED = 2;
+const selector = (signature: string) => id(signature).slice(0, 10);
+
+/** Returns a registry of members numbered from 1, whose chain and clock the test controls. */
+function start(t: TestContext, count: number) {
+  const chain = {
+    now: 0,
+    members: new Map(Array.from({ length: count }, (_, i) => [i + 1, { version: 1, host: 'node' }])),
+    revoked: new Set([9]),
+    calls: 0,
+    lists: 0,
+  };
+  const resultOf = (data: string): [string, unknown] => {
+    const last = Number(`0x${data.slice(-8)}`);
+    if (data.startsWith(selector('getActiveInstances(uint256)'))) {
+      chain.lists++;
+      return ['address[]', [...chain.members.keys()].map((number) => toBeHex(number, 20))];
+    }
+    if (data.startsWith(selector('getVersion(uint256,uint256)'))) {
+      return [VERSION, [last, '', ZeroHash, '', '', '', '', chain.revoked.has(last) ? REVOKED : 0]];
+    }
+    const { version, host } = chain.members.get(last) ?? assert.fail(data);
+    const url = `https://${host}/${last}`;
+    return [INSTANCE, [last, 1, version, ZeroAddress, url, TEE_KEY, toBeHex(last, 20), true, 0, 0]];
+  };
+  t.mock.method(performance, 'now', () => chain.now);
+  t.mock.method(ChainProvider.prototype, 'call', async (_: string, [{ data }]: [{ data: string }]) => {
+    chain.calls++;
+    const [type, value] = resultOf(data);
+    await new Promise(setImmediate);
+    return { status: 200, json: { result: AbiCoder.defaultAbiCoder().encode([type], [value]) } };
+  });
+  const registry = new Registry({ address: ZeroAddress, kmsAppId: 1 });
+  const numbersAfter = async (ms: number, maxAgeMs = Infinity) => {
+    chain.now += ms;
+    const nodes = await registry.nodes(new Deadline(60_000), maxAgeMs);
+    return nodes.map(({ wallet }) => Number(wallet)).sort((a, b) => a - b);
+  };
+  return { chain, registry, numbersAfter };
+}
+
+for (const count of [3, 15]) {
+  test(`a check of ${count} unchanged members makes three calls`, async (t) => {
+    const { chain, numbersAfter } = start(t, count);
+    await numbersAfter(0);
+    chain.calls = 0;
+
+    await numbersAfter(299_000);
+    assert.equal(chain.calls, 0);
+    assert.equal((await numbersAfter(1000)).length, count);
+    assert.equal(chain.calls, 3);
+  });
+}
+
+test('one check notices a stopped node, a revoked version, and the node in use on one', async (t) => {
+  const { chain, registry, numbersAfter } = start(t, 5);
+  chain.members.set(2, { version: 2, host: 'node' });
+  await numbersAfter(0);
+
+  chain.members.delete(5);
+  assert.deepEqual(await numbersAfter(300_000), [1, 2, 3, 4]);
+  chain.revoked.add(2);
+  assert.deepEqual(await numbersAfter(300_000), [1, 3, 4]);
+  registry.answered({ url: '', wallet: toBeHex(4, 20), teePubkey: '' });
+  chain.members.set(4, { version: 9, host: 'node' });
+  assert.deepEqual(await numbersAfter(300_000), [1, 3]);
+});
+
+for (const [status, maxAgeMs] of [[503, 5000], [403, 0]]) {
+  test(`five minutes of ${status} cause few readings, and a replaced node is found`, async (t) => {
+    const { chain, numbersAfter } = start(t, 15);
+    await numbersAfter(0);
+    Object.assign(chain, { calls: 0, lists: 0 });
+
+    for (let second = 0; second < 300; second++) await numbersAfter(1000, maxAgeMs);
+
+    // A full reading has 14 calls more than a check.
+    const full = (chain.calls - 3 * chain.lists) / 14;
+    t.diagnostic(`${chain.lists} readings, ${full} of them full`);
+    assert.ok(chain.lists <= 14 && full === 3);
+    chain.members.delete(1);
+    chain.members.set(16, { version: 1, host: 'node' });
+    assert.equal((await numbersAfter(30_000, maxAgeMs)).at(-1), 16);
+  });
+}
+
+test('concurrent calls find nodes that have moved, each time after a success', async (t) => {
+  const { chain, registry } = start(t, 1);
+  let serving = 'node';
+  t.mock.method(NodeClient.prototype, 'ask', async function (this: NodeClient) {
+    return this.node.url.includes(`//${serving}/`)
+      ? { status: 200, isProven: true, fields: { key: 'dg==' } }
+      : { status: 403, fields: { code: serving } };
+  });
+  const kms = NovaKms.nodes(registry);
+  await kms.derive('p');
+
+  for (const host of ['second', 'third']) {
+    serving = 'none';
+    await assert.rejects(kms.derive('p'), { name: 'Refused' });
+    serving = chain.members.get(1)?.host ?? '';
+    await kms.derive('p');
+    chain.members.set(1, { version: 1, host: (serving = host) });
+    const keys = await Promise.all([kms.derive('p'), kms.derive('p')]);
+    assert.deepEqual(keys.map((key) => key.text()), ['v', 'v']);
+  }
+});
