@@ -117,7 +117,7 @@ class GraceSafeguardsTest {
           return app.instanceOf(GuardedNode.APP);
         });
     node.apps.recent().learn(Map.of(app.wallet(), Duration.ZERO));
-    node.apps.recent().readNamed();
+    node.apps.recent().readNamed(0);
     assertThat(node.apps.recent().idleTimes()).containsKey(app.wallet());
 
     assertStatus(guarded.asApp(app), 403, "forbidden");
