@@ -209,6 +209,20 @@ tests:
         eval_time: 3m
         exp_samples: []
 
+  - name: a journal that was replaced warns while its damaged files exist
+    interval: 1m
+    input_series:
+      - series: 'nova_kms_journal_damaged_files{cluster="c",instance="kept"}'
+        values: '2x5'
+      - series: 'nova_kms_journal_damaged_files{cluster="c",instance="deleted"}'
+        values: '2 0x4'
+    promql_expr_test:
+      - expr: sum by (instance) (ALERTS{alertname="KmsJournalWasDamaged",alertstate="firing"})
+        eval_time: 3m
+        exp_samples:
+          - labels: '{instance="kept"}'
+            value: 1
+
   - name: a lost journal is named unless the others replace it, and a copy of a node at once
     interval: 1m
     input_series:

@@ -900,6 +900,16 @@ groups:
             the disk, and the node heals once it works.
           runbook: docs/guide/recover.md#a-journal-that-cant-be-used
 
+      - alert: KmsJournalWasDamaged
+        expr: max by (cluster, instance) (nova_kms_journal_damaged_files) > 0
+        labels:
+          severity: warning
+        annotations:
+          summary: '{{ $labels.instance }} found its journal damaged, and has replaced it.'
+          description: >-
+            Check the disk. Delete the files former-* in KMS_DATA_DIR once no app is missing a value.
+          runbook: docs/guide/recover.md#a-damaged-journal
+
       - alert: KmsDiskStalled
         expr: max by (cluster, instance) (nova_kms_disk_state{state="stalled"}) == 1
         for: 1m
