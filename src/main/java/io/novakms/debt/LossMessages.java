@@ -8,15 +8,12 @@ import java.util.Optional;
 
 /** Explains a node's debt to its operator. */
 final class LossMessages {
-  private static final String MOUNT =
-      "Mount the volume or put the journal back, start members that have the data,";
-  private static final String START = "Start members that have the data,";
+  private static final String MOUNT = "Mount the volume or put the journal back";
+  private static final String START = "Start members that have the data";
   private static final String NEWER =
       "The former journal alone would not end this, because it may lack writes made since. ";
   private static final String REMEDY =
-      " or restore a complete backup at one node, which loses later writes that no running member"
-          + " holds. To give up all writes that no running member holds, run 'nova-kms node lost"
-          + " self'";
+      ". If that is impossible, see 'The journal is lost' in docs/guide/recover.md";
 
   private LossMessages() {}
 

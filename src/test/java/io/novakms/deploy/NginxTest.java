@@ -4,12 +4,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.sun.net.httpserver.HttpExchange;
+import io.novakms.dev.DevCluster;
+import io.novakms.dev.DevSetup;
 import io.novakms.devnet.CertificateAuthority;
 import io.novakms.hostile.Attack;
 import io.novakms.hostile.HostileClient;
+import io.novakms.testing.LargestCalls;
 import io.novakms.testing.LocalServer;
 import io.novakms.testing.RawHttp;
 import io.novakms.testing.RawHttp.Answer;
+import io.novakms.testing.TlsEnd;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -23,6 +27,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -107,6 +112,21 @@ class NginxTest {
     assertThat(http.send("GET", "/status", "X-Forwarded-For: 192.0.2.1").status()).isEqualTo(200);
 
     assertThat(seen()).singleElement().extracting(Seen::from).isEqualTo(List.of("127.0.0.1"));
+  }
+
+  @Tag("ci")
+  @Test
+  void largestValueAndBatchPassInAChannel(@TempDir Path files) throws Exception {
+    try (DevCluster node = new DevSetup().start();
+        TlsEnd relay = new TlsEnd(node.url());
+        LocalServer tls =
+            LocalServer.https(
+                    authority.servingContext(NODE_NAME, Instant.now().plus(Duration.ofDays(1))))
+                .route("/", relay::relay)
+                .start();
+        Nginx front = Nginx.start(files, authority, tls.port(), NODE_NAME)) {
+      LargestCalls.passInAChannel(node, front.url(), authority);
+    }
   }
 
   @Test

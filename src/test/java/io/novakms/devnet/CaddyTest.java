@@ -4,6 +4,9 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.novakms.dev.DevCluster;
+import io.novakms.dev.DevSetup;
+import io.novakms.testing.LargestCalls;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -11,12 +14,14 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
+import java.net.URI;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -56,6 +61,18 @@ class CaddyTest {
         respond(i < limit ? held.get(i) : accept(upstream, DEADLINE_MILLIS));
       }
       assertThat(statuses.get(2, TimeUnit.MINUTES)).isEqualTo("{\"204\":" + BURST + "}");
+    }
+  }
+
+  @Test
+  void largestValueAndBatchPassInAChannel() throws Exception {
+    Caddy.assumeInstalled();
+    CertificateAuthority authority = CertificateAuthority.create(directory.resolve("ca.pem"));
+    try (DevCluster node = new DevSetup().start();
+        Caddy caddy =
+            new Caddy(
+                directory, authority, "kms.test", node.url().getPort(), node.url().getPort())) {
+      LargestCalls.passInAChannel(node, URI.create("https://localhost:" + caddy.port()), authority);
     }
   }
 

@@ -20,6 +20,11 @@ record DelayedKeystore(SealedSecrets files, DiskDelays delays, Process process)
   }
 
   @Override
+  public void repair() {
+    files.repair();
+  }
+
+  @Override
   public Optional<MasterSecret> latest() {
     sealed(() -> read("secrets"));
     return files.latest();

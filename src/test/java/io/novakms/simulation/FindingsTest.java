@@ -21,6 +21,16 @@ class FindingsTest {
   private Machine node;
 
   @Test
+  void tickHasTheSecretsFilesCheckedOnceAMinute() {
+    start(1, Map.of());
+    int before = Keystore.of(node).repairs();
+
+    cluster.pass(MINUTE.multipliedBy(3));
+
+    assertThat(Keystore.of(node).repairs() - before).isBetween(2, 3);
+  }
+
+  @Test
   void lostJournalIsReportedWithItsRemedy() {
     start(1, Map.of());
 
@@ -30,7 +40,10 @@ class FindingsTest {
     cluster.pass(MINUTE);
 
     assertThat(only("journal_lost").summary()).endsWith("acknowledged values may be missing.");
-    assertThat(only("journal_lost").nextStep()).contains("backup", "node lost self");
+    assertThat(only("journal_lost").nextStep())
+        .startsWith("Mount the volume")
+        .contains("'The journal is lost'")
+        .doesNotContain("lost self");
   }
 
   @Test

@@ -20,6 +20,7 @@ public final class Keystore implements SealedSecrets {
   private List<Map.Entry<byte[], byte[]>> candidates = List.of();
   private boolean isUnreadable;
   private boolean isFull;
+  private int repairs;
   private Optional<String> note = Optional.empty();
   private Optional<String> trustNote = Optional.empty();
 
@@ -54,6 +55,16 @@ public final class Keystore implements SealedSecrets {
   /** Makes every write of a secret or a candidate fail. */
   public void setFull(boolean full) {
     isFull = full;
+  }
+
+  @Override
+  public void repair() {
+    repairs++;
+  }
+
+  /** Returns how often the node has had these files checked. */
+  int repairs() {
+    return repairs;
   }
 
   private void requireSpace() {

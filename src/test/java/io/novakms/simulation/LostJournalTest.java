@@ -58,7 +58,7 @@ class LostJournalTest {
 
     restart(node, node.disk()::removeAll);
     assertThat(cluster.status(node).at("/node/reason_detail").asText())
-        .contains("has had a journal", "nova-kms node lost self");
+        .contains("has had a journal", "'The journal is lost'");
     restart(node, () -> {});
     assertThat(node.isClosedFor(Reason.JOURNAL_LOST)).isTrue();
 
@@ -127,7 +127,8 @@ class LostJournalTest {
     restartEmpty(two);
     assertThat(read(node, "wallet")).isEqualTo(200);
     assertThat(read(node, "other")).isEqualTo(503);
-    assertThat(cluster.status(node).at("/node/data_problem").asText()).contains("node lost self");
+    assertThat(cluster.status(node).at("/node/data_problem").asText())
+        .contains("'The journal is lost'");
 
     consent(node);
     cluster.awaitSettled();

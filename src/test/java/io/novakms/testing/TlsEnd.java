@@ -137,7 +137,8 @@ public final class TlsEnd implements AutoCloseable {
     server.close();
   }
 
-  private void relay(HttpExchange exchange) throws IOException {
+  /** Handles a request that another server has received, such as one with TLS. */
+  public void relay(HttpExchange exchange) throws IOException {
     try (exchange) {
       clientPorts.add(exchange.getRemoteAddress().getPort());
       Map<String, String> headers = new TreeMap<>();
