@@ -11,7 +11,9 @@ const LIKELY_MILLISECONDS = { from: 1e12, below: 1e13 };
 export function claimsJson(claims: unknown): string {
   const members = membersOf('claims', claims);
   for (const name of TIME_CLAIMS) {
-    if (members.has(name)) checkTime(`claims.${name}`, members.get(name));
+    const value = members.get(name);
+    // An unset option may omit nbf or iat. For exp, that would silently give an endless token.
+    if (name === 'exp' ? members.has(name) : value !== undefined) checkTime(`claims.${name}`, value);
   }
   return objectJson('claims', members, 0);
 }

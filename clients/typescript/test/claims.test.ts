@@ -13,7 +13,7 @@ async function signed(claims: object, header?: object): Promise<string> {
 }
 
 test('a time claim that is not seconds or a date is refused', async () => {
-  const values = [NaN, Infinity, `${EXP}`, null, undefined, true, [EXP], new Date(NaN), EXP * 1000];
+  const values = [NaN, Infinity, `${EXP}`, null, true, [EXP], new Date(NaN), EXP * 1000];
   for (const name of ['exp', 'nbf', 'iat']) {
     const refusal = { name: 'TypeError', message: new RegExp(`^'claims.${name}' must be`) };
     for (const value of values) {
@@ -23,6 +23,11 @@ test('a time claim that is not seconds or a date is refused', async () => {
     }
     await assert.rejects(issuer.sign(Object.create({ [name]: EXP })), refusal);
   }
+});
+
+test('an undefined nbf or iat is omitted, but an undefined exp is refused', async () => {
+  assert.equal(await signed({ exp: EXP, nbf: undefined, iat: undefined }), `{"exp":${EXP}}`);
+  await assert.rejects(issuer.sign({ exp: undefined }), { message: /^'claims.exp' must be/ });
 });
 
 test('dates, maps, sets and big integers are converted', async () => {
