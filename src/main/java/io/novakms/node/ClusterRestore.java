@@ -87,7 +87,7 @@ public final class ClusterRestore {
           "this node's journal is damaged, and an incomplete backup cannot replace it. Restore a"
               + " complete backup, or first run 'nova-kms node lost self'. Nothing was changed");
     }
-    salvage().salvageOwn();
+    salvage(SALVAGE_TIME).salvageOwn();
   }
 
   /** Reads a backup without changing anything. */
@@ -97,8 +97,8 @@ public final class ClusterRestore {
     BackupReport read() throws E;
   }
 
-  private ClusterSalvage salvage() {
-    return new ClusterSalvage(trust, gate, maintenance, cluster, SALVAGE_TIME);
+  private ClusterSalvage salvage(Duration time) {
+    return new ClusterSalvage(trust, gate, maintenance, cluster, time);
   }
 
   /** Pushes the merged records within {@code time}, and ends losses if the backup is complete. */
@@ -108,9 +108,10 @@ public final class ClusterRestore {
     }
     long end = context.ticker().nanos() + time.toNanos();
     try {
-      salvage().salvageAll();
+      // The damaged members get the restored records here, which can take as long as the push.
+      salvage(time).salvageAll();
     } catch (KmsException e) {
-      return new Result(maintenance.pushNow(SALVAGE_TIME), Optional.of(e.getMessage()));
+      return new Result(maintenance.pushNow(left(end)), Optional.of(e.getMessage()));
     }
     long patience = context.ticker().nanos() + (trust.isLost() ? MAJORITY_TIME.toNanos() : 0);
     trust.apply(new TrustEvent.Restored(Optional.empty(), trust.current().currentLoss()));
@@ -146,7 +147,7 @@ public final class ClusterRestore {
    */
   public void acceptLoss() {
     if (trust.current().isDamaged()) {
-      ClusterSalvage salvage = salvage();
+      ClusterSalvage salvage = salvage(SALVAGE_TIME);
       salvage.salvageAll();
       salvage.acceptLosses();
     } else {

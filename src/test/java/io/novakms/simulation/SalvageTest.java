@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.crypto.InsecureSecretAccess;
 import io.novakms.crypto.MasterSecret;
+import io.novakms.journal.Forgery;
 import io.novakms.model.Wallet;
 import io.novakms.simulation.AppClient.Reply;
 import io.novakms.testing.Payments;
@@ -108,6 +109,36 @@ class SalvageTest {
     pass(70);
 
     assertThat(read("password")).as("the value after put(old), put(new)").isEqualTo("status 503");
+  }
+
+  /** Copying 5 MB to two members takes longer than a consent without a backup may. */
+  @Test
+  void oneRestoreReachesDamagedMembersOverSlowLinks() {
+    start(3);
+    for (int i = 0; i < 7; i++) {
+      ok(cluster.put(first, "large" + i, "v".repeat(700_000), false));
+      pass(2);
+    }
+    ok(cluster.put(first, "last", "v", false));
+    pass(10);
+    Remedies operator = new Remedies(cluster);
+    BackupCalls.Backup backup = operator.backUp(first);
+    cluster.machines().forEach(Machine::kill);
+    for (Machine node : cluster.machines()) {
+      for (String segment : node.disk().segments()) {
+        Forgery.framesOver(100_000, node.disk().content(segment))
+            .forEach(at -> node.disk().flip(segment, at + 500));
+      }
+    }
+    cluster.reconnect();
+    cluster.machines().forEach(Machine::start);
+    pass(70);
+    cluster.nodes().network().spread(Duration.ofMillis(200), 2);
+
+    assertThat(operator.restore(first, backup)).isTrue();
+
+    pass(30);
+    assertThat(cluster.machines()).allMatch(node -> cluster.get(node, "last", false).isOk());
   }
 
   private void start(int size) {
