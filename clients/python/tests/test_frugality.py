@@ -115,6 +115,38 @@ def test_success_ends_the_back_off(kms: NovaKms, chain: Chain, nodes: list[MockN
     assert kms.get("k") is None
 
 
+@pytest.mark.parametrize("before", [503, 403])
+def test_nodes_that_return_from_an_outage_with_new_keys_are_found_at_once(
+    kms: NovaKms, chain: Chain, clock: Clock, nodes: list[MockNode], before: int
+) -> None:
+    kms.get("k")
+    for status in (before, 503):
+        for node in nodes:
+            node.refuse = Mock(return_value=Refusal(status, "a_code"))
+        clock.now += 30
+        with pytest.raises(NovaKmsError):
+            kms.get("k", timeout=1)
+    for node in nodes:
+        node.refuse = lambda _: None
+    replace_keys(chain, nodes)
+
+    assert kms.get("k") is None
+
+
+def test_refusals_among_other_failures_keep_the_back_off(
+    registry: Registry, chain: Chain, clock: Clock
+) -> None:
+    wallets(registry)
+    clock.now = 5
+    readings = []
+    for max_age in (5, 0, 0, 5, 0):
+        chain.calls = 0
+        wallets(registry, max_age)
+        readings.append(chain.calls)
+
+    assert readings == [5, 5, 0, 0, 0]
+
+
 def test_calls_that_are_refused_together_all_get_the_new_list(
     registry: Registry, chain: Chain, nodes: list[MockNode]
 ) -> None:

@@ -15,17 +15,26 @@ export class ReadingSchedule {
   #fullyReadAt = 0;
   /** The number of readings that failed calls have caused since a node last answered. */
   #streak = 0;
+  /** Whether the latest reading was made because all nodes had refused a call. */
+  #wasReadForRefusal = false;
 
-  /** Returns the reading that is due, if any. A finite `maxAgeMs` means that a call has failed. */
+  /**
+   * Returns the reading that is due, if any. A finite `maxAgeMs` means that a call has failed, and
+   * zero that all nodes have refused it.
+   */
   take(maxAgeMs: number): Extent | undefined {
     const now = performance.now();
     // An app's own directory may wrap the registry, and not report which node has answered.
     if (now - this.#readAt > STREAK_FULL_AGE_MS) this.endStreak();
     const pause = STREAK_PAUSES_MS[this.#streak] ?? LONGEST_PAUSE_MS;
-    if (now - this.#readAt < Math.min(Math.max(maxAgeMs, pause), MAX_AGE_MS)) return undefined;
+    const isDue = now - this.#readAt >= Math.min(Math.max(maxAgeMs, pause), MAX_AGE_MS);
+    // Restarted nodes refuse their former keys, so a list from before a refusal is suspect.
+    const isSuspect = maxAgeMs === 0 && !this.#wasReadForRefusal;
+    if (!isDue && !isSuspect) return undefined;
+    this.#wasReadForRefusal = maxAgeMs === 0;
     if (maxAgeMs >= MAX_AGE_MS) return 'check';
     const isFirst = this.#streak++ === 0;
-    return isFirst || now - this.#fullyReadAt >= STREAK_FULL_AGE_MS ? 'full' : 'check';
+    return isFirst || isSuspect || now - this.#fullyReadAt >= STREAK_FULL_AGE_MS ? 'full' : 'check';
   }
 
   /** Records the start of a reading. One that fails counts too. */

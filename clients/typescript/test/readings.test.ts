@@ -118,3 +118,38 @@ test('concurrent calls find nodes that have moved, each time after a success', a
     assert.deepEqual(keys.map((key) => key.text()), ['v', 'v']);
   }
 });
+
+for (const before of [503, 403]) {
+  test(`nodes that return changed after ${before} and 503 are found at once`, async (t) => {
+    const { chain, registry, numbersAfter } = start(t, 1);
+    t.mock.method(NodeClient.prototype, 'ask', async function (this: NodeClient) {
+      return this.node.url.includes('//restarted/')
+        ? { status: 200, isProven: true, fields: { key: 'dg==' } }
+        : { status: 403, fields: { code: 'forbidden' } };
+    });
+    await numbersAfter(0);
+    await numbersAfter(30_000, before === 403 ? 0 : 5000);
+    await numbersAfter(30_000, 5000);
+    chain.members.set(1, { version: 1, host: 'restarted' });
+    const kms = NovaKms.nodes(registry);
+
+    const keys = await Promise.all([kms.derive('p'), kms.derive('p')]);
+
+    assert.deepEqual(keys.map((key) => key.text()), ['v', 'v']);
+  });
+}
+
+test('refusals among other failures keep the back-off', async (t) => {
+  const { chain, numbersAfter } = start(t, 3);
+  await numbersAfter(0);
+  chain.now += 5000;
+  const readings = [];
+
+  for (const maxAgeMs of [5000, 0, 0, 5000, 0]) {
+    chain.calls = 0;
+    await numbersAfter(0, maxAgeMs);
+    readings.push(chain.calls);
+  }
+
+  assert.deepEqual(readings, [5, 5, 0, 0, 0]);
+});

@@ -126,6 +126,8 @@ class Registry:
         self._in_use: Node | None = None
         # How many readings failed calls have caused since a node last answered.
         self._streak = 0
+        # Whether the latest reading was made because all nodes had refused a call.
+        self._was_read_for_refusal = False
         self._reader = Slots(1)
 
     @property
@@ -203,10 +205,14 @@ class Registry:
                 # An app's own Directory may wrap this one, and does not report its successes.
                 self._streak = 0
             pause = _STREAK_PAUSES[min(self._streak, len(_STREAK_PAUSES) - 1)]
-            if now - self._read_at < min(max(max_age, pause), _MAX_AGE):
+            # Restarted nodes refuse their former keys, so a list from before a refusal is suspect.
+            is_suspect = max_age == 0 and not self._was_read_for_refusal
+            if not is_suspect and now - self._read_at < min(max(max_age, pause), _MAX_AGE):
                 return self._nodes
+            self._was_read_for_refusal = max_age == 0
             if max_age < _MAX_AGE:
-                is_full = not self._streak or now - self._fully_read_at >= _STREAK_FULL_AGE
+                is_old = now - self._fully_read_at >= _STREAK_FULL_AGE
+                is_full = is_suspect or is_old or not self._streak
                 self._streak += 1
         doublings = 0
         while True:

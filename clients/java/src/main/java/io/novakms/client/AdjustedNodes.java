@@ -51,6 +51,11 @@ final class AdjustedNodes extends Nodes {
   }
 
   @Override
+  void allRefuse(Deadline deadline) {
+    source.allRefuse(deadline);
+  }
+
+  @Override
   boolean isKnown() {
     return source.isKnown();
   }

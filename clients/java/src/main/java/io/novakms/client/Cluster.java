@@ -130,7 +130,11 @@ final class Cluster implements Requests {
         if (Thread.currentThread().isInterrupted() || failures.isChainOutage()) {
           break;
         }
-        nodes.noneAnswers();
+        if (failures.isCallerRefused()) {
+          nodes.allRefuse(deadline);
+        } else {
+          nodes.noneAnswers();
+        }
         // After an upgrade each node has other keys, and refuses what was signed for its old ones.
         if (failures.isHopeless() && Set.copyOf(nodes.now(deadline)).equals(Set.copyOf(round))) {
           break;

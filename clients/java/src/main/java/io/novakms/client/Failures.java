@@ -157,6 +157,12 @@ final class Failures {
         && latest.values().stream().allMatch(e -> isRefusal(e) || e.isPermanent());
   }
 
+  /** Returns whether every node refused the caller, as nodes with new keys also do. */
+  boolean isCallerRefused() {
+    return latest.size() >= nodes
+        && latest.values().stream().allMatch(e -> CALLER_REFUSED.contains(e.status()));
+  }
+
   private static boolean isRefusal(NodeException failure) {
     return CALLER_REFUSED.contains(failure.status())
         || failure.code().equals(NodeException.UNSUPPORTED)

@@ -126,6 +126,12 @@ final class FallbackNodes extends Nodes {
   }
 
   @Override
+  void allRefuse(Deadline deadline) {
+    isDoubted = true;
+    registry.allRefuse(deadline);
+  }
+
+  @Override
   Optional<String> clusterKey() {
     return Optional.of(clusterKey);
   }

@@ -122,6 +122,9 @@ public abstract class Nodes {
   /** That none of them gave an answer: there may be others by now. */
   abstract void noneAnswers();
 
+  /** Records that all nodes have refused the caller, and may wait for a newer list. */
+  void allRefuse(Deadline deadline) {}
+
   /** Records that {@code node} has answered a call. */
   void answered(Node node) {}
 }

@@ -62,15 +62,38 @@ final class RegisteredNodes extends Nodes {
     // One caller looks; the others need not wait.
     if (reading.tryLock()) {
       try {
-        // A silent provider must leave the call time for the nodes that are known.
-        refresh(schedule.take(), Deadline.in(deadline.left().dividedBy(READ_SHARE)));
-      } catch (NodeException | IllegalArgumentException e) {
-        schedule.failed();
+        tryRefresh(schedule.take(), deadline);
       } finally {
         reading.unlock();
       }
     }
     return known;
+  }
+
+  @Override
+  void allRefuse(Deadline deadline) {
+    try {
+      // The caller gives up if the list is the same, so it waits for a reading in progress.
+      if (isKnown()
+          && reading.tryLock(deadline.left().toNanos() / READ_SHARE, TimeUnit.NANOSECONDS)) {
+        try {
+          tryRefresh(schedule.takeAfterRefusal(), deadline);
+        } finally {
+          reading.unlock();
+        }
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  private void tryRefresh(Due due, Deadline call) {
+    try {
+      // A silent provider must leave the call time for the nodes that are known.
+      refresh(due, Deadline.in(call.left().dividedBy(READ_SHARE)));
+    } catch (NodeException | IllegalArgumentException e) {
+      schedule.failed();
+    }
   }
 
   private void refresh(Due due, Deadline deadline) {

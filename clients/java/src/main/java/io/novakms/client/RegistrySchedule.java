@@ -24,6 +24,9 @@ final class RegistrySchedule {
   /** The readings that failures have caused since a node last answered. */
   private int streak;
 
+  /** Whether the latest reading was made because all nodes had refused a call. */
+  private boolean wasReadForRefusal;
+
   /** What to read. A check leads to a full reading if it finds a change. */
   enum Due {
     NOTHING,
@@ -38,13 +41,30 @@ final class RegistrySchedule {
   /** Returns what is due, which the caller must then read. */
   synchronized Due take() {
     double now = clock.getAsDouble();
+    if (!isRequested && now < freshUntil) {
+      return Due.NOTHING;
+    }
+    wasReadForRefusal = false;
     if (!isRequested) {
-      return now < freshUntil ? Due.NOTHING : Due.CHECK;
+      return Due.CHECK;
     }
     isRequested = false;
     wereDoubted = true;
     readAt = now;
     return streak++ == 0 || now - fullAt >= FULL_INTERVAL ? Due.FULL : Due.CHECK;
+  }
+
+  /**
+   * Returns what is due after all nodes have refused a call. Restarted nodes refuse their former
+   * keys, so a list from before the refusals is read again at once. Further refusals back off.
+   */
+  synchronized Due takeAfterRefusal() {
+    boolean isSuspect = streak == 0 || !wasReadForRefusal;
+    noneAnswers();
+    isRequested |= isSuspect;
+    Due due = take();
+    wasReadForRefusal = true;
+    return isSuspect ? Due.FULL : due;
   }
 
   /** Records a reading that succeeded. */

@@ -97,6 +97,21 @@ class ChainOutageTest {
   }
 
   @Test
+  void clientWithAFallbackLooksAgainWhenAllNodesRefuse() {
+    chain.tamper = response -> "{}";
+    NovaKms kms = client(withFallback(nodes.subList(0, 1)));
+    kms.derive("p", "", 1);
+    chain.tamper = response -> response;
+
+    for (int i = 1; i < nodes.size(); i++) {
+      nodes.get(i - 1).errorStatus = 403;
+      chain.instance(1, nodes.get(i).keys, nodes.get(i).node().url().toString(), true, 0);
+
+      assertThat(kms.derive("p", "", 1)).isEqualTo(ONE);
+    }
+  }
+
+  @Test
   void errorNamesTheProviderAndTheFallbackIfBothAreDown() {
     chain.close();
     nodes.get(0).close();
