@@ -147,7 +147,7 @@ record Mutant(String name, List<Edit> edits) {
         new Mutant(
             "the journal of a former wallet is not read",
             "journal/InheritedJournals.java",
-            "        deliver(left, records);\n",
+            "      deliver(left, records);\n",
             ""),
         new Mutant(
             "a lease runs on the wall clock",
