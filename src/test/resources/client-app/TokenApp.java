@@ -14,7 +14,9 @@ import jakarta.ws.rs.Path;
 import jakarta.ws.rs.PathParam;
 import jakarta.ws.rs.Produces;
 import jakarta.ws.rs.core.Application;
+import jakarta.ws.rs.core.Response;
 import java.time.Instant;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
@@ -26,8 +28,10 @@ import org.eclipse.microprofile.jwt.JsonWebToken;
 @ApplicationPath("/")
 @ApplicationScoped
 @LoginConfig(authMethod = "MP-JWT")
-@DeclareRoles("user")
+@DeclareRoles({"user", "admin"})
 public class TokenApp extends Application {
+  private static volatile String published = "tokens-1";
+
   /** The app's routes. */
   @Path("/")
   @RequestScoped
@@ -60,12 +64,28 @@ public class TokenApp extends Application {
       return token;
     }
 
+    /** Replaces the key in the key set, and returns a token of the new key. */
+    @GET
+    @Path("replace-key")
+    @PermitAll
+    public String replaceKey() {
+      published = "tokens-2";
+      Instant now = Instant.now();
+      Map<String, Object> claims = new HashMap<>();
+      claims.putAll(Map.of("iss", "https://shop.example", "sub", "ada", "groups", List.of("user")));
+      claims.putAll(Map.of("jti", UUID.randomUUID(), "iat", now, "exp", now.plusSeconds(600)));
+      return new JwtSigner(kms, published).sign(claims);
+    }
+
+    /** The guide's header has a shorter time here, so that the test need not wait a minute. */
     @GET
     @Path("jwks.json")
     @Produces("application/json")
     @PermitAll
-    public Map<String, Object> keySet() {
-      return Map.of("keys", List.of(new JwtSigner(kms, "tokens-1").jwk()));
+    public Response keySet() {
+      return Response.ok(Map.of("keys", List.of(new JwtSigner(kms, published).jwk())))
+          .header("Cache-Control", "max-age=2")
+          .build();
     }
 
     @GET
@@ -73,6 +93,21 @@ public class TokenApp extends Application {
     @RolesAllowed("user")
     public String me() {
       return caller.getSubject();
+    }
+
+    /** Does not read the token, so only the annotation keeps a caller out. */
+    @GET
+    @Path("orders")
+    @RolesAllowed("user")
+    public String orders() {
+      return "orders";
+    }
+
+    @GET
+    @Path("admin")
+    @RolesAllowed("admin")
+    public String admin() {
+      return "admin";
     }
 
     @GET

@@ -27,6 +27,7 @@ import java.util.Base64;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import javax.tools.ToolProvider;
@@ -132,16 +133,41 @@ interface ClientOnServerContract {
         String altered = token.replaceFirst("[^.]*$", "") + other.replaceFirst(".*\\.", "");
 
         assertThat(page(port, "me", "Authorization", "Bearer " + token)).isEqualTo("ada");
-        assertThat(page(port, "me", "Authorization", "Bearer " + altered)).isEmpty();
+        assertThat(status(port, "orders", "Authorization", "Bearer " + token)).isEqualTo(200);
+        assertThat(List.of(status(port, "orders"), status(port, "admin")))
+            .as("callers without a token")
+            .isSubsetOf(401, 403);
+        assertThat(status(port, "admin", "Authorization", "Bearer " + token))
+            .as("a caller without the role")
+            .isEqualTo(403);
+        assertThat(status(port, "orders", "Authorization", "Bearer " + altered))
+            .as("a caller with another token's signature")
+            .isEqualTo(401);
         // The variables of the nova-kms command do not stand in for the app's values.
         assertThat(settings).containsKeys("NOVA_KMS_SETTINGS", "NOVA_KMS_KEY_FILE");
         assertThat(page(port, "values/settings")).isEqualTo("stored");
         assertThat(page(port, "values/key-file")).isEqualTo("unset");
+        if (isKeySet) {
+          assertReplacedKeyIsNoticed(port, token);
+        }
       } finally {
         server.descendants().forEach(ProcessHandle::destroyForcibly);
         server.destroyForcibly().onExit().join();
       }
     }
+  }
+
+  /**
+   * Without the key set's header, both servers accept the former key for longer than this waits.
+   */
+  private static void assertReplacedKeyIsNoticed(int port, String former) {
+    String next = page(port, "replace-key");
+    // The former key comes first, because an unknown key makes WildFly read the key set again.
+    await()
+        .atMost(SingleNode.SOON)
+        .pollInterval(Duration.ofSeconds(1))
+        .until(() -> status(port, "orders", "Authorization", "Bearer " + former) != 200);
+    assertThat(page(port, "me", "Authorization", "Bearer " + next)).isEqualTo("ada");
   }
 
   private static String guideBlock(String language) throws IOException {
@@ -221,17 +247,28 @@ interface ClientOnServerContract {
 
   /** Empty while the server does not answer. */
   private static String page(int port, String name, String... header) {
+    return get(port, name, header)
+        .filter(answer -> answer.statusCode() == 200)
+        .map(HttpResponse::body)
+        .orElse("");
+  }
+
+  private static int status(int port, String name, String... header) {
+    return get(port, name, header).orElseThrow().statusCode();
+  }
+
+  /** Returns the app's response, or nothing if the server can't be reached. */
+  private static Optional<HttpResponse<String>> get(int port, String name, String... header) {
     URI url = URI.create("http://127.0.0.1:" + port + "/app/" + name);
     HttpRequest.Builder request = HttpRequest.newBuilder(url).timeout(Duration.ofMinutes(2));
     if (header.length > 0) {
       request.headers(header);
     }
     try {
-      HttpResponse<String> answer =
-          HttpClient.newHttpClient().send(request.build(), HttpResponse.BodyHandlers.ofString());
-      return answer.statusCode() == 200 ? answer.body() : "";
+      return Optional.of(
+          HttpClient.newHttpClient().send(request.build(), HttpResponse.BodyHandlers.ofString()));
     } catch (IOException e) {
-      return "";
+      return Optional.empty();
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new IllegalStateException(e);
