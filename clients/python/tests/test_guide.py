@@ -10,6 +10,15 @@ from pathlib import Path
 
 from programs import REPOSITORY, client_of, dev_cluster, nova_kms
 
+# Gives the guide's verification a token that another key signed under the published key's id.
+FORGED_TOKEN = """
+token = kms.signing_key("another", "p384").sign_jwt(claims, {"kid": token_key.jwk["kid"]})
+try:
+    exec(verification)
+except jwt.InvalidSignatureError:
+    print("refused")
+"""
+
 
 def test_examples_of_the_guide_run() -> None:
     pages = [
@@ -17,7 +26,9 @@ def test_examples_of_the_guide_run() -> None:
         for name in ("keys-and-values.md", "encryption.md", "signing.md")
     ]
     examples = re.findall(r"```python\n(.*?)```", "".join(pages), re.DOTALL)
-    program = "\n".join([*examples, "print(kms.get('counter').decode())"])
+    (verification,) = re.findall(r"found = jwt\..*\n.*", "".join(examples))
+    checks = ["print(kms.get('counter').decode())", f"{verification=}", FORGED_TOKEN]
+    program = "\n".join([*examples, *checks])
 
     done = subprocess.run(
         [*nova_kms(), "dev", "--port", "0", "--", sys.executable, "-c", program],
@@ -28,7 +39,7 @@ def test_examples_of_the_guide_run() -> None:
     )
 
     assert done.returncode == 0, done.stderr
-    assert done.stdout.split() == ["1"]
+    assert done.stdout.split() == ["1", "refused"]
 
 
 def test_one_erasure_is_undone_above_half_the_quota(tmp_path: Path) -> None:

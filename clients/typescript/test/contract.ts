@@ -141,6 +141,11 @@ export async function contract(t: TestContext, kms: NovaKms): Promise<void> {
       const kid = await jose.calculateJwkThumbprint(jwk);
       assert.deepEqual(verified.payload, { sub: 'ü' });
       assert.deepEqual(verified.protectedHeader, { typ: 'at+jwt', kid, alg });
+      const stranger = await kms.jwtSigner('stranger', { algorithm });
+      const forged = await stranger.sign({ sub: 'ü' }, { header: { kid } });
+      await assert.rejects(jose.jwtVerify(forged, jose.createLocalJWKSet({ keys: [jwk] })), {
+        code: 'ERR_JWS_SIGNATURE_VERIFICATION_FAILED',
+      });
     }
     await assert.rejects(kms.jwtSigner('issuer', { algorithm: 'secp256k1' }), /p256 or ed25519/);
   });

@@ -56,6 +56,12 @@ export default () =>
       assert.equal(await chain.read(contract, 'owner'), safeAddress);
     });
 
+    it('leaves the former owner unable to take the contracts back', async () => {
+      const withKey = ['--key', file('owner.key'), '--yes'];
+      const attempt = registry('transfer', person, ...withKey);
+      await assert.rejects(attempt, { stderr: /Use the owner's key/ });
+    });
+
     it('adds an app with its first version', async () => {
       await bySafe('enroll', 'shop', '--new-app');
       await bySafe('enroll', 'shop', '--new-app');

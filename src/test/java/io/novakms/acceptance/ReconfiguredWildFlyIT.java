@@ -1,6 +1,7 @@
 package io.novakms.acceptance;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.novakms.testing.LocalServer;
@@ -66,6 +67,7 @@ class ReconfiguredWildFlyIT {
             "OTEL_EXPORTER_OTLP_ENDPOINT", collector.url().toString());
     node = SingleNode.prepare("ReconfiguredWildFlyIT", Jdks.oldest(), WildFly::new, telemetry);
     server = (WildFly) node.server();
+    server.addUser("watcher");
   }
 
   @Test
@@ -84,6 +86,7 @@ class ReconfiguredWildFlyIT {
     node.get("/kms/data/carol%40example.com");
 
     reloadWith(commandsIn("docs/reference/advisories.md", ACCESS));
+    assertWatcherMayOnlyRead();
     assertRenewalIsLoaded();
     awaitUnmonitored(0);
     assertThat(server.complaints()).filteredOn(line -> line.contains("\"anonymous\"")).hasSize(1);
@@ -101,6 +104,15 @@ class ReconfiguredWildFlyIT {
     server.process().orElseThrow().destroyForcibly();
     await().atMost(SingleNode.SOON).until(() -> !container.isAlive());
     assertThat(container.exitValue()).isEqualTo(1);
+  }
+
+  private void assertWatcherMayOnlyRead() {
+    String change = "/system-property=changed:add(value=true)";
+    assertThat(server.manageAs("watcher", ":read-attribute(name=server-state)"))
+        .contains("running");
+    assertThatThrownBy(() -> server.manageAs("watcher", change))
+        .hasMessageContaining("Permission denied");
+    assertThat(server.manageAs("operator", change)).contains("success");
   }
 
   private void enableTelemetry() throws IOException {

@@ -90,8 +90,13 @@ final class WildFly implements ServerUnderTest {
         Path.of(System.getProperty("wildfly.home", "target/server/wildfly-39.0.1.Final")), home);
     if (configured) {
       configure(Map.of());
-      tool("add-user.sh", "--user", USER, "--password", PASSWORD, "--silent").run(STEP);
+      addUser(USER);
     }
+  }
+
+  /** Adds a management user. */
+  void addUser(String name) {
+    tool("add-user.sh", "--user", name, "--password", PASSWORD, "--silent").run(STEP);
   }
 
   /** The same, prepared by {@code prepare.sh}. */
@@ -274,19 +279,26 @@ final class WildFly implements ServerUnderTest {
     return cli("--command=" + command);
   }
 
+  /** Runs a command of jboss-cli as a management user, and returns what it printed. */
+  String manageAs(String user, String command) {
+    return cli(
+        "--no-local-auth", "--user=" + user, "--password=" + PASSWORD, "--command=" + command);
+  }
+
   /** Runs several commands in one process of jboss-cli. */
   void manage(List<String> commands) throws IOException {
     cli("--file=" + Files.write(plan.file("commands.cli"), commands));
   }
 
-  /** Runs jboss-cli on the running server with one more option, and returns what it printed. */
-  String cli(String input) {
-    return tool(
-            "jboss-cli.sh",
+  /** Runs jboss-cli on the running server with more options, and returns what it printed. */
+  String cli(String... options) {
+    Stream<String> connection =
+        Stream.of(
             "--connect",
             "--controller=127.0.0.1:" + managementPort,
-            "--timeout=" + ENDING.toMillis(),
-            input)
+            "--timeout=" + ENDING.toMillis());
+    return tool(
+            "jboss-cli.sh", Stream.concat(connection, Stream.of(options)).toArray(String[]::new))
         .with(Map.of("JAVA_OPTS", JVM))
         .run(STEP);
   }
