@@ -821,6 +821,10 @@ paths:
                   - {$ref: "#/components/schemas/SealedErrorBody"}
                   - {properties: {code: {enum: [not_found]}}}
           headers: *app-error
+        "405":
+          description: The query is not that of a channel.
+          content: {application/json: {schema: {$ref: "#/components/schemas/ErrorBody"}}}
+          headers: *always
         "413": {$ref: "#/components/responses/AppTooLarge"}
         "415": {$ref: "#/components/responses/AppNotJson"}
         "429": {$ref: "#/components/responses/AppTooManyRequests"}

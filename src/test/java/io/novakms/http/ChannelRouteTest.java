@@ -126,7 +126,8 @@ class ChannelRouteTest extends ServedChannel {
     for (Request request : requests.subList(1, 3)) {
       String body = new String(request.body().orElseThrow(), UTF_8);
       for (String target : List.of(target(request), request.url().getPath())) {
-        assertThat(app.send("POST", target, app.proof(), body).answer().status()).isEqualTo(403);
+        assertThat(app.send("POST", target, app.proof(), body).answer().status())
+            .isEqualTo(target.equals(DATA) ? 405 : 403);
       }
     }
   }

@@ -1,6 +1,7 @@
 package io.novakms.http.api;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.novakms.auth.ChannelRoute;
 import io.novakms.http.guard.AuthenticatedRequest;
 import io.novakms.http.guard.RequestGuard;
 import io.novakms.http.guard.RouteTemplate;
@@ -11,6 +12,7 @@ import jakarta.inject.Inject;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.ws.rs.DELETE;
 import jakarta.ws.rs.GET;
+import jakarta.ws.rs.NotAllowedException;
 import jakarta.ws.rs.POST;
 import jakarta.ws.rs.PUT;
 import jakarta.ws.rs.Path;
@@ -63,6 +65,10 @@ public class DataResource {
   /** Does what {@link #get} does, for the route in the body of a request in a channel. */
   @POST
   public Response readInChannel(@Context HttpServletRequest request) {
+    if (ChannelRoute.parse(request.getMethod(), PATH, request.getQueryString()).isEmpty()) {
+      // Outside a channel, this path does not have the method, as in earlier releases.
+      throw new NotAllowedException("GET", new String[] {"HEAD", "PUT", "DELETE", "OPTIONS"});
+    }
     RouteTemplate.countAsGet(request, PATH);
     return guard.answerAppInChannel(
         request,

@@ -1,5 +1,6 @@
 package io.novakms.http.api;
 
+import io.novakms.auth.ChannelRoute;
 import io.novakms.auth.Channels;
 import io.novakms.auth.NonceStore;
 import io.novakms.auth.RateLimits;
@@ -39,6 +40,7 @@ public class DirectRoutes {
 
   private final Map<String, Route> routes = new HashMap<>();
   private final Route readByPath;
+  private final Route readInChannel;
 
   /**
    * A method of a resource.
@@ -66,7 +68,7 @@ public class DirectRoutes {
     add("POST", "/kms/public-key", new PublicKeyResource(guard, keys)::publicKey);
     add("POST", "/kms/sign", new SignResource(guard, keys)::sign);
     add("GET", DataResource.PATH, data::get);
-    add("POST", DataResource.PATH, data::readInChannel);
+    readInChannel = new Route(DataResource.PATH, data::readInChannel);
     add("PUT", DataResource.PATH, data::put);
     add("DELETE", DataResource.PATH, data::delete);
     add("POST", BatchResource.PATH, new BatchResource(guard, values, keys, metrics)::batch);
@@ -82,6 +84,13 @@ public class DirectRoutes {
     String verb = request.getMethod();
     String path = request.getRequestURI();
     Route route = verb.equals("GET") && namesKey(path) ? readByPath : routes.get(verb + " " + path);
+    if (verb.equals("POST") && path.equals(DataResource.PATH)) {
+      // Without a channel's query, JAX-RS refuses the method.
+      route =
+          ChannelRoute.parse(verb, path, request.getQueryString()).isPresent()
+              ? readInChannel
+              : null;
+    }
     return route != null && isUsual(request) ? Optional.of(route) : Optional.empty();
   }
 
