@@ -117,11 +117,11 @@ class AppPermissionTest extends ServedApp {
       time.advance(TTL.multipliedBy(3).dividedBy(4));
       slow.heart.open();
       await().until(() -> slow.heart.gate().state() instanceof GateState.Serving);
-      // A refresh begins, and hangs, too.
+      // A refresh begins once the first reading is overdue, and hangs, too.
       for (int i = 0; i < 3; i++) {
         assertThat(known.read(DATA).path("app_id").intValue()).isEqualTo(49);
       }
-      assertThat(slow.readings).hasValue(3);
+      await().untilAsserted(() -> assertThat(slow.readings).hasValue(3));
 
       answers.countDown();
       await().until(() -> unknown.get(DATA).answer().status() == 200);

@@ -57,7 +57,7 @@ class StrayInstanceTest extends ServedApp {
   }
 
   @Test
-  void refusalCountsForTheAddressAgainOnceItIsNoLongerCached() {
+  void refusalThatCausesALookupTakesNothingFromTheAddress() {
     TestApp stray = stranger();
     stray.get(DATA);
     later(Duration.ofSeconds(11));
@@ -65,7 +65,8 @@ class StrayInstanceTest extends ServedApp {
     stray.get(DATA);
 
     assertThat(IntStream.range(0, PER_MINUTE).filter(i -> http.send("GET", DATA).status() == 403))
-        .hasSize(PER_MINUTE - 1);
+        .hasSize(PER_MINUTE);
+    assertThat(node.readings).hasValue(2);
   }
 
   private void assertEightNewInstancesAreServed() {

@@ -47,6 +47,8 @@ class BatchSharingTest {
   BatchSharingTest() {
     // The nodes first learn which extensions the others support.
     nodes.pass(Duration.ofMinutes(1));
+    // A first call waits for the registry, which would shift a batch's time of arrival.
+    nodes.within(app.process(), () -> app.get(asked, "/kms/data"));
   }
 
   @AfterEach

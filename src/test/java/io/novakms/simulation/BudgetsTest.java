@@ -71,6 +71,8 @@ class BudgetsTest {
   void nodesThatShareABudgetTakeTurnsInsteadOfOvertakingEachOther(int size) {
     cluster = new ChangingCluster(58, size, Map.of());
     int payments = 10;
+    // First calls wait for the registry, for different times at different nodes.
+    pay(size, 1);
     long before = rounds();
 
     pay(32, payments);

@@ -165,7 +165,7 @@ class DebtScenesTest {
       for (boolean isConditional : List.of(false, true)) {
         AppClient.Reply refusal = cluster.put(node, "meanwhile", "a", isConditional);
         assertThat(refusal.status()).isEqualTo(503);
-        assertThat(refusal.toString()).contains("mount its volume");
+        assertThat(refusal.toString()).contains("Mount the volumes", "'The journal is lost'");
       }
       assertThat(read(node, "wallet")).isEqualTo(200);
     }
