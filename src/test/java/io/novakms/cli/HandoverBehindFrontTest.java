@@ -50,7 +50,13 @@ class HandoverBehindFrontTest extends WithAppOnAnvil {
                     new TlsEnd.Told(403, Map.of(NotAdminException.HEADER, "0x12"), earlier.body()),
             "replayed", (node, asked) -> earlier,
             "for an altered request",
-                (node, asked) -> node.ask(asked.withBody(new byte[] {'{', '}'})));
+                (node, asked) ->
+                    node.ask(
+                        new TlsEnd.Asked(
+                            asked.method(),
+                            asked.target().replaceFirst("digest=\\w+", "digest=" + "0".repeat(64)),
+                            asked.headers(),
+                            asked.body())));
     fronts.forEach(
         (name, mischief) -> {
           Result result = check(next, mischief);
