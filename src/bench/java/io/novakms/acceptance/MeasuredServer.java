@@ -86,6 +86,13 @@ public final class MeasuredServer implements AutoCloseable {
     return instances.stream().map(keys -> new AppClient(keys, contact, http)).toList();
   }
 
+  /** Returns clients that call in plain HTTP, as the front of an enclave does. */
+  public List<AppClient> frontClients(List<AppKeys> instances) {
+    NodeContact contact = new NodeContact(frontUrl(), node.wallet(), node.publicKey());
+    AppHttp http = AppHttp.plain(TIMEOUT);
+    return instances.stream().map(keys -> new AppClient(keys, contact, http)).toList();
+  }
+
   /** So many new instances of one app, which may call it. */
   public List<TestCaller> callers(int count) {
     List<TestCaller> callers =
