@@ -9,7 +9,13 @@ import static io.novakms.testing.TestApp.value;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.novakms.attestation.EnclaveKey;
+import io.novakms.crypto.CryptoProviders;
+import io.novakms.crypto.Hpke;
+import io.novakms.handover.HybridOffer;
 import io.novakms.http.message.RequestId;
+import io.novakms.message.MasterSecretRequest;
+import io.novakms.model.HybridPublicKey;
 import io.novakms.store.TestStores;
 import io.novakms.testing.AuditLines;
 import io.novakms.testing.RawHttp.Answer;
@@ -20,6 +26,7 @@ import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
@@ -210,6 +217,32 @@ class AuditEventsTest extends ServedApp {
     sync(peer, echo(""));
     assertThat(words(log.last(), "event", "outcome")).isEqualTo("sync ok");
     assertThat(log.events()).hasSize(4);
+  }
+
+  @Test
+  void handoverInTheFormerFormSaysSo() {
+    sync(peer, secretRequest(Optional.empty()));
+
+    assertLast("sync.master_secret_request", "ok", "protected by P-384 alone", "");
+  }
+
+  @Test
+  void hybridHandoverHasNoDetail() {
+    Map<String, String> proof = peer.proof(nonce());
+    HybridPublicKey key = new Hpke(CryptoProviders.available()).generate().publicKey();
+    EnclaveKey statement =
+        EnclaveKey.ofHybridHandover(proof.get("x-kms-signature"), peer.publicKey(), key);
+    HybridOffer offer = new HybridOffer(key, peer.sign(statement.text()));
+
+    sync(proof, peer.seal(secretRequest(Optional.of(offer))));
+
+    assertLast("sync.master_secret_request", "ok", "", "");
+  }
+
+  private JsonNode secretRequest(Optional<HybridOffer> hybrid) {
+    return new MasterSecretRequest(
+            Optional.empty(), peer.publicKey(), hybrid, Optional.empty(), Optional.empty())
+        .toJson();
   }
 
   @Test

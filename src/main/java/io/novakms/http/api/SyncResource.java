@@ -2,6 +2,7 @@ package io.novakms.http.api;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.auth.CallerKind;
+import io.novakms.crypto.SealedSecret;
 import io.novakms.http.guard.AuthenticatedRequest;
 import io.novakms.http.guard.RequestAudit;
 import io.novakms.http.guard.RequestGuard;
@@ -12,6 +13,7 @@ import io.novakms.message.ClaimRequest;
 import io.novakms.message.DeltaRequest;
 import io.novakms.message.LookupRequest;
 import io.novakms.message.MasterSecretRequest;
+import io.novakms.message.MasterSecretResponse;
 import io.novakms.message.OriginRequest;
 import io.novakms.message.OutageReport;
 import io.novakms.message.RepairRequest;
@@ -94,15 +96,21 @@ public class SyncResource {
     if (STORING.contains(type)) {
       request.reserveWait();
     }
-    return service.answer(
-        new SyncRequest(
-            request.secret(),
-            request.caller().wallet(),
-            request.header(CallerKind.PEER.signatureHeader()).orElseThrow(),
-            request.envelope(),
-            request.body(),
-            request.header(SIGNATURE),
-            request::reserveAnswer));
+    JsonNode answer =
+        service.answer(
+            new SyncRequest(
+                request.secret(),
+                request.caller().wallet(),
+                request.header(CallerKind.PEER.signatureHeader()).orElseThrow(),
+                request.envelope(),
+                request.body(),
+                request.header(SIGNATURE),
+                request::reserveAnswer));
+    if (type.equals(MasterSecretRequest.TYPE)
+        && MasterSecretResponse.of(answer).sealed() instanceof SealedSecret) {
+      request.audit().detail("protected by P-384 alone");
+    }
+    return answer;
   }
 
   /** Changes and reads are audited where an app made them; here, which peer asks for what. */
