@@ -7,6 +7,7 @@ import io.novakms.devnet.DevChain;
 import io.novakms.model.TeePublicKey;
 import io.novakms.model.Wallet;
 import io.novakms.testing.Browser;
+import io.novakms.testing.TestCustodians;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpResponse;
@@ -58,6 +59,11 @@ abstract class AdminConsoleGuide {
   /** Gives the node {@link #PASSWORD} in the safe way. */
   abstract void setPassword();
 
+  /** Gives the node a {@code KMS_CUSTODIANS} of many kilobytes. */
+  void setCustodians(String custodians) {
+    setProperties(Map.of("KMS_CUSTODIANS", custodians));
+  }
+
   abstract void deploy(Path war);
 
   /** Returns the text of the gate's health check, as the operator sees it now. */
@@ -103,7 +109,12 @@ abstract class AdminConsoleGuide {
     drain();
     replaceWhileDrained();
     resume();
+    String custodians = TestCustodians.fiveHybridKeys();
+    setCustodians(custodians);
+    setProperties(Map.of("KMS_CUSTODY_THRESHOLD", "3"));
     disableAndEnable();
+    soon(() -> assertThat(statusOf("/custody")).isEqualTo(200));
+    assertThat(TestCustodians.keysIn(node.get("/custody").body())).isEqualTo(custodians);
     assertThat(node.server().complaints())
         .noneMatch(line -> line.matches("(?s).*(not a setting|set up without|HEALTH CHECKS).*"));
   }

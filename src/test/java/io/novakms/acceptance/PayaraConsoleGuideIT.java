@@ -6,6 +6,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.crypto.StrictJson;
 import java.net.URI;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
 import org.openqa.selenium.By;
@@ -61,6 +63,18 @@ class PayaraConsoleGuideIT extends AdminConsoleGuide {
     user.type("//input[contains(@id, ':ConfirmPassword')]", PASSWORD);
     press("OK");
     user.see(button("New..."));
+  }
+
+  /** The console cuts a long value, so the guide gives each custodian a property. */
+  @Override
+  void setCustodians(String custodians) {
+    List<String> references = new ArrayList<>();
+    for (String custodian : custodians.split(",")) {
+      String property = "CUSTODIAN_" + (references.size() + 1);
+      setProperties(Map.of(property, custodian));
+      references.add("${" + property + "}");
+    }
+    super.setCustodians(String.join(",", references));
   }
 
   @Override

@@ -137,8 +137,9 @@ class KubernetesDocIT {
     page = replaced(page, "   " + REMOVE, "wallets | xargs -n 1 nova-kms registry remove --yes\n");
     page = replaced(page, REMOVE, REMOVE.replace("WALLET", "$(wallets nova-kms-2)"));
     page =
-        page.replaceAll("nova-kms custodian new-key .*", "for name in ben carla dora; do $0; done")
-            .replaceAll("nova-kms custodian give .*", "for name in ben dora; do $0; done")
+        page.replaceAll(
+                "nova-kms custodian new-key .*", "for name in ben carla dora emil fay; do $0; done")
+            .replaceAll("nova-kms custodian give .*", "for name in ben fay; do $0; done")
             .replace(" anna", " $name");
     page =
         replaced(

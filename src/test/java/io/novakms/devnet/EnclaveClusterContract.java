@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.novakms.cli.TestShell;
 import java.io.IOException;
+import java.net.URI;
 import java.nio.channels.SocketChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -140,6 +141,14 @@ abstract class EnclaveClusterContract {
     assertThat(files(node.disk(), ".backup")).containsExactly(backup);
     assertThat(backup).hasBinaryContent(content);
     assertThat(files(node.disk(), "former-")).isEmpty();
+  }
+
+  /** Returns the custody file, once the first node has one. */
+  final String custodyFile() {
+    NodeProbe probe = new NodeProbe(authority);
+    URI node = nodes.get(0).contact().url();
+    eventually(() -> assertThat(probe.code(node, "/custody")).contains(200));
+    return probe.json(node, "/custody").orElseThrow().toString();
   }
 
   /** Returns "stored" if the node itself took a large value, and otherwise the status. */

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.novakms.testing.Program;
+import io.novakms.testing.TestCustodians;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -39,6 +40,8 @@ class EnclaveImageIT {
 
   /** The images to remove in the end. A base that was there already stays. */
   private static final List<String> MADE = new ArrayList<>();
+
+  private static final String CUSTODIANS = TestCustodians.fiveHybridKeys();
 
   private static CertificateAuthority authority;
   private static LocalChain chain;
@@ -104,6 +107,11 @@ class EnclaveImageIT {
   class ThreeNodes extends EnclaveClusterContract {
     ThreeNodes() {
       super(IMAGE + ":first", DIRECTORY, chain.contracts(), authority);
+    }
+
+    @Test
+    void custodyFileHasTheImagesFiveHybridKeys() {
+      assertThat(TestCustodians.keysIn(custodyFile())).isEqualTo(CUSTODIANS);
     }
   }
 
@@ -238,6 +246,9 @@ class EnclaveImageIT {
             // Both must answer, so Java and the light client each need the image's authorities.
             "NODE_URL", "http://127.0.0.1:18545,https://" + LightClient.PROVIDER,
             "KMS_OPERATORS", DevChain.OWNER.address(),
+            "KMS_CUSTODIANS", CUSTODIANS,
+            "KMS_CUSTODY_THRESHOLD", "3",
+            "KMS_POST_QUANTUM", "require",
             "KMS_APP_ID", chain.contracts().kmsAppId().toString())
         .forEach((argument, value) -> line.add("--build-arg=" + argument + "=" + value));
     line.addAll(

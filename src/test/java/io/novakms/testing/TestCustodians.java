@@ -12,8 +12,10 @@ import io.novakms.model.Custodian;
 import io.novakms.model.TeePublicKey;
 import io.novakms.secret.custody.CustodianKey;
 import io.novakms.secret.custody.CustodyFile;
+import io.novakms.secret.custody.CustodyFileReader;
 import io.novakms.secret.custody.Purpose;
 import io.novakms.secret.custody.ShareOffer;
+import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -54,6 +56,14 @@ public final class TestCustodians {
     return IntStream.rangeClosed(1, 5)
         .mapToObj(i -> new TestCustodians(1).key(1).named("custodian-" + i).toString())
         .collect(Collectors.joining(","));
+  }
+
+  /** Returns the public keys in a custody file, in the form of {@code KMS_CUSTODIANS}. */
+  public static String keysIn(String custodyFile) {
+    return new CustodyFileReader(CRYPTO)
+        .read(custodyFile.getBytes(StandardCharsets.UTF_8)).entries().stream()
+            .map(entry -> entry.custodian().toString())
+            .collect(Collectors.joining(","));
   }
 
   /** Who they are. */
