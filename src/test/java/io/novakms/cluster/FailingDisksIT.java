@@ -17,9 +17,7 @@ import io.novakms.devnet.DevnetNode;
 import io.novakms.devnet.NodePlan;
 import io.novakms.devnet.NodeProbe;
 import io.novakms.devnet.Operator;
-import io.novakms.journal.Forgery;
 import java.io.IOException;
-import java.io.RandomAccessFile;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -194,30 +192,16 @@ class FailingDisksIT {
     nodes.forEach(FailingDisksIT::assertServesAllValues);
   }
 
-  /** Damages a value in the newest segment that has several, counted from that segment's end. */
   private static Path flipBit(DevnetNode node, int valuesAfterIt) throws IOException {
-    List<Path> segments =
-        filesOf(node).stream()
-            .filter(file -> file.getFileName().toString().matches("journal-.*\\.segment"))
-            .toList();
-    for (int i = segments.size() - 1; i >= 0; i--) {
-      List<Integer> values = Forgery.framesOver(VALUE.length, Files.readAllBytes(segments.get(i)));
-      if (values.size() > valuesAfterIt) {
-        try (RandomAccessFile file = new RandomAccessFile(segments.get(i).toFile(), "rw")) {
-          long offset = values.get(values.size() - 1 - valuesAfterIt) + VALUE.length / 2L;
-          file.seek(offset);
-          int original = file.read();
-          file.seek(offset);
-          file.write(original ^ 1);
-        }
-        return segments.get(i);
-      }
-    }
-    throw new AssertionError("no segment has enough values: " + segments);
+    return FlippedBit.inValue(dataOf(node), VALUE.length, valuesAfterIt);
+  }
+
+  private static Path dataOf(DevnetNode node) {
+    return devnet.file().resolveSibling(node.name() + "/data");
   }
 
   private static List<Path> filesOf(DevnetNode node) throws IOException {
-    try (Stream<Path> files = Files.list(devnet.file().resolveSibling(node.name() + "/data"))) {
+    try (Stream<Path> files = Files.list(dataOf(node))) {
       return files.sorted().toList();
     }
   }

@@ -2,11 +2,15 @@ package io.novakms.cluster;
 
 import static org.awaitility.Awaitility.await;
 
+import io.novakms.dev.capsule.CapsuleIdentity;
 import io.novakms.devnet.AppClient;
 import io.novakms.devnet.AppHttp;
 import io.novakms.devnet.AppKeys;
+import io.novakms.devnet.Capsules;
 import io.novakms.devnet.DevChain;
 import io.novakms.devnet.Devnet;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -23,6 +27,7 @@ final class OperatedCluster implements AutoCloseable {
 
   private final List<OperatedNode> nodes = new ArrayList<>();
   private Devnet devnet;
+  private CapsuleIdentity identity;
   private AppKeys app;
   private AppHttp http;
 
@@ -54,7 +59,8 @@ final class OperatedCluster implements AutoCloseable {
     devnet = Clusters.start(test);
     // From now on there is a block each second.
     devnet.addNodes(List.of());
-    app = AppKeys.of(devnet.addApp("wallets").identity());
+    identity = devnet.addApp("wallets").identity();
+    app = AppKeys.of(identity);
     http = AppHttp.trusting(devnet.certificateAuthority(), CALL);
     while (starts.hasNext()) {
       Path directory = devnet.file().resolveSibling("node-" + nodes.size());
@@ -75,6 +81,20 @@ final class OperatedCluster implements AutoCloseable {
   /** Returns a client of the app for {@code node}, once that says who it is. */
   AppClient client(OperatedNode node) {
     return new AppClient(app, node.contact(), http);
+  }
+
+  /** Writes the app's keys to {@code directory}, and returns the environment of a real client. */
+  Map<String, String> clientSettings(Path directory) throws IOException {
+    Path wallet = Files.writeString(directory.resolve("wallet.key"), identity.walletPrivateKey());
+    Path tee = Files.writeString(directory.resolve("tee.key"), Capsules.privateKey(identity));
+    return Map.of(
+        "NOVA_KMS_CLIENT_VIA", "nodes",
+        "NOVA_KMS_CLIENT_RPC_URL", devnet.chain().rpc().url().toString(),
+        "NOVA_KMS_CLIENT_REGISTRY", devnet.chain().appRegistry().address().address(),
+        "NOVA_KMS_CLIENT_KMS_APP_ID", devnet.chain().kmsAppId().toString(),
+        "NOVA_KMS_CLIENT_CA_FILE", devnet.certificateAuthority().file().toString(),
+        "NOVA_KMS_CLIENT_WALLET_KEY_FILE", wallet.toString(),
+        "NOVA_KMS_CLIENT_TEE_KEY_FILE", tee.toString());
   }
 
   @Override

@@ -38,6 +38,7 @@ class UpgradeIT {
   private static final List<String> BEFORE_1_0_0 = List.of("f8079c2", "ee606d3");
   private static final int NODES = 3;
   private static final int PAYERS = 2;
+  private static final int CLIENT_ROUNDS = 3;
   private static final int DRAINS_BEFORE_1_2_0 = 5;
 
   /** Before the way back, the ledger has more than the 100 identities that release 1.2.0 keeps. */
@@ -74,6 +75,25 @@ class UpgradeIT {
     assertThat(load.lies()).isEmpty();
     assertThat(load.answers()).isGreaterThan(1000);
     awaitEverything(load);
+  }
+
+  @Test
+  void clientsOfBothReleasesNoticeNeitherTheUpgradeNorTheWayBack(@TempDir Path directory)
+      throws IOException, InterruptedException {
+    Release former = Release.of(Release.V1_10_0);
+    Map<String, List<String>> adapters = ReleasedClients.adapters(former.name(), directory);
+    adapters.putAll(ReleasedClients.adapters("HEAD", directory));
+    startCluster(former);
+
+    try (ClientsLoad load = new ClientsLoad(adapters, cluster.clientSettings(directory), pace)) {
+      load.awaitRounds(CLIENT_ROUNDS);
+      for (Release release : List.of(Release.present(), former)) {
+        for (OperatedNode node : nodes) {
+          replace(node, release);
+          load.awaitRounds(CLIENT_ROUNDS);
+        }
+      }
+    }
   }
 
   @Test
@@ -210,7 +230,8 @@ class UpgradeIT {
             Release.V1_6_0,
             Release.V1_7_0,
             Release.V1_8_0,
-            Release.V1_9_0)
+            Release.V1_9_0,
+            Release.V1_10_0)
         : List.of(only);
   }
 

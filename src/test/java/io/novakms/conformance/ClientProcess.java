@@ -17,14 +17,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /** A client that a command runs: it is spoken to over the command's standard input and output. */
-final class ClientProcess implements Client {
+public final class ClientProcess implements Client {
   private static final int LONGEST_SHOWN = 200;
 
   private final String command;
   private Running running;
 
   /** {@code command} is run by the shell, when it is asked something. */
-  ClientProcess(String command) {
+  public ClientProcess(String command) {
     this.command = command;
   }
 
