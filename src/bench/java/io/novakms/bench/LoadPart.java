@@ -33,6 +33,12 @@ final class LoadPart implements Part {
   private static final Request SIGN_ONE =
       (client, thread, number) ->
           client.call("POST", "/kms/sign", Optional.of(message(thread, number)));
+  private static final Request SIGN_ML_DSA =
+      (client, thread, number) ->
+          client.call(
+              "POST",
+              "/kms/sign",
+              Optional.of(message(thread, number).put("algorithm", "ml-dsa-87")));
 
   @Override
   public String name() {
@@ -51,6 +57,7 @@ final class LoadPart implements Part {
       Map<String, Request> requests = new LinkedHashMap<>();
       requests.put(DERIVE, DERIVE_ONE);
       requests.put(SIGN, SIGN_ONE);
+      requests.put(SIGN + " with ML-DSA-87", SIGN_ML_DSA);
       // All of the server's work, and nearly none of the node's.
       requests.put("GET /nonce", NONCE);
       requests.put("PUT /kms/data", PUT);
