@@ -59,7 +59,7 @@ class ClusterState(NamedTuple):
 
 
 class _Reading(NamedTuple):
-    """The registry's results. ``wallets`` is None if it is too old to list the active instances."""
+    """The registry's results. ``wallets`` is None if the contract can't list active instances."""
 
     wallets: Sequence[str] | None
     members: Sequence[Any]
