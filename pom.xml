@@ -11,7 +11,7 @@
     <relativePath>src/build/pom.xml</relativePath>
   </parent>
   <artifactId>nova-kms</artifactId>
-  <version>1.10.0</version>
+  <version>1.11.0</version>
   <packaging>war</packaging>
 
   <name>Nova KMS</name>

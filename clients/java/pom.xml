@@ -6,7 +6,7 @@
        after it has packaged the node, and sets kms.root to enable the tests against a real node. -->
   <groupId>io.novakms</groupId>
   <artifactId>nova-kms-client</artifactId>
-  <version>1.10.0</version>
+  <version>1.11.0</version>
 
   <name>Nova KMS: client</name>
   <description>Keys, values and signatures of a Nova KMS cluster, for apps in Java.</description>
