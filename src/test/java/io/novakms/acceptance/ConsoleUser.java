@@ -20,14 +20,26 @@ import org.openqa.selenium.WebElement;
  */
 record ConsoleUser(Browser browser) {
   private static final Duration POLL = Duration.ofMillis(250);
+  private static final int MAX_TYPED = 100;
 
   void click(String xpath) {
     on(xpath, WebElement::click);
   }
 
-  /** Replaces the text of a field. */
+  /** Replaces the text of a field. A long text is pasted, except for its last characters. */
   void type(String xpath, String text) {
-    on(xpath, field -> field.sendKeys(Keys.chord(Keys.CONTROL, "a"), text, Keys.TAB));
+    int pasted = Math.max(0, text.length() - MAX_TYPED);
+    on(
+        xpath,
+        field -> {
+          field.sendKeys(Keys.chord(Keys.CONTROL, "a"));
+          if (pasted > 0) {
+            browser.run(
+                "document.execCommand('insertText', false, arguments[0])",
+                text.substring(0, pasted));
+          }
+          field.sendKeys(text.substring(pasted), Keys.TAB);
+        });
   }
 
   /** Chooses a file in the page's file field, which a console may hide behind a label. */

@@ -45,6 +45,7 @@ class DamageWithReleaseIT {
 
     writeValues();
     damageAll();
+    nodes.subList(1, 3).forEach(DamageWithReleaseIT::awaitSalvage);
     consentAt(nodes.get(0));
     nodes.forEach(this::awaitEverything);
   }
@@ -55,7 +56,7 @@ class DamageWithReleaseIT {
     cluster.start(DamageWithReleaseIT.class, Map.of(), List.of(former, former, former));
     writeValues();
     damageAll();
-    nodes.forEach(node -> eventually(() -> assertThat(node.isHealthy()).isTrue()));
+    nodes.forEach(DamageWithReleaseIT::awaitSalvage);
     OperatedNode upgraded = nodes.get(0);
 
     upgraded.stop();
@@ -82,6 +83,11 @@ class DamageWithReleaseIT {
     }
     nodes.forEach(OperatedNode::start);
     nodes.forEach(OperatedNode::status);
+  }
+
+  /** A node of 1.10.0 reports its damage only once it has salvaged its journal and serves. */
+  private static void awaitSalvage(OperatedNode former) {
+    await().atMost(Clusters.DEADLINE).until(former::isHealthy);
   }
 
   private void consentAt(OperatedNode node) {
