@@ -155,8 +155,7 @@ final class ClientSettings {
     if (mode == PostQuantum.OFF || MlKem.isAvailable()) {
       return mode;
     }
-    String why =
-        "post-quantum channels need a newer org.bouncycastle:bcprov-jdk18on; use 1.87 or later";
+    String why = "post-quantum channels need " + BouncyCastleJar.REMEDY;
     if (mode == PostQuantum.REQUIRE) {
       throw wrong(POST_QUANTUM, "is 'require', but " + why, null);
     }

@@ -15,11 +15,14 @@ abstract class MlDsa {
    * @throws IllegalStateException if Bouncy Castle is too old
    */
   static MlDsa of(Algorithm algorithm) {
+    String why = "ML-DSA needs " + BouncyCastleJar.REMEDY;
+    if (BouncyCastleJar.lacks("org.bouncycastle.crypto.signers.MLDSASigner")) {
+      throw new IllegalStateException(why);
+    }
     try {
       return BouncyCastle.create(algorithm);
     } catch (LinkageError e) {
-      throw new IllegalStateException(
-          "ML-DSA needs a newer org.bouncycastle:bcprov-jdk18on; use 1.87 or later", e);
+      throw new IllegalStateException(why, e);
     }
   }
 

@@ -21,10 +21,14 @@ final class MlKem {
   }
 
   static boolean isAvailable() {
+    if (BouncyCastleJar.lacks("org.bouncycastle.crypto.kems.MLKEMExtractor")) {
+      return false;
+    }
     try {
-      Class.forName("org.bouncycastle.crypto.kems.MLKEMExtractor");
+      // A shaded jar can mix the classes of two versions, which only a trial shows.
+      BouncyCastle.keyPair(new byte[SEED_BYTES]).decapsulate(new byte[CIPHERTEXT_BYTES]);
       return true;
-    } catch (ClassNotFoundException | LinkageError e) {
+    } catch (LinkageError e) {
       return false;
     }
   }
