@@ -171,7 +171,7 @@ def test_pauses_grow_while_the_first_reading_fails(
         pauses.append(seconds)
 
     monkeypatch.setattr(registry_module, "sleep", sleep)
-    deadline = Mock(remaining=lambda: 60 if len(pauses) < 6 else 3)
+    deadline = Mock(remaining=lambda: 60 if len(pauses) < 6 else 1)
 
     with pytest.raises(Unavailable, match="the chain"):
         Session().run(registry.nodes(deadline))

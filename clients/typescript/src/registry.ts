@@ -169,9 +169,10 @@ export class Registry implements Directory {
         isPermanent = error instanceof NoAnswer && error.isPermanent;
       }
       if (this.#nodes.length > 0) return;
+      if (isPermanent || deadline.remaining() <= FIRST_PAUSE_MS) throw failure;
       const wait = (pause * (1 + Math.random())) / 2;
-      if (isPermanent || deadline.remaining() <= wait) throw failure;
-      await deadline.sleep(wait);
+      // The pause leaves time for a last attempt.
+      await deadline.sleep(Math.min(wait, deadline.remaining() / 2));
     }
   }
 

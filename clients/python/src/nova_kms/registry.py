@@ -228,10 +228,11 @@ class Registry:
                 why = f"the registry has no node of the app {self._app_id}"
             if self._nodes:
                 return self._nodes
-            pause = _PAUSE * 2**doublings * random.uniform(0.5, 1)  # noqa: S311
-            if deadline.remaining() <= pause:
+            if deadline.remaining() <= _PAUSE:
                 raise Unavailable(why)
-            await sleep(pause)
+            pause = _PAUSE * 2**doublings * random.uniform(0.5, 1)  # noqa: S311
+            # The pause leaves time for a last attempt.
+            await sleep(min(pause, deadline.remaining() / 2))
             doublings = min(doublings + 1, _MAX_DOUBLINGS)
 
     async def _is_unchanged(self) -> bool:
