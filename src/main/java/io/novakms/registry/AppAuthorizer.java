@@ -64,6 +64,9 @@ public final class AppAuthorizer {
 
   private static final int SMALL_CLUSTER = 3;
 
+  /** A refresh has the last quarter of the TTL, and waits for at most half of that. */
+  private static final int TTL_PART = 8;
+
   /** For this long after a refusal, other wallets are looked up first. */
   private static final Duration REFUSAL_MEMORY = Duration.ofMinutes(1);
 
@@ -115,7 +118,7 @@ public final class AppAuthorizer {
     this.scheduler = scheduler;
     this.lookups =
         new SharedLookups(
-            directory, this::keep, () -> gathering(members.getAsInt()), ticker, scheduler);
+            directory, this::keep, () -> gathering(members.getAsInt(), ttl), ticker, scheduler);
     this.failures = new LookupFailures(ticker);
     this.formerRefusals = cache(REFUSAL_MEMORY, ticker);
     this.waiting = new Permits(WAITING_AT_ONCE, scheduler);
@@ -188,10 +191,10 @@ public final class AppAuthorizer {
         .build();
   }
 
-  /** Returns the longest time between two readings, which leaves a call time for its own. */
-  private Duration gathering(int members) {
+  /** Returns the longest time between two readings. Calls and refreshes keep time for their own. */
+  private Duration gathering(int members, Duration ttl) {
     Duration time = members > SMALL_CLUSTER ? LONG_GATHERING : GATHERING;
-    return Collections.min(List.of(time, patience.dividedBy(2)));
+    return Collections.min(List.of(time, patience.dividedBy(2), ttl.dividedBy(TTL_PART)));
   }
 
   private AppCaller keep(Wallet wallet, Attempt<AppCaller> found, long readAt) {

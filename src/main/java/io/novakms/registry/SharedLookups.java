@@ -33,7 +33,7 @@ final class SharedLookups {
   static final int READINGS_AT_ONCE = 2;
 
   /** Before a reading is this old, a second one would only compete for the provider's rate. */
-  private static final Duration OVERDUE = Duration.ofSeconds(3);
+  static final Duration OVERDUE = Duration.ofSeconds(3);
 
   /** The maximum number of queued wallets of each priority. */
   static final int MAX_QUEUED = 1_024;

@@ -175,6 +175,26 @@ class AppAuthorizerTest {
   }
 
   @Test
+  void shortTtlLeavesARefreshTimeToEndAtABusyNode() {
+    Duration ttl = Duration.ofSeconds(4);
+    List<Duration> pauses = new ArrayList<>();
+    SkippedPauses scheduler = new SkippedPauses(TestParts.scheduler(Runnable::run), pauses::add);
+    authorizer = new AppAuthorizer(this::find, ttl, PATIENCE, ticker, scheduler);
+    registry =
+        () -> {
+          ticker.advance(Duration.ofMillis(300));
+          return caller(1);
+        };
+
+    for (int i = 1; i <= 10; i++) {
+      authorizer.authorize(wallet(i));
+    }
+
+    pauses.removeIf(SharedLookups.OVERDUE::equals);
+    assertThat(pauses).isNotEmpty().allMatch(pause -> pause.compareTo(ttl.dividedBy(8)) <= 0);
+  }
+
+  @Test
   void revocationIsEffectiveOneTtlLaterAtMost() {
     authorizer.authorize(wallet(1));
     registry = failing(forbidden());
