@@ -12,6 +12,7 @@ public final class BenchMain {
           new EnclavePart(),
           new ChannelPart(),
           new BatchPart(),
+          new JournalPart(),
           new WritesPart(),
           new BudgetPart(),
           new PausesPart(),

@@ -24,7 +24,7 @@ final class ChannelPart implements Part {
   @Override
   public void measure(Settings settings, Report report) {
     if (settings.tees().contains(NodeTee.KEYSTORE)) {
-      try (LoadStage stage = new LoadStage(settings, NodeTee.KEYSTORE, "1g")) {
+      try (LoadStage stage = new LoadStage(settings, NodeTee.KEYSTORE, "load", Map.of())) {
         measure(NodeTee.KEYSTORE, stage.clients(), stage::cpuTime, settings, report);
       }
     }

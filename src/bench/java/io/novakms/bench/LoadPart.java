@@ -51,7 +51,7 @@ final class LoadPart implements Part {
   }
 
   private void measure(NodeTee tee, Settings settings, Report report) {
-    try (LoadStage stage = new LoadStage(settings, tee, "1g")) {
+    try (LoadStage stage = new LoadStage(settings, tee, "load", Map.of())) {
       LoadDriver driver = new LoadDriver(stage.clients(), stage::cpuTime);
       Duration time = Duration.ofSeconds(settings.load());
       Map<String, Request> requests = new LinkedHashMap<>();

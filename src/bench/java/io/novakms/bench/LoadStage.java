@@ -12,6 +12,7 @@ import io.novakms.model.AppId;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -20,6 +21,7 @@ import java.util.Optional;
  */
 final class LoadStage implements AutoCloseable {
   private static final int APPS = 2;
+  private static final String HEAP = "1g";
   private static final byte[] SECRET_BYTES = Samples.bytes(MasterSecret.BYTES, 13);
 
   private final Devnet devnet;
@@ -29,20 +31,22 @@ final class LoadStage implements AutoCloseable {
   /**
    * Starts all of it; returns once the node serves.
    *
-   * @param heap of the node, as the JVM's options take it
+   * @param place its directory below that of the results
+   * @param more further settings of the node
    */
-  LoadStage(Settings settings, NodeTee tee, String heap) {
-    Path directory = settings.directory().resolve("load");
+  LoadStage(Settings settings, NodeTee tee, String place, Map<String, String> more) {
+    Path directory = settings.directory().resolve(place);
     devnet = Devnet.start(Devnet.Options.in(directory), System.out::println);
     try {
-      node = begin(settings, tee, directory, heap);
+      node = begin(settings, tee, directory, more);
     } catch (RuntimeException e) {
       devnet.close();
       throw e;
     }
   }
 
-  private DevnetNode begin(Settings settings, NodeTee tee, Path directory, String heap) {
+  private DevnetNode begin(
+      Settings settings, NodeTee tee, Path directory, Map<String, String> more) {
     BenchNodes nodes = new BenchNodes(devnet, settings, directory, SECRET_BYTES);
     List<AppKeys> identities = new ArrayList<>();
     for (int i = 0; i < APPS; i++) {
@@ -50,7 +54,10 @@ final class LoadStage implements AutoCloseable {
       identities.addAll(
           BenchNodes.register(devnet.chain(), app, Math.max(1, settings.identities() / APPS)));
     }
-    NodePlan plan = nodes.plan("node", heap);
+    NodePlan plan = nodes.plan("node", HEAP);
+    for (Map.Entry<String, String> setting : more.entrySet()) {
+      plan = plan.with(setting.getKey(), setting.getValue());
+    }
     DevnetNode started;
     NodeContact contact;
     if (tee == NodeTee.CAPSULE) {

@@ -26,13 +26,19 @@ record Turns(double cpuMicros, double compilerMicros, double medianMillis) {
    * in all.
    */
   static List<Turns> measure(List<LoadDriver> drivers, List<Request> requests, Settings settings) {
+    return measure(drivers, requests, settings.threads(), settings);
+  }
+
+  /** Like {@link #measure(List, List, Settings)}, with {@code threads} requests at once. */
+  static List<Turns> measure(
+      List<LoadDriver> drivers, List<Request> requests, int threads, Settings settings) {
     Duration time = Duration.ofMillis(1_000L * settings.load() / ROUNDS);
     double[] cpu = new double[drivers.size()];
     double[] compiler = new double[drivers.size()];
     double[] median = new double[drivers.size()];
     for (int round = 0; round < ROUNDS; round++) {
       for (int i = 0; i < drivers.size(); i++) {
-        Outcome outcome = drivers.get(i).run(requests.get(i), settings.threads(), time);
+        Outcome outcome = drivers.get(i).run(requests.get(i), threads, time);
         cpu[i] += outcome.cpuMicros() / ROUNDS;
         compiler[i] += outcome.cpuMicros(CpuTime.Work.COMPILER) / ROUNDS;
         median[i] += outcome.millis(50) / ROUNDS;
