@@ -8,6 +8,8 @@ import io.novakms.client.NovaKmsException.Unavailable;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
@@ -44,6 +46,32 @@ class CachedSecretTest {
     advance(Duration.ofMinutes(1));
     assertThat(secret.replacementFor("old")).contains("new");
     assertThat(reads).hasValue(2);
+  }
+
+  @Test
+  void callerWaitsForAReadInProgress() throws Exception {
+    CompletableFuture<Void> isReading = new CompletableFuture<>();
+    CompletableFuture<Void> mayEnd = new CompletableFuture<>();
+    CachedSecret slow =
+        new CachedSecret(
+            () -> {
+              if (isReading.complete(null)) {
+                mayEnd.join();
+              }
+              return read();
+            });
+    FutureTask<String> second = new FutureTask<>(slow::text);
+
+    var first = Background.call(slow::text);
+    try {
+      isReading.get(1, TimeUnit.MINUTES);
+      Background.untilItWaitsForALock(second);
+    } finally {
+      mayEnd.complete(null);
+    }
+
+    assertThat(first.get(1, TimeUnit.MINUTES)).isEqualTo(second.get(1, TimeUnit.MINUTES));
+    assertThat(reads).hasValue(1);
   }
 
   @Test

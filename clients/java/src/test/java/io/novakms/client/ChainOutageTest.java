@@ -112,6 +112,23 @@ class ChainOutageTest {
   }
 
   @Test
+  void successEndsTheBackOffOfAClientWithAFallback() {
+    FakeNode node = nodes.get(0);
+    chain.instance(1, node.keys, node.node().url().toString(), true, 0);
+    NovaKms kms = client(withFallback(nodes));
+
+    for (int round = 0; round < 2; round++) {
+      node.errorStatus = 0;
+      kms.derive("p", "", 1);
+      node.errorStatus = 403;
+      chain.calls.set(0);
+
+      assertThatThrownBy(() -> kms.derive("p", "", 1)).isInstanceOf(NovaKmsException.Refused.class);
+      assertThat(chain.calls).hasPositiveValue();
+    }
+  }
+
+  @Test
   void errorNamesTheProviderAndTheFallbackIfBothAreDown() {
     chain.close();
     nodes.get(0).close();

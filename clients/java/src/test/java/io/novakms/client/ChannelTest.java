@@ -13,6 +13,7 @@ import io.novakms.client.NovaKmsException.Undecided;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
 import java.net.http.HttpClient;
+import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
@@ -20,10 +21,13 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
+import java.util.logging.Logger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -90,6 +94,34 @@ class ChannelTest {
   }
 
   @Test
+  void interruptEndsTheWaitForAnotherThreadsOpeningAndStaysSet() throws Exception {
+    CompletableFuture<Void> arrived = new CompletableFuture<>();
+    CompletableFuture<Void> over = new CompletableFuture<>();
+    node.channels.beforeOpening =
+        () -> {
+          arrived.complete(null);
+          over.join();
+        };
+    NodeClient client = nodeClient(PostQuantum.PREFER);
+    FutureTask<Boolean> isInterrupted =
+        new FutureTask<>(
+            () -> {
+              assertThatThrownBy(() -> read(client, PLENTY)).hasMessageContaining("interrupted");
+              return Thread.currentThread().isInterrupted();
+            });
+    Background.call(() -> read(client, PLENTY));
+    try {
+      arrived.get(1, TimeUnit.MINUTES);
+
+      Background.untilItWaitsForALock(isInterrupted).interrupt();
+
+      assertThat(isInterrupted.get(1, TimeUnit.MINUTES)).isTrue();
+    } finally {
+      over.complete(null);
+    }
+  }
+
+  @Test
   void expiredChannelLeavesNoDoubtAboutAWrite() {
     kms.get("k");
     node.channels.expire();
@@ -120,6 +152,17 @@ class ChannelTest {
   }
 
   @Test
+  void expiryWithoutASealLeavesAWriteInDoubt() {
+    node.errorStatus = 403;
+    node.errorCode = "channel_expired";
+    node.sealsErrors = false;
+
+    assertThatThrownBy(() -> kms.put("k", ONE, Write.ifAbsent())).isInstanceOf(Undecided.class);
+    assertThat(node.channels.openings).hasValue(1);
+    assertThat(node.bodies.stream().skip(1)).allMatch(body -> body.at("/once/retry").asBoolean());
+  }
+
+  @Test
   void nodeWhoseChannelsAlwaysExpireIsUnavailableAndPassedOver() {
     node.channels.expireAtOnce = true;
 
@@ -138,6 +181,40 @@ class ChannelTest {
 
     assertThat(node.channels.openings).hasValue(2);
     assertThat(node.requests).containsOnlyOnce("GET /nonce");
+  }
+
+  @Test
+  void channelIsReplacedBeforeItEndsAlsoWithAFreshNonce() {
+    node.channels.openedAs = response -> response.put("expires_in_seconds", 1);
+    NodeClient client = nodeClient(PostQuantum.PREFER);
+    useUpTheNonce(client);
+
+    read(client, PLENTY);
+
+    assertThat(node.channels.openings).hasValue(2);
+  }
+
+  @Test
+  void channelOfAnEarlierRunIsNotTried() {
+    NodeClient client = nodeClient(PostQuantum.PREFER);
+    useUpTheNonce(client);
+    node.restart();
+    node.wire.clear();
+
+    read(client, PLENTY);
+
+    assertThat(node.wire).first().asString().startsWith("POST /kms/channel");
+  }
+
+  @Test
+  void forgottenChannelIsReplacedEvenIfTheNodesIdIsTheSame() {
+    NodeClient client = nodeClient(PostQuantum.PREFER);
+    read(client, PLENTY);
+    node.channels.forget();
+
+    read(client, PLENTY);
+
+    assertThat(node.channels.openings).hasValue(2);
   }
 
   @Test
@@ -168,14 +245,45 @@ class ChannelTest {
   }
 
   @Test
-  void busyClientReturnsToChannelsAfterAFallback() {
-    Exchanges exchanges = new Exchanges(node.node(), KEYS, HTTP, Clock.systemUTC(), time -> {});
-    Session session = new Session(node.node(), exchanges, PostQuantum.PREFER, Duration.ZERO);
+  void downgradeIsLoggedOnce() {
+    Logger log = Logger.getLogger(NovaKms.class.getName());
+    List<String> warnings = new CopyOnWriteArrayList<>();
+    kms.get("k");
     node.channels.areOffered = false;
-    session.giveBack(session.next(Deadline.in(PLENTY)));
-    node.channels.areOffered = true;
+    log.setFilter(entry -> !warnings.add(entry.getMessage()));
+    try {
+      for (int restarts = 0; restarts < 2; restarts++) {
+        node.restart();
+        kms.get("k");
+      }
+    } finally {
+      log.setFilter(null);
+    }
+
+    assertThat(warnings).singleElement().asString().contains("no longer offers post-quantum");
+  }
+
+  @Test
+  void busyClientReturnsToChannelsAfterAFallback() {
+    Session session = sessionWhoseRecheckIsDue();
 
     assertThat(session.next(Deadline.in(PLENTY)).channel()).isPresent();
+  }
+
+  @Test
+  void rateLimitOfARecheckDoesNotFailTheCall() {
+    Session session = sessionWhoseRecheckIsDue();
+    node.nonceStatus = 429;
+
+    assertThat(session.next(Deadline.in(PLENTY)).channel()).isEmpty();
+  }
+
+  @Test
+  void recheckThatFindsChannelsAllowsNoEnvelopeIfTheOpeningFails() {
+    Session session = sessionWhoseRecheckIsDue();
+    node.channels.openingStatus = 429;
+
+    assertThatThrownBy(() -> session.next(Deadline.in(PLENTY))).isInstanceOf(NodeException.class);
   }
 
   @ParameterizedTest
@@ -208,6 +316,31 @@ class ChannelTest {
         .hasMessageNotContaining("unknown");
     assertThat(node.wire).allMatch(line -> line.startsWith("POST /kms/channel"));
     assertThat(client(PostQuantum.PREFER, node, other).get("k")).isPresent();
+  }
+
+  @Test
+  void sealedNotFoundOfAnOpeningDoesNotProveThatAValueIsAbsent() {
+    node.channels.openingStatus = 404;
+    node.channels.sealsOpeningErrors = true;
+    node.errorCode = "not_found";
+
+    assertThatThrownBy(() -> kms.get("k")).isInstanceOfAny(Unavailable.class, Refused.class);
+  }
+
+  @Test
+  void unboundOpeningIsNotBelievedEvenIfTheNodeIsListedAsOlder() {
+    node.channels.bindsOpenings = false;
+    node.channels.openedAs = response -> response.put("app_id", 1);
+
+    assertThatThrownBy(() -> read(listedAsOlder(), PLENTY)).hasMessageContaining("another request");
+  }
+
+  @Test
+  void unsealedRefusalInAChannelIsNotBelievedEvenIfTheNodeIsListedAsOlder() {
+    node.errorStatus = 409;
+    node.sealsErrors = false;
+
+    assertThatThrownBy(() -> read(listedAsOlder(), PLENTY)).hasMessageContaining("not_believed");
   }
 
   @Test
@@ -259,6 +392,32 @@ class ChannelTest {
   }
 
   @Test
+  void requiringClientRefusesARequestThatAChannelCannotCarry() {
+    NodeClient client = nodeClient(PostQuantum.REQUIRE);
+
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> client.call("POST", "/kms/derive?a", Optional.of(Json.object()), PLENTY));
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> client.call("POST", "/kms/derive", Optional.empty(), PLENTY));
+  }
+
+  @Test
+  void pinKeepsTheRequirementOfChannels() {
+    InstanceKeys clusterKey = TestKeys.random();
+    String text =
+        "NovaKMS:NodeKey:" + node.keys.wallet() + ":" + TeeKeys.sha256(node.keys.teePubkey());
+    node.certificates = "{\"certificates\": [\"%s\"]}".formatted(clusterKey.sign(text));
+    node.channels.areOffered = false;
+    Nodes nodes =
+        Nodes.listed(node.node())
+            .withPostQuantum(PostQuantum.REQUIRE)
+            .pinnedTo(clusterKey.wallet());
+
+    assertThatThrownBy(() -> NovaKms.nodes(nodes, KEYS).within(PLENTY).get("k"))
+        .hasMessageContaining("no post-quantum channel");
+  }
+
+  @Test
   void openingFollowsARuntimeThatHasNewKeys() {
     InstanceKeys stale =
         proxy(
@@ -284,6 +443,38 @@ class ChannelTest {
     assertThatThrownBy(() -> settings.cluster(nodes, KEYS, HTTP).get("k"))
         .isInstanceOf(Refused.class);
     assertThat(settings.cluster(chosen, KEYS, HTTP).get("k")).isPresent();
+  }
+
+  @Test
+  void settingAppliesToTheClientOfOneNode() {
+    node.channels.areOffered = false;
+    System.setProperty(SETTING, "require");
+    try {
+      NodeClient client =
+          new NodeClient(node.node(), KEYS, HttpClient.newHttpClient(), Clock.systemUTC());
+
+      assertThatThrownBy(() -> read(client, PLENTY))
+          .hasMessageContaining("no post-quantum channel");
+    } finally {
+      System.clearProperty(SETTING);
+    }
+  }
+
+  @Test
+  void blankPropertyDoesNotLiftTheVariablesRequirement(@TempDir Path directory) throws Exception {
+    List<String> command =
+        List.of(
+            Programs.JDK.resolve("java").toString(),
+            "-XX:TieredStopAtLevel=1",
+            "-D" + SETTING + "=",
+            "-Dnova-kms.client.via=capsule",
+            "-Dnova-kms.client.capsule-url=" + node.node().url(),
+            "-cp",
+            System.getProperty("java.class.path"),
+            ConfiguredApp.class.getName());
+
+    assertThat(Programs.run(directory, Map.of("NOVA_KMS_CLIENT_POST_QUANTUM", "require"), command))
+        .contains("is 'require'");
   }
 
   @ParameterizedTest
@@ -321,6 +512,29 @@ class ChannelTest {
         node.node(), KEYS, HTTP, Clock.systemUTC(), Optional.empty(), mode, time -> {});
   }
 
+  private NodeClient listedAsOlder() {
+    Node older = new Node(node.node().url(), node.keys.wallet(), node.keys.teePubkey(), false);
+    return new NodeClient(
+        older, KEYS, HTTP, Clock.systemUTC(), Optional.empty(), PostQuantum.PREFER, time -> {});
+  }
+
+  /** Returns a session that has fallen back to envelopes, for a node that now offers channels. */
+  private Session sessionWhoseRecheckIsDue() {
+    Exchanges exchanges = new Exchanges(node.node(), KEYS, HTTP, Clock.systemUTC(), time -> {});
+    Session session = new Session(node.node(), exchanges, PostQuantum.PREFER, Duration.ZERO);
+    node.channels.areOffered = false;
+    session.giveBack(session.next(Deadline.in(PLENTY)));
+    node.channels.areOffered = true;
+    return session;
+  }
+
+  /** Opens a channel with a read whose response has no seal, so the client keeps no nonce. */
+  private void useUpTheNonce(NodeClient client) {
+    node.rawBody = "{}";
+    assertThatThrownBy(() -> read(client, PLENTY)).hasMessageContaining("did not seal it");
+    node.rawBody = null;
+  }
+
   private static JsonNode read(NodeClient client, Duration limit) {
     return client.call("GET", Requests.GET + "k", Optional.empty(), limit);
   }
@@ -328,5 +542,18 @@ class ChannelTest {
   private static InstanceKeys proxy(InvocationHandler handler) {
     Class<?>[] type = {InstanceKeys.class};
     return (InstanceKeys) Proxy.newProxyInstance(type[0].getClassLoader(), type, handler);
+  }
+
+  /** Prints why its settings give it no client. It makes no call. */
+  static final class ConfiguredApp {
+    private ConfiguredApp() {}
+
+    public static void main(String[] arguments) {
+      try {
+        NovaKms.configured().close();
+      } catch (IllegalStateException e) {
+        System.out.println(e.getMessage());
+      }
+    }
   }
 }

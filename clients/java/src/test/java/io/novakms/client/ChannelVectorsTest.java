@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
@@ -19,7 +20,7 @@ class ChannelVectorsTest {
   private static final JsonNode OPENING =
       Json.object(Vectors.text("/vectors/channels.json")).get("opening");
 
-  private final ChannelCipher cipher = opened().cipher();
+  private final ChannelCipher cipher = opened(3600).cipher();
 
   static Stream<JsonNode> messages() {
     return Vectors.cases("channels", "exchanges")
@@ -60,10 +61,15 @@ class ChannelVectorsTest {
     assertThat(Arrays.copyOf(first, 16)).isNotEqualTo(Arrays.copyOf(second, 16));
   }
 
-  private static Channel opened() {
+  @Test
+  void channelIsRenewedWithinAnHourWhateverLifetimeTheNodeNames() {
+    assertThat(opened(86_400).renewal().left()).isLessThan(Duration.ofHours(1));
+  }
+
+  private static Channel opened(int seconds) {
     ChannelOffer offer = new ChannelOffer(new FixedSecureRandom(known("kem_seed", "secret")));
     ObjectNode response = Json.object().put("kem_ciphertext", base64(known("kem_ciphertext")));
-    response.put("ticket", "t").put("channels", "c").put("expires_in_seconds", 3600);
+    response.put("ticket", "t").put("channels", "c").put("expires_in_seconds", seconds);
     byte[] parties = known("caller_wallet", "caller_point", "node_wallet", "node_point");
     return offer.accepted(response, parties, OPENING.get("digest").asText());
   }

@@ -10,6 +10,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ConcurrentSkipListMap;
@@ -39,6 +40,9 @@ final class FakeChain implements AutoCloseable {
   volatile UnaryOperator<String> tamper = UnaryOperator.identity();
 
   final AtomicInteger calls = new AtomicInteger();
+
+  /** The client's port of each connection. */
+  final Set<Integer> ports = ConcurrentHashMap.newKeySet();
 
   volatile long chainId = 8453;
 
@@ -159,6 +163,7 @@ final class FakeChain implements AutoCloseable {
     JsonNode call =
         Json.object(new String(exchange.getRequestBody().readAllBytes(), StandardCharsets.UTF_8));
     calls.incrementAndGet();
+    ports.add(exchange.getRemoteAddress().getPort());
     JsonNode reply = replies.poll();
     status = reply == null ? 200 : reply.get("status").asInt();
     if (reply != null) {

@@ -20,6 +20,7 @@ final class FakeChannels {
   final AtomicInteger openings = new AtomicInteger();
   volatile boolean areOffered = true;
   volatile boolean expireAtOnce;
+  volatile boolean bindsOpenings = true;
   volatile Runnable beforeOpening = () -> {};
   volatile UnaryOperator<ObjectNode> openedAs = UnaryOperator.identity();
 
@@ -38,6 +39,11 @@ final class FakeChannels {
 
   void restart() {
     processId = UUID.randomUUID().toString();
+    ciphers.clear();
+  }
+
+  /** Forgets the channels but keeps the id, as if a front showed the id of an earlier process. */
+  void forget() {
     ciphers.clear();
   }
 

@@ -40,6 +40,9 @@ final class FakeNode implements AutoCloseable {
   /** The method and URL of each request under {@code /kms/}, as a front sees them. */
   final List<String> wire = new CopyOnWriteArrayList<>();
 
+  /** The client's port of each connection that has carried a call. */
+  final Set<Integer> ports = ConcurrentHashMap.newKeySet();
+
   final AtomicInteger admissions = new AtomicInteger();
   final InstanceKeys keys = TestKeys.random();
 
@@ -73,6 +76,7 @@ final class FakeNode implements AutoCloseable {
   volatile String status = "{}";
   volatile String certificates = "{}";
   volatile Optional<String> requestId = Optional.empty();
+  volatile int nonceStatus = 200;
   volatile int errorStatus;
   volatile String errorCode = "a_code";
   volatile String rawBody;
@@ -90,7 +94,7 @@ final class FakeNode implements AutoCloseable {
     this.app = app;
     server =
         LocalServer.http()
-            .route("/nonce", exchange -> send(exchange, 200, nonceAnswer()))
+            .route("/nonce", exchange -> send(exchange, nonceStatus, nonceAnswer()))
             .route("/kms/", this::kms)
             .route(ChannelOffer.ROUTE, this::openChannel)
             .route("/status", exchange -> send(exchange, 200, status))
@@ -157,12 +161,16 @@ final class FakeNode implements AutoCloseable {
       response = channels.open(offer, parties, exchange.getRequestURI().getQuery().split("=")[1]);
     }
     int code = failure == 0 ? 200 : failure;
-    respond(exchange, code, sealHonestly(response.set("bound", bound(exchange, code))));
+    if (channels.bindsOpenings) {
+      response.set("bound", bound(exchange, code));
+    }
+    respond(exchange, code, sealHonestly(response));
   }
 
   private void kms(HttpExchange exchange) throws IOException {
     String method = exchange.getRequestMethod();
     wire.add(method + " " + exchange.getRequestURI());
+    ports.add(exchange.getRemoteAddress().getPort());
     byte[] sent = exchange.getRequestBody().readAllBytes();
     requestId.ifPresent(id -> exchange.getResponseHeaders().set("X-Request-Id", id));
     Matcher query = IN_CHANNEL.matcher("" + exchange.getRequestURI().getRawQuery());

@@ -1,7 +1,9 @@
 package io.novakms.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.novakms.client.NovaKmsException.Unavailable;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.time.Duration;
@@ -72,6 +74,58 @@ class FrugalRegistryTest {
   }
 
   @Test
+  void refreshReadsAnOlderRegistryInFull() {
+    register(1, ACTIVE);
+    register(2, ACTIVE);
+    chain.becomeOlder();
+    assertThat(list()).hasSize(2);
+    register(2, STOPPED);
+    chain.becomeOlder();
+
+    callsAfter(300);
+
+    assertThat(list()).hasSize(1);
+  }
+
+  @Test
+  void failedRefreshIsRepeatedAfterAMinute() {
+    start(3);
+    chain.tamper = response -> "{}";
+    assertThat(callsAfter(300)).isPositive();
+
+    assertThat(callsAfter(59)).isZero();
+    assertThat(callsAfter(1)).isPositive();
+  }
+
+  @Test
+  void pausesDoubleUpToEightSecondsWhileTheFirstReadingFails() {
+    List<Duration> pauses = pausesOfAFailingStart(deadline());
+
+    assertThat(pauses)
+        .zipSatisfy(
+            List.of(1000L, 2000L, 4000L, 8000L, 8000L, 8000L),
+            (pause, longest) -> assertThat(pause.toMillis()).isBetween(longest / 2, longest));
+  }
+
+  @Test
+  void pausesLeaveTimeForALastReading() {
+    assertThat(pausesOfAFailingStart(Deadline.in(Duration.ofSeconds(6))))
+        .allSatisfy(pause -> assertThat(pause).isLessThanOrEqualTo(Duration.ofSeconds(3)));
+  }
+
+  @Test
+  void backOffEndsAtThirtySeconds() {
+    start(3);
+
+    for (int round = 0; round < 8; round++) {
+      now += 30;
+      nodes.noneAnswers();
+
+      assertThat(callsAfter(0)).isPositive();
+    }
+  }
+
+  @Test
   void failingCallsBackOffAndStillFindAChangedNode() {
     start(9);
     List<Integer> readings = new ArrayList<>();
@@ -101,6 +155,25 @@ class FrugalRegistryTest {
     nodes.noneAnswers();
 
     assertThat(callsAfter(0)).isEqualTo(11);
+  }
+
+  /** Returns the first six pauses that a new client asks for while its provider fails. */
+  private List<Duration> pausesOfAFailingStart(Deadline deadline) {
+    chain.tamper = response -> "{}";
+    List<Duration> asked = new ArrayList<>();
+    Pauses recording =
+        new Pauses(deadline) {
+          @Override
+          boolean await(Duration pause) {
+            asked.add(pause);
+            return asked.size() < 6;
+          }
+        };
+    Registry registry = new Registry(chain.url(), FakeChain.CONTRACT);
+    Nodes starting = new RegisteredNodes(registry, BigInteger.ONE, limit -> recording);
+
+    assertThatThrownBy(() -> starting.now(deadline)).isInstanceOf(Unavailable.class);
+    return asked;
   }
 
   private void start(int members) {

@@ -9,6 +9,7 @@ import io.novakms.client.NovaKmsException.InvalidProof;
 import io.novakms.client.NovaKmsException.Unavailable;
 import java.io.IOException;
 import java.math.BigInteger;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
@@ -178,6 +179,20 @@ class KeyProofVerifierTest {
     assertThatThrownBy(() -> lenient.verify(new KeyProof(published(PROOFS.get(0)))))
         .isInstanceOf(InvalidProof.class)
         .hasMessageContaining("rotation");
+  }
+
+  @Test
+  void viewsShareTheConnectionToTheProvider() {
+    try (KeyProofVerifier verifier = verifierOf(FakeChain.CONTRACT)) {
+      for (int request = 0; request < 20; request++) {
+        try (KeyProofVerifier view = verifier.within(Duration.ofMinutes(2))) {
+          view.verify(new KeyProof(published(PROOFS.get(1))));
+        }
+      }
+    }
+
+    // The JDK may return a connection to its pool only after the next request has started.
+    assertThat(chain.ports).hasSizeLessThan(15);
   }
 
   private KeyProofVerifier verifierOf(String kmsRegistry) {

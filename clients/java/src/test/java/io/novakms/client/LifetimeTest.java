@@ -25,6 +25,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
@@ -129,6 +130,47 @@ class LifetimeTest {
       kms.derive("a", "", 1);
       assertThat(ports).hasSizeGreaterThan(before.size());
     }
+  }
+
+  @Test
+  void viewsOfAClientOfNodesShareOneConnection() {
+    try (NovaKms kms = NovaKms.nodes(Nodes.listed(node.node()), keys)) {
+      for (int request = 0; request < 20; request++) {
+        try (NovaKms view = kms.within(Duration.ofMinutes(2))) {
+          view.derive("a", "", 1);
+        }
+      }
+    }
+
+    assertThat(node.ports).hasSizeLessThan(10);
+  }
+
+  @Test
+  void threadsOfAConfigSourceShareOneClient() throws Exception {
+    CompletableFuture<Void> isReading = new CompletableFuture<>();
+    CompletableFuture<Void> mayEnd = new CompletableFuture<>();
+    Map<String, String> settings =
+        Map.of("via", "capsule", "capsule-url", node.node().url().toString());
+    ConfiguredCluster cluster =
+        new ConfiguredCluster(
+            new ClientSettings(
+                name -> {
+                  if (isReading.complete(null)) {
+                    mayEnd.join();
+                  }
+                  return settings.get(name.replace(ClientSettings.PREFIX, ""));
+                }));
+    FutureTask<NovaKms> second = new FutureTask<>(() -> cluster.get().orElseThrow());
+
+    var first = Background.call(() -> cluster.get().orElseThrow());
+    try {
+      isReading.get(1, TimeUnit.MINUTES);
+      Background.untilItWaitsForALock(second);
+    } finally {
+      mayEnd.complete(null);
+    }
+
+    assertThat(first.get(1, TimeUnit.MINUTES)).isSameAs(second.get(1, TimeUnit.MINUTES));
   }
 
   @Test

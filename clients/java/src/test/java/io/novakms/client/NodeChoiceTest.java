@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Named;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The rule for choosing a node, by the cases that all clients share. */
 class NodeChoiceTest {
@@ -74,6 +75,43 @@ class NodeChoiceTest {
     choice.failed(nodes("a").get(0), false);
     now = 101;
     assertThat(choice.takeSearch()).isEqualTo(nodes("bc"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void probesAreAtMostTenMinutesApartAndFrequentAfterAChange(boolean isNewMember) {
+    Node inUse = nodes("a").get(0);
+    choice.order(nodes("ab"), false);
+    choice.measured(inUse, 0.2);
+
+    assertThat(DoubleStream.generate(this::secondsUntilProbeOfB).limit(9).max().orElseThrow())
+        .isCloseTo(600, within(1.0));
+
+    if (isNewMember) {
+      choice.order(nodes("abc"), false);
+    } else {
+      // The latency is the least of two periods.
+      choice.measured(inUse, 2);
+      now += 11;
+      choice.measured(inUse, 2);
+    }
+    assertThat(secondsUntilProbeOfB()).isLessThanOrEqualTo(16);
+  }
+
+  /** Lets every probe pass, until one is for the second node. */
+  private double secondsUntilProbeOfB() {
+    double start = now;
+    Node second = nodes("b").get(0);
+    List<Node> sweep = List.of();
+    while (!sweep.contains(second)) {
+      now++;
+      sweep = choice.beginSweep();
+      sweep.forEach(node -> choice.probed(node, true));
+      if (!sweep.isEmpty()) {
+        choice.endSweep();
+      }
+    }
+    return now - start;
   }
 
   /** Plays calls that are 35 seconds apart, and returns the number of their probes. */

@@ -8,6 +8,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -41,6 +42,16 @@ class SigningAlgorithmsTest {
         .isEqualTo(known.get("digest").asText());
     assertThat(kms.sign(name, algorithm, ToSign.message(message)).signature())
         .isEqualTo(known.get("signature").asText());
+  }
+
+  @ParameterizedTest
+  @EnumSource(Algorithm.class)
+  void publicKeyOfAnotherLengthIsRefused(Algorithm algorithm) {
+    String hex = new FakeKms("seed").publicKey("k", algorithm).hex();
+
+    assertThatIllegalArgumentException()
+        .isThrownBy(new PublicKey(algorithm, hex + "00", Optional.empty())::pem)
+        .withMessageContaining("must have");
   }
 
   @ParameterizedTest
