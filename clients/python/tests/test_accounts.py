@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import copy
+import io
 import pickle
 
 import pytest
@@ -62,6 +63,16 @@ def test_key_object_refuses_the_signature_of_another_key(algorithm, method) -> N
 
     with pytest.raises(UnexpectedKey, match=public_key[:194]):
         key.sign(b"a", *method)
+
+
+@pytest.mark.parametrize("algorithm", ["p256", "p384", "ml-dsa-65"])
+def test_key_object_refuses_another_keys_signature_of_a_file(algorithm) -> None:
+    kms = FakeKms()
+    key = kms.signing_key("k", algorithm)
+    replace_cluster(kms)
+
+    with pytest.raises(UnexpectedKey):
+        key.sign_file(io.BytesIO(b"a"))
 
 
 def test_pinned_address_is_checked_before_the_account_exists(either: NovaKms) -> None:

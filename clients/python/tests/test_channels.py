@@ -13,13 +13,15 @@ import signal
 import threading
 import time
 from concurrent.futures import ThreadPoolExecutor
+from pathlib import Path
 from typing import Any
-from unittest.mock import Mock
+from unittest.mock import AsyncMock, Mock
 
 import pytest
 from cryptography.exceptions import UnsupportedAlgorithm
 from cryptography.hazmat.primitives.asymmetric import mlkem
-from mock_node import Asked, MockNode, Refusal, Reply, app_keys
+from mock_chain import KMS_APP, ZERO, Chain
+from mock_node import Asked, MockNode, Refusal, Reply, app_keys, p384
 from programs import VECTORS, settings_of
 from test_binding import every_change
 
@@ -257,6 +259,52 @@ def test_expiry_does_not_clear_the_doubt_of_an_earlier_attempt(
     assert nodes[1].asked[0].fields["once"]["retry"]
 
 
+def test_expiry_without_a_seal_leaves_a_write_in_doubt(alone: NovaKms, node: MockNode) -> None:
+    lies = [Reply(403, {"code": "channel_expired"})]
+    node.lie = lambda asked, reply: lies.pop() if lies else reply
+
+    with pytest.raises(Undecided):
+        alone.put("k", b"v")
+
+    assert len(node.asked) == 1
+
+
+def test_late_refusal_keeps_the_channel_that_another_call_has_opened(
+    alone: NovaKms, node: MockNode
+) -> None:
+    def overtaken(asked: Asked, reply: Reply) -> Reply:
+        node.restart()
+        node.lie = lambda asked, reply: reply
+        alone.derive("other")
+        return Reply(403, {"code": "unauthorized"})
+
+    node.lie = overtaken
+    alone.derive("p", timeout=120)
+
+    assert len(node.openings) == 2
+
+
+def test_each_opening_has_new_secrets(alone: NovaKms, node: MockNode) -> None:
+    alone.get("k")
+    node.restart()
+    alone.get("k")
+
+    first, second = (asked.fields for asked in node.openings)
+    assert first["secret"] != second["secret"]
+    assert first["kem_public_key"] != second["kem_public_key"]
+
+
+def test_nonce_of_an_unsealed_response_is_not_used(alone: NovaKms, node: MockNode) -> None:
+    lies = [Reply(502, {}, {"X-KMS-Next-Nonce": "AAAA"})]
+    node.lie = lambda asked, reply: lies.pop() if lies else reply
+    with pytest.raises(Unavailable):
+        alone.get("k")
+
+    alone.put("k", b"v")
+
+    assert "retry" not in node.asked[-1].fields["once"]
+
+
 def test_node_whose_channels_always_expire_is_passed_over(
     kms: NovaKms, nodes: list[MockNode]
 ) -> None:
@@ -362,6 +410,7 @@ def test_sealed_refusal_of_an_opening_says_nothing_about_the_call(
     [
         {"ticket": "a&digest=b"},
         {"ticket": None},
+        {"kem_ciphertext": None},
         {"kem_ciphertext": "AAAA"},
         {"kem_ciphertext": "!"},
         {"channels": 1},
@@ -375,6 +424,13 @@ def test_invalid_opening_is_a_failure_of_the_node(
     node.channels.open = lambda *request: {**genuine(*request), **defect}
 
     with pytest.raises(Unavailable, match="invalid response"):
+        alone.get("k")
+
+
+def test_opening_without_the_nodes_signature_is_discarded(alone: NovaKms, node: MockNode) -> None:
+    in_front(node, "/kms/channel", lambda reply: Reply(200, reply.body))
+
+    with pytest.raises(Unavailable, match="not signed"):
         alone.get("k")
 
 
@@ -432,6 +488,46 @@ def test_require_passes_over_an_older_node_until_it_is_upgraded(
     asyncio.run(run())
 
     assert forms_of(nodes[0]) == forms_of(nodes[1]) == ["channel"]
+
+
+def test_require_asks_again_after_one_response_without_channels(
+    app: AppKeys, node: MockNode
+) -> None:
+    def hide_channels_from_another_call(asked: Asked, reply: Reply) -> Reply:
+        channels, node.channels = node.channels, None
+        node.lie = lambda asked, reply: reply
+        with pytest.raises(Refused):
+            kms.derive("other")
+        node.channels = channels
+        return reply
+
+    node.lie = hide_channels_from_another_call
+    with NovaKms.nodes([node.node], app, post_quantum="require", timeout=120) as kms:
+        # This response brings a nonce, which does not show that channels are offered again.
+        key = kms.derive("p")
+
+        assert kms.derive("p") == key
+
+
+def test_require_applies_to_a_configured_client(
+    chain: Chain, nodes: list[MockNode], tmp_path: Path
+) -> None:
+    (tmp_path / "wallet").write_text(secrets.token_hex(32))
+    (tmp_path / "tee").write_text(p384().hex())
+    settings = {
+        "NOVA_KMS_CLIENT_VIA": "nodes",
+        "NOVA_KMS_CLIENT_RPC_URL": f"http://127.0.0.1:{chain.server.server_port}",
+        "NOVA_KMS_CLIENT_REGISTRY": ZERO,
+        "NOVA_KMS_CLIENT_KMS_APP_ID": str(KMS_APP),
+        "NOVA_KMS_CLIENT_WALLET_KEY_FILE": str(tmp_path / "wallet"),
+        "NOVA_KMS_CLIENT_TEE_KEY_FILE": str(tmp_path / "tee"),
+        VARIABLE: "require",
+    }
+    for node in nodes:
+        node.restart(channels=False)
+
+    with NovaKms.configured(settings) as kms, pytest.raises(Refused, match="no post-quantum"):
+        kms.get("k", timeout=120)
 
 
 def test_nonce_that_would_change_the_proofs_meaning_is_not_signed(
@@ -601,6 +697,17 @@ def test_own_keys_may_change_their_wallet(app: AppKeys, node: MockNode, one_roun
         kms.get("k")
 
     assert forms_of(node) == ["channel"] * 2
+
+
+@pytest.mark.usefixtures("one_round")
+def test_own_keys_with_an_invalid_signature_open_no_channel(app: AppKeys, node: MockNode) -> None:
+    keys = RecordingKeys(app)
+    keys.sign = AsyncMock(return_value="0x00")
+
+    with NovaKms.nodes([node.node], keys) as kms, pytest.raises(Unavailable, match="EIP-191"):
+        kms.get("k")
+
+    assert node.openings == []
 
 
 def test_channel_does_not_show_its_key() -> None:

@@ -147,6 +147,19 @@ def test_refusals_among_other_failures_keep_the_back_off(
     assert readings == [5, 5, 0, 0, 0]
 
 
+def test_back_off_ends_after_two_minutes_without_a_failure(
+    registry: Registry, chain: Chain, clock: Clock
+) -> None:
+    for clock.now in (0, 30, 60, 90, 120, 241):
+        wallets(registry, 5)
+    chain.calls = 0
+    clock.now += 5
+
+    wallets(registry, 5)
+
+    assert chain.calls == 3
+
+
 def test_calls_that_are_refused_together_all_get_the_new_list(
     registry: Registry, chain: Chain, nodes: list[MockNode]
 ) -> None:
@@ -240,3 +253,23 @@ def test_calls_start_no_second_sweep_until_the_first_has_ended_or_is_lost(clock:
     rule.order("abcde")
     clock.now = 23
     assert rule.take_sweeps() == [["b"], ["c"], ["d"], ["e"]]
+
+
+def seconds_until_probe(rule: Any, clock: Clock, node: str) -> float:
+    """Lets every probe pass, until one is for ``node``."""
+    start, due = clock.now, []
+    while node not in due:
+        clock.now += 1
+        for probed in (due := rule.take_probes()):
+            rule.probed(probed, has_passed=True)
+    return clock.now - start
+
+
+def test_probes_are_at_most_ten_minutes_apart_and_frequent_after_a_change(clock: Clock) -> None:
+    rule: Any = choice.Choice(is_ordered=True)
+    rule.order("ab")
+    rule.measured("a", 0.2)
+
+    assert max(seconds_until_probe(rule, clock, "b") for _ in range(9)) == pytest.approx(600, abs=1)
+    rule.order("abc")
+    assert seconds_until_probe(rule, clock, "b") <= 16

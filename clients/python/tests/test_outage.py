@@ -17,6 +17,7 @@ from nova_kms import (
     AsyncNovaKms,
     NovaKms,
     PolicyDenied,
+    Refused,
     Registry,
     Sign,
     Unavailable,
@@ -147,6 +148,24 @@ def test_client_that_starts_in_an_outage_uses_the_certified_fallback_node(
 
     assert time.monotonic() - start < 45
     assert false == ["/status", "/.well-known/cluster-key"]
+
+
+def test_success_ends_the_back_off_of_a_client_with_a_fallback(
+    chain: Chain, app: AppKeys, nodes: list[MockNode]
+) -> None:
+    certify(*nodes)
+    for node in nodes:
+        node.refuse = lambda asked: (
+            Refusal(403, "forbidden") if asked.fields["key"] == "no" else None
+        )
+
+    with NovaKms.nodes(**options(chain, app, nodes), timeout=HOUR) as kms:
+        for _ in range(2):
+            kms.get("k")
+            chain.calls = 0
+            with pytest.raises(Refused):
+                kms.get("no")
+            assert chain.calls == 5
 
 
 def test_registry_wins_whenever_it_has_been_read(

@@ -109,6 +109,14 @@ def test_member_that_json_would_change_is_refused(claims: Any, header: Any, path
     assert str(refused.value).startswith(f"'{path}' ")
 
 
+def test_claims_that_contain_themselves_are_refused() -> None:
+    claims: dict[str, Any] = {}
+    claims["self"] = claims
+
+    with pytest.raises(TypeError, match="nested more than 200"):
+        FakeKms().signing_key("tokens", "p384").sign_jwt(claims)
+
+
 @pytest.mark.parametrize("algorithm", [*NEW, "p256"])
 def test_file_beyond_the_request_limit_is_signed(
     either: NovaKms, algorithm: Any, tmp_path: Path
