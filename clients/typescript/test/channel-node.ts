@@ -18,7 +18,15 @@ export interface Reply {
 /** A request that the node has understood. */
 export interface Seen {
   kind: 'nonce' | 'opening' | 'channel' | 'envelope';
-  fields: { once?: { retry?: boolean }; kem_public_key?: string; secret?: string };
+  /** The path and the query. */
+  route?: string;
+  fields: {
+    key?: string;
+    once?: { retry?: boolean };
+    bound?: { signer?: string };
+    kem_public_key?: string;
+    secret?: string;
+  };
 }
 
 const hex = (data: Uint8Array): string => Buffer.from(data).toString('hex');
@@ -74,7 +82,7 @@ export class ChannelNode {
     const isOpening = pathname === '/kms/channel';
     const context = `request:${method}:${pathname}:${headers['x-app-nonce']}:${headers['x-app-timestamp']}`;
     const fields = JSON.parse(cipher?.open(context, body.in_channel) ?? this.#opened(body));
-    this.seen.push({ kind: isOpening ? 'opening' : cipher ? 'channel' : 'envelope', fields });
+    this.seen.push({ kind: isOpening ? 'opening' : cipher ? 'channel' : 'envelope', route, fields });
 
     const reply = (await this.replies[isOpening ? 'opening' : 'call'].shift()) ?? {};
     const { status = 200, plain } = reply;

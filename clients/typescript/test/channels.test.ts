@@ -1,7 +1,7 @@
 // When a client opens, keeps and drops a channel, and when it may use envelopes.
 import assert from 'node:assert/strict';
 import { test, type TestContext } from 'node:test';
-import { NovaKms, type PostQuantum } from 'nova-kms';
+import { NovaKms, Registry, type PostQuantum } from 'nova-kms';
 import { ChannelCipher, KeyExchange } from '../dist/channel.js';
 import { ChannelNode, newKeys, type Reply } from './channel-node.js';
 import { vectors } from './programs.js';
@@ -68,6 +68,19 @@ test('a first write costs one opening and no probe, and later calls one request'
   assert.equal(node.kinds(), 'channel');
 });
 
+test('a proof names its method and route, an opening its signer, and a body its nonce', async (t) => {
+  const { mock } = t.mock.method(app, 'sign');
+  const [node, kms] = await start(t);
+  await kms.put('k', 'v');
+
+  const [, opening, write] = node.seen;
+  const proofs = mock.calls.slice(-2).map((call) => String(call.arguments[0]).split(':').slice(-2));
+  assert.deepEqual(proofs, [['POST', opening?.route], ['PUT', write?.route]]);
+  assert.equal(opening?.fields.bound?.signer, app.address.toLowerCase());
+  // The node opens a body only with the nonce and the time of its proof.
+  assert.equal(write?.fields.key, 'k');
+});
+
 test('concurrent first calls share one opening', async (t) => {
   const [node, kms] = await start(t);
   // Under load, the calls would stop waiting for each other.
@@ -103,6 +116,16 @@ test('a channel is replaced before it ends, and after a restart, with new secret
   const all = await openings(31_000);
 
   assert.equal(new Set(all.flatMap((fields) => [fields.secret, fields.kem_public_key])).size, 6);
+});
+
+test('a channel is replaced within an hour, whatever lifetime the node names', async (t) => {
+  const [[node, kms], advance] = [await start(t), clock(t)];
+  node.replies.opening.push({ fields: { expires_in_seconds: 86_400 } });
+  await kms.get('k');
+  advance(3_600_000);
+  await kms.get('k');
+
+  assert.equal(node.kinds(), 'nonce opening channel nonce opening channel');
 });
 
 test('a write that meets an expired channel is repeated as a first attempt', async (t) => {
@@ -141,6 +164,26 @@ test('an expiry without a seal does not clear the doubt of a write', async (t) =
   await assert.rejects(kms.put('k', 'v'), { name: 'Undecided' });
 });
 
+test('a sealed refusal of the caller is not taken for a forgotten channel', async (t) => {
+  const [node, kms] = await start(t);
+  node.replies.call.push({ status: 403, fields: { code: 'unauthorized' } });
+
+  await assert.rejects(kms.get('k'), { name: 'Refused' });
+  await kms.get('k');
+
+  assert.equal(node.kinds(), 'nonce opening channel channel');
+});
+
+test('the nonce of a response without a seal is not used', async (t) => {
+  const [node, kms] = await start(t);
+  node.replies.call.push({ status: 502, plain: {} });
+  await assert.rejects(kms.get('k'), NO_RESULT);
+
+  await kms.get('k');
+
+  assert.equal(node.kinds(), 'nonce opening channel nonce channel');
+});
+
 const FAILED_OPENINGS: Record<string, Reply> = {
   'an unsealed 400': { status: 400, plain: {} },
   'a 503': { status: 503, plain: {} },
@@ -150,6 +193,7 @@ const FAILED_OPENINGS: Record<string, Reply> = {
   'a sealed 409': { status: 409 },
   'an unbound response': { fields: { bound: undefined } },
   'a ticket with a separator': { fields: { ticket: 'a&b' } },
+  'no id': { fields: { channels: undefined } },
   'no lifetime': { fields: { expires_in_seconds: undefined } },
   'a short ciphertext': { fields: { kem_ciphertext: 'AAAA' } },
 };
@@ -234,6 +278,31 @@ test('a client that requires channels skips a node without them, and says why', 
   });
 
   assert.match(older.kinds(), /^nonce( nonce)+$/);
+});
+
+test('a client that finds its nodes in the registry can require channels too', async (t) => {
+  const node = new ChannelNode(app);
+  node.id = undefined;
+  const listed = await node.start(t);
+  t.mock.method(Registry.prototype, 'nodes', async (_: unknown, maxAgeMs: number) =>
+    maxAgeMs === Infinity ? [listed] : assert.fail(NO_RESULT.source),
+  );
+  const registry = new Registry({ address: listed.wallet, kmsAppId: 1, rpcUrl: listed.url });
+  const clients = [
+    NovaKms.nodes(registry, { keys: app, postQuantum: 'require' }),
+    NovaKms.configured({
+      NOVA_KMS_CLIENT_VIA: 'nodes',
+      NOVA_KMS_CLIENT_RPC_URL: listed.url,
+      NOVA_KMS_CLIENT_CAPSULE_URL: listed.url,
+      NOVA_KMS_CLIENT_REGISTRY: listed.wallet,
+      NOVA_KMS_CLIENT_KMS_APP_ID: '1',
+      NOVA_KMS_CLIENT_POST_QUANTUM: 'require',
+    }),
+  ];
+
+  for (const kms of clients) {
+    await assert.rejects(kms.get('k', { timeoutMs: 120_000 }), /offers no post-quantum channel/);
+  }
 });
 
 test('a client with channels turned off opens none', async (t) => {

@@ -191,6 +191,41 @@ test('nine nodes are probed one at a time and ever less often, and the nearest i
   assert.deepEqual([seen.inUse, seen.mostProbes], ['i', 1]);
 });
 
+test('no second sweep starts until the first has ended', async (t) => {
+  const pass = stopTime(t);
+  const choice = new Choice<string>(true);
+  choice.order(NODES);
+  choice.measured('a', 200);
+  await pass(1000);
+  assert.deepEqual(choice.takeSweeps(), [['b', 'c']]);
+
+  await pass(20_000);
+  assert.deepEqual(choice.takeSweeps(), []);
+  choice.swept();
+  assert.equal(choice.takeSweeps().length, 1);
+});
+
+test('probes are at most ten minutes apart, and frequent after a change of the nodes', (t) => {
+  let now = 0;
+  t.mock.method(performance, 'now', () => now);
+  const choice = new Choice<string>(true);
+  const untilProbeOfB = () => {
+    const start = now;
+    for (let due: string[] = []; !due.includes('b'); now += 5000) {
+      due = choice.takeProbes();
+      due.forEach((node) => choice.probed(node, true));
+    }
+    return now - start;
+  };
+  choice.order(['a', 'b']);
+  choice.measured('a', 200);
+
+  const longest = Math.max(...Array.from({ length: 9 }, untilProbeOfB));
+  assert.ok(longest >= 600_000 && longest <= 605_000, `${longest} ms`);
+  choice.order(NODES);
+  assert.ok(untilProbeOfB() <= 25_000);
+});
+
 test('a batch with a plain get is a plain read', () => {
   const get: Request = { method: 'GET', path: '', op: 'get', fields: { key: 'k' } };
   const put: Request = { ...get, method: 'PUT', op: 'put' };

@@ -23,6 +23,16 @@ test('a path, a URL, a stream and bytes give the signature of the message', asyn
   );
 });
 
+test('bytes are signed as they were when the call began', async () => {
+  const bytes = Uint8Array.of(1);
+  const { signature } = await kms.signFile('k', bytes, ML_DSA);
+
+  const signing = kms.signFile('k', bytes, ML_DSA);
+  bytes.fill(0);
+
+  assert.equal((await signing).signature, signature);
+});
+
 test('a file that cannot be signed as given is refused', async () => {
   await assert.rejects(kms.signFile('k', 'no such file', ML_DSA), { code: 'ENOENT' });
   await assert.rejects(kms.signFile('k', createReadStream('none'), ML_DSA), { code: 'ENOENT' });

@@ -6,7 +6,8 @@ import { NovaKms, Registry } from 'nova-kms';
 import { ChainProvider } from '../dist/chain-provider.js';
 import { Deadline } from '../dist/deadline.js';
 import { NodeClient } from '../dist/exchange.js';
-import { vectors } from './programs.js';
+import type { Request } from '../dist/request.js';
+import { serve, vectors } from './programs.js';
 
 const TEE_KEY = `0x${JSON.parse(vectors('protocol.json')).envelope[0].receiver_tee_pubkey}`;
 const INSTANCE = '(uint,uint,uint,address,string,bytes,address,bool,uint8,uint)';
@@ -152,4 +153,46 @@ test('refusals among other failures keep the back-off', async (t) => {
   }
 
   assert.deepEqual(readings, [5, 5, 0, 0, 0]);
+});
+
+test('the back-off ends after two minutes without a failure', async (t) => {
+  const { chain, numbersAfter } = start(t, 3);
+  for (const ms of [0, 30_000, 30_000, 30_000, 30_000, 121_000]) await numbersAfter(ms, 5000);
+  chain.calls = 0;
+
+  await numbersAfter(5000, 5000);
+
+  assert.equal(chain.calls, 3);
+});
+
+test('a success ends the back-off of a client with fallback nodes', async (t) => {
+  const { chain, registry } = start(t, 1);
+  t.mock.method(NodeClient.prototype, 'ask', async ({ fields }: Request) =>
+    fields.path === 'refused'
+      ? { status: 403, fields: { code: 'forbidden' } }
+      : { status: 200, isProven: true, fields: { key: 'dg==' } },
+  );
+  const fallbackNodes = [await serve(t, (_, response) => response.end())];
+  const kms = NovaKms.nodes(registry, { clusterKey: toBeHex(1, 20), fallbackNodes });
+
+  for (let round = 0; round < 2; round++) {
+    await kms.derive('p');
+    chain.lists = 0;
+    await assert.rejects(kms.derive('refused'), { name: 'Refused' });
+    assert.equal(chain.lists, 1);
+  }
+});
+
+test('pauses double up to eight seconds while the registry lists no node', async (t) => {
+  const { chain, numbersAfter } = start(t, 0);
+  const pauses: number[] = [];
+  t.mock.method(Math, 'random', () => 0);
+  t.mock.method(Deadline.prototype, 'sleep', async (ms: number) => {
+    if (pauses.push(ms) === 6) chain.members.set(1, { version: 1, host: 'node' });
+  });
+
+  assert.deepEqual(await numbersAfter(0), [1]);
+
+  // The random part takes off up to half of each pause.
+  assert.deepEqual(pauses, [500, 1000, 2000, 4000, 4000, 4000]);
 });
