@@ -8,6 +8,7 @@ import io.novakms.config.KmsConfig;
 import io.novakms.crypto.CryptoProviders;
 import io.novakms.diagnostics.LogOutput;
 import io.novakms.message.LookupRequest;
+import io.novakms.message.MasterSecretRequest;
 import io.novakms.message.SnapshotRequest;
 import io.novakms.message.SyncJson;
 import io.novakms.model.AppId;
@@ -138,6 +139,8 @@ public final class TestWorld extends OfflineWorld {
     return Map.of(
         SnapshotRequest.TYPE,
         request -> snapshots.answer(request),
+        MasterSecretRequest.TYPE,
+        real.get(MasterSecretRequest.TYPE),
         LookupRequest.TYPE,
         request -> ok(),
         "echo",
