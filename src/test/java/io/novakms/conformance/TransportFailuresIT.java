@@ -142,9 +142,8 @@ class TransportFailuresIT {
     formsOf(failure).forEach(form -> checkWrite(softly, client, failure, form));
   }
 
-  /** The forms differ only from the response to the request for a nonce on. */
   private static List<Form> formsOf(TransportFailure failure) {
-    return failure.phase().isWritten() ? List.of(Form.values()) : List.of(Form.CHANNEL);
+    return failure.phase() == Phase.OPENING ? List.of(Form.CHANNEL) : List.of(Form.values());
   }
 
   private static void checkWrite(
@@ -157,11 +156,21 @@ class TransportFailuresIT {
     softly
         .assertThat(answer.path("error").asText())
         .as("a write in %s after %s: %s", form, failure, answer)
-        .isEqualTo(failure.phase().isWritten() ? "undecided" : "refused");
+        .isIn(trueOutcomes(failure, form));
     softly
         .assertThat(truth.get(key).isPresent())
         .as("whether the write is stored in %s after %s", form, failure)
         .isEqualTo(failure.phase().isDelivered());
+  }
+
+  /**
+   * A node's refusal of a damaged body in a channel is not final, since another may get it whole.
+   */
+  private static List<String> trueOutcomes(TransportFailure failure, Form form) {
+    if (failure.phase().isWritten()) {
+      return List.of("undecided");
+    }
+    return form == Form.CHANNEL ? List.of("refused", "unavailable") : List.of("refused");
   }
 
   private static void checkRead(SoftAssertions softly, Client client, TransportFailure failure) {

@@ -18,7 +18,7 @@ class ChannelRunTest {
 
   @Tag("long")
   @ParameterizedTest(name = "seed {0}")
-  @ValueSource(longs = {2, 3, 4})
+  @ValueSource(longs = {3, 4, 5})
   void noPromiseIsBrokenWhileChannelsExpire(long seed) {
     holds(seed, Duration.ofMinutes(65));
   }
