@@ -57,6 +57,19 @@ class RateLimitsTest {
   }
 
   @Test
+  void proofOfAKnownWalletRefundsTwoNonces() {
+    RateLimits standard = RateLimits.of(TestSettings.with(Map.of()), ticker);
+    ClientAddress address = client("192.0.2.1");
+    Runnable fetchNonce = () -> standard.nonces().check(address);
+    standard.known().add(wallet(1));
+    passed(1_000, fetchNonce);
+
+    standard.checkInstance(address, wallet(1));
+
+    assertThat(passed(20, fetchNonce)).isEqualTo(2);
+  }
+
+  @Test
   void changedRateRefillsNoBucketAndAppliesFromThenOn() {
     Runnable request = () -> limits.requests().check(client("192.0.2.1"));
     assertThat(passed(4, request)).isEqualTo(4);
