@@ -285,6 +285,17 @@ class StoreTrustSafeguardsTest {
     assertThat(node.trust.followGate().isRestored()).isFalse();
   }
 
+  @Test
+  void damageIsALossThatTheSettingForEmptyStartsDoesNotAccept() throws IOException {
+    node.asks = false;
+    node.startUnder(ORIGIN);
+
+    node.trust.damageFound(false);
+
+    assertThat(node.trust.current().hasUnreadDamage()).isTrue();
+    assertThat(node.trust.isHolder()).isFalse();
+  }
+
   /**
    * Finds the noted journal, and that {@code wallet} met damage in the incarnation of {@code at}.
    */

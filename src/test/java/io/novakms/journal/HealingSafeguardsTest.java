@@ -1,6 +1,7 @@
 package io.novakms.journal;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIOException;
 
 import io.novakms.crypto.MasterSecret;
 import io.novakms.journal.JournalStatus.State;
@@ -15,6 +16,7 @@ import java.util.logging.Level;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** How a running node replaces a failed, damaged or removed journal, and what a crash leaves. */
 class HealingSafeguardsTest extends ThreeValues {
@@ -140,6 +142,61 @@ class HealingSafeguardsTest extends ThreeValues {
 
     assertThat(node.values()).containsAllEntriesOf(VALUES);
     node.putDurably("later", "4");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void journalThatIsGivenUpDuringTheMaintenanceIsNotReplaced(boolean isLogShut) {
+    failOnce();
+    DiskWatch watch = disk.watch();
+    watch.take("");
+    watch.before(
+        "list .", isLogShut ? node.log::shut : () -> node.journal.setAside(Fixtures.SECRET.hash()));
+
+    node.pass(1);
+
+    assertThat(watch.take("(create|rename|delete) .*")).isEmpty();
+  }
+
+  @Test
+  void tickBetweenAttemptsKeepsTheGateOpenAndReadsNothing() {
+    failOnce();
+    disk.setFull(true);
+    node.pass(1);
+    DiskWatch watch = disk.watch();
+    watch.take("");
+
+    assertThat(node.missing()).isEmpty();
+    assertThat(watch.take(".*")).isEmpty();
+  }
+
+  @Test
+  void tickThatOverlapsTheHealingDoesNotReturnToTheFailedJournal() {
+    failOnce();
+    // The healing is now queued, and runs while the tick waits.
+    node.threads.runDelayed();
+
+    node.open();
+
+    node.putDurably("later", "4");
+    assertThat(node.status().state()).isEqualTo(State.OPEN);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void newSegmentDoesNotReplaceAFileThatWasNotJustChecked(boolean hasWrittenSince)
+      throws IOException {
+    node.close();
+    JournalSetup setup = Fixtures.setup(disk, Runnable::run, 1);
+    SegmentFiles files = new SegmentFiles(setup, Fixtures.WALLET, Fixtures.SECRET);
+    if (hasWrittenSince) {
+      files.open(1).close();
+      files.create(9).close();
+    }
+    byte[] content = disk.content(files.name(1));
+
+    assertThatIOException().isThrownBy(() -> files.create(1));
+    assertThat(disk.content(files.name(1))).isEqualTo(content);
   }
 
   @Test

@@ -308,6 +308,57 @@ class OpeningSafeguardsTest {
   }
 
   @Test
+  void consentDoesNotCoverALaterGeneration() {
+    restart();
+    node.tick(NEW);
+
+    node.journal.readOlderJournal();
+
+    assertThat(node.tick(TestGenerations.secret(2))).contains(Reason.JOURNAL_NEEDS_CONSENT);
+    assertThat(node.values()).isEmpty();
+  }
+
+  @Test
+  void storeThatIsEmptiedAfterARotationDoesNotReplaceTheOlderJournal() {
+    node.openWithoutRewrite(NEW);
+    node.store.setAside();
+    node.store.discard(NEW.hash());
+    node.serve(UNRELATED);
+
+    assertThat(node.tick(NEW)).contains(Reason.JOURNAL_NEEDS_CONSENT);
+    assertThat(files(OLD)).isNotEmpty();
+  }
+
+  @Test
+  void tickThatWasOvertakenDoesNotReturnToItsClosedJournal() {
+    restart();
+    node.tick(NEW);
+
+    node.journal.missing(
+        NEW,
+        () -> {
+          node.journal.readOlderJournal();
+          node.serve(NEW);
+          return Optional.empty();
+        });
+
+    node.putDurably("later", "value");
+    assertThat(node.status().state()).isEqualTo(JournalStatus.State.OPEN);
+  }
+
+  @Test
+  void tickAfterTheEndOpensNothing() {
+    node.close();
+    node.journal.setAside(OLD.hash());
+    watched.take("");
+
+    assertThat(node.tick(OLD)).contains(Reason.STOPPING);
+    assertThat(watched.take(".*")).isEmpty();
+    assertThat(node.journal.status()).isPresent();
+    assertRefusesWrites();
+  }
+
+  @Test
   void consentLapsesIfTheRewriteCompletesFirst() {
     restart();
     node.areOthersCaughtUp = true;

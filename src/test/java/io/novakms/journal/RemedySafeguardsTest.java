@@ -149,6 +149,66 @@ class RemedySafeguardsTest extends ThreeValues {
   }
 
   @Test
+  void journalThatLacksAFileCanBeDiscarded() throws IOException {
+    node.putDurably("next segment", "x".repeat(600));
+    node.close();
+    disk.delete(disk.segments().get(0));
+    start();
+
+    openWith(DamageRemedy.DISCARD);
+
+    assertThat(node.values()).isEmpty();
+  }
+
+  @Test
+  void remedyIsNotAppliedToAJournalThatOnlyCouldNotBeRead() {
+    chooseDiscardAndRestoreTheJournal();
+    List<String> files = disk.files();
+
+    disk.failNext("read journal-.*");
+
+    assertThat(node.missing()).isPresent();
+    assertThat(disk.files()).isEqualTo(files);
+  }
+
+  /** The replacement would hold these records without the mark of a salvage. */
+  @Test
+  void remedyIsNotAppliedOnceRecordsHaveReachedTheStore() {
+    node.putDurably("next segment", "x".repeat(600));
+    chooseDiscardAndRestoreTheJournal();
+
+    damageDuringTheReplay(disk.segments().get(1));
+
+    assertThat(node.missing()).isPresent();
+    assertThat(node.journal.damage()).isPresent();
+    assertThat(disk.files()).noneMatch(name -> name.startsWith("former-"));
+  }
+
+  @Test
+  void damagedFilesAreReportedAfterARestartUntilAnOperatorDeletesThem() throws IOException {
+    node.close();
+    damageLongValue();
+    List<String> damaged = disk.segments();
+    start();
+    openWith(DamageRemedy.DISCARD);
+    node.close();
+    disk.create("former-1-" + damaged.get(0), 0).close();
+
+    start();
+    node.open();
+    node.pass(1);
+    assertThat(node.journal.damagedFiles()).isEqualTo(damaged.size());
+
+    for (String name : disk.segments()) {
+      if (!isInUse(name)) {
+        disk.delete(name);
+      }
+    }
+    node.pass(1);
+    assertThat(node.journal.damagedFiles()).isZero();
+  }
+
+  @Test
   void recordsThatANewWalletInheritsFromASalvageFollowTheMark() throws IOException {
     node.close();
     damageLongValue();
@@ -463,5 +523,29 @@ class RemedySafeguardsTest extends ThreeValues {
     node.open(TestSecrets.secret(2));
 
     assertThat(log.lines()).anyMatch(line -> line.startsWith(files + " files in KMS_DATA_DIR"));
+  }
+
+  private void chooseDiscardAndRestoreTheJournal() {
+    node.close();
+    String name = disk.segments().get(0);
+    byte[] intact = disk.content(name);
+    damageLongValue();
+    start();
+    assertWithheld();
+    node.journal.apply(DamageRemedy.DISCARD);
+    disk.content(name, intact);
+  }
+
+  private void damageDuringTheReplay(String name) {
+    disk.watch()
+        .before(
+            "open " + name,
+            () -> {
+              if (node.values().isEmpty()) {
+                damageDuringTheReplay(name);
+              } else {
+                disk.flip(name, 20);
+              }
+            });
   }
 }

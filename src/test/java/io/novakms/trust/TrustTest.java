@@ -1,6 +1,7 @@
 package io.novakms.trust;
 
 import static io.novakms.testing.Members.wallet;
+import static io.novakms.trust.TrustEvent.Simple.DAMAGE_FOUND;
 import static io.novakms.trust.TrustEvent.Simple.LOSS_ACCEPTED;
 import static io.novakms.trust.TrustEvent.Simple.READY;
 import static io.novakms.trust.TrustEvent.Simple.SERVED_APPS;
@@ -10,6 +11,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.novakms.journal.FoundJournals;
 import io.novakms.journal.FoundJournals.Found;
 import io.novakms.journal.FoundJournals.Reading;
+import io.novakms.journal.IncarnationMark;
 import io.novakms.journal.JournalPosition;
 import io.novakms.model.SecretHash;
 import io.novakms.model.Wallet;
@@ -36,6 +38,7 @@ class TrustTest {
   private final Trust starting = start(noteOf(NOTED), true);
   private final Trust trusted = starting.after(read(NOTED));
   private final Trust lost = starting.after(read());
+  private final Trust damaged = starting.after(DAMAGE_FOUND);
   private final Trust empty = start(Optional.empty(), true).after(read());
   private final Trust unread = starting.after(read(Reading.WITHOUT_OLDER, 1, Set.of()));
 
@@ -288,6 +291,86 @@ class TrustTest {
   @Test
   void mergeChangesNothingForATrustedStore() {
     assertThat(trusted.after(merged(Set.of(B, C)))).isEqualTo(trusted);
+  }
+
+  @Test
+  void unreadDamageIsALossAndChangesNoNote() {
+    for (Trust trust : List.of(starting, trusted, lost)) {
+      Trust next = trust.after(DAMAGE_FOUND);
+
+      assertThat(cause(next)).isEqualTo(Cause.UNREAD_DAMAGE);
+      assertThat(next.isDamaged()).isTrue();
+      assertThat(next.maySalvage()).isFalse();
+      assertThat(next.note()).isEqualTo(trust.note());
+    }
+  }
+
+  @Test
+  void settingAcceptsNoDamage() {
+    assertThat(start(Optional.empty(), false).after(DAMAGE_FOUND).needsData()).isTrue();
+  }
+
+  @Test
+  void unreadDamageIsNotSettledBeforeTheJournalIsRead() {
+    TrustEvent restored = new TrustEvent.Restored(Optional.empty(), damaged.currentLoss());
+    for (Trust trust : List.of(damaged, damaged.after(consentFor(damaged)))) {
+      assertThat(List.of(LOSS_ACCEPTED, SNAPSHOT_TAKEN, restored, merged(Set.of(B, C))))
+          .allMatch(event -> trust.after(event).equals(trust));
+    }
+  }
+
+  @Test
+  void consentToASalvageCoversOnlyTheDamageThatWasReported() {
+    Trust again = damaged.after(read(NOTED)).after(DAMAGE_FOUND);
+
+    assertThat(damaged.after(consentFor(damaged)).maySalvage()).isTrue();
+    assertThat(again.after(consentFor(damaged))).isEqualTo(again);
+    assertThat(lost.after(consentFor(lost))).isEqualTo(lost);
+  }
+
+  @Test
+  void consentToASalvageSurvivesTheNextReportOfTheDamage() {
+    assertThat(damaged.after(consentFor(damaged)).after(DAMAGE_FOUND).maySalvage()).isTrue();
+  }
+
+  @Test
+  void intactJournalEndsTheDamageAndTheConsent() {
+    Trust unnoted = start(Optional.empty(), true).after(DAMAGE_FOUND);
+
+    assertThat(damaged.after(read(NOTED)).mayVouch()).isTrue();
+    assertThat(unnoted.after(consentFor(unnoted)).after(read()).isDamaged()).isFalse();
+  }
+
+  @Test
+  void journalThatFollowedDamageIsOwedAndSaysWhetherItWasSalvaged() {
+    Trust salvaged = damaged.after(consentFor(damaged)).after(readAfterDamage(true));
+    Trust discarded = damaged.after(readAfterDamage(false));
+
+    assertThat(salvaged.holdsSalvage()).isTrue();
+    assertThat(cause(discarded)).isEqualTo(Cause.DAMAGED);
+    assertThat(List.of(salvaged, discarded))
+        .allMatch(Trust::owesJournal)
+        .allMatch(Trust::isDamaged)
+        .noneMatch(Trust::hasUnreadDamage);
+    assertThat(lost.isDamaged()).isFalse();
+  }
+
+  @Test
+  void lossIsNoLongerAttributedToDamageOnceAnotherJournalIsRead() {
+    Trust salvaged = damaged.after(readAfterDamage(true));
+
+    assertThat(cause(salvaged.after(read(OLD)))).isEqualTo(Cause.EARLIER);
+  }
+
+  private static TrustEvent consentFor(Trust reported) {
+    return new TrustEvent.SalvageAllowed(reported.currentLoss());
+  }
+
+  private static TrustEvent readAfterDamage(boolean isSalvage) {
+    IncarnationMark mark = new IncarnationMark(NOW, false, Map.of(), NOW, 77, isSalvage);
+    FoundJournals found =
+        new FoundJournals(Reading.COMPLETE, 0, List.of(TEMPORARY), Map.of(SELF, mark));
+    return new TrustEvent.Read(new Directory(found, Set.of(), NOW));
   }
 
   private static Found journal(Wallet wallet, long incarnation, int generation, long segment) {

@@ -2,10 +2,14 @@ package io.novakms.journal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.novakms.crypto.MasterSecret;
 import io.novakms.disk.DiskFile;
+import io.novakms.model.Reason;
+import io.novakms.secret.TestSecrets;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -14,9 +18,12 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Which journals need an operator's consent, and which are never salvaged. */
-class SalvageConsentTest extends ThreeValues {
+class SalvageSafeguardsTest extends ThreeValues {
   /** Release 1.10.0 salvaged the values "a" and "c" into this journal by itself. */
   private static final Path SALVAGED = Path.of("src/test/resources/released/journal-salvaged");
+
+  private static final String PREFIX =
+      new JournalIdentity(Fixtures.WALLET, Fixtures.SECRET.hash()).filePrefix();
 
   @ParameterizedTest
   @ValueSource(ints = {1, 9})
@@ -114,15 +121,153 @@ class SalvageConsentTest extends ThreeValues {
     assertWithheld();
   }
 
+  @Test
+  void journalThatHasNotCaughtUpSupersedesNoOther() {
+    followDamagedJournal(false);
+    start(Fixtures.wallet(9));
+
+    openWith(DamageRemedy.SALVAGE);
+
+    assertThat(node.values()).containsOnlyKeys("a", "c", "later", "last");
+  }
+
+  @Test
+  void journalWithoutAnIntactIncarnationIsNotSuperseded() {
+    String name = supersede().get(0);
+    disk.flip(name, SegmentHeader.BYTES + Frame.HEAD_BYTES);
+
+    start(Fixtures.wallet(9));
+
+    assertWithheld();
+  }
+
+  @Test
+  void ownJournalIsNotSupersededByAMemberThatSharesTheDirectory() {
+    supersede();
+    start();
+    node.members.add(Fixtures.wallet(9));
+
+    openWith(DamageRemedy.SALVAGE);
+
+    assertThat(node.values()).containsKeys("a", "c");
+  }
+
+  @Test
+  void supersededJournalStaysUntilItsWalletHasBeenNoMemberForTwoMinutesInARow() {
+    List<String> superseded = supersede();
+    start(Fixtures.wallet(9));
+    node.open();
+    node.pass(2);
+    node.members.add(Fixtures.WALLET);
+    node.pass(1);
+    node.members.clear();
+
+    node.pass(InheritedJournals.GONE - 1);
+    assertThat(disk.files()).containsAll(superseded);
+    node.pass(1);
+    assertThat(disk.files()).noneMatch(name -> name.startsWith(PREFIX));
+  }
+
+  @Test
+  void supersededJournalIsSetAsideOnlyOnce() {
+    supersede();
+    start(Fixtures.wallet(9));
+    node.open();
+    node.pass(InheritedJournals.GONE);
+    DiskWatch watch = disk.watch();
+    watch.take("");
+
+    node.pass(2);
+
+    assertThat(watch.take(".* " + PREFIX + ".*")).isEmpty();
+  }
+
+  @Test
+  void interruptedRemovalOfASupersededJournalDoesNotDiscreditItsSuccessor() {
+    node.putDurably("next segment", "x".repeat(600));
+    List<String> superseded = supersede();
+    start(Fixtures.wallet(9));
+    node.open();
+    List<SimulatedDisk> copies = new ArrayList<>();
+    disk.watch().before("rename " + superseded.get(1), () -> copies.add(disk.copy()));
+    node.pass(InheritedJournals.GONE);
+    disk = copies.get(0);
+    disk.processEnds();
+
+    start(Fixtures.wallet(8));
+    node.open();
+
+    assertThat(found.journals())
+        .extracting(FoundJournals.Found::wallet)
+        .containsExactly(Fixtures.wallet(9));
+  }
+
+  @Test
+  void salvagedJournalIsIgnoredIfALaterOneHasFollowedIt() {
+    followSalvagedJournal();
+
+    start(Fixtures.wallet(8));
+    node.open();
+
+    assertThat(node.values()).isEmpty();
+  }
+
+  @Test
+  void incompleteJournalDoesNotCountAsTheSuccessorOfASalvagedOne() throws IOException {
+    disk.delete(followSalvagedJournal().get(0));
+
+    start(Fixtures.wallet(8));
+
+    assertWithheld();
+  }
+
+  @Test
+  void consentCoversOnlyTheJournalOfOneSecret() {
+    MasterSecret other = TestSecrets.secret(2);
+    node.open(other);
+    node.putDurably("damaged", "x".repeat(300));
+    node.putDurably("intact", "1");
+    node.close();
+    for (String name : disk.segments()) {
+      Forgery.framesOver(300, disk.content(name)).forEach(at -> disk.flip(name, at + 100));
+    }
+    start();
+    assertWithheld();
+
+    node.journal.apply(DamageRemedy.SALVAGE);
+
+    assertThat(node.tick(other)).contains(Reason.JOURNAL_UNUSABLE);
+    assertThat(node.values()).isEmpty();
+  }
+
+  /** Salvages the journal, and returns the files of another wallet's two later incarnations. */
+  private List<String> followSalvagedJournal() {
+    restartWithDamage(DamageRemedy.SALVAGE);
+    List<String> earlier = disk.segments();
+    for (long atMs : List.of(Fixtures.NOW_MS + 310, Fixtures.NOW_MS + 320)) {
+      JournalSetup setup = Fixtures.setup(disk, Runnable::run, atMs);
+      Journal later = Journal.open(setup, Fixtures.wallet(9), Fixtures.SECRET, any -> {});
+      later.append(new IncarnationMark(atMs, false, Map.of(), atMs));
+      later.close();
+    }
+    return disk.segments().stream().filter(name -> !earlier.contains(name)).toList();
+  }
+
   /** Damages the journal, lets a new wallet skip it as a member's, and returns its files. */
   private List<String> supersede() {
+    return followDamagedJournal(true);
+  }
+
+  private List<String> followDamagedJournal(boolean catchesUp) {
     node.close();
     damageLongValue();
     List<String> damaged = disk.segments();
     start(Fixtures.wallet(9));
     node.members.add(Fixtures.WALLET);
     node.open();
-    node.incarnations.complete(node.incarnations.incarnation());
+    if (catchesUp) {
+      node.catchUp();
+    }
     node.putDurably("later", "x".repeat(300));
     node.putDurably("last", "1");
     node.close();
