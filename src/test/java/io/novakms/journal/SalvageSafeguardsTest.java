@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.novakms.crypto.MasterSecret;
 import io.novakms.disk.DiskFile;
 import io.novakms.model.Reason;
+import io.novakms.secret.TestGenerations;
 import io.novakms.secret.TestSecrets;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -238,6 +239,25 @@ class SalvageSafeguardsTest extends ThreeValues {
 
     assertThat(node.tick(other)).contains(Reason.JOURNAL_UNUSABLE);
     assertThat(node.values()).isEmpty();
+  }
+
+  @Test
+  void consentToAnOlderGenerationReadsItsSalvagedJournalAndKeepsTheMark() {
+    MasterSecret rotated = TestGenerations.secret(1);
+    disk = new SimulatedDisk();
+    JournalSetup setup = Fixtures.setup(disk, Runnable::run, 1);
+    Journal older = Journal.open(setup, Fixtures.wallet(9), TestGenerations.secret(0), any -> {});
+    older.append(new IncarnationMark(Fixtures.NOW_MS, false, Map.of(), Fixtures.NOW_MS, 77, true));
+    older.append(Fixtures.APP, Fixtures.value("salvaged", 1, "1"));
+    older.close();
+    start();
+    assertThat(node.tick(rotated)).contains(Reason.JOURNAL_NEEDS_CONSENT);
+
+    node.journal.readOlderJournal();
+    node.serve(rotated);
+
+    assertThat(node.values()).containsOnlyKeys("salvaged");
+    assertThat(found.afterDamage().get(Fixtures.wallet(9)).isSalvage()).isTrue();
   }
 
   /** Salvages the journal, and returns the files of another wallet's two later incarnations. */
