@@ -2,6 +2,7 @@ package io.novakms.registry;
 
 import static io.novakms.registry.Structs.wallet;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.entry;
 
 import io.novakms.model.AppId;
@@ -146,6 +147,25 @@ class RecentCallersSafeguardsTest {
     authorizer.authorize(wallet(1));
 
     assertThat(arrivals).hasValue(1);
+  }
+
+  @Test
+  void renewalThatHasNothingToReadCountsAsAnswered() {
+    recent.renewExpiringWithin(SECOND, 0);
+
+    assertThat(recent.answeredAt()).hasValue(ticker.nanos());
+  }
+
+  @Test
+  void interruptDuringAPauseEndsTheReadingAndIsKept() {
+    learn(200, SECOND);
+    Thread.currentThread().interrupt();
+    try {
+      assertThatThrownBy(() -> recent.readNamed(1)).hasMessageContaining("shutting down");
+    } finally {
+      assertThat(Thread.interrupted()).isTrue();
+    }
+    assertThat(lookups).isEmpty();
   }
 
   private void learn(int wallets, Duration idle) {

@@ -7,6 +7,7 @@ import io.novakms.registry.ChainSettings;
 import io.novakms.registry.MemoryRegistry;
 import io.novakms.registry.ScriptedProvider;
 import io.novakms.registry.SkippedPauses;
+import io.novakms.registry.Structs;
 import io.novakms.registry.Web3Chain;
 import io.novakms.registry.rpc.ProviderDissent.Cause;
 import io.novakms.testing.ManualTicker;
@@ -36,7 +37,7 @@ class ProviderMinorityTest {
   private final List<ScriptedProvider> providers =
       registries.stream().map(registry -> ScriptedProvider.answering(registry)).toList();
   private final ManualTicker ticker = new ManualTicker();
-  private final Web3Chain chain = open(Duration.ofSeconds(30));
+  private Web3Chain chain = open(Duration.ofSeconds(30));
 
   @Test
   void providerConfirmsAHeadOnlyWithinTheMaximumAgeOfItsOwn() {
@@ -132,6 +133,28 @@ class ProviderMinorityTest {
     pass(20, 3);
 
     assertThat(chain.dissent()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"30, 30, 0", "30, 31, 1", "0, 60, 0", "0, 61, 1"})
+  void providerMayLagByTheMaximumAgeOrElseByAMinute(int maxAge, int lag, int reported) {
+    chain = open(Duration.ofSeconds(maxAge));
+    registries.get(2).head -= lag;
+
+    pass(13, 3);
+
+    assertThat(chain.dissent()).hasSize(reported);
+  }
+
+  @Test
+  void answerForOneWalletDoesNotEndTheReport() {
+    MemoryRegistry third = registries.get(2);
+    third.answer(third.kms.masterSecretHash(), "0x" + "ab".repeat(32));
+    pass(13, 3);
+
+    chain.find(Structs.wallet(1));
+
+    assertThat(chain.dissent()).hasSize(1);
   }
 
   @Test

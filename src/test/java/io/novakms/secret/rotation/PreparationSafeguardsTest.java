@@ -81,6 +81,23 @@ class PreparationSafeguardsTest {
   }
 
   @Test
+  void memberWithoutRequireIsNamed() {
+    first.hybrid = Optional.of(new HybridStanding(true, List.of()));
+
+    assertThat(first.rotations.check().exposures())
+        .singleElement()
+        .asString()
+        .contains(second.wallet + " would give the new generation to older nodes");
+  }
+
+  @Test
+  void silentMemberIsNotNamedAsAnOlderOne() {
+    second.drops = step("status");
+
+    assertThat(first.rotations.check().exposures()).noneMatch(text -> text.contains("upgrade it"));
+  }
+
+  @Test
   void appThatCalledAnyMemberWithoutAChannelIsNamedOnce() {
     first.hybrid = Optional.of(new HybridStanding(true, List.of(AppId.of(7))));
     second.hybrid = Optional.of(new HybridStanding(true, List.of(AppId.of(7), AppId.of(8))));
