@@ -8,13 +8,16 @@ import static io.novakms.registry.Structs.wallet;
 import static io.novakms.testing.Refusals.assertRefusedAs;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.novakms.model.AppId;
 import io.novakms.model.Attempt;
 import io.novakms.model.KmsException;
 import io.novakms.model.KmsException.Kind;
 import io.novakms.model.Scheduler;
 import io.novakms.model.Wallet;
 import io.novakms.testing.ManualTicker;
+import io.novakms.testing.Members;
 import io.novakms.testing.TestParts;
+import java.math.BigInteger;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -40,6 +43,8 @@ class LookupSafeguardsTest {
   private final Queue<Runnable> tasks = new ArrayDeque<>();
   private final Queue<Runnable> timers = new ArrayDeque<>();
   private final List<List<Wallet>> readings = new ArrayList<>();
+  private final List<Long> starts = new ArrayList<>();
+  private final List<Wallet> registered = new ArrayList<>();
 
   /** Each reading runs the next of these actions before it returns. */
   private final Queue<Runnable> duringReading = new ArrayDeque<>();
@@ -48,7 +53,7 @@ class LookupSafeguardsTest {
   private final Queue<Runnable> duringWait = new ArrayDeque<>();
 
   private final AppAuthorizer authorizer =
-      new AppAuthorizer(new EmptyRegistry(), TTL, PATIENCE, ticker, new ManualScheduler());
+      new AppAuthorizer(new RecordingRegistry(), TTL, PATIENCE, ticker, new ManualScheduler());
 
   @Test
   void walletsThatDoNotFitIntoAReadingGetTheNextOne() {
@@ -141,19 +146,32 @@ class LookupSafeguardsTest {
             pause -> ticker.advance(pause.equals(SharedLookups.OVERDUE) ? Duration.ZERO : pause));
     AppAuthorizer paced =
         new AppAuthorizer(
-            new EmptyRegistry(), TTL, Duration.ZERO, PATIENCE, () -> members, ticker, skipping);
-    List<Long> starts = new ArrayList<>();
+            new RecordingRegistry(), TTL, Duration.ZERO, PATIENCE, () -> members, ticker, skipping);
 
     for (Wallet stranger : Structs.firstWallets(10)) {
-      duringReading.add(
-          () -> {
-            starts.add(ticker.nanos());
-            ticker.advance(Duration.ofMillis(200));
-          });
+      duringReading.add(this::takeTime);
       assertRefusedAs(Kind.UNAUTHORIZED, () -> paced.authorize(stranger));
     }
 
     assertThat(Duration.ofNanos(starts.get(9) - starts.get(3))).hasMillis(6 * millis);
+  }
+
+  @Test
+  void registeredWalletAllowsNoNewBurstIfItSharesItsReading() {
+    for (int number = 1; number < 20; number += 2) {
+      registered.add(wallet(number));
+      duringReading.add(this::takeTime);
+      callTimesOut(number);
+      callTimesOut(number + 1);
+      runAll(timers);
+      runAll(tasks);
+    }
+
+    assertThat(Duration.ofNanos(starts.get(9) - starts.get(3))).hasMillis(6 * 1_900);
+  }
+
+  private void takeTime() {
+    ticker.advance(Duration.ofMillis(200));
   }
 
   /** Runs {@code action} while the wallets 1 to {@code count} each have a call that waits. */
@@ -183,17 +201,21 @@ class LookupSafeguardsTest {
     Optional.ofNullable(actions.poll()).ifPresent(Runnable::run);
   }
 
-  /** Records its readings, and knows no wallet. */
-  private final class EmptyRegistry implements AppDirectory {
+  /** Records its readings, and admits only the registered wallets. */
+  private final class RecordingRegistry implements AppDirectory {
     @Override
     public AppCaller find(Wallet wallet) {
-      throw new KmsException(Kind.UNAUTHORIZED, "not registered");
+      if (!registered.contains(wallet)) {
+        throw new KmsException(Kind.UNAUTHORIZED, "not registered");
+      }
+      return new AppCaller(AppId.of(2), BigInteger.ONE, Members.KEY, wallet);
     }
 
     @Override
     public List<Attempt<AppCaller>> findAll(List<Wallet> wallets) {
       assertThat(wallets).isNotEmpty();
       readings.add(wallets);
+      starts.add(ticker.nanos());
       runNext(duringReading);
       return AppDirectory.super.findAll(wallets);
     }
@@ -208,8 +230,13 @@ class LookupSafeguardsTest {
 
     @Override
     public Task after(Duration delay, Runnable task) {
-      timers.add(task);
-      return () -> timers.remove(task);
+      Runnable timer =
+          () -> {
+            ticker.advance(delay);
+            task.run();
+          };
+      timers.add(timer);
+      return () -> timers.remove(timer);
     }
 
     @Override

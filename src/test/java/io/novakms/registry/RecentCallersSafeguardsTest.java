@@ -156,6 +156,20 @@ class RecentCallersSafeguardsTest {
     assertThat(recent.answeredAt()).hasValue(ticker.nanos());
   }
 
+  @ParameterizedTest
+  @CsvSource({"120, 0", "121, 2"})
+  void onlyAReadingInSeveralPartsPausesBeforeEach(int wallets, int expected) {
+    List<Duration> pauses = new ArrayList<>();
+    SkippedPauses scheduler = new SkippedPauses(TestParts.scheduler(Runnable::run), pauses::add);
+    RecentCallers pausing =
+        new AppAuthorizer(this::find, TTL, DAY, TTL, () -> 1, ticker, scheduler).recent();
+    Structs.firstWallets(wallets).forEach(wallet -> pausing.learn(Map.of(wallet, SECOND)));
+
+    pausing.readNamed(1);
+
+    assertThat(pauses).hasSize(expected);
+  }
+
   @Test
   void interruptDuringAPauseEndsTheReadingAndIsKept() {
     learn(200, SECOND);

@@ -158,6 +158,19 @@ class ProviderMinorityTest {
   }
 
   @Test
+  void recordWithoutAMajorityCountsAgainstNoProvider() {
+    for (MemoryRegistry failing : registries.subList(1, 3)) {
+      failing.answer(
+          failing.apps.getInstanceByWallet(Structs.wallet(2)),
+          ScriptedProvider.error(-32000, "failed", ""));
+    }
+
+    pass(13, 3);
+
+    assertThat(chain.dissent()).isEmpty();
+  }
+
+  @Test
   void timeWithoutAnyMajorityDoesNotCountAgainstAProvider() {
     pass(1, 3);
     ticker.advance(Duration.ofHours(1));
