@@ -13,6 +13,7 @@ import io.novakms.model.KmsException;
 import io.novakms.model.NotReady;
 import io.novakms.model.Wallet;
 import io.novakms.model.WriteConcern;
+import io.novakms.peer.Peer;
 import io.novakms.peer.PeerSet;
 import io.novakms.peer.Probe;
 import io.novakms.registry.Instance;
@@ -31,6 +32,8 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -402,6 +405,73 @@ class StaleDataTest {
 
     areStatusesForged = false;
     assertBeginsEmpty(cluster.peersOf(c));
+  }
+
+  @Test
+  void membersThatHaveCaughtUpCanReplaceADamagedJournal() {
+    assertThat(canReplaceJournal()).isTrue();
+  }
+
+  @Test
+  void statusThatNoSealedResponseConfirmsReplacesNoDamagedJournal() {
+    areStatusesForged = true;
+
+    assertThat(canReplaceJournal()).isFalse();
+  }
+
+  @Test
+  void damagedJournalIsNotReplacedBelowAWriteConcernOfAMajority() throws Exception {
+    concern = WriteConcern.ONE;
+    stale = fresh();
+
+    assertThat(canReplaceJournal()).isFalse();
+  }
+
+  @Test
+  void damagedJournalOfASoleMemberIsNotReplaced() {
+    cluster.members.retainAll(List.of(c));
+    c.know(cluster.peersOf(c));
+
+    assertThat(canReplaceJournal()).isFalse();
+  }
+
+  @Test
+  void restartedMemberHelpsToReplaceADamagedJournalOnlyWithItsOwn() {
+    b.restart();
+
+    assertThat(canReplaceJournal()).isFalse();
+    assertThat(canReplaceJournal(b)).isTrue();
+  }
+
+  @Test
+  void closedMemberDoesNotHelpToReplaceADamagedJournal() {
+    b.restart();
+    b.serving = false;
+
+    assertThat(canReplaceJournal(b)).isFalse();
+  }
+
+  @Test
+  void declaringMembersLostDoesNotMakeADamagedJournalReplaceable() {
+    a.restart();
+    b.restart();
+    c.catchUp.lost(List.of(a.wallet, b.wallet));
+
+    assertThat(canReplaceJournal()).isFalse();
+  }
+
+  /** Returns the decision if only the given members confirm that they have their journals. */
+  private boolean canReplaceJournal(Replica... withJournals) {
+    Set<Wallet> confirming =
+        Stream.of(withJournals).map(member -> member.wallet).collect(Collectors.toSet());
+    return stale.canOthersReplaceJournal(
+        SECRET,
+        cluster.peersOf(c),
+        asked ->
+            asked.stream()
+                .map(Peer::wallet)
+                .filter(confirming::contains)
+                .collect(Collectors.toSet()));
   }
 
   private void assertComesBackWithWhatItHas() {

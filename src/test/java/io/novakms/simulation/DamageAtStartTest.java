@@ -9,6 +9,7 @@ import io.novakms.journal.SimulatedDisk;
 import io.novakms.trust.LossRemedies;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
@@ -104,6 +105,33 @@ class DamageAtStartTest extends EightValues {
     assertThat(all.get(1).node().catchUp().status().waitingFor()).isEmpty();
     assertWhole();
     DataCalls.ok(cluster.put(first, "lock", "a", true));
+  }
+
+  /** One round of comparisons would bring the value to only one of the two other members. */
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2})
+  void everyMemberHasTheOnlyIntactCopyOfAValueBeforeItsDebtEnds(int holder) {
+    start(3, Map.of());
+    long whole = cluster.snapshot(first).store().bytes();
+    restart(all, node -> damageRecord(node, node == all.get(holder) ? 3 : 2));
+    Map<Machine, Long> bytesInDebt = new HashMap<>();
+    for (Machine node : all.subList(1, 3)) {
+      cluster
+          .nodes()
+          .network()
+          .intercept(
+              node,
+              (from, request, answer) -> {
+                if (node.node().trust().current().holdsSalvage()) {
+                  bytesInDebt.put(node, cluster.snapshot(node).store().bytes());
+                }
+                node.answer(from, request, answer);
+              });
+    }
+
+    operator.lost(first, "self");
+
+    assertThat(bytesInDebt.values()).containsExactly(whole, whole);
   }
 
   @Test

@@ -188,6 +188,16 @@ class LossReportsSafeguardsTest {
   }
 
   @Test
+  void permissionToSalvageEndsWhenTheMemberReportsAnotherLoss() {
+    reports.answered(MEMBER, damage(7).put("unread", true));
+    reports.allowSalvage(MEMBER, reports.of(MEMBER).orElseThrow());
+
+    reports.answered(MEMBER, damage(8).put("unread", true));
+
+    assertThat(eventsAt(COPY, message())).isEmpty();
+  }
+
+  @Test
   void changedDigitInThePositionsAccusesNoMember() throws IOException {
     positions.save(MEMBERS);
     String saved = new String(disk.content("positions"), StandardCharsets.US_ASCII);
@@ -212,8 +222,9 @@ class LossReportsSafeguardsTest {
 
   @Test
   void formerMemberIsForgotten() {
-    reports.answered(MEMBER, damage(7));
+    reports.answered(MEMBER, damage(7).put("unread", true));
     reports.restored(MEMBER, reports.of(MEMBER).orElseThrow());
+    reports.allowSalvage(MEMBER, reports.of(MEMBER).orElseThrow());
     reports.acceptDamage(MEMBER, reports.of(MEMBER).orElseThrow());
     positions.accept(MEMBER, startedAt(COPY, OLD));
 
@@ -221,6 +232,7 @@ class LossReportsSafeguardsTest {
     positions.save(Members.peers());
 
     assertThat(reports.of(MEMBER)).isEmpty();
+    assertThat(reports.hasUnreadDamage(MEMBER)).isFalse();
     assertThat(message()).isEmpty();
   }
 
