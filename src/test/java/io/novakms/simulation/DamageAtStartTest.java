@@ -6,12 +6,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.novakms.crypto.InsecureSecretAccess;
 import io.novakms.journal.Forgery;
 import io.novakms.journal.SimulatedDisk;
+import io.novakms.peer.PeerHttp;
 import io.novakms.trust.LossRemedies;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -321,6 +323,49 @@ class DamageAtStartTest extends EightValues {
       assertThat(DataCalls.text(cluster.get(node, "k0", false))).startsWith("b");
     }
     assertWhole();
+  }
+
+  @Test
+  void consentEndsNoDebtBeforeTheNodeHasReadItsOwnJournal() {
+    start(1, Map.of());
+    restart(all, node -> damageRecord(node, 2));
+    first.delays().hang("create journal-.*");
+
+    assertThatThrownBy(() -> operator.lost(first, "self"))
+        .hasStackTraceContaining("has not yet read the intact records");
+
+    first.delays().end();
+    cluster.pass(HEALING);
+    assertInDebt(first);
+  }
+
+  @Test
+  void consentEndsNoDebtIfAMemberFailsBetweenItsSalvageAndTheComparison() {
+    start(3, Map.of());
+    restart(all, node -> damageRecord(node, 2 + all.indexOf(node)));
+    Machine failing = all.get(2);
+    AtomicBoolean hasReported = new AtomicBoolean();
+    cluster
+        .nodes()
+        .network()
+        .intercept(
+            failing,
+            (from, request, answer) -> {
+              if (hasReported.get()) {
+                answer.accept(new PeerHttp.Answer(new PeerHttp.Head(503, Map.of()), new byte[0]));
+                return;
+              }
+              hasReported.set(
+                  from.equals(first.name())
+                      && request.url().getPath().equals("/sync")
+                      && failing.node().trust().current().holdsSalvage());
+              failing.answer(from, request, answer);
+            });
+
+    assertThatThrownBy(() -> operator.lost(first, "self"))
+        .hasStackTraceContaining("has not yet exchanged its intact records");
+
+    assertThat(all).allMatch(operator::reportsLoss);
   }
 
   @ParameterizedTest
