@@ -3,6 +3,7 @@ package io.novakms.registry.rpc;
 import io.novakms.model.AppId;
 import io.novakms.model.Wallet;
 import java.math.BigInteger;
+import java.util.Set;
 import org.web3j.abi.datatypes.Address;
 import org.web3j.abi.datatypes.Type;
 import org.web3j.abi.datatypes.generated.Uint256;
@@ -46,9 +47,9 @@ public record AppRegistryContract(Wallet address) {
     return read("getInstancesForVersion", new Uint256(app.value()), new Uint256(version));
   }
 
-  /** Returns whether {@code read} is a call of {@link #getInstanceByWallet}. */
-  static boolean isOfWallet(ContractRead read) {
-    return read.data().startsWith(BY_WALLET);
+  /** Returns whether {@code reads} are those of a look-up of wallets, which anybody can cause. */
+  static boolean isLookup(Set<ContractRead> reads) {
+    return reads.size() <= 1 || reads.stream().allMatch(read -> read.data().startsWith(BY_WALLET));
   }
 
   private ContractRead read(String function, Type<?>... arguments) {

@@ -81,10 +81,9 @@ public final class Provider implements ChainSource {
       backOff.failed(e.getMessage());
       throw e;
     }
-    // Anybody can cause reads of wallets, so their failure must not make ticks pause.
-    boolean isLookup =
-        reads.size() <= 1 || reads.stream().allMatch(AppRegistryContract::isOfWallet);
-    if (isLookup || reads.stream().anyMatch(round.answers()::isAnswered)) {
+    // The failure of a look-up must not make ticks pause.
+    if (AppRegistryContract.isLookup(reads)
+        || reads.stream().anyMatch(round.answers()::isAnswered)) {
       backOff.answered();
     } else {
       backOff.failed(name() + " returns blocks, but answers no call of a contract");

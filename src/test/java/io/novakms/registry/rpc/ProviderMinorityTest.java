@@ -147,12 +147,13 @@ class ProviderMinorityTest {
   }
 
   @Test
-  void answerForOneWalletDoesNotEndTheReport() {
+  void answersForWalletsDoNotEndTheReport() {
     MemoryRegistry third = registries.get(2);
     third.answer(third.kms.masterSecretHash(), "0x" + "ab".repeat(32));
     pass(13, 3);
 
     chain.find(Structs.wallet(1));
+    chain.findAll(List.of(Structs.wallet(1), Structs.wallet(2)));
 
     assertThat(chain.dissent()).hasSize(1);
   }
