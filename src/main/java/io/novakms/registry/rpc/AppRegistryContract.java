@@ -14,9 +14,6 @@ import org.web3j.abi.datatypes.generated.Uint256;
  * @param address where it is
  */
 public record AppRegistryContract(Wallet address) {
-  /** The selector of {@code getInstanceByWallet(address)}. */
-  private static final String BY_WALLET = "0x9863f8a2";
-
   /** Answered with the struct {@code App}. */
   public ContractRead getApp(AppId app) {
     return read("getApp", new Uint256(app.value()));
@@ -45,11 +42,6 @@ public record AppRegistryContract(Wallet address) {
   /** Answered with an array of instance ids. */
   public ContractRead getInstancesForVersion(AppId app, BigInteger version) {
     return read("getInstancesForVersion", new Uint256(app.value()), new Uint256(version));
-  }
-
-  /** Returns whether {@code reads} are those of a look-up of wallets, which anybody can cause. */
-  static boolean isLookup(Set<ContractRead> reads) {
-    return reads.size() <= 1 || reads.stream().allMatch(read -> read.data().startsWith(BY_WALLET));
   }
 
   private ContractRead read(String function, Type<?>... arguments) {

@@ -1,5 +1,6 @@
 package io.novakms.registry.rpc;
 
+import java.util.Set;
 import io.novakms.model.SecretHash;
 import io.novakms.model.Wallet;
 import org.web3j.abi.datatypes.generated.Bytes32;
@@ -10,9 +11,16 @@ import org.web3j.abi.datatypes.generated.Bytes32;
  * @param address where it is
  */
 public record KmsRegistryContract(Wallet address) {
+  private static final String HASH = ContractRead.callData("masterSecretHash");
+
+  /** Returns whether {@code reads} belong to a reading of the members, which includes the hash. */
+  static boolean isReadingOfMembers(Set<ContractRead> reads) {
+    return reads.stream().anyMatch(read -> read.data().equals(HASH));
+  }
+
   /** Answered with 32 bytes, all zero where no hash is set. */
   public ContractRead masterSecretHash() {
-    return ContractRead.of(address, "masterSecretHash");
+    return new ContractRead(address, HASH);
   }
 
   /** Reads the id of the app whose instances are the nodes, which is 0 until it is set. */

@@ -81,8 +81,8 @@ public final class Provider implements ChainSource {
       backOff.failed(e.getMessage());
       throw e;
     }
-    // The failure of a look-up must not make ticks pause.
-    if (AppRegistryContract.isLookup(reads)
+    // Callers cause the other readings, so their failure must not make ticks pause.
+    if (!KmsRegistryContract.isReadingOfMembers(reads)
         || reads.stream().anyMatch(round.answers()::isAnswered)) {
       backOff.answered();
     } else {

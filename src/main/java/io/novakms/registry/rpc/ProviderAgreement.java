@@ -103,8 +103,8 @@ final class ProviderAgreement {
 
     /** Records what the majority has returned. */
     void conclude(Round agreed) {
-      // A provider that fails the reading of the members may still answer for wallets.
-      if (AppRegistryContract.isLookup(reads)) {
+      // A provider that fails the reading of the members may still answer other calls.
+      if (!KmsRegistryContract.isReadingOfMembers(reads)) {
         return;
       }
       synchronized (ProviderAgreement.this) {

@@ -1,5 +1,7 @@
 package io.novakms.registry.rpc;
 
+import java.util.Set;
+import io.novakms.model.AppId;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -147,13 +149,14 @@ class ProviderMinorityTest {
   }
 
   @Test
-  void answersForWalletsDoNotEndTheReport() {
+  void answersForWalletsAndAppsDoNotEndTheReport() {
     MemoryRegistry third = registries.get(2);
     third.answer(third.kms.masterSecretHash(), "0x" + "ab".repeat(32));
     pass(13, 3);
 
     chain.find(Structs.wallet(1));
     chain.findAll(List.of(Structs.wallet(1), Structs.wallet(2)));
+    chain.registered(Set.of(AppId.of(1), AppId.of(2)));
 
     assertThat(chain.dissent()).hasSize(1);
   }
