@@ -9,6 +9,9 @@ import org.bouncycastle.jcajce.provider.asymmetric.mldsa.BCMLDSAPublicKey;
 
 /** ML-DSA (FIPS 204) from Bouncy Castle, of which an app may have a version without it. */
 abstract class MlDsa {
+  private static final boolean IS_MISSING =
+      BouncyCastleJar.lacks("org.bouncycastle.crypto.signers.MLDSASigner");
+
   /**
    * Returns the parameter set of {@code algorithm}.
    *
@@ -16,7 +19,7 @@ abstract class MlDsa {
    */
   static MlDsa of(Algorithm algorithm) {
     String why = "ML-DSA needs " + BouncyCastleJar.REMEDY;
-    if (BouncyCastleJar.lacks("org.bouncycastle.crypto.signers.MLDSASigner")) {
+    if (IS_MISSING) {
       throw new IllegalStateException(why);
     }
     try {
