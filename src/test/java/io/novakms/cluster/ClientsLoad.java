@@ -52,10 +52,10 @@ final class ClientsLoad implements AutoCloseable {
     this.pace = pace;
     adapters.forEach(
         (name, words) -> {
-          String command =
-              Stream.concat(settings.entrySet().stream(), words.stream())
-                  .map(Object::toString)
-                  .collect(Collectors.joining("' '", "exec env '", "'"));
+          List<Object> line = new ArrayList<>(List.of("env"));
+          line.addAll(settings.entrySet());
+          line.addAll(words);
+          String command = ClientProcess.line(line);
           AtomicInteger rounds = new AtomicInteger();
           Runnable work = () -> work(name, command, rounds);
           workers.add(new Worker(rounds, CompletableFuture.runAsync(work, threads)));
@@ -71,15 +71,22 @@ final class ClientsLoad implements AutoCloseable {
           .until(() -> worker.rounds().get() >= enough || worker.end().isDone());
       worker.end().getNow(null);
     }
-    assertThat(keys).as("the derived keys").hasSize(1);
-    assertThat(signatures).as("the signatures").hasSize(1);
+    assertSameResults();
   }
 
+  /** Waits for the clients' last rounds, and fails if a call has failed. */
   @Override
   public void close() {
     isOver = true;
     threads.shutdown();
-    workers.forEach(worker -> worker.end().exceptionally(reported -> null).join());
+    CompletableFuture.allOf(workers.stream().map(Worker::end).toArray(CompletableFuture[]::new))
+        .join();
+    assertSameResults();
+  }
+
+  private void assertSameResults() {
+    assertThat(keys).as("the derived keys").hasSize(1);
+    assertThat(signatures).as("the signatures").hasSize(1);
   }
 
   private void work(String name, String command, AtomicInteger rounds) {

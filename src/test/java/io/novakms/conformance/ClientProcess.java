@@ -1,5 +1,6 @@
 package io.novakms.conformance;
 
+import java.util.stream.Collectors;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.crypto.StrictJson;
 import io.novakms.devnet.OrphanGuard;
@@ -26,6 +27,11 @@ public final class ClientProcess implements Client {
   /** {@code command} is run by the shell, when it is asked something. */
   public ClientProcess(String command) {
     this.command = command;
+  }
+
+  /** Returns the command that runs {@code words}, which must not contain single quotes. */
+  public static String line(List<?> words) {
+    return words.stream().map(Object::toString).collect(Collectors.joining("' '", "exec '", "'"));
   }
 
   private record Running(Process process, Writer input, BufferedReader output) {

@@ -64,7 +64,7 @@ final class CompanyNetwork implements AutoCloseable {
         directory.resolve("nsswitch.conf"), "passwd: files\ngroup: files\nhosts: files\n");
     servers =
         new ClientProcess(
-            line(List.of("node", "src/test/node/company-network.mjs", node, provider, directory)));
+            ClientProcess.line(List.of("node", "src/test/node/company-network.mjs", node, provider, directory)));
     JsonNode ports = report().path("ports");
     for (Map.Entry<String, JsonNode> port : ports.properties()) {
       values.put(port.getKey(), port.getValue().asText());
@@ -120,10 +120,6 @@ final class CompanyNetwork implements AutoCloseable {
   }
 
   /** Returns the shell's line that runs {@code words}, which must have no single quote. */
-  static String line(List<?> words) {
-    return words.stream().map(Object::toString).collect(Collectors.joining("' '", "exec '", "'"));
-  }
-
   @Override
   public void close() throws IOException {
     servers.close();

@@ -172,7 +172,7 @@ class NetworkIT {
       return askCommand(environment, command, call);
     }
     try (Client client =
-        new ClientProcess(CompanyNetwork.line(network.inside(environment, command)))) {
+        new ClientProcess(ClientProcess.line(network.inside(environment, command)))) {
       client.ask(call.objectNode().put("do", "connect").put("mode", "configured"), PATIENCE);
       return client.ask(call, PATIENCE);
     }

@@ -156,7 +156,7 @@ class TransportFailuresIT {
     softly
         .assertThat(answer.path("error").asText())
         .as("a write in %s after %s: %s", form, failure, answer)
-        .isIn(trueOutcomes(failure, form));
+        .isIn(trueOutcomes(failure, form, answer));
     softly
         .assertThat(truth.get(key).isPresent())
         .as("whether the write is stored in %s after %s", form, failure)
@@ -166,11 +166,12 @@ class TransportFailuresIT {
   /**
    * A node's refusal of a damaged body in a channel is not final, since another may get it whole.
    */
-  private static List<String> trueOutcomes(TransportFailure failure, Form form) {
+  private static List<String> trueOutcomes(TransportFailure failure, Form form, JsonNode answer) {
     if (failure.phase().isWritten()) {
       return List.of("undecided");
     }
-    return form == Form.CHANNEL ? List.of("refused", "unavailable") : List.of("refused");
+    boolean wasDamaged = answer.path("message").asText().contains("does not match 'digest'");
+    return form == Form.CHANNEL && wasDamaged ? List.of("refused", "unavailable") : List.of("refused");
   }
 
   private static void checkRead(SoftAssertions softly, Client client, TransportFailure failure) {
