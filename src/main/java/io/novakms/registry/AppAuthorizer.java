@@ -191,7 +191,10 @@ public final class AppAuthorizer {
         .build();
   }
 
-  /** Returns the longest time between two readings. Calls and refreshes keep time for their own. */
+  /**
+   * Returns the longest time for which look-ups are collected. It is short enough that a waiting
+   * call, and a refresh before its permission expires, still have time for the reading itself.
+   */
   private Duration gathering(int members, Duration ttl) {
     Duration time = members > SMALL_CLUSTER ? LONG_GATHERING : GATHERING;
     return Collections.min(List.of(time, patience.dividedBy(2), ttl.dividedBy(TTL_PART)));

@@ -148,9 +148,9 @@ class LookupSafeguardsTest {
         new AppAuthorizer(
             new RecordingRegistry(), TTL, Duration.ZERO, PATIENCE, () -> members, ticker, skipping);
 
-    for (Wallet stranger : Structs.firstWallets(10)) {
+    for (Wallet unregistered : Structs.firstWallets(10)) {
       duringReading.add(this::takeTime);
-      assertRefusedAs(Kind.UNAUTHORIZED, () -> paced.authorize(stranger));
+      assertRefusedAs(Kind.UNAUTHORIZED, () -> paced.authorize(unregistered));
     }
 
     assertThat(Duration.ofNanos(starts.get(9) - starts.get(3))).hasMillis(6 * millis);

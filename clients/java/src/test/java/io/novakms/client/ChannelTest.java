@@ -1,5 +1,6 @@
 package io.novakms.client;
 
+import org.junit.jupiter.api.AfterEach;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
@@ -44,6 +45,12 @@ class ChannelTest {
   @AutoClose private final FakeNode other = serving();
   private final List<String> signed = new CopyOnWriteArrayList<>();
   private final NovaKms kms = client(PostQuantum.PREFER, node);
+  private final CompletableFuture<Void> testEnded = new CompletableFuture<>();
+
+  @AfterEach
+  void releaseHeldOpening() {
+    testEnded.complete(null);
+  }
 
   @Test
   void firstWriteTakesThreeRequestsAndEachLaterCallOne() {
@@ -73,52 +80,41 @@ class ChannelTest {
 
   @Test
   void waitForAnotherThreadsOpeningEndsWithTheDeadline() throws Exception {
-    CompletableFuture<Void> arrived = new CompletableFuture<>();
-    CompletableFuture<Void> over = new CompletableFuture<>();
-    node.channels.beforeOpening =
-        () -> {
-          arrived.complete(null);
-          over.join();
-        };
     NodeClient client = nodeClient(PostQuantum.PREFER);
-    var first = Background.call(() -> read(client, PLENTY));
-    try {
-      arrived.get(1, TimeUnit.MINUTES);
+    var first = beginHeldOpening(client);
 
-      assertThatThrownBy(() -> read(client, Duration.ofMillis(500)))
-          .isInstanceOfSatisfying(NodeException.class, e -> assertThat(e.isLate()).isTrue());
-      assertThat(first).isNotDone();
-    } finally {
-      over.complete(null);
-    }
+    assertThatThrownBy(() -> read(client, Duration.ofMillis(500)))
+        .isInstanceOfSatisfying(NodeException.class, e -> assertThat(e.isLate()).isTrue());
+    assertThat(first).isNotDone();
   }
 
   @Test
   void interruptEndsTheWaitForAnotherThreadsOpeningAndStaysSet() throws Exception {
-    CompletableFuture<Void> arrived = new CompletableFuture<>();
-    CompletableFuture<Void> over = new CompletableFuture<>();
-    node.channels.beforeOpening =
-        () -> {
-          arrived.complete(null);
-          over.join();
-        };
     NodeClient client = nodeClient(PostQuantum.PREFER);
+    beginHeldOpening(client);
     FutureTask<Boolean> isInterrupted =
         new FutureTask<>(
             () -> {
               assertThatThrownBy(() -> read(client, PLENTY)).hasMessageContaining("interrupted");
               return Thread.currentThread().isInterrupted();
             });
-    Background.call(() -> read(client, PLENTY));
-    try {
-      arrived.get(1, TimeUnit.MINUTES);
 
-      Background.untilItWaitsForALock(isInterrupted).interrupt();
+    Background.untilItWaitsForALock(isInterrupted).interrupt();
 
-      assertThat(isInterrupted.get(1, TimeUnit.MINUTES)).isTrue();
-    } finally {
-      over.complete(null);
-    }
+    assertThat(isInterrupted.get(1, TimeUnit.MINUTES)).isTrue();
+  }
+
+  /** Starts a read whose opening the node holds until the test ends. */
+  private CompletableFuture<?> beginHeldOpening(NodeClient client) throws Exception {
+    CompletableFuture<Void> arrived = new CompletableFuture<>();
+    node.channels.beforeOpening =
+        () -> {
+          arrived.complete(null);
+          testEnded.join();
+        };
+    var read = Background.call(() -> read(client, PLENTY));
+    arrived.get(1, TimeUnit.MINUTES);
+    return read;
   }
 
   @Test
