@@ -19,7 +19,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -64,7 +63,8 @@ final class CompanyNetwork implements AutoCloseable {
         directory.resolve("nsswitch.conf"), "passwd: files\ngroup: files\nhosts: files\n");
     servers =
         new ClientProcess(
-            ClientProcess.line(List.of("node", "src/test/node/company-network.mjs", node, provider, directory)));
+            ClientProcess.line(
+                List.of("node", "src/test/node/company-network.mjs", node, provider, directory)));
     JsonNode ports = report().path("ports");
     for (Map.Entry<String, JsonNode> port : ports.properties()) {
       values.put(port.getKey(), port.getValue().asText());

@@ -171,7 +171,9 @@ class TransportFailuresIT {
       return List.of("undecided");
     }
     boolean wasDamaged = answer.path("message").asText().contains("does not match 'digest'");
-    return form == Form.CHANNEL && wasDamaged ? List.of("refused", "unavailable") : List.of("refused");
+    return form == Form.CHANNEL && wasDamaged
+        ? List.of("refused", "unavailable")
+        : List.of("refused");
   }
 
   private static void checkRead(SoftAssertions softly, Client client, TransportFailure failure) {

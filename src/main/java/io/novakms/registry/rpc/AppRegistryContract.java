@@ -3,7 +3,6 @@ package io.novakms.registry.rpc;
 import io.novakms.model.AppId;
 import io.novakms.model.Wallet;
 import java.math.BigInteger;
-import java.util.Set;
 import org.web3j.abi.datatypes.Address;
 import org.web3j.abi.datatypes.Type;
 import org.web3j.abi.datatypes.generated.Uint256;

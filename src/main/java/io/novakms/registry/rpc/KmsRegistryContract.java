@@ -1,8 +1,8 @@
 package io.novakms.registry.rpc;
 
-import java.util.Set;
 import io.novakms.model.SecretHash;
 import io.novakms.model.Wallet;
+import java.util.Set;
 import org.web3j.abi.datatypes.generated.Bytes32;
 
 /**

@@ -1,10 +1,9 @@
 package io.novakms.registry.rpc;
 
-import java.util.Set;
-import io.novakms.model.AppId;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.novakms.model.AppId;
 import io.novakms.registry.ChainSettings;
 import io.novakms.registry.MemoryRegistry;
 import io.novakms.registry.ScriptedProvider;
@@ -21,6 +20,7 @@ import java.time.Instant;
 import java.time.ZoneOffset;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
