@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.fail;
 
 import io.novakms.testing.Jvm;
 import java.io.IOException;
@@ -48,6 +49,14 @@ class DurableFilesTest {
 
     assertThat(file).hasBinaryContent(OLD);
     assertThat(directory.toFile().list()).containsExactly("note");
+  }
+
+  @Test
+  void createRefusesATakenNameBeforeItAsksForTheContent() throws IOException {
+    Path file = Files.write(directory.resolve("note"), OLD);
+
+    assertThatThrownBy(() -> DurableFiles.createOnAnyVolume(file, draft -> fail("it was asked")))
+        .isInstanceOf(FileAlreadyExistsException.class);
   }
 
   @Test

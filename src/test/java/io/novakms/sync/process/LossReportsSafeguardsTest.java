@@ -17,6 +17,7 @@ import io.novakms.quorum.KnownIncarnations;
 import io.novakms.testing.ManualTime;
 import io.novakms.testing.Members;
 import io.novakms.testing.MemoryTrust;
+import io.novakms.trust.Debt;
 import io.novakms.trust.Trust;
 import io.novakms.trust.TrustEvent;
 import io.novakms.trust.TrustKeeper;
@@ -28,6 +29,8 @@ import java.util.Optional;
 import java.util.UUID;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** What a node tells a member about lost data, and which of the member's processes believe it. */
 class LossReportsSafeguardsTest {
@@ -185,6 +188,25 @@ class LossReportsSafeguardsTest {
     reports.answered(MEMBER, damage(7));
     assertThat(reports.hasUnreadDamage(MEMBER)).isFalse();
     assertThat(eventsAt(COPY, message())).isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"UNREAD_DAMAGE, true", "SALVAGE_ALLOWED, true", "SALVAGED, false"})
+  void memberReportsItsDamageAsUnreadUntilItHasSalvaged(Debt.Cause cause, boolean isUnread) {
+    Trust damaged =
+        new Trust(
+            Trust.NO_STORE.subject(),
+            Optional.empty(),
+            Optional.of(new Debt(cause, Optional.empty(), OLD.incarnation(), 100)),
+            Optional.empty(),
+            Trust.Outcome.OPEN,
+            1);
+    LossReports member = new LossReports(COPY, positions, new Events(damaged, List.of()));
+
+    reports.answered(MEMBER, member.write(SELF, response(COPY)));
+
+    assertThat(reports.of(MEMBER).orElseThrow().isDamage()).isTrue();
+    assertThat(reports.hasUnreadDamage(MEMBER)).isEqualTo(isUnread);
   }
 
   @Test
