@@ -31,8 +31,7 @@ public final class JournalSchedules implements Schedules {
     Scene first = () -> write(journal, "a", acknowledged);
     Scene second = () -> write(journal, "b", acknowledged);
     Together.run(first, second);
-    disk.powerFails(new Random(acknowledged.size()));
-    requireThere(disk, acknowledged);
+    requireThere(afterPowerFailure(disk, new Random(acknowledged.size())), acknowledged);
   }
 
   private void diskFails() throws Exception {
@@ -50,8 +49,7 @@ public final class JournalSchedules implements Schedules {
             require(e.getCause() instanceof JournalException, "failed with " + e.getCause());
           }
         });
-    disk.powerFails(new Random(2));
-    requireThere(disk, acknowledged);
+    requireThere(afterPowerFailure(disk, new Random(2)), acknowledged);
   }
 
   private void close() throws Exception {
@@ -62,8 +60,7 @@ public final class JournalSchedules implements Schedules {
         () -> write(journal, "a", acknowledged),
         () -> write(journal, "b", acknowledged),
         () -> journal.close().get());
-    disk.powerFails(new Random(3));
-    requireThere(disk, acknowledged);
+    requireThere(afterPowerFailure(disk, new Random(3)), acknowledged);
   }
 
   /** Writes a record twice, and notes what was acknowledged. */
@@ -82,6 +79,14 @@ public final class JournalSchedules implements Schedules {
       } catch (ExecutionException e) {
         require(e.getCause() instanceof JournalException, "failed with " + e.getCause());
       }
+    }
+  }
+
+  /** Returns a copy, because the journal's threads outlive a simulated failure and create files. */
+  private static SimulatedDisk afterPowerFailure(SimulatedDisk disk, Random outcome) {
+    synchronized (disk) {
+      disk.powerFails(outcome);
+      return disk.copy();
     }
   }
 
