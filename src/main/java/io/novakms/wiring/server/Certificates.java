@@ -23,14 +23,15 @@ import javax.management.JMException;
 public class Certificates {
   private static final System.Logger LOG = LogContext.logger("io.novakms.config");
 
-  @Inject private Provider<NodeObserver> node;
-  @Inject private TrustedAuthorities authorities;
+  @Inject Provider<NodeObserver> node;
+  @Inject TrustedAuthorities authorities;
 
   private final Map<String, ListenerCertificate> byListener = new HashMap<>();
   private final ServedCertificate served = new ServedCertificate(() -> authorities.certificates());
   private volatile Listeners listeners = () -> FoundListeners.NONE;
   private Optional<String> loggedObstacle = Optional.empty();
   private boolean isFailing;
+  private volatile boolean isStopped;
 
   /** Finds the server's HTTPS listeners. */
   @FunctionalInterface
@@ -42,6 +43,12 @@ public class Certificates {
   /** Monitors {@code source} from the next check on. */
   void monitor(Listeners source) {
     listeners = source;
+  }
+
+  /** Ends the monitoring. It does not wait for a check that is under way. */
+  void stop() {
+    isStopped = true;
+    listeners = () -> FoundListeners.NONE;
   }
 
   /** Checks every listener once, and publishes the result to the node. Throws nothing. */
@@ -65,8 +72,11 @@ public class Certificates {
       node.get().setCertificates(status);
       isFailing = false;
     } catch (ReflectiveOperationException | JMException | RuntimeException | Error e) {
-      // A scheduled task that throws is never run again.
-      reportFailure(e);
+      // A scheduled task that throws is never run again. A check can also outlast the server's
+      // listeners, which is no fault.
+      if (!isStopped) {
+        reportFailure(e);
+      }
     }
   }
 

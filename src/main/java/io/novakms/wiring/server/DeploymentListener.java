@@ -77,7 +77,7 @@ public class DeploymentListener implements ServletContextListener {
   /** Stops the node where there is one that runs; does not build one. */
   private void stopNode() {
     log.putBack();
-    certificates.monitor(() -> FoundListeners.NONE);
+    certificates.stop();
     node.close();
   }
 }
