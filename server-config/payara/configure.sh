@@ -199,6 +199,14 @@ if ! grep -q '<phone-home-runtime-configuration ' "$config/domain.xml"; then
   cat "$work/domain" > "$config/domain.xml"
 fi
 
+# A new domain has no JMS service for a command to disable. It would create one, with a port open to others.
+if ! sed -n '/<config name="server-config">/,/<\/config>/p' "$config/domain.xml" | grep -q '<jms-service'; then
+  jms='<jms-service type="DISABLED" default-jms-host="default_JMS_host">'
+  jms="$jms<jms-host name=\"default_JMS_host\" host=\"localhost\" port=\"\${JMS_PROVIDER_PORT}\"/></jms-service>"
+  sed "s|<config name=\"server-config\">|&$jms|" "$config/domain.xml" > "$work/domain"
+  cat "$work/domain" > "$config/domain.xml"
+fi
+
 # With commands before it boots, so that what is open by default is never open to others.
 filled server-preboot.asadmin | keeping_address > "$work/preboot"
 if [ -n "$node_dir" ]; then

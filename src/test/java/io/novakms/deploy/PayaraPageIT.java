@@ -63,7 +63,7 @@ class PayaraPageIT {
     assertThat(server.work().resolve("node-1/audit/audit.log.0")).content().contains("node.start");
     assertThat(server.home().resolve("glassfish/domains/domain1/logs/server.log"))
         .content()
-        .doesNotContain("has no effect", "set up without");
+        .doesNotContain("has no effect", "set up without", "JMS_PROXY");
   }
 
   @Tag("long")
