@@ -368,6 +368,33 @@ class DamageAtStartTest extends EightValues {
     assertThat(all).allMatch(operator::reportsLoss);
   }
 
+  @Test
+  void consentEndsNoDebtIfAMemberReportsButCannotReceiveRecords() {
+    start(3, Map.of());
+    DataCalls.ok(cluster.put(first, "k0", "b".repeat(100_000), false));
+    DataCalls.ok(cluster.put(first, "later", "a", false));
+    cluster.pass(TWO_TICKS);
+    Machine limited = all.get(2);
+    restart(all, node -> damageRecord(node, node == limited ? KEYS.size() : 2));
+    cluster
+        .nodes()
+        .network()
+        .intercept(
+            limited,
+            (from, request, answer) -> {
+              if (request.body().filter(body -> body.length > 50_000).isPresent()) {
+                answer.accept(new PeerHttp.Answer(new PeerHttp.Head(502, Map.of()), new byte[0]));
+              } else {
+                limited.answer(from, request, answer);
+              }
+            });
+
+    assertThatThrownBy(() -> operator.lost(first, "self"))
+        .hasStackTraceContaining("has not yet exchanged its intact records");
+
+    assertThat(status(limited, "k0")).isEqualTo(503);
+  }
+
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void restoreKeepsIntactLaterWritesOfEveryDamagedMember(boolean hasLostItsVolume) {
