@@ -363,7 +363,7 @@ class SignRouteTest extends ServedApp {
   @Test
   void auditNamesTheKeyAndWhatWasSignedAndNeverTheContent() {
     address("k");
-    sign("message", "\"recognisable\"");
+    String signature = sign("message", "\"recognisable\"").required("signature").asText();
     sign("typed_data", "{typed_data}");
     app.send("POST", SIGN, "{\"key\": \"k\", \"transaction\": {}}");
     app.send("POST", SIGN, "{\"key\": \"k\"}");
@@ -378,7 +378,8 @@ class SignRouteTest extends ServedApp {
             "sign refused");
     assertThat(log.events())
         .allSatisfy(e -> assertThat(e.path("key").textValue()).isEqualTo("k"))
-        .allSatisfy(e -> assertThat(e.toString()).doesNotContain("recognisable", "0x1b"));
+        .allSatisfy(e -> assertThat(e.toString()).doesNotContain("recognisable"))
+        .allSatisfy(e -> assertThat(e.toString()).doesNotContain(signature.substring(2, 66)));
   }
 
   @Test
