@@ -59,7 +59,7 @@ env -i "RUN_CONF=$work/standalone.conf" "PATH=$PATH" "HOME=${HOME:-/}" "TMPDIR=$
   "TLS_KEYSTORE_PASSWORD=$TLS_KEYSTORE_PASSWORD" LAUNCH_JBOSS_IN_BACKGROUND=true \
   NOVA_APP_REGISTRY_ADDRESS=0x0000000000000000000000000000000000000001 \
   KMS_REGISTRY_ADDRESS=0x0000000000000000000000000000000000000002 \
-  KMS_APP_ID=1 NODE_URL=http://127.0.0.1:9 CAPSULE_API_URL=http://127.0.0.1:9 \
+  KMS_APP_ID=1 KMS_DATA_DIR=none NODE_URL=http://127.0.0.1:9 CAPSULE_API_URL=http://127.0.0.1:9 \
   PREPEND_JAVA_OPTS="-XX:ArchiveClassesAtExit=\"$archive.part\" -XX:TieredStopAtLevel=1" \
   "$wildfly/bin/standalone.sh" -Djboss.server.base.dir="$work/standalone" --server-config="$config" \
   > "$work/output" 2>&1 &

@@ -15,9 +15,18 @@ final class BenchConfig {
   private static final int APPLICATION = 100;
   private static final Map<String, String> REQUIRED =
       Map.of(
-          "NOVA_APP_REGISTRY_ADDRESS", Samples.wallet(901).address(),
-          "KMS_REGISTRY_ADDRESS", Samples.wallet(902).address(),
-          "KMS_APP_ID", "1");
+          "NOVA_APP_REGISTRY_ADDRESS",
+          Samples.wallet(901).address(),
+          "KMS_REGISTRY_ADDRESS",
+          Samples.wallet(902).address(),
+          "KMS_APP_ID",
+          "1",
+          "KMS_DATA_DIR",
+          "none",
+          "KMS_EMPTY_START",
+          "accept",
+          "CHAIN_MAX_AGE_SECONDS",
+          "0");
 
   private BenchConfig() {}
 

@@ -249,14 +249,26 @@ final class StartupStage implements AutoCloseable {
   private Map<String, String> settings() {
     DevChain contracts = chain.contracts();
     return Map.of(
-        "HEALTH_PORT", Integer.toString(healthPort),
-        "IN_ENCLAVE", "false",
-        "KMS_KEYSTORE_FILE", file("node-keys.p12").toString(),
-        "MASTER_SECRET_HEX", Hex.encode(SECRET),
-        "NODE_URL", contracts.rpc().url().toString(),
-        "NOVA_APP_REGISTRY_ADDRESS", contracts.appRegistry().address().address(),
-        "KMS_REGISTRY_ADDRESS", contracts.kmsRegistry().address().address(),
-        "KMS_APP_ID", contracts.kmsAppId().toString());
+        "HEALTH_PORT",
+        Integer.toString(healthPort),
+        "IN_ENCLAVE",
+        "false",
+        "KMS_KEYSTORE_FILE",
+        file("node-keys.p12").toString(),
+        "KMS_DATA_DIR",
+        "none",
+        "KMS_EMPTY_START",
+        "accept",
+        "MASTER_SECRET_HEX",
+        Hex.encode(SECRET),
+        "NODE_URL",
+        contracts.rpc().url().toString(),
+        "NOVA_APP_REGISTRY_ADDRESS",
+        contracts.appRegistry().address().address(),
+        "KMS_REGISTRY_ADDRESS",
+        contracts.kmsRegistry().address().address(),
+        "KMS_APP_ID",
+        contracts.kmsAppId().toString());
   }
 
   private static Path war() {

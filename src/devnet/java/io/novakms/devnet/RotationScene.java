@@ -69,7 +69,7 @@ final class RotationScene {
    */
   static List<NodePlan> plans(int count, Devnet.Options options, String custodians) {
     return DevnetDisasterStage.plans(count, options.directory(), custodians).stream()
-        .map(plan -> options.inEnclaves() ? plan.with("KMS_DATA_DIR", "") : plan)
+        .map(plan -> options.inEnclaves() ? plan.with("KMS_DATA_DIR", "none") : plan)
         .map(
             plan ->
                 plan.with("KMS_OPERATORS", DevChain.OWNER.address())

@@ -1,5 +1,6 @@
 package io.novakms.config;
 
+import io.novakms.model.Custodian;
 import java.net.URI;
 import java.nio.file.Files;
 import java.time.Duration;
@@ -8,6 +9,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /**
  * Rules that tie settings to each other or to the machine. A rule whose settings are faulty already
@@ -36,6 +38,7 @@ final class CrossChecks {
     checks.sizes();
     checks.files();
     checks.custody();
+    checks.custodianKeys();
     checks.attestation();
     checks.olderImages();
     if (values.find(Settings.STRICT_TRUST).orElse(false)) {
@@ -125,6 +128,22 @@ final class CrossChecks {
     } else {
       refuse(threshold, needed -> needed > custodians, "at most " + number);
     }
+  }
+
+  /** A node that may seal no share for a custodian would run without a custody file. */
+  private void custodianKeys() {
+    String names =
+        values.find(Settings.CUSTODIANS).orElse(List.of()).stream()
+            .filter(custodian -> custodian.hybridKey().isEmpty())
+            .map(Custodian::name)
+            .collect(Collectors.joining(", "));
+    refuse(
+        Settings.POST_QUANTUM,
+        required -> required && !names.isEmpty(),
+        "only `prefer` while these custodians have only a P-384 key: "
+            + names
+            + ". Set KMS_POST_QUANTUM=prefer until KMS_CUSTODIANS has their hybrid keys; see"
+            + " docs/guide/post-quantum.md");
   }
 
   /** What would lock nodes out for good: none could ever be replaced by one of another image. */

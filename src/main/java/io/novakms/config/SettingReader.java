@@ -79,6 +79,10 @@ final class SettingReader {
   }
 
   private <T> void parse(Setting<T> setting, Entry entry) {
+    if (setting.type().isNone(entry.text())) {
+      values.put(setting, null, entry.name(), entry.text(), Origin.DECLINED);
+      return;
+    }
     try {
       boolean asDefault = defaultText(setting).filter(entry.text()::equals).isPresent();
       values.put(

@@ -14,7 +14,7 @@ final class SettingValues {
   /**
    * One value.
    *
-   * @param value the value
+   * @param value the value; null if the origin is {@link Origin#DECLINED}
    * @param name the name under which it was set, or would be
    * @param text the text it was read from, without surrounding white space
    * @param origin whether it was set
@@ -32,15 +32,17 @@ final class SettingValues {
     CHOSEN,
     /** Set to the default, maybe only by the file in the application. */
     CONFIRMED,
+    /** Set to {@code none}, which has the effect of no value. */
+    DECLINED,
     /** Not set. */
     DEFAULTED;
 
     boolean isSet() {
-      return this != DEFAULTED;
+      return this == CHOSEN || this == CONFIRMED;
     }
 
     boolean isDefault() {
-      return this != CHOSEN;
+      return this == CONFIRMED || this == DEFAULTED;
     }
   }
 

@@ -49,7 +49,7 @@ final class Settings {
       Setting.of("NODE_INSTANCE_URL", ValueType.BASE_URL).orNothing().local();
 
   static final Setting<Path> DATA_DIR =
-      Setting.of("KMS_DATA_DIR", ValueType.DIRECTORY).orNothing().local();
+      Setting.of("KMS_DATA_DIR", ValueType.DIRECTORY.orNone("to keep data only in memory")).local();
 
   /** {@code DrainSwitch} acts on it, through {@link LiveSettings#drainText}. */
   static final Setting<Boolean> DRAIN =
@@ -137,7 +137,7 @@ final class Settings {
       Setting.of("KMS_SECRET_ORIGIN", ValueType.SECRET_HASH).orNothing();
 
   static final Setting<List<Custodian>> CUSTODIANS =
-      Setting.of("KMS_CUSTODIANS", ValueType.CUSTODIANS).orNothing();
+      Setting.of("KMS_CUSTODIANS", ValueType.CUSTODIANS.orNone("to do without")).orNothing();
 
   static final Setting<Integer> CUSTODY_THRESHOLD =
       Setting.of("KMS_CUSTODY_THRESHOLD", number(KmsConfig.Custody.LEAST, KmsConfig.Custody.MOST))

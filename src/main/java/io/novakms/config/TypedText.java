@@ -123,4 +123,9 @@ public final class TypedText {
     }
     return values;
   }
+
+  /** Returns whether {@code text} is the word with which an operator does without a setting. */
+  public static boolean isNone(String text) {
+    return unquoted(text).equalsIgnoreCase("none");
+  }
 }

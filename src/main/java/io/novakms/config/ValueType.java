@@ -29,8 +29,13 @@ import java.util.regex.Pattern;
  * @param parser reads the text; throws IllegalArgumentException for what is not allowed, a {@link
  *     InvalidValueException} where it can say why
  * @param cleaner takes off what surrounds the text and is not meant
+ * @param acceptsNone whether {@code none} states that the operator does without a value
  */
-record ValueType<T>(String allowed, Function<String, T> parser, UnaryOperator<String> cleaner) {
+record ValueType<T>(
+    String allowed,
+    Function<String, T> parser,
+    UnaryOperator<String> cleaner,
+    boolean acceptsNone) {
   private static final Pattern HEX = Pattern.compile("[0-9a-fA-F]+");
   private static final Pattern DIGITS = Pattern.compile("[0-9]{1,18}");
   private static final Pattern TOKEN_FORM = Pattern.compile("[A-Za-z0-9._~+/-]+=*");
@@ -122,7 +127,8 @@ record ValueType<T>(String allowed, Function<String, T> parser, UnaryOperator<St
       new ValueType<>("the path of a file", TypedPath::parse, TypedText::stripped);
 
   static final ValueType<Path> DIRECTORY =
-      new ValueType<>("the path of a directory", TypedPath::parse, TypedText::stripped);
+      new ValueType<>(
+          "the path of a directory that survives restarts", TypedPath::parse, TypedText::stripped);
 
   static final ValueType<Path> NODE_DIRECTORY =
       new ValueType<>(
@@ -171,6 +177,20 @@ record ValueType<T>(String allowed, Function<String, T> parser, UnaryOperator<St
 
   private ValueType(String allowed, Function<String, T> parser) {
     this(allowed, parser, TypedText::unquoted);
+  }
+
+  ValueType(String allowed, Function<String, T> parser, UnaryOperator<String> cleaner) {
+    this(allowed, parser, cleaner, false);
+  }
+
+  /** Returns a copy that also accepts {@code none}, whose consequence is {@code meaning}. */
+  ValueType<T> orNone(String meaning) {
+    return new ValueType<>(allowed + "; or `none` " + meaning, parser, cleaner, true);
+  }
+
+  /** Returns whether {@code text} states that the operator does without a value. */
+  boolean isNone(String text) {
+    return acceptsNone && TypedText.isNone(text);
   }
 
   /** {@code text} without what surrounds it and is not meant. */
@@ -350,7 +370,7 @@ record ValueType<T>(String allowed, Function<String, T> parser, UnaryOperator<St
   private static List<String> keyPrefixes(String text) {
     // One beginning with a semicolon in it would protect nothing.
     require(text.indexOf(';') < 0, "there is a semicolon in it");
-    return text.equalsIgnoreCase("none") ? List.of() : TypedText.entries(text, entry -> entry);
+    return TypedText.isNone(text) ? List.of() : TypedText.entries(text, entry -> entry);
   }
 
   private static AddressBlock block(String text) {

@@ -49,7 +49,7 @@ final class NoteFiles {
       } else if (!keepsJournal) {
         LOG.log(
             Level.WARNING,
-            "this node has had a journal, but KMS_DATA_DIR is not set: it starts without its data");
+            "this node has had a journal, but KMS_DATA_DIR is none: it starts without its data");
       }
       found = Optional.of(new Found(note, new Content(storedText, storedSupplement)));
     }

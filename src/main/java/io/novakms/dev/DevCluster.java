@@ -31,14 +31,13 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 
 /** A running development cluster: one node, its registry, and apps with their Capsule APIs. */
 public final class DevCluster implements AutoCloseable {
   private static final String UNLIMITED = "10000000";
 
-  /** Settings that would give the node another identity. */
-  private static final Set<String> FORBIDDEN = Set.of("NODE_PRIVATE_KEY", "KMS_DATA_DIR");
+  /** The setting that would give the node another identity. */
+  private static final String PRIVATE_KEY = "NODE_PRIVATE_KEY";
 
   private final Deque<AutoCloseable> parts;
   private final List<DevApp> apps = new ArrayList<>();
@@ -197,9 +196,9 @@ public final class DevCluster implements AutoCloseable {
     fixed.put("KMS_REGISTRY_ADDRESS", DevContracts.KMS_REGISTRY.address());
     fixed.put("KMS_APP_ID", DevContracts.KMS_APP.toString());
     fixed.put("MASTER_SECRET_HEX", Hex.encode(masterSecret));
-    options.data().ifPresent(data -> fixed.put("KMS_DATA_DIR", directory.resolve("node") + ""));
+    fixed.put("KMS_DATA_DIR", options.data().isPresent() ? directory.resolve("node") + "" : "none");
     for (String name : options.settings().keySet()) {
-      if (fixed.containsKey(name) || FORBIDDEN.contains(name)) {
+      if (fixed.containsKey(name) || name.equals(PRIVATE_KEY)) {
         throw new ToolException("--set can't change " + name + ", which nova-kms dev manages");
       }
     }
@@ -207,6 +206,8 @@ public final class DevCluster implements AutoCloseable {
     settings.put("KMS_ALLOW_PRIVATE_PEERS", "true");
     settings.put("KMS_ATTESTATION_ROOT", authority.root());
     settings.put("KMS_OPERATORS", owner.wallet().address());
+    // The hash is on this chain from its first block, so a first start looks like a loss.
+    settings.put("KMS_EMPTY_START", "accept");
     // These limits apply to each client address, and here all clients have the same one.
     settings.put("NONCE_RATE_LIMIT_PER_MINUTE", UNLIMITED);
     settings.put("PUBLIC_RATE_LIMIT_PER_MINUTE", UNLIMITED);

@@ -179,7 +179,7 @@ public final class Backups {
     return disk.orElseThrow(
         () ->
             new KmsException(
-                Kind.UNAVAILABLE, "KMS_DATA_DIR is not set, so there is no place for backups"));
+                Kind.UNAVAILABLE, "KMS_DATA_DIR is none, so there is no place for backups"));
   }
 
   private Written write(Disk directory, BackupSource source, Runnable requireAwaited)

@@ -26,7 +26,7 @@ public record JournalSnapshot(
     int damagedFiles) {
   /** Whether a journal takes records. */
   public enum State {
-    /** None is kept: {@code KMS_DATA_DIR} is not set. */
+    /** None is kept: {@code KMS_DATA_DIR} is {@code none}. */
     OFF,
     /** It is not open: not read yet, or not usable. */
     NOT_OPEN,

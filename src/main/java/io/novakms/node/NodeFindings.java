@@ -100,9 +100,7 @@ public final class NodeFindings {
                 lookups(node, now),
                 store(now.store()),
                 when(showsDevIdentity, DEV_IDENTITY),
-                when(needsCustodians, NO_CUSTODIANS),
-                formerCustodianKeys(config.secret())
-                    .filter(any -> config.secret().requiresHybrid()))
+                when(needsCustodians, NO_CUSTODIANS))
             .flatMap(Optional::stream);
     return Stream.concat(own, node.vitals().providers().get().stream())
         .sorted(Finding.BY_URGENCY)
@@ -117,9 +115,7 @@ public final class NodeFindings {
         Finding.warning(
             "former_custodian_keys",
             "These custodians have only a P-384 key: " + String.join(", ", names) + ".",
-            secret.requiresHybrid()
-                ? "With KMS_POST_QUANTUM=require, the node makes no custody file and can't rotate."
-                : "Anyone who keeps the public custody file gets their shares once P-384 is broken.",
+            "Anyone who keeps the public custody file gets their shares once P-384 is broken.",
             "Have them create new keys. See docs/guide/post-quantum.md."));
   }
 

@@ -30,7 +30,7 @@ public final class OpeningConditions {
    * The conditions of one node.
    *
    * @param members tells them apart first, since the conditions ask which have caught up
-   * @param journal empty where {@code KMS_DATA_DIR} is not set
+   * @param journal empty where {@code KMS_DATA_DIR} is {@code none}
    */
   public OpeningConditions(
       LegacyMembers members,

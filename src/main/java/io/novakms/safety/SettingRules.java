@@ -139,7 +139,7 @@ public final class SettingRules {
     if (config.dataDir().isEmpty()) {
       found.warn(
           "no_journal",
-          "KMS_DATA_DIR is not set.",
+          "KMS_DATA_DIR is none.",
           "If all nodes stop at once, every write since the last backup is lost.",
           "Set it to a directory that survives restarts.");
     }

@@ -26,6 +26,8 @@ class PlainMicroIT {
           "0x5fbdb2315678afecb367f032d93f642f64180aa3",
           "KMS_REGISTRY_ADDRESS",
           "0xe7f1725e7734ce288f8367e1bb143e90bb3f0512",
+          "KMS_DATA_DIR",
+          "none",
           "KMS_APP_ID",
           "1",
           // Payara skips an empty value, so the property below applies.

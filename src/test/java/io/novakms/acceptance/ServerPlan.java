@@ -63,11 +63,18 @@ public record ServerPlan(
         Path.of(System.getProperty("kms.war")).toAbsolutePath(),
         bare.tls(),
         Map.of(
-            "IN_ENCLAVE", "false",
-            "NODE_URL", "http://127.0.0.1:" + FreePorts.next(),
-            "NOVA_APP_REGISTRY_ADDRESS", "0x5fbdb2315678afecb367f032d93f642f64180aa3",
-            "KMS_REGISTRY_ADDRESS", "0xe7f1725e7734ce288f8367e1bb143e90bb3f0512",
-            "KMS_APP_ID", "1"));
+            "IN_ENCLAVE",
+            "false",
+            "NODE_URL",
+            "http://127.0.0.1:" + FreePorts.next(),
+            "NOVA_APP_REGISTRY_ADDRESS",
+            "0x5fbdb2315678afecb367f032d93f642f64180aa3",
+            "KMS_REGISTRY_ADDRESS",
+            "0xe7f1725e7734ce288f8367e1bb143e90bb3f0512",
+            "KMS_APP_ID",
+            "1",
+            "KMS_DATA_DIR",
+            "none"));
   }
 
   /** Returns this plan with the {@code AUDIT_LOG} that a service inherits from its server.env. */

@@ -201,6 +201,7 @@ public final class SingleNode implements AutoCloseable {
         Map.entry("NOVA_APP_REGISTRY_ADDRESS", chain.appRegistry().address().address()),
         Map.entry("KMS_REGISTRY_ADDRESS", chain.kmsRegistry().address().address()),
         Map.entry("KMS_APP_ID", chain.kmsAppId().toString()),
+        Map.entry("KMS_DATA_DIR", "none"),
         Map.entry("CAPSULE_API_URL", capsule.url().toString()),
         Map.entry("KMS_BOOTSTRAP", "generate"),
         Map.entry("KMS_ALLOW_PRIVATE_PEERS", "true"),

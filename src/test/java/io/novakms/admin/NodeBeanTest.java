@@ -195,7 +195,7 @@ class NodeBeanTest {
 
     assertThat(refusal("backup"))
         .isExactlyInstanceOf(IllegalStateException.class)
-        .hasMessage("KMS_DATA_DIR is not set, so there is no place for backups");
+        .hasMessage("KMS_DATA_DIR is none, so there is no place for backups");
     assertThat(refusal("restore", "../../etc/passwd")).hasMessageContaining("without a directory");
     assertThat(audit.last().path("event").textValue()).isEqualTo("admin.restore");
     assertThat(audit.last().path("outcome").textValue()).isEqualTo("refused");

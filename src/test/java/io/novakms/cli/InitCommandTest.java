@@ -87,8 +87,8 @@ class InitCommandTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"false, , 120", "true, , ", "false, 0, 0", "true, 30, 30"})
-  void blocksGetAMaximumAgeUnlessTheChainMinesOnDemandOrTheUserChoosesOne(
+  @CsvSource({"false, , ", "true, , 0", "false, 0, 0", "true, 30, 30"})
+  void defaultMaximumAgeStaysUnlessTheChainMinesOnDemandOrTheUserChoosesOne(
       boolean minesOnDemand, String chosen, String written) {
     MemoryRegistry registry = new MemoryRegistry();
     registry.minesOnDemand = minesOnDemand;
@@ -113,8 +113,7 @@ class InitCommandTest {
             "--dev-ca",
             ca,
             "--set=KMS_CUSTODIANS=" + keys,
-            "--set=KMS_CUSTODY_THRESHOLD=3",
-            "--set=KMS_POST_QUANTUM=require");
+            "--set=KMS_CUSTODY_THRESHOLD=3");
 
     assertThat(result.ok().err()).doesNotContain("post_quantum", "custodian_keys", "no_custodians");
     assertThat(SettingsFile.read(node.resolve("node.env"))).containsEntry("KMS_CUSTODIANS", keys);
@@ -126,8 +125,7 @@ class InitCommandTest {
         shell.run("init", node, "--dev-ca", ca, "--set=KMS_DEV_IDENTITY=true", "--json");
 
     assertThat(result.json().path("findings").findValuesAsText("code"))
-        .containsExactly(
-            "dev_identity", "no_custodians", "post_quantum_not_required", "private_peers");
+        .containsExactly("dev_identity", "no_custodians", "private_peers");
     assertThat(result.err()).contains("Warning (dev_identity)", "can fetch the master secret");
   }
 

@@ -55,8 +55,7 @@ class InitKubernetesCommandTest {
 
     JsonNode result = init("example.com:5000/kms/", "KMS_METRICS_TOKEN=" + TOKEN).ok().json();
 
-    assertThat(result.get("findings").findValuesAsText("code"))
-        .containsExactly("post_quantum_not_required", "few_providers");
+    assertThat(result.get("findings").findValuesAsText("code")).containsExactly("few_providers");
     String text = Files.readString(kms.resolve("permanent/secrets.yaml"));
     List<JsonNode> secrets =
         new YAMLMapper().readerFor(JsonNode.class).<JsonNode>readValues(text).readAll();

@@ -92,7 +92,6 @@ class LastingTest {
         name -> book.run("%s=$(nova-kms custodian new-key %1$s %1$s.pem)".formatted(name)));
     settings.put("KMS_CUSTODIANS", book.get("anna") + "," + book.get("ben"));
     settings.put("KMS_CUSTODY_THRESHOLD", "2");
-    settings.put("KMS_POST_QUANTUM", "require");
     List<Node> members = List.of(add(), add());
     book.set("url", members.get(0).url());
     settings.put("KMS_BOOTSTRAP", "generate");

@@ -2,6 +2,7 @@ package io.novakms.cli;
 
 import static io.novakms.dev.ClusterOnAnvil.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.novakms.cli.TestShell.Result;
@@ -47,15 +48,13 @@ class PostQuantumPageTest {
         .contains("custodian anna has only", "custodian ben has only", "app 2 has recently called")
         .contains("member " + first.wallet() + " would give", second.wallet() + " would give");
 
-    settings.put("KMS_POST_QUANTUM", "require");
-    restart(second);
-    assertThat(second.status().at("/node/findings").toString()).contains("P-384 key: anna, ben");
-    assertThat(second.status().at("/node/findings").toString()).contains("makes no custody file");
-    assertThat(eventually(dryRun, 1).out()).contains("member " + second.wallet());
+    settings.remove("KMS_POST_QUANTUM");
+    second.stop();
+    assertThatThrownBy(() -> second.start(settings)).hasMessageContaining("P-384 key: anna, ben");
 
     extendKeys(commands);
+    second.start(settings).awaitGate("open");
     restart(first);
-    restart(second);
     assertThat(give("custody.json --rehearse", first)).contains("shares make the master secret");
     assertThat(eventually(dryRun, 0).err()).doesNotContain("Warning");
     book.run(dryRun.replace(" --dry-run", "")).ok();
@@ -85,6 +84,7 @@ class PostQuantumPageTest {
     }
     settings.put("KMS_CUSTODIANS", book.get("anna") + "," + book.get("ben"));
     settings.put("KMS_CUSTODY_THRESHOLD", "2");
+    settings.put("KMS_POST_QUANTUM", "prefer");
     settings.put("KMS_BOOTSTRAP", "generate");
     first.start(settings);
     settings.remove("KMS_BOOTSTRAP");

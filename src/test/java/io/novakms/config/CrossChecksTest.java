@@ -5,18 +5,21 @@ import static io.novakms.config.TestConfigs.load;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 
-import io.novakms.crypto.CryptoProviders;
-import io.novakms.crypto.P384;
+import io.novakms.model.Custodian;
 import io.novakms.model.Measurement;
+import io.novakms.testing.TestCustodians;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class CrossChecksTest {
   private static final String SEED = "5e".repeat(32);
-  private static final String TWO = "anna=" + key() + ",ben=" + key();
+  private static final String TWO =
+      new TestCustodians(3)
+          .all().stream().limit(2).map(Custodian::toString).collect(Collectors.joining(","));
   private static final String THRESHOLD = "KMS_CUSTODY_THRESHOLD";
   private static final String ATTESTATION = "KMS_PEER_ATTESTATION";
 
@@ -71,6 +74,28 @@ class CrossChecksTest {
   @Test
   void ruleIsSilentWhereOneOfItsSettingsIsFaultyAnyway() {
     assertOneFault("whole seconds", "KMS_NODE_TICK_SECONDS", "x", "KMS_GATE_LEASE_SECONDS", "2");
+  }
+
+  @Test
+  void formerKeysOfCustodiansNeedPreferAndAreNamed() {
+    String keys = new TestCustodians(1).asSettings().get("KMS_CUSTODIANS");
+
+    TestConfigs.assertRefused("KMS_CUSTODIANS", keys, THRESHOLD, "2")
+        .withMessageContainingAll("one fault", "key: ben, carla.", "Set KMS_POST_QUANTUM=prefer");
+    KmsConfig lenient = load("KMS_CUSTODIANS", keys, THRESHOLD, "2", "KMS_POST_QUANTUM", "prefer");
+    assertThat(lenient.secret().custody().isOn()).isTrue();
+  }
+
+  @Test
+  void noneIsNoCustodianForTheRulesThatNeedOne() {
+    assertThat(load("KMS_CUSTODIANS", "none").secret().custody().isOn()).isFalse();
+    assertOneFault("no value, unless KMS_CUSTODIANS", THRESHOLD, "2", "KMS_CUSTODIANS", "none");
+    assertOneFault(
+        "without KMS_PEER_SIGNER or KMS_CUSTODIANS",
+        ATTESTATION,
+        "require",
+        "KMS_CUSTODIANS",
+        "none");
   }
 
   @Test
@@ -181,10 +206,6 @@ class CrossChecksTest {
         signer);
     assertThat(signed.secret().attestation().required()).isTrue();
     assertThat(inCustody.secret().attestation().required()).isTrue();
-  }
-
-  private static String key() {
-    return new P384(CryptoProviders.available()).generate().publicKey().hex();
   }
 
   /** That the first of {@code settings} is the only fault, and that {@code allowed} is said. */

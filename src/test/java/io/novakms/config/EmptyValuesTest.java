@@ -41,11 +41,12 @@ class EmptyValuesTest {
   })
   void emptyValueIsSkippedOnPayaraAndHidesNothingUnnoticedOnWildFly(
       String layout, boolean isCommand, Path onPayara, Path onWildFly) throws IOException {
-    LoadedConfig skipping = load(EmptyValues.SKIP, isCommand, "KMS_DATA_DIR", "", layout);
-    LoadedConfig hiding = load(EmptyValues.HIDE, isCommand, "KMS_DATA_DIR", "", layout);
+    LoadedConfig skipping = load(EmptyValues.SKIP, isCommand, "AUDIT_LOG", "", layout);
+    LoadedConfig hiding = load(EmptyValues.HIDE, isCommand, "AUDIT_LOG", "", layout);
 
-    assertThat(skipping.config().dataDir().map(Path::getFileName).orElse(null)).isEqualTo(onPayara);
-    assertThat(hiding.config().dataDir().orElse(null)).isEqualTo(onWildFly);
+    assertThat(skipping.config().audit().file().map(Path::getFileName).orElse(null))
+        .isEqualTo(onPayara);
+    assertThat(hiding.config().audit().file().orElse(null)).isEqualTo(onWildFly);
     assertThat(isReported(skipping)).isFalse();
     assertThat(isReported(hiding)).isEqualTo(onPayara != null && onWildFly == null);
   }

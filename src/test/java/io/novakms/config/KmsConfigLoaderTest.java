@@ -62,7 +62,7 @@ class KmsConfigLoaderTest {
                 Wallet.parse(TestConfigs.KMS_REGISTRY),
                 AppId.of(49),
                 0,
-                Duration.ZERO,
+                Duration.ofSeconds(120),
                 Duration.ZERO,
                 Duration.ofSeconds(5),
                 5000,
@@ -82,8 +82,8 @@ class KmsConfigLoaderTest {
                     Optional.empty(),
                     Optional.empty(),
                     TestSettings.NO_OLDER_IMAGES),
-                TestSettings.FOLLOWS_CHAIN,
-                false));
+                new KmsConfig.Continuity(true, true, Optional.empty()),
+                true));
     assertThat(config.tick())
         .isEqualTo(
             new KmsConfig.Tick(
@@ -181,11 +181,11 @@ class KmsConfigLoaderTest {
             "KMS_BOOTSTRAP",
             "generate",
             "KMS_POST_QUANTUM",
-            "require",
+            "prefer",
             "KMS_NEW_SECRET",
-            "ask",
+            "accept",
             "KMS_EMPTY_START",
-            "ask",
+            "accept",
             "KMS_SECRET_ORIGIN",
             "0x" + KEY,
             "KMS_NODE_TICK_SECONDS",
@@ -333,8 +333,8 @@ class KmsConfigLoaderTest {
                         Optional.of(SIGNER),
                         Optional.of(SEED),
                         TestSettings.NO_OLDER_IMAGES),
-                    new KmsConfig.Continuity(true, true, Optional.of(new SecretHash(KEY))),
-                    true),
+                    new KmsConfig.Continuity(false, false, Optional.of(new SecretHash(KEY))),
+                    false),
                 new KmsConfig.Tick(
                     Duration.ofSeconds(10), Duration.ofSeconds(21), Duration.ofSeconds(22)),
                 new Egress(
@@ -510,12 +510,23 @@ class KmsConfigLoaderTest {
   }
 
   @Test
+  void noneStatesThatTheNodeHasNoDataDirectory() {
+    for (String typed : List.of("none", " None ", "\"NONE\"", "none # for a trial")) {
+      assertThat(load("KMS_DATA_DIR", typed).dataDir()).as(typed).isEmpty();
+    }
+    assertThat(TestConfigs.loaded().effective()).contains("KMS_DATA_DIR=none");
+    assertThat(load("KMS_DATA_DIR", "./none").dataDir()).contains(Path.of("./none"));
+    TestConfigs.assertRefused("KMS_DATA_DIR", "").withMessageContaining("KMS_DATA_DIR is not set");
+  }
+
+  @Test
   void missingSettingsAreAllNamed() {
     assertThatExceptionOfType(ConfigException.class)
         .isThrownBy(() -> KmsConfigLoader.load(of(Map.of())))
         .withMessage(
             """
-            the configuration has 3 faults:
+            the configuration has 4 faults:
+            - KMS_DATA_DIR is not set; allowed: the path of a directory that survives restarts; or `none` to keep data only in memory
             - NOVA_APP_REGISTRY_ADDRESS is not set; allowed: an address: 40 hex digits, not all zero
             - KMS_REGISTRY_ADDRESS is not set; allowed: an address: 40 hex digits, not all zero
             - KMS_APP_ID is not set; allowed: a whole number from 1 to 2^256 - 1\

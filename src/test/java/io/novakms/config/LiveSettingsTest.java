@@ -156,7 +156,7 @@ class LiveSettingsTest {
           SYNC_INTERVAL_SECONDS=1d | TOMBSTONE_RETENTION_MS is not valid
           KMS_LOG_LEVELS=io.novakms.audit=OFF | KMS_LOG_LEVELS is not valid
           KMS_LOG_LEVELS=io.novakms.snyc=DEBUG | KMS_LOG_LEVELS is not valid
-          hunter2 | a line that is not NAME=value (see line 6)
+          hunter2 | a line that is not NAME=value (see line 7)
           """)
   void oneFaultKeepsAllFormerSettingsUntilItIsCorrected(String line, String cause)
       throws IOException {
@@ -357,7 +357,7 @@ class LiveSettingsTest {
     start("hunter2\nKMS_OPERATOR=" + BOB + "\nKMS_DRAIN=true\n");
 
     assertThat(live.status().ignored())
-        .containsExactly("KMS_OPERATOR", "line 5 of node.env", "KMS_DRAIN");
+        .containsExactly("KMS_OPERATOR", "line 6 of node.env", "KMS_DRAIN");
   }
 
   @Test

@@ -27,6 +27,7 @@ class NodeFileTest {
       NOVA_APP_REGISTRY_ADDRESS=%s
       KMS_REGISTRY_ADDRESS=%s
       KMS_APP_ID=49
+      KMS_DATA_DIR=none
       """
           .formatted(TestConfigs.APP_REGISTRY, TestConfigs.KMS_REGISTRY);
 
@@ -112,7 +113,7 @@ class NodeFileTest {
     assertThat(KmsConfigLoader.load(server()).warnings())
         .singleElement()
         .asString()
-        .startsWith("line 5 of " + directory.resolve("node.env") + " is ignored")
+        .startsWith("line 6 of " + directory.resolve("node.env") + " is ignored")
         .doesNotContain("hunter2");
   }
 

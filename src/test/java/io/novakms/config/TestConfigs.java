@@ -19,9 +19,14 @@ final class TestConfigs {
   /** The least that a node needs. */
   static final Map<String, String> REQUIRED =
       Map.of(
-          "NOVA_APP_REGISTRY_ADDRESS", APP_REGISTRY,
-          "KMS_REGISTRY_ADDRESS", KMS_REGISTRY,
-          "KMS_APP_ID", "49");
+          "NOVA_APP_REGISTRY_ADDRESS",
+          APP_REGISTRY,
+          "KMS_REGISTRY_ADDRESS",
+          KMS_REGISTRY,
+          "KMS_APP_ID",
+          "49",
+          "KMS_DATA_DIR",
+          "none");
 
   private static final int ENVIRONMENT = 300;
   private static final int APPLICATION = 100;

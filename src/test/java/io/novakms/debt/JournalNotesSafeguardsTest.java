@@ -184,7 +184,7 @@ class JournalNotesSafeguardsTest {
       node.keepsJournal = false;
       node.boot();
 
-      assertThat(log.lines()).singleElement().asString().contains("KMS_DATA_DIR is not set");
+      assertThat(log.lines()).singleElement().asString().contains("KMS_DATA_DIR is none");
     }
   }
 

@@ -6,7 +6,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.dataformat.yaml.YAMLFactory;
 import io.novakms.testing.ImageSettings;
-import io.novakms.testing.TestSettings;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
@@ -106,8 +105,6 @@ class EnclaveFilesTest {
   @Test
   void samplesAskAfterAnEmptyStartAndTheImageOnlyIfItNamesAnOperator() throws Exception {
     assertThat(file().all("ENV")).contains("KMS_EMPTY_START=${KMS_OPERATORS:+ask}");
-    assertThat(TestSettings.with(Map.of("KMS_EMPTY_START", "")).secret().continuity().asksIfEmpty())
-        .isFalse();
     assertThat(ServerConfig.settings("node.env")).containsEntry("KMS_EMPTY_START", "ask");
     assertThat(ServerConfig.settings("kubernetes/base/settings.env"))
         .containsEntry("KMS_EMPTY_START", "ask");

@@ -150,6 +150,8 @@ public final class ClusterOnAnvil implements AutoCloseable {
       settings.put("CHAIN_TIMEOUT_SECONDS", "20");
       settings.put("NONCE_RATE_LIMIT_PER_MINUTE", "100000");
       settings.put("PUBLIC_RATE_LIMIT_PER_MINUTE", "100000");
+      // The chain makes blocks only for transactions.
+      settings.put("CHAIN_MAX_AGE_SECONDS", "0");
       // Each transaction may move the chain's time ahead by a second.
       settings.put("MAX_CLOCK_SKEW_MS", "3600000");
       settings.putAll(more);

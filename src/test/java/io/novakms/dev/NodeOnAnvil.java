@@ -10,6 +10,7 @@ import io.novakms.devnet.DevChain;
 import io.novakms.devnet.DevChain.NewInstance;
 import io.novakms.model.AppId;
 import io.novakms.tee.TeeKeys;
+import io.novakms.testing.TestSettings;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.net.URI;
@@ -38,6 +39,7 @@ public final class NodeOnAnvil implements AutoCloseable {
       throws IOException, InterruptedException {
     this.chain = chain;
     Map<String, String> settings = new HashMap<>(clusterSettings());
+    settings.putAll(TestSettings.LENIENT);
     settings.put("IN_ENCLAVE", "false");
     settings.put("MASTER_SECRET_HEX", "5a".repeat(32));
     settings.put("KMS_ALLOW_PRIVATE_PEERS", "true");

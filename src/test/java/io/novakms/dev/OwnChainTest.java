@@ -206,7 +206,6 @@ class OwnChainTest {
     Map<String, String> settings = new HashMap<>(SettingsFile.read(file("cluster.env")));
     settings.put("IN_ENCLAVE", "false");
     settings.put("KMS_BOOTSTRAP", "generate");
-    settings.put("KMS_NEW_SECRET", "ask");
     settings.put("KMS_DATA_DIR", Files.createTempDirectory(directory, "data").toString());
     settings.put("KMS_OPERATORS", DevChain.OWNER.address());
     settings.put("KMS_ALLOW_PRIVATE_PEERS", "true");

@@ -27,9 +27,8 @@ class SettingRulesTest {
   SettingRulesTest() {
     set("NOVA_APP_REGISTRY_ADDRESS=0x" + "11".repeat(20));
     set("KMS_REGISTRY_ADDRESS=0x" + "22".repeat(20));
-    set("KMS_POST_QUANTUM=require");
     set("KMS_APP_ID=1 IN_ENCLAVE=false KMS_KEYSTORE_PASSWORD=hidden KMS_DATA_DIR=data");
-    set("KMS_NEW_SECRET=ask KMS_EMPTY_START=ask CHAIN_CONFIRMATIONS=2 CHAIN_MAX_AGE_SECONDS=60");
+    set("CHAIN_CONFIRMATIONS=2 CHAIN_MAX_AGE_SECONDS=60");
   }
 
   @ParameterizedTest
@@ -42,12 +41,12 @@ class SettingRulesTest {
           seed_set | MASTER_SECRET_HEX=5a5a5a5a5a5a5a5a5a5a5a5a5a5a5a5a5a5a5a5a5a5a5a5a5a5a5a5a5a5a5a5a
           trust_not_strict | IN_ENCLAVE=true KMS_KEYSTORE_PASSWORD= NODE_URL=https://a,https://b,https://c
           no_keystore_password | KMS_KEYSTORE_PASSWORD=
-          post_quantum_not_required | KMS_POST_QUANTUM=
-          new_secret_accepted | KMS_NEW_SECRET=
-          empty_start_accepted | KMS_EMPTY_START=
+          post_quantum_not_required | KMS_POST_QUANTUM=prefer
+          new_secret_accepted | KMS_NEW_SECRET=accept
+          empty_start_accepted | KMS_EMPTY_START=accept
           weak_write_concern | KMS_WRITE_CONCERN=local
           weak_write_concern | KMS_WRITE_CONCERN=one
-          no_journal | KMS_DATA_DIR=
+          no_journal | KMS_DATA_DIR=none
           operator_key_public | KMS_OPERATORS=0xf39Fd6e51aad88F6F4ce6aB8827279cffFb92266
           operator_key_public | KMS_BACKUP_OPERATORS=0x7e5f4552091a69125d5dfcb7b8c2659029395bdf
           proxies_open | KMS_TRUSTED_PROXIES=0.0.0.0/0
@@ -75,11 +74,14 @@ class SettingRulesTest {
   @Test
   void custodiansWithFormerKeysAreNamed() {
     settings.putAll(new TestCustodians(1).asSettings());
+    set("KMS_POST_QUANTUM=prefer");
 
     List<Finding> found = SettingRules.check(config(), false);
 
-    assertThat(found).map(Finding::code).containsExactly("former_custodian_keys");
-    assertThat(found.toString()).contains("ben, carla", "no custody file").doesNotContain("anna");
+    assertThat(found)
+        .map(Finding::code)
+        .containsExactly("former_custodian_keys", "post_quantum_not_required");
+    assertThat(found.toString()).contains("ben, carla").doesNotContain("anna");
   }
 
   @ParameterizedTest
@@ -107,6 +109,7 @@ class SettingRulesTest {
 
   @Test
   void orderAndUnitsAreNotADifferenceButACustodiansKeyIs() {
+    set("KMS_POST_QUANTUM=prefer");
     Map<String, String> before = SharedSettings.of(config());
     List<String> custodians = Arrays.asList(settings.get("KMS_CUSTODIANS").split(", *"));
     Collections.reverse(custodians);

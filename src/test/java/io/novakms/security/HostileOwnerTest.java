@@ -90,7 +90,7 @@ class HostileOwnerTest {
                 custody.resolve("password"))
             .ok()
             .out();
-    custodians = anna.strip() + "," + new TestCustodians().all().get(1);
+    custodians = anna.strip() + "," + new TestCustodians(3).all().get(1);
   }
 
   @BeforeEach

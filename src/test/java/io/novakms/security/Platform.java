@@ -102,12 +102,15 @@ final class Platform {
 
   private Map<String, String> settings(Map<String, String> more) {
     Map<String, String> settings = new HashMap<>(clusterSettings());
+    settings.put("KMS_DATA_DIR", "none");
     settings.put("KMS_ATTESTATION_ROOT", NITRO.root());
     settings.put("KMS_ALLOW_PRIVATE_PEERS", "true");
     settings.put("KMS_NODE_TICK_SECONDS", "1");
     settings.put("KMS_GATE_LEASE_SECONDS", "60");
     settings.put("CHAIN_TIMEOUT_SECONDS", "20");
     settings.put("TEE_TIMEOUT_SECONDS", "20");
+    // The chain makes blocks only for transactions.
+    settings.put("CHAIN_MAX_AGE_SECONDS", "0");
     // Each transaction may move the chain's time ahead by a second.
     settings.put("MAX_CLOCK_SKEW_MS", "3600000");
     settings.putAll(more);

@@ -17,7 +17,7 @@ import java.util.Optional;
  * that a write is answered by this node alone, as most tests have no other.
  */
 public final class TestSettings {
-  /** The default rules, with which a node follows the chain. */
+  /** The rules with which a node follows the chain. */
   public static final KmsConfig.Continuity FOLLOWS_CHAIN =
       new KmsConfig.Continuity(false, false, Optional.empty());
 
@@ -34,11 +34,32 @@ public final class TestSettings {
           "CHAIN_TIMEOUT_SECONDS", "1",
           "KMS_WRITE_CONCERN", "local");
 
+  /**
+   * The settings of tests that are about something else: their nodes start empty, with a given
+   * secret, on a chain that stands still.
+   */
+  public static final Map<String, String> LENIENT =
+      Map.of(
+          "KMS_DATA_DIR", "none",
+          "KMS_EMPTY_START", "accept",
+          "KMS_NEW_SECRET", "accept",
+          "KMS_POST_QUANTUM", "prefer",
+          "CHAIN_MAX_AGE_SECONDS", "0");
+
   private TestSettings() {}
 
-  /** The needed settings and {@code others}. */
+  /** Returns {@code others}, and blank values that turn {@link #LENIENT} into the defaults. */
+  public static Map<String, String> defaultsAnd(Map<String, String> others) {
+    Map<String, String> settings = new HashMap<>(others);
+    LENIENT.keySet().forEach(name -> settings.putIfAbsent(name, ""));
+    settings.putIfAbsent("KMS_WRITE_CONCERN", "");
+    return settings;
+  }
+
+  /** The needed settings, the lenient ones and {@code others}. */
   public static KmsConfig with(Map<String, String> others) {
     Map<String, String> settings = new HashMap<>(NEEDED);
+    settings.putAll(LENIENT);
     settings.putAll(others);
     try {
       return KmsConfigLoader.load(

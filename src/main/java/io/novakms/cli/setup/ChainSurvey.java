@@ -102,10 +102,11 @@ final class ChainSurvey {
    */
   Map<String, String> settings(KmsConfig chosen, boolean hasOwnTick) {
     if (is(ChainPace.Production.ON_DEMAND)) {
-      return Map.of();
+      // Only development chains report this mode, and their newest block can have any age.
+      return Map.of(ChainTiming.MAX_AGE, "0");
     }
     if (isDevelopmentChain()) {
-      return ChainTiming.forDevelopmentChain();
+      return Map.of();
     }
     Map<String, String> settings =
         new LinkedHashMap<>(ChainTiming.forPublicChain(effectiveInterval(), providers.size()));

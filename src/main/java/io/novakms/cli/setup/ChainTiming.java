@@ -38,7 +38,6 @@ public final class ChainTiming {
   private static final Set<BigInteger> DEVELOPMENT_IDS =
       Set.of(BigInteger.valueOf(31_337), BigInteger.valueOf(1_337));
 
-  private static final String DEVELOPMENT_MAX_AGE_SECONDS = "120";
   private static final long DAY_SECONDS = Duration.ofDays(1).toSeconds();
 
   /** Each tick reads the newest block, the chain's id and one bundle of contract calls. */
@@ -70,11 +69,6 @@ public final class ChainTiming {
   /** Returns the measured time between blocks, or else the one to assume for the chain's id. */
   static Duration intervalOf(ChainPace pace) {
     return pace.interval().orElse(USUAL_INTERVALS.getOrDefault(pace.id(), ASSUMED_INTERVAL));
-  }
-
-  /** Returns the settings for a development chain that makes blocks at intervals. */
-  static Map<String, String> forDevelopmentChain() {
-    return Map.of(MAX_AGE, DEVELOPMENT_MAX_AGE_SECONDS);
   }
 
   /**

@@ -47,6 +47,7 @@ public final class ClusterTimingCommand extends Subcommand {
     settings.put("MP_CONFIG_PROFILE", "prod");
     settings.put("IN_ENCLAVE", "false");
     settings.put("KMS_KEYSTORE_FILE", "unused.p12");
+    settings.put("KMS_DATA_DIR", "none");
     settings.putAll(timing);
     return NodeSettings.load(settings).config();
   }

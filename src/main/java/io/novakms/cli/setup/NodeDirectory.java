@@ -67,8 +67,6 @@ final class NodeDirectory {
     settings.put("KMS_DATA_DIR", "data");
     settings.put("AUDIT_LOG", "audit/audit.log");
     settings.put("KMS_BOOTSTRAP", "generate");
-    settings.put("KMS_NEW_SECRET", "ask");
-    settings.put("KMS_EMPTY_START", "ask");
     settings.put("KMS_CHAIN_GRACE_SECONDS", "3600");
     settings.putAll(chosen);
     this.settingsText =

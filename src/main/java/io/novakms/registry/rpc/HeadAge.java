@@ -15,18 +15,23 @@ final class HeadAge {
 
   private static final long NANOS_PER_MS = 1_000_000;
 
+  private static final String ON_DEMAND =
+      ". A development chain that mines on demand needs CHAIN_MAX_AGE_SECONDS=0";
+
   private static final String BY_WALL_CLOCK =
       "this node's clock is ahead, or "
           + JsonRpc.NAME
           + " stands still: its newest block is %s s old by this node's clock, and"
           + " CHAIN_MAX_AGE_SECONDS is %s. Check the clock (NTP). If it is right, the provider has"
-          + " stalled, or the chain makes no empty blocks";
+          + " stalled, or the chain makes no empty blocks"
+          + ON_DEMAND;
 
   private static final String BY_MONOTONIC_CLOCK =
       JsonRpc.NAME
           + " stands still: its newest block is %s s old by the monotonic clock, and"
           + " CHAIN_MAX_AGE_SECONDS is %s; the provider has stalled, or the chain makes no empty"
-          + " blocks";
+          + " blocks"
+          + ON_DEMAND;
 
   private final Duration maxAge;
   private final Clock clock;

@@ -13,16 +13,11 @@ import io.novakms.crypto.Sha256;
 import io.novakms.model.Custodian;
 import io.novakms.model.KmsException;
 import io.novakms.secret.MasterSecretHolder;
-import io.novakms.secret.TestSecrets;
 import io.novakms.tee.Tee;
 import io.novakms.testing.ManualTime;
 import io.novakms.testing.RotatedSecrets;
 import io.novakms.testing.TestCustodians;
-import io.novakms.testing.TestSettings;
-import java.math.BigInteger;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -71,30 +66,6 @@ class HybridCustodyTest {
     json.put("signature", tee.sign("NovaKMS:Custody:" + Sha256.hexOf(CanonicalJson.encode(json))));
 
     assertThatThrownBy(() -> reader.read(json)).hasMessageContaining("values in another form");
-  }
-
-  @Test
-  void requiringNodeMakesNoFileForFormerKeysAndNamesThem() {
-    Map<String, String> settings = new HashMap<>(new TestCustodians(1).asSettings());
-    assertThat(TestSettings.with(settings).secret().refusedCustodians()).isEmpty();
-    settings.put("KMS_POST_QUANTUM", "require");
-    KmsConfig.Secret config = TestSettings.with(settings).secret();
-    CustodyFileMaker maker =
-        new CustodyFileMaker(
-            config.custody(),
-            config.refusedCustodians(),
-            CustodyFiles.CHAIN,
-            () -> BigInteger.ONE,
-            tee,
-            CRYPTO,
-            time);
-    CurrentFile current = new CurrentFile(config.custody(), maker);
-
-    current.keepOf(TestSecrets.verified(SECRET));
-
-    assertThatThrownBy(current::require).hasMessageContaining("P-384 keys of ben, carla");
-    assertThatThrownBy(() -> current.ofCandidate(RotatedSecrets.of(1, 2)))
-        .hasMessageContaining("KMS_POST_QUANTUM=require");
   }
 
   @Test
