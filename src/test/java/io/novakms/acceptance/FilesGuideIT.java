@@ -95,6 +95,23 @@ class FilesGuideIT {
   }
 
   @Test
+  void defaultFormsArePostQuantumAndMixWithADefaultKeyOfAge() {
+    String script =
+        """
+        age -e -j nova-kms -R offline.pub -o short.age model
+        age -r "$(nova-kms age recipient)" -R offline.pub -o named.age model
+        rage -r "$(nova-kms age recipient)" -o rage.age model
+        for file in short named rage; do age -d -j nova-kms $file.age | cmp - model; done
+        age -d -i offline.key short.age | cmp - model
+        """;
+
+    Result result = asApp(0).run(script);
+
+    result.ok();
+    assertThat(result.err()).doesNotContain("post-quantum");
+  }
+
+  @Test
   void anotherAppDoesNotMatch() {
     Result result = asApp(1).run("age -d -j nova-kms dump.age");
 
@@ -127,14 +144,14 @@ class FilesGuideIT {
     assertDumpIsIntact();
   }
 
-  /** Unlike age 1.3, rage tries the identities in the order given. */
+  /** Unlike age, rage tries the identities in the order given. */
   @Test
   void outageDoesNotHideALaterOfflineIdentity() {
     asApp(0)
         .run(
             """
-            age-keygen -o classic.key
-            age -e -j nova-kms -r "$(age-keygen -y classic.key)" -o classic.age model
+            rage-keygen -o classic.key
+            age -r age1nova-kms1egds7n -r "$(age-keygen -y classic.key)" -o classic.age model
             """)
         .ok();
     String script =

@@ -16,10 +16,7 @@ import picocli.CommandLine.Option;
     },
     synopsisSubcommandLabel = "COMMAND",
     subcommands = {AgeCommand.Recipient.class, AgeCommand.Identity.class, AgePluginCommand.class},
-    footer = {
-      "  age -r \"$(nova-kms age recipient)\" -o model.age model",
-      "  age -d -j nova-kms model.age"
-    })
+    footer = {"  age -e -j nova-kms -o model.age model", "  age -d -j nova-kms model.age"})
 public final class AgeCommand {
   static final String IDENTITY = "AGE-PLUGIN-NOVA-KMS-1HJ7MET";
 
@@ -33,8 +30,12 @@ public final class AgeCommand {
 
     @Option(
         names = "--post-quantum",
+        negatable = true,
+        defaultValue = "true",
+        fallbackValue = "true",
         description =
-            "Require a channel to the node, so that age accepts this recipient beside keys from age-keygen -pq.")
+            "Whether the recipient is post-quantum, which is the default. age does not mix the two"
+                + " kinds, so pass --no-post-quantum to encrypt also for a classic key.")
     private boolean isPostQuantum;
 
     @Override

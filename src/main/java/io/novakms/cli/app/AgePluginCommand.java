@@ -65,11 +65,11 @@ final class AgePluginCommand extends AppCommand {
       String argument = String.join(" ", command.arguments());
       switch (stateMachine + " " + command.type()) {
         case "recipient-v1 add-recipient" -> recipients.add(AgeRecipient.decode(argument));
-        case "recipient-v1 add-identity", "identity-v1 add-identity" -> {
-          require(
-              argument.equals(AgeCommand.IDENTITY), "the identity must be " + AgeCommand.IDENTITY);
-          recipients.add(AgeRecipient.PLAIN);
+        case "recipient-v1 add-identity" -> {
+          requireIdentity(argument);
+          recipients.add(AgeRecipient.OF_IDENTITY);
         }
+        case "identity-v1 add-identity" -> requireIdentity(argument);
         case "recipient-v1 wrap-file-key" -> fileKeys.add(command.body());
         case "recipient-v1 extension-labels" -> acceptsLabels = true;
         case "identity-v1 recipient-stanza" -> addIfOurs(command.arguments(), command.body());
@@ -78,7 +78,7 @@ final class AgePluginCommand extends AppCommand {
     }
     if (isForPostQuantumRecipient() && !recipients.stream().allMatch(AgeRecipient::isPostQuantum)) {
       throw new ToolException(
-          "A file is post-quantum only if all of its recipients are. Print each with 'nova-kms age recipient --post-quantum'");
+          "A file is post-quantum only if all of its recipients are. Print each with 'nova-kms age recipient'");
     }
     // A file for other recipients must open without a cluster.
     if (!fileKeys.isEmpty() || !files.isEmpty()) {
@@ -86,6 +86,10 @@ final class AgePluginCommand extends AppCommand {
     }
     age.finish();
     return ExitCode.OK;
+  }
+
+  private static void requireIdentity(String identity) {
+    require(identity.equals(AgeCommand.IDENTITY), "the identity must be " + AgeCommand.IDENTITY);
   }
 
   /**

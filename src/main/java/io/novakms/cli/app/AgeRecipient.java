@@ -15,7 +15,7 @@ import java.util.Optional;
  */
 record AgeRecipient(Optional<ErasableKey> erasable, boolean isPostQuantum) {
   /** The recipient that the plugin's identity stands for. */
-  static final AgeRecipient PLAIN = new AgeRecipient(Optional.empty(), false);
+  static final AgeRecipient OF_IDENTITY = new AgeRecipient(Optional.empty(), true);
 
   private static final String PREFIX = "age1nova-kms";
   private static final String ALPHABET = "qpzry9x8gf2tvdw0s3jn54khce6mua7l";
@@ -25,7 +25,7 @@ record AgeRecipient(Optional<ErasableKey> erasable, boolean isPostQuantum) {
   private static final int CHECKSUM_DIGITS = 6;
   private static final char ERASABLE = 1;
 
-  /** Precedes the data of an ordinary recipient. Earlier releases refuse it. */
+  /** Precedes the data of a classic recipient. */
   private static final char POST_QUANTUM = 2;
 
   /** Returns the text that age takes. */

@@ -31,6 +31,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class EncryptionCommandsTest {
   private static final String FILE_KEY = AgeConnection.encode("0123456789abcdef".getBytes(UTF_8));
   private static final String IDENTITY = "-> add-identity AGE-PLUGIN-NOVA-KMS-1HJ7MET\n\n";
+  private static final String CLASSIC = "-> add-recipient age1nova-kms1egds7n\n\n";
   private static final String DONE = "-> done\n\n";
   private static final String LIVE = "\1" + "s".repeat(32);
 
@@ -128,14 +129,18 @@ class EncryptionCommandsTest {
 
   @Test
   void printsTheRecipientAndTheIdentityWithoutACluster() {
-    assertThat(new TestShell().run("age", "recipient").out()).isEqualTo("age1nova-kms1egds7n\n");
+    assertThat(new TestShell().run("age", "recipient").out())
+        .isEqualTo(new TestShell().run("age", "recipient", "--post-quantum").out())
+        .isEqualTo("age1nova-kms1qg8x5e49\n");
+    assertThat(CLASSIC)
+        .contains(" " + new TestShell().run("age", "recipient", "--no-post-quantum").ok().out());
     assertThat(IDENTITY).contains(" " + new TestShell().run("age", "identity").ok().out());
     assertFails(new TestShell().run("age", "recipient", "--erasable-key="), 2, "1 to 2030 bytes");
   }
 
   @Test
   void stanzaHoldsTheFileKeyAsAnOrdinaryCiphertext() {
-    String body = wrap(IDENTITY).replace("-> recipient-stanza 0 nova-kms\n", "");
+    String body = wrap(IDENTITY).replace("-> recipient-stanza 0 nova-kms-pq\n", "");
 
     assertThat(app(0).piping(body).run("decrypt", "--associated-data=nova-kms/age/v1").ok().out())
         .isEqualTo("0123456789abcdef");
@@ -148,7 +153,7 @@ class EncryptionCommandsTest {
     String stanzas = wrap(recipient("first") + recipient("second"));
     store("first", "\0");
 
-    assertThat(stanzas).startsWith("-> recipient-stanza 0 nova-kms Zmlyc3Q\n");
+    assertThat(stanzas).startsWith("-> recipient-stanza 0 nova-kms-pq Zmlyc3Q\n");
     assertThat(unwrap(app(0), stanzas).ok().out())
         .isEqualTo("-> file-key 0\n" + FILE_KEY + "\n" + DONE);
     assertThat(unwrap(app(1), stanzas).ok().out()).startsWith("-> msg").doesNotContain("file-key");
@@ -169,13 +174,14 @@ class EncryptionCommandsTest {
   }
 
   @Test
-  void onlyThePostQuantumRecipientHasTheLabel() {
+  void onlyTheClassicRecipientLacksThePostQuantumLabel() {
     String labels = "-> extension-labels\n\n";
 
     assertThat(wrapping(postQuantum() + labels).ok().out()).contains("-> labels postquantum\n\n");
     assertThat(wrapping(postQuantum()).ok().out()).doesNotContain("-> labels");
-    assertThat(wrapping(IDENTITY + labels).ok().out()).doesNotContain("-> labels");
-    assertFails(wrapping(postQuantum() + IDENTITY + labels), 2, "all of its recipients");
+    assertThat(wrapping(IDENTITY + labels).ok().out()).contains("-> labels postquantum\n\n");
+    assertThat(wrapping(CLASSIC + labels).ok().out()).doesNotContain("-> labels");
+    assertFails(wrapping(postQuantum() + CLASSIC + labels), 2, "all of its recipients");
   }
 
   @Test
@@ -215,7 +221,7 @@ class EncryptionCommandsTest {
                 assertThat(result.out()).isEmpty();
               });
       assertThat(requests).noneMatch(target -> target.startsWith("/kms/"));
-      assertThat(unwrap(shell, wrap(IDENTITY)).ok().out()).contains(FILE_KEY);
+      assertThat(unwrap(shell, wrap(CLASSIC)).ok().out()).contains(FILE_KEY);
     }
   }
 
@@ -239,8 +245,7 @@ class EncryptionCommandsTest {
 
   @Test
   void refusesMalformedInput() {
-    assertFails(
-        unwrap(app(0), wrap(IDENTITY).replace("nova-kms\n", "nova-kms YQ\n")), 2, "damaged");
+    assertFails(unwrap(app(0), wrap(CLASSIC).replace("nova-kms\n", "nova-kms YQ\n")), 2, "damaged");
     assertFails(unwrap(app(0), "-> add-identity OTHER\n\n"), 2, "the identity must be");
     assertFails(unwrap(app(0), "-> grease\nAB\n"), 2, "canonical");
     assertFails(unwrap(app(0), "x".repeat(5 << 20)), 2, "exceeds");
@@ -254,9 +259,7 @@ class EncryptionCommandsTest {
   }
 
   private static String postQuantum(String... options) {
-    Object[] words =
-        Stream.concat(Stream.of("age", "recipient", "--post-quantum"), Stream.of(options))
-            .toArray();
+    Object[] words = Stream.concat(Stream.of("age", "recipient"), Stream.of(options)).toArray();
     return "-> add-recipient " + new TestShell().run(words).ok().out() + "\n";
   }
 
