@@ -35,7 +35,7 @@ def policy_for(token: str) -> Any:
     """Returns what `nova-kms policy new pay` writes, with a day shortened to one window."""
     options = (
         f"policy new pay --chain {CHAIN_ID} --token {token} --decimals 6"
-        f" --per-payment 1 --per-day 3 --recovery {RECOVERY} --max-fee 0.01"
+        f" --per-payment 1 --per-day 3 --recovery {RECOVERY} --max-fee 0.01 --accept-warnings"
     )
     written = subprocess.run([*nova_kms(), *options.split()], capture_output=True, check=True)
     policy = json.loads(written.stdout)

@@ -32,7 +32,8 @@ const FIRST_RECIPES = {
 
 async function keyOf(recipe, own) {
   const options = { ...commonOptions(recipe), token: USDC, 'per-day': '20', ...own };
-  const { stdout, stderr } = await novaKms('policy', 'new', recipe, ...wordsOf(options));
+  const words = [...wordsOf(options), '--accept-warnings'];
+  const { stdout, stderr } = await novaKms('policy', 'new', recipe, ...words);
   const policy = new Policy(stdout);
   return { options, policy, stderr, owner: await kms.account(KEY, { policy }) };
 }

@@ -73,7 +73,10 @@ export default () =>
 
     it('warns of a verification gas with which the account is never deployed', async () => {
       const options = generate('smart-account', random, [['max-verification-gas', '150000']]);
-      const { objection, job } = await write('smart-account', options);
+      const { objection, job } = await write('smart-account', {
+        ...options,
+        'accept-warnings': 'true',
+      });
 
       assert.match(objection, /too low to deploy the account/);
       await assert.rejects(job, /AA13|AA26/);

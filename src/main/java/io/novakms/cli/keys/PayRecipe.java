@@ -9,7 +9,7 @@ import picocli.CommandLine.Command;
     description = "Reproduce the policy of an existing key. For a new key, use 'payer'.",
     footer = {
       "  nova-kms policy new pay --chain 8453 --token $USDC --decimals 6 \\",
-      "    --per-payment 1 --per-day 20 --recovery $MULTISIG > agent.json"
+      "    --per-payment 1 --per-day 20 --recovery $MULTISIG --accept-warnings > agent.json"
     })
 final class PayRecipe extends X402Recipe {
   @Override

@@ -11,8 +11,10 @@ import io.novakms.tool.ToolException;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -61,6 +63,13 @@ abstract class Recipe extends Subcommand {
               + " pay 1 ether.")
   private String maxFee;
 
+  @Option(
+      names = "--accept-warnings",
+      description =
+          "Print a policy that fails 'policy check --strict', such as that of a funded key. It does"
+              + " not change the policy.")
+  private boolean acceptsWarnings;
+
   private TokenUnits tokens = TokenUnits.WELL_KNOWN;
 
   /** The options that name each address, of those that must differ. */
@@ -97,27 +106,39 @@ abstract class Recipe extends Subcommand {
 
     ObjectNode json = draft.json();
     Policy policy = Policy.parse(json);
+    List<String> warnings = warnings(policy);
+    require(acceptsWarnings || warnings.isEmpty(), refusal(warnings));
     Output output = output();
     output.result(json, () -> output.bytes(draft.text().getBytes(StandardCharsets.UTF_8)));
     WorstCases.of(policy, tokens).forEach(output::progress);
-    PolicyWarnings.of(policy).forEach(warning -> output.progress("Warning: " + warning));
-    uses.values().stream()
-        .filter(options -> options.size() > 1)
-        .forEach(
-            options ->
-                output.progress(
-                    "Warning: %s name the same address, so the key can't do its job."
-                        .formatted(String.join(" and ", options))));
+    warnings.forEach(warning -> output.progress("Warning: " + warning));
     if (recovery.address().matches("0x(.)\\1+")) {
       output.progress("Warning: --recovery looks like a placeholder. Do not fund this key.");
     }
-    successor()
-        .ifPresent(
-            name ->
-                output.progress(
-                    "This recipe only reproduces the policies of existing keys. For a new key, use"
-                        + " 'nova-kms policy new %s'.".formatted(name)));
     return ExitCode.OK;
+  }
+
+  private List<String> warnings(Policy policy) {
+    List<String> warnings = new ArrayList<>(PolicyWarnings.of(policy));
+    for (Set<String> options : uses.values()) {
+      if (options.size() > 1) {
+        warnings.add(
+            String.join(" and ", options) + " name the same address, so the key can't do its job.");
+      }
+    }
+    successor()
+        .map(
+            "This recipe is only for existing keys. For a new key, use 'nova-kms policy new %s'."
+                ::formatted)
+        .ifPresent(warnings::add);
+    return warnings;
+  }
+
+  private static String refusal(List<String> warnings) {
+    return "No policy was printed, because it has these risks:\n- "
+        + String.join("\n- ", warnings)
+        + "\nFor a new key, correct the options. To reproduce the policy of a funded key, add only"
+        + " --accept-warnings, because any other change gives another address";
   }
 
   /** Records a token's decimals, and rejects a value that is known to be wrong. */
@@ -128,8 +149,8 @@ abstract class Recipe extends Subcommand {
   }
 
   /**
-   * Records an address that no other option should name. A clash only causes a warning, because the
-   * policy of a funded key must stay reproducible.
+   * Records an address that no other option should name. A clash is a warning and not an error,
+   * because the policy of a funded key must stay reproducible.
    */
   final void use(String option, Wallet address) {
     uses.computeIfAbsent(address, unused -> new LinkedHashSet<>()).add(option);

@@ -9,7 +9,7 @@ import picocli.CommandLine.Command;
     description = "Reproduce the policy of an existing key. For a new key, use 'safe-owner'.",
     footer = {
       "  nova-kms policy new safe --chain 8453 --safe $SAFE --token $USDC --decimals 6 \\",
-      "    --per-payment 100 --per-day 500 --recovery $MULTISIG > owner.json"
+      "    --per-payment 100 --per-day 500 --recovery $MULTISIG --accept-warnings > owner.json"
     })
 final class SafeRecipe extends SafeTxRecipe {
   @Override

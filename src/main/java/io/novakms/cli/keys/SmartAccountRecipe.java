@@ -54,8 +54,7 @@ final class SmartAccountRecipe extends PaymentRecipe {
       names = "--gas-headroom",
       description =
           "Use default gas limits that are several times the need after Ethereum's Glamsterdam"
-              + " fork, and five times the default --max-fee. Use it for every new key. Without"
-              + " it, the command reproduces the policy of an existing key.")
+              + " fork, and five times the default --max-fee. A new key needs it.")
   private boolean hasHeadroom;
 
   @Option(
@@ -98,7 +97,8 @@ final class SmartAccountRecipe extends PaymentRecipe {
 
   @Option(
       names = "--paymaster",
-      description = "Allow any paymaster. One that the account has approved can take its tokens.")
+      description =
+          "Allow any paymaster. One that the account has approved can take its tokens, so this needs --accept-warnings.")
   private boolean allowsPaymaster;
 
   @Option(

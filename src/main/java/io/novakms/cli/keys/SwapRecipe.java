@@ -15,7 +15,7 @@ import picocli.CommandLine.Option;
     footer = {
       "  nova-kms policy new swap --chain 8453 --router $ROUTER --token $USDC --decimals 6 \\",
       "    --buy $WETH --buy-decimals 18 --per-swap 100 --min-output 0.01 \\",
-      "    --per-day 500 --recovery $MULTISIG > trader.json"
+      "    --per-day 500 --recovery $MULTISIG --accept-warnings > trader.json"
     })
 final class SwapRecipe extends RouterRecipe {
   @Option(

@@ -59,7 +59,7 @@ final class TraderRecipe extends RouterRecipe {
       names = "--require-deadline",
       description =
           "Allow swaps only in a multicall with a deadline. Without this, a plain swap never"
-              + " expires, whatever --valid-for says. Use it for every new key.")
+              + " expires, whatever --valid-for says. A new key needs it.")
   private boolean requiresDeadline;
 
   /** The options that allow the opposite direction. */

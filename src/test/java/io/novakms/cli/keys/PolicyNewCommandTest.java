@@ -47,13 +47,14 @@ class PolicyNewCommandTest {
   private static final BigInteger ONE_TOKEN = BigInteger.valueOf(1_000_000);
   private static final BigInteger EVERYTHING = BigInteger.TWO.pow(255);
   private static final String CHARGED = "charges 1000000";
+  private static final String ACCEPT = "--accept-warnings";
   private static final String FREE = "free";
   private static final String DENIED = "denied";
 
   private static final Map<String, String> OPTIONS =
       Map.of(
           "pay",
-          "--per-payment=1",
+          "--per-payment=1 --accept-warnings",
           "payer",
           "--per-payment=1",
           "safe-owner",
@@ -64,9 +65,9 @@ class PolicyNewCommandTest {
           "--require-deadline --max-price=3000 --pool-fee=500 --buy-decimals=18 --buy=%s --router=%s"
               .formatted(BOUGHT, ROUTER),
           "safe",
-          "--per-payment=1 --safe=" + SAFE,
+          "--accept-warnings --per-payment=1 --safe=" + SAFE,
           "swap",
-          "--per-swap=1 --min-output=0.0001 --buy-decimals=18 --buy=%s --router=%s"
+          "--accept-warnings --per-swap=1 --min-output=0.0001 --buy-decimals=18 --buy=%s --router=%s"
               .formatted(BOUGHT, ROUTER));
 
   @ParameterizedTest
@@ -112,8 +113,8 @@ class PolicyNewCommandTest {
     String dropped = "!--require-deadline";
 
     assertThat(outcome(policy("trader"), plain)).isEqualTo(DENIED);
-    assertThat(outcome(policy("trader", dropped), plain)).isEqualTo(CHARGED);
-    assertThat(PolicyWarnings.of(policy("trader", dropped)))
+    assertThat(outcome(policy("trader", dropped, ACCEPT), plain)).isEqualTo(CHARGED);
+    assertThat(PolicyWarnings.of(policy("trader", dropped, ACCEPT)))
         .singleElement(STRING)
         .contains("allow[0]", "without a limit on its deadline", "--require-deadline");
   }
@@ -150,7 +151,7 @@ class PolicyNewCommandTest {
           smart-account | --max-fee=1 | more than 5 gwei per gas. At that price, it signs 1 within
           """)
   void summaryStatesTheResultingLimits(String recipe, String option, String sentence) {
-    assertThat(run(recipe, option).ok().err()).contains(sentence);
+    assertThat(run(recipe, option, ACCEPT).ok().err()).contains(sentence);
   }
 
   @ParameterizedTest
@@ -172,13 +173,15 @@ class PolicyNewCommandTest {
     assertThat(weekly.json().get("budgets").has("daily")).isFalse();
   }
 
-  /** A funded key's policy must stay reproducible, so these options are not refused. */
   @ParameterizedTest
   @CsvSource(
       delimiter = '|',
       quoteCharacter = '`',
       textBlock =
           """
+          trader | !--require-deadline | policy new trader --require-deadline
+          smart-account | --paymaster | with any paymaster
+          pay | !--accept-warnings | every token but
           smart-account | --max-verification-gas=150000 | too low to deploy the account
           smart-account | !--gas-headroom | policy new smart-account --gas-headroom
           smart-account | --max-verification-gas=999999 | Allow at least 1000000 (--max-verif
@@ -208,7 +211,7 @@ class PolicyNewCommandTest {
           trader | --token=USDC --buy=WETH --min-price=0.0004 --sell-per-day=1 | as little as 0.0004 USDC
           trader | --token=WETH --decimals=18 --buy=USDC --buy-decimals=6 | looks inverted
           """)
-  void optionThatStopsTheJobCausesAWarningThatFailsTheStrictCheck(
+  void policyThatFailsTheStrictCheckIsPrintedOnlyIfItsWarningsAreAccepted(
       String recipe, String options, String warning) {
     String[] words =
         options
@@ -216,9 +219,14 @@ class PolicyNewCommandTest {
             .replace("WETH", WellKnownAddresses.WETH_ON_BASE)
             .split(" ");
 
-    Result written = run(recipe, words).ok();
+    Result refused = run(recipe, words);
+    Result written =
+        new TestShell().run(Stream.concat(words(recipe, words), Stream.of(ACCEPT)).toArray()).ok();
     Result checked = new TestShell().piping(written.out()).run("policy", "check", "-", "--strict");
 
+    assertThat(refused.status()).isEqualTo(2);
+    assertThat(refused.out()).isEmpty();
+    assertThat(refused.err()).contains(warning, "add only " + ACCEPT);
     assertThat(written.err()).contains(warning);
     assertThat(checked.out()).contains(warning);
     assertThat(checked.status()).isEqualTo(1);
@@ -231,14 +239,9 @@ class PolicyNewCommandTest {
     "safe-owner, --safe",
     "smart-account, --entry-point"
   })
-  void optionThatRepeatsTheTokenCausesAWarning(String recipe, String option) {
-    assertThat(run(recipe, option + "=" + TOKEN).ok().err())
-        .contains("Warning: --token and " + option + " name the same address");
-  }
-
-  @Test
-  void smartAccountWithAPaymasterCausesAWarning() {
-    assertThat(run("smart-account", "--paymaster").ok().err()).contains("with any paymaster");
+  void optionThatRepeatsTheTokenIsRefused(String recipe, String option) {
+    assertThat(run(recipe, option + "=" + TOKEN).err())
+        .contains("No policy was printed", "--token and " + option + " name the same address");
   }
 
   @ParameterizedTest
@@ -476,6 +479,10 @@ class PolicyNewCommandTest {
 
   /** Runs a recipe with valid options. {@code changed} replaces some, or drops them after a "!". */
   private static Result run(String recipe, String... changed) {
+    return new TestShell().run(words(recipe, changed).toArray());
+  }
+
+  private static Stream<String> words(String recipe, String... changed) {
     String usual =
         "policy new %s --chain=8453 --token=%s --decimals=6 --per-day=20.5 --recovery=%s %s";
     Map<String, String> words = new LinkedHashMap<>();
@@ -486,6 +493,6 @@ class PolicyNewCommandTest {
     Stream.of(changed)
         .filter(word -> word.startsWith("!"))
         .forEach(word -> words.keySet().removeAll(List.of(word, word.substring(1))));
-    return new TestShell().run(words.values().toArray());
+    return words.values().stream();
   }
 }

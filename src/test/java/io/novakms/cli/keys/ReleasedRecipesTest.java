@@ -22,10 +22,18 @@ class ReleasedRecipesTest {
     assertThat(recorded).hasSizeGreaterThanOrEqualTo(40);
     for (JsonNode line : recorded) {
       String command = line.get("command").textValue();
+      String released = line.get("output").textValue();
+      TestShell.Result unchanged = run(command);
 
-      assertThat(new TestShell().run((Object[]) command.split(" ")).ok().out())
-          .as(command)
-          .isEqualTo(line.get("output").textValue());
+      assertThat(run(command + " --accept-warnings").ok().out()).as(command).isEqualTo(released);
+      assertThat(unchanged.out()).as(command).isEqualTo(unchanged.status() == 0 ? released : "");
+      if (unchanged.status() != 0) {
+        assertThat(unchanged.err()).as(command).contains("add only --accept-warnings");
+      }
     }
+  }
+
+  private static TestShell.Result run(String command) {
+    return new TestShell().run((Object[]) command.split(" "));
   }
 }
