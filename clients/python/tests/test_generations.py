@@ -259,8 +259,9 @@ def test_proof_of_a_real_node_needs_the_latest_generation_by_default(rotated_dev
     registry = Registry(*(rotated_dev[n] for n in ("app_registry", "kms_app_id", "rpc_url")))
     with client_of(rotated_dev) as kms:
         old, new = (kms.public_key("k", proof=True, generation=g).proof for g in (1, 2))
+    app = rotated_dev["apps"][0]["app_id"]
 
-    assert verify_key_proof(new, registry).generation == 2
-    assert verify_key_proof(old, registry, min_generation=1).generation == 1
+    assert verify_key_proof(new, registry, app_id=app).generation == 2
+    assert verify_key_proof(old, registry, min_generation=1, app_id=app).generation == 1
     with pytest.raises(InvalidProof, match="at least 2"):
-        verify_key_proof({**old, "latest_generation": 1}, registry)
+        verify_key_proof({**old, "latest_generation": 1}, registry, app_id=app)

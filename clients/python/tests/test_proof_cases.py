@@ -106,13 +106,13 @@ def test_case_is_decided_as_expected(world: World, case: Any) -> None:
     options = {name: case.get(name) for name in ("cluster_key", "min_generation")}
 
     if case["expect"] == "valid":
-        assert verify_key_proof(proof, registry, **options).name == "trésor"
+        assert verify_key_proof(proof, registry, app_id=49, **options).name == "trésor"
     else:
         with pytest.raises(InvalidProof if case["expect"] == "invalid" else Unavailable):
-            verify_key_proof(proof, registry, **options)
+            verify_key_proof(proof, registry, app_id=49, **options)
 
 
 @pytest.mark.parametrize("options", [{}, {"min_generation": 0}, {"cluster_key": TRUSTED}])
 def test_verifier_without_a_registry_needs_a_pin_and_a_minimum(options: Any) -> None:
     with pytest.raises(ValueError, match="both cluster_key and min_generation"):
-        verify_key_proof(FILE["proofs"]["genuine"], **options)
+        verify_key_proof(FILE["proofs"]["genuine"], app_id=49, **options)

@@ -144,7 +144,9 @@ def test_key_signs_a_certificate_and_has_a_proof(either: NovaKms, algorithm: Any
     sha = hashes.SHA384() if algorithm == "p384" else None
     certificate = builder.not_valid_before(NOON).sign(key, sha)
     signer = found.proof["proof"]["signer"]
-    proven = verify_key_proof(found.proof, cluster_key=signer, min_generation=0)
+    proven = verify_key_proof(
+        found.proof, cluster_key=signer, min_generation=0, app_id=found.proof["app_id"]
+    )
 
     certificate.verify_directly_issued_by(certificate)
     assert (proven.public_key, proven.address) == (found.public_key, None)

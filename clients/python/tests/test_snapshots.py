@@ -147,7 +147,9 @@ def test_containers_may_be_cleared_before_an_asynchronous_call_is_awaited() -> N
 
 def test_proof_may_be_changed_before_its_check_is_awaited() -> None:
     proof = FakeKms().public_key("k", proof=True).proof
-    check = verify_key_proof_async(proof, cluster_key=proof["proof"]["signer"], min_generation=0)
+    check = verify_key_proof_async(
+        proof, cluster_key=proof["proof"]["signer"], min_generation=0, app_id=1
+    )
     proof.clear()
 
     assert asyncio.run(check).name == "k"

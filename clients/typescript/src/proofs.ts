@@ -36,7 +36,7 @@ const APP_KEY = {
 const ENDORSED = ['chain_id', 'kms_registry', 'master_secret_hash', 'signer', 'latest_generation'];
 const MS_PER_NODE = 10_000;
 
-/** A key that the cluster has certified. Check that `appId` is the app that you expect. */
+/** A key that the cluster has certified. */
 export interface VerifiedKey {
   appId: bigint;
   name: string;
@@ -53,6 +53,8 @@ export interface VerifiedKey {
 }
 
 export interface VerifyOptions {
+  /** The app that you expect. Every app can get proofs, so do not take it from the proof. */
+  appId: bigint | number | string;
   /** The address of the only signer to accept, whatever the registry's owner lists. */
   clusterKey?: string;
   /** The oldest generation to accept. The default is the latest, since a thief may have the others. */
@@ -70,15 +72,19 @@ export interface VerifyOptions {
  * @param registry names the cluster that you trust. A majority of its members must endorse the
  *   proof's signer. Without it, `clusterKey` and `minGeneration` are required, and nothing is asked,
  *   so a rotation goes unnoticed.
- * @throws InvalidProof if the proof is false, too old, or not from this cluster
+ * @throws InvalidProof if the proof is false, too old, or not from this cluster and app
  * @throws Unavailable if the chain or too many members did not respond; the proof may be true
  */
 export async function verifyKeyProof(
   proof: unknown,
   registry: Pick<Registry, 'clusterState'> | undefined,
-  options: VerifyOptions = {},
+  options: VerifyOptions,
 ): Promise<VerifiedKey> {
-  checkOptions(options, 'caFile', 'clusterKey', 'minGeneration');
+  checkOptions(options, 'appId', 'caFile', 'clusterKey', 'minGeneration');
+  if (options?.appId === undefined) {
+    throw new TypeError('pass the option appId, with the id of the app that you expect');
+  }
+  const appId = readUnsigned('appId', options.appId);
   const { caFile, clusterKey, minGeneration, timeoutMs = 30_000 } = options;
   if (minGeneration !== undefined) readGeneration('minGeneration', minGeneration);
   const pin = clusterKey === undefined ? undefined : readAddress('clusterKey', clusterKey);
@@ -95,6 +101,9 @@ export async function verifyKeyProof(
       : error;
   }
   const { key, signer } = claim;
+  if (key.appId !== appId) {
+    throw new InvalidProof(`the proof is for app ${key.appId}, not ${appId}`);
+  }
   if (pin && signer !== pin) {
     throw new InvalidProof(
       `the proof is signed by ${signer}, not by the pinned cluster key ${pin}; after a rotation, get the new cluster key from a source that you trust`,

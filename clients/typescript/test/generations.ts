@@ -83,7 +83,8 @@ export async function generations(t: TestContext, dev: Dev, rotated: Dev): Promi
       const { proof } = await real.publicKey('k', { generation, proof: true });
       const registry = new Registry({ address, kmsAppId, rpcUrl });
       const published = { ...proof, latest_generation: generation };
-      return (await verifyKeyProof(published, registry, { minGeneration })).generation;
+      const options = { appId: app.app_id, minGeneration };
+      return (await verifyKeyProof(published, registry, options)).generation;
     };
     assert.deepEqual([await verify(2), await verify(1, 1)], [2, 1]);
     await assert.rejects(verify(1), { name: 'InvalidProof', message: /at least 2/ });

@@ -145,10 +145,13 @@ test('with a real node and anvil', async (t) => {
       kmsAppId: dev.kms_app_id,
       rpcUrl: dev.rpc_url,
     });
-    const key = await verifyKeyProof(JSON.stringify(proof), registry);
+    const key = await verifyKeyProof(JSON.stringify(proof), registry, { appId: app.app_id });
     assert.deepEqual([key.appId, key.address, key.policy], [BigInt(app.app_id), address, policy]);
     const forged = await new FakeKms().publicKey('k', { proof: true });
-    await assert.rejects(verifyKeyProof(forged.proof, registry), /InvalidProof.*not a KMSRegistry/);
+    await assert.rejects(
+      verifyKeyProof(forged.proof, registry, { appId: 1 }),
+      /InvalidProof.*not a KMSRegistry/,
+    );
   });
 
   await t.test("the README's examples run with the installed package", (t) =>

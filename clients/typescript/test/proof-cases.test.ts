@@ -78,7 +78,7 @@ for (const known of FILE.cases as Case[]) {
     const verifying = verifyKeyProof(
       JSON.stringify({ ...FILE.proofs[known.proof], ...known.change }),
       known.offline ? undefined : await arrange(t, known),
-      { clusterKey: known.cluster_key, minGeneration: known.min_generation },
+      { appId: 49, clusterKey: known.cluster_key, minGeneration: known.min_generation },
     );
     if (known.expect === 'valid') assert.equal((await verifying).name, 'trésor');
     else await assert.rejects(verifying, known.expect === 'invalid' ? InvalidProof : Unavailable);
@@ -88,8 +88,17 @@ for (const known of FILE.cases as Case[]) {
 test('a verifier without a registry needs a pin and a minimum', async () => {
   for (const options of [{}, { minGeneration: 0 }, { clusterKey: TRUSTED }]) {
     await assert.rejects(
-      verifyKeyProof(FILE.proofs.genuine, undefined, options),
+      verifyKeyProof(FILE.proofs.genuine, undefined, { ...options, appId: 49 }),
       /both clusterKey/,
     );
   }
+});
+
+test('a proof is accepted only for the named app', async () => {
+  const proof = FILE.proofs.genuine;
+  const pin = { clusterKey: proof.proof.signer, minGeneration: 0 };
+
+  await assert.rejects(verifyKeyProof(proof, undefined, { ...pin, appId: 2 }), /app 49, not 2/);
+  // @ts-expect-error The option is required.
+  await assert.rejects(verifyKeyProof(proof, undefined, pin), /pass the option appId/);
 });

@@ -196,8 +196,8 @@ async function cluster(
 test('the known proofs are accepted, and changed ones are not', async (t) => {
   const registry = await cluster(t, [ENDORSED]);
   const { policy, address } = extensions.policies[0];
-  assert.equal((await verifyKeyProof(PROOFS[0], registry)).policyHash, undefined);
-  const key = await verifyKeyProof({ ...PROOFS[1], policy }, registry);
+  assert.equal((await verifyKeyProof(PROOFS[0], registry, { appId: 49 })).policyHash, undefined);
+  const key = await verifyKeyProof({ ...PROOFS[1], policy }, registry, { appId: 49 });
   assert.deepEqual([key.appId, key.name, key.address?.toLowerCase()], [49n, 'treasury', address]);
   for (const change of [
     { app_id: 50 },
@@ -210,14 +210,15 @@ test('the known proofs are accepted, and changed ones are not', async (t) => {
     { proof: null },
     { proof: {} },
   ]) {
-    await assert.rejects(verifyKeyProof({ ...PROOFS[1], ...change }, registry), InvalidProof);
+    const changed = { ...PROOFS[1], ...change };
+    await assert.rejects(verifyKeyProof(changed, registry, { appId: 49 }), InvalidProof);
   }
 });
 
 test('a proof needs this chain and a majority', async (t) => {
   const another = ENDORSED.replace(PROOFS[0].signer, `0x${'11'.repeat(20)}`);
   const verify = async (texts: (string | undefined)[], changes = {}) =>
-    verifyKeyProof(PROOFS[0], await cluster(t, texts, changes));
+    verifyKeyProof(PROOFS[0], await cluster(t, texts, changes), { appId: 49 });
   assert.equal((await verify([ENDORSED, ENDORSED, another])).appId, 49n);
   await assert.rejects(verify([ENDORSED, another]), InvalidProof);
   await assert.rejects(verify([ENDORSED, another, undefined]), Unavailable);
@@ -233,7 +234,8 @@ test('a proof needs this chain and a majority', async (t) => {
 test('an older generation is accepted only on request, and only from the new signer', async (t) => {
   const rotated: string = extensions.cluster_keys[1].text;
   const registry = await cluster(t, [rotated.replace(/2$/, '1'), rotated, rotated]);
-  assert.equal((await verifyKeyProof(PROOFS[2], registry, { minGeneration: 1 })).generation, 1);
-  await assert.rejects(verifyKeyProof(PROOFS[2], registry), /at least 2/);
-  await assert.rejects(verifyKeyProof(PROOFS[0], registry, { minGeneration: 0 }), InvalidProof);
+  const since = (minGeneration: number) => ({ appId: 49, minGeneration });
+  assert.equal((await verifyKeyProof(PROOFS[2], registry, since(1))).generation, 1);
+  await assert.rejects(verifyKeyProof(PROOFS[2], registry, { appId: 49 }), /at least 2/);
+  await assert.rejects(verifyKeyProof(PROOFS[0], registry, since(0)), InvalidProof);
 });

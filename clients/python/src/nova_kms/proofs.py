@@ -45,7 +45,7 @@ _SECONDS_PER_NODE = 10.0
 
 @dataclass(frozen=True, slots=True)
 class VerifiedKey:
-    """A key that the cluster has certified. Check that ``app_id`` is the app that you expect.
+    """A key that the cluster has certified.
 
     Attributes:
         app_id: The app that owns the key.
@@ -84,6 +84,7 @@ def verify_key_proof(
     proof: Mapping[str, Any] | str,
     registry: Registry | None = None,
     *,
+    app_id: int,
     cluster_key: str | None = None,
     min_generation: int | None = None,
     ca: str | os.PathLike[str] | None = None,
@@ -96,6 +97,7 @@ def verify_key_proof(
         registry: Names the cluster that you trust. A majority of its members must endorse the
             proof's signer. Without it, ``cluster_key`` and ``min_generation`` are required, and
             nothing is asked, so a rotation goes unnoticed.
+        app_id: The app that you expect. Every app can get proofs, so do not take it from the proof.
         cluster_key: The address of the only signer to accept, whatever the registry's owner lists.
         min_generation: The oldest generation to accept; the latest if left out. After a compromise,
             a thief has the keys of older generations.
@@ -103,13 +105,14 @@ def verify_key_proof(
         timeout: Seconds.
 
     Raises:
-        InvalidProof: If the proof is false, too old, or not from this cluster.
+        InvalidProof: If the proof is false, too old, or not from this cluster and app.
         Unavailable: If the chain or too many members did not respond. The proof may be true.
     """
     return Session().run(
         verify_key_proof_async(
             proof,
             registry,
+            app_id=app_id,
             cluster_key=cluster_key,
             min_generation=min_generation,
             ca=ca,
@@ -123,12 +126,14 @@ async def verify_key_proof_async(
     proof: Mapping[str, Any] | str,
     registry: Registry | None = None,
     *,
+    app_id: int,
     cluster_key: str | None = None,
     min_generation: int | None = None,
     ca: str | os.PathLike[str] | None = None,
     timeout: float = 30.0,
 ) -> VerifiedKey:
     """Does what :func:`verify_key_proof` does, for asyncio."""
+    app = read_unsigned("app_id", app_id)
     if min_generation is not None:
         check_generation("min_generation", min_generation)
     pin = None if cluster_key is None else read_address("cluster_key", cluster_key)
@@ -141,6 +146,8 @@ async def verify_key_proof_async(
         raise InvalidProof(f"the proof has no member {e}") from None
     except (ValueError, TypeError) as e:
         raise InvalidProof(f"the proof is invalid: {e}") from None
+    if claim.key.app_id != app:
+        raise InvalidProof(f"the proof is for app {claim.key.app_id}, not {app}")
     if pin is not None and claim.signer != pin:
         raise InvalidProof(
             f"the proof is signed by {claim.signer}, not by the pinned cluster key {pin}; after a "

@@ -39,7 +39,12 @@ class PinSettingTest {
 
   @ParameterizedTest
   @ValueSource(
-      strings = {"key verify -", "key show k --app 2", "derive disk", "secret list --app 2"})
+      strings = {
+        "key verify - --app 2",
+        "key show k --app 2",
+        "derive disk",
+        "secret list --app 2"
+      })
   void differentPinsAreRefused(String command) throws IOException {
     TestShell shell = withFile(PIN + "=" + SIGNER).with(PIN, OTHER_KEY);
 
@@ -63,7 +68,7 @@ class PinSettingTest {
   void optionDecidesBetweenDifferentPins() throws IOException {
     TestShell shell = withFile(PIN + "=" + OTHER_KEY).with(PIN, SIGNER);
 
-    assertThat(shell.run("key", "verify", "-", "--cluster-key", SIGNER).ok().out())
+    assertThat(shell.run("key", "verify", "-", "--app=2", "--cluster-key", SIGNER).ok().out())
         .contains("the pinned cluster key signed it");
   }
 
@@ -130,6 +135,6 @@ class PinSettingTest {
   }
 
   private static Result verify(TestShell shell) {
-    return shell.run("key", "verify", "-");
+    return shell.run("key", "verify", "-", "--app=2");
   }
 }

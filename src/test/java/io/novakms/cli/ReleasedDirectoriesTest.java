@@ -145,6 +145,7 @@ class ReleasedDirectoriesTest {
                 "key",
                 "verify",
                 directory.resolve("proof.json"),
+                "--app=2",
                 "--cluster-key",
                 signer,
                 "--min-generation",

@@ -23,7 +23,7 @@ class StrictTrustTest {
         "custodian give none --key none --node http://127.0.0.1:1 --rpc http://127.0.0.1:1",
         "secret set token --app 2",
         "secret import - --app 2",
-        "key verify none");
+        "key verify none --app 2");
   }
 
   @ParameterizedTest
@@ -62,7 +62,7 @@ class StrictTrustTest {
 
   @Test
   void otherwiseKeyVerifyWarns() {
-    assertThat(run(new TestShell(), "key verify none").err())
+    assertThat(run(new TestShell(), "key verify none --app 2").err())
         .startsWith("Warning: without --measurement");
   }
 

@@ -107,7 +107,7 @@ public final class ProofCases {
           .with("KMS_REGISTRY_ADDRESS", kmsRegistry.address())
           .with("KMS_APP_ID", chain.kmsAppId());
     }
-    List<Object> words = new ArrayList<>(List.of("key", "verify", "-"));
+    List<Object> words = new ArrayList<>(List.of("key", "verify", "-", "--app=49"));
     for (String option : List.of("cluster_key", "min_generation")) {
       if (known.has(option)) {
         words.add("--" + option.replace('_', '-') + "=" + known.get(option).asText());

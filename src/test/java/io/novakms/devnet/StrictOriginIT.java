@@ -244,7 +244,7 @@ class StrictOriginIT {
   }
 
   private Result check(Object... more) {
-    return run(naming(STRICT, more, "key", "verify", files.resolve("proof.json")));
+    return run(naming(STRICT, more, "key", "verify", files.resolve("proof.json"), "--app", app));
   }
 
   private Result prepare(DevnetNode node, Object... more) {

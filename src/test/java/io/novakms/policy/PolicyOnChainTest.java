@@ -215,7 +215,8 @@ class PolicyOnChainTest {
     TestShell shell = new TestShell();
     node.clusterSettings().forEach(shell::with);
     String proof = call(app, PUBLIC_KEY, key("k", TIME_LOCK).put("proof", true)).toString();
-    assertThat(shell.piping(proof).run("key", "verify", "-").ok().out()).contains("1 of 1 members");
+    assertThat(shell.piping(proof).run("key", "verify", "-", "--app", appId).ok().out())
+        .contains("1 of 1 members");
 
     // This member's URL leads to the first node, whose signature is not this member's.
     BigInteger second =
@@ -224,12 +225,12 @@ class PolicyOnChainTest {
             FIRST_VERSION,
             NewInstance.verified(OWNER, node.url().toString(), app.node().publicKey().spki()));
     try {
-      TestShell.Result unsigned = shell.piping(proof).run("key", "verify", "-");
+      TestShell.Result unsigned = shell.piping(proof).run("key", "verify", "-", "--app", appId);
       assertThat(unsigned.status()).isEqualTo(3);
       assertThat(unsigned.err()).contains("1 of 2 members");
 
       chain.updateInstance(second, "not a URL", new byte[0]);
-      TestShell.Result silent = shell.piping(proof).run("key", "verify", "-");
+      TestShell.Result silent = shell.piping(proof).run("key", "verify", "-", "--app", appId);
       assertThat(silent.status()).isEqualTo(3);
       assertThat(silent.err()).contains("1 did not respond");
     } finally {

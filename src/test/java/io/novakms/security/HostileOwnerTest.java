@@ -319,13 +319,13 @@ class HostileOwnerTest {
     String genuineKey = run(derive, "--cluster-key", pin).ok().out();
     VerifierContracts contracts = VerifierContracts.deploy(platform.chain, pin);
     Path genuineProof = publishProof("genuine.json");
-    Object[] verify = {"key", "verify", genuineProof, "--cluster-key", pin};
+    Object[] verify = {"key", "verify", genuineProof, "--app", platform.app, "--cluster-key", pin};
     run(verify, "--measurement", CURRENT.measurement(), "--root", NITRO.root()).ok();
     assertThat(accepts(contracts.pinned(), genuineProof)).isTrue();
 
     contracts.endorse(replaceCluster(genuine, HOSTILE));
     Path forgedProof = publishProof("forged.json");
-    Object[] forged = {"key", "verify", forgedProof};
+    Object[] forged = {"key", "verify", forgedProof, "--app", platform.app};
 
     assertThat(run(derive).ok().out()).isNotEqualTo(genuineKey);
     Result pinned = run(derive, "--cluster-key", pin);

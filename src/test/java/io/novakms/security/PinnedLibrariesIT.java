@@ -50,8 +50,8 @@ class PinnedLibrariesIT {
           print(refusal.code)
       registry = Registry(env("REGISTRY"), int(env("KMS_APP_ID")), env("RPC_URL"))
       try:
-          proof = os.environ["PROOF"]
-          verify_key_proof(proof, registry, cluster_key=env("CLUSTER_KEY"), ca=env("CA_FILE"))
+          proof, app = os.environ["PROOF"], int(os.environ["APP"])
+          verify_key_proof(proof, registry, app_id=app, cluster_key=env("CLUSTER_KEY"), ca=env("CA_FILE"))
           print("valid")
       except InvalidProof:
           print("invalid")
@@ -62,7 +62,7 @@ class PinnedLibrariesIT {
       const env = (name) => process.env[`NOVA_KMS_CLIENT_${name}`];
       const registry = new kms.Registry({
         address: env('REGISTRY'), kmsAppId: env('KMS_APP_ID'), rpcUrl: env('RPC_URL') });
-      const options = { clusterKey: env('CLUSTER_KEY'), caFile: env('CA_FILE') };
+      const options = { appId: process.env.APP, clusterKey: env('CLUSTER_KEY'), caFile: env('CA_FILE') };
       kms.NovaKms.configured().derive('database')
         .then((key) => console.log(`${key.length}`), (e) => console.log(e.code))
         .then(() => kms.verifyKeyProof(JSON.parse(process.env.PROOF), registry, options))
@@ -85,7 +85,8 @@ class PinnedLibrariesIT {
           String pin = env("CLUSTER_KEY");
           try {
             (pin == null ? verifier : verifier.withClusterKey(pin))
-                .verify(KeyProof.parse(System.getenv("PROOF")));
+                .verify(KeyProof.parse(System.getenv("PROOF")),
+                    new java.math.BigInteger(System.getenv("APP")));
             System.out.println("valid");
           } catch (NovaKmsException.InvalidProof e) {
             System.out.println("invalid");
@@ -117,6 +118,7 @@ class PinnedLibrariesIT {
     platform.node(EnclaveImage.named("hostile"), generating).serving();
     environment =
         Map.of(
+            "APP", platform.app.toString(),
             "PROOF",
                 platform
                     .shell()

@@ -32,16 +32,21 @@ import picocli.CommandLine.Parameters;
           + " respond to tell."
     },
     footer = {
-      "  nova-kms key verify proof.json --settings cluster.env",
+      "  nova-kms key verify proof.json --app 2 --settings cluster.env",
       "  nova-kms key verify proof.json --app 2 --policy policy.json",
-      "  nova-kms key verify proof.json --measurement pcrs.json",
-      "  nova-kms key verify proof.json --cluster-key 0x... --min-generation 0"
+      "  nova-kms key verify proof.json --app 2 --measurement pcrs.json",
+      "  nova-kms key verify proof.json --app 2 --cluster-key 0x... --min-generation 0"
     })
 final class KeyVerifyCommand extends Subcommand {
   @Parameters(paramLabel = "FILE", description = "The published proof, or - for standard input.")
   private Path file;
 
-  @Option(names = "--app", paramLabel = "ID", description = "Require a key of this app.")
+  @Option(
+      names = "--app",
+      required = true,
+      paramLabel = "ID",
+      description =
+          "The app that you expect. Every app can get proofs, so do not take its id from the file.")
   private AppId app;
 
   @Option(names = "--policy", paramLabel = "FILE", description = "Require a key with this policy.")
@@ -96,8 +101,7 @@ final class KeyVerifyCommand extends Subcommand {
     }
     PublishedKey key = PublishedKey.parse(JsonFile.read(input(), file));
     AppKeyStatement statement = key.statement();
-    PublishedKey.require(
-        app == null || app.equals(statement.app()), "it is for app " + statement.app());
+    PublishedKey.require(app.equals(statement.app()), "it is for app " + statement.app());
     if (policyFile != null) {
       Policy expected = Policy.parse(JsonFile.read(input(), policyFile));
       PublishedKey.require(

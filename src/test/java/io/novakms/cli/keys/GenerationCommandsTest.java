@@ -177,7 +177,7 @@ class GenerationCommandsTest {
     TestShell shell = in(after).with("NOVA_KMS_CLIENT_CLUSTER_KEY", pin);
 
     assertInvalid(
-        shell.piping(proof(after, 1).toString()).run("key", "verify", "-"),
+        shell.piping(proof(after, 1).toString()).run("key", "verify", "-", "--app=2"),
         "not by the pinned cluster key");
   }
 
@@ -213,7 +213,8 @@ class GenerationCommandsTest {
   }
 
   private static Result verify(JsonNode proof, String... options) {
-    Stream<String> command = Stream.concat(Stream.of("key", "verify", "-"), Stream.of(options));
+    Stream<String> command =
+        Stream.concat(Stream.of("key", "verify", "-", "--app=2"), Stream.of(options));
     return in(after).piping(proof.toString()).run(command.toArray());
   }
 

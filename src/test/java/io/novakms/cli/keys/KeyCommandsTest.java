@@ -73,9 +73,11 @@ class KeyCommandsTest {
     JsonNode proof =
         owner().run("key", "show", "k", "--app", 2, "--algorithm", algorithm, "--json").json();
 
-    assertThat(outsider(proof).run("key", "verify", "-", "--json").json().get("public_key"))
+    assertThat(
+            outsider(proof).run("key", "verify", "-", "--app=2", "--json").json().get("public_key"))
         .isEqualTo(proof.get("public_key"));
-    assertThat(outsider(proof).run("key", "verify", "-").ok().out()).contains("has no policy");
+    assertThat(outsider(proof).run("key", "verify", "-", "--app=2").ok().out())
+        .contains("has no policy");
   }
 
   @ParameterizedTest
@@ -121,16 +123,22 @@ class KeyCommandsTest {
     ObjectNode proof = owner().run("key", "show", "k", "--app", 2, "--json").json().deepCopy();
     proof.put("policy_hash", "0x" + "00".repeat(32));
 
-    assertThat(outsider(proof).run("key", "verify", "-").ok().out()).contains("has no policy");
+    assertThat(outsider(proof).run("key", "verify", "-", "--app=2").ok().out())
+        .contains("has no policy");
   }
 
   @Test
   void rejectsAValidProofOfAnotherAppOrPolicy() {
     JsonNode unrestricted = owner().run("key", "show", "treasury", "--app", 2, "--json").json();
 
+    assertThat(outsider(published).run("key", "verify", "-").err())
+        .contains("Missing required option: '--app=ID'");
     assertThat(outsider(published).run("key", "verify", "-", "--app", 3).err())
         .contains("it is for app 2");
-    assertThat(outsider(unrestricted).run("key", "verify", "-", "--policy", policyFile).status())
+    assertThat(
+            outsider(unrestricted)
+                .run("key", "verify", "-", "--app=2", "--policy", policyFile)
+                .status())
         .isEqualTo(1);
   }
 
@@ -192,14 +200,14 @@ class KeyCommandsTest {
     Result result =
         new TestShell()
             .piping(published.toString())
-            .run("key", "verify", "-", "--cluster-key", pin);
+            .run("key", "verify", "-", "--app=2", "--cluster-key", pin);
 
     assertThat(result.status()).isNotZero();
     assertThat(result.err()).contains("--settings", "--min-generation 0");
   }
 
   private static void assertInvalid(JsonNode proof, String reason) {
-    Result result = outsider(proof).run("key", "verify", "-");
+    Result result = outsider(proof).run("key", "verify", "-", "--app=2");
 
     assertThat(result.status()).isEqualTo(1);
     assertThat(result.err()).contains("The proof is not valid", reason);

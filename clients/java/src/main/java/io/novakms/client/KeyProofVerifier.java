@@ -8,6 +8,7 @@ import java.math.BigInteger;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
 
@@ -151,11 +152,14 @@ public final class KeyProofVerifier implements AutoCloseable {
   /**
    * Returns what {@code proof} proves.
    *
-   * @throws InvalidProof if it is malformed, altered, from another cluster or from before a
+   * @param appId the app that you expect. Every app can get proofs, so do not take it from the
+   *     proof
+   * @throws InvalidProof if it is malformed, altered, from another cluster or app, or from before a
    *     rotation, or if the key's generation is too old
    * @throws Unavailable if the chain or too many members cannot be read; try again later
    */
-  public VerifiedKey verify(KeyProof proof) {
+  public VerifiedKey verify(KeyProof proof, BigInteger appId) {
+    Objects.requireNonNull(appId, "appId");
     KeyStatement statement;
     String signer;
     try {
@@ -167,6 +171,10 @@ public final class KeyProofVerifier implements AutoCloseable {
           .require(signer.equals(signed.get("signer").address()), "does not match the content");
     } catch (IllegalArgumentException e) {
       throw new InvalidProof("the key proof is invalid: " + e.getMessage());
+    }
+    if (!statement.key().appId().equals(appId)) {
+      throw new InvalidProof(
+          "the key proof is for app " + statement.key().appId() + ", not " + appId);
     }
     if (clusterKey.isPresent() && !clusterKey.get().equals(signer)) {
       throw new InvalidProof(

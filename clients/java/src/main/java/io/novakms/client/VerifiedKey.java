@@ -4,8 +4,7 @@ import java.math.BigInteger;
 import java.util.Optional;
 
 /**
- * What a verified {@link KeyProof} states. Compare the app id and the policy with the ones that you
- * expect: every app of the cluster can get valid proofs for its own keys.
+ * What a verified {@link KeyProof} states. Compare the policy with the one that you expect.
  *
  * @param appId the app that holds the key
  * @param name the key's name in that app

@@ -22,6 +22,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** The known proofs against a cluster of three members, some of which fail or disagree. */
 class KeyProofVerifierTest {
+  private static final BigInteger APP = BigInteger.valueOf(49);
   private static final List<JsonNode> PROOFS = proofs().toList();
   private static final List<String> ENDORSEMENTS =
       Vectors.cases("extensions", "cluster_keys")
@@ -119,7 +120,7 @@ class KeyProofVerifierTest {
   @Test
   void proofOfAnotherRegistryOrChainIsInvalid() {
     KeyProof proof = new KeyProof(published(PROOFS.get(0)));
-    assertThatThrownBy(() -> verifierOf(OTHER).verify(proof)).isInstanceOf(InvalidProof.class);
+    assertThatThrownBy(() -> verifierOf(OTHER).verify(proof, APP)).isInstanceOf(InvalidProof.class);
 
     chain.tamper = response -> response.replace("\"0x2105\"", "\"0x1\"");
     assertThatThrownBy(() -> verify(published(PROOFS.get(0))))
@@ -175,8 +176,9 @@ class KeyProofVerifierTest {
     members.forEach(member -> member.text = ENDORSEMENTS.get(1));
     KeyProofVerifier lenient = verifierOf(FakeChain.CONTRACT).withMinGeneration(0);
 
-    assertThat(lenient.verify(new KeyProof(published(PROOFS.get(2)))).name()).isEqualTo("treasury");
-    assertThatThrownBy(() -> lenient.verify(new KeyProof(published(PROOFS.get(0)))))
+    assertThat(lenient.verify(new KeyProof(published(PROOFS.get(2))), APP).name())
+        .isEqualTo("treasury");
+    assertThatThrownBy(() -> lenient.verify(new KeyProof(published(PROOFS.get(0))), APP))
         .isInstanceOf(InvalidProof.class)
         .hasMessageContaining("rotation");
   }
@@ -186,7 +188,7 @@ class KeyProofVerifierTest {
     try (KeyProofVerifier verifier = verifierOf(FakeChain.CONTRACT)) {
       for (int request = 0; request < 20; request++) {
         try (KeyProofVerifier view = verifier.within(Duration.ofMinutes(2))) {
-          view.verify(new KeyProof(published(PROOFS.get(1))));
+          view.verify(new KeyProof(published(PROOFS.get(1))), APP);
         }
       }
     }
@@ -200,7 +202,7 @@ class KeyProofVerifierTest {
   }
 
   private VerifiedKey verify(ObjectNode proof) {
-    return verifierOf(FakeChain.CONTRACT).verify(KeyProof.parse(proof.toString()));
+    return verifierOf(FakeChain.CONTRACT).verify(KeyProof.parse(proof.toString()), APP);
   }
 
   private static ObjectNode published(JsonNode known) {

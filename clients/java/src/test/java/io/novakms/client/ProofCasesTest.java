@@ -21,6 +21,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** The verifier decides the shared cases as the other clients, the command and the contracts do. */
 class ProofCasesTest {
+  private static final BigInteger APP = BigInteger.valueOf(49);
   private static final JsonNode FILE = Json.object(Vectors.text("/vectors/proofs.json"));
   private static final String KMS_REGISTRY = FILE.get("kms_registry").asText();
 
@@ -54,12 +55,24 @@ class ProofCasesTest {
     KeyProofVerifier verifier = verifier(known);
 
     switch (known.get("expect").asText()) {
-      case "valid" -> assertThat(verifier.verify(proof(known)).appId()).isEqualTo(49);
+      case "valid" -> assertThat(verifier.verify(proof(known), APP).appId()).isEqualTo(49);
       case "invalid" ->
-          assertThatThrownBy(() -> verifier.verify(proof(known))).isInstanceOf(InvalidProof.class);
+          assertThatThrownBy(() -> verifier.verify(proof(known), APP))
+              .isInstanceOf(InvalidProof.class);
       default ->
-          assertThatThrownBy(() -> verifier.verify(proof(known))).isInstanceOf(Unavailable.class);
+          assertThatThrownBy(() -> verifier.verify(proof(known), APP))
+              .isInstanceOf(Unavailable.class);
     }
+  }
+
+  @Test
+  void refusesTheProofOfAnotherApp() throws IOException {
+    JsonNode genuine = named("all members endorse");
+    arrange(genuine);
+
+    assertThatThrownBy(() -> verifier(genuine).verify(proof(genuine), BigInteger.TWO))
+        .isInstanceOf(InvalidProof.class)
+        .hasMessageContaining("for app 49, not 2");
   }
 
   @Test
@@ -69,11 +82,11 @@ class ProofCasesTest {
     JsonNode forged = named("redirected registry endorses a forger");
     KeyProofVerifier verifier = KeyProofVerifier.of(chain.url(), KMS_REGISTRY);
     arrange(genuine);
-    verifier.verify(proof(genuine));
+    verifier.verify(proof(genuine), APP);
 
     arrange(forged);
 
-    assertThatThrownBy(() -> verifier.verify(proof(forged))).isInstanceOf(InvalidProof.class);
+    assertThatThrownBy(() -> verifier.verify(proof(forged), APP)).isInstanceOf(InvalidProof.class);
   }
 
   private static JsonNode named(String name) {

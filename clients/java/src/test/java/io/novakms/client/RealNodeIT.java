@@ -8,6 +8,7 @@ import io.novakms.client.NovaKmsException.Refused;
 import io.novakms.client.NovaKmsException.SecretNotSet;
 import io.novakms.client.NovaKmsException.Undecided;
 import java.io.IOException;
+import java.math.BigInteger;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -44,6 +45,10 @@ class RealNodeIT implements StorageContract, SigningContract, GenerationContract
   @Override
   public NovaKms rotatedTwice() {
     return kms;
+  }
+
+  private static BigInteger appId() {
+    return node.description().at("/apps/0/app_id").bigIntegerValue();
   }
 
   private static KeyProofVerifier verifier() {
@@ -92,10 +97,10 @@ class RealNodeIT implements StorageContract, SigningContract, GenerationContract
     KeyProof latest = kms.inGeneration(2).keyProof("k", Algorithm.SECP256K1);
     KeyProof older = kms.inGeneration(1).keyProof("k", Algorithm.SECP256K1);
 
-    assertThat(verifier().verify(latest).generation()).isEqualTo(2);
-    assertThat(verifier().withMinGeneration(1).verify(older).generation()).isOne();
-    assertThatThrownBy(() -> verifier().verify(older)).isInstanceOf(InvalidProof.class);
-    assertThatThrownBy(() -> verifier().withMinGeneration(2).verify(older))
+    assertThat(verifier().verify(latest, appId()).generation()).isEqualTo(2);
+    assertThat(verifier().withMinGeneration(1).verify(older, appId()).generation()).isOne();
+    assertThatThrownBy(() -> verifier().verify(older, appId())).isInstanceOf(InvalidProof.class);
+    assertThatThrownBy(() -> verifier().withMinGeneration(2).verify(older, appId()))
         .isInstanceOf(InvalidProof.class);
   }
 
@@ -122,14 +127,15 @@ class RealNodeIT implements StorageContract, SigningContract, GenerationContract
     KeyProofVerifier verifier = verifier().withMinGeneration(0);
     String published = kms.keyProof("k", Algorithm.SECP256K1, SMALL_PAYMENTS).json();
 
-    VerifiedKey key = verifier.verify(KeyProof.parse(published));
+    VerifiedKey key = verifier.verify(KeyProof.parse(published), appId());
 
     assertThat(key.appId()).isEqualTo(node.description().at("/apps/0/app_id").asLong());
     assertThat(key.publicKey().address()).contains(kms.address("k", SMALL_PAYMENTS));
     assertThat(key.policy()).contains(SMALL_PAYMENTS);
-    assertThat(verifier.verify(kms.keyProof("k", Algorithm.ED25519)).policyHash()).isEmpty();
+    assertThat(verifier.verify(kms.keyProof("k", Algorithm.ED25519), appId()).policyHash())
+        .isEmpty();
     KeyProof loosened = KeyProof.parse(published.replace("\"1000\"", "\"1001\""));
-    assertThatThrownBy(() -> verifier.verify(loosened)).isInstanceOf(InvalidProof.class);
+    assertThatThrownBy(() -> verifier.verify(loosened, appId())).isInstanceOf(InvalidProof.class);
   }
 
   @Test

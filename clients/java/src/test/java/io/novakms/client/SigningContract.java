@@ -155,8 +155,9 @@ interface SigningContract {
   default void newerAlgorithmsSignMessagesAndHaveProofs(Algorithm algorithm, boolean hasDigest) {
     KeyProof proof = kms().keyProof("k", algorithm);
     String signer = Json.object(proof.json()).at("/proof/signer").asText();
+    BigInteger app = Json.object(proof.json()).get("app_id").bigIntegerValue();
 
-    assertThat(KeyProofVerifier.pinned(signer, 0).verify(proof).publicKey())
+    assertThat(KeyProofVerifier.pinned(signer, 0).verify(proof, app).publicKey())
         .isEqualTo(kms().publicKey("k", algorithm));
     assertThat(kms().sign("k", algorithm, ToSign.message("m")).digest().isPresent())
         .isEqualTo(hasDigest);
