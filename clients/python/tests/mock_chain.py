@@ -32,6 +32,8 @@ class Chain:
         self.may_answer = threading.Event()
         self.may_answer.set()
         self.calls = 0
+        # The value of ``calls`` from which the provider is down.
+        self.fails_at = -1
         # The status and body of the next responses. None stands for the proper answer.
         self.script: deque[tuple[int, str] | None] = deque()
         chain = self
@@ -67,6 +69,7 @@ class Chain:
         with contextlib.suppress(IndexError):
             if scripted := self.script.popleft():
                 return scripted
+        self.is_down |= self.calls == self.fails_at
         return 503 if self.is_down else 200, json.dumps(self.answer(data))
 
     def answer(self, data: str) -> dict[str, Any]:

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import asyncio
 import contextlib
 import os
 import threading
@@ -16,6 +17,7 @@ from mock_chain import KMS_APP, ZERO, Chain
 from mock_node import Asked, MockNode, Refusal, p384
 
 from nova_kms import AppKeys, Node, NovaKms, NovaKmsError, Registry, Unavailable, choice, exchange
+from nova_kms import readings as readings_module
 from nova_kms import registry as registry_module
 from nova_kms.cluster import Cluster
 from nova_kms.envelope import EnvelopeCipher
@@ -26,7 +28,7 @@ from nova_kms.secp256k1 import PrivateKey
 
 @pytest.fixture
 def registry(chain: Chain, clock: Clock, monkeypatch: pytest.MonkeyPatch) -> Iterator[Registry]:
-    monkeypatch.setattr(registry_module, "monotonic", lambda: clock.now)
+    monkeypatch.setattr(readings_module, "monotonic", lambda: clock.now)
     registry = Registry(ZERO, KMS_APP, f"http://127.0.0.1:{chain.server.server_port}")
     yield registry
     Session().run(registry.close())
@@ -49,36 +51,108 @@ def replace_keys(chain: Chain, nodes: list[MockNode]) -> None:
 
 
 @pytest.mark.parametrize("members", [3, 15])
-def test_check_after_five_minutes_takes_three_calls(
+def test_routine_reading_takes_one_call_for_each_record(
     registry: Registry, chain: Chain, clock: Clock, members: int
 ) -> None:
     first = chain.instances[0]
     chain.instances = [[n, *first[1:6], f"0x{n:040x}", *first[7:]] for n in range(1, members + 1)]
     before = wallets(registry)
-    chain.calls, clock.now = 0, 300
+    chain.calls = 0
 
-    assert wallets(registry) == before
-    assert (len(before), chain.calls) == (members, 3)
+    for clock.now in (269, 270, 300, 539):
+        assert wallets(registry) == before
+    assert (len(before), chain.calls) == (members, members + 2)
+
+
+def revoke_third(chain: Chain, change: str) -> None:
+    record = chain.instances[2]
+    if change == "version revoked":
+        chain.version_status[2] = 2
+    else:
+        field, value = {"stopped": (8, 1), "unverified": (7, False), "moved": (2, 3)}[change]
+        record[field] = value
 
 
 @pytest.mark.parametrize("is_older", [False, True])
-@pytest.mark.parametrize("change", ["stopped", "version revoked", "node in use moved"])
-def test_check_notices_a_revoked_node(
+@pytest.mark.parametrize("change", ["stopped", "version revoked", "unverified", "moved"])
+def test_revoked_node_is_dropped_within_five_minutes(
     registry: Registry, chain: Chain, clock: Clock, change: str, is_older: bool
 ) -> None:
-    chain.is_older, record = is_older, chain.instances[2]
-    record[2] = 2
-    assert record[6] in wallets(registry)
-    if change == "stopped":
-        record[8] = 1
-    elif change == "version revoked":
-        chain.version_status[2] = 2
-    else:
-        registry.answered(Node(record[4], record[6], record[5].hex()))
-        record[2] = 3
+    chain.is_older, chain.instances[2][2] = is_older, 2
+    assert len(wallets(registry)) == 3
+    revoke_third(chain, change)
     clock.now = 300
 
     assert wallets(registry) == {other[6] for other in chain.instances[:2]}
+
+
+@pytest.mark.parametrize(("change", "calls"), [("stopped", 1), ("unverified", 4), ("moved", 4)])
+def test_change_that_an_interrupted_reading_saw_is_kept(
+    registry: Registry, chain: Chain, clock: Clock, change: str, calls: int
+) -> None:
+    wallets(registry)
+    revoke_third(chain, change)
+    chain.fails_at = chain.calls + calls
+
+    for clock.now in (300, 3000):
+        assert wallets(registry) == {other[6] for other in chain.instances[:2]}
+    assert chain.is_down
+
+
+def test_interrupted_reading_continues_before_a_node_is_used(
+    registry: Registry, chain: Chain, clock: Clock
+) -> None:
+    chain.instances[2][2] = 2
+    wallets(registry)
+    revoke_third(chain, "version revoked")
+    chain.script.extend([None, (500, "{}"), None, None, None, (500, "{}"), None])
+    chain.calls, clock.now = 0, 300
+
+    assert wallets(registry) == {other[6] for other in chain.instances[:2]}
+    assert chain.calls == 6
+
+
+def test_no_call_of_a_burst_gets_an_unconfirmed_node(
+    registry: Registry, chain: Chain, clock: Clock
+) -> None:
+    wallets(registry)
+    revoke_third(chain, "unverified")
+    clock.now = 4 * 3600
+
+    async def burst() -> list[int]:
+        lists = await asyncio.gather(*(registry.nodes(Deadline(60)) for _ in range(8)))
+        await registry.close()
+        return [len(nodes) for nodes in lists]
+
+    assert asyncio.run(burst()) == [2] * 8
+
+
+def test_unreadable_registry_is_tried_each_minute(
+    registry: Registry, chain: Chain, clock: Clock
+) -> None:
+    before = wallets(registry)
+    chain.is_down, chain.calls = True, 0
+
+    for clock.now in (300, 359):
+        assert wallets(registry) == before
+    assert chain.calls == 1
+    revoke_third(chain, "unverified")
+    chain.is_down, clock.now = False, 360
+    assert len(wallets(registry)) == 2
+
+
+@pytest.mark.usefixtures("one_round")
+def test_no_node_is_used_once_all_are_revoked(
+    registry: Registry, chain: Chain, clock: Clock
+) -> None:
+    wallets(registry)
+    chain.version_status[1], clock.now = 2, 300
+
+    for chain.is_down in (False, True):
+        with pytest.raises(Unavailable):
+            wallets(registry)
+    # Otherwise the client would turn to its fallback nodes.
+    assert registry.has_nodes
 
 
 @pytest.mark.parametrize("max_age", [0, 5], ids=["all 403", "all 503"])
@@ -94,7 +168,7 @@ def test_five_minutes_of_failures_cause_few_readings(
     replace_keys(chain, nodes)
     clock.now += 30
 
-    assert (readings.count(5), readings.count(3), readings.count(0)) == (3, 9, 288)
+    assert (readings.count(5), readings.count(1), readings.count(0)) == (3, 9, 288)
     assert wallets(registry, max_age) == {node.address for node in nodes}
 
 
@@ -157,7 +231,7 @@ def test_back_off_ends_after_two_minutes_without_a_failure(
 
     wallets(registry, 5)
 
-    assert chain.calls == 3
+    assert chain.calls == 1
 
 
 def test_calls_that_are_refused_together_all_get_the_new_list(

@@ -15,8 +15,8 @@ import {
 import { Http, NoAnswer, wayTo } from './http.js';
 import { isObject, optionalText } from './json.js';
 import { RATE_LIMITED, ChainProvider } from './chain-provider.js';
-import { ReadingSchedule, type Extent } from './readings.js';
-import { mapLimited, Slots } from './slots.js';
+import { FULL, ReadingSchedule, Results, ROUTINE, type Extent } from './readings.js';
+import { mapLimited, Slots, type Slot } from './slots.js';
 import { readUrl } from './urls.js';
 
 const HELIOS_URL = 'http://127.0.0.1:18545';
@@ -62,17 +62,25 @@ export interface ClusterState {
   unreachable?: readonly string[];
 }
 
-/** The results of a full reading. An older registry has no `list` of active instances. */
+/** The structs of the members and of their versions, by the data of the calls that returned them. */
 interface Reading {
-  list?: Abi;
-  instances: Abi[];
-  versions: Abi[];
+  instances: [call: string, struct: Abi][];
+  versions: [call: string, struct: Abi][];
 }
+
+/** Returns the contract's result for a call's data. `check` throws if a new result is malformed. */
+type Get = (call: string, check: Check) => Promise<Abi>;
+type Check = (result: Abi) => unknown;
+
+const checkList: Check = (result) => result.numbers(0);
+const checkApp: Check = (result) => result.at(0).number(APP_LATEST_VERSION);
+const checkVersion: Check = (result) => result.at(0).number(VERSION_STATUS);
+const checkInstance: Check = (result) => [result.at(0).number(INSTANCE.status), nodeOf(result.at(0))];
 
 /** The contract refused the call, or does not exist. */
 class Reverted extends NoAnswer {}
 
-/** Finds the nodes on the chain. It checks them after five minutes, or if none answers. */
+/** Finds the nodes on the chain. It reads them every five minutes, or if none answers. */
 export class Registry implements Directory {
   static {
     brand(this, 'Registry');
@@ -85,13 +93,15 @@ export class Registry implements Directory {
   readonly #provider: ChainProvider;
   readonly #reader = new Slots(1);
   readonly #schedule = new ReadingSchedule();
+  readonly #results = new Results();
+  readonly #listCall: string;
   #nodes: readonly Node[] = [];
-  #reading?: Reading;
-  #walletInUse?: string;
+  #reading: Reading = { instances: [], versions: [] };
 
   constructor({ address, kmsAppId, rpcUrl = HELIOS_URL, caFile, trustsPublic }: RegistryOptions) {
     this.#address = readAddress('address', address);
     this.#appId = readUnsigned('kmsAppId', kmsAppId);
+    this.#listCall = callData('getActiveInstances(uint256)', this.#appId);
     this.#url = readUrl('rpcUrl', rpcUrl);
     this.#http = new Http(caFile, { isExtra: trustsPublic });
     this.#provider = new ChainProvider(this.#http, this.#url);
@@ -99,19 +109,25 @@ export class Registry implements Directory {
 
   nodes(deadline: Deadline, maxAgeMs: number): Promise<readonly Node[]> {
     return this.#reader.use(async (slot) => {
-      // One call reads the chain for a whole burst.
-      if (this.#nodes.length === 0 && !(await slot.take(deadline)))
-        throw this.#failure(new TimeUp());
+      await this.#confirm(slot, deadline);
       // Such a caller gives up if the list is the same, so it waits for a reading in progress.
-      if (maxAgeMs === 0) await slot.take(deadline.atMost(deadline.remaining() / 4));
-      const extent = this.#nodes.length === 0 ? 'full' : this.#schedule.take(maxAgeMs);
-      if (extent) await this.#refresh(deadline, extent);
+      if (maxAgeMs === 0) await slot.take(quarterOf(deadline));
+      const extent = this.#nodes.length > 0 && this.#schedule.take(maxAgeMs);
+      if (extent) {
+        const seen = this.#results.count;
+        await this.#tryReading(deadline, extent);
+        if (extent === ROUTINE && this.#results.count === seen) this.#schedule.unreadable();
+      }
+      if (this.#nodes.length > 0) return this.#nodes;
+      // One call reads the chain for a whole burst.
+      if (!(await slot.take(deadline))) throw this.#failure(new TimeUp());
+      if (this.#nodes.length === 0) await this.#find(deadline);
       return this.#nodes;
     });
   }
 
-  answered({ wallet }: Node): void {
-    this.#walletInUse = wallet;
+  // eslint-disable-next-line @typescript-eslint/no-unused-vars -- directories that wrap this one pass it
+  answered(node: Node): void {
     this.#schedule.endStreak();
   }
 
@@ -121,7 +137,7 @@ export class Registry implements Directory {
    */
   async tryNodes(deadline: Deadline): Promise<readonly Node[] | Unavailable> {
     try {
-      if (this.#nodes.length === 0) await this.#read(deadline, 'full');
+      if (this.#nodes.length === 0) await this.#read(deadline, FULL);
     } catch (error) {
       if (!(error instanceof Reverted)) return this.#failure(error);
     }
@@ -132,7 +148,7 @@ export class Registry implements Directory {
   async clusterState(kmsRegistry: Hex, deadline: Deadline): Promise<ClusterState> {
     const read = async (signal: AbortSignal) => {
       const chainId = await this.#rpc('eth_chainId', [], signal);
-      const hash = await this.#call('masterSecretHash()', [], signal, kmsRegistry).catch(
+      const hash = await this.#call(callData('masterSecretHash()'), signal, kmsRegistry).catch(
         ifReverted,
       );
       if (!hash) {
@@ -141,7 +157,7 @@ export class Registry implements Directory {
         );
       }
       const masterSecretHash = toHex(word(hash.number(0)));
-      const members = [...membersOf(await this.#readAll(signal))];
+      const members = [...membersOf(await this.#readAll((call) => this.#call(call, signal)))];
       return {
         chainId: BigInt(`0x0${chainId.slice(2)}`),
         masterSecretHash,
@@ -156,14 +172,30 @@ export class Registry implements Directory {
     return this.#http.close();
   }
 
-  async #refresh(deadline: Deadline, extent: Extent): Promise<void> {
+  /** Waits for an overdue reading for as long as the provider delivers results. */
+  async #confirm(slot: Slot, deadline: Deadline): Promise<void> {
+    const first = this.#results.count;
+    while (this.#nodes.length > 0 && this.#schedule.isOverdue()) {
+      const seen = this.#results.count;
+      if ((await slot.take(quarterOf(deadline))) && this.#schedule.isOverdue()) {
+        await this.#tryReading(deadline, ROUTINE);
+        if (this.#results.count === first && this.#schedule.isOverdue()) this.#schedule.unreadable();
+      }
+      if (this.#results.count === seen) return;
+    }
+  }
+
+  async #tryReading(deadline: Deadline, extent: Extent): Promise<void> {
+    await this.#read(quarterOf(deadline), extent).catch((error: unknown) => this.#failure(error));
+  }
+
+  /** Reads the registry until it lists a node. */
+  async #find(deadline: Deadline): Promise<void> {
     for (let pause = FIRST_PAUSE_MS; ; pause = Math.min(2 * pause, LONGEST_PAUSE_MS)) {
       let failure = new Unavailable(`the registry has no node of the app ${this.#appId}`);
       let isPermanent = false;
       try {
-        // A silent chain leaves time for the nodes that are already known.
-        const shareMs = deadline.remaining() / (this.#nodes.length > 0 ? 4 : 1);
-        await this.#read(deadline.atMost(shareMs), extent);
+        await this.#read(deadline, FULL);
       } catch (error) {
         failure = this.#failure(error);
         isPermanent = error instanceof NoAnswer && error.isPermanent;
@@ -177,31 +209,45 @@ export class Registry implements Directory {
   }
 
   async #read(deadline: Deadline, extent: Extent): Promise<void> {
-    this.#schedule.started(extent);
-    if (extent === 'check') {
-      if (await deadline.run((signal) => this.#isUnchanged(signal).catch(ifReverted))) return;
-      this.#schedule.started('full');
+    const times = new Map<string, number>();
+    const get = async (call: string, check: Check, signal: AbortSignal) => {
+      const maxAgeMs = call === this.#listCall ? extent.listAgeMs : extent.recordAgeMs;
+      const result = await this.#results.get(call, maxAgeMs, async () => {
+        const fetched = await this.#call(call, signal);
+        check(fetched);
+        return fetched;
+      });
+      times.set(call, result.requestedAt);
+      return result.value;
+    };
+    this.#schedule.started();
+    try {
+      this.#reading = await deadline.run((signal) =>
+        this.#readAll((call, check) => get(call, check, signal)),
+      );
+    } finally {
+      this.#publish();
     }
-    this.#reading = await deadline.run((signal) => this.#readAll(signal));
-    const found = [...membersOf(this.#reading).values()].flatMap((node) => node ?? []);
+    this.#results.retain(times);
+    this.#schedule.completed(Math.min(...times.values()));
+  }
+
+  /** Takes the nodes from the last complete reading, without those that later results contradict. */
+  #publish(): void {
+    const latest = (call: string, struct: Abi) => this.#results.latest(call)?.at(0) ?? struct;
+    const listed = this.#results.latest(this.#listCall)?.numbers(0);
+    const members = membersOf({
+      instances: this.#reading.instances.filter(
+        ([call, struct]) =>
+          latest(call, struct).equals(struct) &&
+          (listed?.includes(struct.number(INSTANCE.wallet)) ?? true),
+      ),
+      versions: this.#reading.versions.map(([call, struct]) => [call, latest(call, struct)]),
+    });
+    const found = [...members.values()].flatMap((node) => node ?? []);
     if (areSame(found, this.#nodes)) return;
     this.#nodes = rotated(found);
     this.#schedule.endStreak();
-  }
-
-  /** Compares the list, the versions and the record of the node in use with the kept ones. */
-  async #isUnchanged(signal: AbortSignal): Promise<boolean> {
-    const { list, instances = [], versions = [] } = this.#reading ?? {};
-    const inUse =
-      instances.find((one) => one.address(INSTANCE.wallet) === this.#walletInUse) ?? instances[0];
-    if (!list || !inUse) return false;
-    const wallet = inUse.number(INSTANCE.wallet);
-    return (
-      list.equals(await this.#list(signal)) &&
-      (await this.#versions(instances, signal)).every((version, i) => version.equals(versions[i])) &&
-      // The node may have been registered again, on a version that is revoked.
-      inUse.equals(await this.#struct('getInstanceByWallet(address)', [wallet], signal))
-    );
   }
 
   /** Names the provider by its origin only, because the rest of its URL may be an API key. */
@@ -212,58 +258,37 @@ export class Registry implements Directory {
     return new Unavailable(`the chain at ${this.#url.origin}: ${why}`);
   }
 
-  async #readAll(signal: AbortSignal): Promise<Reading> {
-    const list = await this.#list(signal);
-    const instances = (await this.#instances(list, signal)).filter(
-      (instance) =>
+  async #readAll(get: Get): Promise<Reading> {
+    const structs = (calls: string[], check: Check) =>
+      mapLimited(calls, async (call) => [call, (await get(call, check)).at(0)] as [string, Abi]);
+    const instances = (await structs(await this.#instanceCalls(get), checkInstance)).filter(
+      ([, instance]) =>
         instance.number(INSTANCE.appId) === this.#appId &&
         instance.number(INSTANCE.zkVerified) === 1n &&
         instance.number(INSTANCE.status) === ACTIVE,
     );
-    return { list, instances, versions: await this.#versions(instances, signal) };
+    const ids = [...new Set(instances.map(([, instance]) => instance.number(INSTANCE.versionId)))];
+    const versions = ids.map((id) => callData('getVersion(uint256,uint256)', this.#appId, id));
+    return { instances, versions: await structs(versions, checkVersion) };
   }
 
-  #list(signal: AbortSignal): Promise<Abi | undefined> {
-    return this.#call('getActiveInstances(uint256)', [this.#appId], signal).catch(ifReverted);
-  }
-
-  #versions(instances: Abi[], signal: AbortSignal): Promise<Abi[]> {
-    const ids = [...new Set(instances.map((instance) => instance.number(INSTANCE.versionId)))];
-    return mapLimited(ids, (id) =>
-      this.#struct('getVersion(uint256,uint256)', [this.#appId, id], signal),
-    );
-  }
-
-  async #struct(signature: string, values: bigint[], signal: AbortSignal): Promise<Abi> {
-    return (await this.#call(signature, values, signal)).at(0);
-  }
-
-  async #instances(active: Abi | undefined, signal: AbortSignal): Promise<Abi[]> {
-    const struct = (signature: string, id: bigint) => this.#struct(signature, [id], signal);
-    if (active)
-      return mapLimited(active.numbers(0), (wallet) =>
-        struct('getInstanceByWallet(address)', wallet),
-      );
+  async #instanceCalls(get: Get): Promise<string[]> {
+    const active = await get(this.#listCall, checkList).catch(ifReverted);
+    if (active) {
+      return active.numbers(0).map((wallet) => callData('getInstanceByWallet(address)', wallet));
+    }
     // An older registry lists instances by version only.
-    const latest = (await struct('getApp(uint256)', this.#appId)).number(APP_LATEST_VERSION);
+    const app = await get(callData('getApp(uint256)', this.#appId), checkApp);
+    const latest = app.at(0).number(APP_LATEST_VERSION);
     if (latest > MAX_VERSIONS) throw new NoAnswer("its response is not the registry's");
     const versions = Array.from({ length: Number(latest) }, (_, i) => BigInt(i + 1));
     const lists = await mapLimited(versions, (id) =>
-      this.#call('getInstancesForVersion(uint256,uint256)', [this.#appId, id], signal),
+      get(callData('getInstancesForVersion(uint256,uint256)', this.#appId, id), checkList),
     );
-    return mapLimited(
-      lists.flatMap((list) => list.numbers(0)),
-      (id) => struct('getInstance(uint256)', id),
-    );
+    return lists.flatMap((list) => list.numbers(0)).map((id) => callData('getInstance(uint256)', id));
   }
 
-  async #call(
-    signature: string,
-    values: bigint[],
-    signal: AbortSignal,
-    to = this.#address,
-  ): Promise<Abi> {
-    const data = callData(signature, ...values);
+  async #call(data: string, signal: AbortSignal, to = this.#address): Promise<Abi> {
     const result = await this.#rpc('eth_call', [{ to, data }, 'latest'], signal);
     if (result === '0x') throw this.#reverted();
     return new Abi(readBytes('result', result.length % 2 === 0 ? result : '0x'));
@@ -287,10 +312,12 @@ export class Registry implements Directory {
 /** Returns each member's wallet once, without a node if the member can't be called. */
 function membersOf({ instances, versions }: Reading): Map<string, Node | undefined> {
   const usable = versions
+    .map(([, version]) => version)
     .filter((version) => version.number(VERSION_STATUS) !== REVOKED)
     .map((version) => version.number(0));
   const members = new Map<string, Node | undefined>();
-  for (const instance of instances.filter((i) => usable.includes(i.number(INSTANCE.versionId)))) {
+  for (const [, instance] of instances) {
+    if (!usable.includes(instance.number(INSTANCE.versionId))) continue;
     const wallet = instance.address(INSTANCE.wallet);
     members.set(wallet, nodeOf(instance) ?? members.get(wallet));
   }
@@ -304,6 +331,11 @@ function describeRefusal(status: number, error: unknown): string {
   if (lag) return `the light client is ${lag[0]}; check its consensus_rpc and the clock`;
   const cause = typeof code === 'number' ? ` and JSON-RPC error ${code}` : '';
   return `it refused a call, with status ${status}${cause}`;
+}
+
+/** Returns the time that a reading may take, so that a silent provider leaves some for the nodes. */
+function quarterOf(deadline: Deadline): Deadline {
+  return deadline.atMost(deadline.remaining() / 4);
 }
 
 function ifReverted(error: unknown): undefined {

@@ -20,6 +20,9 @@ function start(t: TestContext, count: number) {
   const chain = {
     now: 0,
     members: new Map(Array.from({ length: count }, (_, i) => [i + 1, { version: 1, host: 'node' }])),
+    unverified: new Set<number>(),
+    /** The result that replaces the proper one, by the number of the call. */
+    fault: (() => undefined) as (call: number) => string | undefined,
     revoked: new Set([9]),
     calls: 0,
     lists: 0,
@@ -35,14 +38,15 @@ function start(t: TestContext, count: number) {
     }
     const { version, host } = chain.members.get(last) ?? assert.fail(data);
     const url = `https://${host}/${last}`;
-    return [INSTANCE, [last, 1, version, ZeroAddress, url, TEE_KEY, toBeHex(last, 20), true, 0, 0]];
+    const [wallet, isVerified] = [toBeHex(last, 20), !chain.unverified.has(last)];
+    return [INSTANCE, [last, 1, version, ZeroAddress, url, TEE_KEY, wallet, isVerified, 0, 0]];
   };
   t.mock.method(performance, 'now', () => chain.now);
   t.mock.method(ChainProvider.prototype, 'call', async (_: string, [{ data }]: [{ data: string }]) => {
-    chain.calls++;
+    const fault = chain.fault(++chain.calls);
     const [type, value] = resultOf(data);
     await new Promise(setImmediate);
-    return { status: 200, json: { result: AbiCoder.defaultAbiCoder().encode([type], [value]) } };
+    return { status: 200, json: { result: fault ?? AbiCoder.defaultAbiCoder().encode([type], [value]) } };
   });
   const registry = new Registry({ address: ZeroAddress, kmsAppId: 1 });
   const numbersAfter = async (ms: number, maxAgeMs = Infinity) => {
@@ -54,20 +58,20 @@ function start(t: TestContext, count: number) {
 }
 
 for (const count of [3, 15]) {
-  test(`a check of ${count} unchanged members makes three calls`, async (t) => {
+  test(`a routine reading of ${count} members makes one call for each record`, async (t) => {
     const { chain, numbersAfter } = start(t, count);
     await numbersAfter(0);
     chain.calls = 0;
 
-    await numbersAfter(299_000);
+    await numbersAfter(269_000);
     assert.equal(chain.calls, 0);
     assert.equal((await numbersAfter(1000)).length, count);
-    assert.equal(chain.calls, 3);
+    assert.equal(chain.calls, count + 2);
   });
 }
 
-test('one check notices a stopped node, a revoked version, and the node in use on one', async (t) => {
-  const { chain, registry, numbersAfter } = start(t, 5);
+test('each kind of revocation is noticed within five minutes', async (t) => {
+  const { chain, numbersAfter } = start(t, 5);
   chain.members.set(2, { version: 2, host: 'node' });
   await numbersAfter(0);
 
@@ -75,9 +79,58 @@ test('one check notices a stopped node, a revoked version, and the node in use o
   assert.deepEqual(await numbersAfter(300_000), [1, 2, 3, 4]);
   chain.revoked.add(2);
   assert.deepEqual(await numbersAfter(300_000), [1, 3, 4]);
-  registry.answered({ url: '', wallet: toBeHex(4, 20), teePubkey: '' });
   chain.members.set(4, { version: 9, host: 'node' });
   assert.deepEqual(await numbersAfter(300_000), [1, 3]);
+  chain.unverified.add(3);
+  assert.deepEqual(await numbersAfter(300_000), [1]);
+});
+
+for (const [change, calls] of [['stopped', 1], ['unverified', 4]] as const) {
+  test(`a node stays dropped if an interrupted reading saw it ${change}`, async (t) => {
+    const { chain, numbersAfter } = start(t, 3);
+    await numbersAfter(0);
+    if (change === 'stopped') chain.members.delete(3);
+    else chain.unverified.add(3);
+    Object.assign(chain, { calls: 0, fault: (call: number) => (call > calls ? 'down' : undefined) });
+
+    assert.deepEqual(await numbersAfter(300_000), [1, 2]);
+    assert.deepEqual(await numbersAfter(3_000_000), [1, 2]);
+  });
+}
+
+test('an interrupted reading continues before a node is used', async (t) => {
+  const { chain, numbersAfter } = start(t, 3);
+  chain.members.set(3, { version: 2, host: 'node' });
+  await numbersAfter(0);
+  chain.revoked.add(2);
+  Object.assign(chain, { calls: 0, lists: 0 });
+  chain.fault = (call) => (call === 4 || call === 7 ? 'down' : undefined);
+
+  assert.deepEqual(await numbersAfter(300_000), [1, 2]);
+  assert.equal(chain.lists, 1);
+});
+
+test('no call of a burst gets an unconfirmed node', async (t) => {
+  const { chain, numbersAfter } = start(t, 3);
+  await numbersAfter(0);
+  chain.unverified.add(3);
+
+  const lists = await Promise.all([numbersAfter(4 * 3_600_000), numbersAfter(0)]);
+
+  assert.deepEqual(lists, [[1, 2], [1, 2]]);
+});
+
+test('malformed records are no change, and the registry is tried each minute', async (t) => {
+  const { chain, numbersAfter } = start(t, 3);
+  await numbersAfter(0);
+  Object.assign(chain, { calls: 0, fault: (call: number) => (call > 1 ? ZeroHash : undefined) });
+  assert.deepEqual(await numbersAfter(300_000), [1, 2, 3]);
+  await numbersAfter(0);
+  Object.assign(chain, { calls: 0, fault: () => undefined });
+  chain.unverified.add(3);
+
+  assert.deepEqual(await numbersAfter(59_000), [1, 2, 3]);
+  assert.deepEqual(await numbersAfter(1000), [1, 2]);
 });
 
 for (const [status, maxAgeMs] of [[503, 5000], [403, 0]]) {
@@ -88,8 +141,8 @@ for (const [status, maxAgeMs] of [[503, 5000], [403, 0]]) {
 
     for (let second = 0; second < 300; second++) await numbersAfter(1000, maxAgeMs);
 
-    // A full reading has 14 calls more than a check.
-    const full = (chain.calls - 3 * chain.lists) / 14;
+    // A full reading has 16 calls more than a check.
+    const full = (chain.calls - chain.lists) / 16;
     t.diagnostic(`${chain.lists} readings, ${full} of them full`);
     assert.ok(chain.lists <= 14 && full === 3);
     chain.members.delete(1);
@@ -162,7 +215,7 @@ test('the back-off ends after two minutes without a failure', async (t) => {
 
   await numbersAfter(5000, 5000);
 
-  assert.equal(chain.calls, 3);
+  assert.equal(chain.calls, 1);
 });
 
 test('a success ends the back-off of a client with fallback nodes', async (t) => {

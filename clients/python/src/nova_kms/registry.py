@@ -2,13 +2,13 @@
 
 from __future__ import annotations
 
+import contextlib
 import functools
 import itertools
 import math
 import os
 import random
-from collections.abc import Sequence
-from time import monotonic
+from collections.abc import Awaitable, Callable, Mapping, Sequence
 from typing import Any, NamedTuple
 
 from .errors import InvalidProof, Unavailable
@@ -16,6 +16,7 @@ from .ethereum import read_unsigned
 from .keys import from_hex
 from .network_errors import NoAnswer
 from .provider import RATE_LIMITED, Provider, describe_refusal
+from .readings import FULL, ROUTINE, Call, Extent, Results, Schedule
 from .request import Deadline, Node
 from .runtime import Slot, Slots, TimeUp, gather, sleep, within
 from .transport import Http, check_url, origin, way_to
@@ -23,12 +24,8 @@ from .transport import Http, check_url, origin, way_to
 HELIOS_URL = "http://127.0.0.1:18545"
 """Where an enclave's own light client of the chain listens."""
 
-_MAX_AGE = 300.0
 _PAUSE = 1.0
 _MAX_DOUBLINGS = 3
-# While calls keep failing: the seconds before each reading, and between two full ones.
-_STREAK_PAUSES = (0.0, 5.0, 10.0, 20.0, 30.0)
-_STREAK_FULL_AGE = 120.0
 _ACTIVE = 0
 _REVOKED = 2
 
@@ -59,20 +56,37 @@ class ClusterState(NamedTuple):
 
 
 class _Reading(NamedTuple):
-    """The registry's results. ``wallets`` is None if the contract can't list active instances."""
+    """The records of the members and of their versions, each with the call that returned it."""
 
-    wallets: Sequence[str] | None
-    members: Sequence[Any]
-    versions: Sequence[Any]
+    members: Mapping[Call, Any]
+    versions: Mapping[Call, Any]
 
     def nodes(self) -> dict[str, Node | None]:
         """Returns each member's wallet once, with None if the member can't be called."""
-        valid = {version[0] for version in self.versions if version[7] != _REVOKED}
+        valid = {version[0] for version in self.versions.values() if version[7] != _REVOKED}
         nodes: dict[str, Node | None] = {}
-        for instance in (i for i in self.members if i[2] in valid):
+        for instance in (i for i in self.members.values() if i[2] in valid):
             wallet = instance[6].lower()
             nodes[wallet] = _node(instance[4], wallet, instance[5]) or nodes.get(wallet)
         return nodes
+
+    def after(self, results: Results, list_call: Call) -> _Reading:
+        """Returns this reading without the members that later results contradict."""
+        members = {
+            call: member
+            for call, member in self.members.items()
+            if results.latest(call, member) == member
+            and member[6] in results.latest(list_call, [member[6]])
+        }
+        return _Reading(members, {c: results.latest(c, v) for c, v in self.versions.items()})
+
+
+_Get = Callable[[Call], Awaitable[Any]]
+
+
+async def _each(get: _Get, calls: Sequence[Call]) -> dict[Call, Any]:
+    results = await gather([functools.partial(get, call) for call in calls])
+    return dict(zip(calls, results, strict=True))
 
 
 class _RevertedError(Exception):
@@ -87,7 +101,7 @@ def _node(url: str, wallet: str, public_key: bytes) -> Node | None:
 
 
 class Registry:
-    """Finds the nodes on the chain: it checks them every five minutes, and if none answers.
+    """Finds the nodes on the chain: it reads them every five minutes, and if none answers.
 
     It needs the extra ``nova-kms[registry]``.
     """
@@ -119,53 +133,88 @@ class Registry:
         self._rpc_url = check_url("rpc_url", rpc_url)
         self._http = Http(ca, is_extra=trusts_public)
         self._provider = Provider(self._http, self._rpc_url)
+        self._list_call = Call(_GET_ACTIVE_INSTANCES, (kms_app_id,), "address[]")
         self._nodes: Sequence[Node] = ()
-        self._read_at = 0.0
-        self._reading: _Reading | None = None
-        self._fully_read_at = 0.0
-        self._in_use: Node | None = None
-        # How many readings failed calls have caused since a node last answered.
-        self._streak = 0
-        # Whether the latest reading was made because all nodes had refused a call.
-        self._was_read_for_refusal = False
+        self._has_had_nodes = False
+        self._reading = _Reading({}, {})
+        self._results = Results()
+        self._schedule = Schedule()
         self._reader = Slots(1)
 
     @property
     def has_nodes(self) -> bool:
-        """Whether a list of nodes is known from an earlier read."""
-        return bool(self._nodes)
+        """Whether the registry has ever listed a node, even if it lists none now."""
+        return self._has_had_nodes
 
     async def close(self) -> None:
         await self._http.close()
 
     async def nodes(self, deadline: Deadline, *, max_age: float = math.inf) -> Sequence[Node]:
         with Slot(self._reader) as slot:
-            # One call reads the chain for a whole burst.
-            if not self._nodes and not await slot.take(deadline.remaining()):
-                raise Unavailable(self._failure(TimeUp()))
+            await self._confirm(slot, deadline)
             if max_age == 0:
                 # The caller gives up if the list is the same, so it waits for a running reading.
                 await slot.take(deadline.remaining() / 4)
-            return await self._refreshed(deadline, max_age)
+            if self._nodes and (extent := self._schedule.take(max_age)):
+                seen = self._results.count
+                await self._try_reading(deadline, extent)
+                if extent is ROUTINE and self._results.count == seen:
+                    self._schedule.unreadable()
+            if nodes := self._nodes:
+                return nodes
+            # One call reads the chain for a whole burst.
+            if not await slot.take(deadline.remaining()):
+                raise Unavailable(self._failure(TimeUp()))
+            return self._nodes or await self._find(deadline)
 
     def answered(self, node: Node) -> None:
-        """Records the node that ended a call. This is for the client's own use."""
-        self._in_use, self._streak = node, 0
+        """Records that a node has ended a call. This is for the client's own use."""
+        self._schedule.end_streak()
 
-    async def refresh(self, seconds: float, *, is_full: bool = True) -> None:
+    async def refresh(self, seconds: float) -> None:
         """Reads the nodes once. This is for the client's own use, and raises internal errors."""
-        self._read_at = monotonic()
-        await within(seconds, self._refresh(is_full))
+        await within(seconds, self._refresh(FULL))
 
-    async def _refresh(self, is_full: bool) -> None:
-        if not is_full and await self._is_unchanged():
-            return
-        self._fully_read_at = self._read_at
-        self._reading = await self._read()
-        found = [node for node in self._reading.nodes().values() if node]
+    async def _confirm(self, slot: Slot, deadline: Deadline) -> None:
+        """Waits for an overdue reading for as long as the provider delivers results."""
+        first = self._results.count
+        while self._nodes and self._schedule.is_overdue:
+            seen = self._results.count
+            if await slot.take(deadline.remaining() / 4) and self._schedule.is_overdue:
+                await self._try_reading(deadline, ROUTINE)
+                if self._results.count == first and self._schedule.is_overdue:
+                    self._schedule.unreadable()
+            if self._results.count == seen:
+                return
+
+    async def _try_reading(self, deadline: Deadline, extent: Extent) -> None:
+        with contextlib.suppress(NoAnswer, TimeUp):
+            # A silent provider leaves time for the nodes that are known.
+            await within(deadline.remaining() / 4, self._refresh(extent))
+
+    async def _refresh(self, extent: Extent) -> None:
+        times: dict[Call, float] = {}
+
+        async def get(call: Call) -> Any:
+            max_age = extent.list_age if call == self._list_call else extent.record_age
+            times[call], result = await self._results.get(call, max_age, self._call)
+            return result
+
+        self._schedule.started()
+        try:
+            self._reading = await self._read(get)
+        finally:
+            self._publish()
+        self._results.retain(times)
+        self._schedule.completed(min(times.values()))
+
+    def _publish(self) -> None:
+        members = self._reading.after(self._results, self._list_call).nodes()
+        found = [node for node in members.values() if node]
         if set(found) != set(self._nodes):
             # Not in the registry's order, or all instances would ask the same node.
-            self._nodes, self._streak = random.sample(found, len(found)), 0
+            self._nodes, self._has_had_nodes = random.sample(found, len(found)), True
+            self._schedule.end_streak()
 
     async def cluster_state(self, kms_registry: str, deadline: Deadline) -> ClusterState:
         """Reads what a key proof is checked against. Nothing comes from a cache."""
@@ -181,11 +230,11 @@ class Registry:
         except ValueError:
             raise NoAnswer("it gave no chain id") from None
         try:
-            secret_hash = await self._call(_MASTER_SECRET_HASH, [], "bytes32", kms_registry)
+            secret_hash = await self._call(Call(_MASTER_SECRET_HASH, (), "bytes32"), kms_registry)
         except _RevertedError:
             message = f"the proof names {kms_registry}, which is not a KMSRegistry on this chain"
             raise InvalidProof(message) from None
-        members = (await self._read()).nodes()
+        members = (await self._read(self._call)).nodes()
         nodes = [node for node in members.values() if node]
         unreachable = [wallet for wallet, node in members.items() if not node]
         return ClusterState(number, secret_hash, nodes, unreachable)
@@ -198,36 +247,20 @@ class Registry:
         )
         return f"the chain at {origin(self._rpc_url)}: {str(error) or late}"
 
-    async def _refreshed(self, deadline: Deadline, max_age: float) -> Sequence[Node]:
-        now, is_full = monotonic(), not self._nodes
-        if self._nodes:
-            if now - self._read_at > _STREAK_FULL_AGE:
-                # An app's own Directory may wrap this one, and does not report its successes.
-                self._streak = 0
-            pause = _STREAK_PAUSES[min(self._streak, len(_STREAK_PAUSES) - 1)]
-            # Restarted nodes refuse their former keys, so a list from before a refusal is suspect.
-            is_suspect = max_age == 0 and not self._was_read_for_refusal
-            if not is_suspect and now - self._read_at < min(max(max_age, pause), _MAX_AGE):
-                return self._nodes
-            self._was_read_for_refusal = max_age == 0
-            if max_age < _MAX_AGE:
-                is_old = now - self._fully_read_at >= _STREAK_FULL_AGE
-                is_full = is_suspect or is_old or not self._streak
-                self._streak += 1
+    async def _find(self, deadline: Deadline) -> Sequence[Node]:
+        """Reads the registry until it lists a node."""
         doublings = 0
         while True:
-            # A chain that is silent leaves time for the nodes that are known.
-            share = deadline.remaining() / (4 if self._nodes else 1)
             try:
-                await self.refresh(share, is_full=is_full)
+                await self.refresh(deadline.remaining())
             except (NoAnswer, TimeUp) as e:
                 why = self._failure(e)
-                if isinstance(e, NoAnswer) and e.is_permanent and not self._nodes:
+                if isinstance(e, NoAnswer) and e.is_permanent:
                     raise Unavailable(why) from None
             else:
                 why = f"the registry has no node of the app {self._app_id}"
-            if self._nodes:
-                return self._nodes
+            if nodes := self._nodes:
+                return nodes
             if deadline.remaining() <= _PAUSE:
                 raise Unavailable(why)
             pause = _PAUSE * 2**doublings * random.uniform(0.5, 1)  # noqa: S311
@@ -235,61 +268,40 @@ class Registry:
             await sleep(min(pause, deadline.remaining() / 2))
             doublings = min(doublings + 1, _MAX_DOUBLINGS)
 
-    async def _is_unchanged(self) -> bool:
-        """Compares the list, the versions, and the record of the node in use with the kept ones."""
-        kept = self._reading
-        if kept is None or kept.wallets is None or not kept.members:
-            return False
-        wallet = self._in_use and self._in_use.wallet
-        member = next((m for m in kept.members if m[6].lower() == wallet), kept.members[0])
+    async def _read(self, get: _Get) -> _Reading:
         try:
-            return bool(
-                await self._call(_GET_ACTIVE_INSTANCES, [self._app_id], "address[]") == kept.wallets
-                and await self._versions(kept.members) == kept.versions
-                # The node may have been registered again, on a version that is revoked.
-                and await self._call(_GET_INSTANCE_BY_WALLET, [int(member[6], 16)], _INSTANCE)
-                == member
-            )
-        except _RevertedError:
-            return False
-
-    async def _read(self) -> _Reading:
-        try:
-            wallets, instances = await self._instances()
-            members = [i for i in instances if i[1] == self._app_id and i[7] and i[8] == _ACTIVE]
-            return _Reading(wallets, members, await self._versions(members))
+            members = {
+                call: i
+                for call, i in (await _each(get, await self._instance_calls(get))).items()
+                if i[1] == self._app_id and i[7] and i[8] == _ACTIVE
+            }
+            ids = sorted({instance[2] for instance in members.values()})
+            versions = [Call(_GET_VERSION, (self._app_id, v), _VERSION) for v in ids]
+            return _Reading(members, await _each(get, versions))
         except _RevertedError:
             raise NoAnswer(f"there is no NovaAppRegistry at {self._address}") from None
 
-    async def _versions(self, members: Sequence[Any]) -> list[Any]:
-        ids = sorted({instance[2] for instance in members})
-        return await self._each(_GET_VERSION, [[self._app_id, v] for v in ids], _VERSION)
-
-    async def _instances(self) -> tuple[Sequence[str] | None, list[Any]]:
+    async def _instance_calls(self, get: _Get) -> list[Call]:
         try:
-            wallets = await self._call(_GET_ACTIVE_INSTANCES, [self._app_id], "address[]")
+            wallets = await get(self._list_call)
         except _RevertedError:
             # An older registry, which lists instances by version only.
-            app = await self._call(_GET_APP, [self._app_id], _APP)
-            versions = [[self._app_id, version] for version in range(1, app[5] + 1)]
-            lists = await self._each(_GET_INSTANCES_FOR_VERSION, versions, "uint256[]")
-            ids = [[instance] for instance in itertools.chain(*lists)]
-            return None, await self._each(_GET_INSTANCE, ids, _INSTANCE)
-        by_wallet = [[int(wallet, 16)] for wallet in wallets]
-        return wallets, await self._each(_GET_INSTANCE_BY_WALLET, by_wallet, _INSTANCE)
+            app = await get(Call(_GET_APP, (self._app_id,), _APP))
+            versions = [
+                Call(_GET_INSTANCES_FOR_VERSION, (self._app_id, version), "uint256[]")
+                for version in range(1, app[5] + 1)
+            ]
+            ids = itertools.chain(*(await _each(get, versions)).values())
+            return [Call(_GET_INSTANCE, (instance,), _INSTANCE) for instance in ids]
+        return [Call(_GET_INSTANCE_BY_WALLET, (int(w, 16),), _INSTANCE) for w in wallets]
 
-    async def _each(self, selector: str, calls: Sequence[Sequence[int]], result: str) -> list[Any]:
-        return await gather([functools.partial(self._call, selector, c, result) for c in calls])
-
-    async def _call(
-        self, selector: str, arguments: Sequence[int], result: str, contract: str | None = None
-    ) -> Any:
+    async def _call(self, call: Call, contract: str | None = None) -> Any:
         from eth_abi.abi import decode  # noqa: PLC0415
         from eth_abi.exceptions import DecodingError  # noqa: PLC0415
 
-        data = "0x" + selector + "".join(f"{argument:064x}" for argument in arguments)
-        call = {"to": contract or self._address, "data": data}
-        status, answer = await self._provider.call("eth_call", [call, "latest"])
+        data = "0x" + call.selector + "".join(f"{argument:064x}" for argument in call.arguments)
+        target = {"to": contract or self._address, "data": data}
+        status, answer = await self._provider.call("eth_call", [target, "latest"])
         error = answer.get("error")
         if isinstance(error, dict) and "revert" in str(error.get("message")).lower():
             raise _RevertedError
@@ -299,6 +311,6 @@ class Registry:
         if not isinstance(returned, str):
             raise NoAnswer(describe_refusal(status, error))
         try:
-            return decode([result], from_hex(returned))[0]
+            return decode([call.result], from_hex(returned))[0]
         except (ValueError, DecodingError):
             raise NoAnswer("its response is not a valid result of the registry") from None

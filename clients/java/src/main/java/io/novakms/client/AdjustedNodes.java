@@ -81,7 +81,7 @@ final class AdjustedNodes extends Nodes {
   }
 
   @Override
-  void answered(Node node) {
-    source.answered(node);
+  void answered() {
+    source.answered();
   }
 }

@@ -171,7 +171,7 @@ final class Cluster implements Requests {
         if (outcome.isPresent()) {
           Node node = order.get(i);
           choice.answered(node);
-          nodes.answered(node);
+          nodes.answered();
           if (call.isGuarded && i > 0) {
             choice.probed(node, true);
           }

@@ -142,7 +142,7 @@ final class FallbackNodes extends Nodes {
   }
 
   @Override
-  void answered(Node node) {
-    registry.answered(node);
+  void answered() {
+    registry.answered();
   }
 }

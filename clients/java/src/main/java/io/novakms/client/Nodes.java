@@ -91,7 +91,7 @@ public abstract class Nodes {
     return List.of();
   }
 
-  /** Returns whether {@link #now} has a list without reading the registry. */
+  /** Returns whether there has ever been a list of nodes, even if all were revoked since. */
   boolean isKnown() {
     return true;
   }
@@ -125,6 +125,6 @@ public abstract class Nodes {
   /** Records that all nodes have refused the caller, and may wait for a newer list. */
   void allRefuse(Deadline deadline) {}
 
-  /** Records that {@code node} has answered a call. */
-  void answered(Node node) {}
+  /** Records that a node has answered a call. */
+  void answered() {}
 }

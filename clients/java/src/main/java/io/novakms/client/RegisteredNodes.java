@@ -1,10 +1,12 @@
 package io.novakms.client;
 
-import io.novakms.client.RegistrySchedule.Due;
+import io.novakms.client.RegistrySchedule.Extent;
 import java.math.BigInteger;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
-import java.util.Optional;
+import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
@@ -13,7 +15,7 @@ import java.util.function.Function;
 
 /**
  * The nodes that the registry lists. While it can't be read, those that it listed before go on
- * being asked.
+ * being asked, unless a later result contradicts their records.
  */
 final class RegisteredNodes extends Nodes {
   /** Each attempt delays one call. If no node answers, the registry is asked sooner. */
@@ -30,12 +32,11 @@ final class RegisteredNodes extends Nodes {
   private final ReentrantLock reading = new ReentrantLock();
   private volatile List<Node> known = List.of();
   private final RegistrySchedule schedule;
+  private final RegistryResults results;
+  private volatile boolean hasHadNodes;
 
-  /** Guarded by {@link #reading}. */
+  /** The latest complete reading. Guarded by {@link #reading}. */
   private Registry.Reading latest;
-
-  /** The node that last answered a call; null if none has. */
-  private volatile Node inUse;
 
   /** The nodes of app {@code appId}; a look that fails is repeated as {@code retries} says. */
   RegisteredNodes(Registry registry, BigInteger appId, Function<Deadline, Pauses> retries) {
@@ -49,6 +50,8 @@ final class RegisteredNodes extends Nodes {
       Function<Deadline, Pauses> retries,
       DoubleSupplier clock) {
     this.schedule = new RegistrySchedule(clock);
+    this.results = new RegistryResults(clock);
+    this.latest = new Registry.Reading(appId, Map.of());
     this.retries = retries;
     this.registry = registry;
     this.appId = appId;
@@ -56,28 +59,54 @@ final class RegisteredNodes extends Nodes {
 
   @Override
   List<Node> now(Deadline deadline) {
-    if (known.isEmpty()) {
-      return first(deadline);
-    }
+    confirm(deadline);
     // One caller looks; the others need not wait.
-    if (reading.tryLock()) {
+    if (!known.isEmpty() && reading.tryLock()) {
       try {
-        tryRefresh(schedule.take(), deadline);
+        schedule.take().ifPresent(extent -> tryReading(extent, deadline, results.count()));
       } finally {
         reading.unlock();
       }
     }
-    return known;
+    List<Node> nodes = known;
+    return nodes.isEmpty() ? first(deadline) : nodes;
+  }
+
+  /** Waits for an overdue reading for as long as the provider delivers results. */
+  private void confirm(Deadline deadline) {
+    long first = results.count();
+    long seen = -1;
+    while (!known.isEmpty() && schedule.isOverdue() && seen != results.count()) {
+      seen = results.count();
+      inTurn(
+          deadline,
+          () -> {
+            if (schedule.isOverdue()) {
+              tryReading(Extent.ROUTINE, deadline, first);
+            }
+          });
+    }
   }
 
   @Override
   void allRefuse(Deadline deadline) {
-    try {
+    if (!known.isEmpty()) {
       // The caller gives up if the list is the same, so it waits for a reading in progress.
-      if (isKnown()
-          && reading.tryLock(deadline.left().toNanos() / READ_SHARE, TimeUnit.NANOSECONDS)) {
+      inTurn(
+          deadline,
+          () ->
+              schedule
+                  .takeAfterRefusal()
+                  .ifPresent(extent -> tryReading(extent, deadline, results.count())));
+    }
+  }
+
+  /** Runs {@code work} after the reading in progress, unless that takes too long. */
+  private void inTurn(Deadline deadline, Runnable work) {
+    try {
+      if (reading.tryLock(deadline.left().toNanos() / READ_SHARE, TimeUnit.NANOSECONDS)) {
         try {
-          tryRefresh(schedule.takeAfterRefusal(), deadline);
+          work.run();
         } finally {
           reading.unlock();
         }
@@ -87,29 +116,16 @@ final class RegisteredNodes extends Nodes {
     }
   }
 
-  private void tryRefresh(Due due, Deadline call) {
+  /** Reads for a call that began when {@code countBefore} results had arrived. */
+  private void tryReading(Extent extent, Deadline call, long countBefore) {
     try {
       // A silent provider must leave the call time for the nodes that are known.
-      refresh(due, Deadline.in(call.left().dividedBy(READ_SHARE)));
+      read(extent, Deadline.in(call.left().dividedBy(READ_SHARE)));
     } catch (NodeException | IllegalArgumentException e) {
-      schedule.failed();
+      if (extent == Extent.ROUTINE && results.count() == countBefore) {
+        schedule.unreadable();
+      }
     }
-  }
-
-  private void refresh(Due due, Deadline deadline) {
-    if (due == Due.NOTHING) {
-      return;
-    }
-    Node checked = Optional.ofNullable(inUse).flatMap(this::listedAs).orElse(known.get(0));
-    if (due == Due.CHECK && registry.isUnchanged(appId, latest, checked, deadline)) {
-      schedule.read(false, false);
-    } else {
-      read(deadline);
-    }
-  }
-
-  private Optional<Node> listedAs(Node node) {
-    return known.stream().filter(listed -> listed.wallet().equals(node.wallet())).findFirst();
   }
 
   private List<Node> first(Deadline deadline) {
@@ -119,8 +135,9 @@ final class RegisteredNodes extends Nodes {
       Duration pause = Duration.ZERO;
       try {
         readUnlessKnown(deadline);
-        if (!known.isEmpty()) {
-          return known;
+        List<Node> nodes = known;
+        if (!nodes.isEmpty()) {
+          return nodes;
         }
         failure = new IllegalArgumentException("it lists no node of app " + appId + " that serves");
       } catch (NodeException | IllegalArgumentException e) {
@@ -144,7 +161,7 @@ final class RegisteredNodes extends Nodes {
 
   @Override
   boolean isKnown() {
-    return !known.isEmpty();
+    return hasHadNodes;
   }
 
   /** The first calls of a burst share one read. */
@@ -160,23 +177,40 @@ final class RegisteredNodes extends Nodes {
     }
     try {
       if (known.isEmpty()) {
-        read(deadline);
+        read(Extent.FULL, deadline);
       }
     } finally {
       reading.unlock();
     }
   }
 
-  private void read(Deadline deadline) {
-    Registry.Reading result = registry.read(appId, deadline);
-    List<Node> found = result.nodes();
-    if (!found.isEmpty()) {
-      schedule.read(true, !found.equals(known));
-      latest = result;
-      known = found;
-    } else {
-      schedule.failed();
+  private void read(Extent extent, Deadline deadline) {
+    Set<Registry.Call> used = new HashSet<>();
+    try {
+      latest =
+          Registry.read(
+              appId,
+              call -> {
+                ContractAnswer result =
+                    results.get(call, extent.maxAge(call), () -> registry.fetch(call, deadline));
+                used.add(call);
+                return result;
+              });
+      double oldest = results.retain(used);
+      // Other callers use the list without the lock once it is no longer overdue.
+      publish();
+      schedule.completed(oldest);
+    } catch (NodeException | IllegalArgumentException e) {
+      publish();
+      throw e;
     }
+  }
+
+  private void publish() {
+    List<Node> found = latest.after(results).nodes();
+    schedule.ended(!found.equals(known));
+    known = found;
+    hasHadNodes |= !found.isEmpty();
   }
 
   @Override
@@ -190,8 +224,7 @@ final class RegisteredNodes extends Nodes {
   }
 
   @Override
-  void answered(Node node) {
-    inUse = node;
+  void answered() {
     schedule.answered();
   }
 }

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.stream.IntStream;
 
 /** The chain's list of who is what ({@code NovaAppRegistry}; protocol, section 2). */
 final class Registry {
@@ -71,18 +72,55 @@ final class Registry {
   /** The app whose instances are the members, and the address of the registry that lists them. */
   record MemberList(String appRegistry, BigInteger kmsAppId) {}
 
-  /**
-   * The results of one full reading of an app's instances.
-   *
-   * @param wallets the result of {@code getActiveInstances}; empty if the registry lacks it
-   * @param revoked whether each version of the instances is revoked
-   */
-  record Reading(
-      Optional<ContractAnswer> wallets,
-      Map<BigInteger, Boolean> revoked,
-      List<ContractAnswer> members) {
+  /** A call of the contract, whose result is a struct or an array. */
+  record Call(Function function, List<BigInteger> arguments) {
+    Call(Function function, BigInteger... arguments) {
+      this(function, List.of(arguments));
+    }
+  }
+
+  /** The functions that a reading calls. */
+  enum Function {
+    ACTIVE_INSTANCES("getActiveInstances(uint256)"),
+    INSTANCES_FOR_VERSION("getInstancesForVersion(uint256,uint256)"),
+    INSTANCE_BY_WALLET("getInstanceByWallet(address)"),
+    INSTANCE("getInstance(uint256)"),
+    VERSION("getVersion(uint256,uint256)"),
+    APP("getApp(uint256)");
+
+    private final String signature;
+
+    Function(String signature) {
+      this.signature = signature;
+    }
+  }
+
+  /** A source of results, which may keep them. Fails as {@link #read} does. */
+  interface Source {
+    ContractAnswer get(Call call);
+  }
+
+  /** The records of an app's members, each with the call that returned it. */
+  record Reading(BigInteger appId, Map<Call, ContractAnswer> members) {
     List<Node> nodes() {
-      return usable(members);
+      return members.values().stream().flatMap(m -> node(m).stream()).distinct().toList();
+    }
+
+    /** Returns this reading without the members that later results contradict. */
+    Reading after(RegistryResults results) {
+      Optional<List<BigInteger>> listed =
+          results.latest(new Call(Function.ACTIVE_INSTANCES, appId)).map(Registry::elements);
+      Map<Call, ContractAnswer> kept = new LinkedHashMap<>();
+      members.forEach(
+          (call, member) -> {
+            Call version = new Call(Function.VERSION, appId, member.number(2));
+            if (listed.map(wallets -> wallets.contains(member.number(6))).orElse(true)
+                && results.latest(call).map(member::isSameAs).orElse(true)
+                && results.latest(version).filter(Registry::isRevoked).isEmpty()) {
+              kept.put(call, member);
+            }
+          });
+      return new Reading(appId, kept);
     }
   }
 
@@ -95,65 +133,27 @@ final class Registry {
 
   /** Reads the cluster whose {@code KMSRegistry} this contract is. Fails as {@link #read} does. */
   Membership membership(MemberList list, Deadline deadline) {
-    List<ContractAnswer> members =
-        new Registry(rpc, list.appRegistry(), http).read(list.kmsAppId(), deadline).members();
+    Registry apps = new Registry(rpc, list.appRegistry(), http);
+    Reading reading = read(list.kmsAppId(), call -> apps.fetch(call, deadline));
     JsonNode chainId = result("eth_chainId", "eth_chainId", List.of(), deadline);
     return new Membership(
         new Fields("eth_chainId", chainId).unsigned(256),
         call("masterSecretHash()", deadline).number(0),
-        members.size(),
-        usable(members));
+        reading.members().size(),
+        reading.nodes());
   }
 
   /**
    * Reads the active and verified instances of an app, on versions that are not revoked.
    *
-   * @throws NodeException where the provider does not answer before {@code deadline}
+   * @throws NodeException where the provider does not answer in time
    * @throws IllegalArgumentException where its answer is an error, or not as the contract has it
    */
-  Reading read(BigInteger appId, Deadline deadline) {
-    Optional<ContractAnswer> wallets = activeWallets(appId, deadline);
-    List<ContractAnswer> instances =
-        wallets
-            .map(list -> instances(list, deadline))
-            .orElseGet(() -> instancesByVersion(appId, deadline));
+  static Reading read(BigInteger appId, Source source) {
     Map<BigInteger, Boolean> revoked = new HashMap<>();
-    return new Reading(wallets, revoked, members(appId, instances, revoked, deadline));
-  }
-
-  /**
-   * Returns whether the list, its versions and the record of one member are as in {@code former}.
-   * That takes three calls for any number of members. Fails as {@link #read} does.
-   *
-   * @param inUse the member whose record is read, which may have registered on another version
-   */
-  boolean isUnchanged(BigInteger appId, Reading former, Node inUse, Deadline deadline) {
-    if (former.wallets().isEmpty()
-        || activeWallets(appId, deadline).filter(former.wallets().get()::isSameAs).isEmpty()) {
-      return false;
-    }
-    ContractAnswer instance = instanceOf(new BigInteger(1, Hex.decode(inUse.wallet())), deadline);
-    return former.members().stream().anyMatch(instance::isSameAs)
-        && former.revoked().entrySet().stream()
-            .allMatch(
-                version -> version.getValue() == isRevoked(appId, version.getKey(), deadline));
-  }
-
-  private static List<Node> usable(List<ContractAnswer> members) {
-    return members.stream().flatMap(member -> node(member).stream()).distinct().toList();
-  }
-
-  private static String address(BigInteger word) {
-    return String.format("0x%040x", word);
-  }
-
-  private List<ContractAnswer> members(
-      BigInteger appId,
-      List<ContractAnswer> instances,
-      Map<BigInteger, Boolean> revoked,
-      Deadline deadline) {
-    Map<BigInteger, ContractAnswer> byWallet = new LinkedHashMap<>();
-    for (ContractAnswer instance : instances) {
+    Map<BigInteger, Map.Entry<Call, ContractAnswer>> byWallet = new LinkedHashMap<>();
+    for (Call call : instanceCalls(appId, source)) {
+      ContractAnswer instance = source.get(call);
       // id, appId, versionId, operator, instanceUrl, teePubkey, wallet, zkVerified, status, ...
       boolean isMember =
           instance.number(0).signum() != 0
@@ -162,47 +162,60 @@ final class Registry {
               && instance.number(8).equals(ACTIVE);
       if (isMember
           && !revoked.computeIfAbsent(
-              instance.number(2), version -> isRevoked(appId, version, deadline))) {
-        byWallet.put(instance.number(6), instance);
+              instance.number(2),
+              version -> isRevoked(source.get(new Call(Function.VERSION, appId, version))))) {
+        byWallet.put(instance.number(6), Map.entry(call, instance));
       }
     }
-    return List.copyOf(byWallet.values());
+    Map<Call, ContractAnswer> members = new LinkedHashMap<>();
+    byWallet.values().forEach(member -> members.put(member.getKey(), member.getValue()));
+    return new Reading(appId, members);
   }
 
-  private Optional<ContractAnswer> activeWallets(BigInteger appId, Deadline deadline) {
+  /** Returns a result with all the fields that a reading uses. Fails as {@link #read} does. */
+  ContractAnswer fetch(Call call, Deadline deadline) {
+    BigInteger[] arguments = call.arguments().toArray(BigInteger[]::new);
+    ContractAnswer result = call(call.function().signature, deadline, arguments).at(0);
+    switch (call.function()) {
+      case ACTIVE_INSTANCES, INSTANCES_FOR_VERSION -> elements(result);
+      case INSTANCE_BY_WALLET, INSTANCE -> {
+        result.number(8);
+        node(result);
+      }
+      default -> result.number(7);
+    }
+    return result;
+  }
+
+  private static String address(BigInteger word) {
+    return String.format("0x%040x", word);
+  }
+
+  private static List<BigInteger> elements(ContractAnswer array) {
+    return IntStream.rangeClosed(1, array.size(0)).mapToObj(array::number).toList();
+  }
+
+  private static List<Call> instanceCalls(BigInteger appId, Source source) {
     try {
-      return Optional.of(call("getActiveInstances(uint256)", deadline, appId).at(0));
+      return elements(source.get(new Call(Function.ACTIVE_INSTANCES, appId))).stream()
+          .map(wallet -> new Call(Function.INSTANCE_BY_WALLET, wallet))
+          .toList();
     } catch (IllegalArgumentException e) {
-      return Optional.empty();
+      return instanceCallsByVersion(appId, source);
     }
-  }
-
-  private List<ContractAnswer> instances(ContractAnswer wallets, Deadline deadline) {
-    List<ContractAnswer> instances = new ArrayList<>();
-    for (int i = 1; i <= wallets.size(0); i++) {
-      instances.add(instanceOf(wallets.number(i), deadline));
-    }
-    return instances;
-  }
-
-  private ContractAnswer instanceOf(BigInteger wallet, Deadline deadline) {
-    return call("getInstanceByWallet(address)", deadline, wallet).at(0);
   }
 
   /** Older registries don't have the list. */
-  private List<ContractAnswer> instancesByVersion(BigInteger appId, Deadline deadline) {
-    List<ContractAnswer> instances = new ArrayList<>();
-    BigInteger latest = call("getApp(uint256)", deadline, appId).at(0).number(5);
+  private static List<Call> instanceCallsByVersion(BigInteger appId, Source source) {
+    List<Call> calls = new ArrayList<>();
+    BigInteger latest = source.get(new Call(Function.APP, appId)).number(5);
     for (BigInteger version = BigInteger.ONE;
         version.compareTo(latest) <= 0;
         version = version.add(BigInteger.ONE)) {
-      ContractAnswer ids =
-          call("getInstancesForVersion(uint256,uint256)", deadline, appId, version).at(0);
-      for (int i = 1; i <= ids.size(0); i++) {
-        instances.add(call("getInstance(uint256)", deadline, ids.number(i)).at(0));
-      }
+      elements(source.get(new Call(Function.INSTANCES_FOR_VERSION, appId, version)))
+          .forEach(id -> calls.add(new Call(Function.INSTANCE, id)));
     }
-    return instances;
+    return calls;
   }
 
   /** Empty where the registry has a URL or a key that nobody can use: the others count. */
@@ -216,11 +229,8 @@ final class Registry {
     }
   }
 
-  private boolean isRevoked(BigInteger appId, BigInteger version, Deadline deadline) {
-    return call("getVersion(uint256,uint256)", deadline, appId, version)
-        .at(0)
-        .number(7)
-        .equals(REVOKED);
+  private static boolean isRevoked(ContractAnswer version) {
+    return version.number(7).equals(REVOKED);
   }
 
   private ContractAnswer call(String function, Deadline deadline, BigInteger... arguments) {

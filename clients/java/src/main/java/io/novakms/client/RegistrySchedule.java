@@ -1,5 +1,6 @@
 package io.novakms.client;
 
+import java.util.Optional;
 import java.util.function.DoubleSupplier;
 
 /**
@@ -7,15 +8,18 @@ import java.util.function.DoubleSupplier;
  * are in seconds. Thread-safe.
  */
 final class RegistrySchedule {
-  private static final double FRESH = 300;
+  /** Calls wait for a reading once a result is older than this. */
+  private static final double MAX_AGE = 300;
+
+  /** One call reads a little earlier, so that the calls of a busy client do not have to wait. */
+  private static final double LEAD = 30;
+
   private static final double FIRST_PAUSE = 5;
   private static final double LONGEST_PAUSE = 30;
-  private static final double FULL_INTERVAL = 120;
 
   private final DoubleSupplier clock;
-  private double freshUntil;
+  private double validUntil;
   private double readAt;
-  private double fullAt;
   private boolean isRequested;
 
   /** Whether a failure has led to a reading since the nodes last changed. */
@@ -27,63 +31,81 @@ final class RegistrySchedule {
   /** Whether the latest reading was made because all nodes had refused a call. */
   private boolean wasReadForRefusal;
 
-  /** What to read. A check leads to a full reading if it finds a change. */
-  enum Due {
-    NOTHING,
-    CHECK,
-    FULL
+  /** The ages from which a reading fetches the list of instances and the other results again. */
+  enum Extent {
+    FULL(0, 0),
+    CHECK(0, 120),
+    /** Continues an interrupted reading, so that a slow provider is read completely in the end. */
+    ROUTINE(240, 240);
+
+    private final double listAge;
+    private final double recordAge;
+
+    Extent(double listAge, double recordAge) {
+      this.listAge = listAge;
+      this.recordAge = recordAge;
+    }
+
+    double maxAge(Registry.Call call) {
+      return call.function() == Registry.Function.ACTIVE_INSTANCES ? listAge : recordAge;
+    }
   }
 
   RegistrySchedule(DoubleSupplier clock) {
     this.clock = clock;
   }
 
+  /** Returns whether calls must wait for a reading before they use a node. */
+  synchronized boolean isOverdue() {
+    return clock.getAsDouble() >= validUntil;
+  }
+
   /** Returns what is due, which the caller must then read. */
-  synchronized Due take() {
+  synchronized Optional<Extent> take() {
     double now = clock.getAsDouble();
-    if (!isRequested && now < freshUntil) {
-      return Due.NOTHING;
+    if (!isRequested && now < validUntil - LEAD) {
+      return Optional.empty();
     }
     wasReadForRefusal = false;
     if (!isRequested) {
-      return Due.CHECK;
+      return Optional.of(Extent.ROUTINE);
     }
     isRequested = false;
     wereDoubted = true;
     readAt = now;
-    return streak++ == 0 || now - fullAt >= FULL_INTERVAL ? Due.FULL : Due.CHECK;
+    return Optional.of(streak++ == 0 ? Extent.FULL : Extent.CHECK);
   }
 
   /**
    * Returns what is due after all nodes have refused a call. Restarted nodes refuse their former
    * keys, so a list from before the refusals is read again at once. Further refusals back off.
    */
-  synchronized Due takeAfterRefusal() {
+  synchronized Optional<Extent> takeAfterRefusal() {
     boolean isSuspect = streak == 0 || !wasReadForRefusal;
     noneAnswers();
     isRequested |= isSuspect;
-    Due due = take();
+    Optional<Extent> due = take();
     wasReadForRefusal = true;
-    return isSuspect ? Due.FULL : due;
+    return isSuspect ? Optional.of(Extent.FULL) : due;
   }
 
-  /** Records a reading that succeeded. */
-  synchronized void read(boolean isFull, boolean hasOtherNodes) {
+  /** Records the end of a reading, whether it is complete or not. */
+  synchronized void ended(boolean hasOtherNodes) {
     readAt = clock.getAsDouble();
-    freshUntil = readAt + FRESH;
-    if (isFull) {
-      fullAt = readAt;
-    }
     if (hasOtherNodes) {
       wereDoubted = false;
       streak = 0;
     }
   }
 
-  /** Records a reading that failed. */
-  synchronized void failed() {
-    readAt = clock.getAsDouble();
-    freshUntil = readAt + RegisteredNodes.AFTER_FAILURE.toSeconds();
+  /** Records a complete reading, with the time of its oldest result. */
+  synchronized void completed(double oldest) {
+    validUntil = oldest + MAX_AGE;
+  }
+
+  /** Records that a routine reading got no result, which lets calls use the known nodes. */
+  synchronized void unreadable() {
+    validUntil = clock.getAsDouble() + RegisteredNodes.AFTER_FAILURE.toSeconds() + LEAD;
   }
 
   /** Records that a node has answered a call. */

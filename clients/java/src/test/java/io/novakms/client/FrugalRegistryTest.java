@@ -9,6 +9,8 @@ import java.math.BigInteger;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -34,11 +36,11 @@ class FrugalRegistryTest {
 
   @ParameterizedTest
   @ValueSource(ints = {3, 15})
-  void refreshTakesThreeCallsIfNothingHasChanged(int members) {
+  void routineReadingTakesOneCallForEachRecord(int members) {
     start(members);
 
-    assertThat(callsAfter(299)).isZero();
-    assertThat(callsAfter(1)).isEqualTo(3);
+    assertThat(callsAfter(269)).isZero();
+    assertThat(callsAfter(1)).isEqualTo(members + 2);
   }
 
   @Test
@@ -52,9 +54,8 @@ class FrugalRegistryTest {
   }
 
   @Test
-  void refreshNoticesAChangedRecordOfTheNodeInUse() {
+  void refreshNoticesAChangedRecordOfAnyNode() {
     start(3);
-    nodes.answered(list().get(2));
     register(3, STOPPED);
 
     callsAfter(300);
@@ -63,14 +64,72 @@ class FrugalRegistryTest {
   }
 
   @Test
-  void refreshNoticesARevokedVersion() {
+  void noNodeIsUsedOnceAllAreRevoked() {
     start(3);
-    Registry registry = new Registry(chain.url(), FakeChain.CONTRACT);
-    Registry.Reading former = registry.read(BigInteger.ONE, deadline());
-
     chain.version(2);
+    now += 300;
 
-    assertThat(registry.isUnchanged(BigInteger.ONE, former, list().get(0), deadline())).isFalse();
+    assertThatThrownBy(this::list).isInstanceOf(Unavailable.class);
+    chain.tamper = response -> "{}";
+    assertThatThrownBy(this::list).isInstanceOf(Unavailable.class);
+    // Otherwise the client would turn to its fallback nodes.
+    assertThat(nodes.isKnown()).isTrue();
+  }
+
+  @Test
+  void changeThatAnInterruptedReadingSawIsKept() {
+    start(3);
+    register(1, STOPPED);
+    chain.tamper = response -> chain.calls.get() > 2 ? "{}" : response;
+
+    callsAfter(300);
+    assertThat(list()).hasSize(2);
+    now += 3000;
+    assertThat(list()).hasSize(2);
+  }
+
+  @Test
+  void interruptedReadingContinuesBeforeANodeIsUsed() {
+    start(9);
+    register(9, STOPPED);
+    chain.tamper = response -> chain.calls.get() % 3 == 0 ? "{}" : response;
+    chain.calls.set(0);
+    now += 300;
+
+    assertThat(list()).hasSize(8);
+  }
+
+  @Test
+  void malformedRecordsAreNoChange() {
+    start(3);
+    String malformed = "{\"result\":\"0x" + "00".repeat(32) + "\"}";
+    chain.tamper = response -> chain.calls.get() > 1 ? malformed : response;
+
+    callsAfter(300);
+
+    assertThat(list()).hasSize(3);
+  }
+
+  @Test
+  void callWaitsForTheOverdueReadingOfAnotherCall() throws Exception {
+    start(3);
+    register(3, STOPPED);
+    now += 4 * 3600;
+    FutureTask<List<Node>> second = new FutureTask<>(this::list);
+    Thread thread = new Thread(second);
+    chain.tamper =
+        response -> {
+          if (thread.getState() == Thread.State.NEW) {
+            thread.start();
+            while (thread.isAlive() && thread.getState() != Thread.State.TIMED_WAITING) {
+              Thread.onSpinWait();
+            }
+          }
+          return response;
+        };
+
+    assertThat(list()).hasSize(2);
+    assertThat(second.get(1, TimeUnit.MINUTES)).hasSize(2);
   }
 
   @Test
@@ -151,7 +210,7 @@ class FrugalRegistryTest {
       callsAfter(20);
     }
 
-    nodes.answered(list().get(0));
+    nodes.answered();
     nodes.noneAnswers();
 
     assertThat(callsAfter(0)).isEqualTo(11);

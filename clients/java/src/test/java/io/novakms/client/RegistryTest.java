@@ -140,8 +140,7 @@ class RegistryTest {
     chain.replies.add(reply);
     Registry registry = new Registry(chain.url(), FakeChain.CONTRACT);
 
-    assertThat(registry.read(BigInteger.ONE, Deadline.in(Duration.ofSeconds(30))).nodes())
-        .hasSize(3);
+    assertThat(read(registry, Deadline.in(Duration.ofSeconds(30)))).hasSize(3);
     assertThat(chain.replies).isEmpty();
   }
 
@@ -150,7 +149,7 @@ class RegistryTest {
     chain.replies.addAll(Collections.nCopies(10, rateLimits().findFirst().orElseThrow()));
     Registry registry = new Registry(chain.url(), FakeChain.CONTRACT);
 
-    assertThatThrownBy(() -> registry.read(BigInteger.ONE, Deadline.in(Duration.ofSeconds(3))))
+    assertThatThrownBy(() -> read(registry, Deadline.in(Duration.ofSeconds(3))))
         .isInstanceOf(NodeException.class)
         .hasMessageContaining("rate limit");
   }
@@ -220,6 +219,10 @@ class RegistryTest {
     assertThat(trace(() -> new ClientSettings(settings::get).connect()))
         .contains("NOVA_KMS_CLIENT_WALLET_KEY_FILE", "NoSuchFileException")
         .doesNotContain(key);
+  }
+
+  private static List<Node> read(Registry registry, Deadline deadline) {
+    return Registry.read(BigInteger.ONE, call -> registry.fetch(call, deadline)).nodes();
   }
 
   private static String trace(ThrowingCallable call) {

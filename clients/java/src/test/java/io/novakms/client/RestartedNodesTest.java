@@ -76,7 +76,7 @@ class RestartedNodesTest {
     now += 30;
     readings.add(failWith(403));
 
-    assertThat(readings).containsExactly(3, 3, 0, 0, 0, 3);
+    assertThat(readings).containsExactly(3, 3, 0, 0, 0, 1);
   }
 
   @Test
