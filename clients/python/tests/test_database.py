@@ -75,7 +75,7 @@ def test_erasure_covers_backups_and_blocks_no_later_sign_up(engine: Engine) -> N
     customers = Customers(engine, kms)
     grace, ada = customers.sign_up("grace@example.org"), customers.sign_up("ada@example.org")
     (backup,) = sql(engine, select(Customer).where(Customer.id == ada))
-    seeds = kms.get_many(kms.keys())
+    seeds = kms.get_many(kms.keys(include_reserved=True))
     kms.fail_next()
     with pytest.raises(Undecided):
         customers.erase(ada)
@@ -100,7 +100,7 @@ def test_hash_finds_only_its_own_row(engine: Engine) -> None:
     with pytest.raises(IntegrityError):
         customers.sign_up("ZO\u00cb@example.org")
 
-    assert (customers.find(" Zoe\u0308@example.org"), len(kms.keys())) == (zoe, 1)
+    assert (customers.find(" Zoe\u0308@example.org"), len(kms.keys(include_reserved=True))) == (zoe, 1)
     sql(engine, update(Customer).values(email_hash=customers._hash("ada@example.org")))
     assert customers.find("ada@example.org") is None
 

@@ -80,13 +80,15 @@ def test_each_process_has_its_own_text_and_warns_once() -> None:
     assert first.stderr.count(".hex()") == 1
 
 
-def test_listing_can_leave_out_secrets_and_admins(either: NovaKms, name: str) -> None:
+def test_reserved_keys_are_listed_only_on_request(either: NovaKms, name: str) -> None:
     reserved = {"nova-kms/secrets/listed", "nova-kms/secrets/listed.too"}
     either.put_many(dict.fromkeys([*reserved, name], b"v"))
 
-    everything, own = either.keys(), either.keys(include_reserved=False)
+    everything, own = either.keys(include_reserved=True), either.keys()
 
     assert reserved < set(everything)
     assert own == [key for key in everything if not key.startswith("nova-kms/")]
     assert name in own
+    assert list(either.iter_keys("nova-kms", page_size=1)) == []
+    assert set(either.keys("nova-kms/secrets/listed")) == reserved
     assert list(either.iter_keys("nova-kms/", page_size=1, include_reserved=False)) == []

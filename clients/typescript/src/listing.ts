@@ -8,8 +8,8 @@ const RESERVED = 'nova-kms/';
 
 export interface ListOptions {
   /**
-   * Whether to list the keys under `nova-kms/`, which hold the app's secrets and its list of admins.
-   * The default is true, so pass false before you delete what is listed.
+   * Whether to list the keys under `nova-kms/`, which hold the app's secrets, erasable keys and list
+   * of admins. By default they are listed only if the prefix starts with `nova-kms/`.
    */
   includeReserved?: boolean;
 }
@@ -31,7 +31,7 @@ export function keyIterator(
   if (!Number.isInteger(limit) || limit < 1 || limit > MAX_PAGE_SIZE) {
     throw new TypeError(`pageSize must be between 1 and ${MAX_PAGE_SIZE}`);
   }
-  const { includeReserved = true } = options ?? {};
+  const { includeReserved = prefix.startsWith(RESERVED) } = options ?? {};
   if (typeof includeReserved !== 'boolean')
     throw new TypeError("'includeReserved' must be true or false");
   const iterator = {

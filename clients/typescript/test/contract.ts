@@ -114,7 +114,7 @@ export async function contract(t: TestContext, kms: NovaKms): Promise<void> {
     await kms.delete('nova-kms/admins');
   });
 
-  await t.test('a listing can leave out secrets and admins', async () => {
+  await t.test('reserved keys are listed only on request', async () => {
     await kms.putMany({
       'nova-kms/secrets/a': '',
       'nova-kms/secrets/b': '',
@@ -122,11 +122,12 @@ export async function contract(t: TestContext, kms: NovaKms): Promise<void> {
       novel: '',
     });
     const paged = [];
-    for await (const key of kms.iterKeys('nov', { pageSize: 1, includeReserved: false }))
-      paged.push(key);
+    for await (const key of kms.iterKeys('nov', { pageSize: 1 })) paged.push(key);
     assert.deepEqual(paged, ['nova-kmsx', 'novel']);
-    assert.deepEqual(await kms.keys('nov', { includeReserved: false }), paged);
-    assert.ok((await kms.keys('nov')).includes('nova-kms/secrets/a'));
+    assert.deepEqual(await kms.keys('nov'), paged);
+    assert.ok((await kms.keys('nov', { includeReserved: true })).includes('nova-kms/secrets/a'));
+    assert.ok((await kms.keys('nova-kms/')).includes('nova-kms/secrets/a'));
+    assert.deepEqual(await kms.keys('nova-kms/', { includeReserved: false }), []);
   });
 
   await t.test('jose verifies tokens with the published key', async () => {

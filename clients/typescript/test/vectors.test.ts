@@ -136,7 +136,7 @@ test('a test injects failures and moves the clock', async () => {
   await assert.rejects(kms.put('lost', 'v'), Undecided);
   await assert.rejects(lock(), Undecided);
   kms.setSecret('a', 'v');
-  assert.deepEqual(await kms.keys(), ['lock', 'nova-kms/secrets/a']);
+  assert.deepEqual(await kms.keys('', { includeReserved: true }), ['lock', 'nova-kms/secrets/a']);
   kms.advance(1001);
   await assert.rejects(lock(), Expired);
 });

@@ -461,7 +461,7 @@ class NovaKms:
         )
 
     def keys(
-        self, prefix: str = "", *, include_reserved: bool = True, timeout: float | None = None
+        self, prefix: str = "", *, include_reserved: bool | None = None, timeout: float | None = None
     ) -> KeyList:
         """Returns what :meth:`iter_keys` lists; ``is_complete`` tells if the nodes are sure."""
         return self._run(
@@ -473,13 +473,13 @@ class NovaKms:
         prefix: str = "",
         *,
         page_size: int = 1000,
-        include_reserved: bool = True,
+        include_reserved: bool | None = None,
         timeout: float | None = None,
     ) -> KeyIterator:
         """Iterates over the sorted keys with ``prefix``. ``timeout`` applies to each page.
 
-        The app's secrets and its list of admins are stored values too, under ``nova-kms/``. Pass
-        ``include_reserved=False`` to leave them out, above all if you delete what is listed.
+        The app's secrets, erasable keys and list of admins are stored under ``nova-kms/``. They are
+        listed only if ``prefix`` starts with that, or with ``include_reserved=True``.
         """
         pages = self._client.iter_keys(
             prefix, page_size=page_size, include_reserved=include_reserved, timeout=timeout

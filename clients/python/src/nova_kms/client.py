@@ -350,7 +350,7 @@ class AsyncNovaKms:
         return delete.result(await self._ask(delete.request(), timeout))
 
     async def keys(
-        self, prefix: str = "", *, include_reserved: bool = True, timeout: float | None = None
+        self, prefix: str = "", *, include_reserved: bool | None = None, timeout: float | None = None
     ) -> KeyList:
         """As :meth:`nova_kms.NovaKms.keys`."""
         with self._call(timeout) as deadline:
@@ -365,7 +365,7 @@ class AsyncNovaKms:
         prefix: str = "",
         *,
         page_size: int = 1000,
-        include_reserved: bool = True,
+        include_reserved: bool | None = None,
         timeout: float | None = None,
     ) -> AsyncKeyIterator:
         """As :meth:`nova_kms.NovaKms.iter_keys`, for ``async for``."""

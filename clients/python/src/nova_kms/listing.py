@@ -27,7 +27,7 @@ class AsyncKeyIterator(AsyncIterator[str]):
         prefix: str,
         page_size: int,
         *,
-        include_reserved: bool = True,
+        include_reserved: bool | None = None,
     ) -> None:
         if not 1 <= page_size <= MAX_PAGE_SIZE:
             raise ValueError(f"page_size must be between 1 and {MAX_PAGE_SIZE}")
@@ -35,7 +35,9 @@ class AsyncKeyIterator(AsyncIterator[str]):
         self._ask = ask
         self._prefix = prefix
         self._page_size = page_size
-        self._includes_reserved = include_reserved
+        self._includes_reserved = (
+            prefix.startswith(_RESERVED) if include_reserved is None else include_reserved
+        )
         self._page: deque[str] = deque()
         self._after: str | None = None
         self._has_more = True

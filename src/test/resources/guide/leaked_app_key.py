@@ -71,7 +71,7 @@ class Thief:
     def read(self, headers: list[Header]) -> None:
         """Fetches all values, the keys of these messages, and the keys that are easy to guess."""
         kms = self.kms
-        self.values = kms.get_many([*kms.keys(), *kms.iter_keys()])
+        self.values = kms.get_many([*kms.keys(), *kms.iter_keys("nova-kms/")])
         assert kms.secret("token") == kms.get(SECRETS + "token")
         paths = ["database", "database/2", *(header.path for header in headers + self.chosen)]
         for path, key in zip(paths, kms.batch(map(Derive, paths)), strict=True):
@@ -165,7 +165,7 @@ class Leak:
 
     def stored(self) -> list[str]:
         """Returns each of the app's keys with its value."""
-        values = self.app.get_many(self.app.keys())
+        values = self.app.get_many(self.app.keys(include_reserved=True))
         return [f"{key}={bytes(value)!r}" for key, value in values.items()]
 
     def change_unlogged(self) -> None:
@@ -189,7 +189,7 @@ class Leak:
 
     def _with_values(self) -> dict[str, bool]:
         app, stolen = self.app, self.thief.values
-        values = app.get_many(app.keys())
+        values = app.get_many(app.keys(include_reserved=True))
         secrets = [value for key, value in values.items() if key.startswith(SECRETS)]
         changed = [key for key in VALUES if values.get(key) not in (b"genuine", b"later")]
         planted = values.keys() & {*PLANTED, SEEDS + "planted"}

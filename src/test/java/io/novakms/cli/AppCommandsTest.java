@@ -46,6 +46,17 @@ class AppCommandsTest {
   }
 
   @Test
+  void listsReservedKeysOnlyIfThePrefixOrTheOptionAsks() {
+    String key = "nova-kms/secrets/listed";
+    shell.piping("value").run("kv", "put", key).ok();
+
+    assertThat(shell.run("kv", "list").ok().out()).doesNotContain(key);
+    assertThat(shell.run("kv", "list", "--prefix", "nova").ok().out()).doesNotContain(key);
+    assertThat(shell.run("kv", "list", "--prefix", "nova-kms/").ok().out()).contains(key);
+    assertThat(shell.run("kv", "list", "--include-reserved").ok().out()).contains(key);
+  }
+
+  @Test
   void valueIsStoredListedReadExactlyAndDeleted() {
     String key = "odd/a b+c&d=../\u00e4";
     shell.piping("two\r\nlines\n").run("kv", "put", key).ok();

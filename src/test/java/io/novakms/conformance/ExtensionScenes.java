@@ -41,6 +41,10 @@ final class ExtensionScenes {
             "A response without 'prefix' is the whole list. Filter it yourself.",
             inEnvelopes(stage -> lists(stage, true))),
         must(
+            "reserved keys are listed only on request",
+            "An app deletes what it lists. Leave out nova-kms/, unless the prefix starts with it.",
+            ExtensionScenes::hidesReservedKeys),
+        must(
             "more values than one batch holds",
             "Split at 100 operations. A result with status 404 is a missing value.",
             stage -> writesAndReads(stage, MANY)),
@@ -113,9 +117,21 @@ final class ExtensionScenes {
               : given.saying(
                   200, stage.resealed(0, given, page -> changePage(page, isOlder, wanted)));
         });
+    requireListed(stage, "a +/", wanted);
+  }
+
+  private static void hidesReservedKeys(Stage stage) {
+    stage.knowsNodes(0);
+    stage.put("nova-kms/secrets/a", "v");
+    stage.put("novel", "v");
+    requireListed(stage, "nov", List.of("novel"));
+    requireListed(stage, "nova-kms/", List.of("nova-kms/secrets/a"));
+  }
+
+  private static void requireListed(Stage stage, String prefix, List<String> wanted) {
     List<String> listed = new ArrayList<>();
     stage
-        .ask("list", "prefix", "a +/")
+        .ask("list", "prefix", prefix)
         .done()
         .answer()
         .path("keys")

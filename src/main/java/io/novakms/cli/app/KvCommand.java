@@ -126,12 +126,20 @@ public final class KvCommand {
       footer = "  nova-kms kv list --prefix users/")
   static final class Listing extends AppCommand {
     private static final int PAGE_SIZE = 1000;
+    private static final String RESERVED = "nova-kms/";
 
     @Option(
         names = "--prefix",
         paramLabel = "TEXT",
         description = "Only keys that start with this.")
     private String prefix = "";
+
+    @Option(
+        names = "--include-reserved",
+        description =
+            "Also list the keys under nova-kms/, which hold secrets, erasable keys and admins."
+                + " Default: only if --prefix starts with nova-kms/.")
+    private boolean includesReserved;
 
     @Override
     void run(ClusterCaller nodes) {
@@ -156,7 +164,8 @@ public final class KvCommand {
     }
 
     private boolean matches(JsonNode key) {
-      return key.asText().startsWith(prefix);
+      boolean isAsked = includesReserved || prefix.startsWith(RESERVED);
+      return key.asText().startsWith(prefix) && (isAsked || !key.asText().startsWith(RESERVED));
     }
   }
 }

@@ -212,12 +212,13 @@ sealed class ClusterKms implements NovaKms permits FakeKms {
   public Keys keys(String prefix) {
     Deadline end = Deadline.in(deadline);
     int pageSize = PagedKeys.DEFAULT_PAGE_SIZE;
-    return new PagedKeys(pageSize, after -> page(prefix, after, pageSize, end)).collect();
+    return new PagedKeys(prefix, pageSize, after -> page(prefix, after, pageSize, end)).collect();
   }
 
   @Override
   public PagedKeys iterateKeys(String prefix, int pageSize) {
-    return new PagedKeys(pageSize, after -> page(prefix, after, pageSize, Deadline.in(deadline)));
+    return new PagedKeys(
+        prefix, pageSize, after -> page(prefix, after, pageSize, Deadline.in(deadline)));
   }
 
   private PagedKeys.Page page(String prefix, String after, int pageSize, Deadline end) {

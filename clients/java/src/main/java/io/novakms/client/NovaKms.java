@@ -344,8 +344,8 @@ public interface NovaKms extends AutoCloseable {
   boolean delete(String key, Write write);
 
   /**
-   * Returns the keys of all values of the app, as {@link #keys(String)} does. They include its
-   * secrets and its list of admins; use {@link Keys#withoutReserved} before you delete them all.
+   * Returns the keys of the app's values, as {@link #keys(String)} does. It leaves out those under
+   * {@code nova-kms/}, which {@link PagedKeys#withReserved} lists.
    */
   Keys keys();
 
@@ -486,7 +486,7 @@ public interface NovaKms extends AutoCloseable {
    * @param pageSize the maximum number of keys per request, 1 to 10,000
    */
   default PagedKeys iterateKeys(String prefix, int pageSize) {
-    return new PagedKeys(pageSize, after -> PagedKeys.Page.last(keys(), prefix, after));
+    return new PagedKeys(prefix, pageSize, after -> PagedKeys.Page.last(keys(), prefix, after));
   }
 
   /**

@@ -17,8 +17,8 @@ import java.util.function.Function;
  * each within the client's deadline, so {@code hasNext} can throw a {@link NovaKmsException}. Keys
  * that are written or deleted during the iteration may or may not appear.
  *
- * <p>The keys include the app's secrets and its list of admins. Use {@link #withoutReserved} before
- * you delete every key.
+ * <p>The app's secrets, erasable keys and list of admins are stored under {@code nova-kms/}. They
+ * are listed only if the prefix starts with that, or by {@link #withReserved}.
  */
 public final class PagedKeys implements Iterable<String> {
   static final int DEFAULT_PAGE_SIZE = 1000;
@@ -28,14 +28,20 @@ public final class PagedKeys implements Iterable<String> {
   private static final int MAX_PAGE_SIZE = 10_000;
 
   private final Function<String, Page> pageAfter;
+  private final boolean includesReserved;
   private volatile boolean isComplete = true;
 
   /** Lists what {@code pageAfter} returns; the first page is the one after the empty key. */
-  PagedKeys(int pageSize, Function<String, Page> pageAfter) {
+  PagedKeys(String prefix, int pageSize, Function<String, Page> pageAfter) {
+    this(pageAfter, Secrets.isReserved(prefix));
     if (pageSize < 1 || pageSize > MAX_PAGE_SIZE) {
       throw new IllegalArgumentException("pageSize must be from 1 to 10000, not " + pageSize);
     }
+  }
+
+  private PagedKeys(Function<String, Page> pageAfter, boolean includesReserved) {
     this.pageAfter = pageAfter;
+    this.includesReserved = includesReserved;
   }
 
   /**
@@ -47,16 +53,16 @@ public final class PagedKeys implements Iterable<String> {
   }
 
   /**
-   * Returns a new listing without the keys under {@code nova-kms/}: the app's secrets and admins.
-   * Ask that listing whether it {@link #isComplete}.
+   * Returns a new listing that includes the keys under {@code nova-kms/}. Ask that listing whether
+   * it {@link #isComplete}.
    */
+  public PagedKeys withReserved() {
+    return new PagedKeys(pageAfter, true);
+  }
+
+  /** Returns a new listing without the keys under {@code nova-kms/}, whatever the prefix is. */
   public PagedKeys withoutReserved() {
-    return new PagedKeys(
-        DEFAULT_PAGE_SIZE,
-        after -> {
-          Page page = pageAfter.apply(after);
-          return new Page(Secrets.withoutReserved(page.names()), page.isComplete(), page.next());
-        });
+    return new PagedKeys(pageAfter, false);
   }
 
   /** Fetches all pages. */
@@ -79,7 +85,8 @@ public final class PagedKeys implements Iterable<String> {
           if (!page.isComplete()) {
             isComplete = false;
           }
-          names = page.names().iterator();
+          names =
+              (includesReserved ? page.names() : Secrets.withoutReserved(page.names())).iterator();
           after = page.next();
         }
         return names.hasNext();

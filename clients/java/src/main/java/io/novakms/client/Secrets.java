@@ -30,7 +30,11 @@ final class Secrets {
 
   /** Returns {@code keys} without those under which Nova KMS itself stores values. */
   static List<String> withoutReserved(List<String> keys) {
-    return keys.stream().filter(key -> !key.startsWith(RESERVED)).toList();
+    return keys.stream().filter(key -> !isReserved(key)).toList();
+  }
+
+  static boolean isReserved(String keyOrPrefix) {
+    return keyOrPrefix.startsWith(RESERVED);
   }
 
   static boolean isName(String name) {

@@ -32,14 +32,18 @@ class FakeKmsTest implements StorageContract, SigningContract, GenerationContrac
   }
 
   @Test
-  void listingCanLeaveOutSecretsAndAdmins() {
+  void listsReservedKeysOnlyIfThePrefixOrTheOptionAsks() {
     FakeKms app = new FakeKms("seed").setSecret("name", "value");
     app.setAdmins(List.of());
     app.putMany(Map.of("a", new byte[1], "z", new byte[1]));
 
-    assertThat(app.keys().names()).hasSize(4);
-    assertThat(app.keys().withoutReserved().names()).containsExactly("a", "z");
-    assertThat(app.iterateKeys("", 1).withoutReserved()).containsExactly("a", "z");
+    assertThat(app.keys().names()).containsExactly("a", "z");
+    assertThat(app.iterateKeys("", 1)).containsExactly("a", "z");
+    assertThat(app.keys("nova-kms").names()).isEmpty();
+    assertThat(app.iterateKeys("", 1).withReserved()).hasSize(4);
+    assertThat(app.keys("nova-kms/secrets/").names()).containsExactly("nova-kms/secrets/name");
+    assertThat(app.keys("nova-kms/").withoutReserved().names()).isEmpty();
+    assertThat(app.iterateKeys("nova-kms/", 1).withoutReserved()).isEmpty();
   }
 
   @Test
