@@ -100,7 +100,10 @@ def test_hash_finds_only_its_own_row(engine: Engine) -> None:
     with pytest.raises(IntegrityError):
         customers.sign_up("ZO\u00cb@example.org")
 
-    assert (customers.find(" Zoe\u0308@example.org"), len(kms.keys(include_reserved=True))) == (zoe, 1)
+    assert (customers.find(" Zoe\u0308@example.org"), len(kms.keys(include_reserved=True))) == (
+        zoe,
+        1,
+    )
     sql(engine, update(Customer).values(email_hash=customers._hash("ada@example.org")))
     assert customers.find("ada@example.org") is None
 

@@ -127,6 +127,8 @@ def test_asynchronous_fake_waits_for_a_secret_and_iterates() -> None:
         assert isinstance(kms, AsyncNovaKms)
         kms.fail_next()
         asyncio.get_running_loop().call_soon(kms.set_secret, "api.key", "sk-1")
-        return await kms.secret("api.key", wait=60), [key async for key in kms.iter_keys("nova-kms/")]
+        return await kms.secret("api.key", wait=60), [
+            key async for key in kms.iter_keys("nova-kms/")
+        ]
 
     assert asyncio.run(use(AsyncFakeKms())) == (b"sk-1", ["nova-kms/secrets/api.key"])

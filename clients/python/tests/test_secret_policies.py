@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from nova_kms import InvalidCiphertext, PolicyDenied, SecretNotSet
+from nova_kms import Conflict, InvalidCiphertext, PolicyDenied, Refused, SecretNotSet
 from nova_kms.testing import FakeKms
 
 KEY = "nova-kms/secrets/api.key"
@@ -18,11 +18,26 @@ def test_secret_keeps_its_version_and_survives_rotations() -> None:
     kms.set_secret("api.key", "sk-1", policy=POLICY)
     kms.rotate()
 
-    secret, stored = kms.secret("api.key", policy=POLICY), kms.secret("api.key")
+    secret, stored = kms.secret("api.key", policy=POLICY), kms.get(KEY)
+    assert stored is not None
 
     assert secret.decode() == "sk-1"
     assert (secret.version, secret.updated_at_ms) == (stored.version, stored.updated_at_ms)
     assert kms.decrypt(stored, KEY, policy=POLICY, min_generation=1) == b"sk-1"
+
+
+def test_secret_is_neither_read_nor_replaced_without_its_policy() -> None:
+    kms = FakeKms()
+    kms.set_secret("api.key", "sk-1", policy=POLICY)
+
+    with pytest.raises(Refused, match="pass it as 'policy'"):
+        kms.secret("api.key", wait=3600)
+    with pytest.raises(Conflict, match="delete it first"):
+        kms.set_secret("api.key", "sk-2")
+    assert kms.secret("api.key", policy=POLICY) == b"sk-1"
+    kms.delete(KEY)
+    kms.set_secret("api.key", "sk-2")
+    assert kms.secret("api.key") == b"sk-2"
 
 
 def test_other_callers_are_denied() -> None:
@@ -42,7 +57,7 @@ def test_plain_value_other_policy_and_other_name_are_rejected() -> None:
     kms.set_secret("plain", "sk-1")
     kms.set_secret("other.policy", "sk-1", policy=LATER)
     kms.set_secret("api.key", "sk-1", policy=POLICY)
-    kms.set_secret("copied", kms.secret("api.key"))
+    kms.set_secret("copied", kms.get(KEY) or b"")
 
     for name in ("plain", "other.policy", "copied"):
         with pytest.raises(InvalidCiphertext, match=f"'{name}' was not set with this policy"):

@@ -33,7 +33,7 @@ import { checkOptions, milliseconds } from './options.js';
 import { asPolicy, type PolicyLike } from './policy.js';
 import { PROBE_PATH, type Way } from './request.js';
 import { mapRows, only, rowOf, type Row, type RowResults, type WithNulls } from './rows.js';
-import { ADMINS, awaitSecret, openSecret, secretKey } from './secrets.js';
+import { ADMINS, awaitSecret, openSecret, plainSecret, secretKey } from './secrets.js';
 import {
   capsuleWay,
   clusterWay,
@@ -110,7 +110,7 @@ export interface RowsOptions<ReturnErrors extends boolean = false> extends CallO
 export interface SecretOptions extends CallOptions {
   /** How long to keep asking until the secret is set. */
   waitMs?: number;
-  /** The policy of `nova-kms secret set --policy`. Without it, such a secret stays a ciphertext. */
+  /** The policy of `nova-kms secret set --policy`. Without it, such a secret is `Refused`. */
   policy?: PolicyLike;
 }
 
@@ -375,7 +375,7 @@ export class NovaKms {
       () => this.#deadline(limits),
       async (deadline) => {
         const stored = await this.#perform(get, deadline);
-        if (!stored || !policy) return stored;
+        if (!stored || !policy) return stored && plainSecret(name, stored);
         return openSecret(name, stored, (path, generation) =>
           this.#perform(op.derive(path, { policy, generation }), deadline),
         );

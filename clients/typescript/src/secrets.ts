@@ -1,6 +1,6 @@
 import { Deadline } from './deadline.js';
 import { ciphertextGeneration, inputsOf, opener, pathOf } from './encryption.js';
-import { InvalidCiphertext, SecretNotSet, Unavailable, Undecided } from './errors.js';
+import { InvalidCiphertext, Refused, SecretNotSet, Unavailable, Undecided } from './errors.js';
 import { Value } from './values.js';
 
 const NAME = /^\w[\w.-]{0,127}$/;
@@ -18,6 +18,26 @@ export function secretKey(name: string): string {
     );
   }
   return `nova-kms/secrets/${name}`;
+}
+
+/** Returns whether a secret's stored value has the form of a secret with a policy. */
+export function hasPolicy(stored: Uint8Array): boolean {
+  try {
+    inputsOf(stored);
+    return true;
+  } catch (error) {
+    if (error instanceof InvalidCiphertext) return false;
+    throw error;
+  }
+}
+
+/** Returns a secret that is read without a policy, unless it has one. */
+export function plainSecret(name: string, stored: Value): Value {
+  if (!hasPolicy(stored)) return stored;
+  throw new Refused(
+    `the secret '${name}' was set with a policy: pass it as 'policy'. To read the ciphertext, use get('${secretKey(name)}')`,
+    'policy_required',
+  );
 }
 
 /** Decrypts a secret that was set with a policy. `derive` returns that policy's key. */

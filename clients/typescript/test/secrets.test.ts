@@ -4,6 +4,7 @@ import { test } from 'node:test';
 import { PolicyDenied, SecretNotSet } from 'nova-kms';
 import { FakeKms } from 'nova-kms/testing';
 
+const key = 'nova-kms/secrets/api.key';
 const policy = { policy: 1, callers: { min_version: 1 } };
 const later = { policy: 1, callers: { min_version: 2 } };
 
@@ -14,12 +15,27 @@ test('a secret keeps its version and survives rotations', async () => {
   kms.rotate();
 
   const secret = await kms.secret('api.key', { policy });
-  const stored = await kms.secret('api.key');
+  const stored = (await kms.get(key))!;
 
   assert.equal(secret.text(), 'sk-1');
   assert.deepEqual([secret.version, secret.updatedAtMs], [stored.version, stored.updatedAtMs]);
-  const options = { associatedData: 'nova-kms/secrets/api.key', policy, minGeneration: 1 };
+  const options = { associatedData: key, policy, minGeneration: 1 };
   assert.equal((await kms.decrypt(stored, options)).text(), 'sk-1');
+});
+
+test('a secret is neither read nor replaced without its policy', async () => {
+  const kms = new FakeKms();
+  kms.setSecret('api.key', 'sk-1', { policy });
+
+  await assert.rejects(kms.secret('api.key', { waitMs: 3_600_000 }), {
+    name: 'Refused',
+    message: /pass it as 'policy'/,
+  });
+  assert.throws(() => kms.setSecret('api.key', 'sk-2'), { name: 'Conflict' });
+  assert.equal((await kms.secret('api.key', { policy })).text(), 'sk-1');
+  await kms.delete(key);
+  kms.setSecret('api.key', 'sk-2');
+  assert.equal((await kms.secret('api.key')).text(), 'sk-2');
 });
 
 test('other callers are denied', async () => {
@@ -37,7 +53,7 @@ test('a plain value, another policy and another name are rejected', async () => 
   kms.setSecret('plain', 'sk-1');
   kms.setSecret('other.policy', 'sk-1', { policy: later });
   kms.setSecret('api.key', 'sk-1', { policy });
-  kms.setSecret('copied', await kms.secret('api.key'));
+  kms.setSecret('copied', (await kms.get(key))!);
 
   for (const name of ['plain', 'other.policy', 'copied']) {
     await assert.rejects(kms.secret(name, { policy }), {

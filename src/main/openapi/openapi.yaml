@@ -350,7 +350,8 @@ paths:
       operationId: secrets.set
       summary: Stores a secret
       description: >-
-        As `PUT /kms/data`, for the key `nova-kms/secrets/<name>`, which the app reads.
+        As `PUT /kms/data`, for the key `nova-kms/secrets/<name>`, which the app reads. A plaintext
+        `value` does not replace a secret with a policy, and gets 409 `policy_required`.
       security: [{x-wallet-signature: [], x-wallet-nonce: [], x-wallet-timestamp: []}]
       parameters: [{$ref: "#/components/parameters/AppInPath"}]
       requestBody:

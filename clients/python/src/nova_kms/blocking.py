@@ -461,7 +461,11 @@ class NovaKms:
         )
 
     def keys(
-        self, prefix: str = "", *, include_reserved: bool | None = None, timeout: float | None = None
+        self,
+        prefix: str = "",
+        *,
+        include_reserved: bool | None = None,
+        timeout: float | None = None,
     ) -> KeyList:
         """Returns what :meth:`iter_keys` lists; ``is_complete`` tells if the nodes are sure."""
         return self._run(
@@ -531,14 +535,14 @@ class NovaKms:
 
         Args:
             name: The secret's name.
-            policy: The policy of ``nova-kms secret set --policy``. Without it, the result for
-                such a secret is its ciphertext.
+            policy: The policy of ``nova-kms secret set --policy``.
             wait: How long to keep asking until it is set, as a timedelta or in seconds.
             timeout: Seconds for each read.
 
         Raises:
             SecretNotSet: If it is proven that the secret has no value.
             Undecided: If that is unknown, as in Capsule mode without ``trusts_absence``.
+            Refused: If the secret has a policy, and the call names none.
             PolicyDenied: If the policy does not allow this instance.
             InvalidCiphertext: If the secret was not set with this policy.
         """

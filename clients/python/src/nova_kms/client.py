@@ -17,9 +17,11 @@ from .budgets import usage_of, usage_request
 from .capsule import Capsule
 from .channel import PostQuantum
 from .cluster import Cluster, Directory, Listed
+from .encryption import is_secret_with_policy
 from .erasable import ErasableKeys
 from .errors import (
     InvalidCiphertext,
+    Refused,
     SecretNotSet,
     Unavailable,
     Undecided,
@@ -350,7 +352,11 @@ class AsyncNovaKms:
         return delete.result(await self._ask(delete.request(), timeout))
 
     async def keys(
-        self, prefix: str = "", *, include_reserved: bool | None = None, timeout: float | None = None
+        self,
+        prefix: str = "",
+        *,
+        include_reserved: bool | None = None,
+        timeout: float | None = None,
     ) -> KeyList:
         """As :meth:`nova_kms.NovaKms.keys`."""
         with self._call(timeout) as deadline:
@@ -413,7 +419,7 @@ class AsyncNovaKms:
         while True:
             try:
                 value = await self.get(key, timeout=timeout)
-                if value is not None and readers is not None:
+                if value is not None:
                     value = await self._open_secret(name, value, readers, timeout)
             except (Undecided, Unavailable):
                 if end.remaining() <= 0:
@@ -428,8 +434,16 @@ class AsyncNovaKms:
             pause = min(2 * pause, _LONGEST_POLL)
 
     async def _open_secret(
-        self, name: str, stored: Value, policy: Policy, timeout: float | None
+        self, name: str, stored: Value, policy: Policy | None, timeout: float | None
     ) -> Value:
+        if policy is None:
+            if is_secret_with_policy(stored):
+                raise Refused(
+                    f"the secret '{name}' was set with a policy: pass it as 'policy'. To read the "
+                    f"ciphertext, use get('{secret_key(name)}')",
+                    "policy_required",
+                )
+            return stored
         try:
             opened = Value(
                 await self.decrypt(stored, secret_key(name), policy=policy, timeout=timeout)

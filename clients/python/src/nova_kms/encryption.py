@@ -96,6 +96,15 @@ def ciphertext_generation(ciphertext: bytes) -> int:
     return generation
 
 
+def is_secret_with_policy(stored: bytes) -> bool:
+    """Returns whether a secret's stored value has the form of a secret with a policy."""
+    try:
+        Header.read(memoryview(stored), None)
+    except InvalidCiphertext:
+        return False
+    return True
+
+
 def _fields(data: memoryview) -> tuple[int, int, bool]:
     """Checks a header, and returns its format, its generation and its flag."""
     version, generation, flag = bytes(data[len(_MAGIC) :][:3]).ljust(3, b"\0")

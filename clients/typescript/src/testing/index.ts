@@ -1,11 +1,11 @@
 // An in-memory client for an app's unit tests. Import it from `nova-kms/testing`.
 import { sha256 } from '@noble/hashes/sha2';
 import { NovaKms } from '../client.js';
-import { Undecided, type NovaKmsError } from '../errors.js';
+import { Conflict, Undecided, type NovaKmsError } from '../errors.js';
 import { readBytes, toHex } from '../ethereum.js';
 import { checkOptions } from '../options.js';
 import { asPolicy, type PolicyLike } from '../policy.js';
-import { secretKey } from '../secrets.js';
+import { hasPolicy, secretKey } from '../secrets.js';
 import { FakeNode } from './node.js';
 
 export interface FakeOptions {
@@ -50,8 +50,12 @@ export class FakeKms extends NovaKms {
     checkOptions(options, 'policy');
     const key = secretKey(name);
     const policy = asPolicy(options?.policy);
-    const stored = policy ? this.#node.keyring.encrypt(policy, value, key) : value;
-    this.#node.store.write({ key, value: Buffer.from(stored).toString('base64') });
+    const stored = Buffer.from(policy ? this.#node.keyring.encrypt(policy, value, key) : value);
+    const present = Buffer.from(this.#node.store.get(key)?.value ?? '', 'base64');
+    if (hasPolicy(present) && !hasPolicy(stored)) {
+      throw new Conflict("the secret has a policy: set it with 'policy', or delete it first");
+    }
+    this.#node.store.write({ key, value: stored.toString('base64') });
   }
 
   /** Rotates the master secret, as an operator does, and returns the new generation. */

@@ -9,7 +9,8 @@ from collections import deque
 from collections.abc import Mapping
 from typing import Any, NamedTuple
 
-from ..errors import NovaKmsError, Refused
+from ..encryption import is_secret_with_policy
+from ..errors import Conflict, NovaKmsError, Refused
 from ..policy import Policy
 from ..request import BATCH, DATA, Deadline, NoBatches, Request
 from .keyring import Keyring
@@ -41,6 +42,9 @@ class FakeNode:
         with self._lock:
             if policy is not None:
                 value = self._keyring.encrypt(policy, value, key.encode())
+            present = base64.b64decode((self.store.get(key) or {}).get("value", ""))
+            if is_secret_with_policy(present) and not is_secret_with_policy(value):
+                raise Conflict("the secret has a policy: set it with 'policy', or delete it first")
             self.store.write({"key": key, "value": base64.b64encode(value).decode()})
 
     def rotate(self) -> int:

@@ -39,6 +39,11 @@ public record CiphertextHeader(int format, int generation, boolean isErasable, b
     return Optional.of(new CiphertextHeader(format, generation, flag == 1, salt));
   }
 
+  /** Returns whether a secret's stored value has the form of a secret with a policy. */
+  public static boolean isSecretWithPolicy(byte[] stored) {
+    return of(stored).filter(header -> !header.isErasable()).isPresent();
+  }
+
   /** Returns the path of the derived key. */
   public String path() {
     return format == 1 ? info() : info() + "/" + Hex.encode(salt);

@@ -161,6 +161,18 @@ class RunCommandTest {
   }
 
   @Test
+  void secretWithAPolicyIsNotReplacedWithoutOne() throws IOException {
+    Path readers = policy("measurements", ofApp("attested_measurement"));
+    shell.piping(VALUE).run("secret", "set", "KEPT", "--app", 2, "--policy", readers).ok();
+
+    Result refused = shell.piping("new").run("secret", "set", "KEPT", "--app", 2);
+
+    assertNotStarted(refused, 1, "set it with --policy, or delete it first");
+    run("--secret", "GUARDED=KEPT", "--policy", readers).ok();
+    assertThat(seen()).content().contains("GUARDED=" + VALUE + "\n");
+  }
+
+  @Test
   void instanceThatThePolicyExcludesIsRefused() throws IOException {
     Path readers = policy("measurements", "0x" + "11".repeat(32));
     shell.piping(VALUE).run("secret", "set", "FOREIGN", "--app", 2, "--policy", readers).ok();

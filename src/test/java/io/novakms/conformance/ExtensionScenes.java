@@ -33,6 +33,10 @@ final class ExtensionScenes {
             "A secret is the value under nova-kms/secrets/<name>.",
             ExtensionScenes::readsASecret),
         must(
+            "a secret with a policy is read without it",
+            "Its value is a ciphertext, in format 1 or 2. Refuse it instead of returning it.",
+            ExtensionScenes::refusesAnEncryptedSecret),
+        must(
             "keys are listed by prefix, in short pages",
             "A page may be shorter than 'limit'. Continue after 'next' until it is absent.",
             inEnvelopes(stage -> lists(stage, false))),
@@ -100,6 +104,13 @@ final class ExtensionScenes {
     stage.ask("secret", "name", "openai.key").isError("not_found");
     stage.put("nova-kms/secrets/openai.key", "sk-1");
     stage.ask("secret", "name", "openai.key").isValue("sk-1");
+  }
+
+  private static void refusesAnEncryptedSecret(Stage stage) {
+    for (String start : List.of("NKE\1\0", "NKE\2\0\0")) {
+      stage.put("nova-kms/secrets/guarded", start + "z".repeat(48));
+      stage.ask("secret", "name", "guarded").isError("refused");
+    }
   }
 
   /** Lists at a node that sends one key per page, or else at one that does not know paging. */

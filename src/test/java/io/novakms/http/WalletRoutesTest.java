@@ -174,6 +174,21 @@ class WalletRoutesTest extends ServedApp {
     assertThat(storedKeys()).isEmpty();
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void plaintextReplacesASecretWithAPolicyOnlyAfterItsDeletion(boolean hasId) {
+    open(owner, send(owner, SET, underPolicy("a")));
+    String guarded = read("nova-kms/secrets/a");
+
+    var refused = send(owner, SET, hasId ? secret("a").put("id", "again") : secret("a"));
+
+    assertThat(refused.status()).isEqualTo(409);
+    assertThat(read("nova-kms/secrets/a")).isEqualTo(guarded);
+    open(owner, send(owner, "/apps/49/secrets/delete", object().put("name", "a")));
+    open(owner, send(owner, SET, secret("a")));
+    assertThat(read("nova-kms/secrets/a")).isEqualTo("hi");
+  }
+
   @Test
   void limitOfAValueIncludesTheOverheadOfThePolicy() {
     restart(Map.of("MAX_KV_VALUE_SIZE_BYTES", "1025"));

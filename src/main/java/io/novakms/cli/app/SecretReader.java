@@ -69,9 +69,7 @@ final class SecretReader {
   }
 
   private byte[] plaintext(SecretName name, byte[] stored) {
-    // Nodes encrypt secrets in format 1. A value in format 2 is the app's own ciphertext.
-    boolean isEncrypted =
-        CiphertextHeader.of(stored).filter(header -> header.format() == 1).isPresent();
+    boolean isEncrypted = CiphertextHeader.isSecretWithPolicy(stored);
     if (policy.isEmpty()) {
       if (isEncrypted) {
         throw new ToolException(

@@ -18,7 +18,8 @@ final class PolicyOption {
       paramLabel = "FILE",
       description =
           "Store the value encrypted, so that only the callers that this policy allows can read it."
-              + " The app passes the same policy to 'secret'. Default: every instance can read it.")
+              + " The app passes the same policy to 'secret'. Default: every instance can read it,"
+              + " and a secret that has a policy is not replaced.")
   private Path file;
 
   /**

@@ -169,17 +169,29 @@ public class AppData {
     return steps.run(request, beginWrite(request));
   }
 
+  /** As {@link #write}, but a plaintext conflicts with a secret that has a policy. */
+  JsonNode writeSecret(AuthenticatedRequest<AppCaller> request) {
+    return steps.run(request, beginWrite(request, parseWrite(request).asSecret()));
+  }
+
   /** Returns the first step of {@link #write}. */
   DataStep beginWrite(AuthenticatedRequest<AppCaller> request) {
+    return beginWrite(request, parseWrite(request));
+  }
+
+  private DataWriteRequest parseWrite(AuthenticatedRequest<AppCaller> request) {
     Fields fields = new Fields(request.body());
     audited(request, fields.key("key"));
-    DataWriteRequest write = DataWriteRequest.of(fields, maxValueBytes);
+    return DataWriteRequest.of(fields, maxValueBytes);
+  }
+
+  private DataStep beginWrite(AuthenticatedRequest<AppCaller> request, DataWriteRequest write) {
     request.requireChain("a write");
     WriteAttempt attempt = WriteAttempt.of(write);
     byte[] sealed = attempt.seal(values, request.secret().keys().dataKey(app(request)));
     writes.requireTakers(write.key(), write.writeConcern(), sealed.length);
     Optional<Stamping> plain = plainStamping(request, attempt, write.writeConcern());
-    return plain.isPresent() && !conditional.isWrittenOnce(write.key())
+    return plain.isPresent() && !conditional.needsClaim(request, write, stored(request))
         ? put(request, write, sealed, plain.get())
         : conditional.write(request, write, sealed, heldBytes(request, write.key()));
   }

@@ -56,7 +56,7 @@ public class AppSecrets {
   private JsonNode write(AuthenticatedRequest<AppCaller> request) {
     ObjectNode body = (ObjectNode) request.body();
     if (!SecretUnderPolicy.isRequested(body)) {
-      return data.write(request);
+      return data.writeSecret(request);
     }
     SecretName name = name(new Fields(body).text("name"));
     request.audit().target(Target.key(name.key()));

@@ -1,6 +1,7 @@
 package io.novakms.http.api;
 
 import io.novakms.config.KmsConfig;
+import io.novakms.crypto.CiphertextHeader;
 import io.novakms.crypto.StoredValues;
 import io.novakms.http.guard.AuthenticatedRequest;
 import io.novakms.http.message.ConflictException;
@@ -12,6 +13,7 @@ import io.novakms.quorum.CatchUp;
 import io.novakms.quorum.Members;
 import io.novakms.registry.AppCaller;
 import io.novakms.store.DataRecord;
+import io.novakms.store.RecordsUnderSecret;
 import io.novakms.sync.claim.Condition;
 import io.novakms.sync.claim.ConditionalWrite;
 import io.novakms.sync.claim.ConditionalWrite.SealedValue;
@@ -49,6 +51,26 @@ final class ConditionalData {
   /** Whether a value under {@code key} is written once: all members heed that, too. */
   boolean isWrittenOnce(String key) {
     return settings.isCreateOnly(key) && writes.unable().isEmpty();
+  }
+
+  /**
+   * Returns whether a write without a condition depends on the present value. Beside members that
+   * take no part in claims, only this node's copy can show that a secret has a policy.
+   */
+  boolean needsClaim(
+      AuthenticatedRequest<AppCaller> request, DataWriteRequest write, RecordsUnderSecret stored) {
+    return isWrittenOnce(write.key())
+        || (write.keepsPolicy()
+            && (writes.unable().isEmpty()
+                || dropsPolicy(request, write, stored.get(app(request), write.key()))));
+  }
+
+  private boolean dropsPolicy(
+      AuthenticatedRequest<AppCaller> request, DataWriteRequest write, Optional<DataRecord> live) {
+    return write.keepsPolicy()
+        && live.isPresent()
+        && CiphertextHeader.isSecretWithPolicy(
+            values.open(request.secret().keys().dataKey(app(request)), live.get().ciphertext()));
   }
 
   /**
@@ -122,7 +144,10 @@ final class ConditionalData {
         new ConditionalWrite(
             app(request),
             write.key(),
-            live -> condition.holds(live) && (live.isPresent() || other.isEmpty()),
+            live ->
+                condition.holds(live)
+                    && (live.isPresent() || other.isEmpty())
+                    && !dropsPolicy(request, write, live),
             Optional.of(new SealedValue(sealed, write.ttlMs())),
             conditions.id(),
             settings.concern().atLeast(write.writeConcern()),
@@ -158,6 +183,13 @@ final class ConditionalData {
       throw refused(earlier);
     }
     Optional<DataRecord> there = ((Outcome.Conflict) outcome).present();
+    if (dropsPolicy(request, write, there) && write.conditions().condition().holds(there)) {
+      throw conflict(there, false)
+          .as(
+              "policy_required",
+              "the secret has a policy, and without it every instance could read the new value:"
+                  + " set it with --policy, or delete it first");
+    }
     if (creates && there.filter(record -> holds(request, record, write.value())).isPresent()) {
       return DataWriteResponse.of(app(request), there.get(), majority());
     }

@@ -1,12 +1,22 @@
 package io.novakms.http.api;
 
+import io.novakms.crypto.CiphertextHeader;
 import io.novakms.http.message.Fields;
 import io.novakms.model.KmsException;
 import io.novakms.model.WriteConcern;
 
-/** A value to write: the body of {@code PUT /kms/data} (protocol, section 6). */
+/**
+ * A value to write: the body of {@code PUT /kms/data} (protocol, section 6).
+ *
+ * @param keepsPolicy whether the write must not replace a secret with a policy
+ */
 record DataWriteRequest(
-    String key, byte[] value, long ttlMs, WriteConcern writeConcern, Preconditions conditions) {
+    String key,
+    byte[] value,
+    long ttlMs,
+    WriteConcern writeConcern,
+    Preconditions conditions,
+    boolean keepsPolicy) {
   /**
    * Reads the body of a request.
    *
@@ -21,6 +31,13 @@ record DataWriteRequest(
         fields.bytes("value", maxValueBytes, "MAX_KV_VALUE_SIZE_BYTES"),
         fields.numberOrNull("ttl_ms", 0, 0, Long.MAX_VALUE),
         fields.writeConcern("write_concern"),
-        conditions);
+        conditions,
+        false);
+  }
+
+  /** Returns this write as an admin's, whose plaintext must not replace a secret with a policy. */
+  DataWriteRequest asSecret() {
+    boolean isPlaintext = !CiphertextHeader.isSecretWithPolicy(value);
+    return new DataWriteRequest(key, value, ttlMs, writeConcern, conditions, isPlaintext);
   }
 }

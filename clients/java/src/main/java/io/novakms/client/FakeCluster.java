@@ -107,6 +107,14 @@ final class FakeCluster implements Requests {
 
   synchronized void store(String key, byte[] value) {
     ObjectNode body = Json.object().put("key", key);
+    JsonNode present = store.get(new Fields("", body), now.toEpochMilli()).orElse(Json.object());
+    if (Secrets.hasPolicy(Base64.getDecoder().decode(present.path("value").asText()))
+        && !Secrets.hasPolicy(value)) {
+      throw new NovaKmsException.Conflict(
+          "the secret has a policy: set it with a policy, or delete it first",
+          present.path("version").asText(),
+          null);
+    }
     body.put("value", Base64.getEncoder().encodeToString(value));
     store.put(new Fields("", body), now.toEpochMilli());
   }

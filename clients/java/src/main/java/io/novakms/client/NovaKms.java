@@ -425,6 +425,7 @@ public interface NovaKms extends AutoCloseable {
    *
    * @throws NovaKmsException.SecretNotSet if the cluster proved that it is not set
    * @throws NovaKmsException.Undecided if the cluster could not say
+   * @throws NovaKmsException.Refused if it has a policy; use {@link #secret(String, Policy)}
    */
   default Value secret(String name) {
     return Secrets.read(this, name);
@@ -441,8 +442,7 @@ public interface NovaKms extends AutoCloseable {
   }
 
   /**
-   * Reads and decrypts a secret that was set with {@code nova-kms secret set --policy}. Without the
-   * policy, {@link #secret(String)} returns its ciphertext.
+   * Reads and decrypts a secret that was set with {@code nova-kms secret set --policy}.
    *
    * @throws NovaKmsException.PolicyDenied if the policy does not allow this instance
    * @throws NovaKmsException.InvalidCiphertext if the secret was not set with this policy

@@ -41,7 +41,7 @@ public final class NovaKmsConfigSource implements ConfigSource, AutoCloseable {
   private static final Duration BETWEEN_TRIES = Duration.ofSeconds(5);
   private static final Logger LOG = System.getLogger(NovaKmsConfigSource.class.getName());
 
-  private record Known(Optional<String> text, Deadline freshUntil) {}
+  private record Known(Optional<Value> value, Deadline freshUntil) {}
 
   /**
    * That the cluster was away.
@@ -96,7 +96,7 @@ public final class NovaKmsConfigSource implements ConfigSource, AutoCloseable {
    * null if the cluster proved that there is no value, and for all other names.
    *
    * @throws NovaKmsException where the cluster can't say. Another source's value, or a default,
-   *     would then stand in for one that exists
+   *     would then stand in for one that exists. Also for a secret with a policy
    */
   @Override
   public String getValue(String name) {
@@ -107,7 +107,11 @@ public final class NovaKmsConfigSource implements ConfigSource, AutoCloseable {
     if (key.isEmpty()) {
       return ConfigExpressions.LITERALS.get(name);
     }
-    return cluster.get().flatMap(kms -> read(kms, name, key.get())).map(this::protect).orElse(null);
+    return cluster
+        .get()
+        .flatMap(kms -> read(kms, name, key.get()))
+        .map(stored -> protect(Secrets.plain(key.get(), stored).text()))
+        .orElse(null);
   }
 
   /**
@@ -148,10 +152,10 @@ public final class NovaKmsConfigSource implements ConfigSource, AutoCloseable {
     return isExpanded;
   }
 
-  private Optional<String> read(NovaKms kms, String name, String key) {
+  private Optional<Value> read(NovaKms kms, String name, String key) {
     Known before = known.get(name);
     if (before != null && !before.freshUntil().hasPassed()) {
-      return before.text();
+      return before.value();
     }
     Away last =
         Stream.of(away, failedNames.get(name))
@@ -163,10 +167,10 @@ public final class NovaKmsConfigSource implements ConfigSource, AutoCloseable {
       failure = last.why();
     } else {
       try {
-        Optional<String> text = kms.within(PATIENCE).get(key).map(Value::text);
-        known.put(name, new Known(text, Deadline.in(text.isPresent() ? KEPT : BETWEEN_TRIES)));
+        Optional<Value> value = kms.within(PATIENCE).get(key);
+        known.put(name, new Known(value, Deadline.in(value.isPresent() ? KEPT : BETWEEN_TRIES)));
         away = null;
-        return text;
+        return value;
       } catch (NovaKmsException e) {
         LOG.log(Level.WARNING, "Nova KMS can''t give {0} now: {1}", name, e.getMessage());
         if (e instanceof NovaKmsException.Unavailable) {
@@ -179,7 +183,7 @@ public final class NovaKmsConfigSource implements ConfigSource, AutoCloseable {
       }
     }
     if (before != null) {
-      return before.text();
+      return before.value();
     }
     throw failure;
   }

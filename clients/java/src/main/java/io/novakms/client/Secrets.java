@@ -2,6 +2,7 @@ package io.novakms.client;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import io.novakms.client.NovaKmsException.InvalidCiphertext;
+import io.novakms.client.NovaKmsException.Refused;
 import io.novakms.client.NovaKmsException.SecretNotSet;
 import io.novakms.client.NovaKmsException.Unavailable;
 import io.novakms.client.NovaKmsException.Undecided;
@@ -21,6 +22,7 @@ final class Secrets {
   static final String ADMINS_KEY = "nova-kms/admins";
 
   private static final String RESERVED = "nova-kms/";
+  private static final String PREFIX = RESERVED + "secrets/";
   private static final Pattern NAME = Pattern.compile("[A-Za-z0-9_][A-Za-z0-9_.-]{0,127}");
   private static final Duration FIRST_PAUSE = Duration.ofMillis(250);
   private static final Duration MAX_PAUSE = Duration.ofSeconds(2);
@@ -48,10 +50,36 @@ final class Secrets {
           "a secret's name must have 1 to 128 letters, digits, '_', '.' or '-', and must not start"
               + " with '.' or '-'");
     }
-    return "nova-kms/secrets/" + name;
+    return PREFIX + name;
+  }
+
+  /** Returns whether a secret's stored value has the form of a secret with a policy. */
+  static boolean hasPolicy(byte[] stored) {
+    try {
+      Ciphertexts.inputs(stored, Optional.empty(), 0);
+      return true;
+    } catch (InvalidCiphertext e) {
+      return false;
+    }
+  }
+
+  /** Returns the value of {@code key}, unless it is the ciphertext of a secret with a policy. */
+  static Value plain(String key, Value stored) {
+    if (key.startsWith(PREFIX) && hasPolicy(stored.bytes())) {
+      throw new Refused(
+          ("the secret '%s' was set with a policy: read it with secret(name, policy). To read the"
+                  + " ciphertext, use get(\"%s\")")
+              .formatted(key.substring(PREFIX.length()), key),
+          null);
+    }
+    return stored;
   }
 
   static Value read(NovaKms kms, String name) {
+    return plain(key(name), stored(kms, name));
+  }
+
+  private static Value stored(NovaKms kms, String name) {
     return kms.get(key(name))
         .orElseThrow(
             () ->
@@ -62,7 +90,7 @@ final class Secrets {
 
   static Value read(NovaKms kms, String name, Policy policy) {
     Objects.requireNonNull(policy, "policy");
-    Value stored = read(kms, name);
+    Value stored = stored(kms, name);
     try {
       // The client's erasable key, if it has one, does not apply to secrets.
       byte[] place = key(name).getBytes(StandardCharsets.UTF_8);

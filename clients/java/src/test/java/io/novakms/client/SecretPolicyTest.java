@@ -5,11 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.novakms.client.FakeKms.Failure;
+import io.novakms.client.NovaKmsException.Conflict;
 import io.novakms.client.NovaKmsException.InvalidCiphertext;
 import io.novakms.client.NovaKmsException.PolicyDenied;
+import io.novakms.client.NovaKmsException.Refused;
 import io.novakms.client.NovaKmsException.SecretNotSet;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /** A secret that was set with a policy opens only with that policy, and only for its callers. */
@@ -26,12 +29,42 @@ class SecretPolicyTest {
     kms.setSecret("api.key", "sk-1", POLICY).rotate();
 
     Value secret = kms.secret("api.key", POLICY);
-    Value stored = kms.secret("api.key");
+    Value stored = kms.get(KEY).orElseThrow();
 
     assertThat(secret.text()).isEqualTo("sk-1");
     assertThat(secret.version()).isEqualTo(stored.version());
     assertThat(kms.decrypt(stored.bytes(), KEY.getBytes(UTF_8), POLICY, 1))
         .isEqualTo(secret.bytes());
+  }
+
+  @Test
+  void secretIsNotReadWithoutItsPolicy() {
+    kms.setSecret("api.key", "sk-1", POLICY);
+    NovaKmsConfigSource config = new NovaKmsConfigSource(() -> Optional.of(kms));
+    List<Runnable> reads =
+        List.of(
+            () -> kms.secret("api.key"),
+            () -> kms.secret("api.key", Duration.ofHours(1)),
+            new CachedSecret(() -> kms.secret("api.key"))::text,
+            () -> config.getValue("nova-kms-secret/api.key"),
+            () -> config.getValue("nova-kms-secret/api.key"),
+            () -> config.getValue("nova-kms/" + KEY));
+
+    for (Runnable read : reads) {
+      assertThatThrownBy(read::run)
+          .isInstanceOf(Refused.class)
+          .hasMessageContaining("secret(name, policy)");
+    }
+  }
+
+  @Test
+  void secretIsReplacedWithoutAPolicyOnlyAfterItsDeletion() {
+    kms.setSecret("api.key", "sk-1", POLICY);
+
+    assertThatThrownBy(() -> kms.setSecret("api.key", "sk-2")).isInstanceOf(Conflict.class);
+    assertThat(kms.secret("api.key", POLICY).text()).isEqualTo("sk-1");
+    kms.delete(KEY);
+    assertThat(kms.setSecret("api.key", "sk-2").secret("api.key").text()).isEqualTo("sk-2");
   }
 
   @Test
@@ -49,7 +82,7 @@ class SecretPolicyTest {
   void plainValueOtherPolicyAndOtherNameAreRejected() {
     kms.setSecret("plain", "sk-1").setSecret("other.policy", "sk-1", LATER);
     kms.setSecret("api.key", "sk-1", POLICY);
-    kms.put("nova-kms/secrets/copied", kms.secret("api.key").bytes());
+    kms.put("nova-kms/secrets/copied", kms.get(KEY).orElseThrow().bytes());
 
     for (String name : List.of("plain", "other.policy", "copied")) {
       assertThatThrownBy(() -> kms.secret(name, POLICY))
