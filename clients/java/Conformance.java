@@ -177,14 +177,12 @@ public final class Conformance {
     byte[] value = Base64.getDecoder().decode(text(ask, "value"));
     byte[] associated = text(ask, "associated_data").getBytes(StandardCharsets.UTF_8);
     switch (text(ask, "do")) {
-      case "encrypt" -> {
-        NovaKms writer = cipher.inFormat(ask.path("format").asInt());
-        answer.put(
-            "value",
-            policy(ask, answer)
-                .map(policy -> writer.encrypt(value, associated, policy))
-                .orElseGet(() -> writer.encrypt(value, associated)));
-      }
+      case "encrypt" ->
+          answer.put(
+              "value",
+              policy(ask, answer)
+                  .map(policy -> cipher.encrypt(value, associated, policy))
+                  .orElseGet(() -> cipher.encrypt(value, associated)));
       case "decrypt" ->
           answer.put(
               "value",

@@ -1,4 +1,4 @@
-"""Compares the time of ``encrypt`` and ``decrypt`` in format 2 with that in format 1.
+"""Compares the time of ``encrypt`` and ``decrypt`` with and without an erasable key.
 
     nova-kms dev --port 0 -- python benchmark_encryption.py [--seconds 40]
 
@@ -17,7 +17,7 @@ from collections import defaultdict
 from nova_kms import NovaKms
 
 KEY = "benchmark"
-VARIANTS = [("format 1", 1, None), ("format 2", 2, None), ("erasable key", 2, KEY)]
+VARIANTS = [("plain", None), ("erasable key", KEY)]
 DATA = bytes(1024)
 
 
@@ -26,9 +26,9 @@ def measure(kms: NovaKms, seconds: float) -> dict[tuple[str, str], list[float]]:
     times = defaultdict(list)
     end = time.monotonic() + seconds
     while time.monotonic() < end:
-        for variant, version, key in itertools.chain(*itertools.permutations(VARIANTS)):
+        for variant, key in itertools.chain(*itertools.permutations(VARIANTS)):
             start = time.perf_counter()
-            ciphertext = kms.encrypt(DATA, format=version, erasable_key=key)
+            ciphertext = kms.encrypt(DATA, erasable_key=key)
             between = time.perf_counter()
             kms.decrypt(ciphertext, erasable_key=key)
             times["decrypt", variant].append(time.perf_counter() - between)
@@ -37,7 +37,7 @@ def measure(kms: NovaKms, seconds: float) -> dict[tuple[str, str], list[float]]:
 
 
 def main() -> None:
-    """Prints the medians, and their ratios to format 1."""
+    """Prints the medians, and their ratios to the calls without an erasable key."""
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--seconds", type=float, default=40)
     half = parser.parse_args().seconds / 2
@@ -47,7 +47,7 @@ def main() -> None:
         times = measure(kms, half)
     for (method, variant), calls in sorted(times.items()):
         median = statistics.median(calls)
-        ratio = median / statistics.median(times[method, "format 1"])
+        ratio = median / statistics.median(times[method, "plain"])
         print(f"{method}, {variant}: {median * 1000:.2f} ms, ratio {ratio:.2f}, {len(calls)} calls")
 
 

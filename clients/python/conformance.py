@@ -143,7 +143,7 @@ def carry_out_encryption(kms: NovaKms, ask: dict[str, Any], timeout: float) -> d
     options: dict[str, Any] = {"erasable_key": name, "policy": policy, "timeout": timeout}
     match ask["do"]:
         case "encrypt":
-            sealed = kms.encrypt(*data, format=ask["format"], **options)
+            sealed = kms.encrypt(*data, **options)
             return {"value": base64.b64encode(sealed).decode(), **echo}
         case "decrypt":
             opened = kms.decrypt(*data, **options)

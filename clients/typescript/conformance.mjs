@@ -59,7 +59,6 @@ async function perform(kms, ask) {
     ifAbsent,
     ifVersion,
     policy,
-    format: ask.format,
     associatedData: ask.associated_data,
     erasableKey: ask.erasable_key,
     timeoutMs: 0.8 * ask.deadline_ms,

@@ -12,11 +12,12 @@ from uuid import UUID, uuid4
 import customers as example
 import pytest
 from customers import Base, Customer, Customers
+from format_1 import ROOT_KEY_PATH, format_1
 from postgres import postgres_socket
 from sqlalchemy import Engine, create_engine, event, insert, select, text, update
 from sqlalchemy.exc import IntegrityError
 
-from nova_kms import InvalidCiphertext, KeyErased, NovaKms, Row, Undecided, encryption
+from nova_kms import InvalidCiphertext, KeyErased, NovaKms, Row, Undecided
 from nova_kms.testing import FakeKms
 
 
@@ -46,11 +47,10 @@ def sql(engine: Engine, statement: Any, values: Any = None) -> Any:
 
 def add_format_1_rows(engine: Engine, kms: NovaKms, count: int) -> dict[UUID, str]:
     emails = {key: f"{key}@example.org" for key in sorted(uuid4() for _ in range(count))}
-    root_key = kms.derive(encryption.ROOT_KEY_PATH)
+    root_key = kms.derive(ROOT_KEY_PATH)
 
     def row(key: UUID) -> dict[str, Any]:
-        data, place = memoryview(emails[key].encode()), f"customers/{key}/email".encode()
-        sealed = encryption.seal(root_key, encryption.Header.new(1, 0), data, place)
+        sealed = format_1(root_key, emails[key].encode(), f"customers/{key}/email".encode())
         return {"id": key, "email": sealed}
 
     sql(engine, insert(Customer), list(map(row, emails)))
@@ -136,7 +136,7 @@ def test_migration_keeps_a_concurrent_write(engine: Engine, monkeypatch: Any) ->
     kms = FakeKms()
     customers = Customers(engine, kms)
     (key,) = add_format_1_rows(engine, kms, 1)
-    write = update(Customer).values(email=kms.encrypt(b"new", f"customers/{key}/email", format=2))
+    write = update(Customer).values(email=kms.encrypt(b"new", f"customers/{key}/email"))
     encrypt_many = kms.encrypt_many
     monkeypatch.setattr(kms, "encrypt_many", lambda rows: sql(engine, write) or encrypt_many(rows))
 

@@ -23,7 +23,6 @@ from nova_kms import (
 from nova_kms.testing import FakeKms
 
 KNOWN = json.loads((VECTORS / "ciphertexts.json").read_text())
-SETTING = "NOVA_KMS_CLIENT_CIPHERTEXT_FORMAT"
 
 
 @pytest.mark.parametrize("case", KNOWN["cases"])
@@ -39,7 +38,7 @@ def test_known_ciphertext_is_read_and_written(case: Any, monkeypatch: pytest.Mon
         kms.put("nova-kms/erasable/" + name, bytes.fromhex(case["stored_value"]))
     monkeypatch.setattr(os, "urandom", lambda length: sealed[6:38])
 
-    assert kms.encrypt(plain, row, format=2, erasable_key=name) == sealed
+    assert kms.encrypt(plain, row, erasable_key=name) == sealed
     assert kms.decrypt(sealed, row, erasable_key=name) == plain
 
 
@@ -47,7 +46,7 @@ def test_known_ciphertext_is_read_and_written(case: Any, monkeypatch: pytest.Mon
 def test_every_flipped_bit_and_truncation_is_rejected(key: str | None) -> None:
     kms = FakeKms(bytes(i % 251 for i in range(64 * 32)))
     kms.create_erasable_key("k")
-    sealed = kms.encrypt(b"data", format=2, erasable_key=key)
+    sealed = kms.encrypt(b"data", erasable_key=key)
     number, size = int.from_bytes(sealed, "big"), len(sealed)
     flipped = [(number ^ 1 << bit).to_bytes(size, "big") for bit in range(8 * size)]
 
@@ -114,17 +113,14 @@ def test_unknown_key_is_neither_missing_nor_erased() -> None:
             call("k")
 
 
-def test_setting_changes_only_the_default(monkeypatch: pytest.MonkeyPatch) -> None:
-    assert FakeKms().encrypt(b"")[3] == 1
-    monkeypatch.setenv(SETTING, '"2"\r')
-    assert (FakeKms().encrypt(b"")[3], FakeKms().encrypt(b"", format=1)[3]) == (2, 1)
-    monkeypatch.setenv(SETTING, "v2")
-    with pytest.raises(ValueError, match=f"{SETTING}.*1 or 2"):
-        FakeKms()
+def test_only_format_2_is_written() -> None:
+    assert (FakeKms().encrypt(b"")[3], FakeKms().encrypt(b"", format=2)[3]) == (2, 2)
+    with pytest.raises(ValueError, match="leave out 'format'"):
+        FakeKms().encrypt(b"", format=1)
 
 
 def test_capsule_mode_has_format_2_but_no_erasable_keys(dev: Any, real: NovaKms) -> None:
-    with NovaKms.configured({**dev["env"], "NOVA_KMS_CLIENT_VIA": "capsule", SETTING: "2"}) as kms:
+    with NovaKms.configured({**dev["env"], "NOVA_KMS_CLIENT_VIA": "capsule"}) as kms:
         sealed = kms.encrypt(b"data", generation=0)
 
         assert (sealed[3], kms.decrypt(sealed), real.decrypt(sealed)) == (2, b"data", b"data")
@@ -140,7 +136,6 @@ def test_capsule_mode_has_format_2_but_no_erasable_keys(dev: Any, real: NovaKms)
         {"format": True},
         {"erasable_key": ""},
         {"erasable_key": 17},
-        {"format": 1, "erasable_key": "k"},
     ],
 )
 def test_wrong_option_is_refused(options: Any) -> None:

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import asyncio
 import json
-import os
 from collections.abc import Iterator
 from typing import Any
 
@@ -84,15 +83,13 @@ def test_fake_derives_the_known_keys_of_each_generation() -> None:
 
 
 @named(ENCRYPTION["valid"])
-def test_known_ciphertext_is_read_and_written(case: Any, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_known_ciphertext_is_read(case: Any) -> None:
     kms, policy, generation = fake_of(ENCRYPTION), case.get("policy"), case["generation"]
-    plaintext, associated, ciphertext, salt = (
-        bytes.fromhex(case[name]) for name in ("plaintext", "associated_data", "ciphertext", "salt")
+    plaintext, associated, ciphertext = (
+        bytes.fromhex(case[name]) for name in ("plaintext", "associated_data", "ciphertext")
     )
-    monkeypatch.setattr(os, "urandom", lambda length: salt)
 
     assert kms.decrypt(ciphertext, associated, policy=policy) == plaintext
-    assert kms.encrypt(plaintext, associated, policy=policy, generation=generation) == ciphertext
     assert ciphertext_generation(ciphertext) == generation
 
 
@@ -165,8 +162,8 @@ def test_encryption_uses_the_latest_generation_and_a_new_key(rotated: NovaKms) -
 
     assert plaintext == b"data"
     assert "<Secret of 4 bytes>" in repr(plaintext)
-    assert (ciphertext_generation(ciphertext), len(ciphertext)) == (2, 4 + 53)
-    assert rotated.encrypt(b"data", "users/é")[37:] != ciphertext[37:]
+    assert (ciphertext_generation(ciphertext), len(ciphertext)) == (2, 4 + 54)
+    assert rotated.encrypt(b"data", "users/é")[38:] != ciphertext[38:]
     with pytest.raises(InvalidCiphertext, match="at least 2"):
         rotated.decrypt(rotated.encrypt(b"data", generation=1), min_generation=2)
     with pytest.raises(PolicyDenied):

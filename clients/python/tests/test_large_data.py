@@ -51,9 +51,9 @@ def test_data_of_several_chunks_is_one_aes_gcm_message(size: int) -> None:
 
     ciphertext = kms.encrypt(memoryview(data), "row")
 
-    header, path = ciphertext[:37], "nova-kms/encrypt/v1"
-    key = HKDF(hashes.SHA256(), 44, header[5:], path.encode()).derive(kms.derive(path))
-    assert AESGCM(key[:32]).decrypt(key[32:], ciphertext[37:], header + b"row") == data
+    header, salt, info = ciphertext[:38], ciphertext[6:38], "nova-kms/encrypt/v2"
+    key = HKDF(hashes.SHA256(), 44, salt, info.encode()).derive(kms.derive(f"{info}/{salt.hex()}"))
+    assert AESGCM(key[:32]).decrypt(key[32:], ciphertext[38:], header + b"row") == data
     plaintext = kms.decrypt(bytearray(ciphertext), "row")
     assert (type(ciphertext), type(plaintext)) == (bytes, Secret)
     assert (plaintext, hash(plaintext)) == (data, hash(data))

@@ -8,6 +8,7 @@ import re
 from typing import Any
 
 import pytest
+from format_1 import ROOT_KEY_PATH, format_1
 
 from nova_kms import (
     InvalidCiphertext,
@@ -34,7 +35,7 @@ def record(kms: NovaKms, monkeypatch: pytest.MonkeyPatch) -> list[Any]:
 def test_rows_and_single_calls_read_each_other(either: NovaKms, name: str) -> None:
     either.create_erasable_key(name)
     a, b, c = either.encrypt_many(iter([b"", Row(b"b", "row"), Row(b"c", b"row", name)]))
-    old = memoryview(either.encrypt(b"old", format=1)).cast("c")  # as psycopg2 returns it
+    old = memoryview(format_1(either.derive(ROOT_KEY_PATH), b"old")).cast("c")  # as psycopg2 does
 
     assert {a[3], b[3], c[3]} == {2}
     assert either.decrypt(c, "row", erasable_key=name) == b"c"

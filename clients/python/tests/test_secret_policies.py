@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import pytest
+from format_1 import ROOT_KEY_PATH, format_1
 
 from nova_kms import Conflict, InvalidCiphertext, PolicyDenied, Refused, SecretNotSet
 from nova_kms.testing import FakeKms
@@ -38,6 +39,15 @@ def test_secret_is_neither_read_nor_replaced_without_its_policy() -> None:
     kms.delete(KEY)
     kms.set_secret("api.key", "sk-2")
     assert kms.secret("api.key") == b"sk-2"
+
+
+def test_secret_in_format_1_is_still_read_only_with_its_policy() -> None:
+    kms = FakeKms()
+    kms.put(KEY, format_1(kms.derive(ROOT_KEY_PATH, policy=POLICY), b"sk-1", KEY.encode()))
+
+    assert kms.secret("api.key", policy=POLICY) == b"sk-1"
+    with pytest.raises(Refused, match="pass it as 'policy'"):
+        kms.secret("api.key")
 
 
 def test_other_callers_are_denied() -> None:

@@ -37,7 +37,6 @@ import { ADMINS, awaitSecret, openSecret, plainSecret, secretKey } from './secre
 import {
   capsuleWay,
   clusterWay,
-  configuredFormat,
   configuredWay,
   type ClusterOptions,
 } from './settings.js';
@@ -81,12 +80,9 @@ export interface EncryptOptions extends CallOptions {
   policy?: PolicyLike;
   /** The default is the latest generation. Capsule mode can't learn that, and requires 0. */
   generation?: number;
-  /**
-   * 2 derives a key for each message, so a removed instance can't read later data. Clients before
-   * 1.6.0 read only 1, which is the default unless `NOVA_KMS_CLIENT_CIPHERTEXT_FORMAT` is set.
-   */
+  /** Only 2, which is the default. */
   format?: CiphertextFormat;
-  /** The name of a key from `createErasableKey`. It implies format 2, and `decrypt` needs it too. */
+  /** The name of a key from `createErasableKey`. `decrypt` needs it too. */
   erasableKey?: string;
 }
 
@@ -145,7 +141,6 @@ export class NovaKms {
   readonly #batches: Batches;
   readonly #latest = new LatestKeys();
   readonly #erasable: ErasableKeys;
-  #format: CiphertextFormat = configuredFormat(process.env) ?? 1;
   #session = new Session();
 
   protected constructor(way: Way, timeoutMs?: number) {
@@ -157,9 +152,7 @@ export class NovaKms {
 
   /** Returns the client that the `NOVA_KMS_CLIENT_*` variables describe. */
   static configured(environment: Environment = process.env): NovaKms {
-    const kms = new NovaKms(...configuredWay(environment));
-    kms.#format = configuredFormat(environment) ?? kms.#format;
-    return kms;
+    return new NovaKms(...configuredWay(environment));
   }
 
   /** Returns a client that calls the nodes directly and accepts only proven responses. */
@@ -202,15 +195,19 @@ export class NovaKms {
 
   /**
    * Encrypts data so that any instance of this app can decrypt it, also after rotations. Text is
-   * encoded as UTF-8. The plaintext stays in this process, and the ciphertext is 54 bytes longer,
-   * or 53 in format 1. The plaintext must be shorter than 2 GiB. Give `Buffer.from(ciphertext)` to
+   * encoded as UTF-8. The plaintext stays in this process, and the ciphertext is 54 bytes longer.
+   * The plaintext must be shorter than 2 GiB. Give `Buffer.from(ciphertext)` to
    * a database driver, because some turn a plain `Uint8Array` into text.
    */
   async encrypt(plaintext: Uint8Array | string, options: EncryptOptions = {}): Promise<Bytes> {
     checkOptions(options, 'associatedData', 'policy', 'generation', 'format', 'erasableKey');
     const { associatedData, generation, erasableKey } = options;
-    const { format = erasableKey === undefined ? this.#format : 2 } = options;
-    const message = toEncrypt(format, { data: plaintext, associatedData, erasableKey });
+    if ((options.format ?? 2) !== 2) {
+      throw new TypeError(
+        "only format 2 is written, because a removed instance can decrypt later data of format 1; leave out 'format'",
+      );
+    }
+    const message = toEncrypt({ data: plaintext, associatedData, erasableKey });
     return only(await this.#cipher(options).encrypt(this.#latest, generation, [message]));
   }
 
@@ -228,7 +225,7 @@ export class NovaKms {
   }
 
   /**
-   * Encrypts rows in format 2 with few requests, and returns the ciphertexts in order. It reads each
+   * Encrypts rows with few requests, and returns the ciphertexts in order. It reads each
    * erasable key once, and rejects with the error of the first bad row, which has its `index`.
    */
   async encryptMany<E extends boolean = false>(
@@ -238,9 +235,8 @@ export class NovaKms {
     checkOptions(options, 'policy', 'generation', 'returnErrors');
     const { generation, returnErrors } = options;
     const cipher = this.#cipher(options);
-    const check = (row: Row<Uint8Array | string>) => toEncrypt(2, row);
     const encrypt = cipher.encrypt.bind(cipher, this.#latest, generation);
-    return mapRows(rows, check, encrypt, returnErrors);
+    return mapRows(rows, toEncrypt, encrypt, returnErrors);
   }
 
   /**

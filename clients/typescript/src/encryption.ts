@@ -1,6 +1,6 @@
 // The ciphertext formats of `encrypt`, which the clients for all languages share: a header, followed
-// by the output of AES-256-GCM. The header's salt gives each message its own key. Format 1 computes
-// that key from one root key, and format 2 asks a node for it.
+// by the output of AES-256-GCM. The header's salt gives each message its own key. Format 2 asks a node
+// for that key. Format 1, which is only read, computes it from one root key.
 import {
   createCipheriv,
   createDecipheriv,
@@ -14,8 +14,7 @@ import { MAX_GENERATION } from './generations.js';
 import { readText } from './json.js';
 import { Secret } from './values.js';
 
-export const ROOT_KEY_PATH = 'nova-kms/encrypt/v1';
-
+const ROOT_KEY_PATH = 'nova-kms/encrypt/v1';
 const MAGIC = Buffer.from('NKE');
 const FORMAT_2_INFO = 'nova-kms/encrypt/v2';
 const SALT_BYTES = 32;
@@ -47,12 +46,8 @@ export interface KeyInputs {
 }
 
 /** Returns the inputs for a new message, with a random salt. */
-export function newInputs(format: unknown, erasableKey?: string): KeyInputs {
-  if (format !== 1 && format !== 2) throw new TypeError("'format' must be 1 or 2");
-  if (format === 1 && erasableKey !== undefined) {
-    throw new TypeError("an erasable key needs format 2; leave out 'format'");
-  }
-  return { format, salt: randomBytes(SALT_BYTES), erasableKey };
+export function newInputs(erasableKey?: string): KeyInputs {
+  return { format: 2, salt: randomBytes(SALT_BYTES), erasableKey };
 }
 
 /** Reads a header, which must agree with the caller on whether there is an erasable key. */
@@ -133,14 +128,14 @@ export function sealer(
       `'plaintext' must have at most ${MAX_PLAINTEXT_BYTES} bytes, but has ${length}; encrypt it in parts, with each part's number in its associated data`,
     );
   }
-  const { format, salt, erasableKey } = inputs;
-  const sealed = new Uint8Array(HEADER_BYTES[format] + length + TAG_BYTES);
-  const body = Buffer.from(sealed.buffer, HEADER_BYTES[format], length);
+  const { salt, erasableKey } = inputs;
+  const sealed = new Uint8Array(HEADER_BYTES[2] + length + TAG_BYTES);
+  const body = Buffer.from(sealed.buffer, HEADER_BYTES[2], length);
   if (typeof plaintext === 'string') body.write(plaintext);
   else body.set(plaintext);
   return (key, generation) => {
-    const flag = format === 1 ? [] : [Number(erasableKey !== undefined)];
-    const header = Buffer.concat([MAGIC, Buffer.of(format, generation, ...flag), salt]);
+    const flag = Number(erasableKey !== undefined);
+    const header = Buffer.concat([MAGIC, Buffer.of(2, generation, flag), salt]);
     const cipher = createCipheriv('aes-256-gcm', ...dataKey(key, inputs));
     cipher.setAAD(Buffer.concat([header, associatedData]));
     transform(cipher, body);

@@ -23,7 +23,6 @@ const KNOWN = [
   'TEE_KEY_FILE',
   'CA_FILE',
   'DEADLINE',
-  'CIPHERTEXT_FORMAT',
   'TRUSTS_ABSENCE',
   // Only the Java client reads this one, but apps may share an environment.
   'OLDER_NODES',

@@ -39,9 +39,9 @@ interface Derived {
 }
 
 /** Checks a plaintext's arguments, and gives it a new salt. */
-export function toEncrypt(format: unknown, row: Row<Uint8Array | string>): Message<Bytes> {
+export function toEncrypt(row: Row<Uint8Array | string>): Message<Bytes> {
   const { data, associatedData = '', erasableKey } = row;
-  const inputs = newInputs(format, erasableKey);
+  const inputs = newInputs(erasableKey);
   if (erasableKey !== undefined) readName(erasableKey);
   const apply = sealer(inputs, data, copyBytes('associatedData', associatedData));
   return { path: pathOf(inputs), generation: 0, erasableKey, apply };

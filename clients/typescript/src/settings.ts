@@ -3,7 +3,6 @@ import { readFileSync } from 'node:fs';
 import { Capsule } from './capsule.js';
 import { Cluster } from './cluster.js';
 import { listed, readNodeUrl, type Directory, type Node } from './directory.js';
-import type { CiphertextFormat } from './encryption.js';
 import {
   address,
   PIN,
@@ -73,14 +72,6 @@ export function configuredWay(environment: Environment): [way: Way, timeoutMs?: 
   });
   const directory = withFallback(registry, variables.optional('FALLBACK_NODES', urls), http, pin);
   return [new Cluster(directory, keysOf(variables, capsule), http, pin, postQuantum), timeoutMs];
-}
-
-/** Returns the default format of `encrypt`, if it is set. */
-export function configuredFormat(environment: Environment): CiphertextFormat | undefined {
-  return new Variables(environment).optional('CIPHERTEXT_FORMAT', (text) => {
-    if (text !== '1' && text !== '2') throw new TypeError('it must be 1 or 2');
-    return text === '1' ? 1 : 2;
-  });
 }
 
 /** Returns the way that calls the nodes directly. */

@@ -2,7 +2,6 @@
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import crypto from 'node:crypto';
-import { syncBuiltinESMExports } from 'node:module';
 import { test } from 'node:test';
 import { fileURLToPath } from 'node:url';
 import { ciphertextGeneration, InvalidCiphertext } from 'nova-kms';
@@ -25,21 +24,12 @@ test('the fake derives the known keys of each generation', async () => {
   assert.equal((proof?.proof as { signer: string }).signer, v.signer);
 });
 
-test('the known ciphertexts are read and written', async (t) => {
+test('the known ciphertexts of format 1 are read', async () => {
   const kms = fakeOf(encryption);
-  const random = t.mock.method(crypto, 'randomBytes');
-  syncBuiltinESMExports();
-  t.after(() => {
-    random.mock.restore();
-    syncBuiltinESMExports();
-  });
   for (const { name, generation, policy, ...v } of encryption.valid) {
     const options = { associatedData: bytes(v.associated_data), policy };
-    random.mock.mockImplementation(() => bytes(v.salt));
-    const ciphertext = await kms.encrypt(bytes(v.plaintext), { ...options, generation });
-    assert.equal(Buffer.from(ciphertext).toString('hex'), v.ciphertext, name);
     assert.equal((await kms.decrypt(bytes(v.ciphertext), options)).hex(), `0x${v.plaintext}`, name);
-    assert.equal(ciphertextGeneration(ciphertext), generation, name);
+    assert.equal(ciphertextGeneration(bytes(v.ciphertext)), generation, name);
   }
 });
 
@@ -102,7 +92,7 @@ test('200 MiB take at most 2.2 times as much memory, with input and output', () 
   for (const [input, call] of [
     [`Buffer.alloc(${size}, 1)`, 'kms.encrypt(input)'],
     // A changed ciphertext is decrypted completely before it is refused.
-    [`Buffer.alloc(${size}, small.subarray(0, 37))`, 'kms.decrypt(input).catch(() => {})'],
+    [`Buffer.alloc(${size}, small.subarray(0, 38))`, 'kms.decrypt(input).catch(() => {})'],
   ]) {
     const script = `
       const kms = new (await import('nova-kms/testing')).FakeKms();

@@ -4,11 +4,10 @@ import crypto from 'node:crypto';
 import { syncBuiltinESMExports } from 'node:module';
 import { test } from 'node:test';
 import { runInNewContext } from 'node:vm';
-import { InvalidCiphertext, KeyErased, KeyMissing, NovaKms, Refused, Undecided } from 'nova-kms';
+import { InvalidCiphertext, KeyErased, KeyMissing, Refused, Undecided } from 'nova-kms';
 import { FakeKms } from 'nova-kms/testing';
 import { vectors } from './programs.js';
 
-const SETTING = 'NOVA_KMS_CLIENT_CIPHERTEXT_FORMAT';
 const bytes = (hex: string) => Buffer.from(hex, 'hex');
 
 test('the known ciphertexts of format 2 are read and written', async (t) => {
@@ -24,7 +23,7 @@ test('the known ciphertexts of format 2 are read and written', async (t) => {
     if (erasableKey) await kms.put(`nova-kms/erasable/${erasableKey}`, bytes(v.stored_value));
     const options = { associatedData: bytes(v.associated_data), erasableKey };
     random.mock.mockImplementationOnce(() => bytes(v.ciphertext).subarray(6, 38));
-    const ciphertext = await kms.encrypt(bytes(v.plaintext), { ...options, format: 2 });
+    const ciphertext = await kms.encrypt(bytes(v.plaintext), options);
     assert.equal(Buffer.from(ciphertext).toString('hex'), v.ciphertext);
     assert.equal((await kms.decrypt(ciphertext, options)).hex(), `0x${v.plaintext}`);
   }
@@ -34,7 +33,7 @@ test('every flipped bit and truncation of format 2 is rejected', async () => {
   const kms = new FakeKms(Uint8Array.from({ length: 64 * 32 }, (_, i) => i % 251));
   await kms.createErasableKey('k');
   for (const options of [{}, { erasableKey: 'k' }]) {
-    const sealed = await kms.encrypt('data', { ...options, format: 2 });
+    const sealed = await kms.encrypt('data', options);
     for (let bit = 0; bit < 8 * sealed.length; bit++) {
       const changed = sealed.map((byte, i) => (i === bit >> 3 ? byte ^ (1 << (bit % 8)) : byte));
       await assert.rejects(kms.decrypt(changed, options), InvalidCiphertext);
@@ -59,19 +58,15 @@ test('a key with the longest name follows a rotation, and works until it is eras
   await assert.rejects(kms.decrypt(sealed, { erasableKey }), KeyErased);
 });
 
-test('the setting changes only the default format', async (t) => {
-  assert.equal((await new FakeKms().encrypt(''))[3], 1);
-  t.after(() => Reflect.deleteProperty(process.env, SETTING));
-  process.env[SETTING] = '"2"\r';
-  assert.equal((await new FakeKms().encrypt(''))[3], 2);
-  assert.equal((await new FakeKms().encrypt('', { format: 1 }))[3], 1);
-  const wrong = { NOVA_KMS_CLIENT_VIA: 'capsule', [SETTING]: 'v2' };
-  assert.throws(() => NovaKms.configured(wrong), /CIPHERTEXT_FORMAT.*1 or 2/);
+test('only format 2 is written', async () => {
+  const kms = new FakeKms();
+  assert.deepEqual([(await kms.encrypt(''))[3], (await kms.encrypt('', { format: 2 }))[3]], [2, 2]);
+  await assert.rejects(kms.encrypt('', { format: 1 }), /TypeError.*leave out 'format'/);
 });
 
 test('a wrong format or name is a TypeError', async () => {
   const names = ['', null, 17, '\ud800'].map((erasableKey) => ({ erasableKey }));
-  for (const options of [{ format: '2' }, { format: 1, erasableKey: 'k' }, ...names]) {
+  for (const options of [{ format: '2' }, ...names]) {
     await assert.rejects(new FakeKms().encrypt('', options as object), TypeError);
   }
 });

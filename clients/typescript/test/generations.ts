@@ -125,8 +125,8 @@ async function contract(t: TestContext, kms: NovaKms): Promise<void> {
     const plaintext = await kms.decrypt(ciphertext, options);
     assert.equal(plaintext.text(), 'data');
     assert.match(`${plaintext}`, /<Secret of 4 bytes>/);
-    assert.deepEqual([ciphertextGeneration(ciphertext), ciphertext.length], [2, 4 + 53]);
-    assert.notDeepEqual((await encrypt()).subarray(37), ciphertext.subarray(37));
+    assert.deepEqual([ciphertextGeneration(ciphertext), ciphertext.length], [2, 4 + 54]);
+    assert.notDeepEqual((await encrypt()).subarray(38), ciphertext.subarray(38));
     await assert.rejects(
       kms.decrypt(await kms.encrypt('data', { generation: 1 }), { minGeneration: 2 }),
       { name: 'InvalidCiphertext', message: /at least 2/ },

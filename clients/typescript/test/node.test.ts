@@ -79,7 +79,7 @@ test('with a real node and anvil', async (t) => {
       NOVA_KMS_CLIENT_TRUSTS_ABSENCE: 'true',
     });
     assert.deepEqual(await kms.derive('p'), await real.derive('p'));
-    const sealed = await kms.encrypt('data', { format: 2, generation: 0 });
+    const sealed = await kms.encrypt('data', { generation: 0 });
     assert.equal((await real.decrypt(sealed)).text(), 'data');
     await assert.rejects(kms.createErasableKey('k'), /no erasable keys/);
     await kms.putMany({ 'a+b%ü?': '1', 'nova-kms/secrets/capsule': '2' });

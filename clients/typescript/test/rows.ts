@@ -1,14 +1,27 @@
 // What `encryptMany` and `decryptMany` do in the fake and with a real node.
 import assert from 'node:assert/strict';
+import { createCipheriv, hkdfSync, randomBytes } from 'node:crypto';
 import type { TestContext } from 'node:test';
 import { KeyErased, NovaKmsError, type NovaKms, type Row } from 'nova-kms';
+
+const ROOT_KEY_PATH = 'nova-kms/encrypt/v1';
+
+/** Returns a ciphertext as releases before 2.0.0 wrote it. */
+function format1(rootKey: Uint8Array, text: string): Uint8Array {
+  const salt = randomBytes(32);
+  const header = Buffer.concat([Buffer.from('NKE\x01\x00'), salt]);
+  const key = Buffer.from(hkdfSync('sha256', rootKey, salt, ROOT_KEY_PATH, 44));
+  const cipher = createCipheriv('aes-256-gcm', key.subarray(0, 32), key.subarray(32));
+  const body = cipher.setAAD(header).update(text);
+  return new Uint8Array(Buffer.concat([header, body, cipher.final(), cipher.getAuthTag()]));
+}
 
 export async function rows(t: TestContext, kms: NovaKms): Promise<void> {
   await t.test('rows and single calls read each other', async () => {
     const options = { associatedData: 'row', erasableKey: 'kept' };
     await kms.createErasableKey('kept');
     const [a, b] = await kms.encryptMany(new Set(['', { data: Buffer.from('b'), ...options }]));
-    const old = await kms.encrypt('old', { format: 1 });
+    const old = format1(await kms.derive(ROOT_KEY_PATH), 'old');
     assert.ok(a?.[3] === 2 && b);
     assert.equal((await kms.decrypt(b, options)).text(), 'b');
     const opened = await kms.decryptMany([{ data: b, ...options }, old, a, Buffer.from(old)]);

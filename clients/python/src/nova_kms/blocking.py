@@ -190,7 +190,7 @@ class NovaKms:
     ) -> bytes:
         """Encrypts data so that any instance of this app can decrypt it, also after rotations.
 
-        The plaintext stays in this process. The ciphertext is 54 bytes longer, or 53 in format 1.
+        The plaintext stays in this process. The ciphertext is 54 bytes longer.
 
         Args:
             plaintext: The data, of at most 2^31 - 1 bytes.
@@ -199,11 +199,9 @@ class NovaKms:
             policy: Limits the app versions that get the key. :meth:`decrypt` needs the same one.
             generation: The generation to use; the latest if left out. Capsule mode can't learn the
                 latest, and requires 0.
-            format: 2 derives a key for each message, so a removed instance can't read later data.
-                Clients before 1.6.0 read only 1, which is the default unless
-                ``NOVA_KMS_CLIENT_CIPHERTEXT_FORMAT`` is set.
-            erasable_key: The name of a key from :meth:`create_erasable_key`. It implies format 2,
-                and :meth:`decrypt` needs the same name.
+            format: Only 2, which is the default.
+            erasable_key: The name of a key from :meth:`create_erasable_key`. :meth:`decrypt` needs
+                the same name.
             timeout: Seconds.
         """
         return self._run(
@@ -286,7 +284,7 @@ class NovaKms:
         return_errors: bool = False,
         timeout: float | None = None,
     ) -> Sequence[RowResult]:
-        """Encrypts rows in format 2 with few requests, and returns the ciphertexts in order.
+        """Encrypts rows with few requests, and returns the ciphertexts in order.
 
         ``policy`` and ``generation`` are those of :meth:`encrypt`, and apply to all rows. The other
         arguments and the errors are those of :meth:`decrypt_many`.

@@ -98,7 +98,6 @@ class AsyncNovaKms:
         self._batches = Batches(way)
         self._latest = LatestKeys()
         self._erasable = ErasableKeys(way)
-        self._format = Settings(os.environ).ciphertext_format() or 1
         self._sessions = PerProcess(Session)
 
     @classmethod
@@ -145,9 +144,7 @@ class AsyncNovaKms:
     def configured(cls, environment: Mapping[str, str] | None = None) -> AsyncNovaKms:
         """As :meth:`nova_kms.NovaKms.configured`."""
         settings = Settings(os.environ if environment is None else environment)
-        client = cls(settings.way(), settings.timeout() or DEFAULT_TIMEOUT)
-        client._format = settings.ciphertext_format() or client._format
-        return client
+        return cls(settings.way(), settings.timeout() or DEFAULT_TIMEOUT)
 
     async def close(self) -> None:
         """As :meth:`nova_kms.NovaKms.close`."""
@@ -203,9 +200,12 @@ class AsyncNovaKms:
         timeout: float | None = None,
     ) -> bytes:
         """As :meth:`nova_kms.NovaKms.encrypt`."""
-        default = self._format if erasable_key is None else 2
-        row = Row(plaintext, associated_data, erasable_key)
-        message = to_encrypt(default if format is None else format, row)
+        if format not in (None, 2):
+            raise ValueError(
+                "only format 2 is written, because a removed instance can decrypt later data of "
+                "format 1; leave out 'format'"
+            )
+        message = to_encrypt(Row(plaintext, associated_data, erasable_key))
         with self._cipher(policy, timeout) as cipher:
             return only(await cipher.encrypt(self._latest, generation, [message]))
 
@@ -259,7 +259,7 @@ class AsyncNovaKms:
         """As :meth:`nova_kms.NovaKms.encrypt_many`."""
         with self._cipher(policy, timeout) as cipher:
             encrypt = functools.partial(cipher.encrypt, self._latest, generation)
-            return await map_rows(rows, functools.partial(to_encrypt, 2), encrypt, return_errors)
+            return await map_rows(rows, to_encrypt, encrypt, return_errors)
 
     @overload
     async def decrypt_many(

@@ -1,7 +1,8 @@
 """The ciphertext formats of ``encrypt``, which the clients for all languages share.
 
 A ciphertext is a header, followed by the output of AES-256-GCM. The header's salt gives each
-message its own key. Format 1 computes that key from one root key, and format 2 asks a node for it.
+message its own key. Format 2 asks a node for that key. Format 1, which is only read, computes it
+from one root key.
 """
 
 from __future__ import annotations
@@ -25,8 +26,7 @@ from .generations import MAX_GENERATION
 from .snapshots import Lent
 from .values import Secret
 
-ROOT_KEY_PATH = "nova-kms/encrypt/v1"
-
+_ROOT_KEY_PATH = "nova-kms/encrypt/v1"
 _MAGIC = b"NKE"
 _FORMAT_2_INFO = "nova-kms/encrypt/v2"
 _SALT_BYTES = 32
@@ -54,13 +54,9 @@ class Header(NamedTuple):
     erasable_key: str | None
 
     @classmethod
-    def new(cls, version: int, generation: int, erasable_key: str | None = None) -> Header:
-        """Returns a header with a random salt."""
-        if type(version) is not int or version not in _HEADER_BYTES:
-            raise ValueError("format must be 1 or 2")
-        if version == 1 and erasable_key is not None:
-            raise ValueError("an erasable key needs format 2; leave out format")
-        return cls(version, generation, os.urandom(_SALT_BYTES), erasable_key)
+    def new(cls, generation: int, erasable_key: str | None = None) -> Header:
+        """Returns the header of a new message, with a random salt."""
+        return cls(2, generation, os.urandom(_SALT_BYTES), erasable_key)
 
     @classmethod
     def read(cls, ciphertext: memoryview, erasable_key: str | None) -> Header:
@@ -78,12 +74,7 @@ class Header(NamedTuple):
     @property
     def path(self) -> str:
         """The path of the derived key. It holds the salt because the audit log omits contexts."""
-        return ROOT_KEY_PATH if self.format == 1 else f"{_FORMAT_2_INFO}/{self.salt.hex()}"
-
-    def encode(self) -> bytes:
-        """Returns the first bytes of the ciphertext."""
-        flag = [] if self.format == 1 else [self.erasable_key is not None]
-        return _MAGIC + bytes([self.format, self.generation, *flag]) + self.salt
+        return _ROOT_KEY_PATH if self.format == 1 else f"{_FORMAT_2_INFO}/{self.salt.hex()}"
 
 
 def ciphertext_generation(ciphertext: bytes) -> int:
@@ -132,7 +123,7 @@ def _repair_advice(start: str) -> str | None:
 
 def seal(key: bytes, fields: Header, plaintext: memoryview, associated_data: bytes) -> bytes:
     """Encrypts. ``key`` is the derived key for the header, followed by any erasable key's seed."""
-    header = fields.encode()
+    header = _MAGIC + bytes([2, fields.generation, fields.erasable_key is not None]) + fields.salt
     aes_key, nonce = _data_key(key, fields)
     if len(plaintext) <= _CHUNK_BYTES:
         # One call is several times faster for a row, but it needs a copy of the result.
@@ -149,7 +140,7 @@ def seal(key: bytes, fields: Header, plaintext: memoryview, associated_data: byt
 
 def unseal(key: bytes, fields: Header, ciphertext: memoryview, associated_data: bytes) -> bytes:
     """Decrypts the ciphertext whose header is ``fields``. ``key`` is as for :func:`seal`."""
-    header = fields.encode()
+    header = bytes(ciphertext[: _HEADER_BYTES[fields.format]])
     body = ciphertext[len(header) : -_TAG_BYTES]
     aes_key, nonce = _data_key(key, fields)
     try:
@@ -204,7 +195,7 @@ def associated_bytes(value: bytes | str | None) -> bytes:
 
 
 def _data_key(key: bytes, header: Header) -> tuple[bytes, bytes]:
-    info = ROOT_KEY_PATH if header.format == 1 else _FORMAT_2_INFO + (header.erasable_key or "")
+    info = _ROOT_KEY_PATH if header.format == 1 else _FORMAT_2_INFO + (header.erasable_key or "")
     hkdf = HKDF(hashes.SHA256(), _KEY_BYTES + _NONCE_BYTES, header.salt, info.encode())
     derived = hkdf.derive(key)
     return derived[:_KEY_BYTES], derived[_KEY_BYTES:]

@@ -35,10 +35,6 @@ class Settings:
         """Returns the seconds that a call may take, if they are set."""
         return self._optional("DEADLINE", _duration)
 
-    def ciphertext_format(self) -> int | None:
-        """Returns the default format of ``encrypt``, if it is set."""
-        return self._optional("CIPHERTEXT_FORMAT", _format)
-
     def pin(self, given: str | None = None) -> str | None:
         """Returns the address of the pinned cluster key. An argument overrides the variable."""
         if given is None:
@@ -176,12 +172,6 @@ def _mode(text: str, name: str = "it") -> PostQuantum:
     if mode not in get_args(PostQuantum):
         raise ValueError(f"{name} must be 'prefer', 'require' or 'off'")
     return cast("PostQuantum", mode)
-
-
-def _format(text: str) -> int:
-    if text not in ("1", "2"):
-        raise ValueError("it must be 1 or 2")
-    return int(text)
 
 
 def _duration(text: str) -> float:

@@ -14,7 +14,6 @@ _KNOWN = tuple(
     for name in (
         "CAPSULE_URL",
         "CA_FILE",
-        "CIPHERTEXT_FORMAT",
         "CLUSTER_KEY",
         "DEADLINE",
         "FALLBACK_NODES",

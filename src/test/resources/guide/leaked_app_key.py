@@ -14,6 +14,9 @@ from collections.abc import Callable
 from typing import Any
 from unittest.mock import Mock
 
+from cryptography.hazmat.primitives.ciphers.aead import AESGCM
+from cryptography.hazmat.primitives.hashes import SHA256
+from cryptography.hazmat.primitives.kdf.hkdf import HKDF
 from nova_kms import (
     Derive,
     InvalidCiphertext,
@@ -25,6 +28,7 @@ from nova_kms import (
 )
 from nova_kms.encryption import Header, seal, unseal
 
+ROOT_KEY = "nova-kms/encrypt/v1"
 SEEDS = "nova-kms/erasable/"
 SECRETS = "nova-kms/secrets/"
 VALUES = {key: b"genuine" for key in ("payee", "limit", "untouched", "wallet/eth/app/x")}
@@ -57,6 +61,14 @@ def works(call: Callable[..., object], *arguments: Any, **options: Any) -> bool:
     return True
 
 
+def format_1(root_key: bytes, plaintext: bytes, place: bytes = b"") -> bytes:
+    """Returns a ciphertext as releases before 2.0.0 wrote it."""
+    salt = os.urandom(32)
+    header = b"NKE\1\0" + salt
+    key = HKDF(SHA256(), 44, salt, ROOT_KEY.encode()).derive(root_key)
+    return header + AESGCM(key[:32]).encrypt(key[32:], plaintext, header + place)
+
+
 class Thief:
     """Uses a leaked instance, and keeps everything that the nodes return."""
 
@@ -66,18 +78,18 @@ class Thief:
         self.keys: dict[tuple[str, int], bytes] = {}
         self.values: dict[str, bytes] = {}
         self.signatures: list[str] = []
-        self.chosen = [Header.new(1, 0), Header.new(2, 0)]
+        self.chosen = Header.new(0)
 
     def read(self, headers: list[Header]) -> None:
         """Fetches all values, the keys of these messages, and the keys that are easy to guess."""
         kms = self.kms
         self.values = kms.get_many([*kms.keys(), *kms.iter_keys("nova-kms/")])
         assert kms.secret("token") == kms.get(SECRETS + "token")
-        paths = ["database", "database/2", *(header.path for header in headers + self.chosen)]
+        paths = ["database", "database/2", ROOT_KEY, self.chosen.path, *(h.path for h in headers)]
         for path, key in zip(paths, kms.batch(map(Derive, paths)), strict=True):
             self.keys[path, 0] = key
         assert not works(kms.derive, "database", generation=kms.latest_generation() + 1)
-        kms.decrypt(kms.encrypt(b"", format=2))
+        kms.decrypt(kms.encrypt(b""))
         kms.decrypt_many(kms.encrypt_many([b""]))
 
     def sign(self) -> None:
@@ -115,7 +127,10 @@ class Thief:
 
     def forgeries(self) -> list[bytes]:
         """Returns a new ciphertext of each format, made without a node."""
-        return [seal(self.keys[h.path, 0], h, memoryview(b"forged"), b"") for h in self.chosen]
+        return [
+            format_1(self.keys[ROOT_KEY, 0], b"forged"),
+            seal(self.keys[self.chosen.path, 0], self.chosen, memoryview(b"forged"), b""),
+        ]
 
     def signed_as(self, address: str) -> bool:
         """Returns whether a kept signature is valid for an address."""
@@ -139,10 +154,11 @@ class Leak:
         """Creates the data that the backup holds."""
         app = self.app
         app.put_many(VALUES)
-        for place, version in {b"format 1": 1, b"fetched": 2, b"unseen": 2}.items():
-            self.old_rows[place] = app.encrypt(place, place, format=version)
+        self.old_rows = {place: app.encrypt(place, place) for place in (b"fetched", b"unseen")}
+        self.old_rows[b"format 1"] = format_1(app.derive(ROOT_KEY), b"format 1", b"format 1")
+        for place, row in self.old_rows.items():
             # psycopg2 returns such views, whose items are bytes and not numbers.
-            self.rows[place] = memoryview(self.old_rows[place]).cast("c")
+            self.rows[place] = memoryview(row).cast("c")
         for name in ("stays", "leaves"):
             app.create_erasable_key(name)
             self.erasable[name] = app.encrypt(b"data", erasable_key=name)
@@ -206,9 +222,7 @@ class Leak:
 
     def _with_ciphertexts(self) -> dict[str, bool]:
         thief, old = self.thief, self.old_rows
-        later = self.app.encrypt(b"later", format=2)
-        # The app's setting follows the format of its migrated rows.
-        following = self.app.encrypt(b"next", format=bytes(self.rows[b"format 1"])[3])
+        later = self.app.encrypt(b"later")
         accepted = {works(self._decrypt, forged) for forged in thief.forgeries()}
         assert len(accepted) == 1, "the page says that forgeries of both formats last equally long"
         return {
@@ -218,7 +232,6 @@ class Leak:
                 or thief.opens(old[b"unseen"], b"unseen")
                 or thief.opens(self.erasable["stays"], name="stays")
             ),
-            "Decrypt what the app encrypts next, if it uses format 1": thief.opens(following),
             "Decrypt exposed rows of the current database": any(
                 thief.opens(bytes(row), place) for place, row in self.rows.items()
             ),

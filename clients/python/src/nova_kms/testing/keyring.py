@@ -14,7 +14,7 @@ from cryptography.hazmat.primitives.serialization import Encoding, PublicFormat
 
 from .. import eip191, ml_dsa, secp256k1
 from ..answer import UNKNOWN_GENERATION
-from ..encryption import ROOT_KEY_PATH, Header, seal
+from ..encryption import Header, seal
 from ..errors import Refused
 from ..ethereum import WORD_BYTES, to_hex, word
 from ..generations import MAX_GENERATION
@@ -89,9 +89,9 @@ class Keyring:
     def encrypt(self, policy: Policy, plaintext: bytes, associated_data: bytes) -> bytes:
         """Encrypts for a policy's callers with the latest generation. Any caller may do so."""
         salt = self._salt("app", {"policy": policy.to_dict()})
-        root_key = _hkdf(self._generations[-1], salt, ROOT_KEY_PATH, WORD_BYTES)
-        header = Header.new(1, len(self._generations) - 1)
-        return seal(root_key, header, memoryview(plaintext), associated_data)
+        header = Header.new(len(self._generations) - 1)
+        key = _hkdf(self._generations[-1], salt, header.path, WORD_BYTES)
+        return seal(key, header, memoryview(plaintext), associated_data)
 
     def public_key(self, fields: Mapping[str, Any]) -> dict[str, Any]:
         """Answers ``/kms/public-key``. Its proofs name a cluster that does not exist."""

@@ -20,6 +20,11 @@ public record CiphertextHeader(int format, int generation, boolean isErasable, b
 
   private static final byte[] MAGIC = {'N', 'K', 'E'};
 
+  /** Creates the header of a new message, which always has format 2. */
+  public CiphertextHeader(int generation, boolean isErasable, byte[] salt) {
+    this(2, generation, isErasable, salt);
+  }
+
   /** Returns the header; empty if the bytes are too few for a ciphertext, or of no known format. */
   public static Optional<CiphertextHeader> of(byte[] ciphertext) {
     if (ciphertext.length < length(1)

@@ -11,17 +11,13 @@ import javax.crypto.spec.GCMParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
- * Encrypts in the formats that the clients' {@code decrypt} reads (docs/reference/clients.md, "The
- * ciphertext format"). Only the command decrypts them, never a node. Safe for use by many threads.
+ * Writes format 2 of the clients' ciphertexts, and reads both formats (docs/reference/clients.md,
+ * "The ciphertext format"). Only the command decrypts them, never a node. Safe for use by many
+ * threads.
  */
 public final class ClientCiphertexts {
-  /** The derivation path of format 1's root key. */
-  public static final String PATH = "nova-kms/encrypt/v1";
-
-  private static final String SALT_INFO = "nova-kms/encrypt/v1/salt";
-
-  /** The number of bytes by which a ciphertext of format 1 is longer than its plaintext. */
-  public static final int OVERHEAD_BYTES = CiphertextHeader.length(1) + Aes256Gcm.TAG_BYTES;
+  /** The number of bytes by which a new ciphertext is longer than its plaintext. */
+  public static final int OVERHEAD_BYTES = CiphertextHeader.length(2) + Aes256Gcm.TAG_BYTES;
 
   private final CryptoProviders providers;
   private final Hkdf hkdf;
@@ -36,21 +32,9 @@ public final class ClientCiphertexts {
    * Returns a salt that is a keyed hash of all inputs (as in RFC 5297), so that a message's key
    * repeats only together with the whole message.
    */
-  byte[] syntheticSalt(byte[] rootKey, byte[] request, byte[] plaintext, byte[] associatedData) {
-    byte[] key = expand(rootKey, new byte[0], SALT_INFO, HmacSha256.BYTES);
-    try {
-      return new HmacSha256(providers)
-          .mac(Hkdf.hmacKey(key), Sha256.of(request), Sha256.of(associatedData), plaintext);
-    } finally {
-      Arrays.fill(key, (byte) 0);
-    }
-  }
-
-  /** Encrypts in format 1. No other message may have this {@code salt}. */
-  byte[] encrypt(
-      byte[] rootKey, int generation, byte[] salt, byte[] plaintext, byte[] associatedData) {
-    return encrypt(
-        rootKey, "", new CiphertextHeader(1, generation, false, salt), plaintext, associatedData);
+  byte[] syntheticSalt(byte[] key, byte[] request, byte[] plaintext, byte[] associatedData) {
+    return new HmacSha256(providers)
+        .mac(Hkdf.hmacKey(key), Sha256.of(request), Sha256.of(associatedData), plaintext);
   }
 
   /**
@@ -118,7 +102,7 @@ public final class ClientCiphertexts {
     }
   }
 
-  private byte[] expand(byte[] rootKey, byte[] salt, String info, int length) {
-    return hkdf.expand(hkdf.extract(salt, rootKey), info.getBytes(UTF_8), length);
+  private byte[] expand(byte[] key, byte[] salt, String info, int length) {
+    return hkdf.expand(hkdf.extract(salt, key), info.getBytes(UTF_8), length);
   }
 }

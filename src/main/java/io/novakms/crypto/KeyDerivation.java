@@ -38,6 +38,7 @@ public final class KeyDerivation {
   private static final String SYNC_KEY_PATH = "sync_hmac_key";
   private static final String JOURNAL_KEY_PATH = "journal";
   private static final String DIGEST_KEY_PATH = "repair_digest";
+  private static final String SALT_KEY_CONTEXT = "secret_salt";
   private static final int KEY_BYTES = 32;
   private static final int CACHED_APPS = 10_000;
 
@@ -87,12 +88,16 @@ public final class KeyDerivation {
   public byte[] encrypt(
       AppId app, PolicyHash policy, byte[] plaintext, byte[] associatedData, byte[] request) {
     ClientCiphertexts ciphertexts = new ClientCiphertexts(providers);
-    byte[] rootKey = derive(app, policy, ClientCiphertexts.PATH, "", KEY_BYTES);
+    // No instance can derive this key, so none can check a guess of the plaintext against the salt.
+    byte[] saltKey = derive(app, policy, DATA_KEY_PATH, SALT_KEY_CONTEXT, KEY_BYTES);
+    byte[] salt = ciphertexts.syntheticSalt(saltKey, request, plaintext, associatedData);
+    Arrays.fill(saltKey, (byte) 0);
+    CiphertextHeader header = new CiphertextHeader(generation, false, salt);
+    byte[] key = derive(app, policy, header.path(), "", KEY_BYTES);
     try {
-      byte[] salt = ciphertexts.syntheticSalt(rootKey, request, plaintext, associatedData);
-      return ciphertexts.encrypt(rootKey, generation, salt, plaintext, associatedData);
+      return ciphertexts.encrypt(key, "", header, plaintext, associatedData);
     } finally {
-      Arrays.fill(rootKey, (byte) 0);
+      Arrays.fill(key, (byte) 0);
     }
   }
 

@@ -29,7 +29,6 @@ public final class Safeguards {
       Stream.of(
               "CAPSULE_URL",
               "CA_FILE",
-              "CIPHERTEXT_FORMAT",
               "CLUSTER_KEY",
               "DEADLINE",
               "FALLBACK_NODES",

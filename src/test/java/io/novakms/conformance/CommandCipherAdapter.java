@@ -51,8 +51,7 @@ final class CommandCipherAdapter implements Client {
       case "get" -> run("kv", "get", key);
       case "put" -> put(key, value);
       case "delete" -> run("kv", "delete", key);
-      case "encrypt" ->
-          request.path("format").asInt() == 2 ? cipher(request, value) : error("unsupported");
+      case "encrypt" -> cipher(request, value);
       case "decrypt" -> cipher(request, value);
       case "create_erasable_key" -> create(name);
       case "erase_key" -> erase(name);

@@ -21,9 +21,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** The command has its own implementation of the ciphertexts, so it plays the kit's scenes too. */
 @Tag("ci")
 class CommandEncryptionTest {
-  /** The command never writes format 1, and never erases a key. */
-  private static final Set<String> NOT_APPLICABLE =
-      Set.of("format 1 is written", "an erasure meets a conflict");
+  /** The command never erases a key. */
+  private static final Set<String> NOT_APPLICABLE = Set.of("an erasure meets a conflict");
 
   /** The command has its own time limits. */
   private static final Patience UNUSED = new Patience(Duration.ZERO, Duration.ZERO, Duration.ZERO);

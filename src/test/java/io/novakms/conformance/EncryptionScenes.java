@@ -38,10 +38,6 @@ final class EncryptionScenes {
             "Encrypt with the latest generation and a new salt. Decrypt as the header says.",
             EncryptionScenes::usesBothFormats),
         must(
-            "format 1 is written",
-            "Clients before 1.6.0 read only that. It also has the latest generation and a new salt.",
-            stage -> encryptsWithRandomSalts(stage, 1)),
-        must(
             "an older node ignores a ciphertext's policy",
             "Every instance could decrypt. Discard a derived key without your policy_hash.",
             inEnvelopes(EncryptionScenes::ignoresThePolicy)),
@@ -110,7 +106,7 @@ final class EncryptionScenes {
   private static void ignoresThePolicy(Stage stage) {
     stage.knowsNodes(0);
     ObjectNode policy = StrictJson.object(POLICY);
-    ObjectNode call = encrypt(2, NONE).set("policy", policy);
+    ObjectNode call = encrypt(NONE).set("policy", policy);
     Reply sealed = stage.ask(call).done();
     if (!sealed.answer().has("policy_hash")) {
       throw new UnsupportedException();
@@ -126,7 +122,7 @@ final class EncryptionScenes {
     stage.knowsNodes(0);
     encrypts(stage, new ReferenceCiphertext(2, LATEST));
     drops(stage, "generation");
-    stage.askInVain(encrypt(2, NONE)).isError("refused", "unavailable");
+    stage.askInVain(encrypt(NONE)).isError("refused", "unavailable");
   }
 
   /** Makes node 0 answer each request as if it did not know {@code field}. */
@@ -152,7 +148,7 @@ final class EncryptionScenes {
     stage.isStored(stage.ask("erase_key", "name", NAME).done(), STORED, "\0");
     stage.ask("erase_key", "name", NAME).done();
     stage.ask("create_erasable_key", "name", NAME).isError("key_erased");
-    stage.ask(encrypt(2, NAME)).isError("key_erased");
+    stage.ask(encrypt(NAME)).isError("key_erased");
     stage.ask(call).isError("key_erased");
   }
 
@@ -165,11 +161,7 @@ final class EncryptionScenes {
           stage.ask("delete", "key", STORED).done();
           return seed;
         });
-    encryptsWithRandomSalts(stage, 2);
-  }
-
-  private static void encryptsWithRandomSalts(Stage stage, int format) {
-    ReferenceCiphertext reference = new ReferenceCiphertext(format, LATEST);
+    ReferenceCiphertext reference = new ReferenceCiphertext(2, LATEST);
     requireRandom("salt", reference.start().length, () -> encrypts(stage, reference));
   }
 
@@ -218,14 +210,14 @@ final class EncryptionScenes {
   private static void reportsAMissingKey(Stage stage) {
     ObjectNode call =
         decrypt(known(stage, new ReferenceCiphertext(2, 0, NAME, new byte[32])), NAME);
-    stage.ask(encrypt(2, NAME)).isError("key_missing");
+    stage.ask(encrypt(NAME)).isError("key_missing");
     stage.ask("erase_key", "name", NAME).isError("key_missing");
     stage.ask(call).isError("key_missing");
     stage.get(STORED).isError("not_found");
     for (String damaged : List.of("\1", "\0\0", "x".repeat(33), "\1".repeat(34))) {
       stage.put(STORED, damaged);
       stage.ask("create_erasable_key", "name", NAME).isError("key_missing");
-      stage.ask(encrypt(2, NAME)).isError("key_missing");
+      stage.ask(encrypt(NAME)).isError("key_missing");
     }
   }
 
@@ -275,12 +267,11 @@ final class EncryptionScenes {
 
   /** Requires the specified bytes for the salt that the client chose, and returns them. */
   private static byte[] encrypts(Stage stage, ReferenceCiphertext reference) {
-    byte[] given = stage.ask(encrypt(reference.format(), reference.erasableKey())).bytes("value");
+    byte[] given = stage.ask(encrypt(reference.erasableKey())).bytes("value");
     int saltAt = Math.min(reference.start().length, given.length);
     byte[] salt = Arrays.copyOfRange(given, saltAt, saltAt + ReferenceCiphertext.SALT_BYTES);
     if (!Arrays.equals(given, reference.encrypt(stage, salt, TEXT, ROW))) {
-      throw new Complaint(
-          "encrypt did not give format " + reference.format() + " with the latest generation");
+      throw new Complaint("encrypt did not give format 2 with the latest generation");
     }
     return given;
   }
@@ -290,8 +281,8 @@ final class EncryptionScenes {
         stage, "z".repeat(ReferenceCiphertext.SALT_BYTES).getBytes(UTF_8), TEXT, ROW);
   }
 
-  private static ObjectNode encrypt(int format, String erasableKey) {
-    return request("encrypt", TEXT.getBytes(UTF_8), erasableKey).put("format", format);
+  private static ObjectNode encrypt(String erasableKey) {
+    return request("encrypt", TEXT.getBytes(UTF_8), erasableKey);
   }
 
   private static ObjectNode decrypt(byte[] ciphertext, String erasableKey) {

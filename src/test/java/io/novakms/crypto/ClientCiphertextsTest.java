@@ -17,24 +17,6 @@ class ClientCiphertextsTest {
   private final ClientCiphertexts ciphertexts = new ClientCiphertexts(CryptoProviders.available());
 
   @Test
-  void encryptionMatchesTheClientsVectors() throws IOException {
-    Path file = Path.of("src", "test", "resources", "vectors", "encryption.json");
-
-    assertThat(StrictJson.object(Files.readString(file)).path("valid"))
-        .isNotEmpty()
-        .allSatisfy(
-            vector ->
-                assertThat(
-                        ciphertexts.encrypt(
-                            bytes(vector, "root_key"),
-                            vector.path("generation").asInt(),
-                            bytes(vector, "salt"),
-                            bytes(vector, "plaintext"),
-                            bytes(vector, "associated_data")))
-                    .isEqualTo(bytes(vector, "ciphertext")));
-  }
-
-  @Test
   void decryptsTheVectorsButNoChangedOrShortenedOne() throws IOException {
     Path file = Path.of("src", "test", "resources", "vectors", "encryption.json");
 

@@ -142,7 +142,7 @@ class WalletRoutesTest extends ServedApp {
         .isEqualTo(Policy.parse(request.get("policy")).hash().toString());
     assertThat(retry.path("version")).isEqualTo(first.path("version"));
     assertEvent("secret.set", "ok", owner);
-    assertThat(read("nova-kms/secrets/a")).startsWith("NKE").doesNotContain("hunter2");
+    assertThat(read("nova-kms/secrets/a")).startsWith("NKE\2").doesNotContain("hunter2");
   }
 
   @Test
@@ -191,7 +191,7 @@ class WalletRoutesTest extends ServedApp {
 
   @Test
   void limitOfAValueIncludesTheOverheadOfThePolicy() {
-    restart(Map.of("MAX_KV_VALUE_SIZE_BYTES", "1025"));
+    restart(Map.of("MAX_KV_VALUE_SIZE_BYTES", "1026"));
     registerOwners();
 
     open(owner, send(owner, SET, underPolicy("a").put("plaintext", "AAAA".repeat(324))));

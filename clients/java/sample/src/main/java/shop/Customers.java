@@ -52,8 +52,7 @@ public class Customers {
   public Customer add(@NotNull @Valid NewCustomer given) {
     Customer customer = new Customer(given.name);
     byte[] iban = given.iban.getBytes(UTF_8);
-    customer.setEncryptedIban(
-        kms.within(TIMEOUT).inFormat(2).encrypt(iban, customer.placeOfIban()));
+    customer.setEncryptedIban(kms.within(TIMEOUT).encrypt(iban, customer.placeOfIban()));
     database.persist(customer);
     database.flush();
     return customer;

@@ -29,11 +29,11 @@ record AppCipher(ClusterCaller nodes, Optional<Policy> policy) {
   byte[] encrypt(byte[] plaintext, String associatedData, Optional<ErasableKey> erasable) {
     byte[] salt = new byte[CiphertextHeader.SALT_BYTES];
     new SecureRandom().nextBytes(salt);
-    CiphertextHeader header = new CiphertextHeader(2, 0, erasable.isPresent(), salt);
+    CiphertextHeader header = new CiphertextHeader(0, erasable.isPresent(), salt);
     JsonNode derived = derive(header);
     int latest = derived.path("latest_generation").asInt();
     if (latest > 0) {
-      header = new CiphertextHeader(2, latest, erasable.isPresent(), salt);
+      header = new CiphertextHeader(latest, erasable.isPresent(), salt);
       derived = derive(header);
     }
     byte[] key = key(derived, erasable);

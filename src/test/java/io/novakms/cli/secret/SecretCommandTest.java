@@ -180,7 +180,7 @@ class SecretCommandTest {
     assertThat(set.json().path("policy_hash").asText()).matches("0x\\p{XDigit}{64}");
     assertThat(set.err()).doesNotContain("callers.attested");
     assertThat(List.of(secret("a").orElseThrow(), secret("B").orElseThrow()))
-        .allSatisfy(stored -> assertThat(stored).startsWith("NKE\1\1").doesNotContain("hunter2"));
+        .allSatisfy(stored -> assertThat(stored).startsWith("NKE\2\1").doesNotContain("hunter2"));
   }
 
   @Test

@@ -32,15 +32,10 @@ final class CapsuleKms implements NovaKms {
   private final Duration deadline;
   private final Function<Deadline, Pauses> retries;
   private final boolean hasChosenGeneration;
-  private final int format;
   private final boolean isView;
 
   CapsuleKms(CapsuleApi api, boolean trustsAbsence, Duration deadline) {
-    this(api, trustsAbsence, deadline, 1);
-  }
-
-  CapsuleKms(CapsuleApi api, boolean trustsAbsence, Duration deadline, int format) {
-    this(api, trustsAbsence, deadline, Pauses::new, false, format, false);
+    this(api, trustsAbsence, deadline, Pauses::new);
   }
 
   /** Creates a client whose calls are repeated as {@code retries} says. */
@@ -49,7 +44,7 @@ final class CapsuleKms implements NovaKms {
       boolean trustsAbsence,
       Duration deadline,
       Function<Deadline, Pauses> retries) {
-    this(api, trustsAbsence, deadline, retries, false, 1, false);
+    this(api, trustsAbsence, deadline, retries, false, false);
   }
 
   private CapsuleKms(
@@ -58,10 +53,8 @@ final class CapsuleKms implements NovaKms {
       Duration deadline,
       Function<Deadline, Pauses> retries,
       boolean hasChosenGeneration,
-      int format,
       boolean isView) {
     this.isView = isView;
-    this.format = format;
     this.hasChosenGeneration = hasChosenGeneration;
     this.retries = retries;
     this.api = api;
@@ -76,7 +69,7 @@ final class CapsuleKms implements NovaKms {
 
   @Override
   public NovaKms within(Duration deadline) {
-    return new CapsuleKms(api, trustsAbsence, deadline, retries, hasChosenGeneration, format, true);
+    return new CapsuleKms(api, trustsAbsence, deadline, retries, hasChosenGeneration, true);
   }
 
   @Override
@@ -84,19 +77,7 @@ final class CapsuleKms implements NovaKms {
     if (Generations.checked(generation) != 0) {
       throw unsupported("generations other than 0");
     }
-    return new CapsuleKms(api, trustsAbsence, deadline, retries, true, format, true);
-  }
-
-  @Override
-  public NovaKms inFormat(int format) {
-    return new CapsuleKms(
-        api,
-        trustsAbsence,
-        deadline,
-        retries,
-        hasChosenGeneration,
-        KeyInputs.checkedFormat(format),
-        true);
+    return new CapsuleKms(api, trustsAbsence, deadline, retries, true, true);
   }
 
   @Override
@@ -108,7 +89,7 @@ final class CapsuleKms implements NovaKms {
               + USE_NODES,
           null);
     }
-    KeyInputs inputs = KeyInputs.random(format, Optional.empty());
+    KeyInputs inputs = KeyInputs.random(Optional.empty());
     return Ciphertexts.encrypt(derive(inputs.path()), 0, inputs, plaintext, associatedData);
   }
 

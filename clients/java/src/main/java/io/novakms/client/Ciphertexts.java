@@ -40,7 +40,7 @@ final class Ciphertexts {
   static byte[] encrypt(
       byte[] key, int generation, KeyInputs inputs, byte[] plaintext, byte[] associatedData) {
     byte[] header = header(generation, inputs);
-    int length = checkedLength(inputs.format(), plaintext.length);
+    int length = checkedLength(plaintext.length);
     byte[] ciphertext = Arrays.copyOf(header, header.length + length + TAG_BYTES);
     try {
       cipher(Cipher.ENCRYPT_MODE, key, inputs, header, associatedData)
@@ -51,8 +51,8 @@ final class Ciphertexts {
     }
   }
 
-  static int checkedLength(int format, int plaintextBytes) {
-    int max = MAX_CIPHERTEXT_BYTES - headerBytes(format) - TAG_BYTES;
+  static int checkedLength(int plaintextBytes) {
+    int max = MAX_CIPHERTEXT_BYTES - headerBytes(2) - TAG_BYTES;
     if (plaintextBytes > max) {
       throw new IllegalArgumentException(
           "encrypt takes at most "
@@ -153,11 +153,7 @@ final class Ciphertexts {
 
   private static byte[] header(int generation, KeyInputs inputs) {
     byte flag = (byte) (inputs.erasableKey().isPresent() ? 1 : 0);
-    byte[] fields =
-        inputs.format() == 1
-            ? new byte[] {1, (byte) generation}
-            : new byte[] {2, (byte) generation, flag};
-    return TeeKeys.concat(MAGIC, fields, inputs.salt());
+    return TeeKeys.concat(MAGIC, new byte[] {2, (byte) generation, flag}, inputs.salt());
   }
 
   private static int flag(byte[] ciphertext) {

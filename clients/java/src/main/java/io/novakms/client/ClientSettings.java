@@ -117,7 +117,7 @@ final class ClientSettings {
               + " NOVA_KMS_CLIENT_VIA=nodes, or use NovaKms.nodes(...)",
           null);
     }
-    return new CapsuleKms(new CapsuleApi(url), trustsAbsence, deadline, ciphertextFormat());
+    return new CapsuleKms(new CapsuleApi(url), trustsAbsence, deadline);
   }
 
   /** Returns a client of {@code given}, with the pin and the fallback that the code left open. */
@@ -138,10 +138,7 @@ final class ClientSettings {
     }
     nodes = nodes.withPostQuantum(postQuantum(nodes.postQuantum()));
     return new ClusterKms(
-        new Cluster(nodes, keys, http),
-        deadline.orElse(NovaKms.DEADLINE),
-        deadline.isEmpty(),
-        ciphertextFormat());
+        new Cluster(nodes, keys, http), deadline.orElse(NovaKms.DEADLINE), deadline.isEmpty());
   }
 
   /**
@@ -168,18 +165,6 @@ final class ClientSettings {
         .filter(mode -> mode.name().equalsIgnoreCase(text))
         .findFirst()
         .orElseThrow(() -> new IllegalArgumentException("it must be prefer, require or off"));
-  }
-
-  /** Returns the default format of {@code encrypt}. */
-  int ciphertextFormat() {
-    return setting("ciphertext-format", ClientSettings::format).orElse(1);
-  }
-
-  private static int format(String text) {
-    if (!text.equals("1") && !text.equals("2")) {
-      throw new IllegalArgumentException("it must be 1 or 2");
-    }
-    return Integer.parseInt(text);
   }
 
   /**

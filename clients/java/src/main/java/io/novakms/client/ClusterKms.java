@@ -20,18 +20,13 @@ sealed class ClusterKms implements NovaKms permits FakeKms {
   private final Duration deadline;
   private final boolean isDefaultDeadline;
   private final OptionalInt generation;
-  private final int format;
   private final Optional<String> erasableKey;
 
   ClusterKms(Requests cluster, Duration deadline) {
-    this(cluster, deadline, ClientSettings.ofProcess().ciphertextFormat());
+    this(cluster, deadline, true);
   }
 
-  ClusterKms(Requests cluster, Duration deadline, int format) {
-    this(cluster, deadline, true, format);
-  }
-
-  ClusterKms(Requests cluster, Duration deadline, boolean isDefaultDeadline, int format) {
+  ClusterKms(Requests cluster, Duration deadline, boolean isDefaultDeadline) {
     this.isView = false;
     this.cluster = cluster;
     this.batches = new Batches(cluster);
@@ -40,7 +35,6 @@ sealed class ClusterKms implements NovaKms permits FakeKms {
     this.deadline = Deadline.positive(deadline);
     this.isDefaultDeadline = isDefaultDeadline;
     this.generation = OptionalInt.empty();
-    this.format = format;
     this.erasableKey = Optional.empty();
   }
 
@@ -49,7 +43,6 @@ sealed class ClusterKms implements NovaKms permits FakeKms {
       Duration deadline,
       boolean isDefaultDeadline,
       OptionalInt generation,
-      int format,
       Optional<String> erasableKey) {
     this.isView = true;
     this.cluster = shared.cluster;
@@ -59,7 +52,6 @@ sealed class ClusterKms implements NovaKms permits FakeKms {
     this.deadline = Deadline.positive(deadline);
     this.isDefaultDeadline = isDefaultDeadline;
     this.generation = generation;
-    this.format = format;
     this.erasableKey = erasableKey;
   }
 
@@ -70,7 +62,7 @@ sealed class ClusterKms implements NovaKms permits FakeKms {
 
   @Override
   public NovaKms within(Duration deadline) {
-    return new ClusterKms(this, deadline, false, generation, format, erasableKey);
+    return new ClusterKms(this, deadline, false, generation, erasableKey);
   }
 
   @Override
@@ -80,22 +72,13 @@ sealed class ClusterKms implements NovaKms permits FakeKms {
         deadline,
         isDefaultDeadline,
         OptionalInt.of(Generations.checked(generation)),
-        format,
         erasableKey);
-  }
-
-  @Override
-  public NovaKms inFormat(int format) {
-    if (KeyInputs.checkedFormat(format) == 1 && erasableKey.isPresent()) {
-      throw new IllegalArgumentException("an erasable key needs format 2; leave out inFormat");
-    }
-    return new ClusterKms(this, deadline, isDefaultDeadline, generation, format, erasableKey);
   }
 
   @Override
   public NovaKms withErasableKey(String name) {
     return new ClusterKms(
-        this, deadline, isDefaultDeadline, generation, 2, Optional.of(ErasableKeys.checked(name)));
+        this, deadline, isDefaultDeadline, generation, Optional.of(ErasableKeys.checked(name)));
   }
 
   @Override
@@ -129,7 +112,7 @@ sealed class ClusterKms implements NovaKms permits FakeKms {
 
   private byte[] encrypt(byte[] plaintext, byte[] associatedData, Optional<Policy> policy) {
     List<Row> row = List.of(Row.borrowing(plaintext, associatedData));
-    return cipher(policy).encrypt(row, format, generation, latest).get(0).get();
+    return cipher(policy).encrypt(row, generation, latest).get(0).get();
   }
 
   @Override
@@ -148,13 +131,13 @@ sealed class ClusterKms implements NovaKms permits FakeKms {
   @Override
   public RowResults encryptMany(List<Row> rows) {
     MessageCipher cipher = cipher(Optional.empty());
-    return RowResults.byPage(rows, page -> cipher.encrypt(page, 2, generation, latest));
+    return RowResults.byPage(rows, page -> cipher.encrypt(page, generation, latest));
   }
 
   @Override
   public RowResults encryptMany(List<Row> rows, Policy policy) {
     MessageCipher cipher = cipher(Optional.of(policy));
-    return RowResults.byPage(rows, page -> cipher.encrypt(page, 2, generation, latest));
+    return RowResults.byPage(rows, page -> cipher.encrypt(page, generation, latest));
   }
 
   @Override

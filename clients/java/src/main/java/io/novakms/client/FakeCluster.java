@@ -126,10 +126,10 @@ final class FakeCluster implements Requests {
     if (policy.json().has("allow")) {
       throw new IllegalArgumentException("a secret's policy must have only 'callers'");
     }
-    KeyInputs inputs = KeyInputs.random(1, Optional.empty());
-    byte[] rootKey = keys.derive(inputs.path(), Ciphertexts.KEY_BYTES, Optional.of(policy));
+    KeyInputs inputs = KeyInputs.random(Optional.empty());
+    byte[] derived = keys.derive(inputs.path(), Ciphertexts.KEY_BYTES, Optional.of(policy));
     byte[] associatedData = key.getBytes(StandardCharsets.UTF_8);
-    store(key, Ciphertexts.encrypt(rootKey, keys.generation(), inputs, value, associatedData));
+    store(key, Ciphertexts.encrypt(derived, keys.generation(), inputs, value, associatedData));
   }
 
   synchronized int rotate() {

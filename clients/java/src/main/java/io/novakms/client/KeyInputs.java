@@ -14,18 +14,10 @@ record KeyInputs(int format, byte[] salt, Optional<String> erasableKey) {
   private static final SecureRandom RANDOM = new SecureRandom();
 
   /** Returns the inputs for a new message, with a random salt. */
-  static KeyInputs random(int format, Optional<String> erasableKey) {
+  static KeyInputs random(Optional<String> erasableKey) {
     byte[] salt = new byte[SALT_BYTES];
     RANDOM.nextBytes(salt);
-    return new KeyInputs(format, salt, erasableKey);
-  }
-
-  /** Returns {@code format} after checking that it exists. */
-  static int checkedFormat(int format) {
-    if (format != 1 && format != 2) {
-      throw new IllegalArgumentException("the ciphertext format must be 1 or 2, not " + format);
-    }
-    return format;
+    return new KeyInputs(2, salt, erasableKey);
   }
 
   /** Returns the derived key's path. It holds the salt because the audit log omits contexts. */

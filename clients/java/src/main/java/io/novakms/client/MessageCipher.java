@@ -37,11 +37,9 @@ final class MessageCipher {
   }
 
   /** Encrypts one page in the {@code chosen} generation, or else in the latest one. */
-  List<Supplier<byte[]>> encrypt(
-      List<Row> rows, int format, OptionalInt chosen, LatestKeys latest) {
+  List<Supplier<byte[]>> encrypt(List<Row> rows, OptionalInt chosen, LatestKeys latest) {
     Deadline end = Deadline.in(deadline);
-    List<KeyInputs> inputs =
-        rows.stream().map(row -> KeyInputs.random(format, erasableKey(row))).toList();
+    List<KeyInputs> inputs = rows.stream().map(row -> KeyInputs.random(erasableKey(row))).toList();
     IntFunction<Page> fetch =
         generation -> {
           Page page = new Page();

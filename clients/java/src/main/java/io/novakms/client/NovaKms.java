@@ -120,18 +120,22 @@ public interface NovaKms extends AutoCloseable {
   }
 
   /**
-   * Returns the same cluster with another ciphertext format for {@link #encrypt}. Format 2 derives
-   * a key for each message, so a removed instance can't read later data. Clients before 1.6.0 read
-   * only format 1, which is the default unless {@code NOVA_KMS_CLIENT_CIPHERTEXT_FORMAT} is set.
-   * {@link #decrypt} always reads both.
+   * Returns this client, whose {@link #encrypt} always writes format 2.
+   *
+   * @throws IllegalArgumentException for any other format
    */
   default NovaKms inFormat(int format) {
-    throw unsupported("ciphertext formats");
+    if (format != 2) {
+      throw new IllegalArgumentException(
+          "only format 2 is written, because a removed instance can decrypt later data of format 1;"
+              + " leave out inFormat");
+    }
+    return this;
   }
 
   /**
-   * Returns the same cluster, whose {@link #encrypt} and {@link #decrypt} use format 2 and a key
-   * from {@link #createErasableKey}. They read the key at each call, and throw {@link
+   * Returns the same cluster, whose {@link #encrypt} and {@link #decrypt} use a key from {@link
+   * #createErasableKey}. They read the key at each call, and throw {@link
    * NovaKmsException.KeyErased} or {@link NovaKmsException.KeyMissing} if it is gone. No other call
    * is affected, so stored values and derived keys do not become erasable.
    *
@@ -170,9 +174,8 @@ public interface NovaKms extends AutoCloseable {
   /**
    * Encrypts {@code plaintext} so that only this app can decrypt it. It derives a key of the latest
    * generation, or of the one chosen with {@link #inGeneration}, and encrypts in this process. The
-   * result is 53 bytes longer (54 in {@link #inFormat format 2}), and the Python and TypeScript
-   * clients can decrypt it too. The plaintext may have up to 2,147,483,586 bytes (one fewer in
-   * format 2), and must fit into memory twice.
+   * result is 54 bytes longer, and the Python and TypeScript clients can decrypt it too. The
+   * plaintext may have up to 2,147,483,585 bytes, and must fit into memory twice.
    *
    * @param associatedData context that is authenticated but not stored, such as a row's id
    * @throws NovaKmsException.Refused in Capsule mode, unless you choose {@code inGeneration(0)}
@@ -222,14 +225,14 @@ public interface NovaKms extends AutoCloseable {
   }
 
   /**
-   * Encrypts rows in format 2 with few requests, and reads each erasable key once. The deadline
-   * applies to each 1,000 rows. In Capsule mode, each row is a call with its own deadline.
+   * Encrypts rows with few requests, and reads each erasable key once. The deadline applies to each
+   * 1,000 rows. In Capsule mode, each row is a call with its own deadline.
    *
    * @throws NovaKmsException for a failure that does not belong to one row, such as an outage
    */
   default RowResults encryptMany(List<Row> rows) {
     return RowResults.oneByOne(
-        rows, row -> row.clientOf(inFormat(2)).encrypt(row.data(), row.associatedData()));
+        rows, row -> row.clientOf(this).encrypt(row.data(), row.associatedData()));
   }
 
   /** Encrypts rows for the versions of the app that {@code policy} allows. */

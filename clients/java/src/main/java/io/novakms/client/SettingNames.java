@@ -20,7 +20,6 @@ final class SettingNames {
       Stream.of(
               "ca-file",
               "capsule-url",
-              "ciphertext-format",
               "cluster-key",
               "deadline",
               "fallback-nodes",

@@ -67,9 +67,7 @@ class CapsuleKmsTest {
   }
 
   @Test
-  void configuredFormat2WorksButErasableKeysDoNot() {
-    Map<String, String> settings = Map.of("nova-kms.client.ciphertext-format", "2");
-    kms = new ClientSettings(settings::get).capsule(runtime.url(), false, NovaKms.DEADLINE);
+  void format2WorksButErasableKeysDoNot() {
     answer = "{\"key\":\"" + "A".repeat(43) + "=\"}";
 
     byte[] sealed = kms.within(NovaKms.DEADLINE).inGeneration(0).encrypt(new byte[] {7});

@@ -43,7 +43,7 @@ class ErasableKeysTest {
   @Test
   void rejectsEveryFlippedBitAndTruncation() {
     kms.createErasableKey("k");
-    for (NovaKms cipher : List.of(kms.inFormat(2), customer)) {
+    for (NovaKms cipher : List.of(kms, customer)) {
       byte[] sealed = cipher.encrypt(DATA);
       for (int bit = 0; bit < sealed.length * Byte.SIZE; bit++) {
         byte[] changed = sealed.clone();
@@ -85,24 +85,17 @@ class ErasableKeysTest {
   }
 
   @Test
-  void settingChangesOnlyTheDefault() {
-    String setting = "nova-kms.client.ciphertext-format";
-    assertThat(kms.encrypt(DATA)[3]).isOne();
-    try {
-      System.setProperty(setting, "\"2\"\r");
-      assertThat(new FakeKms("seed").encrypt(DATA)[3]).isEqualTo((byte) 2);
-      assertThat(new FakeKms("seed").inFormat(1).encrypt(DATA)[3]).isOne();
-    } finally {
-      System.clearProperty(setting);
-    }
-    assertThatThrownBy(new ClientSettings(name -> "v2")::ciphertextFormat)
-        .hasMessageContainingAll(setting, "1 or 2");
+  void writesOnlyFormat2() {
+    assertThat(kms.encrypt(DATA)[3]).isEqualTo((byte) 2);
+    assertThat(kms.inFormat(2).encrypt(DATA)[3]).isEqualTo((byte) 2);
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> kms.inFormat(1))
+        .withMessageContaining("leave out inFormat");
   }
 
   @Test
   void rejectsAWrongFormatOrName() {
     assertThatIllegalArgumentException().isThrownBy(() -> kms.inFormat(3));
-    assertThatIllegalArgumentException().isThrownBy(() -> customer.inFormat(1));
     assertThatIllegalArgumentException().isThrownBy(() -> kms.withErasableKey(""));
     assertThatIllegalArgumentException()
         .isThrownBy(() -> kms.eraseKey(String.valueOf(Character.MIN_SURROGATE)));

@@ -86,7 +86,7 @@ interface GenerationContract {
 
     byte[] ciphertext = kms.encrypt(PLAINTEXT, ROW);
 
-    assertThat(ciphertext).hasSize(PLAINTEXT.length + 53).isNotEqualTo(kms.encrypt(PLAINTEXT, ROW));
+    assertThat(ciphertext).hasSize(PLAINTEXT.length + 54).isNotEqualTo(kms.encrypt(PLAINTEXT, ROW));
     assertThat(NovaKms.ciphertextGeneration(ciphertext)).isEqualTo(2);
     assertThat(kms.inGeneration(0).decrypt(ciphertext, ROW)).isEqualTo(PLAINTEXT);
     assertThatThrownBy(() -> kms.decrypt(ciphertext)).isInstanceOf(InvalidCiphertext.class);
