@@ -116,7 +116,7 @@ def test_secrets_are_in_no_text(
     with NovaKms.nodes([node.node for node in nodes], keys) as kms:
         kms.put("k", stored)
         value, key = kms.get("k"), kms.derive("wallet/0")
-        shown += [f"{value} {value!r} {key} {key!r} {kms!r}", repr(vars(kms))]
+        shown += [f"{value!r} {key!r} {kms!r}", repr(vars(kms))]
         for node in nodes:
             node.refuse = lambda asked: Refusal(500, "internal_error")
         with pytest.raises(NovaKmsError) as e:

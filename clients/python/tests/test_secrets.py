@@ -1,4 +1,4 @@
-"""The text of a key reveals nothing, and can't be guessed if a library takes it for the key."""
+"""A key becomes text only with an encoding, and its repr reveals nothing."""
 
 from __future__ import annotations
 
@@ -14,8 +14,7 @@ from starlette.middleware.sessions import SessionMiddleware
 from nova_kms import NovaKms, Secret, Value
 from nova_kms.testing import FakeKms
 
-TEXT_OF_RELEASE_1_1_0 = "<Secret of 32 bytes>"
-PRINT_TWICE = "from nova_kms import Secret; print(Secret(b'k')); print(Secret(b'k'))"
+PRINT_TWICE = "from nova_kms import Secret; print(*map(repr, [Secret(b'k')] * 2), sep='\\n')"
 
 
 def call_app(secret_key: object, method: str, cookie: str = "") -> httpx.Response:
@@ -42,20 +41,26 @@ def accepts(secret_key: object, *, signed_with: object) -> bool:
     return call_app(secret_key, "GET", f"session={cookie}").json() == "admin"
 
 
-@pytest.mark.parametrize("given", [lambda key: key, bytes.hex], ids=["by mistake", "as hex"])
-def test_fastapi_refuses_a_session_of_another_key(given) -> None:
+def test_fastapi_takes_a_key_only_as_hex() -> None:
     key = FakeKms().derive("session")
 
-    assert accepts(given(key), signed_with=given(FakeKms().derive("session")))
-    assert not accepts(given(key), signed_with=given(FakeKms().derive("other")))
-    assert not accepts(given(key), signed_with=TEXT_OF_RELEASE_1_1_0)
-    assert not accepts(given(key), signed_with=repr(key))
+    assert accepts(key.hex(), signed_with=FakeKms().derive("session").hex())
+    assert not accepts(key.hex(), signed_with=FakeKms().derive("other").hex())
+    with pytest.raises(TypeError, match=r"use \.hex\(\)"):
+        call_app(key, "POST")
 
 
 @pytest.mark.parametrize("kind", [Secret, Value])
-@pytest.mark.parametrize("show", [str, repr, format])
-def test_text_hides_the_content_and_differs_from_its_start(kind, show) -> None:
-    one, other = show(kind(b"hunter2")), show(kind(b"hunter3"))
+@pytest.mark.parametrize("convert", [str, format, "{}".format, "%s".__mod__, print])
+def test_conversion_without_an_encoding_raises(kind, convert) -> None:
+    with pytest.raises(TypeError, match=r"\.hex\(\).*\.decode\(\)"):
+        convert(kind(b"hunter2"))
+    assert str(kind(b"hunter2"), "utf-8") == "hunter2"
+
+
+@pytest.mark.parametrize("kind", [Secret, Value])
+def test_repr_hides_the_content_and_differs_from_its_start(kind) -> None:
+    one, other = repr(kind(b"hunter2")), repr(kind(b"hunter3"))
 
     assert one[:16] != other[:16]
     assert "hunter" not in one
@@ -63,7 +68,7 @@ def test_text_hides_the_content_and_differs_from_its_start(kind, show) -> None:
     assert f"<{kind.__name__} of 7 bytes>" in one
 
 
-def test_each_process_has_its_own_text_and_warns_once() -> None:
+def test_each_process_has_its_own_fingerprint() -> None:
     first, second = (
         subprocess.run(
             [sys.executable, "-W", "error", "-c", PRINT_TWICE],
@@ -77,7 +82,6 @@ def test_each_process_has_its_own_text_and_warns_once() -> None:
 
     assert len(set(first.stdout.splitlines())) == 1
     assert first.stdout != second.stdout
-    assert first.stderr.count(".hex()") == 1
 
 
 def test_reserved_keys_are_listed_only_on_request(either: NovaKms, name: str) -> None:

@@ -1,8 +1,11 @@
 // What the client's methods return.
 import { brand } from './brands.js';
 import type { Hex } from './ethereum.js';
-import { standIn, warnOfConversion } from './fingerprints.js';
+import { standIn } from './fingerprints.js';
 import type { Json } from './json.js';
+
+const NEEDS_ENCODING =
+  "a key or value of Nova KMS is bytes: use .toString('hex') for a key as text, .text() for stored text, and util.inspect in logs";
 
 /** An encoding of `Buffer`. */
 export type Encoding =
@@ -19,8 +22,8 @@ export type Encoding =
   | 'ucs-2';
 
 /**
- * Bytes that `console.log`, templates and `JSON.stringify` do not show. They give a fingerprint that
- * changes with each process. For a library that needs a key as text, use `toString('hex')`.
+ * Bytes for which `console.log` shows a fingerprint that changes with each process. Templates and
+ * `JSON.stringify` throw a `TypeError`. For a library that needs a key as text, use `toString('hex')`.
  *
  * `console.dir`, a failed `assert` and Node's report of an uncaught error print the bytes of any
  * `Uint8Array`. They do not print those of `crypto.createSecretKey(key)`.
@@ -43,21 +46,18 @@ export class Secret extends Uint8Array {
     return `0x${Buffer.from(this).toString('hex')}`;
   }
 
-  /** With an encoding, returns the bytes as a `Buffer` does. Otherwise returns a fingerprint. */
+  /** With an encoding, returns the bytes as a `Buffer` does. Otherwise throws a `TypeError`. */
   override toString(encoding?: Encoding, start?: number, end?: number): string {
     if (encoding) return Buffer.from(this).toString(encoding, start, end);
-    warnOfConversion();
-    return standIn(this, 'string');
+    throw new TypeError(NEEDS_ENCODING);
   }
 
-  // Each purpose has its own fingerprint, so that a log does not show what a library took for a key.
   toJSON(): string {
-    warnOfConversion();
-    return standIn(this, 'json');
+    throw new TypeError(NEEDS_ENCODING);
   }
 
   [Symbol.for('nodejs.util.inspect.custom')](): string {
-    return standIn(this, 'inspect');
+    return standIn(this);
   }
 }
 

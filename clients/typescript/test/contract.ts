@@ -101,9 +101,7 @@ export async function contract(t: TestContext, kms: NovaKms): Promise<void> {
       kms.put('nova-kms/secrets/api.key', 'sk-1'),
     ]);
     assert.equal(secret.text(), 'sk-1');
-    for (const shown of [inspect(secret), `${secret}`, JSON.stringify(secret)]) {
-      assert.match(shown, /<Value of 4 bytes>/);
-    }
+    assert.match(inspect(secret), /<Value of 4 bytes>/);
   });
 
   await t.test('admins are stored as a JSON array', async () => {

@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import { hkdfSync } from 'node:crypto';
 import type { TestContext } from 'node:test';
+import { inspect } from 'node:util';
 import { verifyMessage } from 'ethers';
 import {
   AppKeys,
@@ -124,7 +125,7 @@ async function contract(t: TestContext, kms: NovaKms): Promise<void> {
     const options = { associatedData: Buffer.from('users/é'), minGeneration: 2 };
     const plaintext = await kms.decrypt(ciphertext, options);
     assert.equal(plaintext.text(), 'data');
-    assert.match(`${plaintext}`, /<Secret of 4 bytes>/);
+    assert.match(inspect(plaintext), /<Secret of 4 bytes>/);
     assert.deepEqual([ciphertextGeneration(ciphertext), ciphertext.length], [2, 4 + 54]);
     assert.notDeepEqual((await encrypt()).subarray(38), ciphertext.subarray(38));
     await assert.rejects(

@@ -32,13 +32,18 @@ const TYPED_DATA = { types: { Vote: [{ name: 'yes', type: 'bool' }] }, message: 
 test('the text of a secret hides the content and differs from its start', () => {
   for (const Kind of [Secret, Value]) {
     const [one, other] = ['hunter2', 'hunter3'].map((text) => new Kind(Buffer.from(text)));
-    for (const show of [String, inspect, JSON.stringify] as ((value: unknown) => string)[]) {
-      assert.notEqual(show(one).slice(0, 16), show(other).slice(0, 16));
-      assert.doesNotMatch(show(one), /hunter|68756e746572/);
-      assert.match(show(one), new RegExp(`<${Kind.name} of 7 bytes>`));
+    assert.notEqual(inspect(one).slice(0, 16), inspect(other).slice(0, 16));
+    assert.doesNotMatch(inspect(one), /hunter|68756e746572/);
+    assert.match(inspect(one), new RegExp(`<${Kind.name} of 7 bytes>`));
+  }
+});
+
+test('a conversion to text without an encoding throws', () => {
+  for (const key of [new Secret(1), new Value(1)]) {
+    const conversions = [() => `${key}`, () => key + '', () => JSON.stringify({ key })];
+    for (const convert of [...conversions, () => key.toString(), () => [key].join()]) {
+      assert.throws(convert, /TypeError.*toString\('hex'\).*text\(\)/);
     }
-    assert.notEqual(inspect(one), `${one}`);
-    assert.notDeepEqual(Buffer.from(`${one}`, 'hex'), Buffer.from(`${other}`, 'hex'));
   }
 });
 
@@ -51,15 +56,14 @@ test('with an encoding, a secret is shown as a Buffer is', async () => {
   assert.throws(() => key.toString('hx' as 'hex'), /Unknown encoding/);
 });
 
-test('each process has its own text, and warns once', () => {
-  const script = "const k = new (require('nova-kms').Secret)(1); console.log(`${k}\\n${k}`)";
+test('each process has its own fingerprint', () => {
+  const script = "const k = new (require('nova-kms').Secret)(1); console.log(k); console.log(k)";
   const cwd = fileURLToPath(new URL('..', import.meta.url));
   const run = () => spawnSync(process.execPath, ['-e', script], { cwd, encoding: 'utf8' });
   const [first, second] = [run(), run()];
 
   assert.equal(new Set(first.stdout.trim().split('\n')).size, 1);
   assert.notEqual(first.stdout, second.stdout);
-  assert.equal(first.stderr.match(/toString\('hex'\)/g)?.length, 1);
 });
 
 test("the client's objects and errors show no secret, even to console.dir", async (t) => {

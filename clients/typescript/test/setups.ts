@@ -81,7 +81,7 @@ import assert from 'node:assert/strict';
 import jwt from 'jsonwebtoken';
 import { NovaKms } from 'nova-kms';
 const kms = NovaKms.configured();
-for (const given of [(key) => key, (key) => key.toString('hex'), (key) => \`\${key}\`]) {
+for (const given of [(key) => key, (key) => key.toString('hex')]) {
   const key = async (path) => given(await kms.derive(path));
   const token = (secret) => jwt.sign({ user: 'admin' }, secret);
   assert.equal(jwt.verify(token(await key('jwt')), await key('jwt')).user, 'admin');

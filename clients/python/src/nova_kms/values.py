@@ -6,27 +6,28 @@ from dataclasses import dataclass, field
 from typing import Any
 
 from .ethereum import ChecksumAddress, checksummed
-from .fingerprints import stand_in, warn_once
+from .fingerprints import stand_in
 
 
 class Secret(bytes):
-    """Bytes that ``repr`` and ``str`` don't show, so that no log or traceback has them.
+    """Bytes that no log or traceback shows.
 
-    Both give a fingerprint that changes with each process. For a library that needs text, use
-    ``hex()`` for a key, and ``decode()`` for stored text.
+    ``repr`` gives a fingerprint that changes with each process, and ``str`` raises ``TypeError``.
+    For text, use ``hex()`` for a key, and ``decode()`` for stored text.
     """
 
     def __repr__(self) -> str:
-        return stand_in(self, "repr")
+        return stand_in(self)
 
     def __sentry_repr__(self) -> str:
         # Sentry would decode bytes that an app attaches to an event.
         return repr(self)
 
     def __str__(self) -> str:
-        warn_once()
-        # This differs from repr, so that a traceback does not show what a library took for a key.
-        return stand_in(self, "str")
+        raise TypeError(
+            "a key or value of Nova KMS is bytes: use .hex() for a key as text, .decode() for "
+            "stored text, and repr() in logs"
+        )
 
 
 class Value(Secret):
