@@ -1,5 +1,6 @@
 package io.novakms.http.api;
 
+import io.novakms.crypto.CiphertextHeader;
 import io.novakms.crypto.StoredValues;
 import io.novakms.http.guard.AuthenticatedRequest;
 import io.novakms.http.message.ConflictException;
@@ -22,9 +23,20 @@ record AppValue(byte[] plain, long updatedAtMs, String version) {
   static AppValue open(
       AuthenticatedRequest<AppCaller> request, DataRecord record, StoredValues values) {
     request.reserveTexts(record.ciphertextBytes());
-    byte[] plain =
-        values.open(request.secret().keys().dataKey(request.caller().appId()), record.ciphertext());
-    return new AppValue(plain, record.updatedAtMs(), record.valueVersion());
+    return new AppValue(
+        plain(request, record, values), record.updatedAtMs(), record.valueVersion());
+  }
+
+  /** Returns whether a secret's {@code record} has a policy. It keeps no copy of the value. */
+  static boolean isSecretWithPolicy(
+      AuthenticatedRequest<AppCaller> request, DataRecord record, StoredValues values) {
+    return CiphertextHeader.isSecretWithPolicy(plain(request, record, values));
+  }
+
+  private static byte[] plain(
+      AuthenticatedRequest<AppCaller> request, DataRecord record, StoredValues values) {
+    return values.open(
+        request.secret().keys().dataKey(request.caller().appId()), record.ciphertext());
   }
 
   /** That a request does not start from this value; {@code why} says what was wrong. */

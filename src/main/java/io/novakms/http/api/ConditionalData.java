@@ -1,7 +1,6 @@
 package io.novakms.http.api;
 
 import io.novakms.config.KmsConfig;
-import io.novakms.crypto.CiphertextHeader;
 import io.novakms.crypto.StoredValues;
 import io.novakms.http.guard.AuthenticatedRequest;
 import io.novakms.http.message.ConflictException;
@@ -69,8 +68,7 @@ final class ConditionalData {
       AuthenticatedRequest<AppCaller> request, DataWriteRequest write, Optional<DataRecord> live) {
     return write.keepsPolicy()
         && live.isPresent()
-        && CiphertextHeader.isSecretWithPolicy(
-            values.open(request.secret().keys().dataKey(app(request)), live.get().ciphertext()));
+        && AppValue.isSecretWithPolicy(request, live.get(), values);
   }
 
   /**
