@@ -1,6 +1,5 @@
 package io.novakms.cli.node;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.node.BlockFindings;
 import io.novakms.registry.rpc.ChainException;
 import io.novakms.registry.rpc.ChainPace;
@@ -34,6 +33,7 @@ record BlockRules(List<MemberSafety> members, Inspection found) {
     if (pace.production() == ChainPace.Production.UNKNOWN) {
       found.skip("That the chain makes blocks while nobody sends a transaction.");
     }
+    new UpgradeRules(members, found).checkChain(pace);
     if (members.isEmpty()) {
       ChainRules.checkBlocks(pace, true, true).ifPresent(found::add);
     }
@@ -47,29 +47,15 @@ record BlockRules(List<MemberSafety> members, Inspection found) {
 
   /** A member reports these findings itself, unless it has just started or is older than 1.10.0. */
   private void checkSettings(Duration interval, MemberSafety member) {
-    int confirmations = setting(member, "CHAIN_CONFIRMATIONS");
-    Duration maxAge = Duration.ofSeconds(setting(member, "CHAIN_MAX_AGE_SECONDS"));
+    int confirmations = member.setting("CHAIN_CONFIRMATIONS").asInt();
+    Duration maxAge = Duration.ofSeconds(member.setting("CHAIN_MAX_AGE_SECONDS").asInt());
     BlockFindings.of(interval, confirmations, maxAge).stream()
-        .filter(finding -> !reports(member, finding.code()))
+        .filter(finding -> !member.reports(finding.code()))
         .forEach(found::add);
-  }
-
-  /** Returns 0 if the member has not reported the setting, which leads to no finding. */
-  private static int setting(MemberSafety member, String name) {
-    for (JsonNode setting : member.report().path("settings")) {
-      if (setting.path("name").asText().equals(name)) {
-        return setting.path("value").asInt();
-      }
-    }
-    return 0;
   }
 
   /** A setting counts as used unless the member reports the finding that says that it is 0. */
   private static boolean mayUse(MemberSafety member, String findingIfZero) {
-    return !reports(member, findingIfZero);
-  }
-
-  private static boolean reports(MemberSafety member, String code) {
-    return member.report().path("findings").findValuesAsText("code").contains(code);
+    return !member.reports(findingIfZero);
   }
 }

@@ -40,7 +40,7 @@ import picocli.CommandLine.Option;
 @Command(
     name = "check",
     description = {
-      "Check that the cluster is safe for production: each member's settings and machine, the chain's blocks, the contracts' owners, and the backups. Lists what it can't check.",
+      "Check that the cluster is safe for production: each member's settings and machine, the chain's blocks, the contracts' owners, and the backups. Lists what it can't check, and what an upgrade to this release would change.",
       "Needs a wallet in every member's KMS_OPERATORS. Exits with 1 if a finding is not waived."
     },
     footer = {
@@ -92,6 +92,7 @@ final class ClusterCheckCommand extends Subcommand {
       rules.checkRecords(addresses);
       rules.checkConnections(status);
       rules.checkReports(Duration.ofHours(maxBackupHours));
+      new UpgradeRules(members, found).check();
       OwnedContracts contracts =
           new OwnedContracts(
               new PatientRpc(provider), settings.appRegistry(), settings.kmsRegistry());

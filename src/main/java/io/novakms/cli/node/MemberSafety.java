@@ -52,11 +52,26 @@ record MemberSafety(String url, JsonNode report, String problem) {
 
   /** Returns whether the member reports that it runs in an enclave. */
   boolean isEnclave() {
+    return has("IN_ENCLAVE", "true");
+  }
+
+  /** Returns whether the member reports a finding with this code. */
+  boolean reports(String code) {
+    return report.path("findings").findValuesAsText("code").contains(code);
+  }
+
+  /** Returns whether the member reports this value of a shared setting. */
+  boolean has(String name, String value) {
+    return setting(name).asText().equals(value);
+  }
+
+  /** Returns the value of a shared setting, which is missing if the member does not report it. */
+  JsonNode setting(String name) {
     for (JsonNode setting : report.path("settings")) {
-      if (setting.path("name").asText().equals("IN_ENCLAVE")) {
-        return setting.path("value").asBoolean();
+      if (setting.path("name").asText().equals(name)) {
+        return setting.path("value");
       }
     }
-    return false;
+    return MissingNode.getInstance();
   }
 }

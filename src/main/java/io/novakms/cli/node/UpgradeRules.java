@@ -1,0 +1,105 @@
+package io.novakms.cli.node;
+
+import io.novakms.node.BlockFindings;
+import io.novakms.node.Finding;
+import io.novakms.registry.rpc.ChainPace;
+import io.novakms.safety.Inspection;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+
+/**
+ * Finds what would stop members of release 1.11.0 after their upgrade, or change for them. Their
+ * reports do not tell a default from a value that the operator has set, so each finding names the
+ * line that keeps the present behaviour.
+ */
+record UpgradeRules(List<MemberSafety> members, Inspection found) {
+  /** The first {@link Inspection#REVISION} of nodes with this release's defaults. */
+  private static final long SAFE_DEFAULTS = 5;
+
+  private static final String MAX_AGE = "CHAIN_MAX_AGE_SECONDS";
+  private static final Duration DEFAULT_MAX_AGE = Duration.ofSeconds(120);
+
+  /** Checks the members' settings. */
+  void check() {
+    stops(
+        member -> member.reports("no_journal"),
+        "KMS_DATA_DIR is not set",
+        "After its upgrade, the node does not start.",
+        "Set it to a directory that survives restarts. To do without a journal, set it to none as"
+            + " you upgrade the node, because release 1.11.0 takes that word for a directory.");
+    stops(
+        member -> member.reports("former_custodian_keys"),
+        "Some custodians have only a P-384 key",
+        "After its upgrade, the node does not start unless KMS_POST_QUANTUM=prefer is set.",
+        "Set that, or first replace their keys. See docs/guide/post-quantum.md.");
+    changes(
+        "KMS_EMPTY_START",
+        "accept",
+        "ask",
+        "A cluster that has lost all data then waits for a backup or an operator's consent.");
+    changes(
+        "KMS_NEW_SECRET",
+        "accept",
+        "ask",
+        "The node then serves an unrelated master secret only with an operator's consent.");
+    changes(
+        "KMS_POST_QUANTUM",
+        "prefer",
+        "require",
+        "The node then refuses the master secret to native nodes and releases before 1.11.0.");
+    changes(
+        MAX_AGE,
+        "0",
+        Long.toString(DEFAULT_MAX_AGE.toSeconds()),
+        "The node then closes if its provider's newest block is older, by its own clock.");
+  }
+
+  /** Checks that the chain makes blocks often enough for the new maximum age. */
+  void checkChain(ChainPace pace) {
+    boolean isSlow =
+        pace.interval()
+            .filter(interval -> !BlockFindings.of(interval, 0, DEFAULT_MAX_AGE).isEmpty())
+            .isPresent();
+    if (pace.lacksBlocks() || isSlow) {
+      stops(
+          member -> member.has(MAX_AGE, "0"),
+          "The chain makes too few blocks for the new default of " + MAX_AGE + ", which is 0",
+          "After its upgrade, the node closes between blocks unless that setting is stated.",
+          "Set the value that 'nova-kms cluster timing' prints, or have the chain make empty"
+              + " blocks. See docs/guide/chain.md#what-the-chain-must-do.");
+    }
+  }
+
+  private void stops(Predicate<MemberSafety> isAffected, String cause, String effect, String step) {
+    urls(isAffected)
+        .map(
+            urls ->
+                Finding.critical("upgrade_stops_node", cause + " at " + urls + ".", effect, step))
+        .ifPresent(found::add);
+  }
+
+  private void changes(String name, String former, String next, String effect) {
+    urls(member -> member.has(name, former))
+        .ifPresent(
+            urls ->
+                found.warn(
+                    "upgrade_changes_default",
+                    "%s is %s at %s. Unless it is set, the upgrade makes it %s."
+                        .formatted(name, former, urls, next),
+                    effect,
+                    "Nothing, if that suits you. Otherwise set " + name + "=" + former + "."));
+  }
+
+  /**
+   * Returns the URLs of the affected members that are yet to be upgraded; empty if there is none.
+   */
+  private Optional<String> urls(Predicate<MemberSafety> isAffected) {
+    return members.stream()
+        .filter(member -> member.report().path("revision").asLong() < SAFE_DEFAULTS)
+        .filter(isAffected)
+        .map(MemberSafety::url)
+        .reduce((first, second) -> first + ", " + second);
+  }
+}
