@@ -23,8 +23,8 @@ import java.util.Optional;
  *
  * @param inEnclave {@code IN_ENCLAVE}: whether this is production, inside a TEE
  * @param instanceUrl {@code NODE_INSTANCE_URL}: this node's own URL, else the registry's
- * @param dataDir {@code KMS_DATA_DIR}: the directory of what outlives the process; empty where
- *     nothing does
+ * @param dataDir {@code KMS_DATA_DIR}: the directory of what outlives the process; empty if it is
+ *     {@code none}
  * @param chain how to reach the chain, and which contracts to trust
  * @param tee how to reach the TEE
  * @param secret where the master secret comes from
@@ -204,11 +204,6 @@ public record KmsConfig(
     /** Checks that all is there, if empty. */
     public Secret {
       Checks.present(seed, custody, attestation, continuity);
-    }
-
-    /** Returns the names of the custodians whose former keys keep the node from making a file. */
-    public List<String> refusedCustodians() {
-      return requiresHybrid ? custody.withFormerKeys() : List.of();
     }
   }
 

@@ -75,6 +75,9 @@ final class Report {
                 file.entries().stream()
                     .map(entry -> entry.custodian().toString())
                     .collect(Collectors.joining(",")));
+    if (file.entries().stream().anyMatch(entry -> entry.custodian().hybridKey().isEmpty())) {
+      settings.put("KMS_POST_QUANTUM", "prefer");
+    }
     out.println();
     out.println(
         "A node needs these settings to accept the shares. It will make new shares for these");

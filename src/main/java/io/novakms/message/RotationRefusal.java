@@ -16,7 +16,10 @@ public enum RotationRefusal {
           + " KMS_PEER_SIGNER on both, and first replace members that are predecessors or of 1.1.0"),
   /** The member could not fetch the candidate, or received a wrong one. */
   HANDOVER_FAILED("could not fetch the candidate from this node: see that member's log"),
-  /** The member requires hybrid sealing, and could make no custody file for the candidate. */
+  /**
+   * A member of release 1.11.0 requires hybrid sealing, and could make no custody file for the
+   * candidate.
+   */
   FORMER_CUSTODIAN_KEYS(
       "has KMS_POST_QUANTUM=require, and custodians without a hybrid key: replace their keys first"),
   /** The member could not write the candidate beside its keystore. */

@@ -49,7 +49,6 @@ public final class SecretBootstrap {
   private final Search search;
   private final GenerationRule rule;
   private final OriginRecords origins;
-  private final Optional<String> whyNoCustody;
   private SecretHash logged;
 
   /**
@@ -61,7 +60,6 @@ public final class SecretBootstrap {
    * @param continuity says which secret to offer
    * @param search asks the other members
    * @param origins records that this node generated a secret
-   * @param whyNoCustody says why the settings allow no custody file, although there are custodians
    * @param ticker measures how long a member that holds a secret is waited for
    */
   public SecretBootstrap(
@@ -71,9 +69,7 @@ public final class SecretBootstrap {
       SecretContinuity continuity,
       Search search,
       OriginRecords origins,
-      Optional<String> whyNoCustody,
       Ticker ticker) {
-    this.whyNoCustody = whyNoCustody;
     this.origins = origins;
     this.holder = holder;
     this.tee = tee;
@@ -96,7 +92,7 @@ public final class SecretBootstrap {
     }
     Optional<SecretHash> wanted = continuity.wanted();
     if (wanted.isEmpty()) {
-      Optional<NotYet> obstacle = rule.obstacle(peers).or(this::withoutCustody);
+      Optional<NotYet> obstacle = rule.obstacle(peers);
       if (obstacle.isPresent()) {
         return obstacle.get();
       }
@@ -109,13 +105,6 @@ public final class SecretBootstrap {
         .apply(own)
         .map(hash -> submit(hash, own))
         .orElseGet(() -> new NotYet(Reason.AWAITING_CHAIN, UNDECIDED));
-  }
-
-  /** A new secret would be lost with the nodes, while the operator believes it to be in custody. */
-  private Optional<NotYet> withoutCustody() {
-    return whyNoCustody.map(
-        why ->
-            new NotYet(Reason.AWAITING_BOOTSTRAP, "this node generates no secret, because " + why));
   }
 
   private SecretHash generate() {

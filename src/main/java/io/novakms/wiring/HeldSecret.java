@@ -33,7 +33,6 @@ final class HeldSecret {
             new Custody.Settings(settings, config.tick().lease(), config.auth().popTimeout()),
             new CustodyFileMaker(
                 settings,
-                config.secret().refusedCustodians(),
                 config.chain(),
                 registry.chain::chainId,
                 node.tee,

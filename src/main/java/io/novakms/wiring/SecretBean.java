@@ -28,7 +28,6 @@ import io.novakms.secret.SecretListener;
 import io.novakms.secret.VerifiedSecret;
 import io.novakms.secret.custody.Custody;
 import io.novakms.secret.custody.CustodyCopy;
-import io.novakms.secret.custody.CustodyFileMaker;
 import io.novakms.secret.rotation.InterruptedCommit;
 import io.novakms.tee.SecretsScrub;
 import jakarta.enterprise.inject.Produces;
@@ -123,21 +122,10 @@ public class SecretBean implements SecretSteps {
 
   private MasterSecretReconciler newReconciler(
       MasterSecretHolder holder, Chain chain, Optional<NodeJournal> journal) {
-    Optional<String> whyNoCustody =
-        Optional.of(node.config.secret().refusedCustodians())
-            .filter(names -> !names.isEmpty())
-            .map(CustodyFileMaker::refusal);
     return new MasterSecretReconciler(
         holder,
         new SecretBootstrap(
-            holder,
-            node.tee,
-            chain,
-            continuity,
-            holders,
-            handovers.origins(),
-            whyNoCustody,
-            node.ticker),
+            holder, node.tee, chain, continuity, holders, handovers.origins(), node.ticker),
         continuity,
         rotation.fetch,
         this::reportsSecret,

@@ -56,7 +56,7 @@ public interface World {
   Tee tee(KmsConfig config, CryptoProviders crypto);
 
   /**
-   * The directory {@code KMS_DATA_DIR}; empty where it is not set.
+   * The directory {@code KMS_DATA_DIR}; empty if it is {@code none}.
    *
    * @throws io.novakms.model.KmsException where it can't be made, or is none
    */

@@ -35,7 +35,9 @@ import io.novakms.secret.custody.Purpose;
 import io.novakms.secret.custody.ShareKey;
 import io.novakms.testing.ControlTool;
 import io.novakms.testing.ManualTime;
+import io.novakms.testing.TestCustodians;
 import io.novakms.testing.TestOrigins;
+import io.novakms.testing.TestSettings;
 import io.novakms.testing.TestTerminal;
 import io.novakms.testing.TlsEnd;
 import java.io.IOException;
@@ -48,6 +50,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.security.Provider;
 import java.time.Clock;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -73,6 +76,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The custodian's tool, against a node over HTTP and a chain over JSON-RPC. */
 @Tag("ci")
@@ -392,6 +396,22 @@ class CustodianToolTest extends ServedNode {
             "KMS_REGISTRY_ADDRESS=" + registry.kms.address().address());
   }
 
+  @ParameterizedTest
+  @ValueSource(ints = {0, 2, 3})
+  void nodeStartsWithTheSettingsThatLookPrintsWhateverTheKindOfKeys(int hybrid) throws IOException {
+    CustodyFile made = fileFor(new TestCustodians(hybrid).all(), TestSecrets.secret(1));
+    Files.writeString(file, made.toJson().toString());
+    Map<String, String> printed = new HashMap<>(Map.of("KMS_DATA_DIR", "none"));
+    run(0, "look", file.toString())
+        .lines()
+        .filter(line -> line.matches("[A-Z_]+=.*"))
+        .forEach(line -> printed.put(line.split("=")[0], line.split("=", 2)[1]));
+
+    KmsConfig config = TestSettings.with(TestSettings.defaultsAnd(printed));
+
+    assertThat(config.secret().requiresHybrid()).isEqualTo(hybrid == 3);
+  }
+
   /** Adds the record of the secret to the custody file, and returns the attestations' root. */
   private String generatedBy(EnclaveImage generator, EnclaveImage running) {
     AttestationAuthority authority = nodeRuns(running);
@@ -537,7 +557,6 @@ class CustodianToolTest extends ServedNode {
     BigInteger chainId = node.custody.requireFile().cluster().chainId();
     return new CustodyFileMaker(
             new KmsConfig.Custody(custodians, 2),
-            List.of(),
             node.config.chain(),
             () -> chainId,
             node.tee,

@@ -765,7 +765,6 @@ class NodeTickTest {
             continuity,
             members -> Map.of(OTHER, statusOfOther()),
             TestHandovers.off().origins(),
-            Optional.empty(),
             time);
     SecretFetch fetch =
         TestSecrets.fetch(

@@ -274,7 +274,6 @@ class RecoveryTest {
                   continuity,
                   peers -> Map.of(),
                   TestHandovers.off().origins(),
-                  Optional.empty(),
                   time),
               continuity,
               TestSecrets.fetch(

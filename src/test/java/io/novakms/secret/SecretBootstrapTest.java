@@ -51,7 +51,6 @@ class SecretBootstrapTest {
   private final Map<Wallet, PeerStatus> statuses = new HashMap<>();
   @TempDir private Path data;
   private boolean isInterrupted;
-  private Optional<String> whyNoCustody = Optional.empty();
   private SecretContinuity continuity;
   private SecretBootstrap bootstrap;
 
@@ -60,15 +59,6 @@ class SecretBootstrapTest {
     statuses.put(SECOND, says(SecretState.UNINITIALIZED));
     statuses.put(THIRD, says(SecretState.UNINITIALIZED));
     start(TestSettings.FOLLOWS_CHAIN);
-  }
-
-  @Test
-  void noSecretIsGeneratedThatCustodiansCouldNotRecover() throws IOException {
-    whyNoCustody = Optional.of("anna has a former key");
-    start(TestSettings.FOLLOWS_CHAIN);
-
-    assertThat(advance()).isEqualTo(Reason.AWAITING_BOOTSTRAP);
-    assertThat(holder.secret()).isEmpty();
   }
 
   @Test
@@ -212,14 +202,7 @@ class SecretBootstrapTest {
     FakeTee tee = new FakeTee(Members.wallet(1), KEY);
     bootstrap =
         new SecretBootstrap(
-            holder,
-            tee,
-            chain,
-            continuity,
-            this::search,
-            TestHandovers.off().origins(),
-            whyNoCustody,
-            time);
+            holder, tee, chain, continuity, this::search, TestHandovers.off().origins(), time);
   }
 
   private Reason advance() {

@@ -151,8 +151,7 @@ public final class SecretNode {
     reconciler =
         new MasterSecretReconciler(
             holder,
-            new SecretBootstrap(
-                holder, tee, cluster.chain, continuity, search, origins, Optional.empty(), time),
+            new SecretBootstrap(holder, tee, cluster.chain, continuity, search, origins, time),
             continuity,
             fetch,
             peer -> statusOf(peer).hasSecret(),

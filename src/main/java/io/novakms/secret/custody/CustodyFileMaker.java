@@ -9,7 +9,6 @@ import io.novakms.crypto.SecretShare;
 import io.novakms.crypto.SecretSharing;
 import io.novakms.model.Custodian;
 import io.novakms.model.Hex;
-import io.novakms.model.KmsException;
 import io.novakms.tee.Tee;
 import java.math.BigInteger;
 import java.time.Clock;
@@ -24,7 +23,6 @@ import java.util.function.Supplier;
  */
 public final class CustodyFileMaker {
   private final KmsConfig.Custody settings;
-  private final List<String> refused;
   private final KmsConfig.Chain contracts;
   private final Supplier<BigInteger> chainId;
   private final Tee tee;
@@ -36,7 +34,6 @@ public final class CustodyFileMaker {
    * A maker.
    *
    * @param settings the custodians and the threshold
-   * @param refused the custodians whose former keys must get no share
    * @param contracts which contracts this node trusts
    * @param chainId asks the chain for its id
    * @param tee signs the file
@@ -45,14 +42,12 @@ public final class CustodyFileMaker {
    */
   public CustodyFileMaker(
       KmsConfig.Custody settings,
-      List<String> refused,
       KmsConfig.Chain contracts,
       Supplier<BigInteger> chainId,
       Tee tee,
       CryptoProviders crypto,
       Clock clock) {
     this.settings = settings;
-    this.refused = List.copyOf(refused);
     this.contracts = contracts;
     this.chainId = chainId;
     this.tee = tee;
@@ -64,15 +59,11 @@ public final class CustodyFileMaker {
   /**
    * A new file of {@code secret}; its shares are nowhere else once it is made.
    *
-   * @throws KmsException UNAVAILABLE if a custodian is refused
    * @throws io.novakms.registry.rpc.ChainException where the chain's id is not known yet, and can't
    *     be asked for
    * @throws io.novakms.tee.TeeException where the TEE can't be reached
    */
   public CustodyFile make(MasterSecret secret) {
-    if (!refused.isEmpty()) {
-      throw new KmsException(KmsException.Kind.UNAVAILABLE, refusal(refused));
-    }
     ClusterIdentity cluster =
         new ClusterIdentity(
             chainId.get(),
@@ -86,13 +77,6 @@ public final class CustodyFileMaker {
     }
     SecretSharing.Encrypted split = sharing.encryptAndSplit(secret, settings.threshold(), count);
     return signed(cluster, split.shares(), Optional.of(Hex.encode(split.ciphertext())));
-  }
-
-  /** Returns why a node makes no file for the custodians with these names. */
-  public static String refusal(List<String> names) {
-    return "KMS_POST_QUANTUM=require forbids a custody file for the P-384 keys of "
-        + String.join(", ", names)
-        + ": put new keys from 'nova-kms custodian new-key' into KMS_CUSTODIANS";
   }
 
   private CustodyFile signed(

@@ -24,7 +24,7 @@ record Exposures(List<Reply> replies, List<String> formerKeys) {
   /** Returns the exposures that this node's {@code KMS_POST_QUANTUM=require} forbids. */
   Stream<String> forbidden() {
     return standing(replies.get(0)).filter(HybridStanding::isRequired).isPresent()
-        ? Stream.concat(olderMembers(), custodians())
+        ? olderMembers()
         : Stream.empty();
   }
 

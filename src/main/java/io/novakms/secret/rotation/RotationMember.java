@@ -61,17 +61,10 @@ public final class RotationMember {
    */
   public RotationResponse answer(VerifiedSecret secret, Wallet caller, RotationRequest request) {
     long missingBytes = request.action() == RotationRequest.Action.STATUS ? missingSpace() : 0;
-    HybridStanding standing = hybrid.get();
-    Optional<RotationRefusal> formerKeys =
-        Optional.of(RotationRefusal.FORMER_CUSTODIAN_KEYS)
-            .filter(any -> standing.isRequired() && !custody.withFormerKeys().isEmpty());
     Optional<RotationRefusal> refusal =
         switch (request.action()) {
-          case STATUS ->
-              Optional.of(RotationRefusal.NOT_STORED)
-                  .filter(full -> missingBytes > 0)
-                  .or(() -> formerKeys);
-          case HOLD -> formerKeys.or(() -> hold(secret, caller, request));
+          case STATUS -> Optional.of(RotationRefusal.NOT_STORED).filter(full -> missingBytes > 0);
+          case HOLD -> hold(secret, caller, request);
           case CONFIRM -> confirm(request.candidate().orElseThrow(), caller);
           case CANCEL -> candidates.cancel(request.candidate(), caller, "it was aborted");
         };
@@ -82,7 +75,7 @@ public final class RotationMember {
         active.map(Candidate::state),
         refusal,
         missingBytes,
-        Optional.of(standing));
+        Optional.of(hybrid.get()));
   }
 
   private long missingSpace() {

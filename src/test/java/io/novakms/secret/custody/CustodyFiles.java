@@ -12,7 +12,6 @@ import io.novakms.testing.ManualTime;
 import io.novakms.testing.TestSettings;
 import java.math.BigInteger;
 import java.time.Duration;
-import java.util.List;
 import java.util.Map;
 
 /** Makes custody files, and the custody of a node, for tests. */
@@ -33,7 +32,7 @@ public final class CustodyFiles {
 
   static CustodyFileMaker maker(KmsConfig.Custody settings, Tee tee, ManualTime time) {
     return new CustodyFileMaker(
-        settings, List.of(), CHAIN, () -> BigInteger.valueOf(31_337), tee, CRYPTO, time);
+        settings, CHAIN, () -> BigInteger.valueOf(31_337), tee, CRYPTO, time);
   }
 
   static CustodyFile make(KmsConfig.Custody settings, VerifiedSecret secret) {

@@ -111,20 +111,6 @@ class PreparationSafeguardsTest {
   }
 
   @Test
-  void requiringMemberRefusesARotationForFormerCustodianKeys() {
-    for (SecretNode node : List.of(first, second)) {
-      node.custodians = FORMER_KEYS;
-      node.restart();
-      node.tick();
-    }
-    assertThat(first.rotations.check().problems()).isEmpty();
-
-    second.hybrid = Optional.of(new HybridStanding(true, List.of()));
-
-    assertRefused(first.rotations::prepare, second.wallet + " has KMS_POST_QUANTUM=require");
-  }
-
-  @Test
   void silentMemberPreventsTheCommit() {
     first.prepareRotation();
     second.drops = step("status");
