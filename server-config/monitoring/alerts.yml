@@ -299,7 +299,7 @@ groups:
             {{ $labels.instance }} last read a block that is {{ $value | humanizeDuration }} old.
           description: >-
             The chain or the RPC provider makes no progress, so the node does not see removals and
-            revocations. Set CHAIN_MAX_AGE_SECONDS to make nodes close in this case.
+            revocations. Nodes close in this case, unless CHAIN_MAX_AGE_SECONDS is 0.
           runbook: docs/guide/outage.md
 
   - name: nova-kms-replication

@@ -47,6 +47,7 @@ record InitializedNode(NodeLaunch launch, int httpsPort, int managementPort) {
     settings.put("HTTPS_ADDRESS", "127.0.0.1");
     settings.put("MANAGEMENT_PORT", Integer.toString(node.managementPort()));
     settings.put("JMX_PORT", Integer.toString(FreePorts.next()));
+    settings.putIfAbsent("KMS_CUSTODIANS", "none");
     settings.put("KMS_WARM_UP_SECONDS", "0");
     List<Object> init = new ArrayList<>(List.of(node.command(), "init", node.directory()));
     init.add("--settings=" + inputs.resolve("cluster.env"));

@@ -183,6 +183,23 @@ class InitCommandTest {
   }
 
   @Test
+  void nodeWithARealCertificateNeedsCustodiansAndLogsNoKeyNames() throws Exception {
+    openssl("req -x509 -newkey rsa:2048 -nodes -subj /CN=kms -keyout rsa.key -out rsa.pem");
+    String keys = "KMS_CUSTODIANS=" + TestCustodians.fiveHybridKeys();
+
+    for (String other : List.of("KMS_CONSOLE=true", "KMS_CUSTODIANS=")) {
+      assertThat(initWith("rsa.pem", "rsa.key", other, "KMS_METRICS=true").err())
+          .contains("needs custodians", "--set KMS_CUSTODIANS=none");
+      assertThat(node).doesNotExist();
+    }
+    initWith("rsa.pem", "rsa.key", keys, "KMS_CUSTODY_THRESHOLD=3").ok();
+
+    assertThat(SettingsFile.read(node.resolve("node.env")))
+        .containsEntry("KMS_AUDIT_STDOUT", "false")
+        .doesNotContainKeys("KMS_NEW_SECRET", "KMS_EMPTY_START", "KMS_POST_QUANTUM");
+  }
+
+  @Test
   void takesAnExistingCertificateOnlyWithItsOwnKey() throws Exception {
     openssl("ecparam -name prime256v1 -genkey -out ec.key");
     openssl("req -x509 -key ec.key -subj /CN=kms -out ec.pem");
@@ -265,8 +282,21 @@ class InitCommandTest {
   }
 
   private Result initWith(String chain, String key) {
+    return initWith(chain, key, "KMS_CUSTODIANS=none", "KMS_CUSTODY_THRESHOLD=");
+  }
+
+  private Result initWith(String chain, String key, String first, String second) {
     return shell.run(
-        "init", node, "--cert", directory.resolve(chain), "--cert-key", directory.resolve(key));
+        "init",
+        node,
+        "--cert",
+        directory.resolve(chain),
+        "--cert-key",
+        directory.resolve(key),
+        "--set",
+        first,
+        "--set",
+        second);
   }
 
   private static Certificate[] chainOf(Path node) throws IOException, GeneralSecurityException {

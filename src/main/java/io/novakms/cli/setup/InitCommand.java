@@ -33,6 +33,8 @@ import picocli.CommandLine.Parameters;
     description = {
       "Create a node's directory, with its settings, keys and TLS key store.",
       "Several directories get consecutive ports, for a cluster on one machine.",
+      "Except with --dev-ca, it needs --set KMS_CUSTODIANS and KMS_CUSTODY_THRESHOLD, or"
+          + " KMS_CUSTODIANS=none.",
       "It measures the time between the chain's blocks, and chooses the tick, the confirmations and"
           + " the maximum age of a block from it. --set overrides each choice.",
       "It warns if the chain makes no empty blocks, or lacks the contracts."
@@ -40,7 +42,8 @@ import picocli.CommandLine.Parameters;
     footer = {
       "  nova-kms init node-1 node-2 node-3 --settings cluster.env --dev-ca ca",
       "  nova-kms init /var/lib/nova-kms --settings cluster.env --host kms-1.example.com \\",
-      "      --port 443 --cert fullchain.pem --cert-key privkey.pem"
+      "      --port 443 --cert fullchain.pem --cert-key privkey.pem \\",
+      "      --set KMS_CUSTODIANS=LINES --set KMS_CUSTODY_THRESHOLD=2"
     })
 public final class InitCommand extends Subcommand {
   private static final int MAX_PORT = 65_535;
@@ -120,6 +123,7 @@ public final class InitCommand extends Subcommand {
             .map(file -> TypedText.of(ToolFiles.read(file, MAX_CA_BYTES, "certificates")));
     // The first plan checks the user's settings before the chain is asked.
     KmsConfig own = plan(trusted.isPresent(), Map.of()).get(0).config();
+    requireCustodians(own);
     ChainSurvey chain =
         ChainSurvey.of(own.chain().urls(), own.chain(), cluster.authorities(), output());
     List<NodeDirectory> nodes = plan(trusted.isPresent(), chain.settings(own, hasOwnPace(chosen)));
@@ -159,6 +163,16 @@ public final class InitCommand extends Subcommand {
     output().progress("Next: nova-kms registry register --identity DIR, then nova-kms server DIR");
     output().progress("Before going live: nova-kms cluster check");
     return ExitCode.OK;
+  }
+
+  private void requireCustodians(KmsConfig config) {
+    boolean isDeclined = TypedText.isNone(chosen.getOrDefault("KMS_CUSTODIANS", ""));
+    if (tls.developmentCa == null && !config.secret().custody().isOn() && !isDeclined) {
+      throw new ToolException(
+          "The node needs custodians, because without them no backup can be read once the nodes are"
+              + " lost. Add --set KMS_CUSTODIANS=LINES --set KMS_CUSTODY_THRESHOLD=N (see"
+              + " docs/guide/custody.md), or --set KMS_CUSTODIANS=none to do without");
+    }
   }
 
   /** Returns the line that warns about an unsafe setting. */

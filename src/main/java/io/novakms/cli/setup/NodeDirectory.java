@@ -66,6 +66,8 @@ final class NodeDirectory {
     settings.put(KEYS_PASSWORD, newPassword());
     settings.put("KMS_DATA_DIR", "data");
     settings.put("AUDIT_LOG", "audit/audit.log");
+    // The events name apps' keys, so they stay out of the ordinary log.
+    settings.put("KMS_AUDIT_STDOUT", "false");
     settings.put("KMS_BOOTSTRAP", "generate");
     settings.put("KMS_CHAIN_GRACE_SECONDS", "3600");
     settings.putAll(chosen);

@@ -108,7 +108,7 @@ class HeadAgeTest {
   private void assertTooOld(long number, Instant made) {
     assertThatThrownBy(() -> guard.doubt(block(number, made)))
         .isInstanceOf(ChainException.class)
-        .hasMessageContaining("CHAIN_MAX_AGE_SECONDS");
+        .hasMessageContaining("mines on demand needs CHAIN_MAX_AGE_SECONDS=0");
   }
 
   private static ChainBlock block(long number, Instant made) {
