@@ -2,6 +2,7 @@ package io.novakms.cluster;
 
 import static org.awaitility.Awaitility.await;
 
+import io.novakms.cli.TestShell;
 import io.novakms.dev.capsule.CapsuleIdentity;
 import io.novakms.devnet.AppClient;
 import io.novakms.devnet.AppHttp;
@@ -9,6 +10,7 @@ import io.novakms.devnet.AppKeys;
 import io.novakms.devnet.Capsules;
 import io.novakms.devnet.DevChain;
 import io.novakms.devnet.Devnet;
+import io.novakms.devnet.Operator;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -81,6 +83,15 @@ final class OperatedCluster implements AutoCloseable {
   /** Returns a client of the app for {@code node}, once that says who it is. */
   AppClient client(OperatedNode node) {
     return new AppClient(app, node.contact(), http);
+  }
+
+  /** Returns a shell in which this build's command finds the cluster, and has the owner's key. */
+  TestShell asOwner() {
+    // It writes the two files.
+    new Operator(devnet);
+    return new TestShell()
+        .with("NOVA_KMS_SETTINGS", devnet.file().resolveSibling("cluster.env"))
+        .with("NOVA_KMS_KEY_FILE", devnet.file().resolveSibling("owner.key"));
   }
 
   /** Writes the app's keys to {@code directory}, and returns the environment of a real client. */

@@ -57,6 +57,9 @@ public record Release(String name, Path war, Path files) {
   /** The commit of release 1.10.0. */
   public static final String V1_10_0 = "3ace0967";
 
+  /** The commit of release 1.11.0. */
+  public static final String V1_11_0 = "096bd0e0";
+
   private static final Duration BUILD = Duration.ofMinutes(15);
 
   /** This one, as the build made it. */
@@ -114,7 +117,7 @@ public record Release(String name, Path war, Path files) {
   /** Returns whether its nodes keep budgets. */
   boolean hasBudgets() {
     return equals(present())
-        || List.of(V1_2_0, V1_3_0, V1_4_0, V1_5_0, V1_6_0, V1_7_0, V1_8_0, V1_9_0, V1_10_0)
+        || List.of(V1_2_0, V1_3_0, V1_4_0, V1_5_0, V1_6_0, V1_7_0, V1_8_0, V1_9_0, V1_10_0, V1_11_0)
             .contains(name);
   }
 

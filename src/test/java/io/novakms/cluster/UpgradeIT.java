@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.novakms.crypto.StrictJson;
 import io.novakms.devnet.AppCallException;
 import io.novakms.devnet.AppClient;
 import io.novakms.devnet.DevChain;
@@ -75,6 +76,52 @@ class UpgradeIT {
     assertThat(load.lies()).isEmpty();
     assertThat(load.answers()).isGreaterThan(1000);
     awaitEverything(load);
+  }
+
+  /** The former nodes have no journals. One stays without, and the others get a directory. */
+  @Test
+  void clusterWithFormerDefaultsNeedsOnlyTheStepThatTheCheckNames() {
+    startCluster(
+        Release.of(Release.V1_11_0),
+        Map.of("KMS_DATA_DIR", "", "KMS_OPERATORS", DevChain.OWNER.address()));
+    assertThat(upgradeFindings())
+        .satisfiesExactly(
+            text -> assertThat(text).startsWith("upgrade_stops_node: KMS_DATA_DIR is not set"),
+            text -> assertThat(text).contains("KMS_EMPTY_START is accept"),
+            text -> assertThat(text).contains("KMS_NEW_SECRET is accept"),
+            text -> assertThat(text).contains("KMS_POST_QUANTUM is prefer"),
+            text -> assertThat(text).contains("CHAIN_MAX_AGE_SECONDS is 0"));
+
+    CheckedLoad load = new CheckedLoad(() -> List.copyOf(serving.values()), pace);
+    try (BudgetLoad payments = new BudgetLoad(PAYERS, this::clients, pace)) {
+      for (OperatedNode node : nodes) {
+        payments.awaitPayments(PAYMENTS_PER_NODE);
+        Object data = node == nodes.get(1) ? "none" : node.file("data");
+        // The running node got its settings from the environment, and does not see this line.
+        node.run("echo 'KMS_DATA_DIR=" + data + "' >> node.env");
+        replace(node, Release.present());
+      }
+      awaitMoreAnswers(load);
+      payments.assertBudgetHeld();
+    } finally {
+      load.end();
+    }
+
+    assertThat(load.lies()).isEmpty();
+    awaitEverything(load);
+    assertThat(upgradeFindings()).isEmpty();
+  }
+
+  /** Runs this release's {@code cluster check}, and returns its findings about an upgrade. */
+  private List<String> upgradeFindings() {
+    JsonNode report = StrictJson.value(cluster.asOwner().run("cluster", "check", "--json").out());
+    assertThat(report.path("members_checked").asInt()).isEqualTo(NODES);
+    return report
+        .path("findings")
+        .valueStream()
+        .map(finding -> finding.path("code").asText() + ": " + finding.path("summary").asText())
+        .filter(text -> text.startsWith("upgrade_"))
+        .toList();
   }
 
   @Test
@@ -231,13 +278,18 @@ class UpgradeIT {
             Release.V1_7_0,
             Release.V1_8_0,
             Release.V1_9_0,
-            Release.V1_10_0)
+            Release.V1_10_0,
+            Release.V1_11_0)
         : List.of(only);
   }
 
   private void startCluster(Release release) {
+    startCluster(release, Map.of());
+  }
+
+  private void startCluster(Release release, Map<String, String> settings) {
     tool = ControlTool.compile(classes, Optional.empty());
-    cluster.start(UpgradeIT.class, Map.of(), Collections.nCopies(NODES, release));
+    cluster.start(UpgradeIT.class, settings, Collections.nCopies(NODES, release));
     nodes.forEach(this::awaitReady);
   }
 
