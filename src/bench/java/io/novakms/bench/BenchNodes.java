@@ -55,6 +55,8 @@ final class BenchNodes {
     NodePlan plan =
         NodePlan.named(name)
             .with("KMS_NODE_TICK_SECONDS", "5")
+            // Each measurement starts with an empty store on the same chain.
+            .with("KMS_EMPTY_START", "accept")
             .with("REGISTRY_CACHE_TTL_SECONDS", "60")
             .with("MAX_APP_STORAGE_BYTES", "1000000000")
             .with("RATE_LIMIT_PER_MINUTE", "10000000")

@@ -134,6 +134,8 @@ abstract class AdminConsoleGuide {
     Map<String, String> environment = new HashMap<>(usual.settings());
     environment.put("IN_ENCLAVE", "false");
     environment.put("KMS_KEYSTORE_FILE", usual.file("node.p12").toString());
+    // The only node has no journal, and must open by itself after each deployment.
+    environment.put("KMS_EMPTY_START", "accept");
     environment.putAll(LiveChanges.initialSettings());
     settings.put(SET_IN_CONSOLE, environment.remove(SET_IN_CONSOLE));
     plan =

@@ -19,6 +19,8 @@ class WarmStartIT {
       Map.of(
           "KMS_WARM_UP_SECONDS", "20",
           "KMS_BOOTSTRAP", "wait",
+          // The only node has no journal, and must open by itself after a restart.
+          "KMS_EMPTY_START", "accept",
           "KMS_ALLOW_SEED", "true",
           "MASTER_SECRET_HEX", "17".repeat(MasterSecret.BYTES));
 

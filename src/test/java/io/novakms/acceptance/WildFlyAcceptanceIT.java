@@ -13,6 +13,7 @@ import io.novakms.testing.RawHttp.Answer;
 import io.novakms.testing.TestCustodians;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -30,7 +31,11 @@ class WildFlyAcceptanceIT extends AcceptanceContract implements WildFlyContract 
 
   @Override
   Map<String, String> settings() {
-    return custodians.asSettings();
+    Map<String, String> settings = new HashMap<>(custodians.asSettings());
+    settings.put("KMS_POST_QUANTUM", "prefer");
+    // The only node has no journal, and no operator who could accept its loss.
+    settings.put("KMS_EMPTY_START", "accept");
+    return settings;
   }
 
   @Tag("long")

@@ -32,7 +32,8 @@ class MixedKindsIT {
           new OperatedNode(directory, devnet, OperatedNode.settings(devnet, directory))) {
         former.install(Release.of("ee606d3"));
 
-        DevnetNode first = devnet.addNode(NodePlan.named("first"));
+        DevnetNode first =
+            devnet.addNode(NodePlan.named("first").with("KMS_POST_QUANTUM", "prefer"));
         deployed.know(first);
         awaitServing(first);
         assertThat(giverOf(first)).isEqualTo(deployed.wallet().address());
@@ -41,7 +42,8 @@ class MixedKindsIT {
         // Whoever comes now has the secret from a node that observes.
         deployed.setMember(false);
         former.start();
-        DevnetNode second = devnet.addNode(NodePlan.named("second"));
+        DevnetNode second =
+            devnet.addNode(NodePlan.named("second").with("KMS_POST_QUANTUM", "prefer"));
         awaitServing(second);
         assertThat(giverOf(second)).isEqualTo(first.wallet().address());
         assertThat(proofOf(second.wallet(), first)).isEqualTo("allowed");

@@ -121,6 +121,11 @@ public record Release(String name, Path war, Path files) {
             .contains(name);
   }
 
+  /** Returns whether its nodes can get the secret from a node that requires hybrid keys. */
+  boolean hasHybridKeys() {
+    return equals(present()) || name.equals(V1_11_0);
+  }
+
   /** Returns whether its drain fails if a peer's write arrives late, as it did before 1.2.0. */
   boolean drainCountsPeersWrites() {
     return !hasBudgets();

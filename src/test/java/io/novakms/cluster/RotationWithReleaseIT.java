@@ -124,6 +124,8 @@ class RotationWithReleaseIT {
       Path directory = directory(nodes.size());
       Map<String, String> settings = new HashMap<>(OperatedNode.settings(devnet, directory));
       settings.put("KMS_OPERATORS", DevChain.OWNER.address());
+      // The former releases have no hybrid keys.
+      settings.put("KMS_POST_QUANTUM", "prefer");
       // A busy machine must not close a gate in the middle of the test.
       settings.put("KMS_GATE_LEASE_SECONDS", "60");
       OperatedNode node = new OperatedNode(directory, devnet, settings);

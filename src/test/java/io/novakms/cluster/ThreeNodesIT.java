@@ -89,7 +89,7 @@ class ThreeNodesIT
 
   @BeforeAll
   static void startTogether() {
-    Map<String, String> settings = new HashMap<>(new TestCustodians().asSettings());
+    Map<String, String> settings = new HashMap<>(new TestCustodians(3).asSettings());
     settings.put("MAX_APP_STORAGE_BYTES", Integer.toString(LIMIT));
     settings.put("MAX_KV_VALUE_SIZE_BYTES", Integer.toString(LIMIT));
     devnet = Clusters.start(ThreeNodesIT.class, settings);

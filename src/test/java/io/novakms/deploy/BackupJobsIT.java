@@ -42,7 +42,7 @@ class BackupJobsIT {
   static void startNode(Anvil anvil, @TempDir Path directory) throws Exception {
     chain = DevChain.deploy(anvil.url());
     cluster = new ClusterOnAnvil(chain, directory);
-    Map<String, String> settings = new HashMap<>(new TestCustodians().asSettings());
+    Map<String, String> settings = new HashMap<>(new TestCustodians(3).asSettings());
     settings.put("MASTER_SECRET_HEX", "5a".repeat(32));
     cluster.add().start(settings).awaitGate("open").store("key", "value");
     String wallet =

@@ -94,6 +94,8 @@ class RegistryAlternativeIT {
     settings.put("config_ordinal", "500");
     settings.put("IN_ENCLAVE", "false");
     settings.put("KMS_KEYSTORE_FILE", directory.resolve("keys.p12").toString());
+    settings.put("KMS_DATA_DIR", "none");
+    settings.put("CHAIN_MAX_AGE_SECONDS", "0");
     settings.put("NODE_URL", contracts.rpc().url().toString());
     settings.put("NOVA_APP_REGISTRY_ADDRESS", contracts.appRegistry().address().address());
     settings.put("KMS_REGISTRY_ADDRESS", contracts.kmsRegistry().address().address());

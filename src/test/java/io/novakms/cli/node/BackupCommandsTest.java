@@ -171,7 +171,7 @@ class BackupCommandsTest {
     assertThat(run(drill).ok().err()).contains("can't be read once the nodes are lost");
     assertThat(custody).doesNotExist();
 
-    Map<String, String> custodians = new TestCustodians().asSettings();
+    Map<String, String> custodians = new TestCustodians(3).asSettings();
     restart(custodians);
     assertThat(run(nightly).ok().err() + run(drill).ok().err()).doesNotContain("Warning");
     String first = node.get("/custody/copy");
@@ -179,7 +179,7 @@ class BackupCommandsTest {
     run(nightly).ok();
     assertThat(custody).as("the file that the custodians have checked").hasContent(first);
 
-    restart(new TestCustodians().asSettings());
+    restart(new TestCustodians(3).asSettings());
     run(nightly).ok();
     assertThat(custody).hasContent(node.get("/custody/copy"));
     assertThat(backups.toFile().listFiles((parent, name) -> name.contains(".former-")))
