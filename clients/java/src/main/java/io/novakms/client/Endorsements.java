@@ -13,7 +13,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicReference;
 
 /** Asks the members of one cluster whether they endorse a signer. Safe for use by many threads. */
 final class Endorsements {
@@ -23,15 +22,12 @@ final class Endorsements {
   private final Registry registry;
   private final Http http;
   private final Lifetime lifetime = new Lifetime(this::release);
+  private final MemberList list;
 
-  /** Never changes once it is set, because the owner of KMSRegistry can name any list. */
-  private final AtomicReference<MemberList> list;
-
-  /** Without {@code list}, the one that {@code kmsRegistry} names at the first use is kept. */
-  Endorsements(URI rpc, String kmsRegistry, Optional<MemberList> list, Http http) {
+  Endorsements(URI rpc, String kmsRegistry, MemberList list, Http http) {
     this.kmsRegistry = Wallets.checked(kmsRegistry);
     this.registry = new Registry(rpc, this.kmsRegistry);
-    this.list = new AtomicReference<>(list.orElse(null));
+    this.list = list;
     this.http = http;
   }
 
@@ -62,7 +58,7 @@ final class Endorsements {
     }
     Registry.Membership cluster;
     try {
-      cluster = registry.membership(memberList(end), end);
+      cluster = registry.membership(list, end);
     } catch (NodeException | IllegalArgumentException e) {
       throw new Unavailable("the cluster's registry cannot be read: " + e.getMessage(), e);
     }
@@ -78,17 +74,6 @@ final class Endorsements {
       throw new Unavailable("the cluster has no master secret or no members at present", null);
     }
     count(cluster, statement, signer, onlyLatest, end);
-  }
-
-  private MemberList memberList(Deadline end) {
-    if (list.get() == null) {
-      MemberList named = registry.namedList(end);
-      if (named.kmsAppId().signum() == 0) {
-        throw new IllegalArgumentException("KMSRegistry does not name its app yet");
-      }
-      list.compareAndSet(null, named);
-    }
-    return list.get();
   }
 
   private void count(

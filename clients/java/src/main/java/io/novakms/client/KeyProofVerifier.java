@@ -3,7 +3,6 @@ package io.novakms.client;
 import io.novakms.client.NovaKmsException.InvalidProof;
 import io.novakms.client.NovaKmsException.Unavailable;
 import io.novakms.client.Registry.MemberList;
-import java.lang.System.Logger.Level;
 import java.math.BigInteger;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -66,39 +65,7 @@ public final class KeyProofVerifier implements AutoCloseable {
   private static KeyProofVerifier of(
       URI rpc, String kmsRegistry, String appRegistry, BigInteger kmsAppId, Http http) {
     MemberList list = new MemberList(Wallets.checked(appRegistry), kmsAppId);
-    return asking(new Endorsements(rpc, kmsRegistry, Optional.of(list), http));
-  }
-
-  /**
-   * Returns a verifier that keeps the app registry which {@code kmsRegistry} names when the first
-   * proof is verified.
-   *
-   * @deprecated Until then, the owner of {@code KMSRegistry} can name a registry of their own, and
-   *     so forge any proof. Use {@link #of(URI, String, String, BigInteger)}.
-   */
-  @Deprecated(since = "1.2.0")
-  public static KeyProofVerifier of(URI rpc, String kmsRegistry) {
-    return of(rpc, kmsRegistry, new Http(Http.client()));
-  }
-
-  /**
-   * Returns such a verifier that calls the nodes with your HTTP client.
-   *
-   * @deprecated The owner of {@code KMSRegistry} can forge proofs for it. Use {@link #of(URI,
-   *     String, String, BigInteger, HttpClient)}.
-   */
-  @Deprecated(since = "1.2.0")
-  public static KeyProofVerifier of(URI rpc, String kmsRegistry, HttpClient http) {
-    return of(rpc, kmsRegistry, new Http(http));
-  }
-
-  private static KeyProofVerifier of(URI rpc, String kmsRegistry, Http http) {
-    ClientSettings.LOG.log(
-        Level.WARNING,
-        "Nova KMS: KeyProofVerifier.of(rpc, kmsRegistry) accepts proofs that the owner of KMSRegistry"
-            + " has forged. Use KeyProofVerifier.of(rpc, kmsRegistry, appRegistry, kmsAppId), or pin"
-            + " the cluster key.");
-    return asking(new Endorsements(rpc, kmsRegistry, Optional.empty(), http));
+    return asking(new Endorsements(rpc, kmsRegistry, list, http));
   }
 
   /**

@@ -124,13 +124,6 @@ final class Registry {
     }
   }
 
-  /** Returns the list that this {@code KMSRegistry} names now. Its owner can change that. */
-  MemberList namedList(Deadline deadline) {
-    return new MemberList(
-        address(call("novaAppRegistry()", deadline).number(0)),
-        call("kmsAppId()", deadline).number(0));
-  }
-
   /** Reads the cluster whose {@code KMSRegistry} this contract is. Fails as {@link #read} does. */
   Membership membership(MemberList list, Deadline deadline) {
     Registry apps = new Registry(rpc, list.appRegistry(), http);

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import java.math.BigInteger;
 import java.net.http.HttpClient;
 import java.time.Clock;
 import java.util.List;
@@ -114,15 +113,5 @@ class PinSettingTest {
     assertThatIllegalStateException()
         .isThrownBy(() -> NovaKms.nodes(unpinned, keys))
         .withMessageContaining("needs a pin");
-  }
-
-  @Test
-  @SuppressWarnings("deprecation")
-  void verifierThatTrustsTheRegistrysOwnerLogsAWarning() {
-    KeyProofVerifier.of(node.node().url(), PIN, PIN, BigInteger.ONE);
-    assertThat(warnings).isEmpty();
-
-    KeyProofVerifier.of(node.node().url(), PIN);
-    assertThat(warnings).singleElement().asString().contains("forged");
   }
 }

@@ -75,20 +75,6 @@ class ProofCasesTest {
         .hasMessageContaining("for app 49, not 2");
   }
 
-  @Test
-  @SuppressWarnings("deprecation")
-  void verifierWithoutAnAppRegistryKeepsTheFirstOne() throws IOException {
-    JsonNode genuine = named("all members endorse");
-    JsonNode forged = named("redirected registry endorses a forger");
-    KeyProofVerifier verifier = KeyProofVerifier.of(chain.url(), KMS_REGISTRY);
-    arrange(genuine);
-    verifier.verify(proof(genuine), APP);
-
-    arrange(forged);
-
-    assertThatThrownBy(() -> verifier.verify(proof(forged), APP)).isInstanceOf(InvalidProof.class);
-  }
-
   private static JsonNode named(String name) {
     return cases()
         .filter(known -> known.getName().equals(name))
