@@ -196,8 +196,7 @@ export class NovaKms {
   /**
    * Encrypts data so that any instance of this app can decrypt it, also after rotations. Text is
    * encoded as UTF-8. The plaintext stays in this process, and the ciphertext is 54 bytes longer.
-   * The plaintext must be shorter than 2 GiB. Give `Buffer.from(ciphertext)` to
-   * a database driver, because some turn a plain `Uint8Array` into text.
+   * The plaintext must be shorter than 2 GiB. The result is a `Buffer`, as database drivers need.
    */
   async encrypt(plaintext: Uint8Array | string, options: EncryptOptions = {}): Promise<Bytes> {
     checkOptions(options, 'associatedData', 'policy', 'generation', 'format', 'erasableKey');

@@ -24,7 +24,7 @@ const TAG_BYTES = 16;
 const MAX_PLAINTEXT_BYTES = 2 ** 31 - 1;
 const CHUNK_BYTES = 1 << 16;
 const TEXT_START = 64;
-const STORE_BINARY = 'store Buffer.from(ciphertext) as binary data, and read it as a Buffer';
+const STORE_BINARY = 'store ciphertexts as binary data, and read them as a Buffer';
 /** How the magic bytes look after a driver or a serializer has turned a ciphertext into text. */
 const TEXT_FORMS = [
   [/78, ?75, ?69,/, 'a list of numbers', 'Buffer.from(text.match(/[0-9]+/g).map(Number))'],
@@ -142,8 +142,21 @@ export function sealer(
     cipher.final();
     sealed.set(header);
     sealed.set(cipher.getAuthTag(), header.length + length);
-    return sealed;
+    return asBuffer(sealed);
   };
+}
+
+/**
+ * Returns a `Buffer` over the same memory, because some database drivers store any other
+ * `Uint8Array` as text. Its default conversion to text would destroy the ciphertext, so that throws.
+ */
+function asBuffer(ciphertext: Bytes): Bytes {
+  return Object.defineProperty(Buffer.from(ciphertext.buffer), 'toString', { value: encoded });
+}
+
+function encoded(this: Buffer, encoding?: BufferEncoding, start?: number, end?: number): string {
+  if (encoding) return Buffer.from(this.buffer).toString(encoding, start, end);
+  throw new TypeError("a ciphertext is bytes: store it as binary data, or use .toString('base64')");
 }
 
 /** Does the reverse of `sealer`, for a ciphertext that `inputsOf` has accepted. */

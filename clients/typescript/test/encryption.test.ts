@@ -117,3 +117,12 @@ test('an invalid generation or a misplaced argument is a TypeError', async () =>
   await assert.rejects(kms.encrypt('data', 'users/1' as never), /TypeError: the options/);
   await assert.rejects(kms.decrypt('NKE' as never), /TypeError: 'ciphertext' must/);
 });
+
+test('a ciphertext is a Buffer that becomes text only with an encoding', async () => {
+  const kms = new FakeKms();
+  for (const sealed of [await kms.encrypt('data'), ...(await kms.encryptMany(['data']))]) {
+    assert.ok(Buffer.isBuffer(sealed));
+    assert.throws(() => `${sealed}`, /TypeError.*toString\('base64'\)/);
+    assert.equal((await kms.decrypt(bytes(sealed.toString('hex')))).text(), 'data');
+  }
+});
