@@ -54,6 +54,7 @@ public final class AuditCommand extends Subcommand {
       output().progress("No match among " + Plural.of(coverage.events(), "event") + ".");
     }
     filter.advice().ifPresent(output()::progress);
+    members.readFormerMembers(cluster, coverage, output()::progress);
     for (NodeReport report : coverage.reports(members.witnesses().with(noted))) {
       output().progress(report.line());
       problems += report.gaps();

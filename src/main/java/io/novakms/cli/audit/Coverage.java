@@ -1,6 +1,7 @@
 package io.novakms.cli.audit;
 
 import io.novakms.tool.ToolException;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -20,6 +21,7 @@ final class Coverage {
   private final FormerRuns former;
   private long pages;
   private long events;
+  private Instant oldest = Instant.MAX;
 
   Coverage(Period period) {
     this.period = period;
@@ -41,6 +43,7 @@ final class Coverage {
     boolean isNew = run.add(event);
     pages += run.numbers().pageCount();
     events += isNew ? 1 : 0;
+    oldest = event.time().isBefore(oldest) ? event.time() : oldest;
     if (pages > MAX_PAGES) {
       throw new ToolException(
           "The logs have too many events or runs to check at once. Pass the files of fewer nodes"
@@ -63,6 +66,11 @@ final class Coverage {
 
   long events() {
     return events;
+  }
+
+  /** Returns the requested time. If it has no start, it starts at the oldest event. */
+  Period claimedPeriod() {
+    return period.hasStart() ? period : new Period(oldest, period.until());
   }
 
   boolean hasFormerEvents() {

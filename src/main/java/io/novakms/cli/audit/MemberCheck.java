@@ -27,11 +27,12 @@ final class MemberCheck {
       names = "--all-members",
       description =
           "Ask every member in the registry for its latest event, and exit with 1 unless the logs reach"
-              + " that event or --until.")
+              + " that event or --until. Members that were removed in or after the requested time count too.")
   private boolean isRequired;
 
   private final Map<Wallet, String> urls = new LinkedHashMap<>();
   private Map<Wallet, JsonNode> statuses = Map.of();
+  private Map<String, String> formerUrls = Map.of();
 
   /** Reads the members. Without {@code --all-members}, a failure is only a remark. */
   void readMembers(ClusterOptions cluster, Shell shell, Consumer<String> remark) {
@@ -61,16 +62,34 @@ final class MemberCheck {
     }
   }
 
+  /** With {@code --all-members}, reads who else was a member in the time of {@code coverage}. */
+  void readFormerMembers(ClusterOptions cluster, Coverage coverage, Consumer<String> remark) {
+    if (isRequired) {
+      formerUrls = FormerMembers.in(coverage.claimedPeriod(), urls.keySet(), cluster, remark);
+    }
+  }
+
   Witnesses witnesses() {
     List<LatestEvent> latest = new ArrayList<>();
     statuses.forEach(
         (member, status) -> LatestEvent.ofStatus(member, status).ifPresent(latest::add));
     Set<String> wallets = urls.keySet().stream().map(Wallet::address).collect(Collectors.toSet());
-    return new Witnesses(isRequired ? wallets : Set.of(), latest);
+    return new Witnesses(isRequired ? wallets : Set.of(), formerUrls.keySet(), latest);
   }
 
   void report(Coverage coverage, Consumer<String> remark, Consumer<String> problem) {
     String unless = coverage.hasFormerEvents() ? ", unless its events are those without 'run'" : "";
+    formerUrls.forEach(
+        (member, url) -> {
+          if (!coverage.nodes().contains(member)) {
+            problem.accept(
+                "Node "
+                    + member
+                    + ": the logs have nothing of this former member, "
+                    + url
+                    + unless);
+          }
+        });
     for (Wallet member : urls.keySet()) {
       if (!coverage.nodes().contains(member.address())) {
         (isRequired ? problem : remark)

@@ -198,9 +198,11 @@ final class NodeReport {
    */
   private boolean endsTooEarly(Run run) {
     boolean endsBeforePeriod = run.last().isBefore(period.since());
-    return witnesses.members().isEmpty()
-        ? endsBeforePeriod || period.hasEnd()
-        : !endsBeforePeriod && !run.endsWithStop();
+    if (witnesses.members().isEmpty()) {
+      return endsBeforePeriod || period.hasEnd();
+    }
+    boolean wasMember = run.node().filter(witnesses.former()::contains).isPresent();
+    return (wasMember || !endsBeforePeriod) && !run.endsWithStop();
   }
 
   /** A plain search claims no time, so the logs of releases without a witness do not fail it. */

@@ -8,10 +8,11 @@ import java.util.stream.Stream;
  * What is known about the nodes apart from their logs.
  *
  * @param members the wallets whose logs must reach the present; empty without {@code --all-members}
+ * @param former the other wallets that may have been members in the requested time
  */
-record Witnesses(Set<String> members, List<LatestEvent> latest) {
+record Witnesses(Set<String> members, Set<String> former, List<LatestEvent> latest) {
   Witnesses with(List<LatestEvent> more) {
-    return new Witnesses(members, Stream.concat(latest.stream(), more.stream()).toList());
+    return new Witnesses(members, former, Stream.concat(latest.stream(), more.stream()).toList());
   }
 
   List<LatestEvent> about(String node) {

@@ -149,7 +149,7 @@ class CompletenessTest {
         .subList(0, events)
         .forEach(line -> coverage.add(Event.parse(line).orElseThrow(), "log"));
 
-    assertThat(coverage.reports(new Witnesses(Set.of(member), List.of())))
+    assertThat(coverage.reports(new Witnesses(Set.of(member), Set.of(), List.of())))
         .extracting(NodeReport::gaps)
         .containsExactly(gaps);
   }
