@@ -260,14 +260,14 @@ class LauncherIT {
   }
 
   @Test
-  void importWarnsOfAnAmbiguousValueAndStrictStoresNothing() throws IOException {
+  void importStoresAnAmbiguousValueOnlyOnRequest() throws IOException {
     Files.writeString(directory.resolve(".env"), "PLAIN=1\nODD=hunter2#def\n");
 
-    Result strict = launcher.run("nova-kms secret import .env --app 2 --strict");
+    Result strict = launcher.run("nova-kms secret import .env --app 2");
     assertThat(strict.status()).isEqualTo(2);
     assertThat(reference.run("secret", "list", "--app", 2).ok().out()).doesNotContain("PLAIN");
 
-    Result lenient = launcher.run("nova-kms secret import .env --app 2");
+    Result lenient = launcher.run("nova-kms secret import .env --app 2 --no-strict");
     assertThat(List.of(strict.err(), lenient.err()))
         .allSatisfy(
             err -> assertThat(err).contains("Line 2", "single quotes").doesNotContain("hunter2"));

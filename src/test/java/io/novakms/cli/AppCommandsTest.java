@@ -46,6 +46,17 @@ class AppCommandsTest {
   }
 
   @Test
+  void emptyInputReplacesAValueOnlyOnRequest() {
+    shell.piping("funded").run("kv", "put", "wallet").ok();
+
+    assertThat(shell.piping("").run("kv", "put", "wallet").err()).contains("--allow-empty");
+    assertThat(shell.run("kv", "get", "wallet").out()).isEqualTo("funded");
+
+    shell.run("kv", "put", "wallet", "--allow-empty").ok();
+    assertThat(shell.run("kv", "get", "wallet").ok().out()).isEmpty();
+  }
+
+  @Test
   void listsReservedKeysOnlyIfThePrefixOrTheOptionAsks() {
     String key = "nova-kms/secrets/listed";
     shell.piping("value").run("kv", "put", key).ok();
@@ -80,7 +91,8 @@ class AppCommandsTest {
 
   @Test
   void onlyTheHoldersVersionReleasesALock() {
-    String former = shell.run("kv", "put", "job", "--json").json().path("version").asText();
+    String former =
+        shell.piping("1").run("kv", "put", "job", "--json").json().path("version").asText();
     String held = shell.run("kv", "put", "job", "--json").json().path("version").asText();
 
     assertError(shell.run("kv", "put", "job", "--if-absent", "--json"), 1, "conflict");
@@ -96,7 +108,10 @@ class AppCommandsTest {
     Path stranger = directory.resolve("stranger");
     shell.run("init-app", stranger).ok();
 
-    assertError(shell.run("kv", "put", "a", "--app-keys", stranger, "--json"), 1, "unauthorized");
+    assertError(
+        shell.piping("1").run("kv", "put", "a", "--app-keys", stranger, "--json"),
+        1,
+        "unauthorized");
     assertError(shell.run("kv", "put", "a", "--ttl-ms=soon", "--json"), 2, "failed");
     assertThat(shell.run("kv", "get", "absent").err()).doesNotContain("{");
   }

@@ -22,7 +22,9 @@ record CommandAdapter(TestShell shell) implements Client {
     return switch (request.path("do").asText()) {
       case "connect" -> JsonNodeFactory.instance.objectNode();
       case "get" -> answer(shell.run("kv", "get", key, "--json"));
-      case "put" -> answer(shell.piping(value).run("kv", "put", key, "--if-absent", "--json"));
+      case "put" ->
+          answer(
+              shell.piping(value).run("kv", "put", key, "--if-absent", "--allow-empty", "--json"));
       default -> throw new IllegalArgumentException("the command's adapter can't do " + request);
     };
   }

@@ -109,7 +109,8 @@ final class CommandCipherAdapter implements Client {
   }
 
   private ObjectNode put(String key, byte[] value) {
-    return run("kv", "put", key, "--file", write(directory.resolve("value"), value));
+    return run(
+        "kv", "put", key, "--allow-empty", "--file", write(directory.resolve("value"), value));
   }
 
   private ObjectNode run(Object... words) {

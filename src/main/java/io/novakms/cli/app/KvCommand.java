@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.caller.Change;
 import io.novakms.caller.ClusterCaller;
 import io.novakms.cli.Output;
+import io.novakms.tool.ToolException;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -72,6 +73,9 @@ public final class KvCommand {
     @Option(names = "--ttl-ms", paramLabel = "N", description = "Expire after N milliseconds.")
     private long ttlMs;
 
+    @Option(names = "--allow-empty", description = "Store the value even if it is empty.")
+    private boolean allowsEmpty;
+
     @Option(names = "--if-absent", description = "Write only if the key has no value.")
     private boolean ifAbsent;
 
@@ -84,6 +88,10 @@ public final class KvCommand {
     @Override
     void run(ClusterCaller nodes) {
       byte[] value = input().secret(Optional.ofNullable(file), "Value: ", MAX_INPUT_BYTES);
+      if (value.length == 0 && !allowsEmpty) {
+        throw new ToolException(
+            "The value is empty, as after a failed command, so nothing was stored. Add --allow-empty to store an empty value");
+      }
       ObjectNode body = Output.object().put("key", key).put("ttl_ms", ttlMs);
       body.put("value", Base64.getEncoder().encodeToString(value));
       if (ifAbsent) {

@@ -12,8 +12,7 @@ import java.util.function.Consumer;
 /**
  * Parses a {@code .env} file. The format has no specification, so this accepts what the common
  * readers (python-dotenv, dotenv for Node.js, Docker Compose) agree on. It refuses the worst of
- * what they read differently, and reports the rest, which release 1.1.0 accepted. Messages name the
- * line, never its value.
+ * what they read differently, and reports the rest. Messages name the line, never its value.
  */
 final class DotEnv {
   private static final String QUOTES = "\"'`";
@@ -191,7 +190,7 @@ final class DotEnv {
         "Line "
             + first
             + ": this value keeps a backslash that some tools export as an escape, such as \\n for a"
-            + " line break; import it as JSON, or store it with secret set");
+            + " line break; if you mean one, put the value in double quotes, or else import it as JSON, or store it with secret set");
   }
 
   private String quoted(char quote, int first) {

@@ -1,8 +1,10 @@
 package io.novakms.cli.secret;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.caller.CallException;
+import io.novakms.cli.CommandException;
 import io.novakms.cli.ExitCode;
 import io.novakms.cli.Output;
 import io.novakms.model.SecretName;
@@ -11,9 +13,11 @@ import io.novakms.tool.ToolException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -24,10 +28,10 @@ import picocli.CommandLine.Parameters;
     name = "import",
     description =
         "Store every entry of a .env file, a Java properties file or a flat JSON object as a secret."
-            + " If any entry is invalid, nothing is stored.",
+            + " If any entry is invalid or exists already, nothing is stored.",
     footer = {
       "  nova-kms secret import .env --app 2 --key owner.json",
-      "  nova-kms secret import secrets.json --app 2 --key owner.json"
+      "  nova-kms secret import smtp.json --prefix smtp. --app 2 --key owner.json"
     })
 final class ImportCommand extends SecretSubcommand {
   @Parameters(paramLabel = "FILE", description = "The file, or - for standard input.")
@@ -41,39 +45,92 @@ final class ImportCommand extends SecretSubcommand {
 
   @Option(
       names = "--strict",
-      description = "Store nothing if a value may not be what was meant, instead of warning.")
+      negatable = true,
+      defaultValue = "true",
+      fallbackValue = "true",
+      description =
+          "Store nothing if other tools would read a value differently, which is the default. --no-strict only warns.")
   private boolean isStrict;
+
+  @Option(names = "--prefix", paramLabel = "TEXT", description = "Put this before every name.")
+  private String prefix = "";
+
+  @Option(
+      names = "--replace",
+      description = "Replace the secrets that exist. They have no history.")
+  private boolean replaces;
 
   @Mixin private PolicyOption policyOption;
 
   @Override
   protected ExitCode run() {
     Optional<Policy> policy = policyOption.read(input(), output());
+    Map<SecretName, String> values = read();
+    ObjectNode result = Output.object();
+    ArrayNode stored = result.putArray("secrets");
+    try (RemoteSecrets secrets = openToStore()) {
+      if (!replaces) {
+        requireUnused(values.keySet(), secrets.list());
+      }
+      store(values, policy, secrets, stored);
+    }
+    output().result(result, () -> output().line("Secrets stored: " + stored.size()));
+    return ExitCode.OK;
+  }
+
+  private Map<SecretName, String> read() {
     List<String> ambiguities = new ArrayList<>();
     byte[] content = input().bytes(file, SetCommand.MAX_VALUE_BYTES);
-    Map<SecretName, String> values =
-        SecretsFormat.read(file, Optional.ofNullable(format), content, ambiguities::add);
+    Map<SecretName, String> values = new LinkedHashMap<>();
+    SecretsFormat.read(file, Optional.ofNullable(format), content, ambiguities::add)
+        .forEach((name, value) -> values.put(parseName(prefix + name.text()), value));
     if (isStrict && !ambiguities.isEmpty()) {
-      throw new ToolException(String.join("\n", ambiguities) + "\nNothing was stored");
+      throw new ToolException(
+          String.join("\n", ambiguities)
+              + "\nNothing was stored. To store the values as docs/reference/commands.md says they are read, add --no-strict");
     }
     ambiguities.forEach(ambiguity -> output().progress("WARNING: " + ambiguity));
     if (values.isEmpty()) {
       throw new ToolException("The file has no NAME=value line. Nothing was stored");
     }
-    ObjectNode result = Output.object();
-    ArrayNode stored = result.putArray("secrets");
-    try (RemoteSecrets secrets = openToStore()) {
+    return values;
+  }
+
+  private static void requireUnused(Set<SecretName> names, JsonNode list) {
+    Set<String> present = Set.copyOf(list.findValuesAsText("name"));
+    List<String> taken = names.stream().map(SecretName::text).filter(present::contains).toList();
+    if (!taken.isEmpty()) {
+      throw new CommandException(
+          ExitCode.REFUSED,
+          "conflict",
+          "Nothing was stored, because these secrets exist: "
+              + String.join(", ", taken)
+              + ". Add --replace to overwrite them for good, or --prefix to use other names");
+    }
+    if (!list.path("complete").asBoolean()) {
+      throw new CommandException(
+          ExitCode.UNAVAILABLE,
+          "Nothing was stored, because the node can't tell whether these secrets exist. Try again, or add --replace");
+    }
+  }
+
+  private void store(
+      Map<SecretName, String> values,
+      Optional<Policy> policy,
+      RemoteSecrets secrets,
+      ArrayNode stored) {
+    // Another admin may set one of the names after the list was read.
+    ObjectNode condition = Output.object().put("if_absent", !replaces);
+    try {
       for (Map.Entry<SecretName, String> entry : values.entrySet()) {
         byte[] value = entry.getValue().getBytes(StandardCharsets.UTF_8);
-        stored.add(secrets.set(entry.getKey(), value, policy, Output.object()));
+        stored.add(secrets.set(entry.getKey(), value, policy, condition));
         output().progress("Stored " + entry.getKey() + (value.length == 0 ? " (empty)" : ""));
       }
     } catch (CallException e) {
       String done = stored.size() + " of " + values.size();
-      output().progress("Stopped after " + done + " secrets. It is safe to import the file again.");
+      output().progress("Stopped after " + done + " secrets. Importing again needs --replace.");
       throw e;
     }
-    output().result(result, () -> output().line("Secrets stored: " + stored.size()));
-    return ExitCode.OK;
   }
 }

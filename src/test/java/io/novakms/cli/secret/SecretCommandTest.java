@@ -36,7 +36,7 @@ class SecretCommandTest {
 
   @BeforeAll
   static void start() {
-    cluster = new DevSetup().withApps(20).withGenerations(2).start();
+    cluster = new DevSetup().withApps(26).withGenerations(2).start();
   }
 
   @AfterAll
@@ -120,6 +120,48 @@ class SecretCommandTest {
 
     assertThat(secret("A")).contains("c2VjcmV0==");
     assertThat(secret("B")).contains("1");
+  }
+
+  @Test
+  void importReplacesSecretsOnlyOnRequest() {
+    run(owner().piping("password=shop"), "import", "-").ok();
+    String other = "user=mail\npassword=mail";
+
+    Result refused = run(owner().piping(other), "import", "-");
+
+    assertThat(refused.status()).isEqualTo(1);
+    assertThat(refused.err()).contains("exist: password.", "--replace", "--prefix");
+    assertThat(secret("user")).isEmpty();
+    run(owner().piping(other), "import", "-", "--prefix", "smtp.").ok();
+    assertThat(secret("smtp.password")).contains("mail");
+    assertThat(secret("password")).contains("shop");
+    assertThat(run(owner().piping(other), "import", "-", "--prefix", "a/").status()).isEqualTo(2);
+    run(owner().piping(other), "import", "-", "--replace").ok();
+    assertThat(secret("password")).contains("mail");
+  }
+
+  @Test
+  void importKeepsASecretThatIsSetWhileItRuns() {
+    TestShell shell =
+        owner()
+            .piping("A=1\nB=imported")
+            .onProgress("Stored A", () -> run(owner().piping("theirs"), "set", "B").ok());
+
+    assertThat(run(shell, "import", "-").err()).contains("Stopped after 1 of 2");
+    assertThat(secret("B")).contains("theirs");
+  }
+
+  @Test
+  void importRefusesAnAmbiguousLineBreakAndSaysHowToMeanIt() {
+    Result refused = run(owner().piping("A=1\nB=x\\ny"), "import", "-");
+
+    assertThat(refused.status()).isEqualTo(2);
+    assertThat(refused.err()).contains("Line 2", "double quotes", "--no-strict");
+    assertThat(app.keys()).isEmpty();
+    run(owner().piping("A=\"x\\ny\""), "import", "-").ok();
+    run(owner().piping("B=x\\ny"), "import", "-", "--no-strict").ok();
+    assertThat(secret("A")).contains("x\ny");
+    assertThat(secret("B")).contains("x\\ny");
   }
 
   @Test
