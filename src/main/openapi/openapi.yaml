@@ -195,7 +195,8 @@ paths:
               [status, tick, push, pull, drain, resume, lost, backup, restore, download, upload,
                restore_older, read_older_journal, rotate_check, rotate_prepare, rotate_confirm,
                rotate_abort, use_secret, app_usage, check_app_deletion, delete_app_data,
-               backup_and_prune, check_backup, restore_app, check_safety]
+               backup_and_prune, check_backup, restore_app, check_safety, restore_reviving,
+               restore_app_with_erased]
       requestBody:
         content:
           application/json:
@@ -3010,8 +3011,7 @@ components:
           type: string
         file:
           description: >-
-            For `restore`, `restore_older`, `check_backup` and `restore_app`, the name of a backup in
-            `KMS_DATA_DIR`.
+            For `check_backup` and the operations that restore, the name of a backup in `KMS_DATA_DIR`.
           type: string
         keep:
           description: For `backup_and_prune`, how many complete backups to keep.
@@ -3045,8 +3045,18 @@ components:
           type: string
         older_generation:
           description: >-
-            For `upload`, `check_backup` and `restore_app`, whether to accept a backup from before a
-            rotation.
+            For `upload`, `check_backup`, `restore_reviving` and with `name`, whether to accept a backup
+            from before a rotation.
+          type: boolean
+        revive_deleted:
+          description: >-
+            Makes `upload` act like `restore_reviving`, which merges a backup that is older than
+            `TOMBSTONE_RETENTION_MS` even if no member reports lost data.
+          type: boolean
+        include_erased:
+          description: >-
+            With `name`, makes `upload` act like `restore_app_with_erased`, which also copies the keys
+            that were erased since the backup.
           type: boolean
         transfer:
           description: For `download` and `upload`, from the first response. Omit it to begin.

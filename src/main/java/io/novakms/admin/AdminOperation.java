@@ -157,14 +157,21 @@ public enum AdminOperation {
       () ->
           new Action<>(
               "restoreApp",
-              "Copies an app's values from a backup to nova-kms/restored/NAME/, for a" + " week",
+              "Copies an app's values from a backup to nova-kms/restored/NAME/, for a week. Leaves out keys that were erased since",
               List.of(FILE, OLDER, APP, NAME, PREFIX, DRY_RUN),
-              (on, given) ->
-                  on.backups.restoreApp(
-                      given.get(FILE),
-                      given.get(OLDER),
-                      AppRestore.of(
-                          given.get(APP), given.get(NAME), given.get(PREFIX), given.get(DRY_RUN))),
+              (on, given) -> restoreApp(on, given, false),
+              AppRestore.RESULT,
+              AppRestore.Result::summary)),
+
+  RESTORE_APP_WITH_ERASED(
+      "restore_app",
+      Access.CHANGE,
+      () ->
+          new Action<>(
+              "restoreAppWithErased",
+              "As restoreApp, but makes keys readable again that were erased since the backup",
+              List.of(FILE, OLDER, APP, NAME, PREFIX, DRY_RUN),
+              (on, given) -> restoreApp(on, given, true),
               AppRestore.RESULT,
               AppRestore.Result::summary)),
 
@@ -177,7 +184,7 @@ public enum AdminOperation {
               "Merges a backup and pushes it to the other members, for up to 5 minutes"
                   + " each. Newer records are kept, and a damaged backup is refused as a whole",
               List.of(FILE),
-              (on, given) -> on.backups.restore(given.get(FILE), false),
+              (on, given) -> on.backups.restore(given.get(FILE), false, false),
               BackupOperations.RESTORATION,
               BackupOperations.Restoration::summary)),
 
@@ -190,9 +197,21 @@ public enum AdminOperation {
               "Restores a backup even if it is from before a rotation. Anyone who has"
                   + " that generation of the master secret can forge one",
               List.of(FILE),
-              (on, given) -> on.backups.restore(given.get(FILE), true),
+              (on, given) -> on.backups.restore(given.get(FILE), true, false),
               BackupOperations.RESTORATION,
               BackupOperations.Restoration::summary)),
+
+  RESTORE_REVIVING(
+      "restore",
+      Access.CHANGE,
+      () ->
+          new Action<>(
+              "restoreRevivingDeleted",
+              "Restores a backup even if no data is lost, and the backup is so old that deleted values return",
+              List.of(FILE, OLDER),
+              (on, given) -> on.backups.restore(given.get(FILE), given.get(OLDER), true),
+              BackupOperations.RESTORATION,
+              done -> done.summary() + "; deleted values may return")),
 
   READ_OLDER_JOURNAL(
       "read_older_journal",
@@ -354,6 +373,14 @@ public enum AdminOperation {
     this.event = event;
     this.access = access;
     this.action = Optional.ofNullable(action);
+  }
+
+  private static AppRestore.Result restoreApp(
+      Operations on, Arguments given, boolean includesErased) throws InterruptedException {
+    AppRestore request =
+        AppRestore.of(
+            given.get(APP), given.get(NAME), given.get(PREFIX), given.get(DRY_RUN), includesErased);
+    return on.backups.restoreApp(given.get(FILE), given.get(OLDER), request);
   }
 
   /** Returns the operation whose {@link #word} is {@code word}. */

@@ -2,6 +2,7 @@ package io.novakms.admin;
 
 import io.novakms.admin.AppRestore.Fate;
 import io.novakms.crypto.StoredValues;
+import io.novakms.model.ErasableKeys;
 import io.novakms.model.KmsException;
 import io.novakms.model.Ticker;
 import io.novakms.model.WriteConcern;
@@ -25,6 +26,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /** Writes the copies that an {@link AppRestore} asks for. */
 @Dependent
@@ -96,6 +98,9 @@ final class AppCopier {
     }
 
     private Optional<Fate> withoutWriting(DataRecord value) {
+      if (wasErased(value, () -> stored().get(request.app(), value.key()))) {
+        return Optional.of(Fate.ERASED);
+      }
       if (KeyText.utf8Bytes(keyOf(value)) > DataRecord.MAX_KEY_BYTES) {
         return Optional.of(Fate.TOO_LONG);
       }
@@ -105,6 +110,10 @@ final class AppCopier {
     private Fate write(DataRecord value) {
       if (request.isDryRun()) {
         return Fate.COPIED;
+      }
+      // This node may have missed the erasure.
+      if (wasErased(value, () -> claims.read(secret, request.app(), value.key()))) {
+        return Fate.ERASED;
       }
       // Sealed anew, so that the copy has its own version and the newest generation's key.
       byte[] plaintext = open(value);
@@ -125,6 +134,19 @@ final class AppCopier {
         return compare(value, conflict.present().get());
       }
       return outcome instanceof Outcome.Written ? Fate.COPIED : Fate.REMAINING;
+    }
+
+    private boolean wasErased(DataRecord value, Supplier<Optional<DataRecord>> present) {
+      return request.respectsErasureOf(value.key())
+          && !isErasure(value)
+          && present.get().filter(this::isErasure).isPresent();
+    }
+
+    private boolean isErasure(DataRecord record) {
+      byte[] plaintext = open(record);
+      boolean isErased = ErasableKeys.isErased(plaintext);
+      Arrays.fill(plaintext, (byte) 0);
+      return isErased;
     }
 
     private Fate compare(DataRecord value, DataRecord live) {

@@ -3,6 +3,7 @@ package io.novakms.admin;
 import io.novakms.config.TypedText;
 import io.novakms.journal.BackupUse;
 import io.novakms.model.AppId;
+import io.novakms.model.ErasableKeys;
 import io.novakms.model.KmsException;
 import java.util.List;
 import java.util.Optional;
@@ -16,8 +17,10 @@ import java.util.regex.Pattern;
  * @param name the last segment of the copies' prefix
  * @param prefix only values whose keys start with it are copied
  * @param isDryRun whether to count the values without writing any
+ * @param includesErased whether to copy erasable keys that the app has erased since the backup
  */
-public record AppRestore(AppId app, String name, String prefix, boolean isDryRun) {
+public record AppRestore(
+    AppId app, String name, String prefix, boolean isDryRun, boolean includesErased) {
   static final Shown<Result> RESULT =
       new Fields<Result>()
           .with("appId", Shown.STRING.of(done -> done.request().app().toString()))
@@ -26,6 +29,7 @@ public record AppRestore(AppId app, String name, String prefix, boolean isDryRun
           .with("copied", Shown.LONG.of(done -> done.count(Fate.COPIED)))
           .with("present", Shown.LONG.of(done -> done.count(Fate.PRESENT)))
           .with("conflicting", Shown.LONG.of(done -> done.count(Fate.CONFLICTING)))
+          .with("erased", Shown.LONG.of(done -> done.count(Fate.ERASED)))
           .with("tooLong", Shown.LONG.of(done -> done.count(Fate.TOO_LONG)))
           .with("remaining", Shown.LONG.of(done -> done.count(Fate.REMAINING)))
           .as("AppRestoreData");
@@ -43,6 +47,8 @@ public record AppRestore(AppId app, String name, String prefix, boolean isDryRun
     PRESENT,
     /** The copy's key has another value, which stays. */
     CONFLICTING,
+    /** It is an erasable key that has been erased since. */
+    ERASED,
     /** The copy's key would be too long. */
     TOO_LONG,
     /** The time limit ended first. */
@@ -63,7 +69,8 @@ public record AppRestore(AppId app, String name, String prefix, boolean isDryRun
     String summary() {
       return ("app " + request.app() + ": " + count(Fate.COPIED) + " of " + values() + " values ")
           + (request.isDryRun() ? "would be copied to " : "copied to ")
-          + request.target();
+          + request.target()
+          + (request.includesErased() ? "; erased keys included" : "");
     }
   }
 
@@ -80,9 +87,11 @@ public record AppRestore(AppId app, String name, String prefix, boolean isDryRun
   }
 
   /** Parses a request; throws BAD_REQUEST if {@code app} is not an id. */
-  public static AppRestore of(String app, String name, String prefix, boolean isDryRun) {
+  public static AppRestore of(
+      String app, String name, String prefix, boolean isDryRun, boolean includesErased) {
     try {
-      return new AppRestore(AppId.parse(TypedText.unquoted(app)), name, prefix, isDryRun);
+      return new AppRestore(
+          AppId.parse(TypedText.unquoted(app)), name, prefix, isDryRun, includesErased);
     } catch (IllegalArgumentException e) {
       throw invalid("app must be an app's id in the registry, such as 2");
     }
@@ -92,6 +101,11 @@ public record AppRestore(AppId app, String name, String prefix, boolean isDryRun
   public BackupUse use(boolean allowsOlder) {
     return new BackupUse(
         false, allowsOlder, Optional.of(new BackupUse.Selection(app, prefix, ROOT)));
+  }
+
+  /** Returns whether the value of {@code key} must be left out if the app has erased it. */
+  boolean respectsErasureOf(String key) {
+    return key.startsWith(ErasableKeys.PREFIX) && !includesErased && !key.equals(prefix);
   }
 
   String target() {

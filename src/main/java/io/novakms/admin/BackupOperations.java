@@ -12,17 +12,19 @@ import io.novakms.journal.BackupReport;
 import io.novakms.journal.BackupSource;
 import io.novakms.journal.BackupUse;
 import io.novakms.journal.Backups;
+import io.novakms.model.KmsException;
 import io.novakms.node.BackupPreparation;
 import io.novakms.node.ClusterRestore;
 import io.novakms.node.Gate;
 import io.novakms.node.GatePermit;
+import io.novakms.store.DataStore;
 import jakarta.enterprise.context.Dependent;
 import jakarta.inject.Inject;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
-import java.util.function.Supplier;
 
 /** Writes, checks and restores the backups on a node's disk. */
 @Dependent
@@ -61,6 +63,7 @@ final class BackupOperations {
   private final Gate gate;
   private final ClusterRestore cluster;
   private final AppCopier copier;
+  private final DataStore store;
 
   /**
    * A backup that was written.
@@ -87,12 +90,14 @@ final class BackupOperations {
       BackupPreparation preparation,
       Gate gate,
       ClusterRestore cluster,
-      AppCopier copier) {
+      AppCopier copier,
+      DataStore store) {
     this.backups = backups;
     this.preparation = preparation;
     this.gate = gate;
     this.cluster = cluster;
     this.copier = copier;
+    this.store = store;
   }
 
   /** Writes a backup. If it is complete and {@code keep} is given, deletes the surplus ones. */
@@ -110,8 +115,9 @@ final class BackupOperations {
     return new Made(written, source.missing(), deleted);
   }
 
-  Restoration restore(String file, boolean allowsOlder) throws InterruptedException {
-    cluster.prepare(() -> check(file, allowsOlder));
+  Restoration restore(String file, boolean allowsOlder, boolean revivesDeleted)
+      throws InterruptedException {
+    prepare(() -> check(file, allowsOlder), revivesDeleted);
     BackupReport report;
     try (GatePermit permit = gate.enterAsPeer()) {
       BackupUse use = new BackupUse(true, allowsOlder);
@@ -129,8 +135,32 @@ final class BackupOperations {
     return copy(request, read(file, request.use(allowsOlder)));
   }
 
-  void prepareUpload(Supplier<BackupReport> preview) {
-    cluster.prepare(preview::get);
+  /**
+   * Must precede every merge of a backup.
+   *
+   * @param revivesDeleted whether the operator accepts that deleted values return
+   * @throws KmsException CONFLICT if they could return, and no lost data justifies that
+   */
+  <E extends Exception> void prepare(ClusterRestore.Preview<E> preview, boolean revivesDeleted)
+      throws E {
+    if (!revivesDeleted && !cluster.isLossReported()) {
+      requireRememberedDeletions(preview.read());
+    }
+    cluster.prepare(preview);
+  }
+
+  private void requireRememberedDeletions(BackupReport backup) {
+    Instant remembered = store.clock().instant().minus(store.limits().tombstoneRetention());
+    Optional<Instant> madeAt = backup.label().map(BackupLabel::begunAt);
+    if (madeAt.filter(remembered::isBefore).isEmpty()) {
+      throw new KmsException(
+          KmsException.Kind.CONFLICT,
+          "nothing was merged: no member reports lost data, and the backup "
+              + madeAt.map(time -> "of " + time + " is").orElse("has no date, so it may be")
+              + " older than TOMBSTONE_RETENTION_MS. It would bring back values and secrets that"
+              + " were deleted since. To give one app copies of its values, use 'nova-kms node"
+              + " restore' with --app ID --as NAME. To merge it all the same, add --revive-deleted");
+    }
   }
 
   /** Pushes restored records, so that they do not depend on this node alone. */

@@ -59,9 +59,13 @@ public class RemoteAdmin {
     }
   }
 
-  /** Must be called before an uploaded backup is merged, whose beginning {@code preview} checks. */
-  public void prepareRestore(Supplier<BackupReport> preview) {
-    operations.backups.prepareUpload(preview);
+  /**
+   * Must be called before an uploaded backup is merged, whose beginning {@code preview} checks.
+   *
+   * @param revivesDeleted whether the operator accepts that deleted values return
+   */
+  public void prepareRestore(Supplier<BackupReport> preview, boolean revivesDeleted) {
+    operations.backups.prepare(preview::get, revivesDeleted);
   }
 
   /** Pushes the records of an uploaded backup, and returns the same result as a restore. */

@@ -28,6 +28,7 @@ import java.util.stream.Collectors;
  * Thread-safe.
  */
 public final class ClusterRestore {
+  private static final Duration REPORT_TIME = Duration.ofSeconds(5);
   private static final Duration OPENING_TIME = Duration.ofSeconds(20);
   private static final Duration OPENING_POLL = Duration.ofMillis(500);
 
@@ -88,6 +89,17 @@ public final class ClusterRestore {
               + " complete backup, or first run 'nova-kms node lost self'. Nothing was changed");
     }
     salvage(SALVAGE_TIME).salvageOwn();
+  }
+
+  /** Returns whether this node, or a member that it asks now, reports lost data. */
+  public boolean isLossReported() {
+    if (trust.lacksData()) {
+      return true;
+    }
+    afterTheirReports(
+        context.ticker().nanos() + REPORT_TIME.toNanos(),
+        (secret, peer) -> CompletableFuture.completedFuture(null));
+    return waitingMembers().isPresent();
   }
 
   /** Reads a backup without changing anything. */

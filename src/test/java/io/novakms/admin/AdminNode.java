@@ -2,6 +2,7 @@ package io.novakms.admin;
 
 import io.novakms.journal.Backups;
 import io.novakms.node.ClusterRestore;
+import io.novakms.store.DataStore;
 import io.novakms.testing.TestNode;
 import io.novakms.wiring.NodeGraph;
 import javax.management.MBeanServer;
@@ -26,7 +27,8 @@ final class AdminNode {
                 graph.backupPreparation(),
                 graph.gate(),
                 graph.bean(ClusterRestore.class),
-                graph.bean(AppCopier.class)),
+                graph.bean(AppCopier.class),
+                graph.bean(DataStore.class)),
             graph.bean(RotationOperations.class),
             graph.bean(AppDataOperations.class),
             graph.bean(SafetyCheck.class));

@@ -55,7 +55,8 @@ class StartDocIT {
                     "stop_node 3; rm -r node-3/data; start_node 3"));
     String undoWithoutTheKey =
         replaced(section("backups", "## Undo an app's mistake"), "monday/greeting", "monday/none")
-            .replaceAll("(?m)^(printf|nova-kms node) .*", "");
+            .replaceAll("(?m)^(printf|nova-kms node) .*", "")
+            .replaceAll("(?m)^nova-kms kv get .*", "if $0; then exit 1; fi");
     String members =
         following(
             replaced(GuideCommands.pages("members"), "remove WALLET", "remove $(wallet_of node-4)"),

@@ -58,7 +58,8 @@ final class BackupCalls {
     try (GatePermit permit = node.gate().enterAsPeer()) {
       MasterSecret secret = permit.secret().secret();
       node.bean(RemoteAdmin.class)
-          .prepareRestore(() -> node.transfers().preview(secret, false, backup.file(), true));
+          .prepareRestore(
+              () -> node.transfers().preview(secret, false, backup.file(), true), false);
       return node.transfers().beginUpload(secret, new BackupUse(true, false));
     }
   }

@@ -1,5 +1,6 @@
 package io.novakms.cli.app;
 
+import static io.novakms.model.ErasableKeys.PREFIX;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -7,6 +8,7 @@ import io.novakms.caller.CallException;
 import io.novakms.caller.ClusterCaller;
 import io.novakms.cli.CommandException;
 import io.novakms.cli.ExitCode;
+import io.novakms.model.ErasableKeys;
 import io.novakms.store.DataRecord;
 import io.novakms.tool.Terminal;
 import io.novakms.tool.ToolException;
@@ -17,11 +19,9 @@ import java.util.Optional;
 
 /** The name of a stored random seed, without which its ciphertexts can't be decrypted. */
 record ErasableKey(String name) {
-  private static final String PREFIX = "nova-kms/erasable/";
   private static final int MAX_NAME_BYTES = DataRecord.MAX_KEY_BYTES - PREFIX.length();
   private static final int SEED_BYTES = 32;
   private static final byte LIVE = 1;
-  private static final byte[] ERASED = {0};
 
   ErasableKey {
     if (name.isEmpty() || name.getBytes(UTF_8).length > MAX_NAME_BYTES) {
@@ -56,7 +56,7 @@ record ErasableKey(String name) {
           : e;
     }
     byte[] stored = Base64.getDecoder().decode(found.required("value").asText());
-    if (Arrays.equals(stored, ERASED)) {
+    if (ErasableKeys.isErased(stored)) {
       throw failure(ExitCode.REFUSED, "key_erased", "was erased");
     }
     if (stored.length != 1 + SEED_BYTES || stored[0] != LIVE) {

@@ -29,10 +29,12 @@ import picocli.CommandLine.Spec;
             + " the node has, and exits with 1.",
     footer = {
       "  nova-kms node backup --keep 7 --dir node-1",
-      "  nova-kms node backup --download backups/ --keep 30 --custody-file backups/custody.json \\",
-      "      --node https://kms-1.example.org"
+      "  nova-kms node backup --download backups/ --keep 30 --node https://kms-1.example.org"
     })
 final class BackupCommand extends NodeSubcommand {
+  private static final Path STANDARD_OUTPUT = Path.of("-");
+  private static final String CUSTODY = "custody.json";
+
   @Option(
       names = "--download",
       paramLabel = "FILE",
@@ -64,8 +66,7 @@ final class BackupCommand extends NodeSubcommand {
       names = "--custody-file",
       paramLabel = "FILE",
       description =
-          "With --download: after a complete backup, keep the current custody file in FILE, if there"
-              + " are custodians. An outdated FILE is kept under another name.")
+          "Where --download keeps the current custody file, if there are custodians. An outdated FILE is kept under another name. Default: custody.json in the directory, or the backup's name with .custody.json added.")
   private Path custodyFile;
 
   @Spec private CommandSpec command;
@@ -77,7 +78,7 @@ final class BackupCommand extends NodeSubcommand {
 
   @Override
   ExitCode run(NodeAccess node) {
-    boolean isPiped = Path.of("-").equals(target);
+    boolean isPiped = STANDARD_OUTPUT.equals(target);
     requireValidOptions(isPiped);
     requireValidMaxAge(isPiped);
     output().progress("Making the backup.");
@@ -151,30 +152,45 @@ final class BackupCommand extends NodeSubcommand {
   /** The custody file comes first, so that a job which can't save it raises the backup's alert. */
   private ObjectNode finish(NodeAccess node, Download download, Path file) {
     ObjectNode result = download.result(file);
-    // A node that can't make a complete backup may have missed a rotation.
-    if (custodyFile != null && result.path("complete").asBoolean(true)) {
-      saveCustodyFile(node, result);
-    }
+    // A node that can't make a complete backup may have missed a rotation, so it replaces no file.
+    custodyTarget()
+        .filter(custody -> result.path("complete").asBoolean(true) || Files.notExists(custody))
+        .ifPresent(custody -> saveCustodyFile(node, custody, result));
     download.confirm();
     return result;
   }
 
-  private void saveCustodyFile(NodeAccess node, ObjectNode result) {
+  /** Returns where the custody file belongs. Standard output has no place beside it. */
+  private Optional<Path> custodyTarget() {
+    if (custodyFile != null || STANDARD_OUTPUT.equals(target)) {
+      return Optional.ofNullable(custodyFile);
+    }
+    return Optional.of(
+        Files.isDirectory(target) ? target.resolve(CUSTODY) : Path.of(target + "." + CUSTODY));
+  }
+
+  private void saveCustodyFile(NodeAccess node, Path custody, ObjectNode result) {
     try {
       JsonNode status = node.call(AdminOperation.STATUS, Output.object());
       if (!hasNoCustodians(status)) {
-        new CurrentCustodyFile(custodyFile, output()).renew(status, publicRoutes());
-        result.put("custody_file", custodyFile.toString());
+        new CurrentCustodyFile(custody, output()).renew(status, publicRoutes());
+        result.put("custody_file", custody.toString());
       }
     } catch (CallException | ToolException e) {
       throw new CommandException(
           ExitCode.REFUSED,
-          "The backup is saved, but the custody file is not, and nothing was deleted. "
+          (result.path("complete").asBoolean(true) ? "The backup" : "An incomplete backup")
+              + " is saved, but the custody file is not, and nothing was deleted. "
               + e.getMessage());
     }
   }
 
   private ExitCode pipe(NodeAccess node) {
+    if (custodyFile == null
+        && !hasNoCustodians(node.call(AdminOperation.STATUS, Output.object()))) {
+      throw new ToolException(
+          "--download - needs --custody-file FILE, because the backup may be unreadable without the custody file. No backup was made");
+    }
     Download download = new Download(node, output());
     if (!download.pipeTo(shell().out())) {
       throw new CommandException(

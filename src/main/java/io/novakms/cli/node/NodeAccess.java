@@ -15,7 +15,8 @@ interface NodeAccess extends AutoCloseable {
       case ROTATE_CHECK, ROTATE_PREPARE, ROTATE_CONFIRM, ROTATE_ABORT -> Duration.ofMinutes(3);
       case DRAIN, BACKUP, BACKUP_AND_PRUNE, CHECK_BACKUP, UPLOAD, DELETE_APP_DATA ->
           Duration.ofMinutes(6);
-      case RESTORE, RESTORE_OLDER, RESTORE_APP -> Duration.ofMinutes(11);
+      case RESTORE_APP, RESTORE_APP_WITH_ERASED -> Duration.ofMinutes(11);
+      case RESTORE, RESTORE_OLDER, RESTORE_REVIVING -> Duration.ofMinutes(16);
     };
   }
 

@@ -60,6 +60,12 @@ final class RestoreCommand extends NodeSubcommand {
   private boolean allowsOlder;
 
   @Option(
+      names = "--revive-deleted",
+      description =
+          "Merge a backup that is older than TOMBSTONE_RETENTION_MS, although no member reports lost data. Values and secrets that were deleted since can return.")
+  private boolean revivesDeleted;
+
+  @Option(
       names = "--dry-run",
       description =
           "Change nothing. Check that the whole file opens, and show its time and what a restore"
@@ -83,6 +89,11 @@ final class RestoreCommand extends NodeSubcommand {
       description = "With --app: copy only the values whose keys start with P.")
   private String prefix;
 
+  @Option(
+      names = "--include-erased",
+      description = "With --app: also copy the erasable keys that were erased since the backup.")
+  private boolean includesErased;
+
   @Override
   boolean usesLastKnownNodes() {
     return isDryRun;
@@ -93,8 +104,9 @@ final class RestoreCommand extends NodeSubcommand {
     if ((name == null) == (source == null)) {
       throw new ToolException("Name either a backup on the node, or a file with --upload");
     }
-    if ((app == null) != (copies == null) || app == null && prefix != null) {
-      throw new ToolException("--app and --as must be given together, and --prefix needs both");
+    if ((app == null) != (copies == null) || app == null && (prefix != null || includesErased)) {
+      throw new ToolException(
+          "--app and --as must be given together, and --prefix and --include-erased need both");
     }
     if (source != null && Files.isDirectory(source)) {
       source = new BackupDirectory(source).newestComplete(secretOf(node), output());
@@ -124,15 +136,18 @@ final class RestoreCommand extends NodeSubcommand {
   private ExitCode copy(NodeAccess node) {
     ObjectNode request = options().put("app", app.toString()).put("name", copies);
     request.put("prefix", Objects.toString(prefix, "")).put("dry_run", isDryRun);
-    JsonNode result = read(node, AdminOperation.RESTORE_APP, request, "copied");
+    request.put("include_erased", includesErased);
+    AdminOperation operation =
+        includesErased ? AdminOperation.RESTORE_APP_WITH_ERASED : AdminOperation.RESTORE_APP;
+    JsonNode result = read(node, operation, request, "copied");
     output().result(result, () -> new RestoreOutput(output()).copied(result, isDryRun));
     long available = result.path("copied").asLong() + result.path("present").asLong();
-    return okIf(available > 0 && available == result.path("values").asLong());
+    long wanted = result.path("values").asLong() - result.path("erased").asLong();
+    return okIf(available > 0 && available == wanted);
   }
 
   private ExitCode merge(NodeAccess node) {
-    AdminOperation operation = allowsOlder ? AdminOperation.RESTORE_OLDER : AdminOperation.RESTORE;
-    JsonNode restored = source == null ? byName(node, operation, Output.object()) : upload(node);
+    JsonNode restored = source == null ? byName(node, mergeOperation(), options()) : upload(node);
     // Release 1.0.0 restores without pushing.
     JsonNode delivery =
         restored.has("delivery")
@@ -151,6 +166,13 @@ final class RestoreCommand extends NodeSubcommand {
       output().progress("The recovery is not finished: " + problem.asText() + ".");
     }
     return okIf(delivery.path("not_replicated").asLong(1) == 0 && !problem.isTextual());
+  }
+
+  private AdminOperation mergeOperation() {
+    if (revivesDeleted) {
+      return AdminOperation.RESTORE_REVIVING;
+    }
+    return allowsOlder ? AdminOperation.RESTORE_OLDER : AdminOperation.RESTORE;
   }
 
   private boolean warnIfIncomplete(JsonNode report) {
@@ -196,7 +218,7 @@ final class RestoreCommand extends NodeSubcommand {
   private ObjectNode upload(NodeAccess node) {
     send(node, options().put("merge", false));
     output().progress("Merging the backup, and pushing it to the other members.");
-    return send(node, options().put("merge", true));
+    return send(node, options().put("merge", true).put("revive_deleted", revivesDeleted));
   }
 
   private ObjectNode send(NodeAccess node, ObjectNode request) {

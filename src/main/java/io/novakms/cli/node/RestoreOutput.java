@@ -70,6 +70,10 @@ final class RestoreOutput {
             + ", for a week. The app can copy back those that it wants.");
     count(result, "present", "were there already.");
     count(result, "conflicting", "were skipped, because other values are there. Use another --as.");
+    count(
+        result,
+        "erased",
+        "were left out, because the app has erased these keys since. To make one readable again, name it with --prefix. --include-erased copies all.");
     count(result, "too_long", "were skipped, because their keys would exceed 2,048 bytes.");
     count(result, "remaining", "are not copied yet. Run the command again.");
   }

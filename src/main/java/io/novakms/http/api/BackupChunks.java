@@ -82,6 +82,7 @@ public class BackupChunks {
     byte[] bytes = fields.bytes("data", BackupTransfers.CHUNK_BYTES, "the size of a chunk");
     boolean isLast = fields.flag("last");
     boolean allowsOlder = fields.flag("older_generation");
+    boolean revivesDeleted = fields.flag("revive_deleted");
     Optional<AppRestore> copies = appRestore(fields);
     BackupUse use =
         copies
@@ -89,11 +90,14 @@ public class BackupChunks {
             .orElse(new BackupUse(fields.flag("merge"), allowsOlder));
     MasterSecret secret = secretFor(use);
     if (use.merges() && named.isEmpty()) {
-      admin.prepareRestore(() -> transfers.preview(secret, allowsOlder, bytes, isLast));
+      admin.prepareRestore(
+          () -> transfers.preview(secret, allowsOlder, bytes, isLast), revivesDeleted);
     }
     String transfer = named.orElseGet(() -> transfers.beginUpload(secret, use));
     BackupReport report = transfers.upload(secret, transfer, use, offset, bytes, isLast);
-    String note = allowsOlder ? "; older generations allowed" : "";
+    String note =
+        (revivesDeleted ? "; deleted values may return" : "")
+            + (allowsOlder ? "; older generations allowed" : "");
     String summary =
         report.records()
             + " records, "
@@ -136,7 +140,8 @@ public class BackupChunks {
                 fields.text("app"),
                 fields.text("name"),
                 fields.text("prefix", ""),
-                fields.flag("dry_run")))
+                fields.flag("dry_run"),
+                fields.flag("include_erased")))
         : Optional.empty();
   }
 

@@ -37,6 +37,8 @@ class BackupCommandsTest {
       Map.of(
           "MASTER_SECRET_HEX",
           "5a".repeat(32),
+          "KMS_EMPTY_START",
+          "accept",
           "MAX_APP_STORAGE_BYTES",
           "12000",
           "KMS_APP_STORAGE_EXCEPTIONS",
@@ -165,7 +167,7 @@ class BackupCommandsTest {
   @Test
   void nightlyJobWarnsWithoutCustodiansAndKeepsTheirFileCurrent() throws IOException {
     Path custody = backups.resolve("custody.json");
-    Object[] nightly = {"backup", "--download", backups, "--keep", 1, "--custody-file", custody};
+    Object[] nightly = {"backup", "--download", backups, "--keep", 1};
     Object[] drill = {"restore", "--upload", backups, "--dry-run"};
     assertThat(run(nightly).ok().err()).contains("can't be read once the nodes are lost");
     assertThat(run(drill).ok().err()).contains("can't be read once the nodes are lost");
@@ -191,6 +193,74 @@ class BackupCommandsTest {
     assertThat(run(nightly).status()).isEqualTo(1);
     assertThat(custody).hasContent("notes");
     assertThat(latest).exists();
+  }
+
+  @Test
+  void everyKindOfDownloadSavesTheCustodyFile() throws IOException {
+    restart(new TestCustodians(3).asSettings());
+    Path named = directory.resolve("named.json");
+
+    run("backup", "--download", directory.resolve("kms.backup")).ok();
+    Result refused = run("backup", "--download", "-");
+    run("backup", "--download", "-", "--custody-file", named).ok();
+
+    assertThat(refused.err()).contains("needs --custody-file");
+    assertThat(refused.out()).isEmpty();
+    assertThat(List.of(named, directory.resolve("kms.backup.custody.json")))
+        .allSatisfy(file -> assertThat(file).hasContent(node.get("/custody/copy")));
+
+    Node absent = cluster.add();
+    await()
+        .atMost(ClusterOnAnvil.PATIENCE)
+        .until(
+            () -> node.get("/nodes").toLowerCase(Locale.ROOT).contains(absent.wallet().address()));
+    assertThat(run("backup", "--download", backups).err()).contains("may lack values");
+    assertThat(backups.resolve("custody.json")).hasContent(node.get("/custody/copy"));
+  }
+
+  @Test
+  void oldBackupIsMergedIntoAHealthyNodeOnlyOnRequest() throws IOException {
+    Path file = download();
+    String onDisk = run("backup", "--json").ok().json().path("file").asText();
+    Instant forgotten = Instant.now().plusSeconds(2);
+    restart(Map.of("TOMBSTONE_RETENTION_MS", "2000", "SYNC_INTERVAL_SECONDS", "1"));
+    await().atMost(ClusterOnAnvil.PATIENCE).until(() -> Instant.now().isAfter(forgotten));
+
+    assertThat(
+            List.of(
+                run("restore", "--upload", file),
+                run("restore", onDisk),
+                run("restore", onDisk, "--older-generation")))
+        .allSatisfy(
+            refused -> {
+              assertThat(refused.err()).contains("nothing was merged", "--as", "--revive-deleted");
+              assertThat(refused.status()).isEqualTo(1);
+            });
+    run("restore", "--upload", file, "--revive-deleted").ok();
+    run("restore", onDisk, "--revive-deleted").ok();
+    copy(file, "a").ok();
+  }
+
+  @Test
+  void copiesLeaveOutErasedKeysUnlessTheyAreAskedFor() {
+    String keys = "nova-kms/erasable/";
+    List.of("1", "17", "live", "deleted").forEach(name -> node.store(keys + name, "\1seed"));
+    node.store(keys + "earlier", "\0");
+    Path file = download();
+    String onDisk = run("backup", "--json").ok().json().path("file").asText();
+    List.of(keys + "1", keys + "17", "note").forEach(key -> node.store(key, "\0"));
+    node.app().delete(keys + "deleted");
+
+    assertThat(copy(file, "a", "--dry-run").ok().out()).contains("5 of 7", "2 were left out");
+    assertThat(run("restore", onDisk, "--app", APP, "--as", "a").ok().out()).contains("5 of 7");
+    assertThat(node.app().get("nova-kms/restored/a/" + keys + "1")).isEmpty();
+    assertThat(value("nova-kms/restored/a/" + keys + "deleted")).isEqualTo("\1seed");
+
+    assertThat(copy(file, "b", "--prefix", keys + "1").ok().out()).contains("1 of 2");
+    assertThat(value("nova-kms/restored/b/" + keys + "1")).isEqualTo("\1seed");
+    assertThat(copy(file, "c", "--include-erased").ok().out()).contains("7 of 7");
+    assertThat(run("restore", onDisk, "--app", APP, "--as", "d", "--include-erased").ok().out())
+        .contains("7 of 7");
   }
 
   @Test
