@@ -53,9 +53,6 @@ public final class Conformance {
         boolean isCapsule = text(ask, "mode").equals("capsule");
         kms = isCapsule ? capsule(ask) : connect(ask, List.of(args).contains("--registry"));
         answer.put("mode", isCapsule ? "capsule" : "direct");
-        if (requiresChannels(ask)) {
-          answer.put("post_quantum", "require");
-        }
       } else {
         // What is left of the time is for the way back.
         Duration deadline = Duration.ofMillis(ask.path("deadline_ms").asLong() * 4 / 5);
@@ -79,12 +76,10 @@ public final class Conformance {
     JsonNode app = ask.path("app");
     Nodes nodes = isByRegistry ? registered(ask) : listed(ask.path("nodes"));
     return NovaKms.nodes(
-        requiresChannels(ask) ? nodes.withPostQuantum(PostQuantum.REQUIRE) : nodes,
+        text(ask, "post_quantum").equals("prefer")
+            ? nodes.withPostQuantum(PostQuantum.PREFER)
+            : nodes,
         InstanceKeys.of(text(app, "walletPrivateKey"), text(app, "teePrivateKeyPkcs8")));
-  }
-
-  private static boolean requiresChannels(JsonNode ask) {
-    return text(ask, "post_quantum").equals("require");
   }
 
   private static NovaKms capsule(JsonNode ask) {

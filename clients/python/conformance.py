@@ -168,7 +168,7 @@ def main() -> None:
                 if kms is not None:
                     kms.close()
                 kms = connect(ask)
-                answer = {name: ask[name] for name in ("mode", "post_quantum") if name in ask}
+                answer = {"mode": ask.get("mode")}
             elif kms is None:
                 raise ValueError("a scene begins with 'connect'")
             else:

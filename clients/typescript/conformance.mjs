@@ -136,7 +136,7 @@ for await (const line of createInterface({ input: process.stdin })) {
     await kms?.close();
     kms = connect(ask);
   }
-  const connected = { mode: ask.mode, post_quantum: ask.post_quantum };
+  const connected = { mode: ask.mode };
   const answer = ask.do === 'connect' ? connected : await perform(kms, ask).catch(failure);
   process.stdout.write(`${JSON.stringify(answer)}\n`);
 }

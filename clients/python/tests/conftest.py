@@ -49,7 +49,15 @@ def channels() -> bool:
 
 
 @pytest.fixture
-def nodes(app: AppKeys, channels: bool) -> Iterator[list[MockNode]]:
+def envelopes_allowed(monkeypatch: pytest.MonkeyPatch) -> None:
+    """The setting that a cluster with native nodes needs."""
+    monkeypatch.setenv("NOVA_KMS_CLIENT_POST_QUANTUM", "prefer")
+
+
+@pytest.fixture
+def nodes(app: AppKeys, channels: bool, request: pytest.FixtureRequest) -> Iterator[list[MockNode]]:
+    if not channels:
+        request.getfixturevalue("envelopes_allowed")
     store: dict[str, Any] = {}
     nodes = [MockNode(app, store, channels=channels) for _ in range(3)]
     yield nodes

@@ -347,17 +347,18 @@ def test_channel_of_an_earlier_run_is_not_tried(
 
 
 @pytest.mark.parametrize("call", [NovaKms.get, NovaKms.derive])
+@pytest.mark.usefixtures("envelopes_allowed")
 def test_client_follows_a_downgrade_and_an_upgrade(
-    alone: NovaKms, node: MockNode, call: Any, caplog: pytest.LogCaptureFixture
+    alone: NovaKms, node: MockNode, call: Any
 ) -> None:
     for channels in (True, False, False, True):
         node.restart(channels=channels)
         call(alone, "k")
 
     assert forms_of(node) == ["channel", "envelope", "envelope", "channel"]
-    assert caplog.text.count("no longer offers channels") == 1
 
 
+@pytest.mark.usefixtures("envelopes_allowed")
 def test_busy_client_returns_to_channels_after_a_front_hid_them_once(
     alone: NovaKms, node: MockNode, monkeypatch: pytest.MonkeyPatch
 ) -> None:
@@ -371,6 +372,7 @@ def test_busy_client_returns_to_channels_after_a_front_hid_them_once(
 
 
 @pytest.mark.parametrize("status", [404, 405])
+@pytest.mark.usefixtures("envelopes_allowed")
 def test_front_without_the_route_allows_envelopes(
     alone: NovaKms, node: MockNode, status: int
 ) -> None:
@@ -383,6 +385,7 @@ def test_front_without_the_route_allows_envelopes(
 
 
 @pytest.mark.parametrize("status", [200, 400, 403, 413, 429, 500, 503])
+@pytest.mark.usefixtures("envelopes_allowed")
 def test_no_other_failure_of_an_opening_allows_envelopes(
     alone: NovaKms, node: MockNode, status: int
 ) -> None:
@@ -456,7 +459,7 @@ def test_opening_without_bound_is_discarded(alone: NovaKms, app: AppKeys, node: 
     ],
 )
 @every_change
-def test_require_signs_no_former_proof_for_a_front_that_feigns_an_old_node(
+def test_default_client_signs_no_former_proof_for_a_front_that_feigns_an_old_node(
     app: AppKeys, nodes: list[MockNode], prefix: str, lie: Any, change: Any
 ) -> None:
     keys = RecordingKeys(app)
@@ -464,8 +467,8 @@ def test_require_signs_no_former_proof_for_a_front_that_feigns_an_old_node(
         in_front(node, prefix, lie)
 
     with (
-        NovaKms.nodes([node.node for node in nodes], keys, post_quantum="require") as kms,
-        pytest.raises(Refused, match=r"no post-quantum channel.*1\.11\.0") as refused,
+        NovaKms.nodes([node.node for node in nodes], keys) as kms,
+        pytest.raises(Refused, match=r"no post-quantum channel.*native.*=prefer") as refused,
     ):
         change(kms)
 
@@ -521,7 +524,6 @@ def test_require_applies_to_a_configured_client(
         "NOVA_KMS_CLIENT_KMS_APP_ID": str(KMS_APP),
         "NOVA_KMS_CLIENT_WALLET_KEY_FILE": str(tmp_path / "wallet"),
         "NOVA_KMS_CLIENT_TEE_KEY_FILE": str(tmp_path / "tee"),
-        VARIABLE: "require",
     }
     for node in nodes:
         node.restart(channels=False)
@@ -553,7 +555,8 @@ def test_argument_overrides_the_variable(
     assert FakeKms().get("k") is None
 
 
-def test_require_refuses_capsule_mode(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_only_an_explicit_requirement_refuses_capsule_mode(monkeypatch: pytest.MonkeyPatch) -> None:
+    NovaKms.configured({"NOVA_KMS_CLIENT_VIA": "capsule"}).close()
     with pytest.raises(ValueError, match="without a post-quantum channel"):
         NovaKms.configured({"NOVA_KMS_CLIENT_VIA": "capsule", VARIABLE: "require"})
     monkeypatch.setenv(VARIABLE, "require")
@@ -569,26 +572,16 @@ def test_unknown_mode_is_refused(app: AppKeys, node: MockNode, value: Any) -> No
         NovaKms.configured({"NOVA_KMS_CLIENT_VIA": "capsule", VARIABLE: str(value)})
 
 
-@pytest.mark.parametrize(
-    ("name", "value"),
-    [
-        ("_HAS_MODULE", False),
-        ("mlkem", Mock(**{"MLKEM1024PrivateKey.generate.side_effect": UnsupportedAlgorithm("")})),
-    ],
-    ids=["before 47", "without support in its OpenSSL"],
-)
-def test_old_cryptography_falls_back_or_refuses(
-    app: AppKeys, node: MockNode, monkeypatch: pytest.MonkeyPatch, name: str, value: Any
+@pytest.mark.parametrize("mode", [None, "prefer"])
+def test_cryptography_without_ml_kem_is_refused(
+    app: AppKeys, node: MockNode, monkeypatch: pytest.MonkeyPatch, mode: Any
 ) -> None:
-    monkeypatch.setattr(channel, name, value)
+    lacking = Mock(**{"MLKEM1024PrivateKey.generate.side_effect": UnsupportedAlgorithm("")})
+    monkeypatch.setattr(channel, "mlkem", lacking)
     monkeypatch.setattr("nova_kms.settings.has_ml_kem", channel.has_ml_kem.__wrapped__)
 
-    with NovaKms.nodes([node.node], app) as kms:
-        kms.put("k", b"v")
     with pytest.raises(ValueError, match="upgrade cryptography"):
-        NovaKms.nodes([node.node], app, post_quantum="require")
-
-    assert forms_of(node) == ["envelope"]
+        NovaKms.nodes([node.node], app, post_quantum=mode)
 
 
 # Threads, forks and snapshots.

@@ -212,6 +212,7 @@ def test_encryption_never_returns_to_an_earlier_generation(dev: Any, rotated_dev
     assert refused.value.code == "unknown_generation"
 
 
+@pytest.mark.usefixtures("envelopes_allowed")
 def test_node_without_generations_serves_only_generation_zero(
     kms: NovaKms, nodes: list[MockNode]
 ) -> None:

@@ -202,6 +202,7 @@ def answer_always(node: MockNode, old: Reply) -> None:
 
 
 @pytest.mark.parametrize("is_older", [False, True])
+@pytest.mark.usefixtures("envelopes_allowed")
 def test_answer_that_was_there_before_is_passed_over(
     kms: NovaKms, nodes: list[MockNode], is_older: bool
 ) -> None:
@@ -217,6 +218,7 @@ def test_answer_that_was_there_before_is_passed_over(
     assert kms.get("k") == b"new"
 
 
+@pytest.mark.usefixtures("envelopes_allowed")
 def test_older_nodes_answer_about_another_key_is_passed_over(
     kms: NovaKms, nodes: list[MockNode], app: AppKeys
 ) -> None:
@@ -228,6 +230,7 @@ def test_older_nodes_answer_about_another_key_is_passed_over(
     assert kms.get("k") == b"v"
 
 
+@pytest.mark.usefixtures("envelopes_allowed")
 def test_node_that_binds_its_answers_is_no_older_one_any_more(
     kms: NovaKms, nodes: list[MockNode], app: AppKeys
 ) -> None:
@@ -328,6 +331,7 @@ def test_undecided_to_the_end_is_no_absence(kms: NovaKms, nodes: list[MockNode])
 
 
 @pytest.mark.usefixtures("one_round")
+@pytest.mark.usefixtures("envelopes_allowed")
 def test_half_of_the_nodes_being_older_is_no_absence(app: AppKeys, nodes: list[MockNode]) -> None:
     nodes[0].is_older = True
     refuse(nodes[1:], 503, "service_unavailable")
@@ -338,6 +342,7 @@ def test_half_of_the_nodes_being_older_is_no_absence(app: AppKeys, nodes: list[M
 
 
 @pytest.mark.usefixtures("one_round")
+@pytest.mark.usefixtures("envelopes_allowed")
 def test_older_nodes_404_without_a_signature_is_no_absence(
     kms: NovaKms, nodes: list[MockNode]
 ) -> None:
@@ -349,6 +354,7 @@ def test_older_nodes_404_without_a_signature_is_no_absence(
         kms.get("k")
 
 
+@pytest.mark.usefixtures("envelopes_allowed")
 def test_most_older_nodes_together_say_that_there_is_no_value(
     kms: NovaKms, nodes: list[MockNode]
 ) -> None:

@@ -97,6 +97,7 @@ def test_closed_node_is_not_taken_for_a_false_one(app: AppKeys, nodes: list[Mock
 
 
 @pytest.mark.usefixtures("one_round")
+@pytest.mark.usefixtures("envelopes_allowed")
 def test_certified_node_must_bind_its_first_response(app: AppKeys, nodes: list[MockNode]) -> None:
     show(nodes[0], [certificate(CLUSTER_KEY, nodes[0].node)])
     nodes[0].is_older = True

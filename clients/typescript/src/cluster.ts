@@ -64,7 +64,7 @@ export class Cluster implements Way {
     keys: Keys,
     http: Http,
     clusterKey: Hex | undefined,
-    postQuantum: PostQuantum,
+    postQuantum: PostQuantum = 'require',
   ) {
     this.#postQuantum = postQuantum;
     this.#directory = directory;

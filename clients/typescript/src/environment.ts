@@ -115,9 +115,13 @@ export function pinOf(options: { clusterKey?: string }, settings?: Variables): H
 
 /**
  * Returns how a new client uses channels: as its options say, or else its settings, or else the
- * process's environment. If any of them requires channels, the others can't lift that.
+ * process's environment. If any of them requires channels, the others can't lift that. The result
+ * is undefined if none has a value.
  */
-export function postQuantumOf(options: { postQuantum?: string }, settings?: Variables): PostQuantum {
+export function postQuantumOf(
+  options: { postQuantum?: string },
+  settings?: Variables,
+): PostQuantum | undefined {
   const misspelled = Object.keys(options).find(
     (name) => name !== 'postQuantum' && resembles(name, 'postQuantum'),
   );
@@ -133,7 +137,7 @@ export function postQuantumOf(options: { postQuantum?: string }, settings?: Vari
       variables?.optional('POST_QUANTUM', (text) => read('it', text)),
     ),
   ];
-  return modes.includes('require') ? 'require' : (modes.find((mode) => mode) ?? 'prefer');
+  return modes.includes('require') ? 'require' : modes.find((mode) => mode);
 }
 
 /** Reads an address with or without `0x`. */

@@ -45,7 +45,7 @@ export class NodeClient {
     http: Http,
     clusterKey: Hex | undefined,
     onLatency: (client: NodeClient, ms: number) => void,
-    postQuantum: PostQuantum = 'prefer',
+    postQuantum: PostQuantum,
   ) {
     this.node = readNode(node);
     this.#url = new URL(this.node.url);

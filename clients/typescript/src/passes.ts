@@ -6,7 +6,6 @@ import { readResponse } from './envelope-form.js';
 import { POST_QUANTUM, type PostQuantum } from './environment.js';
 import { NoAnswer, type Http, type Response } from './http.js';
 import { optionalText } from './json.js';
-import { warnOnce } from './warnings.js';
 
 const KEPT_NONCES = 64;
 // The refusal of an expired nonce has no seal, so it would leave a write in doubt.
@@ -106,15 +105,11 @@ export class Passes {
   #fallback(): Form {
     if (this.#mode === 'require') {
       throw new NoChannels(
-        `it offers no post-quantum channel, which ${POST_QUANTUM} or 'postQuantum' requires; upgrade it to release 1.11.0 or later, or check what is in front of it`,
+        `it offers no post-quantum channel; check that its front passes on /nonce and /kms/channel unchanged. If it is a native node or older than 1.11.0, set ${POST_QUANTUM}=prefer`,
         false,
       );
     }
-    if (this.#channel) {
-      const message = `${this.#url.origin} no longer offers post-quantum channels, so calls use envelopes; ${POST_QUANTUM}=require would refuse that`;
-      warnOnce('NOVA_KMS_CHANNEL', message);
-      this.#channel.until = -Infinity;
-    }
+    if (this.#channel) this.#channel.until = -Infinity;
     return { until: performance.now() + FALLBACK_MS };
   }
 

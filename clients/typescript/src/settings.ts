@@ -42,9 +42,9 @@ export interface ClusterOptions {
    */
   fallbackNodes?: readonly string[];
   /**
-   * With `prefer`, calls use a post-quantum channel if the node offers one, which protects against
-   * recording. `require` skips all other nodes, so a front can't feign an older one. `off` uses only
-   * envelopes. The default is `NOVA_KMS_CLIENT_POST_QUANTUM`, whose `require` no option can lift.
+   * `require` calls no node without a post-quantum channel. `prefer` uses envelopes with such a
+   * node, as native nodes need, and `off` with every node. The default is
+   * `NOVA_KMS_CLIENT_POST_QUANTUM`, or else `require`. No option lifts that variable's `require`.
    */
   postQuantum?: PostQuantum;
 }
@@ -98,7 +98,7 @@ export function capsuleWay(
   url: string,
   trustsAbsence: boolean,
   pin: Hex | undefined,
-  postQuantum: PostQuantum,
+  postQuantum: PostQuantum | undefined,
   variables = new Variables(process.env),
 ): Way {
   if (postQuantum === 'require') {

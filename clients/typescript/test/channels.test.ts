@@ -232,16 +232,14 @@ test('a nonce that could change the signed route is never signed', async (t) => 
   assert.equal(node.kinds(), 'nonce');
 });
 
-test('after a downgrade a client warns and uses envelopes, for five minutes', async (t) => {
-  const { mock } = t.mock.method(process, 'emitWarning', () => {});
-  const [[node, kms], advance] = [await start(t), clock(t)];
+test('after a downgrade a client that only prefers channels uses envelopes, for five minutes', async (t) => {
+  const [[node, kms], advance] = [await start(t, 'prefer'), clock(t)];
   await kms.get('k');
   node.kinds();
   node.id = undefined;
   node.replies.call.push(FORGOTTEN);
   await kms.get('k');
   assert.equal(node.kinds(), 'channel nonce envelope');
-  assert.match(String(mock.calls[0]?.arguments[0]), /no longer offers post-quantum channels/);
 
   node.id = 'second';
   for (let seconds = 0; seconds <= 300; seconds += 10) {
@@ -253,7 +251,7 @@ test('after a downgrade a client warns and uses envelopes, for five minutes', as
 
 test('an opening that has no route allows envelopes, unless channels are required', async (t) => {
   for (const status of [404, 405]) {
-    const [[node, kms], [other, strict]] = [await start(t), await start(t, 'require')];
+    const [[node, kms], [other, strict]] = [await start(t, 'prefer'), await start(t)];
     [node, other].forEach(({ replies }) => replies.opening.push({ status, plain: {} }));
 
     await kms.get('k');
@@ -264,23 +262,23 @@ test('an opening that has no route allows envelopes, unless channels are require
   }
 });
 
-test('a client that requires channels skips a node without them, and says why', async (t) => {
+test('a client without options skips a node without channels, and says why', async (t) => {
   const [older, newer] = [new ChannelNode(app), new ChannelNode(app)];
   older.id = undefined;
   const nodes = [await older.start(t), await newer.start(t)];
-  const options = { keys: app, postQuantum: 'require', timeoutMs: 120_000 } as const;
+  const options = { keys: app, timeoutMs: 120_000 };
 
   await NovaKms.nodes(nodes, options).put('k', 'v');
   await assert.rejects(NovaKms.nodes(nodes.slice(0, 1), options).put('k', 'v'), {
     name: 'Refused',
     code: 'unsupported',
-    message: /offers no post-quantum channel.*upgrade it/,
+    message: /offers no post-quantum channel.*native.*=prefer/,
   });
 
   assert.match(older.kinds(), /^nonce( nonce)+$/);
 });
 
-test('a client that finds its nodes in the registry can require channels too', async (t) => {
+test('a client that finds its nodes in the registry requires channels too', async (t) => {
   const node = new ChannelNode(app);
   node.id = undefined;
   const listed = await node.start(t);
@@ -289,14 +287,13 @@ test('a client that finds its nodes in the registry can require channels too', a
   );
   const registry = new Registry({ address: listed.wallet, kmsAppId: 1, rpcUrl: listed.url });
   const clients = [
-    NovaKms.nodes(registry, { keys: app, postQuantum: 'require' }),
+    NovaKms.nodes(registry, { keys: app }),
     NovaKms.configured({
       NOVA_KMS_CLIENT_VIA: 'nodes',
       NOVA_KMS_CLIENT_RPC_URL: listed.url,
       NOVA_KMS_CLIENT_CAPSULE_URL: listed.url,
       NOVA_KMS_CLIENT_REGISTRY: listed.wallet,
       NOVA_KMS_CLIENT_KMS_APP_ID: '1',
-      NOVA_KMS_CLIENT_POST_QUANTUM: 'require',
     }),
   ];
 

@@ -66,7 +66,7 @@ async function cluster(t: TestContext, ...conducts: Conduct[]) {
     return { url, wallet: keys.address, teePubkey: hex(keys.publicKey) };
   };
   const nodes = await Promise.all(conducts.map(start));
-  const kms = NovaKms.nodes(nodes, { keys: app, timeoutMs: 120_000 });
+  const kms = NovaKms.nodes(nodes, { keys: app, postQuantum: 'prefer', timeoutMs: 120_000 });
   const pay = (timeoutMs?: number) => kms.sign('k', payment(0, 1n), { policy, timeoutMs });
   const payTwice = () => kms.batch([0, 1].map((n) => op.sign('k', payment(n, 1n), { policy })));
   return { kms, asked, pay, payTwice };

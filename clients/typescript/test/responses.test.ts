@@ -62,7 +62,7 @@ async function client(t: TestContext, conducts: Conduct[], pin?: string): Promis
   const listed = await Promise.all(conducts.map((conduct) => start(t, conduct)));
   const nodes = async (_: unknown, maxAgeMs?: number) =>
     maxAgeMs === Infinity ? listed : assert.fail(NO_RESULT.source);
-  return NovaKms.nodes({ nodes }, { keys: app, clusterKey: pin, timeoutMs: 120_000 });
+  return NovaKms.nodes({ nodes }, { keys: app, postQuantum: 'prefer', clusterKey: pin, timeoutMs: 120_000 });
 }
 
 const DEFECTS: [string, Conduct, Conduct][] = [
@@ -131,7 +131,7 @@ test("a batch's failed entry has the request's id, if that is valid", async (t) 
   const results = Array(2).fill({ status: 400, code: 'bad_request' });
   for (const [requestId, expected] of [['a.B-1_', 'a.B-1_'], ['not valid']]) {
     const node = await start(t, { fields: { results }, requestId });
-    const [error] = await NovaKms.nodes([node], { keys: app }).batch([op.get('a'), op.get('b')]);
+    const [error] = await NovaKms.nodes([node], { keys: app, postQuantum: 'prefer' }).batch([op.get('a'), op.get('b')]);
 
     assert.ok(error instanceof Refused);
     assert.equal(error.requestId, expected);
@@ -147,7 +147,7 @@ test("an error has the request's id of each node", async (t) => {
   ]);
 
   await assert.rejects(
-    NovaKms.nodes(nodes, { keys: app, timeoutMs: 120_000 }).get('k'),
+    NovaKms.nodes(nodes, { keys: app, postQuantum: 'prefer', timeoutMs: 120_000 }).get('k'),
     (error: NovaKmsError) =>
       error.message.includes('[request unsigned]') && error.requestId === 'refused',
   );
@@ -158,7 +158,7 @@ test('a node that is older than the algorithm is skipped, also in a batch', asyn
   const older = await start(t, { status: 400, fields: refusal });
   const results = Array(2).fill({ ...refusal, status: 400 });
   const newer = await start(t, { fields: { public_key: '04', results } });
-  const kms = (...nodes: Node[]) => NovaKms.nodes(nodes, { keys: app, timeoutMs: 120_000 });
+  const kms = (...nodes: Node[]) => NovaKms.nodes(nodes, { keys: app, postQuantum: 'prefer', timeoutMs: 120_000 });
 
   for (const algorithm of ['p384', 'ml-dsa-65'] as const) {
     const operation = op.publicKey('k', { algorithm });
@@ -178,7 +178,7 @@ test('only a sealed refusal shows that a node lacks an algorithm', async (t) => 
     maxAgeMs === Infinity ? listed : assert.fail(NO_RESULT.source);
   const message = "'algorithm' has to be secp256k1, p256 or ed25519";
   node.replies.call.push({ status: 400, plain: { code: 'bad_request', message } });
-  const kms = NovaKms.nodes({ nodes }, { keys: app, timeoutMs: 120_000 });
+  const kms = NovaKms.nodes({ nodes }, { keys: app, postQuantum: 'prefer', timeoutMs: 120_000 });
 
   await assert.rejects(kms.publicKey('k', { algorithm: 'p384' }), NO_RESULT);
 });
@@ -191,7 +191,7 @@ test('only a genuine response shows a majority', async (t) => {
     [{ ...OLDER_404, isUnsigned: true }, false],
   ];
   for (const [conduct, expected] of cases) {
-    const node = new NodeClient(await start(t, conduct), app, new Http(), undefined, () => {});
+    const node = new NodeClient(await start(t, conduct), app, new Http(), undefined, () => {}, 'prefer');
     assert.equal(await node.reachesMajority(new AbortController().signal), expected);
   }
 });

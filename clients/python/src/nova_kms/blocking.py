@@ -71,10 +71,9 @@ class NovaKms:
                 If left out, ``NOVA_KMS_CLIENT_CLUSTER_KEY`` applies.
             fallback_nodes: URLs of nodes to use until a :class:`Registry` has been read once. They
                 need a ``cluster_key``. If left out, ``NOVA_KMS_CLIENT_FALLBACK_NODES`` applies.
-            post_quantum: ``"prefer"`` uses a channel with each node that offers one, if
-                ``cryptography`` has ML-KEM. ``"require"`` calls no node without a channel, and
-                ``"off"`` uses only envelopes. If left out, ``NOVA_KMS_CLIENT_POST_QUANTUM``
-                applies, or else ``"prefer"``.
+            post_quantum: ``"require"`` calls no node without a channel. ``"prefer"`` uses envelopes
+                with such a node, as native nodes need, and ``"off"`` with every node. If left out,
+                ``NOVA_KMS_CLIENT_POST_QUANTUM`` applies, or else ``"require"``.
             timeout: Seconds that a call may take.
         """
         return cls(

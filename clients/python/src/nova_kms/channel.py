@@ -17,17 +17,11 @@ from typing import Any, Literal, NamedTuple
 
 from cryptography.exceptions import InvalidTag, UnsupportedAlgorithm
 from cryptography.hazmat.primitives import hashes
+from cryptography.hazmat.primitives.asymmetric import mlkem
 from cryptography.hazmat.primitives.ciphers.aead import AESGCM
 from cryptography.hazmat.primitives.kdf.hkdf import HKDF
 
 from .privacy import stays_in_process
-
-try:
-    from cryptography.hazmat.primitives.asymmetric import mlkem
-except ImportError:
-    _HAS_MODULE = False
-else:
-    _HAS_MODULE = True
 
 PostQuantum = Literal["prefer", "require", "off"]
 """Whether a client uses channels: with each node that has them, with every node, or never."""
@@ -44,9 +38,9 @@ _RENEWAL_SECONDS = 60
 
 @functools.cache
 def has_ml_kem() -> bool:
-    """Returns whether the installed ``cryptography`` can open channels."""
+    """Returns whether the installed ``cryptography`` was built with ML-KEM."""
     try:
-        return _HAS_MODULE and mlkem.MLKEM1024PrivateKey.generate() is not None
+        return mlkem.MLKEM1024PrivateKey.generate() is not None
     except UnsupportedAlgorithm:
         return False
 

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import contextlib
 import dataclasses
-import logging
 import time
 from collections import deque
 from collections.abc import Callable
@@ -51,9 +50,9 @@ _NO_ENCLAVE = (
     "CapsuleKeys, or unset NOVA_KMS_CLIENT_WALLET_KEY_FILE and NOVA_KMS_CLIENT_TEE_KEY_FILE"
 )
 _NO_CHANNELS = (
-    "it offers no post-quantum channel, which this client requires (post_quantum or "
-    "NOVA_KMS_CLIENT_POST_QUANTUM); upgrade the node to 1.11.0 or later, and check that its front "
-    "passes on /nonce and /kms/channel unchanged"
+    "it offers no post-quantum channel; check that its front passes on /nonce and /kms/channel "
+    "unchanged. If it is a native node or older than 1.11.0, set "
+    "NOVA_KMS_CLIENT_POST_QUANTUM=prefer"
 )
 
 
@@ -96,7 +95,6 @@ class NodeClient:
         # The id with which the node last offered channels; None while envelopes are used.
         self._node_run: str | None = None
         self._channel: Channel | None = None
-        self._had_channel = False
         self._next_fresh_nonce = 0.0
         self._openings = Slots(1)
 
@@ -197,12 +195,6 @@ class NodeClient:
             ), channel
         if self._post_quantum == "require":
             raise NoChannels(_NO_CHANNELS, may_have_acted=False)
-        if self._had_channel:
-            self._had_channel = False
-            logging.getLogger("nova_kms").warning(
-                "Nova KMS: %s no longer offers channels, so calls to it are not post-quantum",
-                self.node,
-            )
         return await self._send(request, await self._forms.in_envelope(request, nonce)), None
 
     def _usable_channel(self) -> Channel | None:
@@ -231,7 +223,7 @@ class NodeClient:
             channel = finish(answer.fields)
         except ValueError:
             raise NoAnswer("it opened a channel with an invalid response") from None
-        self._channel, self._node_run, self._had_channel = channel, channel.node_run, True
+        self._channel, self._node_run = channel, channel.node_run
         return channel
 
     async def is_older(self) -> bool:

@@ -45,22 +45,20 @@ class Settings:
         return pin
 
     def post_quantum(self, given: str | None = None) -> PostQuantum:
-        """Returns whether channels can and must be used. An argument overrides the variable."""
+        """Returns whether channels are used. An argument overrides the variable."""
         if given is None:
-            name, mode = f"{PREFIX}POST_QUANTUM", self._optional("POST_QUANTUM", _mode)
+            mode = self._optional("POST_QUANTUM", _mode) or "require"
         else:
-            name, mode = "post_quantum", _mode(given, "post_quantum")
-        if mode == "off" or has_ml_kem():
-            return mode or "prefer"
-        if mode == "require":
+            mode = _mode(given, "post_quantum")
+        if mode != "off" and not has_ml_kem():
             raise ValueError(
-                f"{name}=require needs ML-KEM, which the installed cryptography lacks; install "
+                "calls to nodes need ML-KEM, which the installed cryptography lacks; install "
                 "version 48 or newer from a wheel: pip install --upgrade cryptography"
             )
-        return "off"
+        return mode
 
     def check_capsule_mode(self) -> None:
-        """Refuses Capsule mode if there is a pin or channels are required, since it has neither."""
+        """Refuses Capsule mode if the variables ask for a pin or channels; it has neither."""
         if self._optional("POST_QUANTUM", _mode) == "require":
             raise ValueError(
                 f"{PREFIX}POST_QUANTUM=require needs {PREFIX}VIA=nodes or NovaKms.nodes(), because "

@@ -75,10 +75,11 @@ final class ChannelChoice {
   void requireEnvelopesAllowed() {
     if (use == ChannelUse.REQUIRE) {
       throw CallException.unsupported(
-          "nothing was sent, because a post-quantum channel is required and the node offers none."
-              + " It is older than release 1.11.0, or its front hides the channels. Upgrade the"
-              + " node, or check the front and "
-              + ChannelUse.SETTING);
+          "nothing was sent, because the node offers no post-quantum channel. Check that its front"
+              + " passes on /nonce and /kms/channel unchanged. If it is a native node or older than"
+              + " 1.11.0, set "
+              + ChannelUse.SETTING
+              + "=prefer");
     }
   }
 

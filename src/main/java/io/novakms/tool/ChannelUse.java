@@ -6,10 +6,10 @@ import java.util.stream.Stream;
 
 /** Whether a caller uses channels (protocol, section 22), as {@link #SETTING} chooses. */
 public enum ChannelUse {
-  /** Uses channels with nodes that offer them, and envelopes with others. */
+  /** Uses channels with nodes that offer them, and envelopes with others, such as native ones. */
   PREFER,
 
-  /** Sends nothing to a node that offers no channel. */
+  /** Sends nothing to a node that offers no channel. This is the default. */
   REQUIRE,
 
   /** Uses envelopes only. */

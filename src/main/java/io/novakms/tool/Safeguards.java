@@ -85,26 +85,25 @@ public final class Safeguards {
   }
 
   /**
-   * Returns the environment's use of channels, unless the file requires them.
+   * Returns the environment's use of channels. They are required if it has none, or if the file
+   * requires them.
    *
-   * @throws ToolException if a value is unknown, if only the file turns channels off, or if a
-   *     misspelled name loses {@code require}
+   * @throws ToolException if a value is unknown, or if the file allows more than the environment
    */
   public ChannelUse channels() {
-    ChannelUse own = environment.channels();
-    ChannelUse saved = file.channels();
-    if (own == ChannelUse.REQUIRE || saved == ChannelUse.REQUIRE) {
+    Optional<ChannelUse> own = environment.channels();
+    Optional<ChannelUse> saved = file.channels();
+    Optional<ChannelUse> required = Optional.of(ChannelUse.REQUIRE);
+    if (own.equals(required) || saved.equals(required)) {
       return ChannelUse.REQUIRE;
     }
-    environment.refuseMisspelledRequirement();
-    file.refuseMisspelledRequirement();
-    if (saved == ChannelUse.OFF && own != ChannelUse.OFF) {
+    if (saved.isPresent() && !saved.equals(own) && !own.equals(Optional.of(ChannelUse.OFF))) {
       throw new ToolException(
-          ("%s is off in %s, but a settings file can't turn channels off."
+          ("%s is %s in %s, but a settings file can't allow calls without a channel."
                   + " Remove it there, or set it in the environment too")
-              .formatted(ChannelUse.SETTING, file));
+              .formatted(ChannelUse.SETTING, saved.get().name().toLowerCase(Locale.ROOT), file));
     }
-    return own;
+    return own.orElse(ChannelUse.REQUIRE);
   }
 
   /** Returns a warning for each name that looks like a client's variable, but is not one. */
@@ -146,22 +145,15 @@ public final class Safeguards {
       return level.equalsIgnoreCase(STRICT);
     }
 
-    ChannelUse channels() {
+    Optional<ChannelUse> channels() {
       String word = value(ChannelUse.SETTING);
-      return word.isBlank()
-          ? ChannelUse.PREFER
-          : ChannelUse.parse(word)
-              .orElseThrow(
-                  () ->
-                      new ToolException(
-                          "%s in %s must be `prefer`, `require` or `off`, not %s"
-                              .formatted(ChannelUse.SETTING, this, word)));
-    }
-
-    void refuseMisspelledRequirement() {
-      Stream<String> requiring =
-          misspellings(ChannelUse.SETTING).filter(name -> value(name).equalsIgnoreCase("require"));
-      refuse(requiring, ChannelUse.SETTING, "requiring channels");
+      Optional<ChannelUse> use = ChannelUse.parse(word);
+      if (use.isEmpty() && !word.isBlank()) {
+        throw new ToolException(
+            "%s in %s must be `prefer`, `require` or `off`, not %s"
+                .formatted(ChannelUse.SETTING, this, word));
+      }
+      return use;
     }
 
     void refuseMisspelledPin() {

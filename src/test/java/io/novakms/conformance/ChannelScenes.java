@@ -48,7 +48,7 @@ final class ChannelScenes {
             ChannelScenes::staysOutOfEnvelopes),
         must(
             "an opening has no route",
-            "After an unsealed 404 or 405 for the opening, use envelopes with a fresh nonce.",
+            "If the app allows envelopes, use them after an unsealed 404 or 405 for the opening.",
             ChannelScenes::fallsBack),
         must(
             "the response to an earlier opening",
@@ -73,11 +73,11 @@ final class ChannelScenes {
         must(
             "a node goes back to an earlier release",
             "After an unsealed 403 unauthorized or 405, fetch a nonce. If it has no 'channels', use"
-                + " envelopes.",
+                + " envelopes if the app allows them.",
             ChannelScenes::survivesADowngrade),
         must(
-            "a front feigns an older node, and channels are required",
-            "If channels are required, never sign a former proof, and refuse the call.",
+            "a front hides the channels from a client without options",
+            "Unless the app allows envelopes, never sign a former proof, and refuse the call.",
             ChannelScenes::requiresChannels),
         should(
             "calls share one channel",
@@ -134,6 +134,7 @@ final class ChannelScenes {
   }
 
   private void staysOutOfEnvelopes() {
+    stage.allowsEnvelopes();
     List<Mischief> failures =
         List.of(
             (node, asked) -> null,
@@ -150,6 +151,7 @@ final class ChannelScenes {
   }
 
   private void fallsBack() {
+    stage.allowsEnvelopes();
     for (int status : List.of(404, 405)) {
       stage.knowsNodes(0);
       front(RequestInChannel::isOpening, (node, asked) -> Stage.plain(status, "not_found"));
@@ -232,6 +234,7 @@ final class ChannelScenes {
   }
 
   private void survivesADowngrade() {
+    stage.allowsEnvelopes();
     for (Runnable call : List.<Runnable>of(this::reads, () -> stage.put("other", "w"))) {
       stage.cluster().offersChannels(true);
       stage.knowsNodes(0);
@@ -242,12 +245,10 @@ final class ChannelScenes {
   }
 
   private void requiresChannels() {
-    stage.requiresChannels();
-    reads();
     stage.cluster().offersChannels(false);
     stage.ask("get", "key", KEY).isError("refused");
     stage.cluster().offersChannels(true);
-    stage.requiresChannels();
+    stage.knowsNodes(0);
     front(RequestInChannel::isOpening, (node, asked) -> Stage.plain(404, "not_found"));
     claim().isError("refused");
     requireNoFormerProof();

@@ -35,11 +35,13 @@ final class EnvelopeScenes {
   static Scene.Plot inEnvelopes(Scene.Plot plot) {
     return stage -> {
       stage.cluster().offersChannels(false);
+      stage.allowsEnvelopes();
+      stage.knowsNodes(0, 1, 2);
       plot.play(stage);
     };
   }
 
-  /** Answers as a node of release 1.10.0 does, which has no channels. */
+  /** Answers as a node without channels does. */
   static Told withoutChannels(Node node, Asked asked) {
     if (RequestInChannel.isOpening(asked)) {
       return Stage.plain(404, "not_found");

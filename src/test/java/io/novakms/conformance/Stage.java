@@ -46,6 +46,7 @@ final class Stage implements AutoCloseable {
   private Wallet appWallet;
   private TeePublicKey appKey;
   private CapsuleRuntime runtime;
+  private boolean allowsEnvelopes;
   private volatile boolean isWriting;
 
   /**
@@ -86,6 +87,7 @@ final class Stage implements AutoCloseable {
   void begin() {
     cluster.renewEnds();
     cluster.offersChannels(true);
+    allowsEnvelopes = false;
     cluster.connectPeers();
     identity = Capsules.newIdentity();
     register(identity.address(), identity.teePubkey());
@@ -147,18 +149,9 @@ final class Stage implements AutoCloseable {
     }
   }
 
-  /**
-   * Gives the adapter a new client that knows node 0 and requires channels.
-   *
-   * @throws UnsupportedException if the adapter does not confirm that
-   */
-  void requiresChannels() {
-    cluster.contracts().clear();
-    ArrayNode nodes = JSON.arrayNode().add(listed(0, cluster.end(0).url()));
-    Reply reply = connect(nodes, JSON.objectNode().put("post_quantum", "require"));
-    if (!reply.answer().path("post_quantum").asText().equals("require")) {
-      throw new UnsupportedException();
-    }
+  /** Makes the clients of this scene, from the next one on, accept nodes without channels. */
+  void allowsEnvelopes() {
+    allowsEnvelopes = true;
   }
 
   /** Returns a request of the client with its channel's key; empty if it is in no channel. */
@@ -209,6 +202,9 @@ final class Stage implements AutoCloseable {
   private Reply connect(ArrayNode nodes, ObjectNode mode) {
     ObjectNode request = JSON.objectNode().put("do", "connect").setAll(mode);
     request.set("nodes", nodes);
+    if (allowsEnvelopes) {
+      request.put("post_quantum", "prefer");
+    }
     request
         .putObject("app")
         .put("appId", app.value())

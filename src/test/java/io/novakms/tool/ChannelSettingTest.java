@@ -14,7 +14,10 @@ import org.junit.jupiter.params.provider.CsvSource;
 class ChannelSettingTest {
   @ParameterizedTest
   @CsvSource({
-    "'', '', PREFER",
+    "'', '', REQUIRE",
+    "prefer, '', PREFER",
+    "prefer, prefer, PREFER",
+    "off, prefer, OFF",
     "off, '', OFF",
     "off, off, OFF",
     "' Require ', '', REQUIRE",
@@ -25,10 +28,11 @@ class ChannelSettingTest {
     assertThat(read(ChannelUse.SETTING, environment, file)).isEqualTo(expected);
   }
 
-  @Test
-  void fileAloneCannotTurnChannelsOff() {
-    assertThatThrownBy(() -> read(ChannelUse.SETTING, "", "off"))
-        .hasMessageContaining("can't turn channels off");
+  @ParameterizedTest
+  @CsvSource({"'', off", "'', prefer", "prefer, off"})
+  void fileAloneCannotAllowEnvelopes(String environment, String file) {
+    assertThatThrownBy(() -> read(ChannelUse.SETTING, environment, file))
+        .hasMessageContaining("can't allow calls without a channel");
   }
 
   @Test
@@ -38,9 +42,8 @@ class ChannelSettingTest {
   }
 
   @Test
-  void misspelledRequirementIsAnError() {
-    assertThatThrownBy(() -> read("NOVA_KMS_CLIENT_POSTQUANTUM", "require", ""))
-        .hasMessageContaining("Rename it to " + ChannelUse.SETTING);
+  void misspelledNameLeavesChannelsRequired() {
+    assertThat(read("NOVA_KMS_CLIENT_POSTQUANTUM", "prefer", "")).isEqualTo(ChannelUse.REQUIRE);
   }
 
   private static ChannelUse read(String name, String environment, String file) {

@@ -142,22 +142,18 @@ final class ClientSettings {
   }
 
   /**
-   * Returns the mode of the code, or else that of the settings, as far as the libraries support it.
+   * Returns the mode of the code, or else that of the settings.
    *
-   * @throws IllegalStateException if channels are required, and Bouncy Castle is too old for them
+   * @throws IllegalStateException if it uses channels, and Bouncy Castle is too old for them
    */
   PostQuantum postQuantum(Optional<PostQuantum> inCode) {
     Optional<PostQuantum> configured = setting(POST_QUANTUM, ClientSettings::mode);
-    PostQuantum mode = inCode.or(() -> configured).orElse(PostQuantum.PREFER);
-    if (mode == PostQuantum.OFF || MlKem.isAvailable()) {
-      return mode;
+    PostQuantum mode = inCode.or(() -> configured).orElse(PostQuantum.REQUIRE);
+    if (mode != PostQuantum.OFF && !MlKem.isAvailable()) {
+      throw new IllegalStateException(
+          "calls to nodes use post-quantum channels, which need " + BouncyCastleJar.REMEDY);
     }
-    String why = "post-quantum channels need " + BouncyCastleJar.REMEDY;
-    if (mode == PostQuantum.REQUIRE) {
-      throw wrong(POST_QUANTUM, "is 'require', but " + why, null);
-    }
-    LOG.log(Level.WARNING, "Nova KMS: this client uses envelopes, because " + why);
-    return PostQuantum.OFF;
+    return mode;
   }
 
   private static PostQuantum mode(String text) {

@@ -79,7 +79,7 @@ final class Cluster implements Requests {
     this.writes = new OwnWrites(clock);
     this.retries = retries;
     this.nodes = nodes.fallback().isEmpty() ? nodes : new FallbackNodes(nodes, http, retries);
-    this.postQuantum = nodes.postQuantum().orElse(PostQuantum.PREFER);
+    this.postQuantum = nodes.postQuantum().orElse(PostQuantum.REQUIRE);
     this.keys = keys;
     this.http = http;
     this.background = lifetime.covering(http::inBackground);

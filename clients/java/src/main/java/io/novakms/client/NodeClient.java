@@ -99,7 +99,7 @@ public final class NodeClient {
     if (mode == PostQuantum.REQUIRE && !Channel.carries(request)) {
       throw new IllegalArgumentException(
           "a channel carries only a GET of /kms/data, or a request under /kms/ that has a body and"
-              + " no query");
+              + " no query; for other requests, set NOVA_KMS_CLIENT_POST_QUANTUM=prefer");
     }
     return call(request, Deadline.in(limit), () -> {});
   }

@@ -106,9 +106,9 @@ public final class NodeException extends RuntimeException {
   /** Returns the failure of a node without channels, for a client that requires them. */
   static NodeException withoutChannels() {
     String why =
-        "it offers no post-quantum channel, which this client requires"
-            + " (NOVA_KMS_CLIENT_POST_QUANTUM); upgrade the node to 1.11.0 or later, and check that"
-            + " its proxy passes POST /kms/channel";
+        "it offers no post-quantum channel; check that its front passes on /nonce and /kms/channel"
+            + " unchanged. If it is a native node or older than 1.11.0, set"
+            + " NOVA_KMS_CLIENT_POST_QUANTUM=prefer";
     return new NodeException(
         0, UNSUPPORTED, why, MissingNode.getInstance(), false, Duration.ZERO, false, null);
   }

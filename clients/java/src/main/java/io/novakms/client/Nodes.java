@@ -70,7 +70,7 @@ public abstract class Nodes {
 
   /**
    * Returns the same nodes, which a client calls in the given way. This takes precedence over
-   * {@code NOVA_KMS_CLIENT_POST_QUANTUM}, whose default is {@link PostQuantum#PREFER}.
+   * {@code NOVA_KMS_CLIENT_POST_QUANTUM}, whose default is {@link PostQuantum#REQUIRE}.
    */
   public Nodes withPostQuantum(PostQuantum mode) {
     return new AdjustedNodes(this, false, clusterKey(), fallback(), Optional.of(mode));

@@ -7,11 +7,11 @@ package io.novakms.client;
  * @see Nodes#withPostQuantum
  */
 public enum PostQuantum {
-  /** Uses channels, and envelopes with a node that offers none. This protects against recording. */
+  /** Uses envelopes with a node that offers no channel. Native nodes need this. */
   PREFER,
   /**
-   * Uses only channels, which also protects against a front that feigns an older node. Calls throw
-   * {@link NovaKmsException.Refused} if no node offers them.
+   * Uses only channels, which also protects against a front that feigns a native node. Calls throw
+   * {@link NovaKmsException.Refused} if no node offers them. This is the default.
    */
   REQUIRE,
   /** Uses only envelopes, for a proxy that blocks channels. */

@@ -2,12 +2,10 @@ package io.novakms.client;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.client.Requests.Request;
-import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.regex.Pattern;
@@ -29,7 +27,6 @@ final class Session {
   private final Duration fallback;
   private final Nonces nonces = new Nonces();
   private final ReentrantLock opening = new ReentrantLock();
-  private final AtomicBoolean hadChannel = new AtomicBoolean();
   private final AtomicReference<Channel> channel = new AtomicReference<>();
 
   /** Null unless the client has fallen back to envelopes. */
@@ -180,7 +177,6 @@ final class Session {
       fallBack();
       return new Pass(fetchNonce(limit).get("nonce").asText(), Optional.empty(), false, false);
     }
-    hadChannel.set(true);
     String first =
         NONCE.matcher(next.get()).matches()
             ? next.get()
@@ -231,12 +227,6 @@ final class Session {
       throw NodeException.withoutChannels();
     }
     envelopesUntil.set(Deadline.in(fallback));
-    if (hadChannel.getAndSet(false)) {
-      ClientSettings.LOG.log(
-          Level.WARNING,
-          "Nova KMS: %s no longer offers post-quantum channels, so this client uses envelopes. Set NOVA_KMS_CLIENT_POST_QUANTUM=require to refuse that."
-              .formatted(node));
-    }
   }
 
   private JsonNode fetchNonce(TimeLimit limit) {

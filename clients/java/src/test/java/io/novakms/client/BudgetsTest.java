@@ -34,7 +34,7 @@ class BudgetsTest {
   private final NovaKms kms =
       new ClusterKms(
           new Cluster(
-              Nodes.listed(node.node(), other.node()),
+              Nodes.listed(node.node(), other.node()).withPostQuantum(PostQuantum.PREFER),
               keys,
               new Http(HttpClient.newHttpClient()),
               FewRounds::new,

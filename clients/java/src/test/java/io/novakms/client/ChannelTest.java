@@ -23,7 +23,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
-import java.util.logging.Logger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
@@ -241,25 +240,6 @@ class ChannelTest {
   }
 
   @Test
-  void downgradeIsLoggedOnce() {
-    Logger log = Logger.getLogger(NovaKms.class.getName());
-    List<String> warnings = new CopyOnWriteArrayList<>();
-    kms.get("k");
-    node.channels.areOffered = false;
-    log.setFilter(entry -> !warnings.add(entry.getMessage()));
-    try {
-      for (int restarts = 0; restarts < 2; restarts++) {
-        node.restart();
-        kms.get("k");
-      }
-    } finally {
-      log.setFilter(null);
-    }
-
-    assertThat(warnings).singleElement().asString().contains("no longer offers post-quantum");
-  }
-
-  @Test
   void busyClientReturnsToChannelsAfterAFallback() {
     Session session = sessionWhoseRecheckIsDue();
 
@@ -378,7 +358,7 @@ class ChannelTest {
 
     assertThatThrownBy(() -> client(PostQuantum.REQUIRE, node).put("k", ONE))
         .isInstanceOf(Refused.class)
-        .hasMessageContainingAll("unsupported", "NOVA_KMS_CLIENT_POST_QUANTUM", "upgrade");
+        .hasMessageContainingAll("unsupported", "NOVA_KMS_CLIENT_POST_QUANTUM=prefer");
     assertThat(client(PostQuantum.REQUIRE, node, other).get("k")).isPresent();
     assertThatIllegalArgumentException()
         .isThrownBy(
@@ -442,15 +422,25 @@ class ChannelTest {
   }
 
   @Test
+  void clientWithoutSettingsRefusesANodeThatOffersNoChannel() {
+    node.channels.areOffered = false;
+    NovaKms plain = new ClientSettings(name -> null).cluster(Nodes.listed(node.node()), KEYS, HTTP);
+
+    assertThatThrownBy(() -> plain.get("k"))
+        .isInstanceOf(Refused.class)
+        .hasMessageContainingAll("native", "NOVA_KMS_CLIENT_POST_QUANTUM=prefer");
+  }
+
+  @Test
   void settingAppliesToTheClientOfOneNode() {
     node.channels.areOffered = false;
-    System.setProperty(SETTING, "require");
+    System.setProperty(SETTING, "prefer");
     try {
       NodeClient client =
           new NodeClient(node.node(), KEYS, HttpClient.newHttpClient(), Clock.systemUTC());
 
-      assertThatThrownBy(() -> read(client, PLENTY))
-          .hasMessageContaining("no post-quantum channel");
+      assertThat(client.call("GET", "/kms/data?key=k", Optional.empty(), PLENTY).has("value"))
+          .isTrue();
     } finally {
       System.clearProperty(SETTING);
     }

@@ -44,7 +44,9 @@ class ClusterKmsTest {
   private NovaKms cluster() {
     Nodes all = Nodes.listed(nodes.stream().map(FakeNode::node).toList());
     Http http = new Http(HttpClient.newHttpClient());
-    return new ClusterKms(new Cluster(all, keys, http, FewRounds::new, () -> 0), NovaKms.DEADLINE);
+    return new ClusterKms(
+        new Cluster(all.withPostQuantum(PostQuantum.PREFER), keys, http, FewRounds::new, () -> 0),
+        NovaKms.DEADLINE);
   }
 
   @Parameter private boolean hasChannels;

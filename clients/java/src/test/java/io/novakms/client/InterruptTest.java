@@ -22,7 +22,7 @@ class InterruptTest {
   private final NovaKms kms =
       new ClusterKms(
           new Cluster(
-              Nodes.listed(node.node(), other.node()),
+              Nodes.listed(node.node(), other.node()).withPostQuantum(PostQuantum.PREFER),
               keys,
               new Http(Http.client().build()),
               Pauses::new,

@@ -82,18 +82,19 @@ class PackagingIT {
   }
 
   @Test
-  void oldBouncyCastleUsesEnvelopesAndSaysWhatItLacks() throws Exception {
+  void oldBouncyCastleWorksOnlyWithoutChannelsAndSaysWhatItLacks() throws Exception {
     Files.writeString(
         app.resolve("Old.java"),
         """
         import io.novakms.client.*;
         public class Old {
           public static void main(String[] args) {
+            System.setProperty("nova-kms.client.post-quantum", "off");
             NovaKms kms = NovaKms.configured();
             System.out.println("bytes: " + kms.derive("p").length);
             new JwtSigner(kms, "k", Algorithm.P384).sign("{}");
             new JwtSigner(new FakeKms("seed"), "k").sign("{}");
-            System.setProperty("nova-kms.client.post-quantum", "require");
+            System.clearProperty("nova-kms.client.post-quantum");
             for (Runnable step : new Runnable[] {
                 NovaKms::configured, () -> new JwtSigner(kms, "k", Algorithm.ML_DSA_65).sign("{}")}) {
               try {
@@ -109,7 +110,7 @@ class PackagingIT {
         path(JAR, TARGET.resolve("old-bouncy-castle/*"), TARGET.resolve("oldest-jackson/*"));
 
     assertThat(run("java", "-cp", jars, "Old.java"))
-        .contains("bytes: 32", "is 'require', but", "ML-DSA needs a newer");
+        .contains("bytes: 32", "channels, which need a newer", "ML-DSA needs a newer");
   }
 
   private String run(String tool, String... arguments) throws IOException, InterruptedException {

@@ -35,7 +35,7 @@ class SlowNodesTest {
   private volatile double now;
   private final Cluster cluster =
       new Cluster(
-          Nodes.listed(listed),
+          Nodes.listed(listed).withPostQuantum(PostQuantum.PREFER),
           keys,
           new Http(HttpClient.newHttpClient()),
           FewRounds::new,

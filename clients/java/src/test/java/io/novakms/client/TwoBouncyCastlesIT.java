@@ -52,8 +52,8 @@ class TwoBouncyCastlesIT {
   }
 
   @Test
-  void usesEnvelopesIfTheOldVersionComesFirst() throws Exception {
-    assertThat(run("prefer", OLD, CURRENT)).contains("bytes: 32", "ML-DSA needs a newer");
+  void onlyEnvelopesWorkIfTheOldVersionComesFirst() throws Exception {
+    assertThat(run("off", OLD, CURRENT)).contains("bytes: 32", "ML-DSA needs a newer");
   }
 
   @Test

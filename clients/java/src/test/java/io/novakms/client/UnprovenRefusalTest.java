@@ -32,7 +32,7 @@ class UnprovenRefusalTest {
   private final NovaKms kms =
       new ClusterKms(
           new Cluster(
-              Nodes.listed(node.node()),
+              Nodes.listed(node.node()).withPostQuantum(PostQuantum.PREFER),
               keys,
               new Http(HttpClient.newHttpClient()),
               FewRounds::new,
