@@ -77,7 +77,7 @@ final class CustodianCommand {
         paramLabel = "PCRS",
         description =
             "Accept only this enclave image: PCR 0, 1 and 2 in hex, or the output of capsule-cli"
-                + " build or a file with it.")
+                + " build or a file with it. give requires it if a version of the KMS was enrolled with one.")
     private String measurement;
 
     @Option(names = OriginCheck.IMAGES, paramLabel = "PCRS", description = OriginCheck.IMAGES_HELP)

@@ -3,9 +3,11 @@ package io.novakms.custodian;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.attestation.AttestationVerifier;
 import io.novakms.config.TypedPath;
+import io.novakms.config.TypedText;
 import io.novakms.crypto.CryptoProviders;
 import io.novakms.model.Custodian;
 import io.novakms.model.Measurement;
+import io.novakms.registry.VersionListing;
 import io.novakms.secret.custody.CustodianKey;
 import io.novakms.secret.custody.CustodyEntry;
 import io.novakms.secret.custody.CustodyFile;
@@ -160,13 +162,17 @@ public final class CustodianCommands {
   }
 
   private ImageProof proof(Arguments arguments) {
+    return new ImageProof(verifier(arguments), image(arguments), crypto.random(), report);
+  }
 
-    Optional<Measurement> wanted = arguments.value(MEASUREMENT, Measurements::image);
-    return new ImageProof(verifier(arguments), wanted, crypto.random(), report);
+  /** Returns the image that the node must run; empty without the option, or with {@code none}. */
+  private static Optional<Measurement> image(Arguments arguments) {
+    return arguments.value(
+        MEASUREMENT, text -> TypedText.isNone(text) ? null : Measurements.image(text));
   }
 
   private OriginProof origin(Arguments arguments) {
-    Optional<Measurement> running = arguments.value(MEASUREMENT, Measurements::image);
+    Optional<Measurement> running = image(arguments);
     Optional<Measurement> earlier = arguments.value(OriginCheck.IMAGES, Measurements::image);
     boolean isRequired =
         !arguments.has(OriginCheck.WAIVER)
@@ -193,24 +199,35 @@ public final class CustodianCommands {
 
   private boolean give(Arguments arguments) {
     Optional<String> warning =
-        arguments.value(MEASUREMENT).isPresent()
+        image(arguments).isPresent()
             ? Optional.empty()
             : Optional.of(UnnamedImage.SHARE.warningUnder(settings()));
     SavedCopy copy = copy(arguments);
     NodeClient node = new NodeClient(arguments.url(NODE), authorities(arguments));
     URI rpc = arguments.url(RPC);
+    Registry registry = registry(copy.file(), rpc, arguments);
+    if (arguments.value(MEASUREMENT).isEmpty()) {
+      requireNoEnclaves(copy.file(), rpc, arguments);
+    }
     CustodianKey key = key(arguments);
     Purpose purpose = arguments.has("--rehearse") ? Purpose.REHEARSE : Purpose.RECOVER;
     ShareDelivery giving =
-        new ShareDelivery(
-            copy,
-            key,
-            node,
-            registry(copy.file(), rpc, arguments),
-            proof(arguments),
-            origin(arguments),
-            clock);
+        new ShareDelivery(copy, key, node, registry, proof(arguments), origin(arguments), clock);
     return giving.give(purpose, warning, () -> arguments.has("--yes") || terminal.agrees());
+  }
+
+  /** The registry's owner can list any program as a node, and only an image tells them apart. */
+  private void requireNoEnclaves(CustodyFile file, URI rpc, Arguments arguments) {
+    Optional<VersionListing> measured =
+        Registry.measuredVersion(file.cluster(), rpc, authorities(arguments));
+    if (measured.isPresent()) {
+      throw new ToolException(
+          "version "
+              + measured.get().id()
+              + " of the KMS was enrolled as an enclave image, so --measurement must name the"
+              + " node's image. Without it, any program that the registry's owner lists as a node"
+              + " could keep your share. See docs/guide/custody.md#rehearse: nothing was sent");
+    }
   }
 
   /** Anyone can deploy contracts with the file's hash, so only the image vouches for new ones. */
@@ -219,7 +236,7 @@ public final class CustodianCommands {
     if (moved.isEmpty()) {
       return Registry.read(file.cluster(), rpc, authorities(arguments));
     }
-    if (arguments.value(MEASUREMENT).isEmpty()) {
+    if (image(arguments).isEmpty()) {
       throw new ToolException("--moved-to requires --measurement: nothing was sent");
     }
     ClusterSettings target = ClusterSettings.of(moved, Optional.empty(), Map.of());

@@ -41,7 +41,7 @@ public final class CustodianTool {
                                      give your share to a node that lost the secret;
                                      --rehearse: to one that has it; --yes: do not ask
       With --measurement, the node must prove that it runs this image: PCR 0, 1 and 2.
-      Leave it out only for nodes outside enclaves. KMS_TRUST=strict requires it for give.
+      give requires it with KMS_TRUST=strict, or if a version of the KMS was enrolled with one.
       --origin-measurement HEX names an earlier image that generated the master secret. With it or
       KMS_TRUST=strict, the secret's origin must be proven, unless you add --allow-unproven-origin.
       --moved-to FILE names the settings of a cluster that moved to other contracts.

@@ -4,7 +4,11 @@ import io.novakms.model.KmsException;
 import io.novakms.model.Wallet;
 import io.novakms.registry.ChainSnapshot;
 import io.novakms.registry.Member;
+import io.novakms.registry.OwnedContracts;
+import io.novakms.registry.VersionListing;
 import io.novakms.registry.Web3Chain;
+import io.novakms.registry.rpc.JsonRpc;
+import io.novakms.registry.tx.PatientRpc;
 import io.novakms.secret.custody.ClusterIdentity;
 import io.novakms.tool.ClusterSettings;
 import io.novakms.tool.Machine;
@@ -61,6 +65,26 @@ record Registry(ChainSnapshot snapshot) {
       return new Registry(chain.read());
     } catch (KmsException e) {
       throw new ToolException("the chain can't be read: " + e.getMessage());
+    }
+  }
+
+  /**
+   * Returns the first version of the KMS that was enrolled with a measurement. Revoked versions
+   * count too, because the registry's owner could otherwise hide that the nodes are enclaves.
+   *
+   * @throws ToolException if the versions can't be read
+   */
+  static Optional<VersionListing> measuredVersion(
+      ClusterIdentity cluster, URI rpc, Optional<Path> authorities) {
+    try (JsonRpc provider = Machine.provider(Machine.world(authorities), rpc)) {
+      OwnedContracts contracts =
+          new OwnedContracts(
+              new PatientRpc(provider), cluster.appRegistry(), cluster.kmsRegistry());
+      return contracts.versions(contracts.app(cluster.kmsAppId())).stream()
+          .filter(VersionListing::isMeasured)
+          .findFirst();
+    } catch (KmsException e) {
+      throw new ToolException("the versions of the KMS can't be read: " + e.getMessage());
     }
   }
 

@@ -61,7 +61,7 @@ record AppCatalog(Owner owner, Arguments arguments, OwnedContracts contracts) {
   }
 
   private void add(VersionListing version, List<Instance> registered, ObjectNode json) {
-    String measured = version.measurement().matches("0x0+") ? "" : ", " + version.measurement();
+    String measured = version.isMeasured() ? ", " + version.measurement() : "";
     line(
         " version",
         version.id() + " " + version.status() + ", '" + version.name() + "'" + measured);

@@ -18,4 +18,9 @@ public record VersionListing(BigInteger id, String name, String measurement, Ver
     return new VersionListing(
         version.id(), VersionRecord.nameOf(hex), image.measurement(), version.status());
   }
+
+  /** Returns whether the version was enrolled with the measurement of an enclave image. */
+  public boolean isMeasured() {
+    return !measurement.matches("0x0+");
+  }
 }

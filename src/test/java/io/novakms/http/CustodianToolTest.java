@@ -25,6 +25,7 @@ import io.novakms.model.Wallet;
 import io.novakms.registry.MemoryRegistry;
 import io.novakms.registry.ScriptedProvider;
 import io.novakms.registry.Structs;
+import io.novakms.registry.VersionStatus;
 import io.novakms.secret.TestSecrets;
 import io.novakms.secret.custody.CustodianKey;
 import io.novakms.secret.custody.CustodyFile;
@@ -36,6 +37,7 @@ import io.novakms.secret.custody.ShareKey;
 import io.novakms.testing.ControlTool;
 import io.novakms.testing.ManualTime;
 import io.novakms.testing.TestCustodians;
+import io.novakms.testing.Members;
 import io.novakms.testing.TestOrigins;
 import io.novakms.testing.TestSettings;
 import io.novakms.testing.TestTerminal;
@@ -77,6 +79,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** The custodian's tool, against a node over HTTP and a chain over JSON-RPC. */
 @Tag("ci")
@@ -684,6 +687,46 @@ class CustodianToolTest extends ServedNode {
     root = nodeRuns(IMAGE).root();
     assertThat(give(0, "anna", "--root", root, "--measurement", measurement))
         .contains("image      " + measurement, "1 of 2 shares were given");
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void imageMustBeNamedOnceAVersionWasEnrolledWithOne(VersionStatus status) {
+    String root = nodeRuns(IMAGE).root();
+    enrollSecondVersion(status);
+    terminal.password = "it is not asked for";
+
+    assertNothingIsSent("version 2 of the KMS was enrolled as an enclave image", "--root", root);
+    assertThat(give(2, "anna", "--rehearse")).contains("--measurement must name");
+
+    terminal.password = PASSWORD;
+    assertThat(give(0, "anna", "--root", root, "--measurement", IMAGE.measurement().toString()))
+        .contains("1 of 2 shares were given");
+  }
+
+  @Test
+  void custodianOfAClusterThatHasLeftEnclavesSaysNone() {
+    enrollSecondVersion(VersionStatus.REVOKED);
+    assertNothingIsSent("--moved-to requires", "--measurement", "none", "--moved-to", path("env"));
+
+    assertThat(give(0, "anna", "--measurement", "none"))
+        .contains("your share goes to any program", "1 of 2 shares were given");
+  }
+
+  @Test
+  void versionThatCannotBeReadIsNotTakenForOneWithoutAnImage() {
+    enrollSecondVersion(VersionStatus.ENROLLED);
+    registry.revert(registry.apps.getVersion(Members.KMS, BigInteger.TWO));
+
+    assertNothingIsSent("the versions of the KMS can't be read");
+  }
+
+  /** The node stays on version 1, which has no measurement. */
+  private void enrollSecondVersion(VersionStatus status) {
+    registry.answer(registry.apps.getApp(Members.KMS), Structs.newerApp(1, 2, 0, Wallet.NOBODY));
+    registry.answer(
+        registry.apps.getVersion(Members.KMS, BigInteger.TWO),
+        Structs.version(2, status.ordinal(), Hex.decode(IMAGE.codeMeasurement())));
   }
 
   @Test

@@ -91,10 +91,15 @@ public final class Structs {
   }
 
   public static String version(long id, long status) {
+    return version(id, status, new byte[32]);
+  }
+
+  /** Returns a version that was enrolled with {@code measurement}, which has 32 bytes. */
+  public static String version(long id, long status, byte[] measurement) {
     return struct(
         new Uint256(id),
         new Utf8String("1.0.0"),
-        new Bytes32(new byte[32]),
+        new Bytes32(measurement),
         new Utf8String("image"),
         new Utf8String(""),
         new Utf8String("a hash that is longer than one word of thirty-two bytes"),

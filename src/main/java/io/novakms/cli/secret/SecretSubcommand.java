@@ -11,6 +11,7 @@ import io.novakms.model.AppId;
 import io.novakms.model.KmsException;
 import io.novakms.model.SecretName;
 import io.novakms.registry.OwnedContracts;
+import io.novakms.registry.VersionListing;
 import io.novakms.registry.rpc.JsonRpc;
 import io.novakms.registry.tx.PatientRpc;
 import io.novakms.tool.AttestationCheck;
@@ -90,7 +91,7 @@ abstract class SecretSubcommand extends Subcommand {
           new OwnedContracts(
               new PatientRpc(provider), settings.appRegistry(), settings.kmsRegistry());
       return registry.versions(registry.app(settings.app())).stream()
-          .anyMatch(version -> !version.measurement().matches("0x0+"));
+          .anyMatch(VersionListing::isMeasured);
     } catch (KmsException e) {
       return true;
     }
