@@ -1,12 +1,8 @@
-# A node for an AWS Nitro enclave of nova-enclave-capsule, for linux-x86_64, built from a clone alone:
-#
-#   docker build --platform linux/amd64 -f server-config/enclave/Dockerfile \
-#     --build-arg NOVA_APP_REGISTRY_ADDRESS=0x... --build-arg KMS_REGISTRY_ADDRESS=0x... --build-arg KMS_APP_ID=... \
-#     --build-arg NODE_URL=https://...,https://...,https://... \
-#     --build-arg BASE_IMAGE=...@sha256:... --build-arg BUILD_IMAGE=...@sha256:... -t nova-kms:enclave .
+# A node for an AWS Nitro enclave of nova-enclave-capsule, for linux-x86_64, built from a clone alone.
+# docs/guide/enclave.md has the command, with the build arguments that are required.
 #
 # The settings are in the image, so they are measured with it, and everybody can read them: no secret may be
-# among them, and none is needed. docs/guide/enclave.md says what comes after.
+# among them, and none is needed.
 #
 # Both images must be named with their digests, as build arguments or in the next two lines, which pin.sh
 # fills in. BASE_IMAGE is Debian. BUILD_IMAGE has Maven and the JDK from which the image's Java is made.
@@ -43,24 +39,29 @@ COPY --from=build /opt/nova-kms /opt/nova-kms
 RUN [ -s /etc/ssl/certs/ca-certificates.crt ] \
   || install -D -p -m 644 /opt/nova-kms/ca-certificates.crt /etc/ssl/certs/ca-certificates.crt
 
-# The cluster: which chain it is on, and who may bring the master secret back.
+# Required: the cluster's contracts.
 ARG NOVA_APP_REGISTRY_ADDRESS
 ARG KMS_REGISTRY_ADDRESS
 ARG KMS_APP_ID
-# The chain's providers, separated by commas, of which a majority must agree. Name three independent https URLs.
-# They are public, with any API key in them. The default is Capsule's light client alone, which stops at a fork
-# that it does not know: see docs/guide/enclave.md#the-chain.
-ARG NODE_URL=http://127.0.0.1:18545
+# Required: three or more independent https providers of the chain, separated by commas. A majority must agree.
+# They are public, with any API key in them.
+ARG NODE_URL
+# Required: how many blocks behind the newest one the node reads the chain.
+ARG CHAIN_CONFIRMATIONS
+# Required: who can give the master secret back, and how many of them it takes.
 ARG KMS_CUSTODIANS
 ARG KMS_CUSTODY_THRESHOLD
-# require: the secret and its shares go only to hybrid keys; docs/guide/post-quantum.md has the steps.
-ARG KMS_POST_QUANTUM
-# The wallets that may drain, back up and restore a node over HTTP; an enclave has no JMX.
+# Required: the wallets that may drain, back up, restore and reopen a node over HTTP. An enclave has no JMX.
 ARG KMS_OPERATORS
+# Required: /mnt/journal where capsule.yaml has that mount, or none to keep data only in memory.
+ARG KMS_DATA_DIR
+# prefer: also give the secret to nodes and custodians without hybrid keys; see docs/guide/post-quantum.md.
+ARG KMS_POST_QUANTUM
 # The wallets that may only read the status and download backups.
 ARG KMS_BACKUP_OPERATORS
-# Which images may have the secret; docs/design/security.md says when to demand it.
+# observe: give the secret to any registered node, even outside an enclave.
 ARG KMS_PEER_ATTESTATION
+# Which other images may have the secret, or supply it; see docs/design/security.md.
 ARG KMS_PEER_MEASUREMENTS
 ARG KMS_PEER_SIGNER
 ARG KMS_PEER_PREDECESSORS
@@ -70,8 +71,6 @@ ARG KMS_PEER_LEGACY_HANDOVER
 ARG KMS_SECRET_ORIGIN
 # strict: a node starts only with the strictest settings; docs/guide/verify.md has the steps.
 ARG KMS_TRUST
-# /mnt/journal where capsule.yaml has that mount; without it, data is in memory only.
-ARG KMS_DATA_DIR
 # Unset: the front on the host. 192.0.2.0, which is nobody, where there is none.
 ARG KMS_TRUSTED_PROXIES
 # Fits a machine of 4 GiB that also holds this image, Capsule and a light client of the chain.
@@ -82,6 +81,7 @@ ENV NOVA_APP_REGISTRY_ADDRESS=${NOVA_APP_REGISTRY_ADDRESS} \
   KMS_REGISTRY_ADDRESS=${KMS_REGISTRY_ADDRESS} \
   KMS_APP_ID=${KMS_APP_ID} \
   NODE_URL=${NODE_URL} \
+  CHAIN_CONFIRMATIONS=${CHAIN_CONFIRMATIONS} \
   KMS_CUSTODIANS=${KMS_CUSTODIANS} \
   KMS_CUSTODY_THRESHOLD=${KMS_CUSTODY_THRESHOLD} \
   KMS_POST_QUANTUM=${KMS_POST_QUANTUM} \
@@ -99,20 +99,9 @@ ENV NOVA_APP_REGISTRY_ADDRESS=${NOVA_APP_REGISTRY_ADDRESS} \
   KMS_TRUSTED_PROXIES=${KMS_TRUSTED_PROXIES} \
   JAVA_QUICK_START=${JAVA_QUICK_START} \
   JAVA_MAX_HEAP=${JAVA_MAX_HEAP}
-RUN /opt/nova-kms/server-config/enclave/check-providers.sh "${NODE_URL}"
 
 # All nodes have the same image: whichever is first makes the secret, and the chain takes one.
 ENV IN_ENCLAVE=true KMS_BOOTSTRAP=generate
-
-# A node refuses a master secret that is unrelated to the one it served: see docs/guide/recover.md.
-ENV KMS_NEW_SECRET=ask
-
-# If all nodes have lost their data, stay closed until an operator restores a backup or consents.
-# Without KMS_OPERATORS nobody could do either, so the setting stays blank and the nodes open empty.
-ENV KMS_EMPTY_START=${KMS_OPERATORS:+ask}
-
-# A node closes if its providers show no newer block than this: see docs/design/chain.md.
-ENV CHAIN_MAX_AGE_SECONDS=120
 
 # How long nodes keep serving keys and stored values while none of them can read the chain. A
 # majority of hosts can delay a revocation by this long: see docs/guide/outage.md.
@@ -125,6 +114,9 @@ ENV KMS_WARM_UP_SECONDS=10
 ENV HTTP_PORT=8000 CAPSULE_API_URL=http://127.0.0.1:18000
 
 ENV JAVA_HOME=/opt/java
+
+# Add your own ENV lines above this check.
+RUN /opt/nova-kms/server-config/enclave/check-settings.sh
 RUN mkdir -p /var/lib/nova-kms
 WORKDIR /var/lib/nova-kms
 EXPOSE 8000

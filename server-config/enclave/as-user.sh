@@ -12,14 +12,15 @@ become_user() {
   exec setpriv --reuid=$user --regid=$user --clear-groups --no-new-privs --inh-caps=-all "$@"
 }
 
-if [ -n "${KMS_DATA_DIR:-}" ]; then
+# The build accepts only an absolute path, or the word none.
+if printenv KMS_DATA_DIR | grep -q '^/'; then
   mkdir -p "$KMS_DATA_DIR"
   # shellcheck disable=SC2016 # The inner shell expands its own argument.
   if ! chown -R $user:$user "$KMS_DATA_DIR" ||
     ! (become_user sh -c 'probe=$(mktemp -p "$1") && rm "$probe"' sh "$KMS_DATA_DIR"); then
     echo "as-user.sh: only root can write to $KMS_DATA_DIR, so the node runs as root to keep its journal." \
-      "This is expected on Capsule's mount, which always belongs to root. Only a node without" \
-      "KMS_DATA_DIR runs unprivileged there: see docs/guide/enclave.md" >&2
+      "This is expected on Capsule's mount, which always belongs to root. Only a node with" \
+      "KMS_DATA_DIR=none runs unprivileged there: see docs/guide/enclave.md" >&2
     exec "$@"
   fi
 fi

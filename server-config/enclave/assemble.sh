@@ -31,7 +31,7 @@ find "$java" -name '*.debuginfo' -delete
   "$node/ca-certificates.crt"
 
 # Not the files with pins, so that the image is the same whether a digest is committed or passed as an argument.
-for script in as-user.sh check-providers.sh inputs.sh limits.sh start.sh; do
+for script in as-user.sh check-settings.sh inputs.sh limits.sh start.sh; do
   cp "$config/enclave/$script" "$node/server-config/enclave"
 done
 cp -R "$config/payara" "$node/server-config"

@@ -43,6 +43,30 @@ require_source() {
     fail "capsule-cli did not use the expected image as $1, so do not use its result; check 'sources' in capsule.yaml"
 }
 
+# Prints the value of $1 in the image's settings.
+setting() {
+  printf '%s\n' "$settings" | sed -n "s/^$1=//p"
+}
+
+# Checks that the manifest has what the image's settings rely on. The Dockerfile's own check is
+# repeated, because Docker hides the notes of a step that succeeds.
+check_settings() {
+  (
+    set -f
+    IFS='
+'
+    # shellcheck disable=SC2046 # Each line is one argument.
+    env -i "PATH=$PATH" $(printf '%s\n' "$settings" | grep -E '^(NOVA|KMS|NODE|CHAIN)_') sh "$enclave/check-settings.sh"
+  )
+  if setting NODE_URL | grep -Eq '(127\.0\.0\.1|localhost):18545' &&
+    ! sed -n '/^helios_rpc:/,/^[a-z]/p' "$enclave/capsule.yaml" | grep -q '^ *enabled: *true'; then
+    fail "NODE_URL lists the light client, but helios_rpc in capsule.yaml is not enabled; list another provider, or enable it"
+  fi
+  mount=$(setting KMS_DATA_DIR | grep -o '^/mnt/[^/]*') || return 0
+  tr -d "\"'\r" < "$enclave/capsule.yaml" | grep -Eq "^[ -]*mount_path: *$mount([/ ]|\$)" ||
+    fail "capsule.yaml mounts nothing at $mount, so the journal would be in memory; add that mount, or correct KMS_DATA_DIR"
+}
+
 [ -f "$pins" ] || fail "$pins does not exist"
 image='[a-z0-9][^ @]*:[^ @/]*@sha256:[0-9a-f]\{64\}'
 version=$(pinned CAPSULE_CLI_VERSION '..*')
@@ -57,7 +81,7 @@ cli=$(command -v capsule-cli) || fail "capsule-cli is not on the PATH; install v
 app_id=$(docker image inspect --format '{{.Id}}' nova-kms:enclave) ||
   fail "there is no image nova-kms:enclave; build it first, as docs/guide/enclave.md describes"
 settings=$(docker image inspect --format '{{range .Config.Env}}{{println .}}{{end}}' "$app_id")
-providers=$(printf '%s\n' "$settings" | sed -n 's/^NODE_URL=//p')
+check_settings
 runtime_id=$(use_image "$runtime")
 kernel_id=$(use_image "$kernel")
 # The manifest's mode is measured, and would otherwise depend on the umask of the checkout.
@@ -67,10 +91,3 @@ require_source App "$app_id"
 require_source CapsuleRuntime "$runtime_id"
 require_source NitroCLI "$kernel_id"
 printf '%s\n' "$output"
-# Docker hides the output of a step that succeeds, so the Dockerfile's warnings are repeated here.
-sh "$enclave/check-providers.sh" "$providers"
-if printf '%s\n' "$providers" | grep -qF '127.0.0.1:18545' &&
-  ! sed -n '/^helios_rpc:/,/^[a-z]/p' "$enclave/capsule.yaml" | grep -q 'enabled: *true'; then
-  echo "WARNING: NODE_URL lists the light client, but helios_rpc in capsule.yaml is not enabled, so that" \
-    "source will never answer. Enable it, or list another provider." >&2
-fi

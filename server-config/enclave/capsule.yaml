@@ -24,7 +24,7 @@ aux_api:
 # Helios, a light client. It is unreliable on Base, and stops at Base's Everest and Ethereum's Glamsterdam fork, so
 # never make it the only source. On an OP Stack chain it trusts the sequencer's key and one relay.
 helios_rpc:
-  enabled: true                   # for an image built without NODE_URL; set it to false unless NODE_URL lists Helios
+  enabled: false                  # true only if NODE_URL lists Helios
   chains:
     - name: L2-base-sepolia       # any name
       network_id: "84532"         # the chain's id, as text
@@ -35,12 +35,12 @@ helios_rpc:
       local_rpc_port: 18545       # http://127.0.0.1:18545 in NODE_URL
 clock_sync:
   interval_secs: 60               # a node closes when its clock is 30 seconds off; the default is 300
-# The journal, for capsule-cli run --mount journal=DIRECTORY, with KMS_DATA_DIR=/mnt/journal in the image. On the
+# The journal, for capsule-cli run --mount journal=DIRECTORY. Delete it for an image with KMS_DATA_DIR=none. On the
 # Nova platform, the portal reads the mount from the repository's manifest. An enclave that lacks a required
 # mount does not start. Never set required to false: without the mount, the journal would be in memory.
-#storage:
-#  mounts:
-#    - name: journal
-#      mount_path: /mnt/journal    # has to be below /mnt
-#      required: true
-#      size_mb: 4096               # three times what the store may hold, and 144 MiB more
+storage:
+  mounts:
+    - name: journal
+      mount_path: /mnt/journal    # KMS_DATA_DIR; it has to be below /mnt
+      required: true
+      size_mb: 4096               # three times what the store may hold, and 144 MiB more

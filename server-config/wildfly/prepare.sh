@@ -60,6 +60,7 @@ env -i "RUN_CONF=$work/standalone.conf" "PATH=$PATH" "HOME=${HOME:-/}" "TMPDIR=$
   NOVA_APP_REGISTRY_ADDRESS=0x0000000000000000000000000000000000000001 \
   KMS_REGISTRY_ADDRESS=0x0000000000000000000000000000000000000002 \
   KMS_APP_ID=1 KMS_DATA_DIR=none NODE_URL=http://127.0.0.1:9 CAPSULE_API_URL=http://127.0.0.1:9 \
+  KMS_PEER_ATTESTATION=observe \
   PREPEND_JAVA_OPTS="-XX:ArchiveClassesAtExit=\"$archive.part\" -XX:TieredStopAtLevel=1" \
   "$wildfly/bin/standalone.sh" -Djboss.server.base.dir="$work/standalone" --server-config="$config" \
   > "$work/output" 2>&1 &

@@ -308,9 +308,14 @@ public final class Devnet implements AutoCloseable {
       own.put("KMS_DATA_DIR", "none");
     }
     if (enclaves.isEmpty()) {
-      // In an enclave all three are as the node expects them.
       own.putAll(onThisMachine());
       own.put("CAPSULE_API_URL", tee.get().url().toString());
+      // These nodes may stand beside servers that have no TEE.
+      own.put("KMS_PEER_ATTESTATION", "observe");
+    } else {
+      own.put("NODE_URL", LightClient.URL);
+      // Required attestation needs a signer or custodians, and only some scenes have custodians.
+      own.put("KMS_PEER_SIGNER", plan.image().signedBy("devnet").pcr8().hex());
     }
     NodeLaunch launch = launch(plan, war, own);
     NodePlace place =

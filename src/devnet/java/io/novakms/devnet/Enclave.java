@@ -72,7 +72,7 @@ final class Enclave implements NodePlace {
         EnclaveRuntime.command(PayaraMicro.java(), host.authority().file(), entryPoint(server));
     Map<String, String> settings = new HashMap<>(launch.settings());
     String data = settings.getOrDefault(DATA_DIR, "none");
-    if (!data.equals("none") && host.canMount(shared)) {
+    if (!data.isEmpty() && !data.equals("none") && host.canMount(shared)) {
       command = CapsuleMount.before(Directories.make(work.resolve(data)), command);
       settings.put(DATA_DIR, CapsuleMount.PATH);
     }

@@ -27,6 +27,9 @@ final class LightClient {
   /** The provider's name, which only the egress proxy knows. */
   static final String PROVIDER = "provider.test";
 
+  /** Where a program in the enclave finds the light client. */
+  static final String URL = "http://127.0.0.1:18545";
+
   private static final Logger LOG = System.getLogger(LightClient.class.getName());
   private static final int HTTPS = 443;
 

@@ -165,16 +165,11 @@ final class RotationScene {
     members.forEach(devnet::startAgain);
     awaitStatus(status -> isClosed(status, Reason.SECRET_LOST), "is not closed with secret_lost");
     say("new processes start, and stay closed: secret_lost");
-    if (!hasJournals) {
-      // Otherwise the nodes would open empty, and tell the app that its values do not exist.
-      members.forEach(node -> operator.run(urlOf(node), "node", "drain", "--seconds", 1));
-    }
     giveShares();
     if (!hasJournals) {
-      awaitStatus(status -> isClosed(status, Reason.DRAINED), "has not got the secret");
+      awaitStatus(status -> isClosed(status, Reason.JOURNAL_LOST), "does not wait for its data");
       operator.run(urlOf(first()), "node", "restore", "--upload", backup()).ok();
-      members.forEach(node -> operator.run(urlOf(node), "node", "resume"));
-      say("the operator restores the backup, and resumes the drained nodes");
+      say("the nodes have the secret, and stay closed until the operator restores the backup");
     }
     members.forEach(node -> awaitGeneration(node, ROTATIONS));
   }

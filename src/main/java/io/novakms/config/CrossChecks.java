@@ -66,6 +66,11 @@ final class CrossChecks {
         Settings.INSTANCE_URL,
         url -> !isHttps(url),
         "an https URL in an enclave: peers refuse to send anything over http");
+    refuse(
+        Settings.CHAIN_URLS,
+        urls -> !urls.stream().allMatch(url -> isHttps(url) || isLoopback(url)),
+        "only https URLs in an enclave, except on loopback: without TLS, the enclave's host can"
+            + " answer in a provider's place");
   }
 
   private void times() {
@@ -158,8 +163,9 @@ final class CrossChecks {
       refuse(
           Settings.PEER_ATTESTATION,
           required,
-          "only `observe` without KMS_PEER_SIGNER or KMS_CUSTODIANS: no node with a"
-              + " later image could ever get the master secret");
+          "`require` only with custodians or a signer: without KMS_PEER_SIGNER or KMS_CUSTODIANS,"
+              + " no later image could ever get the master secret. Name custodians; see"
+              + " docs/guide/custody.md");
     }
   }
 
@@ -205,6 +211,11 @@ final class CrossChecks {
     String name = set.map(SettingValues.Value::name).orElse(setting.name());
     Optional<String> shown = set.map(value -> setting.sensitivity().show(value.text()));
     faults.add(new ConfigError(name, shown, allowed));
+  }
+
+  /** Only such requests never reach the proxy of the enclave's host. */
+  private static boolean isLoopback(URI url) {
+    return ProxyExceptions.NONE.cover(TypedUrl.host(url), TypedUrl.port(url));
   }
 
   private static boolean isHttps(URI url) {

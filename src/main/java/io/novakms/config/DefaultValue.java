@@ -10,6 +10,9 @@ sealed interface DefaultValue {
   /** It has to be set. */
   record Required() implements DefaultValue {}
 
+  /** It has to be set in an enclave. Elsewhere, {@code text} is its default. */
+  record RequiredInEnclave(String text) implements DefaultValue {}
+
   /** It may stay unset: the setting then is empty. */
   record Empty() implements DefaultValue {}
 

@@ -41,6 +41,11 @@ record Setting<T>(
     return withFallback(new DefaultValue.Text(text, Map.of()));
   }
 
+  /** Returns a copy that an enclave must set, with {@code text} as its default elsewhere. */
+  Setting<T> outsideEnclaveOrElse(String text) {
+    return withFallback(new DefaultValue.RequiredInEnclave(text));
+  }
+
   /** The same with the default that {@link PackagedDefaults} has under its name. */
   Setting<T> orPackagedDefault() {
     return withFallback(PackagedDefaults.of(name));

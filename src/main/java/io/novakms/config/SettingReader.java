@@ -100,6 +100,12 @@ final class SettingReader {
     if (setting.fallback() instanceof DefaultValue.Required) {
       faults.add(new ConfigError(setting.name(), Optional.empty(), setting.type().allowed()));
     }
+    if (setting.fallback() instanceof DefaultValue.RequiredInEnclave && isInEnclave()) {
+      String allowed =
+          setting.type().allowed()
+              + ". An enclave has no default: see docs/guide/enclave.md#the-settings";
+      faults.add(new ConfigError(setting.name(), Optional.empty(), allowed));
+    }
     defaultText(setting)
         .ifPresent(
             text ->
@@ -109,6 +115,10 @@ final class SettingReader {
                     setting.name(),
                     text,
                     Origin.DEFAULTED));
+  }
+
+  private boolean isInEnclave() {
+    return values.find(Settings.IN_ENCLAVE).orElse(false);
   }
 
   private boolean isInFile(String name) {
@@ -127,6 +137,9 @@ final class SettingReader {
   private Optional<String> defaultText(Setting<?> setting) {
     if (setting.fallback() instanceof DefaultValue.Text text) {
       return Optional.of(text.under(Set.copyOf(profiles)));
+    }
+    if (setting.fallback() instanceof DefaultValue.RequiredInEnclave outside && !isInEnclave()) {
+      return Optional.of(outside.text());
     }
     if (setting.fallback() instanceof DefaultValue.Derived derived) {
       return derived.rule().apply(values);

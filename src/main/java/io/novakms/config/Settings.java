@@ -64,7 +64,7 @@ final class Settings {
       Setting.of("NODE_URL", ValueType.HTTP_URLS)
           .alsoNamed("HELIOS_RPC_URL")
           .shownAs(Sensitivity.URLS_WITH_KEYS)
-          .orElse("http://127.0.0.1:18545");
+          .outsideEnclaveOrElse("http://127.0.0.1:18545");
 
   static final Setting<Wallet> APP_REGISTRY =
       Setting.of("NOVA_APP_REGISTRY_ADDRESS", ValueType.CONTRACT);
@@ -150,7 +150,9 @@ final class Settings {
       Setting.of("KMS_TRUST", ValueType.DEFAULT_OR_STRICT).orPackagedDefault();
 
   static final Setting<Boolean> PEER_ATTESTATION =
-      Setting.of("KMS_PEER_ATTESTATION", ValueType.OBSERVE_OR_REQUIRE).orPackagedDefault();
+      Setting.of("KMS_PEER_ATTESTATION", ValueType.OBSERVE_OR_REQUIRE)
+          .derived(
+              values -> values.find(IN_ENCLAVE).map(enclave -> enclave ? "require" : "observe"));
 
   static final Setting<List<Measurement>> PEER_MEASUREMENTS =
       Setting.of("KMS_PEER_MEASUREMENTS", ValueType.IMAGES).orNothing();

@@ -145,6 +145,11 @@ public final class Handovers {
     return proves || !policy.images().isEmpty() || policy.signer().isPresent();
   }
 
+  /** Returns whether this node runs in an enclave, and so proves its image to peers. */
+  public boolean provesImage() {
+    return proves;
+  }
+
   /** Returns the hybrid form of a handover. */
   public HybridHandovers hybrid() {
     return hybrid;

@@ -82,7 +82,8 @@ public final class HybridHandovers {
           "the peer "
               + request.wallet()
               + " asked for the master secret without a hybrid key, which"
-              + " KMS_POST_QUANTUM=require forbids: upgrade it to release 1.11.0 or later";
+              + " KMS_POST_QUANTUM=require forbids. "
+              + HandoverAdvice.BESIDE_LEGACY_NODES;
       if (refused.asMap().putIfAbsent(request.wallet(), true) == null) {
         LOG.log(Level.WARNING, message);
       }

@@ -3,8 +3,11 @@ package io.novakms.node;
 import io.novakms.audit.AuditStatus;
 import io.novakms.config.KmsConfig;
 import io.novakms.config.SettingsStatus;
+import io.novakms.handover.HandoverAdvice;
 import io.novakms.journal.JournalStatus;
 import io.novakms.model.Reason;
+import io.novakms.peer.Probe;
+import io.novakms.sync.SyncExtensions;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -64,6 +67,13 @@ public final class NodeFindings {
           "Raise the providers' rate limits, give apps a provider account of their own, or start"
               + " fewer instances at once. See 'Tested sizes' in docs/guide/operate.md.");
 
+  private static final Finding LEGACY_MEMBER_REFUSED =
+      Finding.warning(
+          "legacy_member_refused",
+          "A member is a legacy node, to which this node does not give the master secret.",
+          "After a restart, that member can get the secret only from another one.",
+          HandoverAdvice.BESIDE_LEGACY_NODES + ". See docs/guide/enclave.md#beside-legacy-nodes.");
+
   private NodeFindings() {}
 
   /** Returns the findings at the time of {@code now}, critical ones first. Reads only memory. */
@@ -98,6 +108,7 @@ public final class NodeFindings {
                 interval.flatMap(time -> BlockFindings.confirmations(time, chain.confirmations())),
                 interval.flatMap(time -> BlockFindings.maxAge(time, chain.maxAge())),
                 lookups(node, now),
+                legacyMembers(now, config.secret()),
                 store(now.store()),
                 when(showsDevIdentity, DEV_IDENTITY),
                 when(needsCustodians, NO_CUSTODIANS))
@@ -145,6 +156,16 @@ public final class NodeFindings {
   private static Optional<Finding> lookups(NodeObserver node, NodeSnapshot now) {
     boolean readsChain = now.gate().isOpen() && now.gate().graceLeft().isEmpty();
     return when(readsChain && node.vitals().areLookupsFailing().getAsBoolean(), LOOKUPS_FAILING);
+  }
+
+  /** A legacy node proves no image and has no hybrid key, so either requirement locks it out. */
+  private static Optional<Finding> legacyMembers(NodeSnapshot now, KmsConfig.Secret secret) {
+    return when(
+        (secret.attestation().required() || secret.requiresHybrid())
+            && now.cluster().peers().stream()
+                .flatMap(peer -> peer.probe().flatMap(Probe::status).stream())
+                .anyMatch(status -> SyncExtensions.isLegacy(status.protocol())),
+        LEGACY_MEMBER_REFUSED);
   }
 
   private static Finding wrongUrl(String problem) {

@@ -33,8 +33,8 @@ public final class ProviderRules {
   private ProviderRules() {}
 
   /**
-   * Returns the public findings of a running node. A strict node includes its list's weaknesses,
-   * because outsiders rely on it and can't run the safety check.
+   * Returns the public findings of a running node. A strict node includes a repeated provider,
+   * because outsiders rely on the list and can't run the safety check.
    */
   public static List<Finding> ofRunningNode(KmsConfig config, List<ProviderDissent> dissent) {
     List<URI> urls = config.chain().urls();
@@ -42,13 +42,9 @@ public final class ProviderRules {
     if (!dissent.isEmpty()) {
       found.add(down(dissent, urls.size(), config.inEnclave()));
     }
-    if (config.secret().attestation().older().tiedOnly()) {
-      if (urls.stream().map(ProviderRules::server).distinct().count() < urls.size()) {
-        found.add(LISTED_TWICE);
-      }
-      if (urls.stream().anyMatch(Networks::isUnencrypted)) {
-        found.add(WITHOUT_TLS);
-      }
+    if (config.secret().attestation().older().tiedOnly()
+        && urls.stream().map(ProviderRules::server).distinct().count() < urls.size()) {
+      found.add(LISTED_TWICE);
     }
     return found;
   }
@@ -111,22 +107,17 @@ public final class ProviderRules {
           "One provider can stop the node, and a sole provider can invent members and apps.",
           "Use three independent providers, unless this is your own chain node or light client.");
     }
-    requireTls(remote, found);
+    if (remote.stream().anyMatch(Networks::isUnencrypted)) {
+      found.add(WITHOUT_TLS);
+    }
   }
 
-  /** Checks the providers of an image. Its host relays all traffic, even to private addresses. */
+  /** Checks the providers of an image. */
   static void checkInEnclave(List<URI> urls, Inspection found) {
     List<String> hosts = hosts(urls);
     int dispensable = hosts.size() - new Majority(hosts.size()).size();
     if (hosts.stream().anyMatch(host -> Collections.frequency(hosts, host) > dispensable)) {
       found.add(singleSource("The enclave can't read the chain without one host of NODE_URL."));
-    }
-    requireTls(urls, found);
-  }
-
-  private static void requireTls(List<URI> urls, Inspection found) {
-    if (urls.stream().anyMatch(Networks::isUnencrypted)) {
-      found.add(WITHOUT_TLS);
     }
   }
 

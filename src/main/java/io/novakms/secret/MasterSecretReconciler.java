@@ -16,11 +16,6 @@ import java.util.function.Predicate;
  * refuses that hash only for the reasons in {@link SecretContinuity}.
  */
 public final class MasterSecretReconciler {
-  private static final String WAYS =
-      "; this node and a member must allow each other's image (KMS_PEER_SIGNER,"
-          + " KMS_PEER_PREDECESSORS); otherwise custodians can give this node their"
-          + " shares, even while other members serve";
-
   private final MasterSecretHolder holder;
   private final SecretBootstrap bootstrap;
   private final SecretContinuity continuity;
@@ -163,7 +158,7 @@ public final class MasterSecretReconciler {
     if (peers.allowsNone(outcome.notAllowed())) {
       why = notAllowed(peers);
     } else if (outcome.unproven() > 0) {
-      why = new SecretCheck.NotYet(Reason.SECRET_REFUSED, outcome.detail() + WAYS);
+      why = new SecretCheck.NotYet(Reason.SECRET_REFUSED, outcome.detail());
     } else if (said.awaited().isPresent()) {
       why = said.awaited().get();
     } else {

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.crypto.DecryptionException;
 import io.novakms.crypto.MasterSecret;
 import io.novakms.crypto.SecretSealing;
+import io.novakms.handover.HandoverAdvice;
 import io.novakms.handover.Handovers;
 import io.novakms.model.AwaitableQueue;
 import io.novakms.model.Plural;
@@ -297,7 +298,10 @@ public final class SecretFetch {
     private String summary() {
       List<String> parts = new ArrayList<>();
       if (!without.isEmpty()) {
-        parts.add(without.size() + " answered without the secret" + without.get(0).example());
+        // A refused image explains more than a peer that has no secret itself.
+        Answer example =
+            without.stream().filter(Answer::isUnproven).findFirst().orElse(without.get(0));
+        parts.add(without.size() + " answered without the secret" + example.example());
       }
       if (!wrong.isEmpty()) {
         parts.add(wrong.size() + " gave a wrong secret");
@@ -309,7 +313,13 @@ public final class SecretFetch {
       if (silent > 0) {
         parts.add(silent + " gave no answer in time");
       }
-      return "of " + Plural.of(order.size(), "peer") + ", " + String.join(", ", parts);
+      boolean isRefused =
+          without.stream().anyMatch(answer -> answer.isUnproven() && answer.status().isPresent());
+      return "of "
+          + Plural.of(order.size(), "peer")
+          + ", "
+          + String.join(", ", parts)
+          + (isRefused ? HandoverAdvice.toBeAccepted(handovers.provesImage()) : "");
     }
   }
 }

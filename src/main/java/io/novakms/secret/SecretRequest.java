@@ -10,6 +10,7 @@ import io.novakms.crypto.MasterSecret;
 import io.novakms.crypto.P384KeyPair;
 import io.novakms.crypto.SealedSecret;
 import io.novakms.crypto.SecretSealing;
+import io.novakms.handover.HandoverAdvice;
 import io.novakms.handover.HandoverProof;
 import io.novakms.handover.HandoverRole;
 import io.novakms.handover.Handovers;
@@ -107,8 +108,12 @@ final class SecretRequest {
               : handovers.judge(terms, given.attestation());
       provenImage = finding.image();
       if (handovers.refuses(finding)) {
+        boolean isIntended =
+            candidate.isPresent() || provenImage.filter(handovers::excludes).isPresent();
+        String advice =
+            isIntended ? "" : HandoverAdvice.toAccept(finding, given.sealed() instanceof HybridBox);
         throw PeerException.unproven(
-            "this node does not accept a secret from it: " + finding.text());
+            "this node does not accept a secret from it: " + finding.text() + advice);
       }
     }
     Optional<MasterSecret> secret;

@@ -197,6 +197,7 @@ public final class SingleNode implements AutoCloseable {
       DevChain chain, CapsuleEmulator capsule, CertificateAuthority authority) {
     return Map.ofEntries(
         Map.entry("IN_ENCLAVE", "true"),
+        Map.entry("KMS_PEER_ATTESTATION", "observe"),
         Map.entry("NODE_URL", chain.rpc().url().toString()),
         Map.entry("NOVA_APP_REGISTRY_ADDRESS", chain.appRegistry().address().address()),
         Map.entry("KMS_REGISTRY_ADDRESS", chain.kmsRegistry().address().address()),

@@ -21,7 +21,7 @@ class ConfigurationDocTest {
 
   /** Settings with a default that are not in the file, for the reasons that it gives itself. */
   private static final Set<Setting<?>> NOT_IN_FILE =
-      Set.of(Settings.RATE_LIMIT, Settings.CHAIN_URLS, Settings.SYNC_INTERVAL, Settings.KEYSTORE);
+      Set.of(Settings.RATE_LIMIT, Settings.SYNC_INTERVAL, Settings.KEYSTORE);
 
   @Test
   void tableOfTheDocumentHasTheNamesDefaultsAndBoundsOfTheCode() throws IOException {

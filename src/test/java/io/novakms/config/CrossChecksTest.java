@@ -38,6 +38,27 @@ class CrossChecksTest {
   }
 
   @Test
+  void onlyAnEnclaveMustNameItsProvidersAndReachThemWithTls() {
+    assertOneFault("An enclave has no default", "NODE_URL", "");
+    assertOneFault("only https URLs", "NODE_URL", "https://a.example,http://10.0.0.5:8545");
+    assertThat(load("NODE_URL", "http://[::1]:1,http://localhost,https://a").chain().urls())
+        .hasSize(3);
+
+    assertThat(TestConfigs.loadOutside("NODE_URL", "").chain().urls()).hasSize(1);
+    assertThat(TestConfigs.loadOutside("NODE_URL", "http://10.0.0.5").chain().urls()).hasSize(1);
+  }
+
+  @Test
+  void onlyAnEnclaveRequiresAttestationByDefault() {
+    KmsConfig enclave = load(ATTESTATION, "", "KMS_CUSTODIANS", TWO, THRESHOLD, "2");
+
+    assertThat(enclave.secret().attestation().required()).isTrue();
+    assertThat(TestConfigs.loadOutside(ATTESTATION, "").secret().attestation().required())
+        .isFalse();
+    assertOneFault("Name custodians", ATTESTATION, "");
+  }
+
+  @Test
   void enclaveRefusesASeedThatIsNotAllowed() {
     assertOneFault(
         "set KMS_ALLOW_SEED to `true`", "MASTER_SECRET_HEX", SEED, "KMS_ALLOW_SEED", "false");

@@ -416,6 +416,7 @@ class KmsConfigLoaderTest {
     KmsConfig config =
         loadedInProduction(
                 "KMS_NODE_TICK_SECONDS", "",
+                "IN_ENCLAVE", "false",
                 "NODE_URL", "  ",
                 "MASTER_SECRET_HEX", "",
                 "KMS_KEYSTORE_FILE", "")
@@ -437,10 +438,16 @@ class KmsConfigLoaderTest {
   @Test
   void secondNameWinsOverTheApplicationsDefaults() {
     KmsConfig config =
-        loadedInProduction("HELIOS_RPC_URL", "http://helios:1", "DATA_SYNC_INTERVAL_SECONDS", "9")
+        loadedInProduction(
+                "NODE_URL",
+                "",
+                "HELIOS_RPC_URL",
+                "https://helios:1",
+                "DATA_SYNC_INTERVAL_SECONDS",
+                "9")
             .config();
 
-    assertThat(config.chain().urls()).containsExactly(URI.create("http://helios:1"));
+    assertThat(config.chain().urls()).containsExactly(URI.create("https://helios:1"));
     assertThat(config.sync().interval()).hasSeconds(9);
   }
 
@@ -522,7 +529,7 @@ class KmsConfigLoaderTest {
   @Test
   void missingSettingsAreAllNamed() {
     assertThatExceptionOfType(ConfigException.class)
-        .isThrownBy(() -> KmsConfigLoader.load(of(Map.of())))
+        .isThrownBy(() -> KmsConfigLoader.load(of(Map.of("IN_ENCLAVE", "false"))))
         .withMessage(
             """
             the configuration has 4 faults:
@@ -610,13 +617,13 @@ class KmsConfigLoaderTest {
   @Test
   void severalProvidersOfTheChainAreSeparatedByCommas() {
     LoadedConfig loaded =
-        loadedInProduction("NODE_URL", "https://a.example/k1 , http://b.example:1/?key=2");
+        loadedInProduction("NODE_URL", "https://a.example/k1 , http://localhost:1/?key=2");
 
     assertThat(loaded.config().chain().urls())
         .containsExactly(
-            URI.create("https://a.example/k1"), URI.create("http://b.example:1/?key=2"));
+            URI.create("https://a.example/k1"), URI.create("http://localhost:1/?key=2"));
     assertThat(loaded.effective())
-        .contains("NODE_URL=https://a.example/(hidden),http://b.example:1/(hidden)");
+        .contains("NODE_URL=https://a.example/(hidden),http://localhost:1/(hidden)");
     assertThat(loaded.config().toString()).doesNotContain("k1").doesNotContain("key=2");
   }
 

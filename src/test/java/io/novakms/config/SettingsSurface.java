@@ -18,7 +18,8 @@ public final class SettingsSurface {
   public static Stream<String> lines() {
     return Stream.of(
             Settings.ALL.stream().flatMap(SettingsSurface::ofSetting),
-            defaults("in an enclave"),
+            defaults(
+                "in an enclave", "KMS_PEER_ATTESTATION", "", "KMS_PEER_SIGNER", "a1".repeat(48)),
             defaults("outside an enclave", "IN_ENCLAVE", "false"))
         .flatMap(lines -> lines);
   }

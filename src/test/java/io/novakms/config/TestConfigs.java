@@ -16,7 +16,7 @@ final class TestConfigs {
   static final String APP_REGISTRY = "0x5fbdb2315678afecb367f032d93f642f64180aa3";
   static final String KMS_REGISTRY = "0xe7f1725e7734ce288f8367e1bb143e90bb3f0512";
 
-  /** The least that a node needs. */
+  /** What an enclave without custodians needs. */
   static final Map<String, String> REQUIRED =
       Map.of(
           "NOVA_APP_REGISTRY_ADDRESS",
@@ -25,6 +25,10 @@ final class TestConfigs {
           KMS_REGISTRY,
           "KMS_APP_ID",
           "49",
+          "NODE_URL",
+          "http://127.0.0.1:18545",
+          "KMS_PEER_ATTESTATION",
+          "observe",
           "KMS_DATA_DIR",
           "none");
 

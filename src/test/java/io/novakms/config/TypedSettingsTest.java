@@ -41,7 +41,8 @@ class TypedSettingsTest {
         "HTTPS://rpc.example.org | HTTPS://rpc.example.org"
       })
   void urlIsTakenAsMeant(String typed, String meant) {
-    assertThat(load("NODE_URL", typed).chain().urls()).containsExactly(URI.create(meant));
+    assertThat(TestConfigs.loadOutside("NODE_URL", typed).chain().urls())
+        .containsExactly(URI.create(meant));
   }
 
   @ParameterizedTest

@@ -55,7 +55,14 @@ class UnknownSettingsTest {
 
   @Test
   void knownAndForeignNamesAreNotWarnedAbout() {
-    assertThat(warnings("KMS_ALLOW_SEED", "true", "PATH", "/bin", "HELIOS_RPC_URL", "http://a:1"))
+    assertThat(
+            warnings(
+                "KMS_ALLOW_SEED",
+                "true",
+                "PATH",
+                "/bin",
+                "HELIOS_RPC_URL",
+                "http://127.0.0.1:18545"))
         .isEmpty();
     assertThat(
             warnings(

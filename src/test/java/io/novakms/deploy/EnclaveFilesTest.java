@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.dataformat.yaml.YAMLFactory;
-import io.novakms.testing.ImageSettings;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
@@ -60,10 +59,9 @@ class EnclaveFilesTest {
 
   @Test
   void manifestHasOnlyWhatCapsuleKnows() throws IOException {
-    assertThat(fields(manifest())).isSubsetOf(FIELDS).contains("ingress.listen_port");
-    assertThat(fields(manifestWithJournal()))
+    assertThat(fields(manifest()))
         .isSubsetOf(FIELDS)
-        .contains("storage.mounts.mount_path");
+        .contains("ingress.listen_port", "storage.mounts.mount_path");
   }
 
   @Test
@@ -75,13 +73,11 @@ class EnclaveFilesTest {
         .contains(image.get("HTTP_PORT"), manifest.at("/aux_api/listen_port").asText());
     assertThat(port(image.get("CAPSULE_API_URL")))
         .isEqualTo(manifest.at("/api/listen_port").asInt());
-    assertThat(port(ImageSettings.of(ServerConfig.ROOT, Map.of()).get("NODE_URL")))
-        .isEqualTo(manifest.at("/helios_rpc/chains/0/local_rpc_port").asInt());
   }
 
   @Test
   void journalIsWhereItIsMountedAndNeverInMemory() throws Exception {
-    JsonNode mount = manifestWithJournal().at("/storage/mounts/0");
+    JsonNode mount = manifest().at("/storage/mounts/0");
 
     assertThat(ServerConfig.read("enclave/Dockerfile"))
         .contains(mount.get("mount_path").asText() + " where capsule.yaml has that mount");
@@ -89,25 +85,8 @@ class EnclaveFilesTest {
   }
 
   @Test
-  void imageAndSampleSettingsLimitTheAgeOfTheNewestBlock() throws Exception {
-    assertThat(variables()).containsEntry("CHAIN_MAX_AGE_SECONDS", "120");
-    assertThat(ServerConfig.settings("node.env")).containsEntry("CHAIN_MAX_AGE_SECONDS", "120");
-  }
-
-  @Test
-  void imageAndSampleSettingsRideOutAnHourWithoutTheChain() throws Exception {
+  void imageRidesOutAnHourWithoutTheChain() throws Exception {
     assertThat(variables()).containsEntry("KMS_CHAIN_GRACE_SECONDS", "3600");
-    assertThat(ServerConfig.settings("node.env")).containsEntry("KMS_CHAIN_GRACE_SECONDS", "3600");
-    assertThat(ServerConfig.settings("kubernetes/base/settings.env"))
-        .containsEntry("KMS_CHAIN_GRACE_SECONDS", "3600");
-  }
-
-  @Test
-  void samplesAskAfterAnEmptyStartAndTheImageOnlyIfItNamesAnOperator() throws Exception {
-    assertThat(file().all("ENV")).contains("KMS_EMPTY_START=${KMS_OPERATORS:+ask}");
-    assertThat(ServerConfig.settings("node.env")).containsEntry("KMS_EMPTY_START", "ask");
-    assertThat(ServerConfig.settings("kubernetes/base/settings.env"))
-        .containsEntry("KMS_EMPTY_START", "ask");
   }
 
   @Test
@@ -118,8 +97,8 @@ class EnclaveFilesTest {
     assertThat(variables().keySet())
         .isSubsetOf(known)
         .contains("KMS_APP_ID", "IN_ENCLAVE", "KMS_OPERATORS")
-        // These two hold a public hash and a mode.
-        .filteredOn(name -> !Set.of("KMS_SECRET_ORIGIN", "KMS_NEW_SECRET").contains(name))
+        // It holds a public hash.
+        .filteredOn(name -> !name.equals("KMS_SECRET_ORIGIN"))
         .noneMatch(name -> name.matches(".*(PASSWORD|TOKEN|PRIVATE_KEY|SECRET).*"));
   }
 
@@ -192,14 +171,6 @@ class EnclaveFilesTest {
 
   private static JsonNode manifest() throws IOException {
     return parsed(ServerConfig.read("enclave/capsule.yaml"));
-  }
-
-  /** The manifest with the lines that an operator takes in who wants a journal. */
-  private static JsonNode manifestWithJournal() throws IOException {
-    return parsed(
-        ServerConfig.read("enclave/capsule.yaml")
-            .replaceAll("(?m)^#(?! )", "")
-            .replaceAll("(?m)^#(?= {2,})", ""));
   }
 
   private static JsonNode parsed(String yaml) throws IOException {

@@ -4,11 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.novakms.crypto.Sha256;
 import io.novakms.deploy.Tool.Outcome;
+import io.novakms.testing.ImageSettings;
+import io.novakms.testing.TestCustodians;
 import io.novakms.tool.Measurements;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -70,6 +73,8 @@ class EnclavePinScriptsTest {
       END
       """;
 
+  private final Map<String, String> arguments =
+      ImageSettings.requiredArguments(new TestCustodians(3));
   @TempDir private Path clone;
   private Path enclave;
 
@@ -80,7 +85,7 @@ class EnclavePinScriptsTest {
         List.of(
             "pin.sh",
             "build.sh",
-            "check-providers.sh",
+            "check-settings.sh",
             "package.sh",
             "Dockerfile",
             "capsule.yaml")) {
@@ -92,7 +97,7 @@ class EnclavePinScriptsTest {
     Tool.install(clone.resolve("bin/capsule-cli"), CAPSULE_CLI);
     Files.createFile(clone.resolve("tags"));
     publish(FIRST);
-    setProviders("https://a.example,https://b.example,https://c.example");
+    set("KMS_DATA_DIR", "/mnt/journal");
   }
 
   @Test
@@ -135,32 +140,42 @@ class EnclavePinScriptsTest {
   }
 
   @Test
-  void buildSucceedsWithAWarningIfTheImageHasOneSourceOfTheChain() throws Exception {
+  void buildRepeatsTheNotesThatDockerHides() throws Exception {
     succeed("pin.sh", "capsule");
-    assertThat(succeed("build.sh")).doesNotContain("WARNING");
 
-    setProviders("http://127.0.0.1:18545");
-
-    assertThat(succeed("build.sh")).containsSubsequence("PCR0", "WARNING", "one source");
+    assertThat(succeed("build.sh")).contains("KMS_PEER_PREDECESSORS", "the custodians' shares");
   }
 
   @Test
-  void buildWarnsIfTheImageListsTheLightClientThatTheManualTurnsOff() throws Exception {
+  void buildRefusesAnImageWithOneSourceOfTheChain() throws Exception {
     succeed("pin.sh", "capsule");
-    setProviders("http://127.0.0.1:18545,https://a.example,https://b.example");
-    assertThat(succeed("build.sh")).doesNotContain("WARNING");
+    set("NODE_URL", "https://a.example/*");
 
-    String turnOff =
-        Files.readAllLines(Path.of("docs/guide/enclave.md")).stream()
-            .filter(line -> line.startsWith("sed ") && line.contains("helios_rpc"))
-            .findFirst()
-            .orElseThrow();
-    Tool.run(new ProcessBuilder("sh", "-c", turnOff).directory(clone.toFile()));
+    assertFails(run("build.sh"), "three or more independent providers");
+    assertThat(clone.resolve("tags")).isEmptyFile();
+  }
 
-    assertThat(succeed("build.sh")).containsSubsequence("WARNING", "helios_rpc", "not enabled");
+  @Test
+  void buildRefusesTheLightClientUntilTheManifestEnablesIt() throws Exception {
+    succeed("pin.sh", "capsule");
+    set("NODE_URL", "http://127.0.0.1:18545, https://a.example, https://b.example");
+    assertFails(run("build.sh"), "helios_rpc in capsule.yaml is not enabled");
 
-    setProviders("https://a.example,https://b.example,https://c.example");
-    assertThat(succeed("build.sh")).doesNotContain("WARNING");
+    replaceIn("capsule.yaml", "enabled: false", "enabled: true");
+    succeed("build.sh");
+  }
+
+  @Test
+  void buildRefusesAJournalThatWouldBeInMemory() throws Exception {
+    succeed("pin.sh", "capsule");
+    set("KMS_DATA_DIR", "/mnt/journal/kms");
+    succeed("build.sh");
+
+    replaceIn("capsule.yaml", "mount_path: /mnt/journal", "mount_path: /mnt/journal2");
+    assertFails(run("build.sh"), "mounts nothing at /mnt/journal,");
+
+    set("KMS_DATA_DIR", "none");
+    succeed("build.sh");
   }
 
   @Test
@@ -214,8 +229,13 @@ class EnclavePinScriptsTest {
     Files.writeString(clone.resolve("published"), digest + "\n");
   }
 
-  private void setProviders(String urls) throws IOException {
-    Files.writeString(clone.resolve("settings"), "KMS_APP_ID=49\nNODE_URL=" + urls + "\n\n");
+  private void set(String argument, String value) throws IOException {
+    arguments.put(argument, value);
+    Files.write(
+        clone.resolve("settings"),
+        ImageSettings.of(ServerConfig.ROOT, arguments).entrySet().stream()
+            .map(setting -> setting.getKey() + "=" + setting.getValue())
+            .toList());
   }
 
   private void replaceIn(String name, String from, String to) throws IOException {
@@ -223,15 +243,15 @@ class EnclavePinScriptsTest {
     Files.writeString(file, Files.readString(file).replace(from, to));
   }
 
-  private String succeed(String script, String... arguments) throws Exception {
-    Outcome outcome = run(script, arguments);
+  private String succeed(String script, String... words) throws Exception {
+    Outcome outcome = run(script, words);
     assertThat(outcome.status()).as(outcome.printed()).isZero();
     return outcome.printed();
   }
 
-  private Outcome run(String script, String... arguments) throws Exception {
+  private Outcome run(String script, String... words) throws Exception {
     ProcessBuilder program = new ProcessBuilder("sh", enclave.resolve(script).toString());
-    program.command().addAll(List.of(arguments));
+    program.command().addAll(List.of(words));
     program.environment().merge("PATH", "", (path, none) -> clone.resolve("bin") + ":" + path);
     return Tool.run(program.directory(clone.toFile()));
   }

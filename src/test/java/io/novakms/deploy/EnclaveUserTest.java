@@ -31,14 +31,24 @@ class EnclaveUserTest {
         .endsWith("[a b][c]");
   }
 
+  @Test
+  void nodeWithoutAJournalGetsNoDirectoryAndNeverStaysRoot() throws Exception {
+    assertThat(printed(0, 0, "none")).contains("--reuid=10001");
+    assertThat(directory.resolve("none")).doesNotExist();
+  }
+
   private String printed(int chownStatus, int setprivStatus) throws Exception {
+    return printed(chownStatus, setprivStatus, directory.resolve("journal").toString());
+  }
+
+  private String printed(int chownStatus, int setprivStatus, String dataDir) throws Exception {
     Path bin = directory.resolve("bin");
     Tool.install(bin.resolve("id"), "echo 0");
     Tool.install(bin.resolve("chown"), "exit " + chownStatus);
     Tool.install(bin.resolve("setpriv"), "echo \"$*\"; exit " + setprivStatus);
     ProcessBuilder builder = new ProcessBuilder("sh", SCRIPT, "printf", "[%s]", "a b", "c");
     builder.environment().merge("PATH", "", (path, none) -> bin + ":" + path);
-    builder.environment().put("KMS_DATA_DIR", directory.resolve("journal").toString());
+    builder.environment().put("KMS_DATA_DIR", dataDir);
     Tool.Outcome outcome = Tool.run(builder.directory(directory.toFile()));
     assertThat(outcome.status()).as(outcome.printed()).isZero();
     return outcome.printed();

@@ -47,19 +47,11 @@ class BackupOverHttpIT {
       stage.killAll();
       IntStream.range(0, NODES).forEach(stage::start);
       awaitAll(node -> stage.whyClosed(node).startsWith(Reason.SECRET_LOST.code()), "not closed");
-      // Otherwise the nodes would open empty, and tell the app that its keys have no value.
-      for (int node = 0; node < NODES; node++) {
-        operate(devnet, node, "drain", "--seconds", 5);
-      }
       for (String custodian : stage.custodians().subList(0, 2)) {
         assertThat(stage.give(custodian, 0).taken()).isTrue();
       }
-      awaitAll(node -> devnet.nodes().get(node).hasCaughtUp(), "a node has not caught up");
-      assertThat(IntStream.range(0, NODES)).noneMatch(stage::serves);
+      awaitAll(node -> stage.whyClosed(node).startsWith(Reason.JOURNAL_LOST.code()), "not closed");
       operate(devnet, 0, "restore", "--upload", backup).ok();
-      for (int node = 0; node < NODES; node++) {
-        operate(devnet, node, "resume");
-      }
       awaitAll(stage::serves, "a node does not serve after the restore");
 
       // A list is local, so this shows that the restore has pushed the records.

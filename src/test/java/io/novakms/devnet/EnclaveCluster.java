@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 import io.novakms.cluster.Release;
 import io.novakms.dev.capsule.EnclaveImage;
 import io.novakms.testing.ImageSettings;
+import io.novakms.testing.TestCustodians;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
@@ -19,6 +20,7 @@ final class EnclaveCluster implements AutoCloseable {
   /** The nodes' lease. The devnet's chain makes one block a second. */
   static final int LEASE_SECONDS = 60;
 
+  private final TestCustodians custodians = new TestCustodians(3);
   private final Devnet devnet;
   private final HostedProviders providers;
   private final Operator operator;
@@ -37,7 +39,7 @@ final class EnclaveCluster implements AutoCloseable {
    * An enclave image.
    *
    * @param measured what its attestation documents show
-   * @param arguments the build arguments, beside the contracts and the operator
+   * @param arguments the build arguments, beside the operator and those that the build requires
    */
   record Image(Release release, EnclaveImage measured, Map<String, String> arguments) {}
 
@@ -56,11 +58,16 @@ final class EnclaveCluster implements AutoCloseable {
   /** Returns the plan of a node that has the environment of {@code image}. */
   NodePlan plan(String name, Image image) {
     DevChain chain = devnet.chain();
-    Map<String, String> arguments = new HashMap<>(image.arguments());
+    Map<String, String> arguments = new HashMap<>();
+    if (image.release().name().equals(Release.present().name())) {
+      arguments.putAll(ImageSettings.requiredArguments(custodians));
+      arguments.put("NODE_URL", HostedProviders.NODE_URL);
+    }
+    arguments.put("KMS_OPERATORS", DevChain.OWNER.address());
+    arguments.putAll(image.arguments());
     arguments.put("NOVA_APP_REGISTRY_ADDRESS", chain.appRegistry().address().address());
     arguments.put("KMS_REGISTRY_ADDRESS", chain.kmsRegistry().address().address());
     arguments.put("KMS_APP_ID", chain.kmsAppId().toString());
-    arguments.put("KMS_OPERATORS", DevChain.OWNER.address());
     Map<String, String> settings = ImageSettings.of(serverConfig(image), arguments);
     settings.remove("JAVA_HOME");
     settings.put("KMS_WARM_UP_SECONDS", "0");

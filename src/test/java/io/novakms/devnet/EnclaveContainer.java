@@ -1,6 +1,8 @@
 package io.novakms.devnet;
 
+import io.novakms.dev.capsule.AttestationAuthority;
 import io.novakms.dev.capsule.CapsuleEmulator;
+import io.novakms.dev.capsule.EnclaveImage;
 import io.novakms.model.TeePublicKey;
 import io.novakms.model.Wallet;
 import io.novakms.testing.Program;
@@ -22,12 +24,14 @@ final class EnclaveContainer implements AutoCloseable {
   /** The file with which Helios verifies TLS. */
   static final Path AUTHORITIES = Path.of("/etc/ssl/certs/ca-certificates.crt");
 
+  private static final AttestationAuthority NITRO = AttestationAuthority.create();
   private static final Duration STEP = Duration.ofMinutes(5);
 
   private final Path directory;
   private final int published = FreePorts.next();
   private final String name = "nova-kms-enclave-" + published;
-  private final CapsuleEmulator tee = Capsules.start(Capsules.newIdentity());
+  private final CapsuleEmulator tee =
+      Capsules.start(Capsules.newIdentity(), NITRO, EnclaveImage.named("node"));
   private final List<Path> mounts = new ArrayList<>();
   private final List<Relay> relays;
   private final Caddy front;
@@ -65,6 +69,7 @@ final class EnclaveContainer implements AutoCloseable {
                 "--log-driver=k8s-file",
                 "--log-opt=path=" + directory.resolve("node.log"),
                 "--hostname=(none)",
+                "--env=KMS_ATTESTATION_ROOT=" + NITRO.root(),
                 "--tmpfs=/tmp:noexec",
                 "--tmpfs=/run:noexec",
                 "--volume=" + shared + ":/mnt",

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.novakms.testing.ImageSettings;
 import io.novakms.testing.Program;
 import io.novakms.testing.TestCustodians;
 import java.io.IOException;
@@ -238,19 +239,19 @@ class EnclaveImageIT {
             DIRECTORY.resolve("mavenrc"), "MAVEN_OPTS=-Djavax.net.ssl.trustStore=/root/cacerts\n");
     line.add("--volume=" + trusted.toRealPath() + ":/root/cacerts:ro");
     line.add("--volume=" + options + ":/root/.mavenrc:ro");
-    Map.of(
-            "BASE_IMAGE", withDigest(BASE),
-            "BUILD_IMAGE", withDigest(BUILDER),
-            "NOVA_APP_REGISTRY_ADDRESS", chain.contracts().appRegistry().address().address(),
-            "KMS_REGISTRY_ADDRESS", chain.contracts().kmsRegistry().address().address(),
-            // Both must answer, so Java and the light client each need the image's authorities.
-            "NODE_URL", "http://127.0.0.1:18545,https://" + LightClient.PROVIDER,
-            "KMS_OPERATORS", DevChain.OWNER.address(),
-            "KMS_CUSTODIANS", CUSTODIANS,
-            "KMS_CUSTODY_THRESHOLD", "3",
-            "KMS_POST_QUANTUM", "require",
-            "KMS_APP_ID", chain.contracts().kmsAppId().toString())
-        .forEach((argument, value) -> line.add("--build-arg=" + argument + "=" + value));
+    Map<String, String> arguments = ImageSettings.requiredArguments(new TestCustodians(3));
+    arguments.put("BASE_IMAGE", withDigest(BASE));
+    arguments.put("BUILD_IMAGE", withDigest(BUILDER));
+    arguments.put("NOVA_APP_REGISTRY_ADDRESS", chain.contracts().appRegistry().address().address());
+    arguments.put("KMS_REGISTRY_ADDRESS", chain.contracts().kmsRegistry().address().address());
+    arguments.put("KMS_APP_ID", chain.contracts().kmsAppId().toString());
+    // The last one is down, so Java and the light client each need the image's authorities.
+    arguments.put(
+        "NODE_URL", LightClient.URL + ",https://" + LightClient.PROVIDER + ",https://gone.test");
+    arguments.put("KMS_OPERATORS", DevChain.OWNER.address());
+    arguments.put("KMS_CUSTODIANS", CUSTODIANS);
+    arguments.put("KMS_CUSTODY_THRESHOLD", "3");
+    arguments.forEach((argument, value) -> line.add("--build-arg=" + argument + "=" + value));
     line.addAll(
         List.of("--file=server-config/enclave/Dockerfile", "--tag=" + IMAGE + ":" + name, "."));
     new Program(line, clone, Map.of()).run(BUILD);

@@ -33,8 +33,7 @@ class HangingMountIT {
 
   @Test
   void enclaveServesKeysWhileItsMountHangsAndFollowsItsRemoval() throws Exception {
-    Map<String, String> arguments =
-        Map.of("NODE_URL", HostedProviders.NODE_URL, "KMS_DATA_DIR", "journal");
+    Map<String, String> arguments = Map.of("KMS_DATA_DIR", "journal");
     Image image = new Image(Release.present(), EnclaveImage.named("node"), arguments);
     DevnetApp shop = cluster.devnet().addApp("shop");
     DevnetNode node = cluster.start(image, List.of(cluster.plan("node", image))).get(0);

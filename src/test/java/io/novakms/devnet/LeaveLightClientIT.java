@@ -60,7 +60,11 @@ class LeaveLightClientIT {
     startMembers(old, number -> cluster.plan("old-" + number, old));
     assertThat(cluster.operator().checkCluster().printed()).contains("single_chain_source");
 
-    Image next = new Image(Release.present(), NEXT, Map.of("NODE_URL", HostedProviders.NODE_URL));
+    Image next =
+        new Image(
+            Release.present(),
+            NEXT,
+            Map.of("KMS_PEER_PREDECESSORS", FORMER.measurement().toString()));
     replaceMembers(next, number -> cluster.plan("new-" + number, next));
     cluster.providers().stallLightClient();
     cluster.providers().stop(HostedProviders.HOSTS.get(0));
@@ -107,7 +111,7 @@ class LeaveLightClientIT {
     run(stranded.get(0), "node", "backup", "--download", backups).ok();
 
     stranded.forEach(node -> node.setStatus(InstanceStatus.STOPPED));
-    arguments.put("NODE_URL", HostedProviders.NODE_URL);
+    arguments.put("KMS_POST_QUANTUM", "prefer");
     Image next = new Image(Release.present(), NEXT, arguments);
     members.clear();
     members.addAll(cluster.start(next, plans(number -> cluster.plan("new-" + number, next))));

@@ -189,7 +189,6 @@ class SettingRulesTest {
       textBlock =
           """
           provider_listed_twice | https://a.example/hidden,https://A.example.:8443/2,https://b.example
-          provider_without_tls | http://10.0.0.5/hidden,https://b.example,https://c.example
           '' | http://127.0.0.1:18545,http://127.0.0.1:8545,https://b.example
           """)
   void onlyAStrictNodePublishesTheWeaknessOfItsProviders(String code, String urls) {

@@ -13,7 +13,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -50,10 +49,12 @@ class CallsADayTest {
   @Test
   void enclaveImageCallsEachOfThreeProvidersAsOftenAsItsPageSays() {
     Map<String, String> image = ImageSettings.of(Path.of("server-config"), Map.of());
-    Stream.of("CHAIN_MAX_AGE_SECONDS", "KMS_CHAIN_GRACE_SECONDS")
-        .forEach(name -> settings.put(name, image.get(name)));
+    settings.put("KMS_CHAIN_GRACE_SECONDS", image.get("KMS_CHAIN_GRACE_SECONDS"));
     // The image keeps the defaults of these, which the simulation would replace.
-    assertThat(image).doesNotContainKeys("KMS_NODE_TICK_SECONDS", "REGISTRY_CACHE_TTL_SECONDS");
+    assertThat(image)
+        .doesNotContainKeys(
+            "CHAIN_MAX_AGE_SECONDS", "KMS_NODE_TICK_SECONDS", "REGISTRY_CACHE_TTL_SECONDS");
+    settings.put("CHAIN_MAX_AGE_SECONDS", "120");
     settings.put("KMS_NODE_TICK_SECONDS", "15");
     settings.put("REGISTRY_CACHE_TTL_SECONDS", "60");
     startWithProviders(3);

@@ -17,6 +17,19 @@ public final class ImageSettings {
 
   private ImageSettings() {}
 
+  /** Returns the least build arguments with which the build succeeds, in a map that can change. */
+  public static Map<String, String> requiredArguments(TestCustodians custodians) {
+    Map<String, String> arguments = new HashMap<>(custodians.asSettings());
+    arguments.put("NOVA_APP_REGISTRY_ADDRESS", "0x" + "11".repeat(20));
+    arguments.put("KMS_REGISTRY_ADDRESS", "0x" + "22".repeat(20));
+    arguments.put("KMS_APP_ID", "49");
+    arguments.put("NODE_URL", "https://a.example/hidden,https://b.example,https://c.example");
+    arguments.put("CHAIN_CONFIRMATIONS", "0");
+    arguments.put("KMS_OPERATORS", "0x" + "33".repeat(20));
+    arguments.put("KMS_DATA_DIR", "none");
+    return arguments;
+  }
+
   /**
    * Returns the image's environment. Like Docker, it ignores an argument that is not declared.
    *

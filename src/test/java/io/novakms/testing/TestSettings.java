@@ -31,6 +31,7 @@ public final class TestSettings {
           "NOVA_APP_REGISTRY_ADDRESS", "0x5fbdb2315678afecb367f032d93f642f64180aa3",
           "KMS_REGISTRY_ADDRESS", "0xe7f1725e7734ce288f8367e1bb143e90bb3f0512",
           "KMS_APP_ID", Members.KMS.toString(),
+          "NODE_URL", "http://127.0.0.1:18545",
           "CHAIN_TIMEOUT_SECONDS", "1",
           "KMS_WRITE_CONCERN", "local");
 
@@ -44,6 +45,7 @@ public final class TestSettings {
           "KMS_EMPTY_START", "accept",
           "KMS_NEW_SECRET", "accept",
           "KMS_POST_QUANTUM", "prefer",
+          "KMS_PEER_ATTESTATION", "observe",
           "CHAIN_MAX_AGE_SECONDS", "0");
 
   private TestSettings() {}
