@@ -36,8 +36,8 @@ import io.novakms.secret.custody.Purpose;
 import io.novakms.secret.custody.ShareKey;
 import io.novakms.testing.ControlTool;
 import io.novakms.testing.ManualTime;
-import io.novakms.testing.TestCustodians;
 import io.novakms.testing.Members;
+import io.novakms.testing.TestCustodians;
 import io.novakms.testing.TestOrigins;
 import io.novakms.testing.TestSettings;
 import io.novakms.testing.TestTerminal;
@@ -78,8 +78,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The custodian's tool, against a node over HTTP and a chain over JSON-RPC. */
 @Tag("ci")

@@ -54,6 +54,37 @@ record UpgradeRules(List<MemberSafety> members, Inspection found) {
         "0",
         Long.toString(DEFAULT_MAX_AGE.toSeconds()),
         "The node then closes if its provider's newest block is older, by its own clock.");
+    checkEnclaves();
+  }
+
+  private void checkEnclaves() {
+    String page = " See docs/guide/enclave.md#the-settings.";
+    stops(
+        enclaveWith("no_custodians"),
+        "An enclave has no custodians",
+        "The new image does not build without them.",
+        "Set KMS_CUSTODIANS and KMS_CUSTODY_THRESHOLD." + page);
+    stops(
+        enclaveWith("single_chain_source").or(enclaveWith("provider_without_tls")),
+        "An enclave lacks three independent providers, or has one without TLS",
+        "The new image does not build with that NODE_URL.",
+        "List three or more https providers." + page);
+    stops(
+        enclaveWith("no_confirmations"),
+        "An enclave's CHAIN_CONFIRMATIONS is 0",
+        "The new image does not build unless that setting is stated.",
+        "Set the value that 'nova-kms cluster timing' prints." + page);
+    changes(
+        MemberSafety::isEnclave,
+        "KMS_PEER_ATTESTATION",
+        "observe",
+        "require",
+        "The new image then takes the master secret only from an image in its"
+            + " KMS_PEER_PREDECESSORS, and gives it to no former image or node outside an enclave.");
+  }
+
+  private static Predicate<MemberSafety> enclaveWith(String finding) {
+    return member -> member.isEnclave() && member.reports(finding);
   }
 
   /** Checks that the chain makes blocks often enough for the new maximum age. */
@@ -81,7 +112,12 @@ record UpgradeRules(List<MemberSafety> members, Inspection found) {
   }
 
   private void changes(String name, String former, String next, String effect) {
-    urls(member -> member.has(name, former))
+    changes(member -> true, name, former, next, effect);
+  }
+
+  private void changes(
+      Predicate<MemberSafety> isAffected, String name, String former, String next, String effect) {
+    urls(isAffected.and(member -> member.has(name, former)))
         .ifPresent(
             urls ->
                 found.warn(

@@ -42,6 +42,27 @@ class UpgradeRulesTest {
   }
 
   @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "no_custodians",
+        "single_chain_source",
+        "provider_without_tls",
+        "no_confirmations"
+      })
+  void namesWhatStopsOrChangesOnlyAnEnclave(String code) {
+    add(OF_1_11_0, Map.of("IN_ENCLAVE", "true", "KMS_PEER_ATTESTATION", "observe"), code);
+    add(OF_1_11_0, Map.of("IN_ENCLAVE", "false", "KMS_PEER_ATTESTATION", "observe"), code);
+    add(OF_1_11_0, Map.of("IN_ENCLAVE", "true", "KMS_PEER_ATTESTATION", "require"));
+
+    rules.check();
+
+    assertThat(found.findings())
+        .allMatch(finding -> finding.summary().contains(" at node-0."))
+        .map(Finding::code)
+        .containsExactly("upgrade_stops_node", "upgrade_changes_default");
+  }
+
+  @ParameterizedTest
   @CsvSource({
     "KMS_EMPTY_START, accept",
     "KMS_NEW_SECRET, accept",
