@@ -144,7 +144,14 @@ class HostileOwnerTest {
   @ParameterizedTest(name = "protected: {0}")
   @ValueSource(booleans = {true, false})
   void genuineWalletWithTheOwnersKeyGetsNoSecret(boolean isProtected) throws IOException {
-    Node genuine = cluster(Map.of("KMS_PEER_LEGACY_HANDOVER", Boolean.toString(!isProtected)));
+    // Otherwise the missing hybrid key would end the request before its attestation is judged.
+    Node genuine =
+        cluster(
+            Map.of(
+                "KMS_POST_QUANTUM",
+                "prefer",
+                "KMS_PEER_LEGACY_HANDOVER",
+                Boolean.toString(!isProtected)));
     Impostor impostor = new Impostor();
     CapsuleEmulator bait = platform.enclave(NEXT);
     URI relay = platform.front(call -> impostor.intercept(bait, genuine, call)).url();
