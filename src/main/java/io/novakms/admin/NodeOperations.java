@@ -10,6 +10,7 @@ import io.novakms.model.SecretHash;
 import io.novakms.model.Wallet;
 import io.novakms.node.ClusterRestore;
 import io.novakms.node.DrainResult;
+import io.novakms.node.LossConsent;
 import io.novakms.node.Maintenance;
 import io.novakms.node.NodeObserver;
 import io.novakms.quorum.CatchUp;
@@ -44,6 +45,7 @@ final class NodeOperations {
   private final Optional<NodeJournal> journal;
   private final StoreTrust trust;
   private final ClusterRestore restore;
+  private final LossConsent consent;
   private final SecretChoice choice;
 
   @Inject
@@ -54,6 +56,7 @@ final class NodeOperations {
       Optional<NodeJournal> journal,
       StoreTrust trust,
       ClusterRestore restore,
+      LossConsent consent,
       SecretChoice choice) {
     this.maintenance = maintenance;
     this.observer = observer;
@@ -61,6 +64,7 @@ final class NodeOperations {
     this.journal = journal;
     this.trust = trust;
     this.restore = restore;
+    this.consent = consent;
     this.choice = choice;
   }
 
@@ -127,7 +131,7 @@ final class NodeOperations {
     }
     catchUp.lost(named(wallets));
     if (SELF.equals(wallets)) {
-      restore.acceptLoss();
+      consent.accept();
     }
     maintenance.tickNow();
     return catchUp.status().waitingFor();

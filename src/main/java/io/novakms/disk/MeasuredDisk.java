@@ -15,6 +15,7 @@ final class MeasuredDisk implements Disk {
   private final Disk disk;
   private final DiskMonitor monitor;
   private final Action beforeChange;
+  private final AtomicLong transfers = new AtomicLong();
 
   /** The open files that were created as drafts, so that messages can follow their new names. */
   private final Map<String, MeasuredFile> created = new ConcurrentHashMap<>();
@@ -30,6 +31,11 @@ final class MeasuredDisk implements Disk {
     this.disk = disk;
     this.monitor = monitor;
     this.beforeChange = beforeChange;
+  }
+
+  /** Returns how many reads and writes of a file's content have begun. */
+  long transfers() {
+    return transfers.get();
   }
 
   @Override
@@ -125,12 +131,14 @@ final class MeasuredDisk implements Disk {
 
     @Override
     public int read(long position, byte[] target, int offset, int length) throws IOException {
+      transfers.incrementAndGet();
       return monitor.measure(
           DiskOperation.READ, name, length, () -> file.read(position, target, offset, length));
     }
 
     @Override
     public void write(long position, byte[] source, int offset, int length) throws IOException {
+      transfers.incrementAndGet();
       change(name, length, () -> file.write(position, source, offset, length));
       unsyncedBytes.addAndGet(length);
     }

@@ -43,6 +43,7 @@ public final class NodeFiles {
   private final Ticker ticker;
   private final DiskListener listener;
   private final DiskMonitor monitor;
+  private final Optional<MeasuredDisk> journalDirectory;
   private final Executor journalThreads;
   private final Executor backupThreads;
   private final List<FileLane> lanes = new CopyOnWriteArrayList<>();
@@ -73,6 +74,8 @@ public final class NodeFiles {
     this.ticker = ticker;
     this.listener = listener;
     this.monitor = new DiskMonitor(ticker, listener);
+    this.journalDirectory =
+        directory.map(disk -> new MeasuredDisk(disk, monitor, this::awaitNotesWithoutLimit));
     this.journalThreads = new BoundedThreads(threads, JOURNAL_THREADS);
     this.backupThreads = new BoundedThreads(threads, BACKUP_THREADS);
   }
@@ -99,7 +102,12 @@ public final class NodeFiles {
    * are {@link FileLane.Order#BEFORE_JOURNAL}.
    */
   public Optional<Disk> journalDirectory() {
-    return directory.map(disk -> new MeasuredDisk(disk, monitor, this::awaitNotesWithoutLimit));
+    return journalDirectory.map(Disk.class::cast);
+  }
+
+  /** Returns how many reads and writes the journal has begun. Reads only memory. */
+  public long journalTransfers() {
+    return journalDirectory.map(MeasuredDisk::transfers).orElse(0L);
   }
 
   /** Returns the threads of the journal. */

@@ -17,38 +17,40 @@ import java.util.Map;
  * copy's first frame and is sealed, so a host can't present the salvaged records without the debt.
  *
  * <p>Only the newest generation of the master secret is read, because older journals can be forged.
- * Journals of other members are left alone, and superseded ones are only set aside. The directory
- * must be locked.
+ * Journals that were replaced before are not read either. Those of other members only get the
+ * {@link ReplacedMark}, because such a member may be alive. The directory must be locked.
  */
 final class DamagedJournals {
   private static final System.Logger LOG = LogContext.logger("io.novakms.journal");
 
   private final JournalSetup setup;
   private final SegmentFiles own;
+  private final Succession succession;
 
   /** Oldest first, as {@link InheritedJournals} reads them. */
   private final List<JournalRemains> all = new ArrayList<>();
 
   /** Those of {@link #all} that no later journal has replaced. */
-  private final List<JournalRemains> needed;
+  private final List<JournalRemains> needed = new ArrayList<>();
 
   /** Surveys the journals of this wallet and of former ones. */
   DamagedJournals(JournalSetup setup, SegmentFiles own, Succession succession) throws IOException {
     this.setup = setup;
     this.own = own;
+    this.succession = succession;
     FormerFiles.requireRoom(setup.disk());
     long caughtUp = 0;
     for (List<String> names : own.namesByWallet()) {
       JournalRemains remains = new JournalRemains(setup, own, names);
       caughtUp = Math.max(caughtUp, remains.caughtUpIncarnation());
-      if (isOwn(remains) || remains.wallet().filter(succession.isMember()).isEmpty()) {
-        all.add(remains);
-      }
+      all.add(remains);
     }
     all.sort(Comparator.comparing(this::isOwn).thenComparingLong(JournalRemains::latestMs));
-    long since = caughtUp;
-    needed =
-        all.stream().filter(one -> isOwn(one) || !one.isSuperseded(since, succession)).toList();
+    for (JournalRemains one : all) {
+      if (isOwn(one) || !mark(one).exists() && !one.isSuperseded(caughtUp, succession)) {
+        needed.add(one);
+      }
+    }
   }
 
   /**
@@ -76,7 +78,7 @@ final class DamagedJournals {
         Long.toString(readable),
         salvages
             ? "uses the intact records, as an operator has allowed"
-            : "uses none of them, and copies the data from the other members",
+            : "uses none of them, because it has copied the data from the other members",
         setAside());
     return null;
   }
@@ -89,7 +91,7 @@ final class DamagedJournals {
       long nowMs = setup.clock().millis();
       copy.addIncarnation(
           new IncarnationMark(
-              Math.max(nowMs, last + 1), false, Map.of(), nowMs, lostBytes, salvages));
+              Math.max(nowMs, last + 1), false, Map.of(), nowMs, lostBytes, salvages, false));
       copy.addRecords(store);
       copy.seal(all.stream().anyMatch(JournalRemains::isRewritten));
       // Before the files are set aside: a crash in between must not look like an empty start.
@@ -98,16 +100,34 @@ final class DamagedJournals {
   }
 
   private List<String> setAside() throws IOException {
+    // The copy itself releases this wallet's segments.
+    List<JournalRemains> inherited = all.stream().filter(one -> !isOwn(one)).toList();
+    // Oldest first, so that a crash leaves no journal readable whose successor is not.
+    for (JournalRemains remains : inherited) {
+      mark(remains).write();
+    }
+    List<JournalRemains> unused = all.stream().filter(one -> !isOfOtherMember(one)).toList();
     long atMs = setup.clock().millis();
-    FormerFiles.markDamaged(setup.disk(), atMs);
     List<String> names = new ArrayList<>();
-    for (JournalRemains remains : all) {
+    for (JournalRemains remains : unused) {
+      FormerFiles.markDamaged(setup.disk(), atMs);
       for (String name : remains.names()) {
         names.add(FormerFiles.rename(setup.disk(), name, atMs));
       }
+      own.sync();
+      if (!isOwn(remains)) {
+        mark(remains).delete();
+      }
     }
-    own.sync();
     return names;
+  }
+
+  private ReplacedMark mark(JournalRemains remains) {
+    return new ReplacedMark(setup.disk(), remains.names().get(0));
+  }
+
+  private boolean isOfOtherMember(JournalRemains remains) {
+    return !isOwn(remains) && remains.wallet().filter(succession.isMember()).isPresent();
   }
 
   private boolean isOwn(JournalRemains remains) {

@@ -19,6 +19,8 @@ import java.util.TreeMap;
  * @param lostBytes about how much of a damaged journal the node could not use, while that debt
  *     lasts; otherwise 0
  * @param isSalvage whether that debt lasts and the journal may hold records of the damaged one
+ * @param staysWhole whether the node has not caught up, but has lost nothing since an earlier
+ *     incarnation that had
  */
 public record IncarnationMark(
     long incarnation,
@@ -26,7 +28,8 @@ public record IncarnationMark(
     Map<Wallet, Long> known,
     long atMs,
     long lostBytes,
-    boolean isSalvage) {
+    boolean isSalvage,
+    boolean staysWhole) {
   private static final byte FORMAT = 1;
   private static final byte COMPLETE = 1;
   private static final int FIXED_BYTES = 2 + 2 * Long.BYTES;
@@ -42,6 +45,9 @@ public record IncarnationMark(
    */
   private static final Wallet DISCARDED = new Wallet("0x" + "fe".repeat(Wallet.BYTES));
 
+  /** Stands for {@link #staysWhole}. Its value is the incarnation, as for {@link #DISCARDED}. */
+  private static final Wallet WHOLE = new Wallet("0x" + "fd".repeat(Wallet.BYTES));
+
   /** Copies the map, and checks the incarnations. */
   public IncarnationMark {
     known = Map.copyOf(known);
@@ -52,16 +58,26 @@ public record IncarnationMark(
 
   /** Creates the mark of a node that has no debt from a damaged journal. */
   public IncarnationMark(long incarnation, boolean isComplete, Map<Wallet, Long> known, long atMs) {
-    this(incarnation, isComplete, known, atMs, 0, false);
+    this(incarnation, isComplete, known, atMs, 0, false, false);
   }
 
   IncarnationMark afterDamage(long bytes, boolean holdsSalvage) {
-    return new IncarnationMark(incarnation, isComplete, known, atMs, bytes, holdsSalvage);
+    return new IncarnationMark(
+        incarnation, isComplete, known, atMs, bytes, holdsSalvage, staysWhole);
+  }
+
+  /** Returns whether the journal held every write that the node had acknowledged. */
+  public boolean isWhole() {
+    return isComplete || staysWhole;
   }
 
   /** The plaintext of a frame that says it (docs/design/journal.md). */
   byte[] encoded() {
     Map<Wallet, Long> entries = new TreeMap<>(known);
+    // Release 1.11.0 would take the entry for a member of a node that has none.
+    if (staysWhole && !known.isEmpty()) {
+      entries.put(WHOLE, incarnation);
+    }
     if (lostBytes > 0) {
       entries.put(LOST_BYTES, lostBytes);
       if (!isSalvage) {
@@ -97,10 +113,12 @@ public record IncarnationMark(
       }
       long lostBytes = known.getOrDefault(LOST_BYTES, 0L);
       boolean isSalvage = lostBytes > 0 && known.getOrDefault(DISCARDED, 0L) != incarnation;
+      boolean staysWhole = known.getOrDefault(WHOLE, 0L) == incarnation;
+      known.remove(WHOLE);
       known.remove(LOST_BYTES);
       known.remove(DISCARDED);
       return new IncarnationMark(
-          incarnation, complete == COMPLETE, known, atMs, lostBytes, isSalvage);
+          incarnation, complete == COMPLETE, known, atMs, lostBytes, isSalvage, staysWhole);
     } catch (BufferUnderflowException e) {
       throw new IllegalArgumentException("an incarnation that is too short", e);
     }

@@ -32,10 +32,12 @@ import java.util.stream.Stream;
  * <p>A damaged journal is ignored, and later set aside, if a later one has caught up. A salvaged
  * one needs an operator's consent, and is ignored without it if any later journal has followed it.
  *
+ * <p>A journal with the {@link ReplacedMark} is never read. It gets the mark as soon as it is found
+ * to be replaced, because the journal that shows this may be deleted first.
+ *
  * <p>A journal that has lost its oldest segments, and with them every incarnation, is
  * <em>undated</em>. Its records do not date it, because they may be copies of older ones. It is
- * always read, and may be later than every journal but that of the directory's last user. A journal
- * is therefore marked before it is removed, so that an interruption does not leave an undated one.
+ * read, and may be later than every journal but that of the directory's last user.
  */
 final class InheritedJournals {
   private static final System.Logger LOG = LogContext.logger("io.novakms.journal");
@@ -57,6 +59,9 @@ final class InheritedJournals {
   /** The damaged journals that a later one has replaced, and their {@link Inherited#absences}. */
   private final Map<SegmentFiles, Integer> superseded = new LinkedHashMap<>();
 
+  /** Whether this wallet has a journal, and so has dealt with its predecessors' at that start. */
+  private boolean hasStartedHere;
+
   /** One of them, and what is to become of it. */
   private static final class Inherited {
     final SegmentFiles files;
@@ -68,7 +73,7 @@ final class InheritedJournals {
     Inherited(SegmentFiles files) throws IOException {
       this.files = files;
       this.history = SegmentHistory.ofRemains(files);
-      this.isReplaced = files.isMarkedReplaced();
+      this.isReplaced = files.replacedMark().exists();
     }
 
     /** Returns whether segments are missing that no node has removed on purpose. */
@@ -91,8 +96,8 @@ final class InheritedJournals {
    * Reads those beside the journal {@code own}.
    *
    * @param records gets every record, of each journal in the order in which they were written
-   * @throws JournalException as {@link Journal#open}; not for the journal of a member, which may be
-   *     writing to it
+   * @throws JournalException as {@link Journal#open}. Once this wallet has a journal, not for that
+   *     of a member, which may be writing to it
    */
   static InheritedJournals read(
       JournalSetup setup, SegmentFiles own, Succession succession, JournalReader records) {
@@ -121,11 +126,18 @@ final class InheritedJournals {
           List<String> names = new ArrayList<>(own.setAside(atMs));
           for (SegmentFiles files : own.ofOtherWallets()) {
             if (!succession.isMember().test(files.wallet())) {
-              names.addAll(files.setAside(atMs));
+              names.addAll(setAside(files, atMs));
             }
           }
           return names;
         });
+  }
+
+  private static List<String> setAside(SegmentFiles files, long atMs) throws IOException {
+    markReplaced(files);
+    List<String> names = files.setAside(atMs);
+    files.deleteUnfinished();
+    return names;
   }
 
   /** Returns whether one that counts as evidence has the completion mark of a rewrite. */
@@ -166,6 +178,7 @@ final class InheritedJournals {
   }
 
   private void find(SegmentFiles own) throws IOException {
+    hasStartedHere = !own.numbers().isEmpty();
     Map<SegmentFiles, DamagedException> damaged = new LinkedHashMap<>();
     for (SegmentFiles files : own.ofOtherWallets()) {
       try {
@@ -173,7 +186,7 @@ final class InheritedJournals {
       } catch (DamagedException e) {
         damaged.put(files, e);
       } catch (IOException e) {
-        requireMember(files.wallet(), e);
+        requireNeighbour(files.wallet(), e);
       }
     }
     for (Map.Entry<SegmentFiles, DamagedException> found : damaged.entrySet()) {
@@ -185,8 +198,12 @@ final class InheritedJournals {
 
   private void skipDamaged(SegmentFiles own, SegmentFiles files, DamagedException damage)
       throws IOException {
-    if (succession.isMember().test(files.wallet())) {
-      requireMember(files.wallet(), damage);
+    if (files.replacedMark().exists()) {
+      superseded.put(files, 0);
+      return;
+    }
+    if (mayBeNeighbour(files.wallet())) {
+      requireNeighbour(files.wallet(), damage);
       return;
     }
     long caughtUp =
@@ -198,12 +215,20 @@ final class InheritedJournals {
     if (!new JournalRemains(setup, files, names).isSuperseded(caughtUp, succession)) {
       throw damage;
     }
+    markReplaced(files);
     superseded.put(files, 0);
   }
 
-  /** Whoever is a member may be alive, and change its files while they are read. */
-  private void requireMember(Wallet wallet, IOException failure) throws IOException {
-    if (!succession.isMember().test(wallet)) {
+  /**
+   * A member that shares the directory may change its files while they are read. At a wallet's
+   * first start, however, the member may be its predecessor, whose record is not yet removed.
+   */
+  private boolean mayBeNeighbour(Wallet wallet) {
+    return hasStartedHere && succession.isMember().test(wallet);
+  }
+
+  private void requireNeighbour(Wallet wallet, IOException failure) throws IOException {
+    if (!mayBeNeighbour(wallet)) {
       throw failure;
     }
     LOG.log(Level.INFO, "skipped the journal of member {0}, which could not be read", wallet);
@@ -221,6 +246,7 @@ final class InheritedJournals {
     for (Inherited left : needed) {
       left.history.requireReadableBy(records);
     }
+    all.stream().filter(left -> isOutdated(left, later)).forEach(left -> markReplaced(left.files));
     for (Inherited left : needed) {
       deliver(left, records);
     }
@@ -228,14 +254,23 @@ final class InheritedJournals {
 
   private boolean isNeeded(Inherited left, List<SegmentHistory> others, JournalReader records) {
     SegmentHistory mine = left.history;
+    if (left.isReplaced || isOutdated(left, others)) {
+      return false;
+    }
     if (mine.isSalvage() && !records.takesSalvage()) {
       // A later journal has either discarded it, or has its records together with any debt.
       return others.stream().noneMatch(one -> isSuccessor(one, mine));
     }
-    return left.isUndated()
-        || !isOld(mine)
-        || others.stream()
-            .noneMatch(one -> one != mine && one.caughtUpIncarnation() > mine.latestMs());
+    return true;
+  }
+
+  /** Returns whether it may lack forgotten deletions, and a later journal has caught up. */
+  private boolean isOutdated(Inherited left, List<SegmentHistory> others) {
+    SegmentHistory mine = left.history;
+    return !left.isUndated()
+        && isOld(mine)
+        && others.stream()
+            .anyMatch(one -> one != mine && one.caughtUpIncarnation() > mine.latestMs());
   }
 
   private static boolean isSuccessor(SegmentHistory one, SegmentHistory earlier) {
@@ -262,7 +297,7 @@ final class InheritedJournals {
           count,
           wallet);
     } catch (IOException e) {
-      requireMember(wallet, e);
+      requireNeighbour(wallet, e);
     }
   }
 
@@ -296,9 +331,7 @@ final class InheritedJournals {
 
   private void setAsideDamaged(SegmentFiles files) {
     try {
-      markReplaced(files);
-      List<String> names = files.setAside(setup.clock().millis());
-      files.deleteUnfinished();
+      List<String> names = setAside(files, setup.clock().millis());
       superseded.remove(files);
       LOG.log(Level.WARNING, "set aside a damaged journal that a later one replaced: {0}", names);
     } catch (IOException e) {
@@ -321,9 +354,7 @@ final class InheritedJournals {
         left.files.deleteAll();
         LOG.log(Level.INFO, "deleted the journal of {0}: its records are in this node''s", wallet);
       } else {
-        markReplaced(left.files);
-        List<String> names = left.files.setAside(setup.clock().millis());
-        left.files.deleteUnfinished();
+        List<String> names = setAside(left.files, setup.clock().millis());
         LOG.log(
             Level.WARNING,
             "set aside an old journal of {0}, which a later one replaced, and which has records"
@@ -338,12 +369,12 @@ final class InheritedJournals {
     }
   }
 
-  /** A disk that is too full even for the mark needs the deletion all the more. */
+  /** A disk that is too full even for the mark must not prevent a start, or a deletion. */
   private static void markReplaced(SegmentFiles files) {
     try {
-      files.markReplaced();
+      files.replacedMark().write();
     } catch (IOException e) {
-      LOG.log(Level.DEBUG, "the journal of " + files.wallet() + " is removed without a mark", e);
+      LOG.log(Level.DEBUG, "the journal of " + files.wallet() + " can't be marked as replaced", e);
     }
   }
 

@@ -232,6 +232,14 @@ public final class NodeJournal {
     }
   }
 
+  /** Begins to apply {@link DamageRemedy#SALVAGE} on a thread of the disk, if it applies. */
+  public synchronized void beginSalvage() {
+    if (canBeSalvaged()) {
+      apply(DamageRemedy.SALVAGE);
+      opening(state.latest().orElseThrow().secret()).ifPresent(JournalOpening::nudge);
+    }
+  }
+
   /** Returns whether the journal has replaced those of older generations. */
   public RewriteState rewriteState() {
     return state.latest().map(JournalOpening::rewriteState).orElse(RewriteState.UNKNOWN);

@@ -63,7 +63,7 @@ final class OlderJournals {
 
   /**
    * Passes on their records, from the newest generation back to the first that has a completion
-   * mark. Changes no file.
+   * mark. Changes no segment.
    *
    * @throws JournalException as {@link Journal#open}
    */

@@ -400,23 +400,8 @@ final class SegmentFiles {
     sync();
   }
 
-  /**
-   * Records that a later journal has replaced this one, so that its segments are missing on
-   * purpose. The mark is an empty file, which a full disk can take. It is named like an unfinished
-   * segment, so every release removes it after the last segment, or if this wallet writes again.
-   */
-  void markReplaced() throws IOException {
-    disk.create(replacedMark(), 0).close();
-    disk.sync();
-  }
-
-  /** Returns whether {@link #markReplaced} was called, by this process or an earlier one. */
-  boolean isMarkedReplaced() throws IOException {
-    return disk.list().contains(replacedMark());
-  }
-
-  private String replacedMark() {
-    return identity.filePrefix() + "replaced" + SUFFIX + Draft.SUFFIX;
+  ReplacedMark replacedMark() {
+    return new ReplacedMark(disk, name(0));
   }
 
   /** Deletes what was never finished. */

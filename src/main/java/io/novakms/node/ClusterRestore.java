@@ -5,13 +5,10 @@ import io.novakms.journal.BackupReport;
 import io.novakms.model.KmsException;
 import io.novakms.model.Wallet;
 import io.novakms.peer.Peer;
-import io.novakms.peer.PeerSet;
 import io.novakms.secret.VerifiedSecret;
 import io.novakms.sync.SyncContext;
 import io.novakms.sync.process.LossReports;
-import io.novakms.sync.process.ProcessWatch;
 import io.novakms.sync.process.Waits;
-import io.novakms.sync.repair.Repair;
 import io.novakms.trust.TrustEvent;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -19,7 +16,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
-import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
@@ -37,22 +33,12 @@ public final class ClusterRestore {
 
   private static final Duration MAJORITY_POLL = Duration.ofSeconds(2);
 
-  /** Leaves time for the response within the 30 seconds that released commands wait for it. */
-  private static final Duration SALVAGE_TIME = Duration.ofSeconds(20);
-
   private final StoreTrust trust;
   private final Gate gate;
   private final Maintenance maintenance;
-  private final Cluster cluster;
+  private final OtherMembers cluster;
+  private final LossConsent consent;
   private final SyncContext context;
-
-  /** The ways to reach the other members. */
-  public record Cluster(
-      SyncContext context,
-      Supplier<PeerSet> peers,
-      ProcessWatch process,
-      LossReports losses,
-      Repair repair) {}
 
   /**
    * The outcome of a restore.
@@ -62,11 +48,12 @@ public final class ClusterRestore {
   public record Result(DrainResult delivery, Optional<String> problem) {}
 
   /** Creates the restore of a node. */
-  public ClusterRestore(StoreTrust trust, Gate gate, Maintenance maintenance, Cluster cluster) {
-    this.trust = trust;
-    this.gate = gate;
-    this.maintenance = maintenance;
+  public ClusterRestore(LossConsent.Local local, OtherMembers cluster, LossConsent consent) {
+    this.trust = local.trust();
+    this.gate = local.gate();
+    this.maintenance = local.maintenance();
     this.cluster = cluster;
+    this.consent = consent;
     this.context = cluster.context();
   }
 
@@ -76,7 +63,7 @@ public final class ClusterRestore {
    *
    * @param preview checks the backup, or its beginning, without merging it
    * @throws KmsException CONFLICT if the backup is incomplete, and so no consent to a loss;
-   *     UNAVAILABLE if the salvage takes long
+   *     UNAVAILABLE if the salvage stalls, or exceeds {@link LossConsent#TIME_LIMIT}
    */
   public <E extends Exception> void prepare(Preview<E> preview) throws E {
     if (!trust.current().hasUnreadDamage()) {
@@ -88,7 +75,7 @@ public final class ClusterRestore {
           "this node's journal is damaged, and an incomplete backup cannot replace it. Restore a"
               + " complete backup, or first run 'nova-kms node lost self'. Nothing was changed");
     }
-    salvage(SALVAGE_TIME).salvageOwn();
+    consent.salvage(LossConsent.TIME_LIMIT).salvageOwn();
   }
 
   /** Returns whether this node, or a member that it asks now, reports lost data. */
@@ -109,10 +96,6 @@ public final class ClusterRestore {
     BackupReport read() throws E;
   }
 
-  private ClusterSalvage salvage(Duration time) {
-    return new ClusterSalvage(trust, gate, maintenance, cluster, time);
-  }
-
   /** Pushes the merged records within {@code time}, and ends losses if the backup is complete. */
   public Result finish(BackupReport backup, Duration time) {
     if (!backup.replacesLostData()) {
@@ -121,7 +104,7 @@ public final class ClusterRestore {
     long end = context.ticker().nanos() + time.toNanos();
     try {
       // The damaged members get the restored records here, which can take as long as the push.
-      salvage(time).salvageAll();
+      consent.salvage(time).salvageAll();
     } catch (KmsException e) {
       return new Result(maintenance.pushNow(left(end)), Optional.of(e.getMessage()));
     }
@@ -148,22 +131,6 @@ public final class ClusterRestore {
     while (trust.followGate().isRestored() && mayWait(end)) {
       maintenance.tickNow();
       await(new CompletableFuture<>(), OPENING_POLL);
-    }
-  }
-
-  /**
-   * Accepts the loss of this node's data. If a damaged journal caused it, the consent also applies
-   * to the members that report a damaged journal now: no volume can bring their data back either.
-   *
-   * @throws KmsException UNAVAILABLE if their {@link ClusterSalvage} takes long
-   */
-  public void acceptLoss() {
-    if (trust.current().isDamaged()) {
-      ClusterSalvage salvage = salvage(SALVAGE_TIME);
-      salvage.salvageAll();
-      salvage.acceptLosses();
-    } else {
-      trust.apply(TrustEvent.Simple.LOSS_ACCEPTED);
     }
   }
 

@@ -3,10 +3,14 @@ package io.novakms.node;
 import io.novakms.debt.StoreTrust;
 import io.novakms.model.KmsException;
 import io.novakms.model.KmsException.Kind;
+import io.novakms.model.Reason;
+import io.novakms.model.Wallet;
 import io.novakms.peer.Peer;
+import io.novakms.peer.PeerStatus;
 import io.novakms.secret.VerifiedSecret;
 import io.novakms.sync.SyncContext;
 import io.novakms.sync.process.LossReports.Loss;
+import io.novakms.sync.process.ProcessWatch;
 import io.novakms.sync.process.Waits;
 import io.novakms.trust.TrustEvent;
 import java.time.Duration;
@@ -15,75 +19,83 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
 
 /**
  * One operator's consent to salvage damaged journals. Each damaged member reads its intact records,
  * and this node then exchanges records with all of them, so that a value is lost only if all its
- * copies are. The members stay closed and in debt until the caller ends their losses. Every step
- * can be repeated. Not thread-safe: each operation has its own instance.
+ * copies are. The members stay closed and in debt until the caller ends their losses.
+ *
+ * <p>A step throws a {@link KmsException} UNAVAILABLE if its {@link Patience} ends, and can then be
+ * repeated. Not thread-safe: each operation has its own instance.
  */
 final class ClusterSalvage {
-  private static final Duration POLL = Duration.ofMillis(250);
   private static final Duration REPORT_TIME = Duration.ofSeconds(5);
 
+  /** The reasons of a closed member that does not know yet whether its journal needs a salvage. */
+  private static final Set<String> READING =
+      Set.of(Reason.STARTING.code(), Reason.JOURNAL_LOADING.code());
+
+  private final LossConsent.Local local;
   private final StoreTrust trust;
-  private final Gate gate;
-  private final Maintenance maintenance;
-  private final ClusterRestore.Cluster cluster;
+  private final OtherMembers members;
   private final SyncContext context;
-  private final long end;
+  private final Patience patience;
 
   /** The consent covers only these losses, and none that a member reports later. */
-  private final Map<Peer, Loss> damaged =
-      new ConcurrentSkipListMap<>(Comparator.comparing(Peer::wallet));
+  private final Map<Peer, Loss> damaged = new TreeMap<>(Comparator.comparing(Peer::wallet));
+
+  private long ownLoss;
+
+  /** The progress that each member has stated last. */
+  private final Map<Wallet, Long> progress = new ConcurrentHashMap<>();
 
   /** Begins a consent whose steps may take {@code time} together. */
-  ClusterSalvage(
-      StoreTrust trust,
-      Gate gate,
-      Maintenance maintenance,
-      ClusterRestore.Cluster cluster,
-      Duration time) {
-    this.trust = trust;
-    this.gate = gate;
-    this.maintenance = maintenance;
-    this.cluster = cluster;
-    this.context = cluster.context();
-    this.end = context.ticker().nanos() + time.toNanos();
+  ClusterSalvage(LossConsent.Local local, OtherMembers members, Duration time) {
+    this.local = local;
+    this.trust = local.trust();
+    this.members = members;
+    this.context = members.context();
+    this.patience = new Patience(context, time);
   }
 
-  /**
-   * Salvages this node's journal, if it is damaged.
-   *
-   * @throws KmsException UNAVAILABLE if that has not finished in time. It continues
-   */
+  /** Waits until this node knows whether its journal is damaged. */
+  void awaitOwnReading() {
+    awaitOwn(
+        () ->
+            trust.current().isDamaged()
+                || !(local.gate().state() instanceof GateState.Unavailable closed
+                    && closed.reason() == Reason.JOURNAL_LOADING),
+        "this node is still reading its journal");
+  }
+
+  /** Salvages this node's journal, if it is damaged. */
   void salvageOwn() {
-    trust.apply(new TrustEvent.SalvageAllowed(trust.current().currentLoss()));
-    if (!tickUntil(() -> !trust.current().hasUnreadDamage())) {
-      throw unfinished("this node has not yet read the intact records of its journal");
-    }
+    ownLoss = trust.current().currentLoss();
+    trust.apply(new TrustEvent.SalvageAllowed(ownLoss));
+    local.journal().ifPresent(JournalReading::salvageIfAllowed);
+    awaitOwn(
+        () -> !trust.current().hasUnreadDamage(),
+        "this node has not yet read the intact records of its journal");
   }
 
-  /**
-   * Salvages at this node and at the members that report damage now, and gives each of them the
-   * records of all.
-   *
-   * @throws KmsException UNAVAILABLE if that has not finished in time
-   */
+  /** Salvages at this node and at all damaged members, and gives each of them all records. */
   void salvageAll() {
-    for (Peer peer : exchangeReports(cluster.peers().get().peers())) {
-      cluster
+    List<Peer> peers = List.copyOf(members.peers().get().peers());
+    stillReading(peers).forEach(this::awaitReading);
+    for (Peer peer : exchangeReports(peers)) {
+      members
           .losses()
           .of(peer.wallet())
           .filter(Loss::isDamage)
           .ifPresent(loss -> damaged.put(peer, loss));
     }
-    damaged.forEach((peer, loss) -> cluster.losses().allowSalvage(peer.wallet(), loss));
+    // Each member passes this report to its JournalReading.salvageIfAllowed.
+    damaged.forEach((peer, loss) -> members.losses().allowSalvage(peer.wallet(), loss));
     exchangeReports(damaged.keySet());
     salvageOwn();
     // A comparison works in both directions: the first round gathers, and the second distributes.
@@ -95,50 +107,100 @@ final class ClusterSalvage {
   /** Ends the losses that {@link #salvageAll} has covered, and waits until this node catches up. */
   void acceptLosses() {
     boolean wasClosed = trust.current().holdsSalvage();
-    trust.apply(TrustEvent.Simple.LOSS_ACCEPTED);
-    damaged.forEach((peer, loss) -> cluster.losses().acceptDamage(peer.wallet(), loss));
+    if (trust.current().currentLoss() == ownLoss) {
+      trust.apply(TrustEvent.Simple.LOSS_ACCEPTED);
+    }
+    damaged.forEach((peer, loss) -> members.losses().acceptDamage(peer.wallet(), loss));
     // Data that was merged during a member's debt does not count towards catching up.
-    askAll(
+    ask(
         exchangeReports(damaged.keySet()),
-        (secret, peer) -> cluster.repair().copyFrom(secret, peer));
-    long patience = context.ticker().nanos() + REPORT_TIME.toNanos();
-    tickUntil(
-        () ->
-            !wasClosed
-                || gate.isReady() && context.catchUp().status().isCaughtUp()
-                || context.ticker().nanos() - patience >= 0);
+        (secret, peer) -> members.repair().copyFrom(secret, peer),
+        REPORT_TIME);
+    Patience opening = new Patience(context, REPORT_TIME);
+    while (wasClosed
+        && !(local.gate().isReady() && context.catchUp().status().isCaughtUp())
+        && opening.hasTime()) {
+      local.maintenance().tickNow();
+      opening.pause();
+    }
+  }
+
+  /** Runs ticks meanwhile, which renew the gate's reason and repeat an attempt that has failed. */
+  private void awaitOwn(BooleanSupplier isDone, String otherwise) {
+    BooleanSupplier step =
+        () -> {
+          if (isDone.getAsBoolean()) {
+            return true;
+          }
+          local.maintenance().tickNow();
+          return false;
+        };
+    if (!patience.repeat(step, members.process()::progress)) {
+      throw unfinished(otherwise);
+    }
+  }
+
+  /** The status is not signed, but a forged one can only delay the consent or hide a member. */
+  private List<Peer> stillReading(List<Peer> peers) {
+    Set<Peer> reading = ConcurrentHashMap.newKeySet();
+    ask(
+        peers,
+        (secret, peer) ->
+            context.transport().status(peer).thenApply(s -> isReading(s) && reading.add(peer)),
+        REPORT_TIME);
+    return peers.stream().filter(reading::contains).toList();
+  }
+
+  private static boolean isReading(PeerStatus status) {
+    return status.details().reason().filter(READING::contains).isPresent();
+  }
+
+  private void awaitReading(Peer peer) {
+    if (!patience.repeat(
+        () -> stillReading(List.of(peer)).isEmpty(), () -> progressAfterAsking(peer))) {
+      throw unfinished(
+          "the member "
+              + peer.url()
+              + " is still reading its journal, which may be damaged (stop it to go on without it)");
+    }
   }
 
   private void compareWith(Peer peer) {
-    while (!isCompared(peer)) {
-      if (!pause()) {
-        throw unfinished(
-            "the damaged member "
-                + peer.url()
-                + " has not yet exchanged its intact records (stop it to go on without them)");
-      }
+    if (!patience.repeat(
+        () -> isCompared(peer), () -> progressAfterAsking(peer) + members.process().progress())) {
+      throw unfinished(
+          "the damaged member "
+              + peer.url()
+              + " has not yet exchanged its intact records (stop it to go on without them)");
     }
   }
 
   /** A record that one side refuses, as over a quota, must not block the consent for ever. */
   private boolean isCompared(Peer peer) {
     return !exchangeReports(List.of(peer)).isEmpty()
-        && !cluster.losses().hasUnreadDamage(peer.wallet())
+        && !members.losses().hasUnreadDamage(peer.wallet())
         && !ask(
                 List.of(peer),
-                (secret, same) -> cluster.repair().copyTo(secret, same, this::hasTime),
-                left())
+                (secret, same) -> members.repair().copyTo(secret, same, patience::hasTime),
+                patience.left())
             .isEmpty()
-        && hasTime();
+        && patience.hasTime();
+  }
+
+  private long progressAfterAsking(Peer peer) {
+    exchangeReports(List.of(peer));
+    return progress.getOrDefault(peer.wallet(), 0L);
   }
 
   private List<Peer> exchangeReports(Collection<Peer> peers) {
-    return askAll(peers, (secret, peer) -> cluster.process().exchangeReports(peer, secret));
-  }
-
-  private List<Peer> askAll(
-      Collection<Peer> peers, BiFunction<VerifiedSecret, Peer, CompletableFuture<?>> call) {
-    return ask(peers, call, REPORT_TIME);
+    return ask(
+        peers,
+        (secret, peer) ->
+            members
+                .process()
+                .exchangeReports(peer, secret)
+                .thenAccept(report -> progress.put(peer.wallet(), ProcessWatch.progressIn(report))),
+        REPORT_TIME);
   }
 
   /** Returns the peers with which {@code call} has succeeded within {@code time}. */
@@ -148,7 +210,7 @@ final class ClusterSalvage {
       Duration time) {
     Set<Peer> answered = ConcurrentHashMap.newKeySet();
     CompletableFuture<?>[] calls =
-        gate.lastVerifiedSecret().stream()
+        local.gate().lastVerifiedSecret().stream()
             .flatMap(
                 secret ->
                     peers.stream()
@@ -156,32 +218,6 @@ final class ClusterSalvage {
             .toArray(CompletableFuture<?>[]::new);
     Waits.atMost(time, CompletableFuture.allOf(calls), context.scheduler());
     return peers.stream().filter(answered::contains).toList();
-  }
-
-  private boolean tickUntil(BooleanSupplier isDone) {
-    while (!isDone.getAsBoolean()) {
-      maintenance.tickNow();
-      if (!pause()) {
-        return false;
-      }
-    }
-    return true;
-  }
-
-  private boolean pause() {
-    if (!hasTime()) {
-      return false;
-    }
-    Waits.atMost(POLL, new CompletableFuture<>(), context.scheduler());
-    return true;
-  }
-
-  private boolean hasTime() {
-    return !left().isZero() && !Thread.currentThread().isInterrupted();
-  }
-
-  private Duration left() {
-    return Duration.ofNanos(Math.max(0, end - context.ticker().nanos()));
   }
 
   private static KmsException unfinished(String what) {

@@ -22,13 +22,12 @@ import java.lang.System.Logger.Level;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.ToLongBiFunction;
-import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Keeps a node from bringing deleted values back. Members remember a deletion until every member
@@ -232,34 +231,24 @@ public final class StaleData {
                 + " node's disk, run 'nova-kms node read-older-journal'"));
   }
 
-  /**
-   * Returns whether enough other members confirm that they hold every acknowledged write between
-   * them. Below a write concern of a majority, they never do.
-   *
-   * @param withTheirJournals returns which of the given members confirm that they have restarted
-   *     with their journals. They hold all that they acknowledged, but may be unable to catch up
-   *     while this node is closed
-   */
-  boolean canOthersReplaceJournal(
-      VerifiedSecret secret, PeerSet members, Function<List<Peer>, Set<Wallet>> withTheirJournals) {
-    if (!isReplaceable || members.isAlone()) {
-      return false;
-    }
+  /** Returns the members whose status suggests that they could replace a damaged journal. */
+  List<Peer> possibleSources(PeerSet members) {
     PeerReports others = reported(members);
-    List<Peer> claimants = others.caughtUp(askable());
-    Set<Wallet> sources =
-        claimants.stream().map(Peer::wallet).collect(Collectors.toCollection(HashSet::new));
-    if (!areEnough(sources)) {
-      Set<Wallet> rest = new HashSet<>(askable());
-      rest.removeAll(sources);
-      sources.addAll(withTheirJournals.apply(others.serving(rest)));
-    }
-    return areEnough(sources) && unconfirmed(secret, claimants, claimants.size(), "").isEmpty();
+    return Stream.concat(others.caughtUp(askable()).stream(), others.serving(askable()).stream())
+        .distinct()
+        .toList();
   }
 
-  private boolean areEnough(Set<Wallet> sources) {
+  /**
+   * Returns whether {@code sources}, if they are whole, hold every acknowledged write between them.
+   * Below a write concern of a majority, they never do.
+   */
+  boolean canReplaceJournal(Set<Wallet> sources) {
     // A former member may have been the only other holder of a write.
-    return sources.size() >= needed(askable()) && parts.catchUp().wouldRepay(sources);
+    return isReplaceable
+        && !sources.isEmpty()
+        && sources.size() >= needed(askable())
+        && parts.catchUp().wouldRepay(sources);
   }
 
   /** Returns whether a member that does not serve now could help to replace the journal. */

@@ -14,6 +14,7 @@ import java.util.UUID;
  * @param isComplete whether the memory has all that a majority acknowledged before the incarnation
  * @param isDecided whether this is the incarnation that the node is in; no while its journal is
  *     read
+ * @param staysWhole whether the memory is not complete, but has lost nothing since one that was
  */
 record IncarnationState(
     UUID memory,
@@ -21,7 +22,8 @@ record IncarnationState(
     long named,
     Incarnations others,
     boolean isComplete,
-    boolean isDecided) {
+    boolean isDecided,
+    boolean staysWhole) {
   /**
    * After others are known: an incarnation that one of them knows to be over is not gone on with.
    */
@@ -33,28 +35,37 @@ record IncarnationState(
         nowNamed,
         known,
         isComplete && !isOver,
-        isDecided);
+        isDecided,
+        staysWhole && !isOver);
   }
 
   IncarnationState complete() {
-    return new IncarnationState(memory, incarnation, named, others, true, isDecided);
+    return new IncarnationState(memory, incarnation, named, others, true, isDecided, false);
   }
 
   /** The incarnation of {@code former} goes on. */
   IncarnationState resumed(IncarnationMark former) {
     return new IncarnationState(
-        memory, former.incarnation(), named, join(former), former.isComplete(), true);
+        memory,
+        former.incarnation(),
+        named,
+        join(former),
+        former.isComplete(),
+        true,
+        former.staysWhole());
   }
 
   /** An incarnation of its own, above the former one. */
-  IncarnationState decided(Optional<IncarnationMark> former) {
+  IncarnationState decided(Optional<IncarnationMark> former, boolean isWhole) {
     long least = former.map(IncarnationMark::incarnation).map(over -> over + 1).orElse(1L);
     Incarnations known = former.map(this::join).orElse(others);
-    return new IncarnationState(memory, Math.max(incarnation, least), named, known, false, true);
+    return new IncarnationState(
+        memory, Math.max(incarnation, least), named, known, false, true, isWhole);
   }
 
   IncarnationMark mark(long atMs) {
-    return new IncarnationMark(incarnation, isComplete, others.byWallet(), atMs);
+    return new IncarnationMark(
+        incarnation, isComplete, others.byWallet(), atMs, 0, false, staysWhole);
   }
 
   private Incarnations join(IncarnationMark former) {

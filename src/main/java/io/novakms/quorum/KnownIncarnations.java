@@ -182,9 +182,15 @@ public final class KnownIncarnations implements IncarnationKeeper {
       boolean isWhole,
       Function<IncarnationMark, CompletableFuture<Void>> journal) {
     IncarnationState now = current();
-    boolean goesOn = !hasBegun && isWhole && former.filter(mark -> goesOn(mark, now)).isPresent();
+    Optional<IncarnationMark> latest =
+        former.filter(mark -> !hasBegun && isWhole && isLatest(mark, now));
     hasBegun = true;
-    state = goesOn ? now.resumed(former.orElseThrow()) : now.decided(former);
+    state =
+        latest
+            .filter(this::isRecent)
+            .map(now::resumed)
+            .orElseGet(
+                () -> now.decided(former, latest.filter(IncarnationMark::isWhole).isPresent()));
     save(journal);
   }
 
@@ -229,6 +235,14 @@ public final class KnownIncarnations implements IncarnationKeeper {
     return isComplete(incarnation());
   }
 
+  /**
+   * Returns whether this node has not caught up, but still holds every write that it has
+   * acknowledged, because only a long downtime ended an incarnation that had caught up.
+   */
+  public boolean staysWhole() {
+    return current().staysWhole();
+  }
+
   @Override
   public boolean isOtherMember(Wallet wallet) {
     return isOtherMember.test(wallet);
@@ -251,12 +265,14 @@ public final class KnownIncarnations implements IncarnationKeeper {
 
   /**
    * An incarnation that another member knows to be over wrote to a journal of which this is an old
-   * copy.
+   * copy. In an enclave, any journal may be one.
    */
-  private boolean goesOn(IncarnationMark former, IncarnationState now) {
-    long away = Math.abs(clock.millis() - former.atMs());
-    return now.named() <= former.incarnation()
-        && longestAway.filter(most -> away <= most.toMillis()).isPresent();
+  private boolean isLatest(IncarnationMark former, IncarnationState now) {
+    return now.named() <= former.incarnation() && longestAway.isPresent();
+  }
+
+  private boolean isRecent(IncarnationMark former) {
+    return Math.abs(clock.millis() - former.atMs()) <= longestAway.orElseThrow().toMillis();
   }
 
   private IncarnationView statement(IncarnationState now) {
@@ -281,7 +297,7 @@ public final class KnownIncarnations implements IncarnationKeeper {
   }
 
   private IncarnationState born(UUID now, long incarnation, long named, Incarnations others) {
-    return new IncarnationState(now, incarnation, named, others, false, log.isEmpty());
+    return new IncarnationState(now, incarnation, named, others, false, log.isEmpty(), false);
   }
 
   private void become(IncarnationState next) {

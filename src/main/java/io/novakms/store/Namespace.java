@@ -209,6 +209,11 @@ final class Namespace {
     return merge(sharing(received), pool.shared(from), forgetMs, log);
   }
 
+  /** See {@link RecordsUnderSecret#mergeUnlogged}. */
+  MergeOutcome mergeUnlogged(DataRecord received, Wallet from, long forgetMs) {
+    return merge(sharing(received), pool.shared(from), forgetMs, RecordLog.NONE);
+  }
+
   /** See {@link RecordsUnderSecret#passOnAgain}. */
   synchronized void passOnAgain(String key, long forgetMs) {
     requireOpen();

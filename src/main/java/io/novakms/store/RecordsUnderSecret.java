@@ -172,6 +172,14 @@ public final class RecordsUnderSecret {
     return namespace(app, record).merge(record, from, forgetting.millis());
   }
 
+  /**
+   * As {@link #merge}, for a store whose log is not open. The caller must write the store to a new
+   * log before it opens that.
+   */
+  public MergeOutcome mergeUnlogged(AppId app, DataRecord record, Wallet from) {
+    return namespace(app, record).mergeUnlogged(record, from, forgetting.millis());
+  }
+
   /** Moves the record of {@code key} to the end of the feed, so that all peers get it again. */
   public void passOnAgain(AppId app, String key) {
     Optional.ofNullable(namespaces.get(app))

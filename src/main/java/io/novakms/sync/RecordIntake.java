@@ -50,7 +50,8 @@ public final class RecordIntake {
   private final Clock clock;
   private final Runnable durable;
   private final Apps apps;
-  private final Counts<String> outcomes = new Counts<>(MergeStats.words());
+  private final Counts<String> outcomes;
+  private final boolean isLogged;
 
   /** Tells which apps are registered; {@link RegisteredApps#of}. */
   @FunctionalInterface
@@ -82,6 +83,25 @@ public final class RecordIntake {
     this.maxSkewMs = limits.maxClockSkew().toMillis();
     this.clock = clock;
     this.durable = durable;
+    this.outcomes = new Counts<>(MergeStats.words());
+    this.isLogged = true;
+  }
+
+  private RecordIntake(RecordIntake logged) {
+    this.apps = logged.apps;
+    this.store = logged.store;
+    this.values = logged.values;
+    this.maxValueBytes = logged.maxValueBytes;
+    this.maxSkewMs = logged.maxSkewMs;
+    this.clock = logged.clock;
+    this.durable = () -> {};
+    this.outcomes = logged.outcomes;
+    this.isLogged = false;
+  }
+
+  /** Returns an intake that keeps records only in memory, for a node whose journal is damaged. */
+  public RecordIntake unlogged() {
+    return new RecordIntake(this);
   }
 
   /**
@@ -254,7 +274,7 @@ public final class RecordIntake {
       }
       DataRecord record = checked(reader, key, json, latest);
       try {
-        return stored.merge(app, record, from);
+        return isLogged ? stored.merge(app, record, from) : stored.mergeUnlogged(app, record, from);
       } catch (StoreFullException e) {
         throw new RejectedException(e.isOfApp() ? Rejection.APP_FULL : Rejection.STORE_FULL);
       }

@@ -6,13 +6,16 @@ import io.novakms.node.JournalReading;
 import io.novakms.node.OpeningConditions;
 import io.novakms.node.StaleData;
 import io.novakms.node.WarmUp;
+import io.novakms.peer.Probe;
 import io.novakms.quorum.CatchUp;
 import io.novakms.sync.CaughtUpPoll;
 import io.novakms.sync.process.ProcessWatch;
+import io.novakms.sync.snapshot.ReplacementPull;
 import io.novakms.sync.snapshot.SnapshotPull;
 import jakarta.enterprise.inject.Produces;
 import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
+import java.util.Optional;
 
 /** The parts of a node that decide whether its data is complete enough to open the gate. */
 @NodeScoped
@@ -22,6 +25,7 @@ final class OpeningGraph {
   @Produces @Singleton final WarmUp warmUp;
   final StaleData stale;
   final ProcessWatch process;
+  final Optional<JournalReading> journal;
   final OpeningConditions conditions;
 
   @Inject
@@ -45,18 +49,32 @@ final class OpeningGraph {
     this.warmUp = new WarmUp(node.config.http().warmUp(), node.ticker, node.ticks::tickNow);
     this.process =
         new ProcessWatch(processes.own, processes.fence, processes.positions, membership.context);
+    ReplacementPull replacement =
+        new ReplacementPull(
+            membership.context,
+            replication.intake,
+            replication.transfers,
+            wallet -> peers.health.of(wallet).flatMap(Probe::status),
+            node.config.tick().timeout().dividedBy(4));
+    this.journal =
+        storage.journal.map(kept -> new JournalReading(kept, stale, trust, process, replacement));
     this.conditions =
         new OpeningConditions(
             replication.legacy,
             stale,
-            storage.journal.map(journal -> new JournalReading(journal, stale, trust, process)),
+            journal,
             secret.secondHolder,
             pull,
             trustDuties,
             process,
             warmUp);
-    processes.fence.losses().onConsent(node.ticks::tickNow);
+    processes.fence.losses().onConsent(() -> followConsent(node));
     node.shutdown.register(NodeShutdown.Part.JOURNAL_NOTE, trustDuties::note);
+  }
+
+  private void followConsent(LocalGraph node) {
+    journal.ifPresent(JournalReading::salvageIfAllowed);
+    node.ticks.tickNow();
   }
 
   private static StaleData newStaleData(

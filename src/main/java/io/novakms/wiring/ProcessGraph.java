@@ -1,5 +1,6 @@
 package io.novakms.wiring;
 
+import io.novakms.journal.NodeJournal;
 import io.novakms.peer.Probe;
 import io.novakms.peer.ProcessProbe;
 import io.novakms.sync.process.MemberPositions;
@@ -29,6 +30,7 @@ final class ProcessGraph {
                 storage.journal,
                 storage.incarnations,
                 storage.trust,
+                () -> progress(node, storage),
                 node.scheduler,
                 node.ticker));
     this.positions = new MemberPositions(storage.incarnations, node.files);
@@ -38,5 +40,11 @@ final class ProcessGraph {
             own,
             positions,
             new ProcessFence.Parts(node.members::current, probe, node.scheduler, node.ticker));
+  }
+
+  /** An open journal is checked every second, which is no progress. */
+  private static long progress(LocalGraph node, StorageGraph storage) {
+    boolean isOpen = storage.journal.flatMap(NodeJournal::position).isPresent();
+    return storage.store.feed().head() + (isOpen ? 0 : node.files.journalTransfers());
   }
 }

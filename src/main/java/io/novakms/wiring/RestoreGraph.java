@@ -1,13 +1,16 @@
 package io.novakms.wiring;
 
 import io.novakms.node.ClusterRestore;
+import io.novakms.node.LossConsent;
+import io.novakms.node.OtherMembers;
 import jakarta.enterprise.inject.Produces;
 import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
 
-/** The part of a node that spreads a restored backup over the cluster. */
+/** The parts of a node that spread a consent to a loss, or a restored backup, over the cluster. */
 @NodeScoped
 public final class RestoreGraph {
+  @Produces @Singleton final LossConsent consent;
   @Produces @Singleton final ClusterRestore restore;
 
   @Inject
@@ -18,16 +21,16 @@ public final class RestoreGraph {
       MembershipGraph membership,
       ReplicationGraph replication,
       OpeningGraph opening) {
-    this.restore =
-        new ClusterRestore(
-            opening.trust,
-            node.gate,
-            tick.maintenance,
-            new ClusterRestore.Cluster(
-                membership.context,
-                node.members::current,
-                opening.process,
-                processes.fence.losses(),
-                replication.repair));
+    LossConsent.Local local =
+        new LossConsent.Local(opening.trust, opening.journal, node.gate, tick.maintenance);
+    OtherMembers members =
+        new OtherMembers(
+            membership.context,
+            node.members::current,
+            opening.process,
+            processes.fence.losses(),
+            replication.repair);
+    this.consent = new LossConsent(local, members);
+    this.restore = new ClusterRestore(local, members, consent);
   }
 }

@@ -302,7 +302,8 @@ class StoreTrustSafeguardsTest {
   private Trust startAfterDamage(Wallet wallet, FoundJournals.Found at) throws IOException {
     node.startUnder(ORIGIN);
     IncarnationMark mark =
-        new IncarnationMark(at.position().incarnation(), false, Map.of(), 0, LOST_BYTES, false);
+        new IncarnationMark(
+            at.position().incarnation(), false, Map.of(), 0, LOST_BYTES, false, false);
     node.trust.found(
         ORIGIN, new FoundJournals(Reading.COMPLETE, 0, List.of(NOTED), Map.of(wallet, mark)));
     return node.trust.current();

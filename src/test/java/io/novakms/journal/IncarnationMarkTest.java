@@ -24,9 +24,31 @@ class IncarnationMarkTest {
   @Test
   void discardThatAnEarlierReleaseRepeatsInALaterIncarnationCountsAsASalvage() {
     Map<Wallet, Long> repeated = Map.of(new Wallet("0x" + "fe".repeat(Wallet.BYTES)), 7L);
-    IncarnationMark later = new IncarnationMark(8, false, repeated, Fixtures.NOW_MS, 77, true);
+    IncarnationMark later =
+        new IncarnationMark(8, false, repeated, Fixtures.NOW_MS, 77, true, false);
 
     assertThat(IncarnationMark.decode(later.encoded()).isSalvage()).isTrue();
+  }
+
+  @Test
+  void wholenessIsNotReadAsAMember() {
+    IncarnationMark whole = new IncarnationMark(7, false, plain.known(), 1, 0, false, true);
+
+    assertThat(IncarnationMark.decode(whole.encoded())).isEqualTo(whole);
+  }
+
+  @Test
+  void wholenessThatAnEarlierReleaseRepeatsInALaterIncarnationDoesNotCount() {
+    Map<Wallet, Long> repeated = Map.of(new Wallet("0x" + "fd".repeat(Wallet.BYTES)), 7L);
+    IncarnationMark later = new IncarnationMark(8, false, repeated, Fixtures.NOW_MS);
+
+    assertThat(IncarnationMark.decode(later.encoded()).isWhole()).isFalse();
+  }
+
+  @Test
+  void nodeWithoutMembersWritesNothingThatAnEarlierReleaseWouldTakeForOne() {
+    assertThat(new IncarnationMark(7, false, Map.of(), 1, 0, false, true).encoded())
+        .isEqualTo(new IncarnationMark(7, false, Map.of(), 1).encoded());
   }
 
   @Test

@@ -267,7 +267,7 @@ class InheritanceSafeguardsTest {
   }
 
   @Test
-  void interruptedRemovalOfAJournalIsNotLoggedAsDamage() {
+  void journalWhoseRemovalWasInterruptedIsNeitherReadNorLoggedAsDamage() {
     write(FORMER, OLD, record("first", 0)).close();
     write(FORMER, OLD, record("second", 0)).close();
     node.serve(OLD);
@@ -280,7 +280,8 @@ class InheritanceSafeguardsTest {
       JournaledNode.started(copies.get(0), Fixtures.wallet(9), 2).serve(OLD);
 
       assertThat(log.lines())
-          .anyMatch(line -> line.contains(FORMER + " left in KMS_DATA_DIR"))
+          .anyMatch(line -> line.contains(Fixtures.WALLET + " left in KMS_DATA_DIR"))
+          .noneMatch(line -> line.contains(FORMER + " left in KMS_DATA_DIR"))
           .noneMatch(line -> line.contains("journal is incomplete"));
     }
   }

@@ -174,12 +174,14 @@ class InheritedJournalsTest {
   }
 
   @Test
-  void journalOfAMemberThatCanNotBeReadIsLeftAlone() {
+  void damagedJournalOfAMemberKeepsItsNameWhenItIsReplaced() {
     writes("key", "value").close();
     String name = damaged();
 
     JournaledNode node = newNode(Fixtures.NOW_MS);
     node.members.add(Fixtures.wallet(wallets - 1));
+    assertThat(node.missing()).isPresent();
+    node.journal.apply(DamageRemedy.REPLACE);
     node.open();
     pass(node, UNTIL_GONE);
 

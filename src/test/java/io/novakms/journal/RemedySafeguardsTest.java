@@ -149,13 +149,13 @@ class RemedySafeguardsTest extends ThreeValues {
   }
 
   @Test
-  void journalThatLacksAFileCanBeDiscarded() throws IOException {
+  void journalThatLacksAFileCanBeReplaced() throws IOException {
     node.putDurably("next segment", "x".repeat(600));
     node.close();
     disk.delete(disk.segments().get(0));
     start();
 
-    openWith(DamageRemedy.DISCARD);
+    openWith(DamageRemedy.REPLACE);
 
     assertThat(node.values()).isEmpty();
   }
@@ -190,7 +190,7 @@ class RemedySafeguardsTest extends ThreeValues {
     damageLongValue();
     List<String> damaged = disk.segments();
     start();
-    openWith(DamageRemedy.DISCARD);
+    openWith(DamageRemedy.REPLACE);
     node.close();
     disk.create("former-1-" + damaged.get(0), 0).close();
 
@@ -240,7 +240,7 @@ class RemedySafeguardsTest extends ThreeValues {
   void remedyLeavesAJournalWithoutDamageAlone() {
     List<String> files = disk.files();
 
-    openWith(DamageRemedy.DISCARD);
+    openWith(DamageRemedy.REPLACE);
 
     assertThat(disk.files()).isEqualTo(files);
     assertThat(found.afterDamage()).isEmpty();
@@ -253,7 +253,7 @@ class RemedySafeguardsTest extends ThreeValues {
     start();
     node.missing();
 
-    node.journal.apply(DamageRemedy.DISCARD);
+    node.journal.apply(DamageRemedy.REPLACE);
     node.open(TestSecrets.secret(2));
 
     assertThat(found.afterDamage()).isEmpty();
@@ -390,13 +390,13 @@ class RemedySafeguardsTest extends ThreeValues {
     damageLongValue();
     start();
 
-    openWith(DamageRemedy.DISCARD);
+    openWith(DamageRemedy.REPLACE);
 
     assertThat(found.afterDamage().get(Fixtures.WALLET).lostBytes()).isGreaterThan(300 + 600);
   }
 
   @ParameterizedTest
-  @CsvSource({"SALVAGE, uses the intact records", "DISCARD, uses none of them"})
+  @CsvSource({"SALVAGE, uses the intact records", "REPLACE, uses none of them"})
   void logNamesTheRemedyAndTheFiles(DamageRemedy remedy, String words) {
     node.close();
     damageLongValue();
@@ -532,7 +532,7 @@ class RemedySafeguardsTest extends ThreeValues {
     damageLongValue();
     start();
     assertWithheld();
-    node.journal.apply(DamageRemedy.DISCARD);
+    node.journal.apply(DamageRemedy.REPLACE);
     disk.content(name, intact);
   }
 

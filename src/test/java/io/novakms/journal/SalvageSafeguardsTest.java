@@ -7,12 +7,14 @@ import io.novakms.disk.DiskFile;
 import io.novakms.model.Reason;
 import io.novakms.secret.TestGenerations;
 import io.novakms.secret.TestSecrets;
+import io.novakms.store.TestStores;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -56,13 +58,13 @@ class SalvageSafeguardsTest extends ThreeValues {
   }
 
   @Test
-  void salvagedJournalOfAWalletThatIsStillRegisteredCanBeDiscarded() throws IOException {
+  void salvagedJournalOfAWalletThatIsStillRegisteredCanBeReplaced() throws IOException {
     useSalvagedJournal();
     start(Fixtures.wallet(9));
     node.members.add(Fixtures.WALLET);
     assertWithheld();
 
-    openWith(DamageRemedy.DISCARD);
+    openWith(DamageRemedy.REPLACE);
 
     assertThat(node.values()).isEmpty();
   }
@@ -76,7 +78,7 @@ class SalvageSafeguardsTest extends ThreeValues {
 
   @Test
   void journalThatReplacedADiscardedOneNeedsNoConsent() {
-    restartWithDamage(DamageRemedy.DISCARD);
+    restartWithDamage(DamageRemedy.REPLACE);
 
     node.open();
 
@@ -204,6 +206,122 @@ class SalvageSafeguardsTest extends ThreeValues {
   }
 
   @Test
+  void supersededJournalStaysUnreadAfterItsSuccessorIsGone() {
+    List<String> superseded = supersede();
+    start(Fixtures.wallet(8));
+    node.members.add(Fixtures.WALLET);
+    node.open();
+    node.pass(2 * InheritedJournals.GONE);
+    node.close();
+    assertThat(disk.files()).containsAll(superseded);
+
+    start(Fixtures.wallet(7));
+    node.open();
+
+    assertThat(node.values()).containsOnlyKeys("later", "last");
+  }
+
+  @Test
+  void outdatedJournalStaysUnreadAfterItsSuccessorIsGone() {
+    node.close();
+    SimulatedDisk outdated = disk;
+    disk = new SimulatedDisk();
+    JournaledNode later = lateNode(9);
+    later.open();
+    later.catchUp();
+    later.putDurably("later", "1");
+    later.close();
+    disk.addFilesOf(outdated, "journal-");
+    JournaledNode next = lateNode(8);
+    next.members.add(Fixtures.WALLET);
+    next.open();
+    next.pass(2 * InheritedJournals.GONE);
+    next.close();
+
+    JournaledNode last = lateNode(7);
+    last.open();
+
+    assertThat(last.values()).containsOnlyKeys("later");
+  }
+
+  @Test
+  void damagedJournalOfAPredecessorThatIsStillRegisteredIsSalvagedOnce() {
+    node.close();
+    damageLongValue();
+    List<String> damaged = disk.segments();
+    start(Fixtures.wallet(9));
+    node.members.add(Fixtures.WALLET);
+    assertWithheld();
+
+    openWith(DamageRemedy.SALVAGE);
+    assertThat(node.values()).containsOnlyKeys("a", "c");
+    assertThat(disk.files()).containsAll(damaged);
+    TestStores.delete(node.store, Fixtures.APP, "a");
+    node.sweepAfter(2 * JournaledNode.RETENTION_MS);
+    node.cleanAll();
+    node.putDurably("damaged", "x".repeat(600));
+    node.putDurably("last", "1");
+    node.close();
+    for (String name : disk.segments()) {
+      Forgery.framesOver(600, disk.content(name)).forEach(at -> disk.flip(name, at + 100));
+    }
+    start(Fixtures.wallet(8));
+    openWith(DamageRemedy.SALVAGE);
+
+    assertThat(node.values()).containsKeys("c", "last").doesNotContainKey("a");
+  }
+
+  @Test
+  void unreadableJournalOfAPredecessorThatIsStillRegisteredIsNotSkipped() {
+    node.close();
+    start(Fixtures.wallet(9));
+    node.members.add(Fixtures.WALLET);
+    disk.watch()
+        .before(
+            "open " + PREFIX + ".*",
+            () -> disk.watch().fail("open " + PREFIX + ".*", new IOException()));
+
+    assertThat(node.tick(Fixtures.SECRET)).contains(Reason.JOURNAL_UNUSABLE);
+  }
+
+  @Test
+  void damagedJournalOfAMemberThatSharesTheDirectoryIsLeftAlone() {
+    followDamagedJournal(false);
+    start(Fixtures.wallet(9));
+    node.members.add(Fixtures.WALLET);
+
+    node.open();
+
+    assertThat(node.values()).containsOnlyKeys("later", "last");
+    assertThat(disk.files()).noneMatch(name -> name.contains("replaced"));
+  }
+
+  @Test
+  void powerFailureAtAnyStepOfAReplacementLetsNoInheritedRecordThrough() {
+    node.putDurably("next segment", "x".repeat(600));
+    node.close();
+    damageLongValue();
+    SimulatedDisk damaged = disk;
+    boolean isDone = false;
+    for (int at = 1; !isDone; at++) {
+      for (int outcome = 0; outcome < 3; outcome++) {
+        disk = damaged.copy();
+        start(Fixtures.wallet(9));
+        node.missing();
+        node.journal.apply(DamageRemedy.REPLACE);
+        disk.powerFailsAt(at);
+        isDone = survives(node::missing) && node.journal.status().isPresent();
+        disk.powerFails(new Random(outcome));
+
+        start(Fixtures.wallet(8));
+        openWith(DamageRemedy.REPLACE);
+
+        assertThat(node.values()).as("at operation %d", at).isEmpty();
+      }
+    }
+  }
+
+  @Test
   void salvagedJournalIsIgnoredIfALaterOneHasFollowedIt() {
     followSalvagedJournal();
 
@@ -247,7 +365,8 @@ class SalvageSafeguardsTest extends ThreeValues {
     disk = new SimulatedDisk();
     JournalSetup setup = Fixtures.setup(disk, Runnable::run, 1);
     Journal older = Journal.open(setup, Fixtures.wallet(9), TestGenerations.secret(0), any -> {});
-    older.append(new IncarnationMark(Fixtures.NOW_MS, false, Map.of(), Fixtures.NOW_MS, 77, true));
+    older.append(
+        new IncarnationMark(Fixtures.NOW_MS, false, Map.of(), Fixtures.NOW_MS, 77, true, false));
     older.append(Fixtures.APP, Fixtures.value("salvaged", 1, "1"));
     older.close();
     start();
@@ -258,6 +377,13 @@ class SalvageSafeguardsTest extends ThreeValues {
 
     assertThat(node.values()).containsOnlyKeys("salvaged");
     assertThat(found.afterDamage().get(Fixtures.wallet(9)).isSalvage()).isTrue();
+  }
+
+  /** Returns a node that starts after the retention; a lower {@code wallet} starts later. */
+  private JournaledNode lateNode(int wallet) {
+    JournaledNode late = JournaledNode.started(disk, Fixtures.wallet(wallet), 20 - wallet);
+    late.clock.advance(2 * JournaledNode.RETENTION_MS);
+    return late;
   }
 
   /** Salvages the journal, and returns the files of another wallet's two later incarnations. */
@@ -273,7 +399,7 @@ class SalvageSafeguardsTest extends ThreeValues {
     return disk.segments().stream().filter(name -> !earlier.contains(name)).toList();
   }
 
-  /** Damages the journal, lets a new wallet skip it as a member's, and returns its files. */
+  /** Damages the journal, lets a new wallet skip it as 1.11.0 did, and returns its files. */
   private List<String> supersede() {
     return followDamagedJournal(true);
   }
@@ -282,8 +408,9 @@ class SalvageSafeguardsTest extends ThreeValues {
     node.close();
     damageLongValue();
     List<String> damaged = disk.segments();
+    SimulatedDisk skipped = disk;
+    disk = new SimulatedDisk();
     start(Fixtures.wallet(9));
-    node.members.add(Fixtures.WALLET);
     node.open();
     if (catchesUp) {
       node.catchUp();
@@ -291,6 +418,7 @@ class SalvageSafeguardsTest extends ThreeValues {
     node.putDurably("later", "x".repeat(300));
     node.putDurably("last", "1");
     node.close();
+    disk.addFilesOf(skipped, "journal-");
     return damaged;
   }
 

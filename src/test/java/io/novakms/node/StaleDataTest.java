@@ -33,7 +33,6 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -408,15 +407,9 @@ class StaleDataTest {
   }
 
   @Test
-  void membersThatHaveCaughtUpCanReplaceADamagedJournal() {
-    assertThat(canReplaceJournal()).isTrue();
-  }
-
-  @Test
-  void statusThatNoSealedResponseConfirmsReplacesNoDamagedJournal() {
-    areStatusesForged = true;
-
-    assertThat(canReplaceJournal()).isFalse();
+  void bothOtherMembersTogetherCanReplaceADamagedJournal() {
+    assertThat(stale.canReplaceJournal(Set.of(a.wallet, b.wallet))).isTrue();
+    assertThat(stale.canReplaceJournal(Set.of(a.wallet))).isFalse();
   }
 
   @Test
@@ -424,7 +417,7 @@ class StaleDataTest {
     concern = WriteConcern.ONE;
     stale = fresh();
 
-    assertThat(canReplaceJournal()).isFalse();
+    assertThat(stale.canReplaceJournal(Set.of(a.wallet, b.wallet))).isFalse();
   }
 
   @Test
@@ -432,46 +425,23 @@ class StaleDataTest {
     cluster.members.retainAll(List.of(c));
     c.know(cluster.peersOf(c));
 
-    assertThat(canReplaceJournal()).isFalse();
+    assertThat(stale.canReplaceJournal(Set.of())).isFalse();
   }
 
   @Test
-  void restartedMemberHelpsToReplaceADamagedJournalOnlyWithItsOwn() {
+  void restartedMemberIsAskedToReplaceADamagedJournalOnlyIfItServes() {
     b.restart();
+    assertThat(stale.possibleSources(cluster.peersOf(c))).hasSize(2);
 
-    assertThat(canReplaceJournal()).isFalse();
-    assertThat(canReplaceJournal(b)).isTrue();
-  }
-
-  @Test
-  void closedMemberDoesNotHelpToReplaceADamagedJournal() {
-    b.restart();
     b.serving = false;
-
-    assertThat(canReplaceJournal(b)).isFalse();
+    assertThat(stale.possibleSources(cluster.peersOf(c))).map(Peer::wallet).containsOnly(a.wallet);
   }
 
   @Test
   void declaringMembersLostDoesNotMakeADamagedJournalReplaceable() {
-    a.restart();
-    b.restart();
-    c.catchUp.lost(List.of(a.wallet, b.wallet));
+    c.catchUp.lost(List.of(b.wallet));
 
-    assertThat(canReplaceJournal()).isFalse();
-  }
-
-  /** Returns the decision if only the given members confirm that they have their journals. */
-  private boolean canReplaceJournal(Replica... withJournals) {
-    Set<Wallet> confirming =
-        Stream.of(withJournals).map(member -> member.wallet).collect(Collectors.toSet());
-    return stale.canOthersReplaceJournal(
-        SECRET,
-        cluster.peersOf(c),
-        asked ->
-            asked.stream()
-                .map(Peer::wallet)
-                .filter(confirming::contains)
-                .collect(Collectors.toSet()));
+    assertThat(stale.canReplaceJournal(Set.of(a.wallet))).isFalse();
   }
 
   private void assertComesBackWithWhatItHas() {

@@ -3,7 +3,7 @@ package io.novakms.simulation;
 import io.novakms.journal.SimulatedDisk;
 import io.novakms.model.KmsException;
 import io.novakms.model.WriteConcern;
-import io.novakms.node.ClusterRestore;
+import io.novakms.node.LossConsent;
 import io.novakms.trust.TrustEvent;
 import java.time.Duration;
 import java.util.HashSet;
@@ -267,7 +267,7 @@ final class Accidents {
     for (Machine machine : cluster.machines()) {
       if (touched.contains(machine) && machine.isRunning() && machine.node().trust().isLost()) {
         cluster.trace("the operator accepts the loss at " + machine.name());
-        ClusterRestore operations = machine.node().bean(ClusterRestore.class);
+        LossConsent operations = machine.node().bean(LossConsent.class);
         if (machine.node().trust().current().isDamaged()) {
           machine.process().after(Duration.ZERO, () -> salvage(operations));
         } else {
@@ -280,9 +280,9 @@ final class Accidents {
     }
   }
 
-  private void salvage(ClusterRestore operations) {
+  private void salvage(LossConsent operations) {
     try {
-      operations.acceptLoss();
+      operations.accept();
     } catch (KmsException e) {
       cluster.trace("the operator will repeat the consent: " + e.getMessage());
     }

@@ -41,6 +41,7 @@ public final class SimulationMain {
       case "Membership" -> seeds(seed -> new MembershipRun(seed).run());
       case "Rotation" -> seeds(seed -> new RotationRun(seed).run());
       case "SameSecret" -> seeds(seed -> new SameSecretRun(seed).run());
+      case "Damage" -> seeds(seed -> new DamageRun(seed).run());
       case "Recovery" -> seeds(seed -> new RecoveryRun(seed).run());
       case "SameProgram" -> seeds(seed -> new SameProgramRun(seed).run());
       case "Hostile" -> seeds(SimulationMain::hostile);

@@ -133,7 +133,7 @@ record ModelNode(
                 Found::wallet,
                 found ->
                     new IncarnationMark(
-                        found.position().incarnation(), false, Map.of(), 0, 1, false),
+                        found.position().incarnation(), false, Map.of(), 0, 1, false, false),
                 (earlier, later) -> later));
   }
 

@@ -140,6 +140,7 @@ public final class NodeCommand {
       String all = String.join(",", wallets).replaceAll(",+", ",");
       if (all.equals("self")) {
         output().progress("If a journal is damaged, " + LossRemedies.SALVAGE_PRICE + ".");
+        output().progress("A salvage can take up to 5 minutes.");
       }
       JsonNode awaited =
           node.call(AdminOperation.LOST, Output.object().put("wallets", all)).path("result");

@@ -27,6 +27,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
@@ -55,7 +56,12 @@ public final class OwnProcess {
   private String checkedUrl = "";
   private long probedAt;
 
-  /** The parts of the node; {@code journal} is empty if it keeps none. */
+  /**
+   * The parts of the node.
+   *
+   * @param journal empty if it keeps none
+   * @param progress changes while the node reads its journal or receives records
+   */
   public record Parts(
       Supplier<Wallet> self,
       boolean inEnclave,
@@ -66,6 +72,7 @@ public final class OwnProcess {
       Optional<NodeJournal> journal,
       KnownIncarnations incarnations,
       TrustKeeper trust,
+      LongSupplier progress,
       Scheduler scheduler,
       Ticker ticker) {}
 
@@ -208,6 +215,10 @@ public final class OwnProcess {
     return parts.trust();
   }
 
+  long progress() {
+    return parts.progress().getAsLong();
+  }
+
   String id() {
     return id;
   }
@@ -243,6 +254,8 @@ public final class OwnProcess {
         base.map(trust::announced),
         position.map(trust::announced),
         trust.owesJournal() && trust.awaitsJournal(),
-        trust.debtPhase());
+        trust.debtPhase(),
+        parts.incarnations().staysWhole(),
+        trust.debt().isPresent() ? progress() : 0);
   }
 }

@@ -16,6 +16,9 @@ import java.util.Optional;
  * @param isOwed whether the position is one that the sender owes. It then replaces any later one
  *     that the sender stated before it knew of its debt
  * @param phase the sender's {@link io.novakms.trust.Trust#debtPhase}
+ * @param staysWhole see {@link io.novakms.quorum.KnownIncarnations#staysWhole}
+ * @param progress a number that changes while a debtor reads its journal or receives records; 0
+ *     without a debt
  */
 record ProcessStatement(
     String id,
@@ -23,7 +26,9 @@ record ProcessStatement(
     Optional<JournalPosition> base,
     Optional<JournalPosition> position,
     boolean isOwed,
-    long phase) {
+    long phase,
+    boolean staysWhole,
+    long progress) {
   static final String FIELD = "process";
 
   /** Reads the field; empty if {@code message} has none, as in releases before 1.4.0. */
@@ -39,7 +44,9 @@ record ProcessStatement(
                     JournalPosition.parse(field.path("base").asText()),
                     JournalPosition.parse(field.path("position").asText()),
                     field.path("owed").booleanValue(),
-                    field.path("phase").asLong()));
+                    field.path("phase").asLong(),
+                    field.path("whole").booleanValue(),
+                    field.path("progress").asLong()));
   }
 
   /** Adds the field to {@code message}, and returns the field. */
@@ -49,6 +56,12 @@ record ProcessStatement(
     position.ifPresent(now -> field.put("position", now.toString()));
     if (phase != 0) {
       field.put("phase", phase);
+    }
+    if (staysWhole) {
+      field.put("whole", true);
+    }
+    if (progress != 0) {
+      field.put("progress", progress);
     }
     return isOwed ? field.put("owed", true) : field;
   }

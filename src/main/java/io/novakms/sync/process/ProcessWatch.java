@@ -7,6 +7,7 @@ import io.novakms.message.DeltaResponse;
 import io.novakms.message.RecordData;
 import io.novakms.model.NotReady;
 import io.novakms.model.Wallet;
+import io.novakms.peer.HolderStatement;
 import io.novakms.peer.Peer;
 import io.novakms.peer.PeerSet;
 import io.novakms.secret.VerifiedSecret;
@@ -17,7 +18,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 
@@ -115,27 +115,47 @@ public final class ProcessWatch {
   }
 
   /**
-   * Returns which of {@code peers} state, in sealed responses and in bounded time, that they found
-   * their journal at their start and have no debt.
+   * Returns which of {@code peers} are known to hold every write that they have acknowledged. Each
+   * must state that in a sealed response and in bounded time, after it has read any objection of
+   * this node to its journal.
+   *
+   * @return for each such member, a text that changes if it restarts or ends a debt
    */
-  public Set<Wallet> withTheirJournals(VerifiedSecret secret, List<Peer> peers) {
-    Set<Wallet> found = ConcurrentHashMap.newKeySet();
+  public Map<Wallet, String> wholeMembers(VerifiedSecret secret, List<Peer> peers) {
+    Map<Wallet, String> found = new ConcurrentHashMap<>();
     CompletableFuture<?>[] all =
         peers.stream()
             .map(
                 peer ->
                     exchangeReports(peer, secret)
-                        .thenApply(response -> hasItsJournal(response) && found.add(peer.wallet())))
+                        .thenApply(response -> stateIfWhole(peer.wallet(), response))
+                        .thenAccept(whole -> whole.ifPresent(is -> found.put(peer.wallet(), is))))
             .toArray(CompletableFuture<?>[]::new);
     Waits.atMost(INTRODUCTION, CompletableFuture.allOf(all), context.scheduler());
-    return Set.copyOf(found);
+    return Map.copyOf(found);
   }
 
-  private static boolean hasItsJournal(JsonNode response) {
+  private Optional<String> stateIfWhole(Wallet member, JsonNode response) {
+    boolean isCaughtUp =
+        HolderStatement.state(response).filter(HolderStatement.State::isCaughtUp).isPresent();
     return ProcessStatement.of(response)
-            .filter(stated -> stated.base().isPresent() && stated.position().isPresent())
-            .isPresent()
-        && LossReports.statesNoLoss(response.path(ProcessStatement.FIELD));
+        .filter(stated -> isCaughtUp || stated.staysWhole())
+        .filter(any -> LossReports.statesNoLoss(response.path(ProcessStatement.FIELD)))
+        .filter(any -> positions.objection(member).isEmpty())
+        .map(stated -> stated.id() + "/" + stated.phase());
+  }
+
+  /**
+   * Returns a number that changes while this node reads its journal or receives records. Any thread
+   * may call it.
+   */
+  public long progress() {
+    return own.progress();
+  }
+
+  /** Returns the {@link #progress} that a debtor states in {@code response}; 0 if there is none. */
+  public static long progressIn(JsonNode response) {
+    return ProcessStatement.of(response).map(ProcessStatement::progress).orElse(0L);
   }
 
   private ObjectNode emptyPush() {

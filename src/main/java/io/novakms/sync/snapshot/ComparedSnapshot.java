@@ -108,7 +108,8 @@ final class ComparedSnapshot {
     SnapshotPageResponse page = SnapshotPageResponse.of(response, peer);
     MemoryState memory = page.memory().orElseThrow();
     context.catchUp().learn(memory.view());
-    if (page.epoch().isEmpty() || memory.view().incarnation() == 0) {
+    // A peer states its incarnation only to a node that has one itself.
+    if (page.epoch().isEmpty() || memory.view().incarnation() == 0 && askedIn != 0) {
       throw new NotAcknowledgedException("it does not say which store it compares");
     }
     Conditions now =

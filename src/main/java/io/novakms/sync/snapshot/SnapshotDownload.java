@@ -86,7 +86,7 @@ public final class SnapshotDownload {
     this.peer = peer;
     this.inPages = status.protocol().contains(SyncExtensions.SNAPSHOT_PAGE);
     this.cursor = cursor;
-    this.incarnation = context.catchUp().incarnation();
+    this.incarnation = context.catchUp().own().incarnation();
     this.isWhole = cursor.isEmpty();
     this.records = Math.min(records, context.settings().batchSize());
     this.memory = MemoryState.unknown(peer.wallet());

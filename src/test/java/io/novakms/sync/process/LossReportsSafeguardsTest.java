@@ -294,7 +294,7 @@ class LossReportsSafeguardsTest {
 
   private static ProcessStatement startedAt(String process, JournalPosition position) {
     return new ProcessStatement(
-        process, true, Optional.of(position), Optional.of(position), false, 0);
+        process, true, Optional.of(position), Optional.of(position), false, 0, false, 0);
   }
 
   private static SecretHash secret(String hexByte) {

@@ -60,6 +60,7 @@ class MemberPositionsTest {
               Optional.empty(),
               incarnations,
               trust,
+              () -> 0,
               TestParts.scheduler(Runnable::run),
               time));
 
@@ -119,7 +120,8 @@ class MemberPositionsTest {
     positions.accept(MEMBER, statement());
     String old = "1".repeat(32);
     positions.accept(
-        MEMBER, new ProcessStatement(old, true, Optional.of(COPY), Optional.of(COPY), false, 0));
+        MEMBER,
+        new ProcessStatement(old, true, Optional.of(COPY), Optional.of(COPY), false, 0, false, 0));
     assertThat(objectsToAStartFrom(COPY)).isTrue();
     assertThat(objectsToAStartFrom(LATER)).isFalse();
 

@@ -56,6 +56,7 @@ class ProcessFenceTest {
               Optional.empty(),
               incarnations,
               new RecordedTrust(),
+              () -> 0,
               scheduler,
               time));
 
@@ -63,7 +64,8 @@ class ProcessFenceTest {
   @Test
   void objectionIsStoredBeforeItsRequestIsAnswered() {
     ObjectNode request = JsonNodeFactory.instance.objectNode();
-    new ProcessStatement("2".repeat(32), true, Optional.empty(), Optional.empty(), false, 0)
+    new ProcessStatement(
+            "2".repeat(32), true, Optional.empty(), Optional.empty(), false, 0, false, 0)
         .addTo(request)
         .putObject("behind")
         .put("id", own.id())
