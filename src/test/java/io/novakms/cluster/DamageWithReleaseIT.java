@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Journals are damaged beside real nodes of release 1.10.0, which salvage without consent. */
+/** Journals are damaged beside real nodes of earlier releases. */
 @Tag("long")
 class DamageWithReleaseIT {
   private static final List<String> KEYS = IntStream.range(0, 8).mapToObj(n -> "k" + n).toList();
@@ -32,7 +32,7 @@ class DamageWithReleaseIT {
 
   @Test
   void damageHealsAcrossReleasesAndOneConsentEndsTheDamageOfAllNodes() throws IOException {
-    Release former = Release.of(Release.V1_10_0);
+    Release former = Release.of(Release.V1_11_0);
     cluster.start(DamageWithReleaseIT.class, Map.of(), List.of(Release.present(), former, former));
     writeValues();
 
@@ -45,9 +45,15 @@ class DamageWithReleaseIT {
 
     writeValues();
     damageAll();
-    nodes.subList(1, 3).forEach(DamageWithReleaseIT::awaitSalvage);
-    consentAt(nodes.get(0));
+    nodes.forEach(DamageWithReleaseIT::awaitDamage);
+    OperatedNode present = nodes.get(0);
+    consentAt(present);
     nodes.forEach(this::awaitEverything);
+
+    present.stop();
+    present.install(former);
+    present.start();
+    awaitEverything(present);
   }
 
   @Test
@@ -90,9 +96,13 @@ class DamageWithReleaseIT {
     await().atMost(Clusters.DEADLINE).until(former::isHealthy);
   }
 
-  private void consentAt(OperatedNode node) {
+  private static void awaitDamage(OperatedNode node) {
     eventually(
         () -> assertThat(node.status().at("/node/reason").asText()).isEqualTo("journal_damaged"));
+  }
+
+  private void consentAt(OperatedNode node) {
+    awaitDamage(node);
     ControlTool.Run consent =
         node.control(ControlTool.compile(classes, Optional.empty()), "lost", "self");
     assertThat(consent.exit()).as(consent.printed()).isZero();
