@@ -7,14 +7,13 @@ import static org.awaitility.Awaitility.await;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.cli.TestShell.Result;
 import io.novakms.cli.setup.IdentityFile;
-import io.novakms.crypto.CryptoProviders;
 import io.novakms.crypto.StrictJson;
 import io.novakms.dev.ClusterOnAnvil;
 import io.novakms.dev.ClusterOnAnvil.Node;
 import io.novakms.devnet.Anvil;
 import io.novakms.devnet.AnvilExtension;
 import io.novakms.devnet.DevChain;
-import io.novakms.tee.TeeKeys;
+import io.novakms.testing.TestCustodians;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -173,9 +172,8 @@ class DepartureTest {
   }
 
   private String custodian(String name) {
-    TeeKeys keys = TeeKeys.generate(CryptoProviders.available());
     return custodians.computeIfAbsent(
-        name, added -> added + "=" + keys.envelopeKeys().publicKey().hex());
+        name, added -> new TestCustodians(1).key(1).named(added).toString());
   }
 
   private static String released(String contract) throws IOException {

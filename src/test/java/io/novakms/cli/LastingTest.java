@@ -152,6 +152,8 @@ class LastingTest {
     last.start(settings).awaitGate("secret_lost");
     String give = "nova-kms custodian give custody-1.json --key %s.pem --node %s --rpc $rpc --yes";
     CUSTODIANS.forEach(name -> book.run(give.formatted(name, last.url())).ok());
+    last.awaitGate("journal_lost");
+    book.run("nova-kms node lost self --node " + last.url()).ok();
     return last.awaitGate("open");
   }
 

@@ -69,6 +69,8 @@ class PostQuantumPageTest {
     }
     last.start(settings).awaitGate("secret_lost");
     assertThat(give("custody-1.json", last)).contains("the node has the master secret again");
+    last.awaitGate("journal_lost");
+    book.run("nova-kms node lost self --node " + last.url()).ok();
     assertThat(last.awaitGate("open").app().derive("key", "", 32)).isEqualTo(key);
   }
 

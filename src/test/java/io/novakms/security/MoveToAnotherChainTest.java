@@ -196,7 +196,6 @@ class MoveToAnotherChainTest {
     return new HashMap<>(
         Map.of(
             "KMS_BOOTSTRAP", "generate",
-            "KMS_NEW_SECRET", "ask",
             "KMS_OPERATORS", DevChain.OWNER.address(),
             "NONCE_RATE_LIMIT_PER_MINUTE", "100000"));
   }

@@ -72,6 +72,8 @@ class RotateCommandTest {
               "5a".repeat(32),
               "KMS_CUSTODIANS",
               custodians,
+              "KMS_POST_QUANTUM",
+              "prefer",
               "KMS_CUSTODY_THRESHOLD",
               "2"));
     }

@@ -25,8 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 @ExtendWith(AnvilExtension.class)
 class UseSecretCommandTest {
   private static final Map<String, String> SEEDED = Map.of("MASTER_SECRET_HEX", "5a".repeat(32));
-  private static final Map<String, String> ENCLAVE =
-      Map.of("KMS_BOOTSTRAP", "generate", "KMS_NEW_SECRET", "ask");
+  private static final Map<String, String> ENCLAVE = Map.of("KMS_BOOTSTRAP", "generate");
 
   private DevChain chain;
   private ClusterOnAnvil cluster;
