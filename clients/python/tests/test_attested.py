@@ -53,7 +53,7 @@ def test_only_the_listed_image_reads_a_secret_with_a_policy(fresh: Any, tmp_path
     subprocess.run(command, input=b"sk-1", cwd=tmp_path, timeout=300, check=True)
 
     with client_of({**fresh, "apps": [app]}) as outside:
-        assert b"sk-1" not in outside.secret("api.key")
+        assert b"sk-1" not in outside.get("nova-kms/secrets/api.key")
         with pytest.raises(Refused, match="in an enclave"):
             outside.secret("api.key", policy=listed)
     with NovaKms.configured({**fresh["env"], **app["env"]}) as inside:

@@ -148,10 +148,14 @@ export function sealer(
 
 /**
  * Returns a `Buffer` over the same memory, because some database drivers store any other
- * `Uint8Array` as text. Its default conversion to text would destroy the ciphertext, so that throws.
+ * `Uint8Array` as text. Unlike that of other buffers, its `slice` copies, as the type `Bytes` says,
+ * and its default conversion to text throws, because that would destroy the ciphertext.
  */
 function asBuffer(ciphertext: Bytes): Bytes {
-  return Object.defineProperty(Buffer.from(ciphertext.buffer), 'toString', { value: encoded });
+  return Object.defineProperties(Buffer.from(ciphertext.buffer), {
+    slice: { value: Reflect.get(Uint8Array.prototype, 'slice') },
+    toString: { value: encoded },
+  });
 }
 
 function encoded(this: Buffer, encoding?: BufferEncoding, start?: number, end?: number): string {

@@ -121,6 +121,7 @@ test('an invalid generation or a misplaced argument is a TypeError', async () =>
 test('a ciphertext is a Buffer that becomes text only with an encoding', async () => {
   const kms = new FakeKms();
   for (const sealed of [await kms.encrypt('data'), ...(await kms.encryptMany(['data']))]) {
+    sealed.slice().fill(0);
     assert.ok(Buffer.isBuffer(sealed));
     assert.throws(() => `${sealed}`, /TypeError.*toString\('base64'\)/);
     assert.equal((await kms.decrypt(bytes(sealed.toString('hex')))).text(), 'data');

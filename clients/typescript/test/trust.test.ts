@@ -124,7 +124,8 @@ async function attestations(t: TestContext, dev: Dev): Promise<void> {
     ]);
 
     assert.equal(secret.text(), 'sk-1');
-    assert.doesNotMatch((await kms.secret('api.key')).toString('latin1'), /sk-1/);
+    const stored = await kms.get('nova-kms/secrets/api.key');
+    assert.doesNotMatch(stored!.toString('latin1'), /sk-1/);
   });
 
   await t.test('a batch is attested too', async () => {

@@ -174,6 +174,17 @@ class WalletRoutesTest extends ServedApp {
     assertThat(storedKeys()).isEmpty();
   }
 
+  @Test
+  void ciphertextReplacesASecretWithAPolicy() {
+    open(owner, send(owner, SET, underPolicy("a")));
+    String exported = "NKE\2\0\0" + "z".repeat(48);
+    String value = Base64.getEncoder().encodeToString(exported.getBytes(UTF_8));
+
+    open(owner, send(owner, SET, secret("a").put("value", value)));
+
+    assertThat(read("nova-kms/secrets/a")).isEqualTo(exported);
+  }
+
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
   void plaintextReplacesASecretWithAPolicyOnlyAfterItsDeletion(boolean hasId) {

@@ -134,7 +134,8 @@ class TrustIT {
     Programs.run(directory, node.environment(), command);
 
     assertThat(insideOf(app).secret("API_KEY", listed).text()).isEqualTo("sk-1");
-    assertThat(insideOf(app).secret("API_KEY").text()).doesNotContain("sk-1");
+    assertThat(insideOf(app).get("nova-kms/secrets/API_KEY").orElseThrow().text())
+        .doesNotContain("sk-1");
   }
 
   @Test
