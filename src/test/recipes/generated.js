@@ -64,7 +64,7 @@ export default () =>
         it(`${recipe} ${wordsOf(options).join(' ')}`, async (t) => {
           const { objection, job } = await write(recipe, options);
 
-          if (doubts.length > 0 && objection) return t.diagnostic(objection.split('\n')[0]);
+          if (doubts.length > 0 && objection) return t.diagnostic(objection.split('\n', 2).join(' '));
           assert.equal(objection, undefined);
           await job();
         });
