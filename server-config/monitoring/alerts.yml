@@ -424,7 +424,7 @@ groups:
         annotations:
           summary: '{{ $labels.instance }} answers reads with 503 undecided.'
           description: >-
-            The node lacks a value for some keys, and too few members confirm that none exists. Find
+            Too few members confirm that the copy of this node is the latest. Find
             the members that are down or have not caught up (nova_kms_vouching), and bring them
             back. If a member is gone for good, remove its record or declare it lost.
           runbook: docs/guide/recover.md#most-nodes-are-lost

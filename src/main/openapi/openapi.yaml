@@ -937,9 +937,9 @@ paths:
         - name: consistent
           in: query
           description: >-
-            Whether to read what a majority of the members has decided. Else a node gives the value
-            that it has, which may be older by moments.
-          schema: {type: boolean, default: false}
+            Without it, a majority confirms the result if the cluster can do that. True requires a
+            majority that remembers every claim. False asks for the node's own copy.
+          schema: {type: boolean}
         - {$ref: "#/components/parameters/AppWallet"}
       responses:
         "200":
@@ -1037,9 +1037,9 @@ paths:
         - name: consistent
           in: query
           description: >-
-            Whether to read what a majority of the members has decided. Else a node gives the value
-            that it has, which may be older by moments.
-          schema: {type: boolean, default: false}
+            Without it, a majority confirms the result if the cluster can do that. True requires a
+            majority that remembers every claim. False asks for the node's own copy.
+          schema: {type: boolean}
         - {$ref: "#/components/parameters/AppWallet"}
       responses:
         "200":
@@ -1287,13 +1287,15 @@ paths:
         the master secret
       description: >-
         In the envelope of the request: `DeltaRequest` or `SnapshotRequest` or `SnapshotPageRequest`
-        or `RepairRequest` or `LookupRequest` or `ClaimRequest` or `ClaimBatchRequest` or
+        or `RepairRequest` or `LookupRequest` or `ReadRequest` or
+        `ClaimRequest` or `ClaimBatchRequest` or
         `ClaimPageRequest` or
         `MembershipRequest` or `RotationRequest` or `OutageRequest` or `CallersRequest` or
         `OriginRequest` or
         `MasterSecretRequest`.
         In that of the answer: `DeltaResponse` or `SnapshotResponse` or
-        `SnapshotPageResponse` or `RepairResponse` or `LookupResponse` or `ClaimResponse` or
+        `SnapshotPageResponse` or `RepairResponse` or `LookupResponse` or `ReadResponse` or
+        `ClaimResponse` or
         `ClaimBatchResponse` or
         `ClaimPageResponse` or `MembershipResponse` or `RotationResponse` or `OutageResponse` or
         `CallersResponse` or `OriginResponse` or `MasterSecretResponse`.
@@ -1329,6 +1331,7 @@ paths:
                 - {$ref: "#/components/schemas/SnapshotPageRequest"}
                 - {$ref: "#/components/schemas/RepairRequest"}
                 - {$ref: "#/components/schemas/LookupRequest"}
+                - {$ref: "#/components/schemas/ReadRequest"}
                 - {$ref: "#/components/schemas/ClaimRequest"}
                 - {$ref: "#/components/schemas/ClaimBatchRequest"}
                 - {$ref: "#/components/schemas/ClaimPageRequest"}
@@ -1352,6 +1355,7 @@ paths:
                   - {$ref: "#/components/schemas/SnapshotPageResponse"}
                   - {$ref: "#/components/schemas/RepairResponse"}
                   - {$ref: "#/components/schemas/LookupResponse"}
+                  - {$ref: "#/components/schemas/ReadResponse"}
                   - {$ref: "#/components/schemas/ClaimResponse"}
                   - {$ref: "#/components/schemas/ClaimBatchResponse"}
                   - {$ref: "#/components/schemas/ClaimPageResponse"}
@@ -1878,7 +1882,7 @@ components:
           description: >-
             Each entry has `op` and the fields of the single request: `DeriveRequest`,
             `DataWriteRequest`, `DataDeleteRequest`, `PublicKeyRequest` or `SignRequest`. `get`
-            takes `key` and `consistent`
+            takes `key`, and `consistent: true` or, for the node's own copy, `local: true`
           type: array
           minItems: 1
           maxItems: 100
@@ -2968,6 +2972,9 @@ components:
             Whether these are all that were acknowledged until two sync intervals ago, and what
             reached this node since; false: there may be more
           type: boolean
+        fresh:
+          description: Present if a majority confirmed that no earlier acknowledged write is missing
+          type: boolean
         bound: {$ref: "#/components/schemas/BoundAnswer", description: What the message belongs to.}
     DataReadResponse:
       description: A value.
@@ -2993,6 +3000,9 @@ components:
             Names what was written, alike at all members; another one for each write. Text to
             compare, and for `if_version`
           type: string
+        fresh:
+          description: Present if a majority confirmed that no earlier acknowledged write is missing
+          type: boolean
         bound: {$ref: "#/components/schemas/BoundAnswer", description: What the message belongs to.}
     AdminRequest:
       description: >-
@@ -3704,6 +3714,98 @@ components:
           description: Members that take no part in conditional writes
         bound: {$ref: "#/components/schemas/BoundAnswer", description: What the message belongs to.}
         holder: {$ref: "#/components/schemas/Holder", description: The responder's proof.}
+    RecordStamp:
+      description: The time of a record in Unix milliseconds, and the last eight bytes of its tag.
+      type: array
+      minItems: 2
+      maxItems: 2
+      items: {type: integer, format: int64}
+    ReadQuestion:
+      description: A question about one key, or with `prefix` about a list.
+      type: object
+      required: [app_id]
+      properties:
+        app_id: {description: The number of the app in decimal, type: string}
+        key: {description: "The key, any text", type: string}
+        stamp: {$ref: "#/components/schemas/RecordStamp", description: The sender's record}
+        fetch: {description: Whether to send later records however large they are, type: boolean}
+        prefix: {description: The text with which the listed keys start, type: string}
+        after: {description: The list starts behind this key, type: string}
+        limit: {description: Maximum number of keys, type: integer, minimum: 1, maximum: 10001}
+        digest: {description: The digest of the sender's list. Asks only for `same`, type: string}
+    ReadAnswer:
+      description: The answer to a `ReadQuestion`. It has one of `confirms`, `same` and `more`.
+      type: object
+      properties:
+        confirms: {description: Whether the member counts for its record, type: boolean}
+        stored: {$ref: "#/components/schemas/RecordStamp", description: Its record}
+        forgotten:
+          $ref: "#/components/schemas/RecordStamp"
+          description: A record of the request that it has forgotten, and counts for instead
+        accepted: {$ref: "#/components/schemas/RecordStamp", description: A later proposal}
+        settled: {$ref: "#/components/schemas/RecordStamp", description: A record known to be final}
+        bytes: {description: The size of the records that `fetch` would bring, type: integer}
+        promised: {description: Whether it has a promise that is later than its record, type: boolean}
+        busy: {description: Whether it is writing the key, type: boolean}
+        same: {description: Whether its list has that digest, type: boolean}
+        keys: {description: Keys with a value or a proposal, type: array, items: {type: string}}
+        open: {description: Those with an open proposal, type: array, items: {type: string}}
+        more: {description: Whether further keys may follow, type: boolean}
+    ReadRequest:
+      description: Asks a member that names `fresh_reads` to confirm the sender's copy.
+      type: object
+      required: [type, data]
+      properties:
+        type: {description: "`read`", type: string, const: read}
+        life: {description: The sender's incarnation, type: integer, format: int64, minimum: 0}
+        lives:
+          description: The latest incarnation of each member that the sender knows of
+          $ref: "#/components/schemas/CountersByWallet"
+        keys:
+          description: The questions
+          type: array
+          maxItems: 128
+          items: {$ref: "#/components/schemas/ReadQuestion"}
+        data: {$ref: "#/components/schemas/RecordsByApp", description: Records to merge first}
+        process: {$ref: "#/components/schemas/ProcessStatement", description: The sender}
+        membership_digest:
+          $ref: "#/components/schemas/MembershipDigest"
+          description: Identifies the sender's memberships
+        bound:
+          $ref: "#/components/schemas/BoundRequest"
+          description: What the message belongs to.
+    ReadResponse:
+      description: The answers to a `read`.
+      type: object
+      required: [status, life, lives, vouches, has_claims, answers, data]
+      properties:
+        status: {description: "`ok`", type: string, const: ok}
+        life: {description: This node's incarnation, type: integer, format: int64, minimum: 0}
+        lives:
+          description: The latest incarnation of each member that this node knows of
+          $ref: "#/components/schemas/CountersByWallet"
+        vouches: {description: Whether this node counts in default reads, type: boolean}
+        in_debt: {description: True if this node is known to lack data, type: boolean}
+        has_claims: {description: Whether it remembers every promise and proposal, type: boolean}
+        answers:
+          description: One for each question, in the same order
+          type: array
+          items: {$ref: "#/components/schemas/ReadAnswer"}
+        data:
+          description: Stored and settled records that may win over the named ones
+          $ref: "#/components/schemas/RecordsByApp"
+        process: {$ref: "#/components/schemas/ProcessStatement", description: The sender}
+        membership_digest:
+          $ref: "#/components/schemas/MembershipDigest"
+          description: Identifies the sender's memberships
+        memberships:
+          $ref: "#/components/schemas/MembershipLog"
+          description: The memberships that the sender knows of
+        without_claims:
+          $ref: "#/components/schemas/MembersWithoutClaims"
+          description: Members that take no part in conditional writes
+        bound: {$ref: "#/components/schemas/BoundAnswer", description: What the message belongs to.}
+        holder: {$ref: "#/components/schemas/Holder", description: The responder's proof.}
     MasterSecretRequest:
       description: Asks for the master secret. The one request that needs no `x-sync-signature`.
       type: object
@@ -4128,9 +4230,18 @@ components:
           type: integer
           format: int64
         shown_ms:
-          description: The node showed no later record of the key to a claim
+          description: >-
+            The node showed no later record of the key, up to the pushed one, to a read or a claim
           type: integer
           format: int64
+        listed_after_ms:
+          description: Of the records after this time, it showed only those in `shown`
+          type: integer
+          format: int64
+        shown:
+          description: Records that it showed
+          type: array
+          items: {$ref: "#/components/schemas/RecordStamp"}
     ProposalData:
       description: A proposal for a key.
       type: object

@@ -33,6 +33,11 @@ final class WritesPart implements Part {
   private static final String LOCAL = "PUT at local";
   private static final String MAJORITY = "PUT at majority";
   private static final String CONDITIONAL = "PUT with if_version";
+  private static final String FRESH = "GET";
+  private static final String OWN_COPY = "GET with consistent=false";
+  private static final double FRESH_CPU = 2;
+  private static final double FRESH_DURATION = 5;
+  private static final String ALL_CPU = "CPU of all nodes, without compilers";
   private static final String VALUE =
       Base64.getEncoder().encodeToString(Samples.bytes(Samples.VALUE_BYTES, 16));
 
@@ -54,6 +59,7 @@ final class WritesPart implements Part {
       List<Load> loads = new ArrayList<>(plain("", stage));
       loads.add(new Load(ONCE, stage, once()));
       loads.add(new Load(CONDITIONAL, stage, conditional()));
+      loads.add(new Load(FRESH, stage, get("")));
       loads.add(new Load("GET with consistent=true", stage, get("&consistent=true")));
       if (settings.former().isPresent()) {
         try (WritesStage former = new WritesStage(settings, "former", settings.former())) {
@@ -70,7 +76,7 @@ final class WritesPart implements Part {
     return List.of(
         new Load(title + LOCAL, stage, put("local")),
         new Load(title + MAJORITY, stage, put("majority")),
-        new Load(title + "GET", stage, get("")));
+        new Load(title + OWN_COPY, stage, get("&consistent=false")));
   }
 
   private void measure(List<Load> all, Settings settings, Report report) {
@@ -89,9 +95,23 @@ final class WritesPart implements Part {
                   / report.figure(title(MAJORITY, 1) + "median").value(),
               "times"));
     }
+    if (loads.stream().map(Load::name).toList().containsAll(List.of(FRESH, OWN_COPY))) {
+      addReadTarget(report, "CPU time", FRESH_CPU, settings.threads(), ALL_CPU);
+      addReadTarget(report, "duration", FRESH_DURATION, 1, "median");
+    }
     if (loads.size() == all.size()) {
       addTargets(settings, report);
     }
+  }
+
+  private void addReadTarget(Report report, String what, double limit, int threads, String figure) {
+    report.add(
+        Target.below(
+            what + " of a fresh GET against one of the own copy",
+            limit,
+            report.figure(title(FRESH, threads) + figure).value()
+                / report.figure(title(OWN_COPY, threads) + figure).value(),
+            "times"));
   }
 
   private void addTargets(Settings settings, Report report) {
@@ -147,7 +167,7 @@ final class WritesPart implements Part {
       report.add(figure(what + "CPU of the node", "µs", rounds, Outcome::cpuMicros));
       long requests = Arrays.stream(rounds).mapToLong(one -> one.nanos().getTotalCount()).sum();
       double micros = workNanos[i] / 1e3 / requests;
-      report.add(Figure.of(name(), what + "CPU of all nodes, without compilers", micros, "µs"));
+      report.add(Figure.of(name(), what + ALL_CPU, micros, "µs"));
     }
   }
 

@@ -3,6 +3,7 @@ package io.novakms.message;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.store.DataRecord;
+import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 
@@ -12,24 +13,43 @@ import java.util.stream.Collectors;
  *
  * @param atMs the time of that record
  * @param mark its {@linkplain DataRecord#mark mark}
- * @param shownMs the member showed no record of the key with a later time to a claim
+ * @param shownMs of the key's records from after this time up to that of the pushed one, the member
+ *     showed only those in {@code shown} to a read or a claim
+ * @param shown records that it showed
  */
-public record Predecessor(long atMs, long mark, long shownMs) {
+public record Predecessor(long atMs, long mark, long shownMs, List<RecordStamp> shown) {
   private static final String FIELD = "predecessors";
   private static final String AT = "at_ms";
   private static final String MARK = "mark";
   private static final String SHOWN = "shown_ms";
+  private static final String LISTED = "shown";
+  private static final String LISTED_AFTER = "listed_after_ms";
 
-  /** Returns whether this is another write than {@code write}, and may win over it. */
-  public boolean mayWinOver(DataRecord write) {
-    return atMs > write.updatedAtMs() || atMs == write.updatedAtMs() && mark != write.mark();
+  /** Takes a copy of the list. */
+  public Predecessor {
+    shown = List.copyOf(shown);
+  }
+
+  /**
+   * Returns whether the member objects to the time of {@code write}. It does not if it has shown
+   * the write, because it then had no later record at some moment after the write began.
+   */
+  public boolean objectsTo(DataRecord write) {
+    RecordStamp stamp = RecordStamp.of(write);
+    return new RecordStamp(atMs, mark).mayWinOver(stamp) && !shown.contains(stamp);
   }
 
   /** Adds this to the response to a {@code delta}. */
   public void writeTo(ObjectNode response, RecordKey recordKey) {
     ObjectNode json = response.withArrayProperty(FIELD).addObject();
     recordKey.writeTo(json);
-    json.put(AT, atMs).put(MARK, mark).put(SHOWN, shownMs);
+    // A writer that does not read the list must take every record in it as shown.
+    long latestMs = shown.stream().mapToLong(RecordStamp::atMs).reduce(shownMs, Math::max);
+    json.put(AT, atMs).put(MARK, mark).put(SHOWN, latestMs);
+    if (!shown.isEmpty()) {
+      json.put(LISTED_AFTER, shownMs);
+      shown.forEach(stamp -> json.withArrayProperty(LISTED).add(stamp.toJson()));
+    }
   }
 
   /**
@@ -50,6 +70,9 @@ public record Predecessor(long atMs, long mark, long shownMs) {
 
   private static Predecessor of(JsonNode json) {
     return new Predecessor(
-        json.path(AT).asLong(), json.path(MARK).asLong(), json.path(SHOWN).asLong());
+        json.path(AT).asLong(),
+        json.path(MARK).asLong(),
+        json.path(LISTED_AFTER).asLong(json.path(SHOWN).asLong()),
+        json.path(LISTED).valueStream().map(RecordStamp::read).toList());
   }
 }

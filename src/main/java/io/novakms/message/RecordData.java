@@ -9,8 +9,11 @@ import io.novakms.model.KmsException.Kind;
 import io.novakms.store.Change;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BiConsumer;
 
 /**
  * The field {@code data} of a message: the records of each app, under its id in decimal. The
@@ -54,6 +57,29 @@ public record RecordData(JsonNode json) {
       app(records.getKey()).ifPresent(app -> byApp.put(app, new RecordData(alone)));
     }
     return byApp;
+  }
+
+  /** Returns the time of each record in the field {@code data} of {@code message}, unchecked. */
+  public static Map<RecordKey, Long> times(JsonNode message) {
+    Map<RecordKey, Long> times = new LinkedHashMap<>();
+    forEach(
+        message.path(SyncJson.DATA),
+        (key, json) -> times.merge(key, json.path(StoredRecord.UPDATED_AT_MS).asLong(), Math::max));
+    return times;
+  }
+
+  /** Passes each record to {@code action}, unchecked. It skips those of an impossible app. */
+  public void forEach(BiConsumer<RecordKey, JsonNode> action) {
+    forEach(json, action);
+  }
+
+  private static void forEach(JsonNode data, BiConsumer<RecordKey, JsonNode> action) {
+    for (Map.Entry<String, JsonNode> records : data.properties()) {
+      Optional<AppId> app = app(records.getKey());
+      for (JsonNode record : app.isEmpty() ? List.<JsonNode>of() : records.getValue()) {
+        action.accept(new RecordKey(app.get(), record.path(StoredRecord.KEY).asText()), record);
+      }
+    }
   }
 
   /** The app whose id is the name {@code text}; empty where that is none. */

@@ -15,14 +15,10 @@ final class LookupMeters implements LookupListener {
   LookupMeters(Meters meters) {
     this.ended =
         meters.timers(
-            "lookup.duration",
-            "How long reads of keys that this node lacks waited for the other members",
-            Result.class);
+            "lookup.duration", "How long reads waited for the other members", Result.class);
     meters.counter(
-        "lookup.requests",
-        "Lookup requests sent to other members for keys that this node lacks",
-        requests::sum);
-    meters.counter("lookup.keys", "Keys in lookup requests sent to other members", keys::sum);
+        "lookup.requests", "Requests sent to other members for reads and lists", requests::sum);
+    meters.counter("lookup.keys", "Keys and lists in those requests", keys::sum);
   }
 
   @Override

@@ -35,6 +35,7 @@ import io.novakms.sync.lookup.AbsentReads;
 import io.novakms.sync.lookup.LookupListener;
 import io.novakms.sync.push.ReplicatedWrites;
 import io.novakms.sync.push.WriteListener;
+import io.novakms.sync.read.FreshReads;
 import io.novakms.sync.repair.ReceivedRecords;
 import io.novakms.sync.repair.RefusedRecords;
 import io.novakms.sync.repair.Repair;
@@ -105,8 +106,15 @@ public final class NodeMetrics implements AutoCloseable {
   }
 
   /** Watches the lookups that wait, and whether this node has caught up. */
-  public NodeMetrics watch(AbsentReads reads, CatchUp catchUp) {
-    meters.gauge("lookups.waiting", "Reads that wait for other members", reads::waiting);
+  public NodeMetrics watch(AbsentReads reads, FreshReads fresh, CatchUp catchUp) {
+    meters.gauge(
+        "lookups.waiting",
+        "Reads that wait for other members",
+        () -> reads.waiting() + fresh.waiting());
+    meters.flag(
+        "fresh.reads",
+        "1 if a majority confirms default reads, 0 if they return this node's own copy",
+        fresh::isAvailable);
     meters.flag(
         "vouching",
         "1 if this node has caught up, and so counts toward the majority that"

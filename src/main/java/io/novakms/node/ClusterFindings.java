@@ -21,7 +21,7 @@ public final class ClusterFindings {
   private static final String HEALS =
       "Start any member that is down. A member that has lost its data copies it from the others.";
   private static final String NEED_CATCHING_UP =
-      "Consistent reads, conditional writes and budgets need a majority that has caught up.";
+      "Reads, conditional writes and budgets need a majority that has caught up.";
 
   private final List<Member> members;
   private final int needed;
@@ -209,10 +209,14 @@ public final class ClusterFindings {
 
   private String margin(int spare) {
     if (spare < 0) {
-      return "Writes fail, because they need " + needed + " of " + members.size() + " members.";
+      return "Writes and reads fail, because they need "
+          + needed
+          + " of "
+          + members.size()
+          + " members.";
     }
     return spare == 0
-        ? "One more failure stops writes."
+        ? "One more failure stops writes and reads."
         : spare + 1 + " more failures stop writes.";
   }
 

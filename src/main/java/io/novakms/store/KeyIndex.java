@@ -14,7 +14,7 @@ import java.util.Optional;
 final class KeyIndex {
   private static final int MAX_BLOCK = 256;
   private static final int MIN_BLOCK = 64;
-  private static final Comparator<String> UTF_8_ORDER = KeyIndex::compare;
+  static final Comparator<String> UTF_8_ORDER = KeyIndex::compare;
 
   /** Never empty. Only a sole block may be shorter than {@link #MIN_BLOCK}. */
   private final ArrayList<String[]> blocks = new ArrayList<>(1);

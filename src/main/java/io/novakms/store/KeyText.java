@@ -1,7 +1,12 @@
 package io.novakms.store;
 
+import java.util.Comparator;
+
 /** The rules for keys, and their length. */
 public final class KeyText {
+  /** The order of lists, which is that of the keys' UTF-8 bytes. */
+  public static final Comparator<String> ORDER = KeyIndex.UTF_8_ORDER;
+
   private KeyText() {}
 
   /**

@@ -27,11 +27,22 @@ public interface ClaimedKeys {
    */
   boolean isClaimed(AppId app, DataRecord record);
 
+  /** Notes a plain write before it is stored. Until it ends, this node confirms it to no read. */
+  void beginWrite(AppId app, String key);
+
   /**
-   * Gives a plain write that other members object to the later time {@code timeMs}, if no
-   * consistent read or conditional write can have seen it yet.
+   * Ends a write that has begun, once it can't get another time any more.
    *
-   * @param blind other members that have not shown the write to a claim, and hold a later record
+   * @param held its record, if a majority counts it
+   */
+  void endWrite(AppId app, String key, Optional<DataRecord> held);
+
+  /**
+   * Gives a plain write that other members object to the later time {@code timeMs}, if no read or
+   * conditional write can have seen it yet.
+   *
+   * @param blind other members that have not shown the write to a read or a claim, and hold a later
+   *     record
    * @return the write with its new time; empty if only {@link #settleAll} can take it further
    */
   Optional<DataRecord> restamp(AppId app, DataRecord write, long timeMs, Set<Wallet> blind);

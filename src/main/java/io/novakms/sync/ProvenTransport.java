@@ -74,14 +74,17 @@ public final class ProvenTransport implements PeerTransport {
     return extensions.correct(peer, status);
   }
 
+  /**
+   * Returns whether the latest sealed response of {@code peer} showed that it lacks {@code name}.
+   */
+  public boolean lacks(Peer peer, String name) {
+    return extensions.of(peer).filter(names -> !names.contains(name)).isPresent();
+  }
+
   @Override
   public CompletableFuture<Removal> removal(Peer peer, long block) {
     // A front could drop the block from the request, to make the member look like an older one.
-    boolean isOlder =
-        extensions
-            .of(peer)
-            .filter(names -> !names.contains(SyncExtensions.SIGNED_REMOVAL))
-            .isPresent();
+    boolean isOlder = lacks(peer, SyncExtensions.SIGNED_REMOVAL);
     return client
         .removal(peer, block)
         .thenApply(said -> said == Removal.AT_SOME_BLOCK && !isOlder ? Removal.UNSIGNED : said);

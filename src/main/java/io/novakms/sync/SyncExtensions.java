@@ -10,6 +10,7 @@ import io.novakms.message.LookupRequest;
 import io.novakms.message.MembershipJson;
 import io.novakms.message.OriginRequest;
 import io.novakms.message.OutageReport;
+import io.novakms.message.ReadRequest;
 import io.novakms.message.RepairRequest;
 import io.novakms.message.RotationRequest;
 import io.novakms.peer.PeerClient;
@@ -91,7 +92,8 @@ public final class SyncExtensions {
           HISTORY,
           ClaimBatch.TYPE,
           PackedBodies.PACKED,
-          ValueReferences.EXTENSION);
+          ValueReferences.EXTENSION,
+          ReadRequest.EXTENSION);
 
   /**
    * Whether a node that names {@code protocol} is a legacy one: it can't be asked for what it

@@ -9,6 +9,7 @@ import io.novakms.message.ClaimRequest;
 import io.novakms.message.LargeValue;
 import io.novakms.message.LargeValue.Name;
 import io.novakms.message.LookupRequest;
+import io.novakms.message.ReadRequest;
 import io.novakms.message.RepairRequest;
 import io.novakms.message.SyncJson;
 import io.novakms.model.DoublingDelay;
@@ -53,7 +54,8 @@ public final class ValueReferences extends AmendingTransport {
       Set.of(ClaimRequest.CLAIM, ClaimRequest.ACCEPT, ClaimBatch.TYPE, ClaimPageRequest.TYPE);
 
   /** The responses to these have records that the requester lacks. */
-  private static final Set<String> FETCHES = Set.of(LookupRequest.TYPE, RepairRequest.TYPE);
+  private static final Set<String> FETCHES =
+      Set.of(LookupRequest.TYPE, ReadRequest.TYPE, RepairRequest.TYPE);
 
   private static final DoublingDelay PAUSE =
       new DoublingDelay(Duration.ofMillis(50), Duration.ofSeconds(1));

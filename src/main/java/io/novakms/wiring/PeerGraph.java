@@ -31,6 +31,7 @@ final class PeerGraph {
   final PeerHttp http;
   final PeerClocks clocks;
   final HolderProofs proofs;
+  final ProvenTransport proven;
   final PeerTransport transport;
   final ValueReferences references;
   @Produces @Singleton final PeerHealthMonitor health;
@@ -52,7 +53,7 @@ final class PeerGraph {
             node.scheduler,
             node.requestTime());
     this.proofs = new HolderProofs(challenge, node.tee::wallet, node.members::current, node.ticker);
-    PeerTransport proven =
+    this.proven =
         new ProvenTransport(client, proofs, node.tee::wallet, node.scheduler, node.requestTime());
     this.transport = node.world.substitutes().peers(proven);
     this.references = newReferences(node, storage.store);

@@ -1,6 +1,8 @@
 package io.novakms.wiring;
 
 import io.novakms.config.KmsConfig;
+import io.novakms.message.ReadRequest;
+import io.novakms.model.WriteConcern;
 import io.novakms.store.DataStore;
 import io.novakms.sync.ClaimedKeys;
 import io.novakms.sync.SyncContext;
@@ -12,6 +14,8 @@ import io.novakms.sync.lookup.AbsentReads;
 import io.novakms.sync.membership.MembershipChange;
 import io.novakms.sync.push.DeltaPush;
 import io.novakms.sync.push.ReplicatedWrites;
+import io.novakms.sync.read.FreshReads;
+import io.novakms.sync.read.ReadParts;
 import jakarta.enterprise.inject.Produces;
 import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
@@ -24,6 +28,7 @@ final class QuorumGraph {
   @Produces @Singleton final ReplicatedWrites writes;
   @Produces @Singleton final ConditionalWrites claims;
   @Produces @Singleton final AbsentReads absent;
+  @Produces @Singleton final FreshReads fresh;
   final Claims keptClaims;
   final CreateOnlyKeys createOnly;
   final MembershipChange change;
@@ -60,7 +65,28 @@ final class QuorumGraph {
         new MembershipChange(
             context, membership.known, membership.departures, keptClaims, replication.repair);
     this.absent = newAbsentReads(node, context, store, replication, claimed);
-    node.metrics.watch(writes).watch(absent, membership.catchUp).watch(claims);
+    this.fresh =
+        new FreshReads(
+            new ReadParts(
+                context,
+                node.members::current,
+                peers.health::of,
+                store,
+                claimed.copies(),
+                replication.intake,
+                settings.timeout(),
+                node.metrics.lookups()),
+            claimed,
+            () -> canReadFresh(node, peers, claimed));
+    node.metrics.watch(writes).watch(absent, fresh, membership.catchUp).watch(claims);
+  }
+
+  /** A member that is not known yet counts as one that is down, and weakens nothing. */
+  private static boolean canReadFresh(LocalGraph node, PeerGraph peers, ConditionalWrites claims) {
+    return node.config.writes().concern().compareTo(WriteConcern.MAJORITY) >= 0
+        && node.members.current().peers().stream()
+            .noneMatch(peer -> peers.proven.lacks(peer, ReadRequest.EXTENSION))
+        && claims.unable().isEmpty();
   }
 
   private static AbsentReads newAbsentReads(

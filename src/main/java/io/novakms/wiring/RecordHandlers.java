@@ -4,6 +4,7 @@ import io.novakms.config.KmsConfig;
 import io.novakms.message.DeltaRequest;
 import io.novakms.message.LookupRequest;
 import io.novakms.message.MembershipReport;
+import io.novakms.message.ReadRequest;
 import io.novakms.message.RepairRequest;
 import io.novakms.message.SnapshotPageRequest;
 import io.novakms.quorum.CatchUp;
@@ -52,6 +53,7 @@ final class RecordHandlers {
         DeltaRequest.TYPE,
         new DeltaHandler(replication.intake, store, storage.incarnations, storage.trust::isHolder));
     all.put(LookupRequest.TYPE, new LookupHandler(store, catchUp, batch));
+    all.put(ReadRequest.TYPE, quorum.fresh.handler());
     all.put(
         SnapshotPageRequest.TYPE,
         new SnapshotPageHandler(feed, settings, pull::isComplete, catchUp));

@@ -56,6 +56,7 @@ class RoomOrderTest {
           "sync.legacy",
           "sync.lookup",
           "sync.claim",
+          "sync.read",
           "sync.membership",
           "sync.process",
           "budget",

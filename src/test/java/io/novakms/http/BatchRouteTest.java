@@ -64,7 +64,7 @@ class BatchRouteTest extends ServedApp {
             ok(app.call("POST", TestApp.PUBLIC_KEY, key)),
             ok(app.call("POST", TestApp.SIGN, sign)),
             ok(app.read(DATA + "/read")),
-            ok(app.read(DATA + "/read")));
+            ok(app.read(DATA + "/read?consistent=true")));
     assertThat(results.get(5).path("version"))
         .isEqualTo(app.read(DATA + "/written").path("version"));
     assertThat(read("written")).isEqualTo("new");

@@ -34,6 +34,7 @@ import io.novakms.peer.PeerHealthMonitor;
 import io.novakms.registry.ChainFacts;
 import io.novakms.secret.custody.Custody;
 import io.novakms.sync.SyncService;
+import io.novakms.sync.read.FreshReads;
 import io.novakms.tee.Envelopes;
 import io.novakms.testing.PersonBeans;
 import io.novakms.testing.RawHttp;
@@ -233,6 +234,7 @@ final class InProcessServer implements BeforeAllCallback, AfterAllCallback {
         node.values,
         node.writes,
         node.absent,
+        node.graph.bean(FreshReads.class),
         node.repair,
         node.graph.claims(),
         node.graph.catchUp(),

@@ -32,7 +32,8 @@ class WriteConcernRouteTest extends ServedApp {
     members(1);
 
     assertRefused(put(value("k", "v")), 503, "not_replicated", "1 of the 2");
-    assertThat(read("k")).isEqualTo("v");
+    assertThat(read("k?consistent=false")).isEqualTo("v");
+    assertRefused(app.get(DATA + "/k"), 503, "undecided", "1 of 2 members");
     assertRefused(app.send("DELETE", DATA, object().put("key", "k")), 503, "not_replicated");
   }
 

@@ -29,7 +29,11 @@ public final class AbsenceMutants implements Callable<String> {
                 new Mutant.Edit(
                     "sync/lookup/KeyLookup.java",
                     "&& quorum.isReached(CrashConsistentQuorum.members(views))",
-                    ""))));
+                    ""),
+                new Mutant.Edit(
+                    "sync/read/Poll.java",
+                    "members.size() >= new Majority(others.size() + 1).size() && quorum.isReached(members)",
+                    "true"))));
   }
 
   @Override

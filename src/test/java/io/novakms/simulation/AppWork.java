@@ -42,6 +42,7 @@ final class AppWork {
   private final Map<String, String> derived = new HashMap<>();
   private final Answers answers;
   private long made;
+  private long reads;
   private boolean hasWallet;
   private boolean over;
 
@@ -254,7 +255,9 @@ final class AppWork {
   /** Reads a value; returns the status. */
   int read(Machine node, String name) {
     Begun read = beginRead(node, name);
-    return read.check().applyAsInt(client.get(node, DATA + "?key=" + name.replace("/", "%2F")));
+    String ownCopy = ++reads % 4 == 0 ? "&consistent=false" : "";
+    String route = DATA + "?key=" + name.replace("/", "%2F") + ownCopy;
+    return read.check().applyAsInt(client.get(node, route));
   }
 
   private Begun beginRead(Machine node, String name) {
@@ -276,6 +279,10 @@ final class AppWork {
         cluster.broken("isolated", client.name() + " read what it never wrote: " + value);
       } else {
         asked.read(write.get(), reply.body().path("updated_at_ms").asLong());
+        if (reply.body().path("fresh").asBoolean()) {
+          key.replacementOf(write.get(), begun)
+              .ifPresent(later -> stale(node, "returned " + write.get() + " after " + later));
+        }
       }
     } else if (reply.status() == 404) {
       key.sureSince(begun)
@@ -315,7 +322,9 @@ final class AppWork {
   }
 
   private void list(Machine node) {
-    AppClient.Reply reply = client.get(node, chance.once(0.5) ? DATA : DATA + "?limit=5&after=d");
+    long begun = cluster.now();
+    boolean isWhole = chance.once(0.5);
+    AppClient.Reply reply = client.get(node, isWhole ? DATA : DATA + "?limit=5&after=d");
     if (reply.isOk()) {
       for (JsonNode key : reply.body().path("keys")) {
         if (history.key(client.app(), key.asText()).writes.isEmpty()) {
@@ -323,7 +332,28 @@ final class AppWork {
         }
       }
     }
+    if (reply.isOk() && reply.body().path("fresh").asBoolean()) {
+      checkFreshList(node, begun, reply.body(), isWhole ? "" : "d");
+    }
     record("list", node, reply);
+  }
+
+  private void checkFreshList(Machine node, long begun, JsonNode list, String after) {
+    List<String> listed = list.path("keys").valueStream().map(JsonNode::asText).toList();
+    for (String name : history.names(client.app())) {
+      History.Key key = history.key(client.app(), name);
+      boolean isInPage =
+          name.compareTo(after) > 0 && name.compareTo(list.path("next").asText(name)) <= 0;
+      if (listed.contains(name) && key.isSurelyDeleted(begun)) {
+        stale(node, "listed the deleted key " + name);
+      } else if (!listed.contains(name) && isInPage) {
+        key.sureSince(begun).ifPresent(write -> stale(node, "did not list " + write));
+      }
+    }
+  }
+
+  private void stale(Machine node, String what) {
+    cluster.broken("fresh", node.name() + " " + what);
   }
 
   private void derive(Machine node) {

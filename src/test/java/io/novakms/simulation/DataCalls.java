@@ -134,6 +134,11 @@ final class DataCalls implements AutoCloseable {
     return app.get(node(node), "/kms/data?key=" + key + "&consistent=true");
   }
 
+  /** Reads a key without any option, from a task of the app. */
+  Reply getByDefault(int node, String key) {
+    return app.get(node(node), "/kms/data?key=" + key);
+  }
+
   /** Lets time pass until {@code result} is there; the app's own time-outs bound the wait. */
   <T> T await(CompletableFuture<T> result) {
     while (!result.isDone()) {

@@ -58,7 +58,7 @@ class DeadDiskAndMachineTest {
       JsonNode page = node.node().bean(ConsoleResource.class).stateOf(false);
       Finding first = Finding.parse(page.at("/findings/0"));
       assertThat(first.code()).isEqualTo("no_majority");
-      assertThat(first.consequence()).startsWith("Writes fail");
+      assertThat(first.consequence()).startsWith("Writes and reads fail");
       assertThat(first.nextStep())
           .startsWith(LossRemedies.LOSS_AND_ABSENCE)
           .doesNotContain("registry remove");

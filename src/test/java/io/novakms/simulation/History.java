@@ -67,6 +67,21 @@ final class History {
               .filter(write -> write.kept && write.ended < since && !write.lost)
               .findFirst();
     }
+
+    /** Returns a kept write that began after {@code shown} succeeded, and ended before a read. */
+    Optional<Write> replacementOf(Write shown, long readBegun) {
+      return writes.stream()
+          .filter(write -> write.kept && !write.lost && write.ended < readBegun)
+          .filter(write -> shown.isDone() && shown.kept && shown.ended < write.invoked)
+          .findFirst();
+    }
+
+    /** Returns whether every value that the key may have had was replaced before a read. */
+    boolean isSurelyDeleted(long readBegun) {
+      return writes.stream()
+          .filter(write -> write.mayBe() && !write.isDeletion())
+          .allMatch(write -> replacementOf(write, readBegun).isPresent());
+    }
   }
 
   Key key(AppId app, String name) {

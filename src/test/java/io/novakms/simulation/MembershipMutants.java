@@ -30,9 +30,9 @@ public final class MembershipMutants implements Callable<String> {
             "!asked.quorum.isReached(counted)",
             "asked.quorum == null"),
         mutant(
-            "a 404 needs a majority of only one membership",
-            "sync/lookup/KeyLookup.java",
-            "quorum.isReached(CrashConsistentQuorum.members(views))",
+            "a read needs a majority of only one membership",
+            "sync/read/Poll.java",
+            "quorum.isReached(members)",
             "quorum != null"),
         mutant(
             "the memberships in a response are ignored",

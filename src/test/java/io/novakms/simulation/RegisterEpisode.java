@@ -29,6 +29,7 @@ final class RegisterEpisode {
   private final List<Call> repeatable = new ArrayList<>();
   private final Map<Call, ObjectNode> bodies = new HashMap<>();
   private int made;
+  private int reads;
 
   RegisterEpisode(DataCalls calls, Chance chance, String key) {
     this.calls = calls;
@@ -47,11 +48,11 @@ final class RegisterEpisode {
                 List.of(Kind.SWAP, Kind.DELETE),
                 List.of(Kind.PUT, Kind.DELETE, Kind.SWAP, Kind.SWAP, Kind.REMOVE)));
     int paceMs = chance.oneOf(List.of(10, 150, 600, 2_000));
-    double reads = chance.oneOf(List.of(0.0, 0.5, 1.0));
+    double readShare = chance.oneOf(List.of(0.0, 0.5, 1.0));
     for (int i = chance.between(3, 9); i > 0; i--) {
       write(chance.oneOf(kinds));
       calls.nodes.pass(Duration.ofMillis(1 + chance.below(paceMs)));
-      if (chance.once(reads)) {
+      if (chance.once(readShare)) {
         read();
       }
       calls.nodes.pass(Duration.ofMillis(1 + chance.below(paceMs)));
@@ -162,9 +163,13 @@ final class RegisterEpisode {
   private void read() {
     Call call = new Call(Kind.READ, 0, 0, false, calls.nodes.now());
     int node = anyNode();
+    boolean isConsistent = reads++ % 3 == 2;
     calls
         .nodes
-        .begin(calls.app.process(), Duration.ZERO, () -> calls.get(node, key))
+        .begin(
+            calls.app.process(),
+            Duration.ZERO,
+            () -> isConsistent ? calls.get(node, key) : calls.getByDefault(node, key))
         .thenAccept(
             reply -> {
               if (reply.isOk() || reply.status() == 404) {

@@ -20,6 +20,7 @@ import io.novakms.http.message.Errors;
 import io.novakms.http.message.Json;
 import io.novakms.model.KmsException;
 import io.novakms.peer.PeerHttp;
+import io.novakms.sync.read.FreshReads;
 import io.novakms.wiring.NodeGraph;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.ws.rs.WebApplicationException;
@@ -65,6 +66,7 @@ public final class NodeEntry {
             node.values(),
             node.writes(),
             node.absent(),
+            node.bean(FreshReads.class),
             node.repair(),
             node.claims(),
             node.catchUp(),

@@ -38,7 +38,7 @@ public record PersonBeans(NodeGraph node) {
 
   /** Returns the handlers of secrets. */
   public AppSecrets secrets(AppData data) {
-    return new AppSecrets(data, node.store(), node.repair(), node.metrics());
+    return new AppSecrets(data, node.metrics());
   }
 
   /** Returns the operations that JMX offers, too. */

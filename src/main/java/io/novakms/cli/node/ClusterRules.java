@@ -46,7 +46,7 @@ final class ClusterRules {
       found.warn(
           "few_members",
           "The cluster has fewer than three members.",
-          "The failure of one node stops writes.",
+          "The failure of one node stops writes and reads.",
           "Add nodes. See docs/guide/members.md.");
     }
     for (NodeAddress node : nodes) {

@@ -1,6 +1,7 @@
 package io.novakms.http.api;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.audit.AuditEvent.Target;
 import io.novakms.config.KmsConfig;
 import io.novakms.crypto.StoredValues;
@@ -28,6 +29,7 @@ import io.novakms.sync.push.BatchQueue;
 import io.novakms.sync.push.ReplicatedWrites;
 import io.novakms.sync.push.ReplicatedWrites.Replicated;
 import io.novakms.sync.push.ReplicatedWrites.Write;
+import io.novakms.sync.read.FreshReads;
 import io.novakms.sync.repair.Repair;
 import jakarta.enterprise.context.Dependent;
 import jakarta.inject.Inject;
@@ -46,6 +48,7 @@ public class AppData {
   private final StoredValues values;
   private final ReplicatedWrites writes;
   private final DataSteps steps;
+  private final FreshReads fresh;
   private final OutdatedReads outdated;
   private final KeyLists lists;
   private final ConditionalData conditional;
@@ -56,8 +59,9 @@ public class AppData {
 
   /**
    * The values in {@code store}, within the limits that are set; {@code writes} waits until other
-   * members hold them, and {@code absent} asks those for what is not here; {@code repair} says
-   * whether all is here; {@code claims} decides with other members what a request starts from.
+   * members hold them, and {@code absent} asks those for what is not here; {@code fresh} has them
+   * confirm what is; {@code repair} says whether all is here; {@code claims} decides with other
+   * members what a request starts from.
    */
   @Inject
   public AppData(
@@ -65,6 +69,7 @@ public class AppData {
       StoredValues values,
       ReplicatedWrites writes,
       AbsentReads absent,
+      FreshReads fresh,
       Repair repair,
       ConditionalWrites claims,
       CatchUp catchUp,
@@ -74,9 +79,11 @@ public class AppData {
     this.values = values;
     this.writes = writes;
     this.maxResponseBytes = config.http().exchange().maxResponseBytes();
+    this.fresh = fresh;
     this.outdated = absent.outdated(writes::diskRefusals);
-    this.steps = new DataSteps(writes, claims, absent, outdated, config.writes().timeout(), ticker);
-    this.lists = new KeyLists(store, repair, maxResponseBytes);
+    this.steps =
+        new DataSteps(writes, claims, fresh, absent, outdated, config.writes().timeout(), ticker);
+    this.lists = new KeyLists(store, repair, fresh, maxResponseBytes);
     this.conditional = new ConditionalData(claims, catchUp, values, config.writes());
     this.maxValueBytes = config.store().maxValueBytes();
   }
@@ -110,27 +117,63 @@ public class AppData {
    * The value under {@code key}.
    *
    * @param key any text: a legacy node may have stored one that apps can't write here
-   * @param isConsistent whether to ask a majority of the members for what is decided, also where
-   *     there is a value here
    * @throws KmsException NOT_FOUND where it is known that {@code key} has no value
    * @throws UndecidedException where that can't be said now
    */
-  JsonNode read(AuthenticatedRequest<AppCaller> request, String key, boolean isConsistent) {
-    return steps.run(request, beginRead(request, key, isConsistent));
+  JsonNode read(AuthenticatedRequest<AppCaller> request, String key, ReadMode mode) {
+    return steps.run(request, beginRead(request, key, mode));
   }
 
   /** Returns the first step of {@link #read}. */
-  DataStep beginRead(AuthenticatedRequest<AppCaller> request, String key, boolean isConsistent) {
+  DataStep beginRead(AuthenticatedRequest<AppCaller> request, String key, ReadMode mode) {
     audited(request, key);
-    if (isConsistent) {
+    if (mode == ReadMode.CONSISTENT) {
       request.requireChain("a consistent read");
-      return new DataStep.Alone(() -> readResponse(request, key, conditional.read(request, key)));
+    }
+    if (mode == ReadMode.LOCAL || !fresh.isAvailable()) {
+      return beginOtherRead(request, key, mode);
+    }
+    return new DataStep.Fresh(
+        key,
+        mode,
+        result -> confirmed(request, key, result),
+        () -> beginOtherRead(request, key, mode));
+  }
+
+  /** An app may replace a key that it is told is absent, so that takes a majority and the chain. */
+  private DataStep confirmed(
+      AuthenticatedRequest<AppCaller> request, String key, FreshReads.Found result) {
+    if (result.live().isEmpty()) {
+      request.requireChain("to say that a key has no value");
+      if (!result.isConfirmed()) {
+        throw new UndecidedException(
+            "the members that are left have no value for the key, but they are no majority:"
+                + " remove the lost members from the registry");
+      }
+    }
+    DataStep step = found(request, key, result.live());
+    if (step instanceof DataStep.Done done && result.isConfirmed()) {
+      markFresh(done.response());
+    }
+    return step;
+  }
+
+  /** Begins a read of this node's own copy, or a consistent one by a claim. */
+  private DataStep beginOtherRead(
+      AuthenticatedRequest<AppCaller> request, String key, ReadMode mode) {
+    if (mode == ReadMode.CONSISTENT) {
+      return new DataStep.Alone(
+          () -> markFresh(readResponse(request, key, conditional.read(request, key))));
     }
     if (outdated.isInDoubt() && stored(request).get(app(request), key).isPresent()) {
       return new DataStep.Refresh(
           new RecordKey(app(request), key), () -> beginPlainRead(request, key));
     }
     return beginPlainRead(request, key);
+  }
+
+  private static JsonNode markFresh(JsonNode response) {
+    return ((ObjectNode) response).put(ReadMode.FRESH, true);
   }
 
   private DataStep beginPlainRead(AuthenticatedRequest<AppCaller> request, String key) {

@@ -15,9 +15,7 @@ import io.novakms.model.KmsException;
 import io.novakms.model.KmsException.Kind;
 import io.novakms.model.SecretName;
 import io.novakms.registry.AppCaller;
-import io.novakms.store.DataStore;
-import io.novakms.store.RecordsUnderSecret;
-import io.novakms.sync.repair.Repair;
+import io.novakms.store.DataRecord;
 import jakarta.enterprise.context.Dependent;
 import jakarta.inject.Inject;
 import java.util.List;
@@ -36,16 +34,12 @@ public class AppSecrets {
   private static final int ENTRY_BYTES = 128;
 
   private final AppData data;
-  private final DataStore store;
-  private final Repair repair;
   private final SecretMeters meters;
 
-  /** Writes through {@code data}, and lists what is in {@code store}. */
+  /** Writes and lists through {@code data}. */
   @Inject
-  public AppSecrets(AppData data, DataStore store, Repair repair, NodeMetrics metrics) {
+  public AppSecrets(AppData data, NodeMetrics metrics) {
     this.data = data;
-    this.store = store;
-    this.repair = repair;
     this.meters = metrics.secrets();
   }
 
@@ -77,25 +71,20 @@ public class AppSecrets {
     int count = Math.min(limit, MAX_PAGE);
     Optional<String> after = Optional.of(SecretName.KEY_PREFIX + fields.text("after", ""));
     AppId app = request.caller().appId();
-    // Asked before the keys are read, because the records that complete the store arrive first.
-    boolean isComplete = repair.isComplete();
-    RecordsUnderSecret stored = store.under(request.secret().hash());
-    List<String> found = stored.keys(app, SecretName.KEY_PREFIX, after, count + 1);
+    KeyLists.Keys listed =
+        data.lists().keys(request, SecretName.KEY_PREFIX, after, count + 1, ReadMode.DEFAULT);
+    List<String> found = listed.all();
     List<String> keys = found.subList(0, Math.min(count, found.size()));
     request.reserveTexts(keys.stream().mapToLong(key -> key.length() + ENTRY_BYTES).sum());
 
     ObjectNode page = JsonNodeFactory.instance.objectNode().put("app_id", app.value());
-    ArrayNode secrets = page.put("complete", isComplete).putArray("secrets");
-    for (String key : keys) {
-      stored
-          .get(app, key)
-          .ifPresent(
-              record ->
-                  secrets
-                      .addObject()
-                      .put("name", nameOf(key))
-                      .put("version", record.valueVersion())
-                      .put("updated_at_ms", record.updatedAtMs()));
+    ArrayNode secrets = page.put("complete", listed.isComplete()).putArray("secrets");
+    for (DataRecord record : data.lists().records(request, keys)) {
+      secrets
+          .addObject()
+          .put("name", nameOf(record.key()))
+          .put("version", record.valueVersion())
+          .put("updated_at_ms", record.updatedAtMs());
     }
     meters.count(Operation.LIST);
     return found.size() > count ? page.put("next", nameOf(keys.get(count - 1))) : page;

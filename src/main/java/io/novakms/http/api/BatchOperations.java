@@ -142,7 +142,7 @@ final class BatchOperations {
       case DELETE -> data.beginDelete(request);
       case GET -> {
         Fields fields = new Fields(request.body());
-        yield data.beginRead(request, fields.text("key"), fields.flag("consistent"));
+        yield data.beginRead(request, fields.text("key"), ReadMode.of(fields));
       }
     };
   }

@@ -99,18 +99,19 @@ public class DataResource {
 
   private JsonNode listOrRead(
       AuthenticatedRequest<AppCaller> authenticated, HttpServletRequest request) {
-    boolean isConsistent = KeyInUri.isConsistent(request);
+    ReadMode mode = KeyInUri.mode(request);
     return KeyInUri.of(request)
-        .map(key -> data.read(authenticated, key, isConsistent))
-        .orElseGet(() -> list(authenticated, request));
+        .map(key -> data.read(authenticated, key, mode))
+        .orElseGet(() -> list(authenticated, request, mode));
   }
 
-  private JsonNode list(AuthenticatedRequest<AppCaller> authenticated, HttpServletRequest request) {
+  private JsonNode list(
+      AuthenticatedRequest<AppCaller> authenticated, HttpServletRequest request, ReadMode mode) {
     Optional<PageRequest> asked = PageRequest.of(request);
     if (asked.isEmpty()) {
-      return data.lists().all(authenticated);
+      return data.lists().all(authenticated, mode);
     }
-    JsonNode page = data.lists().page(authenticated, asked.get());
+    JsonNode page = data.lists().page(authenticated, asked.get(), mode);
     metrics.batches().countPage();
     return page;
   }

@@ -7,6 +7,7 @@ import io.novakms.sync.claim.ConditionalWrite;
 import io.novakms.sync.claim.Outcome;
 import io.novakms.sync.push.ReplicatedWrites;
 import io.novakms.sync.push.ReplicatedWrites.Replicated;
+import io.novakms.sync.read.FreshReads;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -27,6 +28,18 @@ sealed interface DataStep {
 
   /** The operation stores a record and waits for the journal and the other members. */
   record Write(ReplicatedWrites.Write write, Function<Optional<Replicated>, DataStep> next)
+      implements DataStep {}
+
+  /**
+   * The operation has a majority confirm the value of a key.
+   *
+   * @param otherwise the step to take if a member turns out to lack fresh reads
+   */
+  record Fresh(
+      String key,
+      ReadMode mode,
+      Function<FreshReads.Found, DataStep> next,
+      Supplier<DataStep> otherwise)
       implements DataStep {}
 
   /** The operation asks the other members for a key that has no value on this node. */

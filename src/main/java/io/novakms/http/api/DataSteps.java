@@ -11,6 +11,7 @@ import io.novakms.sync.claim.ConditionalWrites;
 import io.novakms.sync.lookup.AbsentReads;
 import io.novakms.sync.lookup.OutdatedReads;
 import io.novakms.sync.push.ReplicatedWrites;
+import io.novakms.sync.read.FreshReads;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,6 +29,7 @@ final class DataSteps {
 
   private final ReplicatedWrites writes;
   private final ConditionalWrites claims;
+  private final FreshReads fresh;
   private final AbsentReads absent;
   private final OutdatedReads outdated;
   private final long timeoutNanos;
@@ -36,6 +38,7 @@ final class DataSteps {
   DataSteps(
       ReplicatedWrites writes,
       ConditionalWrites claims,
+      FreshReads fresh,
       AbsentReads absent,
       OutdatedReads outdated,
       Duration writeTimeout,
@@ -43,6 +46,7 @@ final class DataSteps {
     this.ticker = ticker;
     this.claims = claims;
     this.writes = writes;
+    this.fresh = fresh;
     this.absent = absent;
     this.outdated = outdated;
     this.timeoutNanos = writeTimeout.toNanos();
@@ -54,8 +58,8 @@ final class DataSteps {
   }
 
   /**
-   * Runs operations on distinct keys. Their writes share one journal sync and one push, their
-   * misses share one lookup, and their claims share each round.
+   * Runs operations on distinct keys. Their writes share one journal sync and one push, their reads
+   * share their messages, and their claims share each round.
    *
    * @param operations each yields its first step, or throws if the operation is invalid
    * @return the response or the failure of each operation, in the same order
@@ -64,10 +68,11 @@ final class DataSteps {
   List<Attempt<JsonNode>> runAll(
       AuthenticatedRequest<AppCaller> request, List<Supplier<DataStep>> operations) {
     List<Progress> all = operations.stream().map(Progress::new).toList();
-    if (all.stream().anyMatch(Progress::hasToWait)) {
-      request.reserveWait();
-    }
+    reserveWait(request, all);
     long begun = ticker.nanos();
+    readFresh(request, all, ReadMode.DEFAULT);
+    readFresh(request, all, ReadMode.CONSISTENT);
+    reserveWait(request, all);
     while (all.stream().anyMatch(Progress::awaitsSharedStep)) {
       share(
           all,
@@ -93,6 +98,37 @@ final class DataSteps {
     }
     runRemaining(request, all, begun);
     return all.stream().map(Progress::result).toList();
+  }
+
+  private static void reserveWait(AuthenticatedRequest<AppCaller> request, List<Progress> all) {
+    if (all.stream().anyMatch(Progress::hasToWait)) {
+      request.reserveWait();
+    }
+  }
+
+  /** Runs before any write, because a read that has to wait long may refuse the whole request. */
+  private void readFresh(
+      AuthenticatedRequest<AppCaller> request, List<Progress> all, ReadMode mode) {
+    List<Progress> reads =
+        all.stream()
+            .filter(one -> one.step instanceof DataStep.Fresh read && read.mode() == mode)
+            .toList();
+    if (reads.isEmpty()) {
+      return;
+    }
+    List<DataStep.Fresh> steps = reads.stream().map(one -> (DataStep.Fresh) one.step).toList();
+    List<Attempt<FreshReads.Found>> results =
+        fresh.readAll(mode.reader(request), steps.stream().map(DataStep.Fresh::key).toList());
+    for (int i = 0; i < steps.size(); i++) {
+      DataStep.Fresh step = steps.get(i);
+      Attempt<FreshReads.Found> result = results.get(i);
+      reads
+          .get(i)
+          .advance(
+              result.result().isEmpty() && !fresh.isAvailable()
+                  ? step.otherwise()
+                  : () -> step.next().apply(result.get()));
+    }
   }
 
   /** Performs all steps of one {@code kind} in one call, and advances their operations. */
@@ -191,8 +227,9 @@ final class DataSteps {
       }
     }
 
+    /** A fresh read takes a place by itself, and only if it has to wait for more than a moment. */
     boolean hasToWait() {
-      return step != null && !(step instanceof DataStep.Done);
+      return step != null && !(step instanceof DataStep.Done || step instanceof DataStep.Fresh);
     }
 
     boolean awaitsSharedStep() {

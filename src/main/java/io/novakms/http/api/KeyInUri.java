@@ -49,16 +49,20 @@ final class KeyInUri {
   }
 
   /**
-   * Whether {@code request} asks for what a majority has decided: {@code consistent=true}.
+   * Returns the mode that {@code request} asks for with {@code consistent}.
    *
-   * @throws KmsException BAD_REQUEST where it says neither that nor {@code false}, or says it twice
+   * @throws KmsException BAD_REQUEST if that is neither true nor false, or is given twice
    */
-  static boolean isConsistent(HttpServletRequest request) {
-    String reported = inQuery(request, CONSISTENT).orElse("false");
-    if (!reported.equals("true") && !reported.equals("false")) {
-      throw refused("'consistent' has to be true or false");
-    }
-    return reported.equals("true");
+  static ReadMode mode(HttpServletRequest request) {
+    return inQuery(request, CONSISTENT).map(KeyInUri::mode).orElse(ReadMode.DEFAULT);
+  }
+
+  private static ReadMode mode(String consistent) {
+    return switch (consistent) {
+      case "true" -> ReadMode.CONSISTENT;
+      case "false" -> ReadMode.LOCAL;
+      default -> throw refused("'consistent' has to be true or false");
+    };
   }
 
   private static Optional<String> inPath(HttpServletRequest request) {

@@ -8,11 +8,16 @@ import io.novakms.http.guard.AuthenticatedRequest;
 import io.novakms.model.KmsException;
 import io.novakms.model.KmsException.Kind;
 import io.novakms.registry.AppCaller;
+import io.novakms.store.DataRecord;
 import io.novakms.store.DataStore;
 import io.novakms.store.KeyText;
 import io.novakms.store.RecordsUnderSecret;
+import io.novakms.sync.lookup.UndecidedException;
+import io.novakms.sync.read.FreshReads;
 import io.novakms.sync.repair.Repair;
 import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
 
 /** Lists the keys of an app, all at once or in pages. Thread-safe. */
 final class KeyLists {
@@ -24,23 +29,43 @@ final class KeyLists {
 
   private final DataStore store;
   private final Repair repair;
+  private final FreshReads fresh;
   private final int maxPageBytes;
 
-  KeyLists(DataStore store, Repair repair, int maxPageBytes) {
+  /**
+   * Keys in the order of their bytes.
+   *
+   * @param isComplete whether this node has compared its data with the other members'
+   * @param isFresh whether a majority has confirmed the keys
+   */
+  record Keys(List<String> all, boolean isComplete, boolean isFresh) {
+    /** Adds both facts to {@code response}. */
+    ObjectNode describe(ObjectNode response) {
+      response.put("complete", isComplete);
+      return isFresh ? response.put(ReadMode.FRESH, true) : response;
+    }
+
+    @Override
+    public String toString() {
+      return "Keys[" + all.size() + "]";
+    }
+  }
+
+  KeyLists(DataStore store, Repair repair, FreshReads fresh, int maxPageBytes) {
+    this.fresh = fresh;
     this.store = store;
     this.repair = repair;
     this.maxPageBytes = maxPageBytes;
   }
 
   /**
-   * Returns all keys that have a value on this node.
+   * Returns all keys that have a value.
    *
    * @throws KmsException TOO_LARGE if the node's memory can never hold the response
    */
-  JsonNode all(AuthenticatedRequest<AppCaller> request) {
-    // Asked before the keys are read, because the records that complete the store arrive first.
-    boolean isComplete = !request.isInGrace() && repair.isComplete();
-    List<String> keys = stored(request).keys(request.caller().appId());
+  JsonNode all(AuthenticatedRequest<AppCaller> request, ReadMode mode) {
+    Keys listed = keys(request, "", Optional.empty(), Integer.MAX_VALUE, mode);
+    List<String> keys = listed.all().stream().sorted().toList();
     long chars = keys.stream().mapToLong(String::length).sum();
     try {
       request.reserveTexts(chars);
@@ -48,16 +73,14 @@ final class KeyLists {
     } catch (KmsException e) {
       throw e.kind() == Kind.TOO_LARGE ? tooLong(e) : e;
     }
-    return response(request, keys).put("complete", isComplete);
+    return listed.describe(response(request, keys));
   }
 
   /** Returns one page. It has at least one key if any is left, so that paging always ends. */
-  JsonNode page(AuthenticatedRequest<AppCaller> request, PageRequest asked) {
-    boolean isComplete = !request.isInGrace() && repair.isComplete();
+  JsonNode page(AuthenticatedRequest<AppCaller> request, PageRequest asked, ReadMode mode) {
     // One key more than the limit shows whether another page follows.
-    List<String> found =
-        stored(request)
-            .keys(request.caller().appId(), asked.prefix(), asked.after(), asked.limit() + 1);
+    Keys listed = keys(request, asked.prefix(), asked.after(), asked.limit() + 1, mode);
+    List<String> found = listed.all();
     int count = 0;
     long bytes = 0;
     for (String key : found.subList(0, Math.min(found.size(), asked.limit()))) {
@@ -70,8 +93,52 @@ final class KeyLists {
     }
     request.reserveTexts(bytes);
     ObjectNode page = response(request, found.subList(0, count));
-    page.put("prefix", asked.prefix()).put("complete", isComplete);
+    listed.describe(page.put("prefix", asked.prefix()));
     return count < found.size() ? page.put("next", found.get(count - 1)) : page;
+  }
+
+  /**
+   * Returns the first {@code limit} keys that start with {@code prefix} and follow {@code after}.
+   */
+  Keys keys(
+      AuthenticatedRequest<AppCaller> request,
+      String prefix,
+      Optional<String> after,
+      int limit,
+      ReadMode mode) {
+    if (mode == ReadMode.CONSISTENT) {
+      request.requireChain("a consistent list");
+    }
+    if (mode != ReadMode.LOCAL && fresh.isAvailable()) {
+      try {
+        FreshReads.Listed listed = fresh.list(mode.reader(request), prefix, after, limit);
+        return new Keys(listed.keys(), listed.isConfirmed(), listed.isConfirmed());
+      } catch (UndecidedException e) {
+        // A member may have turned out to lack fresh reads.
+        if (fresh.isAvailable()) {
+          throw e;
+        }
+      }
+    }
+    if (mode == ReadMode.CONSISTENT) {
+      throw new UndecidedException(
+          "a consistent list needs the write concern majority or all, and no member that is native"
+              + " or older than 2.0.0: leave out 'consistent' to get this node's own list");
+    }
+    // Asked before the keys are read, because the records that complete the store arrive first.
+    boolean isComplete = !request.isInGrace() && repair.isComplete();
+    return new Keys(
+        stored(request).keys(request.caller().appId(), prefix, after, limit), isComplete, false);
+  }
+
+  /** Returns the live records of keys that were just listed, as recent as a default read's. */
+  List<DataRecord> records(AuthenticatedRequest<AppCaller> request, List<String> keys) {
+    Stream<Optional<DataRecord>> records =
+        fresh.isAvailable()
+            ? fresh.readAll(ReadMode.DEFAULT.reader(request), keys).stream()
+                .map(result -> result.get().live())
+            : keys.stream().map(key -> stored(request).get(request.caller().appId(), key));
+    return records.flatMap(Optional::stream).toList();
   }
 
   private static ObjectNode response(AuthenticatedRequest<AppCaller> request, List<String> keys) {

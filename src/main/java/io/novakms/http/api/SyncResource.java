@@ -16,6 +16,7 @@ import io.novakms.message.MasterSecretRequest;
 import io.novakms.message.MasterSecretResponse;
 import io.novakms.message.OriginRequest;
 import io.novakms.message.OutageReport;
+import io.novakms.message.ReadRequest;
 import io.novakms.message.RepairRequest;
 import io.novakms.message.SnapshotPageRequest;
 import io.novakms.message.SnapshotRequest;
@@ -50,6 +51,7 @@ public class SyncResource {
           DeltaRequest.TYPE,
           RepairRequest.TYPE,
           LookupRequest.TYPE,
+          ReadRequest.TYPE,
           ClaimRequest.CLAIM,
           ClaimRequest.ACCEPT,
           ClaimRequest.LEDGER_CLAIM,
@@ -59,6 +61,9 @@ public class SyncResource {
           CallerList.TYPE,
           OriginRequest.TYPE,
           OutageReport.TYPE);
+
+  /** The requests that are answered in the grace period. */
+  private static final Set<String> IN_GRACE = Set.of(OutageReport.TYPE, ReadRequest.TYPE);
 
   /** The requests whose responses wait for this node's journal. */
   private static final Set<String> STORING = Set.of(DeltaRequest.TYPE, RepairRequest.TYPE);
@@ -90,8 +95,8 @@ public class SyncResource {
   private JsonNode answer(AuthenticatedRequest<Peer> request) {
     String type = request.body().path("type").asText();
     audit(request.audit(), type);
-    if (!type.equals(OutageReport.TYPE)) {
-      request.requireChain("every request of a member but the one about the outage");
+    if (!IN_GRACE.contains(type)) {
+      request.requireChain("every request of a member except reads and reports of the outage");
     }
     if (STORING.contains(type)) {
       request.reserveWait();

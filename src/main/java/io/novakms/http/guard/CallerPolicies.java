@@ -106,7 +106,7 @@ public class CallerPolicies {
     };
   }
 
-  /** In grace the last known members are recognized, and may only ask about the outage. */
+  /** In grace the last known members are recognized, for reads and reports of the outage. */
   private static Peer member(PeerCache peers, GatePermit permit, Wallet wallet) {
     if (permit.isInGrace()) {
       Optional<Peer> known = peers.current().peer(wallet).filter(peer -> peer.key().isPresent());

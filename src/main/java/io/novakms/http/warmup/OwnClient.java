@@ -21,6 +21,10 @@ import java.util.Optional;
 /** Asks a node what apps ask, in the forms of their clients. For one thread. */
 final class OwnClient {
   private static final int TIMEOUT_MS = 5000;
+
+  /** A fresh read would ask the members about the node's real store. */
+  private static final String OWN_COPY = "consistent=false";
+
   private static final int KEYS = 16;
   private static final int VALUE_BYTES = 64;
 
@@ -56,11 +60,11 @@ final class OwnClient {
       // Such a write would be decided with other members, and stay.
       if (!config.writes().isCreateOnly(key)) {
         send("PUT", "/kms/data", Optional.of(object().put("key", key).put("value", value)));
-        send("GET", read + key, Optional.empty());
+        send("GET", read + key + (read.contains("?") ? "&" : "?") + OWN_COPY, Optional.empty());
       }
     }
     send("POST", "/kms/sign", Optional.of(object().put("key", key).put("message", key)));
-    send("GET", "/kms/data", Optional.empty());
+    send("GET", "/kms/data?" + OWN_COPY, Optional.empty());
   }
 
   /** Whether the server passes requests on to the application yet. */

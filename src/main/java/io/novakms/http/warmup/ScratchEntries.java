@@ -19,6 +19,7 @@ import io.novakms.registry.ChainFacts;
 import io.novakms.secret.VerifiedSecret;
 import io.novakms.sync.claim.ConditionalWrites;
 import io.novakms.sync.lookup.AbsentReads;
+import io.novakms.sync.read.FreshReads;
 import io.novakms.sync.repair.Repair;
 import io.novakms.wiring.ScratchParts;
 import io.novakms.wiring.WarmUpGraph;
@@ -36,6 +37,7 @@ public class ScratchEntries {
   private final PeerCache peers;
   private final StoredValues values;
   private final AbsentReads absent;
+  private final FreshReads fresh;
   private final Repair repair;
   private final ConditionalWrites claims;
   private final CatchUp catchUp;
@@ -52,6 +54,7 @@ public class ScratchEntries {
       PeerCache peers,
       StoredValues values,
       AbsentReads absent,
+      FreshReads fresh,
       Repair repair,
       ConditionalWrites claims,
       CatchUp catchUp,
@@ -65,6 +68,7 @@ public class ScratchEntries {
     this.peers = peers;
     this.values = values;
     this.absent = absent;
+    this.fresh = fresh;
     this.repair = repair;
     this.claims = claims;
     this.catchUp = catchUp;
@@ -90,13 +94,14 @@ public class ScratchEntries {
             parts.audit(),
             parts.metrics(),
             new WaitingCalls(world));
-    // Only misses and conditions reach the node's own parts, and the caller causes neither.
+    // Only misses, conditions and fresh reads reach the node's own parts. The caller causes none.
     AppData data =
         new AppData(
             parts.store(),
             values,
             parts.writes(),
             absent,
+            fresh,
             repair,
             claims,
             catchUp,

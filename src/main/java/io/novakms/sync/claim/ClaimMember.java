@@ -16,6 +16,7 @@ import io.novakms.message.Predecessor;
 import io.novakms.message.ProposalData;
 import io.novakms.message.RecordData;
 import io.novakms.message.RecordKey;
+import io.novakms.message.RecordStamp;
 import io.novakms.message.StoredRecord;
 import io.novakms.message.UncountedWrites;
 import io.novakms.model.AppId;
@@ -59,6 +60,9 @@ final class ClaimMember {
   /** What an id takes in a page. */
   private static final int ID_BYTES = 40;
 
+  final ShownRecords shown;
+  final SettledRecords settled;
+
   private final DataStore store;
   private final WriteTraces traces;
   private final RecordIntake intake;
@@ -83,6 +87,8 @@ final class ClaimMember {
       Duration ahead) {
     this.store = store;
     this.traces = new WriteTraces(store.replaced(), clock, memory.ticker());
+    this.shown = new ShownRecords(clock, traces::startMs);
+    this.settled = new SettledRecords(memory.ticker());
     this.intake = intake;
     this.records = records;
     this.incarnations = incarnations;
@@ -121,19 +127,18 @@ final class ClaimMember {
       if (ballot.timeMs() > latestBallotMs()) {
         return refusal(Verdict.AHEAD, clock.millis());
       }
-      long held =
-          stored.record(recordKey.app(), recordKey.key()).map(DataRecord::updatedAtMs).orElse(0L);
-      if (ballot.timeMs() <= held) {
-        return refusal(Taken.LATER, held);
+      RecordStamp held = RecordStamp.of(stored.record(recordKey.app(), recordKey.key()));
+      if (ballot.timeMs() <= held.atMs()) {
+        return refusal(Taken.LATER, held.atMs());
       }
-      promise = memory.promise(recordKey, ballot);
+      promise = memory.promise(recordKey, ballot, held);
     }
     if (promise.taken() != Taken.YES) {
       return refusal(promise.taken(), promise.formerMs());
     }
     // The proposal before the record: it goes from one place to the other.
     Proposal accepted = memory.of(recordKey).accepted();
-    Optional<DataRecord> record = traces.show(stored, recordKey);
+    Optional<DataRecord> record = shown.showToClaim(stored, recordKey);
     long latest = record.map(DataRecord::updatedAtMs).orElse(0L);
     if (request.ballot().filter(ballot -> ballot.timeMs() <= latest).isPresent()) {
       return refusal(Taken.LATER, latest);
@@ -246,7 +251,7 @@ final class ClaimMember {
       return;
     }
     Map<RecordKey, Long> promises = new HashMap<>();
-    for (RecordKey recordKey : keys(delta)) {
+    for (RecordKey recordKey : RecordData.times(delta).keySet()) {
       long promisedMs = memory.of(recordKey).promised().timeMs();
       if (promisedMs > 0) {
         promises.put(recordKey, promisedMs);
@@ -262,16 +267,17 @@ final class ClaimMember {
     Map<RecordKey, Predecessor> held = new LinkedHashMap<>();
     if (delta.has(DeltaRequest.TELL_EPOCH)) {
       RecordsUnderSecret stored = store.under(secret.hash());
-      for (RecordKey recordKey : keys(delta)) {
-        traces.predecessor(stored, recordKey).ifPresent(one -> held.put(recordKey, one));
-      }
+      RecordData.times(delta)
+          .forEach(
+              (key, pushedMs) ->
+                  shown.predecessor(stored, key, pushedMs).ifPresent(one -> held.put(key, one)));
     }
     return held;
   }
 
   /**
-   * Gives a plain write of this node the time {@code timeMs}, unless a claim may have seen it with
-   * its present time: it would then take effect twice.
+   * Gives a plain write of this node the time {@code timeMs}, unless a read or a claim may have
+   * seen it with its present time: it would then take effect twice.
    *
    * @param isHiddenEnough tells whether every majority includes a member that has not shown the
    *     write and never will, given whether this node is such a member
@@ -285,36 +291,31 @@ final class ClaimMember {
       Predicate<Boolean> isHiddenEnough) {
     RecordsUnderSecret stored = current(secret);
     RecordKey recordKey = new RecordKey(app, write.key());
-    return traces.whileHidden(
+    return shown.whileHidden(
         recordKey,
-        shownMs -> {
-          long atMs = write.updatedAtMs();
-          return isHiddenEnough.test(shownMs < atMs && !isClaimed(recordKey, atMs))
-              ? Optional.of(stored.restamp(app, write, timeMs))
-              : Optional.empty();
-        });
+        write,
+        isShown ->
+            isHiddenEnough.test(!isShown && !isClaimed(recordKey, write.updatedAtMs()))
+                ? Optional.of(stored.restamp(app, write, timeMs))
+                : Optional.empty());
   }
 
-  /** Forgets the request ids that are over. */
-  void sweepIds() {
+  /** Forgets the request ids, and the shown and settled records, that are no longer needed. */
+  void sweep() {
     traces.ids.sweep(clock.millis());
+    shown.sweep();
+    settled.sweep();
+  }
+
+  /** Returns whether every ballot that a former process may have promised is in the past. */
+  boolean haveForgottenClaimsEnded() {
+    return forgottenMs() < clock.millis();
   }
 
   /** As {@link ClaimRecovery#forgottenMs}, even if the clock was behind at the start. */
   private long forgottenMs() {
     long untilMs = recovery.forgottenMs();
     return untilMs < 0 ? untilMs : Math.max(untilMs, traces.startMs() + ahead.toMillis());
-  }
-
-  private static List<RecordKey> keys(JsonNode delta) {
-    List<RecordKey> keys = new ArrayList<>();
-    for (Map.Entry<String, JsonNode> records : delta.path("data").properties()) {
-      Optional<AppId> app = RecordData.app(records.getKey());
-      for (JsonNode record : app.isEmpty() ? List.<JsonNode>of() : records.getValue()) {
-        keys.add(new RecordKey(app.get(), record.path("key").asText()));
-      }
-    }
-    return keys;
   }
 
   /** Returns the latest time that a ballot may have now. */
@@ -339,6 +340,7 @@ final class ClaimMember {
       if (!now.equals(epoch)) {
         epoch = now;
         memory.clear();
+        settled.clear();
       }
     }
     return stored;

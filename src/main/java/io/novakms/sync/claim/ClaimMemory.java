@@ -3,6 +3,7 @@ package io.novakms.sync.claim;
 import io.novakms.message.Ballot;
 import io.novakms.message.RecentWrites;
 import io.novakms.message.RecordKey;
+import io.novakms.message.RecordStamp;
 import io.novakms.model.AppId;
 import io.novakms.model.Ticker;
 import io.novakms.store.DataRecord;
@@ -54,9 +55,23 @@ final class ClaimMemory {
    * What is kept for a key.
    *
    * @param usedAt when it was used last, by the ticker
+   * @param preceding a record that was stored before every promise with a later time
    */
-  record Kept(Ballot promised, Proposal accepted, long usedAt) {
-    static final Kept NOTHING = new Kept(Ballot.NONE, Proposal.NONE, 0);
+  record Kept(Ballot promised, Proposal accepted, long usedAt, RecordStamp preceding) {
+    static final Kept NOTHING = new Kept(Ballot.NONE, Proposal.NONE, 0, RecordStamp.NONE);
+
+    private Kept with(Proposal proposal, long nanos) {
+      return new Kept(promised, proposal, nanos, preceding);
+    }
+
+    /**
+     * Returns whether every claim with a later ballot is shown the record {@code stored} here, or a
+     * successor. A record that arrived after such a promise may be displaced as if it had never
+     * been written.
+     */
+    boolean isPrecededBy(RecordStamp stored) {
+      return this == NOTHING || promised.timeMs() < stored.atMs() || preceding.equals(stored);
+    }
 
     private long bytes(RecordKey recordKey) {
       return BASE_BYTES
@@ -117,14 +132,32 @@ final class ClaimMemory {
     return bytes;
   }
 
-  /** Promises {@code ballot}, where nothing as late was promised; tells the promise before. */
-  synchronized Promise promise(RecordKey recordKey, Ballot ballot) {
+  /**
+   * Promises {@code ballot}, unless one that is as late was promised, and returns the former time.
+   *
+   * @param stored the record that the store had before this call
+   */
+  synchronized Promise promise(RecordKey recordKey, Ballot ballot, RecordStamp stored) {
     Kept kept = of(recordKey);
     long former = kept.promised().timeMs();
     if (!ballot.equals(kept.promised()) && ballot.timeMs() <= former) {
       return new Promise(Taken.LATER, former);
     }
-    return new Promise(put(recordKey, new Kept(ballot, kept.accepted(), ticker.nanos())), former);
+    RecordStamp preceding = kept.isPrecededBy(stored) ? stored : kept.preceding();
+    Kept next = new Kept(ballot, kept.accepted(), ticker.nanos(), preceding);
+    return new Promise(put(recordKey, next), former);
+  }
+
+  /**
+   * Returns the keys of {@code app} that start with {@code prefix} and have a proposal's record.
+   */
+  List<RecordKey> withProposals(AppId app, String prefix) {
+    return claims.tailMap(new RecordKey(app, prefix)).entrySet().stream()
+        .takeWhile(
+            kept -> kept.getKey().app().equals(app) && kept.getKey().key().startsWith(prefix))
+        .filter(kept -> kept.getValue().accepted().record().isPresent())
+        .map(Map.Entry::getKey)
+        .toList();
   }
 
   /** Accepts {@code proposal}, where its ballot was promised last. */
@@ -133,7 +166,7 @@ final class ClaimMemory {
     if (!proposal.ballot().equals(kept.promised())) {
       return Taken.LATER;
     }
-    return put(recordKey, new Kept(kept.promised(), proposal, ticker.nanos()));
+    return put(recordKey, kept.with(proposal, ticker.nanos()));
   }
 
   /** Takes over what another member keeps; whatever room there is. */
@@ -145,7 +178,8 @@ final class ClaimMemory {
         new Kept(
             theirs.timeMs() > kept.promised().timeMs() ? theirs : kept.promised(),
             accepted.ballot().compareTo(kept.accepted().ballot()) > 0 ? accepted : kept.accepted(),
-            ticker.nanos()));
+            ticker.nanos(),
+            RecordStamp.NONE));
   }
 
   /**
@@ -164,7 +198,7 @@ final class ClaimMemory {
     synchronized (this) {
       Kept now = of(recordKey);
       if (now.accepted() == kept.accepted()) {
-        store(recordKey, new Kept(now.promised(), now.accepted().stored(), now.usedAt()));
+        store(recordKey, now.with(now.accepted().stored(), now.usedAt()));
       }
     }
     return true;

@@ -161,6 +161,23 @@ public final class ClaimedWrites implements ConditionalWrites, ClaimedKeys {
     return ((Seen) decided.result()).live();
   }
 
+  /** Returns this member's part in fresh reads. */
+  public OwnCopies copies() {
+    return new OwnCopies(claims, turns::isTaken, isJournalled);
+  }
+
+  @Override
+  public void beginWrite(AppId app, String key) {
+    claims.member.shown.countWrite(new RecordKey(app, key), 1);
+  }
+
+  @Override
+  public void endWrite(AppId app, String key, Optional<DataRecord> held) {
+    RecordKey recordKey = new RecordKey(app, key);
+    held.ifPresent(record -> claims.member.settled.add(recordKey, record));
+    claims.member.shown.countWrite(recordKey, -1);
+  }
+
   @Override
   public String awaitedConsent() {
     return claims.journals.awaitedConsent();

@@ -207,7 +207,7 @@ public final class Claims {
     try {
       RecordsUnderSecret stored = member.current(secret);
       fetch.begin(secret, members);
-      member.sweepIds();
+      member.sweep();
       network.turns.sweep();
       List<RecordKey> open =
           memory.sweep(
@@ -276,6 +276,7 @@ public final class Claims {
   /** As {@link #commit}, for a caller that pushes several records together afterwards. */
   boolean commitWithoutPush(VerifiedSecret secret, RecordKey recordKey, DataRecord record) {
     RecordsUnderSecret stored = store.under(secret.hash());
+    member.settled.add(recordKey, record);
     boolean isNew =
         stored
             .record(recordKey.app(), recordKey.key())

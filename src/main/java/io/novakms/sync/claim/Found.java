@@ -73,8 +73,7 @@ record Found(
   private static boolean isDecided(
       Collection<Answer> answers, Proposal last, Optional<DataRecord> found) {
     return found
-        .filter(record -> record.updatedAtMs() == last.ballot().timeMs())
-        .filter(record -> last.past().names(record.valueVersion()))
+        .filter(last::isDecidedAs)
         .filter(record -> answers.stream().anyMatch(one -> isSame(one.record(), found)))
         .isPresent();
   }

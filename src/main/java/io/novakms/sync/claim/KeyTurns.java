@@ -98,6 +98,11 @@ final class KeyTurns {
     }
   }
 
+  /** Returns whether an operation on {@code key} is under way. */
+  boolean isTaken(RecordKey key) {
+    return ends.containsKey(key);
+  }
+
   private static List<Turn> unfinished(List<Turn> turns) {
     return turns.stream().filter(turn -> turn.outcome == null).toList();
   }

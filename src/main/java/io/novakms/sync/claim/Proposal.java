@@ -21,6 +21,14 @@ record Proposal(Ballot ballot, Optional<DataRecord> record, RecentWrites past) {
     return new Proposal(ballot, Optional.empty(), past);
   }
 
+  /**
+   * Returns whether {@code stored} is the record of this proposal. The proposal was then decided,
+   * because a store gets the record only after a majority has accepted it.
+   */
+  boolean isDecidedAs(DataRecord stored) {
+    return stored.updatedAtMs() == ballot.timeMs() && past.names(stored.valueVersion());
+  }
+
   ProposalData toData() {
     return ProposalData.of(ballot, record, past);
   }

@@ -1,39 +1,27 @@
 package io.novakms.sync.claim;
 
 import io.novakms.message.ClaimRequest;
-import io.novakms.message.Predecessor;
 import io.novakms.message.RecordKey;
 import io.novakms.message.WriteName;
 import io.novakms.message.WriteTrace;
-import io.novakms.model.AppId;
 import io.novakms.model.Ticker;
 import io.novakms.store.DataRecord;
-import io.novakms.store.RecordsUnderSecret;
 import io.novakms.store.ReplacedRecords;
 import java.time.Clock;
 import java.time.Duration;
-import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.LongFunction;
 
 /**
- * What a member remembers of writes beside promises and proposals: which ids claimed a key, which
- * records it held, and which of them it showed to a claim. Safe for use by many threads.
+ * What a member remembers of writes beside promises and proposals: which ids claimed a key, and
+ * which records it held. Safe for use by many threads.
  */
 final class WriteTraces {
-  /** The keys of an app share slots, which can only make a record look shown that was not. */
-  private static final int SLOTS = 256;
-
   final ClaimedIds ids = new ClaimedIds();
 
   private final ReplacedRecords replaced;
   private final Clock clock;
   private final Ticker ticker;
   private final long startNanos;
-
-  /** The latest time of a record that was shown to a claim. Each array is its own lock. */
-  private final Map<AppId, long[]> shown = new ConcurrentHashMap<>();
 
   // Guarded by the lock of this object; negative until it is first needed.
   private long memorySinceMs = -1;
@@ -61,43 +49,6 @@ final class WriteTraces {
   /** Notes that this member has taken over claims that were kept since {@code sinceMs}. */
   synchronized void inherit(long sinceMs) {
     memorySinceMs = Math.max(0, Math.min(memorySinceMs(), sinceMs));
-  }
-
-  /** Returns the record of a key for a claim, and remembers that it was shown. */
-  Optional<DataRecord> show(RecordsUnderSecret stored, RecordKey recordKey) {
-    long[] slots = slots(recordKey);
-    int slot = slot(recordKey);
-    synchronized (slots) {
-      Optional<DataRecord> record = stored.record(recordKey.app(), recordKey.key());
-      record.ifPresent(held -> slots[slot] = Math.max(slots[slot], held.updatedAtMs()));
-      return record;
-    }
-  }
-
-  /** Describes the record of a key before a delta is merged. */
-  Optional<Predecessor> predecessor(RecordsUnderSecret stored, RecordKey recordKey) {
-    if (stored.record(recordKey.app(), recordKey.key()).isEmpty()) {
-      return Optional.empty();
-    }
-    return whileHidden(
-        recordKey,
-        shownMs ->
-            stored
-                .record(recordKey.app(), recordKey.key())
-                .map(held -> new Predecessor(held.updatedAtMs(), held.mark(), shownMs)));
-  }
-
-  /**
-   * Runs {@code action} while no claim reads the key's record.
-   *
-   * @param action receives the latest time of a record that may have been shown
-   */
-  <T> T whileHidden(RecordKey recordKey, LongFunction<T> action) {
-    long beforeStartMs = startMs() - 1;
-    long[] slots = slots(recordKey);
-    synchronized (slots) {
-      return action.apply(Math.max(slots[slot(recordKey)], beforeStartMs));
-    }
   }
 
   /**
@@ -137,13 +88,5 @@ final class WriteTraces {
         .filter(held -> held.mark() == mark)
         .map(DataRecord::updatedAtMs)
         .orElseGet(() -> replaced.timeOf(mark).orElse(0));
-  }
-
-  private long[] slots(RecordKey recordKey) {
-    return shown.computeIfAbsent(recordKey.app(), none -> new long[SLOTS]);
-  }
-
-  private static int slot(RecordKey recordKey) {
-    return Math.floorMod(recordKey.key().hashCode(), SLOTS);
   }
 }

@@ -10,6 +10,7 @@ import io.novakms.message.ClaimPageRequest;
 import io.novakms.message.ClaimRequest;
 import io.novakms.message.LookupRequest;
 import io.novakms.message.MembershipReport;
+import io.novakms.message.ReadRequest;
 import io.novakms.message.RepairRequest;
 import io.novakms.message.SnapshotPageRequest;
 import io.novakms.message.SnapshotRequest;
@@ -58,6 +59,7 @@ public final class ProcessFence extends AmendingTransport {
   private static final Set<String> CONFIRMING =
       Set.of(
           LookupRequest.TYPE,
+          ReadRequest.TYPE,
           ClaimRequest.CLAIM,
           ClaimRequest.LEDGER_CLAIM,
           ClaimBatch.TYPE,

@@ -39,7 +39,7 @@ final class WriteOrder {
     first.forEach(
         (member, predecessor) ->
             predecessor
-                .filter(held -> held.mayWinOver(write))
+                .filter(held -> held.objectsTo(write))
                 .ifPresent(held -> objections.put(member, held)));
     return objections;
   }

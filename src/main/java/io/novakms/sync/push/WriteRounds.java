@@ -107,7 +107,7 @@ final class WriteRounds {
       settle(stillInTime(started, deadlines));
       return started.stream().map(Started::response).toList();
     } finally {
-      started.forEach(write -> push.forget(write.pending));
+      started.forEach(Started::end);
       waiting.end();
     }
   }
@@ -158,7 +158,7 @@ final class WriteRounds {
         repeated.forEach(Started::continueAs);
       }
     } finally {
-      repeated.values().forEach(again -> push.forget(again.pending));
+      repeated.values().forEach(Started::end);
     }
   }
 
@@ -234,6 +234,7 @@ final class WriteRounds {
     private final PendingWrite pending;
     private Attempt<Optional<DataRecord>> stored;
     private boolean isClaimed;
+    private boolean mayGetAnotherTime;
     private Progress progress = new Progress.Unfinished();
 
     Started(Write write, boolean isDecided, long begun, WriteDeadlines deadlines) {
@@ -249,6 +250,23 @@ final class WriteRounds {
               && concern.compareTo(WriteConcern.MAJORITY) >= 0
               && claimed.filter(ClaimedKeys::areHeeded).isPresent();
       this.pending = push.expect(write.app(), write.key(), concern, heeds);
+      this.mayGetAnotherTime = heeds;
+      if (heeds) {
+        claimed.orElseThrow().beginWrite(write.app(), write.key());
+      }
+    }
+
+    /** Lets reads count this node again. {@code held} is the record if a majority counts it. */
+    private void keepsItsTime(Optional<DataRecord> held) {
+      if (mayGetAnotherTime) {
+        mayGetAnotherTime = false;
+        claimed.orElseThrow().endWrite(write.app(), write.key(), held);
+      }
+    }
+
+    void end() {
+      keepsItsTime(Optional.empty());
+      push.forget(pending);
     }
 
     /** Stores the record, and adds it to {@code records} if there is one. */
@@ -281,6 +299,7 @@ final class WriteRounds {
                   .orElseGet(WriteResult.Ended::new);
       Duration waited = elapsed();
       if (result instanceof WriteResult.Held held) {
+        keepsItsTime(record);
         sync.await();
         listener.replicated(waited);
         finish(Attempt.of(() -> Optional.of(new Replicated(record.get(), held.holders()))));

@@ -103,11 +103,11 @@ class ClusterCheckTest {
 
   @ParameterizedTest
   @CsvSource({
-    "3, 1, members_down, One more failure stops writes.",
+    "3, 1, members_down, One more failure stops writes and reads.",
     "5, 1, members_down, 2 more failures stop writes.",
-    "4, 2, no_majority, 'Writes fail, because they need 3 of 4 members.'",
+    "4, 2, no_majority, 'Writes and reads fail, because they need 3 of 4 members.'",
     "3, 3, no_majority, No member serves apps.",
-    "99, 49, members_down, One more failure stops writes."
+    "99, 49, members_down, One more failure stops writes and reads."
   })
   void saysHowManyMoreFailuresStopWrites(int size, int closed, String code, String consequence) {
     IntStream.range(members.size(), size).forEach(i -> members.add(serving(i)));
@@ -137,7 +137,8 @@ class ClusterCheckTest {
     node(2).put("service_available", false).put("reason", "drained");
 
     assertThat(findings().findValuesAsText("code")).containsExactly("members_down");
-    assertThat(findings().at("/0/consequence").asText()).contains("Once they stop: Writes fail");
+    assertThat(findings().at("/0/consequence").asText())
+        .contains("Once they stop: Writes and reads fail");
   }
 
   @Test

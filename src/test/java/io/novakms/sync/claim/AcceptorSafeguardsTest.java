@@ -25,6 +25,7 @@ import io.novakms.message.Predecessor;
 import io.novakms.message.RecentWrites;
 import io.novakms.message.RecordData;
 import io.novakms.message.RecordKey;
+import io.novakms.message.RecordStamp;
 import io.novakms.message.UncountedWrites;
 import io.novakms.message.WriteName;
 import io.novakms.model.AppId;
@@ -198,8 +199,10 @@ class AcceptorSafeguardsTest {
       a.restart();
     }
 
-    assertThat(push(plain).predecessors())
-        .containsEntry(KEY, new Predecessor(now, plain.mark(), now));
+    Predecessor told = push(plain).predecessors().get(KEY);
+    assertThat(told.atMs()).isEqualTo(now);
+    assertThat(told.shown()).isEqualTo(restarts ? List.of() : List.of(RecordStamp.of(plain)));
+    assertThat(told.shownMs() >= now).isEqualTo(restarts);
   }
 
   @Test

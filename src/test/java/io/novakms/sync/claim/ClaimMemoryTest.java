@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.novakms.message.Ballot;
 import io.novakms.message.RecentWrites;
 import io.novakms.message.RecordKey;
+import io.novakms.message.RecordStamp;
 import io.novakms.model.AppId;
 import io.novakms.store.DataRecord;
 import io.novakms.store.VectorClock;
@@ -182,7 +183,7 @@ class ClaimMemoryTest {
   }
 
   private Taken promise(RecordKey recordKey, long timeMs, long number) {
-    return memory.promise(recordKey, new Ballot(timeMs, number)).taken();
+    return memory.promise(recordKey, new Ballot(timeMs, number), RecordStamp.NONE).taken();
   }
 
   private static Proposal proposal(long timeMs, long number) {

@@ -253,7 +253,8 @@ class SnapshotHandlersTest {
             "history",
             "claim_batch",
             "packed",
-            "value_references");
+            "value_references",
+            "fresh_reads");
   }
 
   @ParameterizedTest

@@ -1,0 +1,148 @@
+package io.novakms.message;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.novakms.model.AppId;
+import io.novakms.model.KmsException;
+import io.novakms.model.KmsException.Kind;
+import io.novakms.model.Wallet;
+import io.novakms.quorum.IncarnationView;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Asks a member to confirm the sender's copy of some keys and lists (protocol, "Fresh reads").
+ * {@link ReadResponse} answers it.
+ *
+ * @param view the incarnations that the sender knows
+ * @param questions at most {@link #MAX_QUESTIONS}
+ * @param data records that the member merges before it answers
+ */
+public record ReadRequest(IncarnationView view, List<Question> questions, RecordData data) {
+  /** The value of {@code type}. */
+  public static final String TYPE = "read";
+
+  /** The name of the extension. */
+  public static final String EXTENSION = "fresh_reads";
+
+  /** Maximum number of questions in one request. */
+  public static final int MAX_QUESTIONS = 128;
+
+  private static final String STAMP = "stamp";
+  private static final String FETCH = "fetch";
+  private static final String PREFIX = "prefix";
+  private static final String AFTER = "after";
+  private static final String LIMIT = "limit";
+  private static final String DIGEST = "digest";
+
+  /** One entry of a request. */
+  public sealed interface Question {}
+
+  /**
+   * Asks whether the member holds the record {@code named}.
+   *
+   * @param fetches whether the response must have the member's later records, however large
+   */
+  public record OfKey(RecordKey key, RecordStamp named, boolean fetches) implements Question {}
+
+  /**
+   * Asks for the first {@code limit} live keys that start with {@code prefix}.
+   *
+   * @param after the list starts behind this key
+   * @param digest that of the sender's list, if the member only has to say whether it has the same
+   */
+  public record OfList(
+      AppId app, String prefix, Optional<String> after, int limit, Optional<String> digest)
+      implements Question {
+    /** Maximum value of {@code limit}. */
+    public static final int MAX_LIMIT = 10_001;
+
+    /** Checks the limit. */
+    public OfList {
+      if (limit < 1 || limit > MAX_LIMIT) {
+        throw new IllegalArgumentException("the limit of a list is out of range");
+      }
+    }
+
+    /** Returns the same question with another digest. */
+    public OfList with(Optional<String> other) {
+      return new OfList(app, prefix, after, limit, other);
+    }
+  }
+
+  /** Checks the number of questions. */
+  public ReadRequest {
+    questions = List.copyOf(questions);
+    if (questions.size() > MAX_QUESTIONS) {
+      throw new IllegalArgumentException("a request has too many questions");
+    }
+  }
+
+  /**
+   * Reads a request of the authenticated member {@code caller}.
+   *
+   * @throws KmsException BAD_REQUEST if it is malformed
+   */
+  public static ReadRequest of(JsonNode body, Wallet caller) {
+    try {
+      return new ReadRequest(
+          IncarnationViewJson.memory(body, caller).view(),
+          body.path(LookupRequest.KEYS)
+              .valueStream()
+              .limit(MAX_QUESTIONS + 1L)
+              .map(ReadRequest::question)
+              .toList(),
+          new RecordData(body.path(SyncJson.DATA)));
+    } catch (IllegalArgumentException e) {
+      throw new KmsException(
+          Kind.BAD_REQUEST,
+          "'keys' must be an array of at most " + MAX_QUESTIONS + " well-formed keys and lists",
+          e);
+    }
+  }
+
+  private static Question question(JsonNode json) {
+    if (!json.has(PREFIX)) {
+      return new OfKey(
+          RecordKey.of(json), RecordStamp.read(json.path(STAMP)), json.path(FETCH).booleanValue());
+    }
+    return new OfList(
+        AppId.parse(json.path(RecordKey.APP_ID).asText()),
+        json.path(PREFIX).asText(),
+        Optional.ofNullable(json.path(AFTER).textValue()),
+        json.path(LIMIT).intValue(),
+        Optional.ofNullable(json.path(DIGEST).textValue()));
+  }
+
+  /** Returns the request as it goes into the envelope. */
+  public ObjectNode toJson() {
+    ObjectNode body = SyncJson.request(TYPE, Optional.empty());
+    IncarnationViewJson.write(body, view);
+    for (Question question : questions) {
+      ObjectNode json = body.withArrayProperty(LookupRequest.KEYS).addObject();
+      if (question instanceof OfKey asked) {
+        write(asked, json);
+      } else {
+        write((OfList) question, json);
+      }
+    }
+    return body.set(SyncJson.DATA, data.json());
+  }
+
+  private static void write(OfKey asked, ObjectNode json) {
+    asked.key().writeTo(json);
+    if (asked.named().exists()) {
+      json.set(STAMP, asked.named().toJson());
+    }
+    if (asked.fetches()) {
+      json.put(FETCH, true);
+    }
+  }
+
+  private static void write(OfList asked, ObjectNode json) {
+    json.put(RecordKey.APP_ID, asked.app().toString());
+    json.put(PREFIX, asked.prefix()).put(LIMIT, asked.limit());
+    asked.after().ifPresent(key -> json.put(AFTER, key));
+    asked.digest().ifPresent(digest -> json.put(DIGEST, digest));
+  }
+}
