@@ -13,6 +13,7 @@ import io.novakms.policy.Budget;
 import io.novakms.policy.Charge;
 import io.novakms.store.Change;
 import io.novakms.store.LedgerKeys;
+import io.novakms.testing.FrozenCluster;
 import io.novakms.testing.ReleasedZip;
 import java.io.IOException;
 import java.math.BigInteger;
@@ -24,6 +25,8 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Opens the ledgers that {@code nova-kms dev} of release 1.2.0 wrote. One key signed transactions
@@ -66,20 +69,44 @@ class ReleasedLedgersTest {
     assertLedgers(records);
   }
 
+  static List<FrozenCluster> withBudgets() {
+    return FrozenCluster.since("1.2.0");
+  }
+
+  @ParameterizedTest
+  @MethodSource("withBudgets")
+  void ledgerOfEachReleaseHasTheChargesFromBothSidesOfARotation(FrozenCluster frozen)
+      throws IOException {
+    MasterSecret secret = frozen.secret(1);
+    String key = LedgerKeys.of(AppId.of(2), Wallet.parse(frozen.expected("payer").asText()));
+
+    for (List<Change> records :
+        List.of(
+            StoredFiles.ofJournal(frozen.unpack("a/data", directory), frozen.wallet("a"), secret),
+            StoredFiles.ofBackup(frozen.bytes("generation-1/values.backup"), secret))) {
+      Change last =
+          records.stream()
+              .filter(change -> change.record().key().equals(key))
+              .reduce((earlier, later) -> later)
+              .orElseThrow();
+      assertThat(open(last, secret).used(ETHER)).isEqualTo(frozen.expected("charged").asInt());
+    }
+  }
+
   private static void assertLedgers(List<Change> records) {
     Map<String, Ledger> ledgers = new HashMap<>();
     records.stream()
         .filter(change -> LedgerKeys.isNamespace(change.app()))
-        .forEach(change -> ledgers.put(change.record().key(), open(change)));
+        .forEach(change -> ledgers.put(change.record().key(), open(change, SECRET)));
     assertThat(ledgers).hasSize(2);
     assertTransactions(ledgers.remove(LedgerKeys.of(AppId.of(2), PAYER)));
     assertTypedData(ledgers.values().iterator().next());
   }
 
-  private static Ledger open(Change change) {
+  private static Ledger open(Change change, MasterSecret secret) {
     byte[] stored =
         new StoredValues(CryptoProviders.available())
-            .open(SECRET.keys().dataKey(LedgerKeys.NAMESPACE), change.record().ciphertext());
+            .open(secret.keys().dataKey(LedgerKeys.NAMESPACE), change.record().ciphertext());
     Ledger ledger = LedgerCodec.decode(stored);
     assertThat(LedgerCodec.encode(ledger)).as("the form that a downgrade reads").isEqualTo(stored);
     return ledger;

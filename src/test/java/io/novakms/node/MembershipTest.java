@@ -6,6 +6,7 @@ import io.novakms.disk.FileDisk;
 import io.novakms.disk.TestFiles;
 import io.novakms.model.Wallet;
 import io.novakms.node.Membership.Phase;
+import io.novakms.testing.FrozenCluster;
 import io.novakms.testing.Members;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -15,6 +16,8 @@ import java.time.Duration;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What outlives a restart of a node's membership. */
 class MembershipTest {
@@ -78,6 +81,20 @@ class MembershipTest {
 
     assertThat(same.read())
         .contains(new Membership(1_800_000_000_000L, Phase.REMOVED, 1_800_000_000_500L, true));
+    assertThat(same.isOfOtherWallet()).isFalse();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"1.2.0", "1.3.0", "1.4.0", "1.6.0", "1.10.0", "1.11.0"})
+  void fileOfALaterReleaseIsRead(FrozenCluster frozen) throws IOException {
+    Files.write(directory.resolve("membership"), frozen.bytes("a/data/membership"));
+    String[] words = frozen.text("a/data/membership").split(" ");
+    Membership.Store same = restarted(frozen.wallet("a"));
+
+    assertThat(same.read())
+        .contains(
+            new Membership(
+                Long.parseLong(words[0]), Phase.MEMBER, Long.parseLong(words[2]), false));
     assertThat(same.isOfOtherWallet()).isFalse();
   }
 
