@@ -79,7 +79,8 @@ class ChannelCipherTest {
 
   private void assertKnown(JsonNode message, String context) {
     byte[] plaintext = message.get("plaintext").asText().getBytes(UTF_8);
-    byte[] sealed = Base64.getDecoder().decode(message.get("in_channel").asText());
+    JsonNode body = StrictJson.value(message.get("body").asText());
+    byte[] sealed = Base64.getDecoder().decode(body.required(ChannelRoute.FIELD).asText());
 
     assertThat(repeating(bytes(message, "random")).seal(key, context, plaintext)).isEqualTo(sealed);
     assertThat(cipher.open(key, context, sealed)).isEqualTo(plaintext);
