@@ -82,7 +82,7 @@ def carry_out(kms: NovaKms, ask: dict[str, Any]) -> dict[str, Any]:
             key = kms.derive(*name, generation=ask.get("generation", 0), timeout=timeout)
             return {"key": base64.b64encode(key).decode()}
         case "get":
-            value = kms.get(ask["key"], consistent=ask.get("consistent", False), timeout=timeout)
+            value = kms.get(ask["key"], consistent=ask.get("consistent"), timeout=timeout)
             if value is None:
                 return NOT_FOUND
             return {"value": base64.b64encode(value).decode(), "version": value.version}

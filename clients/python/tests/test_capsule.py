@@ -226,3 +226,10 @@ def test_refusal_names_the_variable_and_the_manifest_entries(
     for call in (kms.address, kms.keys, lambda text: kms.encrypt(text.encode())):
         with pytest.raises(Refused, match=r"NOVA_KMS_CLIENT_VIA=nodes.*provider.*egress\.allow"):
             call("k")
+
+
+def test_request_for_an_own_copy_is_an_ordinary_read(kms: NovaKms, runtime: Runtime) -> None:
+    runtime.answer = lambda: (200, '{"found": true, "value": "dg=="}')
+
+    assert kms.get("k", consistent=False) == b"v"
+    assert runtime.asked == [("/v1/kms/kv/get", {"key": "k"})]

@@ -25,6 +25,7 @@ def test_response_that_is_bound_to_another_request_is_discarded(
     assert len(nodes[1].asked) == 1
 
 
+@pytest.mark.usefixtures("envelopes_allowed")
 def test_older_nodes_value_cannot_be_passed_off_as_a_sealed_404(
     kms: NovaKms, nodes: list[MockNode]
 ) -> None:

@@ -3,7 +3,7 @@ import { errorOf, isFinal, type Answer } from './answer.js';
 import { TimeUp, type Deadline } from './deadline.js';
 import { Refused, Unavailable, Undecided } from './errors.js';
 import { Http, NoAnswer, type Response } from './http.js';
-import { optionalText, parseObject, type Json } from './json.js';
+import { defined, optionalText, parseObject, type Json } from './json.js';
 import { BATCH, NoBatches, type Request, type Way } from './request.js';
 import { MAX_IN_FLIGHT, Slots } from './slots.js';
 import { readUrl } from './urls.js';
@@ -37,8 +37,10 @@ export class Capsule implements Way {
   }
 
   async ask(request: Request, deadline: Deadline): Promise<Json | undefined> {
-    const op = supported(request);
-    const response = await this.#call(op, request.fields, deadline);
+    // The runtime can't ask for a node's own copy, and a default read is at least as recent.
+    const fields = defined({ ...request.fields, consistent: request.fields.consistent || undefined });
+    const op = supported({ ...request, fields });
+    const response = await this.#call(op, fields, deadline);
     // The runtime derives generation 0 only, and does not say whether there is a later one.
     if (response) return { ...response, generation: 0, latest_generation: null };
     // The runtime has asked all nodes three times, so there is nothing to wait for.

@@ -103,7 +103,7 @@ export interface RowsOptions<ReturnErrors extends boolean = false> extends CallO
   returnErrors?: ReturnErrors;
 }
 
-export interface SecretOptions extends CallOptions {
+export interface SecretOptions extends GetOptions, CallOptions {
   /** How long to keep asking until the secret is set. */
   waitMs?: number;
   /** The policy of `nova-kms secret set --policy`. Without it, such a secret is `Refused`. */
@@ -295,7 +295,7 @@ export class NovaKms {
 
   /** Returns all keys with `prefix`, sorted by their UTF-8 bytes. See `includeReserved`. */
   async keys(prefix = '', options?: ListOptions & CallOptions): Promise<KeyList> {
-    checkOptions(options, 'includeReserved');
+    checkOptions(options, 'includeReserved', 'consistent');
     const deadline = this.#deadline(options);
     const pages = keyIterator(
       (request) => this.#way.ask(request, deadline),
@@ -310,7 +310,7 @@ export class NovaKms {
 
   /** Iterates over the keys with `prefix`. The time limit applies to each page. See `includeReserved`. */
   iterKeys(prefix = '', options?: { pageSize?: number } & ListOptions & CallOptions): KeyIterator {
-    checkOptions(options, 'pageSize', 'includeReserved');
+    checkOptions(options, 'pageSize', 'includeReserved', 'consistent');
     const limits = limitsOf(options);
     return keyIterator(
       (request) => this.#way.ask(request, this.#deadline(limits)),
@@ -359,8 +359,8 @@ export class NovaKms {
    * allow this instance, and with `InvalidCiphertext` if the secret was not set with it.
    */
   async secret(name: string, options?: SecretOptions): Promise<Value> {
-    checkOptions(options, 'waitMs', 'policy');
-    const get = op.get(secretKey(name));
+    checkOptions(options, 'waitMs', 'policy', 'consistent');
+    const get = op.get(secretKey(name), { consistent: options?.consistent });
     const policy = asPolicy(options?.policy);
     const waitMs = milliseconds('waitMs', options?.waitMs ?? 0);
     const limits = limitsOf(options);

@@ -24,7 +24,8 @@ const KNOWN = [
   'CA_FILE',
   'DEADLINE',
   'TRUSTS_ABSENCE',
-  // Only the Java client reads this one, but apps may share an environment.
+  // Only the Java client reads these, but apps may share an environment.
+  'CONFIG_CONSISTENT',
   'OLDER_NODES',
 ].map((name) => PREFIX + name);
 

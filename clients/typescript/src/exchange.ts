@@ -178,7 +178,7 @@ export class NodeClient {
     signal.throwIfAborted();
     const { encrypted_data: envelope, in_channel: sealed = envelope } = prepared.body ?? {};
     const size = response.bytes.length + (sealed?.length ?? 0);
-    if (answer.status === 200 && isLocal(request) && size <= MAX_TIMED_BYTES)
+    if (answer.status === 200 && isLocal(request, answer.fields) && size <= MAX_TIMED_BYTES)
       this.#onLatency(this, ms);
     if (provesOutcome(answer)) doubts.forEach((doubt) => doubt.settle());
     if ((answer.isProven && answer.status === 429) || isExpired(answer))

@@ -1,12 +1,13 @@
 import { malformed } from './answer.js';
 import { byUtf8, defined, readText, type Json } from './json.js';
-import { DATA, type Request } from './request.js';
+import type { GetOptions } from './operations.js';
+import { consistency, DATA, type Request } from './request.js';
 
 export const MAX_PAGE_SIZE = 10_000;
 
 const RESERVED = 'nova-kms/';
 
-export interface ListOptions {
+export interface ListOptions extends GetOptions {
   /**
    * Whether to list the keys under `nova-kms/`, which hold the app's secrets, erasable keys and list
    * of admins. By default they are listed only if the prefix starts with `nova-kms/`.
@@ -34,14 +35,14 @@ export function keyIterator(
   const { includeReserved = prefix.startsWith(RESERVED) } = options ?? {};
   if (typeof includeReserved !== 'boolean')
     throw new TypeError("'includeReserved' must be true or false");
+  const query = { prefix, limit, ...consistency(options?.consistent) };
   const iterator = {
     isComplete: true,
     async *[Symbol.asyncIterator]() {
       let after: string | undefined;
       do {
-        const response =
-          (await ask({ method: 'GET', path: DATA, fields: defined({ prefix, limit, after }) })) ??
-          {};
+        const fields = defined({ ...query, after });
+        const response = (await ask({ method: 'GET', path: DATA, fields })) ?? {};
         const page = readPage(response, prefix, after);
         iterator.isComplete &&= response.complete === true;
         yield* page.keys.filter((key) => includeReserved || !key.startsWith(RESERVED));

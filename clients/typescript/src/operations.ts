@@ -16,7 +16,7 @@ import { generationsOf, readGeneration } from './generations.js';
 import { defined, isObject, optionalNumber, optionalText, readText, type Json } from './json.js';
 import { checkOptions } from './options.js';
 import { asPolicy, type PolicyLike } from './policy.js';
-import { DATA, Once, type Request } from './request.js';
+import { consistency, DATA, Once, type Request } from './request.js';
 import { wireAuthorization, wireTransaction, type Delegation } from './transactions.js';
 import { wireTypedData, type TypedData } from './typed-data.js';
 import { Secret, Value, type PublicKey, type Signature, type Written } from './values.js';
@@ -41,7 +41,11 @@ export interface DeriveOptions extends PolicyOptions {
 }
 
 export interface GetOptions {
-  /** Whether the read must see every acknowledged write, which costs a round trip between nodes. */
+  /**
+   * By default, a read sees every acknowledged write or fails, unless the cluster has nodes before
+   * release 2.0.0 or a write concern below `majority`. `true` demands that in any cluster. `false`
+   * asks for one node's copy, which may be outdated.
+   */
   consistent?: boolean;
 }
 
@@ -102,8 +106,7 @@ export const op = {
 
   get(key: string, options: GetOptions = {}): Operation<Value | undefined> {
     checkOptions(options, 'consistent');
-    const { consistent } = options;
-    const fields = { key: readText('key', key), ...(consistent && { consistent: true }) };
+    const fields = { key: readText('key', key), ...consistency(options.consistent) };
     return {
       request: () => ({ op: 'get', method: 'GET', path: DATA, fields, echo: 'key' }),
       result: (response) =>

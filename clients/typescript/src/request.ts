@@ -87,6 +87,13 @@ export interface Way {
   close(): Promise<void>;
 }
 
+/** Returns the query's field for the option `consistent` of a read. */
+export function consistency(consistent: unknown): Json {
+  if (consistent == null) return {};
+  if (typeof consistent !== 'boolean') throw new TypeError("'consistent' must be true or false");
+  return { consistent };
+}
+
 /** The batch must be sent as single requests. */
 export class NoBatches extends Error {}
 
@@ -117,7 +124,9 @@ function queryOf({ fields }: Request): string[] {
 /** Returns the body of the attempt that is about to be sent. */
 export function nextAttempt({ fields, once, entries }: Request): Json {
   const operations = entries?.map((entry) => ({ op: entry.op, ...nextAttempt(entry) }));
-  return { ...fields, once: once?.nextAttempt(), operations };
+  // In a batch, nodes take `consistent: false` for the default.
+  const ownCopy = fields.consistent === false && { consistent: undefined, local: true };
+  return { ...fields, ...ownCopy, once: once?.nextAttempt(), operations };
 }
 
 /** Returns whether the request, or an operation in it, changes a value. */
@@ -125,9 +134,9 @@ export function isWrite(request: Request): boolean {
   return request.op === 'put' || request.op === 'delete' || (request.entries ?? []).some(isWrite);
 }
 
-/** Returns whether the request reads a value from one node's copy. */
+/** Returns whether the request reads a value, and a node may answer from its own copy. */
 export function isPlainGet({ op, fields }: Request): boolean {
-  return op === 'get' && !('consistent' in fields);
+  return op === 'get' && !fields.consistent;
 }
 
 /** Returns whether the request lists keys. */
@@ -135,7 +144,7 @@ export function isList({ method, op }: Request): boolean {
   return method === 'GET' && op !== 'get';
 }
 
-/** Returns whether it is a list or has a plain get, which a node that is cut off answers too. */
+/** Returns whether it is a list or has a plain get, which a cut-off node may answer too. */
 export function isPlainRead(request: Request): boolean {
   return isList(request) || (request.entries ?? [request]).some(isPlainGet);
 }
@@ -145,10 +154,11 @@ export function asConsistent(get: Request): Request {
   return { ...get, fields: { ...get.fields, consistent: true } };
 }
 
-/** Returns whether the request is one operation that a node can carry out without its peers. */
-export function isLocal(request: Request): boolean {
+/** Returns whether the request is one operation that a node has carried out without its peers. */
+export function isLocal(request: Request, response: Json): boolean {
   const { method, entries, doubt, fields } = request;
-  return method === 'POST' ? !(entries || doubt || 'usage' in fields) : isPlainGet(request);
+  if (method === 'POST') return !(entries || doubt || 'usage' in fields);
+  return isPlainGet(request) && !response.fresh;
 }
 
 /** Returns the extra time that a request needs on slow links, which is 0 unless it is large. */
@@ -195,7 +205,8 @@ export function isEchoed({ fields, echo }: Request, response: Json): boolean {
 }
 
 /** Returns what a node has ignored, if anything. Older nodes skip unknown fields. */
-export function ignored({ fields, policyHash }: Request, response: Json): string | undefined {
+export function ignored(request: Request, response: Json): string | undefined {
+  const { fields, policyHash } = request;
   if ((response.policy_hash ?? undefined) !== policyHash) {
     return "it ignored the key's policy; policies need nodes of release 1.1.0 or later";
   }
@@ -204,6 +215,9 @@ export function ignored({ fields, policyHash }: Request, response: Json): string
   }
   if (fields.proof && !isObject(response.proof)) {
     return 'it gave no proof; key proofs need nodes of release 1.1.0 or later';
+  }
+  if (isList(request) && fields.consistent && !response.fresh) {
+    return 'it did not confirm the list; consistent lists need nodes of release 2.0.0 or later';
   }
   return undefined;
 }

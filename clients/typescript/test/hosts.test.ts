@@ -176,7 +176,7 @@ test('certificates are checked, also through a proxy, and a missing authority is
   const url = await serve(
     t,
     (request, response) =>
-      response.writeHead(request.url === '/nonce' ? 200 : 403).end('{"nonce": "n"}'),
+      response.writeHead(request.url === '/nonce' ? 200 : 403).end('{"nonce": "n", "channels": "c"}'),
     createSecureServer({ key, cert }),
   );
   const nodes = nodeAt(url.replace('http', 'https'));

@@ -375,18 +375,19 @@ class NovaKms:
         self._run(self._client.erase_key(name, timeout=timeout))
 
     def get(
-        self, key: str, *, consistent: bool = False, timeout: float | None = None
+        self, key: str, *, consistent: bool | None = None, timeout: float | None = None
     ) -> Value | None:
         """Returns the value of ``key``; None where it is proven that there is none.
 
         Args:
             key: Any text of up to 2048 bytes.
-            consistent: Whether to miss nothing that was written before, at the price of a further
-                round trip between nodes. Else the last moments may be missing.
+            consistent: By default, the read sees every acknowledged write or fails, unless the
+                cluster has nodes before release 2.0.0 or a write concern below ``majority``. True
+                demands that in any cluster. False asks for one node's copy, which may be outdated.
             timeout: Seconds.
 
         Raises:
-            Undecided: Where nobody can say whether there is a value. Don't take it for none.
+            Undecided: If no majority confirms the value or its absence. Don't take it for none.
         """
         return self._run(self._client.get(key, consistent=consistent, timeout=timeout))
 
@@ -462,11 +463,14 @@ class NovaKms:
         prefix: str = "",
         *,
         include_reserved: bool | None = None,
+        consistent: bool | None = None,
         timeout: float | None = None,
     ) -> KeyList:
         """Returns what :meth:`iter_keys` lists; ``is_complete`` tells if the nodes are sure."""
         return self._run(
-            self._client.keys(prefix, include_reserved=include_reserved, timeout=timeout)
+            self._client.keys(
+                prefix, include_reserved=include_reserved, consistent=consistent, timeout=timeout
+            )
         )
 
     def iter_keys(
@@ -475,15 +479,21 @@ class NovaKms:
         *,
         page_size: int = 1000,
         include_reserved: bool | None = None,
+        consistent: bool | None = None,
         timeout: float | None = None,
     ) -> KeyIterator:
         """Iterates over the sorted keys with ``prefix``. ``timeout`` applies to each page.
 
         The app's secrets, erasable keys and list of admins are stored under ``nova-kms/``. They are
         listed only if ``prefix`` starts with that, or with ``include_reserved=True``.
+        ``consistent`` means what it does for :meth:`get`, for each page.
         """
         pages = self._client.iter_keys(
-            prefix, page_size=page_size, include_reserved=include_reserved, timeout=timeout
+            prefix,
+            page_size=page_size,
+            include_reserved=include_reserved,
+            consistent=consistent,
+            timeout=timeout,
         )
         return KeyIterator(pages, self._run)
 
@@ -501,7 +511,7 @@ class NovaKms:
         return self._run(self._client.batch(operations, timeout=timeout))
 
     def get_many(
-        self, keys: Iterable[str], *, consistent: bool = False, timeout: float | None = None
+        self, keys: Iterable[str], *, consistent: bool | None = None, timeout: float | None = None
     ) -> dict[str, Value | None]:
         """Returns each key's value as :meth:`get` does, in few requests. Raises the first error."""
         return self._run(self._client.get_many(keys, consistent=consistent, timeout=timeout))
@@ -526,6 +536,7 @@ class NovaKms:
         *,
         policy: PolicyLike | None = None,
         wait: timedelta | float | None = None,
+        consistent: bool | None = None,
         timeout: float | None = None,
     ) -> Value:
         """Returns a secret that an admin has set. Its ``decode()`` gives the text.
@@ -534,6 +545,7 @@ class NovaKms:
             name: The secret's name.
             policy: The policy of ``nova-kms secret set --policy``.
             wait: How long to keep asking until it is set, as a timedelta or in seconds.
+            consistent: As for :meth:`get`.
             timeout: Seconds for each read.
 
         Raises:
@@ -543,7 +555,11 @@ class NovaKms:
             PolicyDenied: If the policy does not allow this instance.
             InvalidCiphertext: If the secret was not set with this policy.
         """
-        return self._run(self._client.secret(name, policy=policy, wait=wait, timeout=timeout))
+        return self._run(
+            self._client.secret(
+                name, policy=policy, wait=wait, consistent=consistent, timeout=timeout
+            )
+        )
 
     def set_admins(self, addresses: Iterable[str], *, timeout: float | None = None) -> Written:
         """Names the wallets that may manage the app's secrets, in place of the app's owner.

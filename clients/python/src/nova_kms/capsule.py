@@ -118,6 +118,9 @@ def _translate(request: Request) -> tuple[str, dict[str, Any]]:
     if request.path == BATCH:
         raise NoBatches
     fields = dict(request.fields)
+    if not request.is_consistent:
+        # The runtime can't ask for a node's own copy, and a default read is at least as recent.
+        fields.pop("consistent", None)
     route = _ROUTES.get((request.method, request.path))
     beyond = ", ".join(sorted(fields.keys() - _FIELDS))
     if route is None or beyond or not fields:

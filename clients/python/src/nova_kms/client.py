@@ -308,7 +308,7 @@ class AsyncNovaKms:
             await self._erasable.erase(name, deadline)
 
     async def get(
-        self, key: str, *, consistent: bool = False, timeout: float | None = None
+        self, key: str, *, consistent: bool | None = None, timeout: float | None = None
     ) -> Value | None:
         """As :meth:`nova_kms.NovaKms.get`."""
         get = Get(key, consistent=consistent)
@@ -356,12 +356,15 @@ class AsyncNovaKms:
         prefix: str = "",
         *,
         include_reserved: bool | None = None,
+        consistent: bool | None = None,
         timeout: float | None = None,
     ) -> KeyList:
         """As :meth:`nova_kms.NovaKms.keys`."""
         with self._call(timeout) as deadline:
             ask = functools.partial(self._way.ask, deadline=deadline)
-            pages = AsyncKeyIterator(ask, prefix, MAX_PAGE_SIZE, include_reserved=include_reserved)
+            pages = AsyncKeyIterator(
+                ask, prefix, MAX_PAGE_SIZE, include_reserved=include_reserved, consistent=consistent
+            )
             keys = KeyList([key async for key in pages])
         keys.is_complete = pages.is_complete
         return keys
@@ -372,11 +375,14 @@ class AsyncNovaKms:
         *,
         page_size: int = 1000,
         include_reserved: bool | None = None,
+        consistent: bool | None = None,
         timeout: float | None = None,
     ) -> AsyncKeyIterator:
         """As :meth:`nova_kms.NovaKms.iter_keys`, for ``async for``."""
         ask = functools.partial(self._ask, timeout=timeout)
-        return AsyncKeyIterator(ask, prefix, page_size, include_reserved=include_reserved)
+        return AsyncKeyIterator(
+            ask, prefix, page_size, include_reserved=include_reserved, consistent=consistent
+        )
 
     async def batch(
         self, operations: Iterable[Operation], *, timeout: float | None = None
@@ -386,7 +392,7 @@ class AsyncNovaKms:
             return await self._batches.run(list(operations), deadline)
 
     async def get_many(
-        self, keys: Iterable[str], *, consistent: bool = False, timeout: float | None = None
+        self, keys: Iterable[str], *, consistent: bool | None = None, timeout: float | None = None
     ) -> dict[str, Value | None]:
         """As :meth:`nova_kms.NovaKms.get_many`."""
         gets = [Get(key, consistent=consistent) for key in dict.fromkeys(_several("keys", keys))]
@@ -411,6 +417,7 @@ class AsyncNovaKms:
         *,
         policy: PolicyLike | None = None,
         wait: timedelta | float | None = None,
+        consistent: bool | None = None,
         timeout: float | None = None,
     ) -> Value:
         """As :meth:`nova_kms.NovaKms.secret`."""
@@ -418,7 +425,7 @@ class AsyncNovaKms:
         end, pause = Deadline(0 if wait is None else seconds("wait", wait)), _FIRST_POLL
         while True:
             try:
-                value = await self.get(key, timeout=timeout)
+                value = await self.get(key, consistent=consistent, timeout=timeout)
                 if value is not None:
                     value = await self._open_secret(name, value, readers, timeout)
             except (Undecided, Unavailable):

@@ -142,8 +142,7 @@ class _Call:
 
     def has_majority_in_outage(self, members: int) -> bool:
         """Whether too many nodes lack the chain for a call that needs a majority."""
-        fields = self.request.fields
-        is_local = self.request.method == "GET" and "consistent" not in fields
+        is_local = self.request.method == "GET" and not self.request.is_consistent
         refusing = {failure.node for failure in self._failures if failure.is_chain_outage}
         return not is_local and 2 * len(refusing) > members
 

@@ -292,7 +292,7 @@ class NodeClient:
         if answer.status == OK:
             _check_success(request, answer, response)
             size = len(response.body) + len(outgoing.body or b"")
-            if request.is_local and size <= _MAX_TIMED_BYTES:
+            if request.is_local(answer.fields) and size <= _MAX_TIMED_BYTES:
                 self._on_latency(self.node, seconds)
         if answer.is_settled:
             request.settle_attempt()

@@ -7,7 +7,7 @@ from collections.abc import AsyncIterator, Awaitable, Callable, Coroutine, Itera
 from typing import Any
 
 from .operations import malformed
-from .request import DATA, Request
+from .request import DATA, Request, consistency
 
 MAX_PAGE_SIZE = 10_000
 
@@ -28,13 +28,14 @@ class AsyncKeyIterator(AsyncIterator[str]):
         page_size: int,
         *,
         include_reserved: bool | None = None,
+        consistent: bool | None = None,
     ) -> None:
         if not 1 <= page_size <= MAX_PAGE_SIZE:
             raise ValueError(f"page_size must be between 1 and {MAX_PAGE_SIZE}")
         self.is_complete = True
         self._ask = ask
         self._prefix = prefix
-        self._page_size = page_size
+        self._fields = {"prefix": prefix, "limit": page_size, **consistency(consistent)}
         self._includes_reserved = (
             prefix.startswith(_RESERVED) if include_reserved is None else include_reserved
         )
@@ -50,8 +51,7 @@ class AsyncKeyIterator(AsyncIterator[str]):
         return self._page.popleft()
 
     async def _fetch(self) -> None:
-        after = self._after
-        fields = {"prefix": self._prefix, "limit": self._page_size}
+        after, fields = self._after, self._fields
         request = Request("GET", DATA, fields if after is None else {**fields, "after": after})
         response = await self._ask(request) or {}
         keys, following = response.get("keys"), response.get("next")

@@ -19,7 +19,7 @@ from .ethereum import WORD_BYTES, prefixed, read_bytes
 from .generations import check_generation, generations_of
 from .once import Once
 from .policy import PolicyLike, as_policy
-from .request import DATA, Request
+from .request import DATA, Request, consistency
 from .snapshots import SnapshotFields
 from .transactions import authorization_fields, transaction_fields
 from .typed_data import typed_data_fields
@@ -63,10 +63,10 @@ class Get:
     op: ClassVar[str] = "get"
     key: str
     _: KW_ONLY
-    consistent: bool = False
+    consistent: bool | None = None
 
     def request(self) -> Request:
-        fields = {"key": _key(self.key), **({"consistent": "true"} if self.consistent else {})}
+        fields = {"key": _key(self.key), **consistency(self.consistent)}
         return Request("GET", DATA, fields, "key")
 
     def result(self, response: Response) -> Value | None:

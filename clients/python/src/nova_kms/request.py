@@ -91,8 +91,13 @@ class Request:
 
     @property
     def is_plain_get(self) -> bool:
-        """Whether it reads a value from one node's copy."""
-        return self.method == "GET" and "key" in self.fields and "consistent" not in self.fields
+        """Whether it reads a value, and a node may answer from its own copy."""
+        return self.method == "GET" and "key" in self.fields and not self.is_consistent
+
+    @property
+    def is_consistent(self) -> bool:
+        """Whether it is a get or a list that no node may answer from its own copy."""
+        return self.fields.get("consistent") == "true"
 
     @property
     def is_list(self) -> bool:
@@ -101,19 +106,18 @@ class Request:
 
     @property
     def is_plain_read(self) -> bool:
-        """Whether it is a list or has a plain get, which a node that is cut off answers too."""
+        """Whether it is a list or has a plain get, which a cut-off node may answer too."""
         return self.is_list or any(operation.is_plain_get for operation in self.operations)
 
     def as_consistent(self) -> Request:
         """Returns this get as one that sees every acknowledged write."""
         return replace(self, fields={**self.fields, "consistent": "true"})
 
-    @property
-    def is_local(self) -> bool:
-        """Whether it is one operation that a node can carry out without its peers."""
+    def is_local(self, response: Mapping[str, Any]) -> bool:
+        """Returns whether it is one operation that a node has carried out without its peers."""
         if self.method == "POST":
             return not (self.entries or self.changes or "usage" in self.fields)
-        return self.is_plain_get
+        return self.is_plain_get and not response.get("fresh")
 
     def transfer_seconds(self) -> int:
         """Returns the extra time that the request needs on slow links; 0 unless it is large."""
@@ -175,8 +179,9 @@ class Request:
         body = dict(self.fields)
         if self.once is not None:
             body["once"] = self.once.next_attempt()
-        if "consistent" in body:
-            body["consistent"] = True
+        if body.pop("consistent", None):
+            # In a batch, nodes take "consistent": false for the default.
+            body["consistent" if self.is_consistent else "local"] = True
         if self.entries:
             body["operations"] = [{"op": op, **entry.next_attempt()} for op, entry in self.entries]
         return body
@@ -193,7 +198,16 @@ class Request:
             return "it ignored the key's generation; that needs nodes of release 1.1.0 or later"
         if self.fields.get("proof") and not isinstance(response.get("proof"), dict):
             return "it gave no proof; key proofs need nodes of release 1.1.0 or later"
+        if self.is_list and self.is_consistent and not response.get("fresh"):
+            return (
+                "it did not confirm the list; consistent lists need nodes of release 2.0.0 or later"
+            )
         return None
+
+
+def consistency(consistent: bool | None) -> dict[str, str]:
+    """Returns the query's field for the argument ``consistent`` of a read."""
+    return {} if consistent is None else {"consistent": "true" if consistent else "false"}
 
 
 class NoBatches(Exception):

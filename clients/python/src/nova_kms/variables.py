@@ -15,6 +15,7 @@ _KNOWN = tuple(
         "CAPSULE_URL",
         "CA_FILE",
         "CLUSTER_KEY",
+        "CONFIG_CONSISTENT",
         "DEADLINE",
         "FALLBACK_NODES",
         "KMS_APP_ID",

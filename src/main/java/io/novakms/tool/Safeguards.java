@@ -30,6 +30,7 @@ public final class Safeguards {
               "CAPSULE_URL",
               "CA_FILE",
               "CLUSTER_KEY",
+              "CONFIG_CONSISTENT",
               "DEADLINE",
               "FALLBACK_NODES",
               "KMS_APP_ID",

@@ -87,12 +87,12 @@ class FailingClusterIT {
   }
 
   @Test
-  void oneNodesCopyStartsAProgramOnlyInTheGracePeriod() {
+  void programStartsInTheGracePeriodButWithoutAMajorityOnlyOnRequest() {
     provider.reply(503, "");
     await()
         .atMost(PATIENCE)
-        .untilAsserted(
-            () -> assertThat(runProgram().ok().err()).contains("Using one node's stored values"));
+        .untilAsserted(() -> assertThat(runProgram("--consistent").status()).isNotZero());
+    assertThat(runProgram().ok().err()).doesNotContain("Using one node's stored values");
 
     provider.behave();
     shell.run("cluster", "status", "--wait").ok();
@@ -100,6 +100,7 @@ class FailingClusterIT {
     nodes.remove(1).close();
 
     assertThat(runProgram().status()).isEqualTo(ExitCode.UNAVAILABLE.number());
+    runProgram("--no-consistent").ok();
   }
 
   private void awaitOnBoth(Browser browser, String consequence) {
@@ -117,8 +118,11 @@ class FailingClusterIT {
             });
   }
 
-  private Result runProgram() {
-    return shell.run("run", "--secret", "KEY", "--", "sh", "-c", "test \"$KEY\" = kept");
+  private Result runProgram(String... options) {
+    List<String> words = new ArrayList<>(List.of("run", "--secret", "KEY"));
+    words.addAll(List.of(options));
+    words.addAll(List.of("--", "sh", "-c", "test \"$KEY\" = kept"));
+    return shell.run(words.toArray());
   }
 
   private void configure(Map<String, String> settings) {

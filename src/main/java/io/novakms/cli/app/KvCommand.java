@@ -5,6 +5,8 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.caller.Change;
 import io.novakms.caller.ClusterCaller;
+import io.novakms.cli.CommandException;
+import io.novakms.cli.ExitCode;
 import io.novakms.cli.Output;
 import io.novakms.tool.ToolException;
 import java.net.URLEncoder;
@@ -13,6 +15,7 @@ import java.nio.file.Path;
 import java.util.Base64;
 import java.util.Optional;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -48,9 +51,12 @@ public final class KvCommand {
     @Parameters(paramLabel = "KEY", description = "The key.")
     private String key;
 
+    @Mixin private ReadOptions read;
+
     @Override
     void run(ClusterCaller nodes) {
-      JsonNode found = nodes.call("GET", DATA + "?key=" + encoded(key), Optional.empty());
+      JsonNode found =
+          nodes.call("GET", DATA + "?key=" + encoded(key) + read.query(), Optional.empty());
       byte[] value = Base64.getDecoder().decode(found.required("value").asText());
       output().result(shown(found), () -> output().bytes(value));
     }
@@ -149,6 +155,8 @@ public final class KvCommand {
                 + " Default: only if --prefix starts with nova-kms/.")
     private boolean includesReserved;
 
+    @Mixin private ReadOptions read;
+
     @Override
     void run(ClusterCaller nodes) {
       ObjectNode result = Output.object();
@@ -156,9 +164,14 @@ public final class KvCommand {
       boolean isComplete = true;
       String after = "";
       do {
-        String query = "?limit=" + PAGE_SIZE + "&prefix=" + encoded(prefix);
+        String query = "?limit=" + PAGE_SIZE + "&prefix=" + encoded(prefix) + read.query();
         JsonNode page =
             nodes.call("GET", DATA + query + "&after=" + encoded(after), Optional.empty());
+        if (read.consistent().orElse(false) && !page.path("fresh").asBoolean()) {
+          throw new CommandException(
+              ExitCode.REFUSED,
+              "The node did not confirm the list. --consistent needs nodes of release 2.0.0 or later");
+        }
         // A node of release 1.0.0 ignores the query and returns all keys.
         page.path("keys").valueStream().filter(this::matches).forEach(keys::add);
         isComplete &= page.path("complete").asBoolean();

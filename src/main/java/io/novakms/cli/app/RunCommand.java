@@ -67,6 +67,7 @@ public final class RunCommand extends AppCommand implements IExitCodeGenerator {
               + " ${FALLBACK-VALUE}.")
   private int waitSeconds;
 
+  @Mixin private ReadOptions read;
   @Mixin private UserProgram program;
 
   private final Map<String, String> values = new HashMap<>();
@@ -95,7 +96,7 @@ public final class RunCommand extends AppCommand implements IExitCodeGenerator {
   /** Reads every secret anew, because one may have been replaced while another was awaited. */
   @Override
   void run(ClusterCaller nodes) {
-    SecretReader reader = new SecretReader(nodes, policy, output());
+    SecretReader reader = new SecretReader(nodes, policy, read, output());
     Set<String> missing = new LinkedHashSet<>();
     for (SecretVariable variable : variables) {
       reader

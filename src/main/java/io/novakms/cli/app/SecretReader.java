@@ -18,15 +18,20 @@ import java.util.Optional;
 
 /** Reads an app's secrets as one of its instances. Not thread-safe. */
 final class SecretReader {
+  /** How a node refuses a consistent read beside native members. It has no code of its own. */
+  private static final String BESIDE_NATIVE = "run a release without conditional writes";
+
   private final ClusterCaller nodes;
   private final Optional<Policy> policy;
+  private final ReadOptions options;
   private final Output output;
-  private boolean isInGrace;
+  private boolean takesOwnCopy;
 
   /** Creates a reader of the secrets that were set with {@code policy}, or without any. */
-  SecretReader(ClusterCaller nodes, Optional<Policy> policy, Output output) {
+  SecretReader(ClusterCaller nodes, Optional<Policy> policy, ReadOptions options, Output output) {
     this.nodes = nodes;
     this.policy = policy;
+    this.options = options;
     this.output = output;
   }
 
@@ -50,22 +55,34 @@ final class SecretReader {
     return Optional.of(plaintext(name, stored));
   }
 
-  /** A program keeps its variables for life, so one node's copy, which may lag, is not enough. */
+  /**
+   * A program keeps its variables for life, so a copy that no majority has confirmed is read again
+   * consistently, unless the cluster can't do that.
+   */
   private JsonNode current(SecretName name) {
     String route = "/kms/data?key=" + URLEncoder.encode(name.key(), UTF_8);
-    if (!isInGrace) {
-      try {
-        return nodes.call("GET", route + "&consistent=true", Optional.empty());
-      } catch (CallException e) {
-        // Only the node's seal counts, or a front could choose which copy is read.
-        if (!e.sealed().path("reason").asText().equals(Reason.CHAIN_UNREACHABLE.code())) {
-          throw e;
-        }
-        isInGrace = true;
-        output.progress("Warning: the nodes can't read the chain. Using one node's stored values.");
-      }
+    JsonNode found = nodes.call("GET", route + options.query(), Optional.empty());
+    if (options.consistent().isPresent() || found.path("fresh").asBoolean() || takesOwnCopy) {
+      return found;
     }
-    return nodes.call("GET", route, Optional.empty());
+    try {
+      return nodes.call("GET", route + "&consistent=true", Optional.empty());
+    } catch (CallException e) {
+      String cause = whyUnconfirmed(e).orElseThrow(() -> e);
+      takesOwnCopy = true;
+      output.progress("Warning: " + cause + ". Using one node's stored values.");
+      return found;
+    }
+  }
+
+  /** Only the node's seal counts, or a front could choose which copy is read. */
+  private static Optional<String> whyUnconfirmed(CallException failure) {
+    if (failure.sealed().path("reason").asText().equals(Reason.CHAIN_UNREACHABLE.code())) {
+      return Optional.of("the nodes can't read the chain");
+    }
+    return failure.sealed().path("message").asText().contains(BESIDE_NATIVE)
+        ? Optional.of("the cluster has native nodes")
+        : Optional.empty();
   }
 
   private byte[] plaintext(SecretName name, byte[] stored) {

@@ -35,11 +35,16 @@ final class Batches {
     this.cluster = cluster;
   }
 
-  Results run(List<? extends Operation<?>> operations, int generation, Deadline deadline) {
+  Results run(
+      List<? extends Operation<?>> operations,
+      int generation,
+      Consistency consistency,
+      Deadline deadline) {
     Results results = new Results(operations);
     // An invalid operation must throw before any other one is sent.
     List<Entry<?>> entries = new ArrayList<>();
-    operations.forEach(operation -> entries.add(new Entry<>(operation, generation, results)));
+    operations.forEach(
+        operation -> entries.add(new Entry<>(operation, generation, consistency, results)));
     for (List<Entry<?>> part : split(entries)) {
       List<Entry<?>> open = part;
       while (!open.isEmpty()) {
@@ -134,19 +139,21 @@ final class Batches {
   /** An operation with the request that all of its attempts share. */
   private static final class Entry<T> {
     private final Operation<T> operation;
+    private final Operation<?> sent;
     private final Request single;
     private final Results results;
     private boolean mayBeDone;
     private boolean needsChain;
 
-    Entry(Operation<T> operation, int generation, Results results) {
+    Entry(Operation<T> operation, int generation, Consistency consistency, Results results) {
       this.operation = operation;
-      this.single = operation.newRequest(generation);
+      this.sent = operation.with(consistency);
+      this.single = sent.newRequest(generation);
       this.results = results;
     }
 
     JsonNode json() {
-      return operation.entry(single);
+      return sent.entry(single);
     }
 
     boolean isRead() {

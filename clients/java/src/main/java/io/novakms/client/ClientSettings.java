@@ -99,6 +99,18 @@ final class ClientSettings {
     };
   }
 
+  /** Returns the config source's argument of {@link NovaKms#consistent}, if it is set. */
+  Optional<Boolean> configConsistent() {
+    return setting("config-consistent", ClientSettings::flag);
+  }
+
+  private static boolean flag(String text) {
+    if (!text.matches("(?i)true|false")) {
+      throw new IllegalArgumentException("it must be true or false");
+    }
+    return Boolean.parseBoolean(text);
+  }
+
   /** Returns a client of the Capsule runtime, unless a setting needs the nodes. */
   NovaKms capsule(URI url, boolean trustsAbsence, Duration deadline) {
     String why =

@@ -258,7 +258,7 @@ final class Cluster implements Requests {
       throw client.explain(e, call.request, attempt);
     }
     if (!call.request.isHonoured().test(response)) {
-      throw NodeException.unsupported();
+      throw NodeException.unsupported(call.request);
     }
     return response;
   }

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.function.Predicate;
 
 /** Turns calls into the protocol's requests. */
 sealed class ClusterKms implements NovaKms permits FakeKms {
@@ -21,6 +22,7 @@ sealed class ClusterKms implements NovaKms permits FakeKms {
   private final boolean isDefaultDeadline;
   private final OptionalInt generation;
   private final Optional<String> erasableKey;
+  private final Consistency consistency;
 
   ClusterKms(Requests cluster, Duration deadline) {
     this(cluster, deadline, true);
@@ -36,6 +38,7 @@ sealed class ClusterKms implements NovaKms permits FakeKms {
     this.isDefaultDeadline = isDefaultDeadline;
     this.generation = OptionalInt.empty();
     this.erasableKey = Optional.empty();
+    this.consistency = Consistency.DEFAULT;
   }
 
   private ClusterKms(
@@ -43,7 +46,8 @@ sealed class ClusterKms implements NovaKms permits FakeKms {
       Duration deadline,
       boolean isDefaultDeadline,
       OptionalInt generation,
-      Optional<String> erasableKey) {
+      Optional<String> erasableKey,
+      Consistency consistency) {
     this.isView = true;
     this.cluster = shared.cluster;
     this.batches = shared.batches;
@@ -53,6 +57,7 @@ sealed class ClusterKms implements NovaKms permits FakeKms {
     this.isDefaultDeadline = isDefaultDeadline;
     this.generation = generation;
     this.erasableKey = erasableKey;
+    this.consistency = consistency;
   }
 
   @Override
@@ -62,7 +67,13 @@ sealed class ClusterKms implements NovaKms permits FakeKms {
 
   @Override
   public NovaKms within(Duration deadline) {
-    return new ClusterKms(this, deadline, false, generation, erasableKey);
+    return new ClusterKms(this, deadline, false, generation, erasableKey, consistency);
+  }
+
+  @Override
+  public NovaKms consistent(boolean isConsistent) {
+    Consistency chosen = isConsistent ? Consistency.CONSISTENT : Consistency.OWN_COPY;
+    return new ClusterKms(this, deadline, isDefaultDeadline, generation, erasableKey, chosen);
   }
 
   @Override
@@ -72,13 +83,19 @@ sealed class ClusterKms implements NovaKms permits FakeKms {
         deadline,
         isDefaultDeadline,
         OptionalInt.of(Generations.checked(generation)),
-        erasableKey);
+        erasableKey,
+        consistency);
   }
 
   @Override
   public NovaKms withErasableKey(String name) {
     return new ClusterKms(
-        this, deadline, isDefaultDeadline, generation, Optional.of(ErasableKeys.checked(name)));
+        this,
+        deadline,
+        isDefaultDeadline,
+        generation,
+        Optional.of(ErasableKeys.checked(name)),
+        consistency);
   }
 
   @Override
@@ -208,8 +225,13 @@ sealed class ClusterKms implements NovaKms permits FakeKms {
     String route =
         Requests.DATA
             + ("?prefix=" + Http.encoded(prefix) + "&limit=" + pageSize)
-            + (after.isEmpty() ? "" : "&after=" + Http.encoded(after));
-    return PagedKeys.Page.of(ask(new Request("GET", route, Optional.empty()), end), prefix, after);
+            + (after.isEmpty() ? "" : "&after=" + Http.encoded(after))
+            + consistency.query();
+    // An older node ignores the demand, and lists its own copy.
+    Predicate<JsonNode> isHonoured =
+        page -> consistency != Consistency.CONSISTENT || page.path("fresh").asBoolean();
+    Request request = new Request("GET", route, Optional.empty(), isHonoured);
+    return PagedKeys.Page.of(ask(request, end), prefix, after);
   }
 
   @Override
@@ -267,13 +289,15 @@ sealed class ClusterKms implements NovaKms permits FakeKms {
 
   @Override
   public Results batch(List<? extends Operation<?>> operations) {
-    return batches.run(operations, generation.orElse(0), new Deadline(deadline, isDefaultDeadline));
+    return batches.run(
+        operations, generation.orElse(0), consistency, new Deadline(deadline, isDefaultDeadline));
   }
 
   private <T> T run(Operation<T> operation) {
     return operation.read(
         cluster.ask(
-            operation.newRequest(generation.orElse(0)), new Deadline(deadline, isDefaultDeadline)));
+            operation.with(consistency).newRequest(generation.orElse(0)),
+            new Deadline(deadline, isDefaultDeadline)));
   }
 
   private JsonNode ask(Request request, Deadline end) {

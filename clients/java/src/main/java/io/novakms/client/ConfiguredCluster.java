@@ -13,6 +13,7 @@ final class ConfiguredCluster implements Supplier<Optional<NovaKms>> {
   private final ReentrantLock lock = new ReentrantLock();
 
   private NovaKms kms;
+  private Optional<Boolean> consistent = Optional.empty();
   private boolean hasWarned;
 
   ConfiguredCluster(ClientSettings settings) {
@@ -32,6 +33,7 @@ final class ConfiguredCluster implements Supplier<Optional<NovaKms>> {
 
   private Optional<NovaKms> connectOnce() {
     if (kms == null && settings.areThere()) {
+      consistent = settings.configConsistent();
       kms = settings.connect();
     }
     if (kms == null && !hasWarned) {
@@ -42,7 +44,8 @@ final class ConfiguredCluster implements Supplier<Optional<NovaKms>> {
               "A property of Nova KMS was requested, but the config source is off. Set"
                   + " nova-kms.client.via (NOVA_KMS_CLIENT_VIA) to nodes or capsule.");
     }
-    return Optional.ofNullable(kms);
+    return Optional.ofNullable(kms)
+        .map(client -> consistent.map(client::consistent).orElse(client));
   }
 
   /** Closes the client, if there is one. A later {@link #get} creates another. */

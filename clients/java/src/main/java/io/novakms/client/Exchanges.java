@@ -191,7 +191,7 @@ final class Exchanges {
       }
     }
     long size = request.bodyPublisher().orElseThrow().contentLength() + answer.http().body().length;
-    if (size <= MAX_TIMED_BYTES && plain.isLocal()) {
+    if (size <= MAX_TIMED_BYTES && plain.isLocal(content)) {
       onLatency.accept(seconds);
     }
     return content;

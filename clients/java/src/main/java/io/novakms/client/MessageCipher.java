@@ -114,7 +114,7 @@ final class MessageCipher {
     Page fetch(Deadline end) {
       List<Operation<?>> operations = new ArrayList<>(reads.values());
       operations.addAll(derivations.values());
-      results = batches.run(operations, 0, end);
+      results = batches.run(operations, 0, Consistency.DEFAULT, end);
       reads.forEach((name, read) -> stored.put(name, results.get(read)));
       return this;
     }

@@ -77,9 +77,11 @@ public final class NodeException extends RuntimeException {
         status, NOT_BELIEVED, why, MissingNode.getInstance(), false, Duration.ZERO, true, cause);
   }
 
-  static NodeException unsupported() {
+  static NodeException unsupported(Requests.Request request) {
     String why =
-        "the node ignored the request's policy, proof or generation; upgrade it to 1.1.0 or later";
+        request.isList()
+            ? "it did not confirm the list; consistent lists need nodes of release 2.0.0 or later"
+            : "the node ignored the request's policy, proof or generation; upgrade it to 1.1.0 or later";
     return new NodeException(
         200, UNSUPPORTED, why, MissingNode.getInstance(), true, Duration.ZERO, true, null);
   }

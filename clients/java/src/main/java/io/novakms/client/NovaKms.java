@@ -92,6 +92,20 @@ public interface NovaKms extends AutoCloseable {
   NovaKms within(Duration deadline);
 
   /**
+   * Returns the same cluster with another rule for {@link #get}, secrets, lists and batches. With
+   * true, they are as {@link #getConsistent}. With false, they ask for one node's own copy, which
+   * may be outdated, but needs no majority. Erasable keys are always read consistently.
+   *
+   * @throws NovaKmsException.Refused for true in Capsule mode
+   */
+  default NovaKms consistent(boolean isConsistent) {
+    if (isConsistent) {
+      throw unsupported("consistent reads");
+    }
+    return this;
+  }
+
+  /**
    * Returns the same cluster with the keys of another generation of the master secret. Each
    * rotation adds a generation. Without this call, derived keys and signing keys are those of
    * generation 0 forever, and {@link #encrypt} uses the latest. Stored values, secrets and {@link
@@ -305,14 +319,15 @@ public interface NovaKms extends AutoCloseable {
   }
 
   /**
-   * Reads a value. It may miss what others wrote in the last moments.
+   * Reads a value. It sees every acknowledged write or fails, unless the cluster has nodes before
+   * release 2.0.0 or a write concern below {@code majority}.
    *
    * @return empty only where the cluster proved that there is none
-   * @throws NovaKmsException.Undecided where it could not say whether there is one
+   * @throws NovaKmsException.Undecided if no majority confirms the value or its absence
    */
   Optional<Value> get(String key);
 
-  /** Reads a value, and misses nothing that was answered before. It takes a round trip more. */
+  /** Reads a value, and sees every acknowledged write or fails, in any cluster. */
   Optional<Value> getConsistent(String key);
 
   /**

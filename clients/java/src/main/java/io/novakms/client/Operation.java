@@ -89,24 +89,24 @@ public final class Operation<T> {
                 : kms.derive(path, context, length));
   }
 
-  /** Reads a value. */
+  /** Reads a value as {@link NovaKms#get} does. */
   public static Operation<Optional<Value>> get(String key) {
-    return read(key, false);
+    return read(key, Consistency.DEFAULT);
   }
 
   /** Reads a value without missing any acknowledged write. */
   public static Operation<Optional<Value>> getConsistent(String key) {
-    return read(key, true);
+    return read(key, Consistency.CONSISTENT);
   }
 
-  private static Operation<Optional<Value>> read(String key, boolean isConsistent) {
-    String route = Requests.GET + Http.encoded(key) + (isConsistent ? Requests.CONSISTENT : "");
+  private static Operation<Optional<Value>> read(String key, Consistency consistency) {
+    String route = Requests.GET + Http.encoded(key) + consistency.query();
     return new Operation<>(
         "get",
-        Json.object().put("key", key).put("consistent", isConsistent),
+        consistency.entry(key),
         () -> new Request("GET", route, Optional.empty()),
         outcome -> Responses.value(outcome, key),
-        kms -> isConsistent ? kms.getConsistent(key) : kms.get(key));
+        kms -> consistency == Consistency.CONSISTENT ? kms.getConsistent(key) : kms.get(key));
   }
 
   /** Writes a value without a condition or a lifetime. */
@@ -220,6 +220,13 @@ public final class Operation<T> {
         route,
         Optional.of(body),
         response -> hash.equalsIgnoreCase(response.path("policy_hash").textValue()));
+  }
+
+  /** Returns the operation that a client with this choice sends in place of this one. */
+  Operation<?> with(Consistency consistency) {
+    return name.equals("get") && !fields.has("consistent")
+        ? read(fields.path("key").asText(), consistency)
+        : this;
   }
 
   /** Returns the single request. Each call of this method describes a new write. */

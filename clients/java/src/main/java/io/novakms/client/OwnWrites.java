@@ -109,12 +109,16 @@ final class OwnWrites {
     for (JsonNode entry : request.operations()) {
       boolean adapts = readBy(entry).filter(isElsewhere).isPresent();
       // The other entries are shared, and with them the state of their Once members.
-      entries.add(adapts ? entry.<ObjectNode>deepCopy().put("consistent", true) : entry);
+      entries.add(adapts ? consistent(entry) : entry);
       isAdapted |= adapts;
     }
     return isAdapted
         ? Optional.of(new Request("POST", Requests.BATCH, Optional.of(body)))
         : Optional.empty();
+  }
+
+  private static JsonNode consistent(JsonNode entry) {
+    return entry.<ObjectNode>deepCopy().put("consistent", true).without("local");
   }
 
   private Optional<Receipt> readBy(Request request) {

@@ -59,11 +59,17 @@ interface Requests {
       return isWrite() || isCharge();
     }
 
-    /** Returns the key if this request reads a value from one node's copy. */
+    /** Returns the key if this request reads a value, and a node may answer from its own copy. */
     Optional<String> plainGetKey() {
       return isPlainGet()
-          ? Optional.of(URLDecoder.decode(route.substring(GET.length()), StandardCharsets.UTF_8))
+          ? Optional.of(
+              URLDecoder.decode(keyRoute().substring(GET.length()), StandardCharsets.UTF_8))
           : Optional.empty();
+    }
+
+    /** Returns the route of a get up to the end of its key. */
+    private String keyRoute() {
+      return route.split("&")[0];
     }
 
     boolean isPlainGet() {
@@ -74,25 +80,25 @@ interface Requests {
       return entry.path("op").asText().equals("get") && !entry.path("consistent").asBoolean();
     }
 
-    /** Returns whether this is a list or has a plain get, which a cut-off node answers too. */
+    /** Returns whether this is a list or has a plain get, which a cut-off node may answer too. */
     boolean isPlainRead() {
       return isList() || isPlainGet() || operations().stream().anyMatch(entry -> isPlainGet(entry));
     }
 
     /** Returns this plain get as one that sees every acknowledged write. */
     Request asConsistent() {
-      return new Request(method, route + CONSISTENT, body);
+      return new Request(method, keyRoute() + CONSISTENT, body);
     }
 
     boolean isList() {
       return method.equals("GET") && !route.startsWith(GET);
     }
 
-    /** Returns whether this is one operation that a node can carry out without its peers. */
-    boolean isLocal() {
+    /** Returns whether this is one operation that a node has carried out without its peers. */
+    boolean isLocal(JsonNode response) {
       return method.equals("POST")
           ? !isBatch() && !isCharge() && body.filter(fields -> fields.has("usage")).isEmpty()
-          : isPlainGet();
+          : isPlainGet() && !response.path("fresh").asBoolean();
     }
 
     /** Returns the extra time that this request needs on slow links; 0 unless it is large. */

@@ -21,6 +21,7 @@ final class SettingNames {
               "ca-file",
               "capsule-url",
               "cluster-key",
+              "config-consistent",
               "deadline",
               "fallback-nodes",
               "kms-app-id",

@@ -1,0 +1,26 @@
+package io.novakms.cli.app;
+
+import java.util.Optional;
+import picocli.CommandLine.Option;
+
+/** The option of the commands that read values, which says what the nodes must confirm. */
+final class ReadOptions {
+  @Option(
+      names = "--consistent",
+      negatable = true,
+      description =
+          "By default, a majority of the nodes confirms the result if the cluster supports that."
+              + " --consistent fails if it does not. --no-consistent takes one node's own copy,"
+              + " which may be outdated.")
+  private Boolean consistent;
+
+  /** Returns the user's choice; empty for the default. */
+  Optional<Boolean> consistent() {
+    return Optional.ofNullable(consistent);
+  }
+
+  /** Returns the end of a read's query. */
+  String query() {
+    return consistent().map(value -> "&consistent=" + value).orElse("");
+  }
+}
