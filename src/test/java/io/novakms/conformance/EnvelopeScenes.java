@@ -36,7 +36,6 @@ final class EnvelopeScenes {
     return stage -> {
       stage.cluster().offersChannels(false);
       stage.allowsEnvelopes();
-      stage.knowsNodes(0, 1, 2);
       plot.play(stage);
     };
   }

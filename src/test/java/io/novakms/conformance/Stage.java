@@ -47,6 +47,7 @@ final class Stage implements AutoCloseable {
   private TeePublicKey appKey;
   private CapsuleRuntime runtime;
   private boolean allowsEnvelopes;
+  private ArrayNode knownNodes;
   private volatile boolean isWriting;
 
   /**
@@ -149,9 +150,10 @@ final class Stage implements AutoCloseable {
     }
   }
 
-  /** Makes the clients of this scene, from the next one on, accept nodes without channels. */
+  /** Gives the adapter a new client. It and the later ones accept nodes without channels. */
   void allowsEnvelopes() {
     allowsEnvelopes = true;
+    connect(knownNodes);
   }
 
   /** Returns a request of the client with its channel's key; empty if it is in no channel. */
@@ -201,6 +203,7 @@ final class Stage implements AutoCloseable {
 
   private Reply connect(ArrayNode nodes, ObjectNode mode) {
     ObjectNode request = JSON.objectNode().put("do", "connect").setAll(mode);
+    knownNodes = nodes;
     request.set("nodes", nodes);
     if (allowsEnvelopes) {
       request.put("post_quantum", "prefer");
