@@ -70,7 +70,6 @@ class SecretAccessTest {
             "admin.RotationOperations",
             "http.api.AppAdmins",
             "http.api.AppData",
-            "http.api.AppSecrets",
             "http.api.AppValue",
             "http.api.BackupChunks",
             "http.api.ClusterKeyResource",

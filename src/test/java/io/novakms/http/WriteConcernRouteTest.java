@@ -33,7 +33,7 @@ class WriteConcernRouteTest extends ServedApp {
 
     assertRefused(put(value("k", "v")), 503, "not_replicated", "1 of the 2");
     assertThat(read("k?consistent=false")).isEqualTo("v");
-    assertRefused(app.get(DATA + "/k"), 503, "undecided", "1 of 2 members");
+    assertRefused(app.get(DATA + "/k"), 503, "undecided", "consistent=false");
     assertRefused(app.send("DELETE", DATA, object().put("key", "k")), 503, "not_replicated");
   }
 

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.http.guard.AuthenticatedRequest;
+import io.novakms.model.AppId;
 import io.novakms.model.KmsException;
 import io.novakms.model.KmsException.Kind;
 import io.novakms.registry.AppCaller;
@@ -26,6 +27,9 @@ final class KeyLists {
 
   /** What the longest JSON escape adds to its character. */
   private static final int MAX_ESCAPE = 5;
+
+  /** The limit of a list without pages. */
+  private static final int WHOLE = Integer.MAX_VALUE;
 
   private final DataStore store;
   private final Repair repair;
@@ -64,7 +68,7 @@ final class KeyLists {
    * @throws KmsException TOO_LARGE if the node's memory can never hold the response
    */
   JsonNode all(AuthenticatedRequest<AppCaller> request, ReadMode mode) {
-    Keys listed = keys(request, "", Optional.empty(), Integer.MAX_VALUE, mode);
+    Keys listed = keys(request, "", Optional.empty(), WHOLE, mode);
     List<String> keys = listed.all().stream().sorted().toList();
     long chars = keys.stream().mapToLong(String::length).sum();
     try {
@@ -127,8 +131,12 @@ final class KeyLists {
     }
     // Asked before the keys are read, because the records that complete the store arrive first.
     boolean isComplete = !request.isInGrace() && repair.isComplete();
-    return new Keys(
-        stored(request).keys(request.caller().appId(), prefix, after, limit), isComplete, false);
+    AppId app = request.caller().appId();
+    List<String> own =
+        limit == WHOLE
+            ? stored(request).keys(app)
+            : stored(request).keys(app, prefix, after, limit);
+    return new Keys(own, isComplete, false);
   }
 
   /** Returns the live records of keys that were just listed, as recent as a default read's. */

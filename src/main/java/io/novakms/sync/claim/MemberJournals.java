@@ -65,6 +65,11 @@ public final class MemberJournals {
     }
   }
 
+  /** Returns whether the latest probe of {@code member} got no status. */
+  boolean isDown(Wallet member) {
+    return lastProbe.apply(member).filter(probe -> probe.status().isEmpty()).isPresent();
+  }
+
   /** See {@link io.novakms.sync.ClaimedKeys#awaitedConsent}. */
   String awaitedConsent() {
     boolean isAnyLost =

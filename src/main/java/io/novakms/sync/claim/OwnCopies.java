@@ -6,6 +6,7 @@ import io.novakms.message.RecordStamp;
 import io.novakms.model.AppId;
 import io.novakms.model.KmsException;
 import io.novakms.model.Wallet;
+import io.novakms.quorum.CatchUp;
 import io.novakms.quorum.MemoryState;
 import io.novakms.secret.VerifiedSecret;
 import io.novakms.store.DataRecord;
@@ -74,10 +75,21 @@ public final class OwnCopies {
     claims.know();
     boolean hasClaims = claims.recovery.state().isCaughtUp();
     MemoryState records = claims.context.catchUp().state(secret.hash());
-    boolean counts = hasClaims || hasJournal && member.haveForgottenClaimsEnded();
+    boolean counts =
+        records.isCaughtUp()
+            ? hasClaims || hasJournal && member.haveForgottenClaimsEnded()
+            : records.view().incarnation() > 0 && hasGivenUpWhatItLacks();
     return new Standing(
-        new MemoryState(records.view(), records.isCaughtUp() && counts, records.isInDebt()),
-        hasClaims);
+        new MemoryState(records.view(), counts, records.isInDebt()),
+        hasClaims && records.isCaughtUp());
+  }
+
+  /** An operator who accepts a loss gives up the writes that no running member has. */
+  private boolean hasGivenUpWhatItLacks() {
+    CatchUp catchUp = claims.context.catchUp();
+    return catchUp.trust().hasSettledLoss()
+        && member.haveForgottenClaimsEnded()
+        && catchUp.status().waitingFor().stream().allMatch(claims.journals::isDown);
   }
 
   /**

@@ -41,7 +41,7 @@ final class Poll implements AutoCloseable {
   private final Wallet self;
   private final Set<Wallet> others;
   private final long begun;
-  private final MemberWait wait;
+  private final MemberWait time;
   private final Queue<Runnable> inbox = new ConcurrentLinkedQueue<>();
   private volatile CompletableFuture<Boolean> arrival = new CompletableFuture<>();
   private volatile boolean isOver;
@@ -62,7 +62,7 @@ final class Poll implements AutoCloseable {
     this.self = node.context().self().get();
     this.others = node.peers().get().wallets();
     this.begun = node.nanos();
-    this.wait = new MemberWait(node.context(), keys, () -> 0);
+    this.time = new MemberWait(node.context(), keys, () -> 0);
     others.remove(self);
     links.retain(others);
     OwnCopies.Standing own = node.copies().standing(reader.secret());
@@ -222,7 +222,7 @@ final class Poll implements AutoCloseable {
    * @return false if that time is over
    */
   boolean await(long maxNanos, Duration timeout) {
-    long left = wait.left(timeout).toNanos();
+    long left = time.left(timeout).toNanos();
     long nanos = Math.min(Math.min(left, maxNanos), MemberWait.CHECK_INTERVAL.toNanos());
     long moment = MOMENT_NANOS - (node.nanos() - begun);
     boolean isPrompt = moment > 0;
