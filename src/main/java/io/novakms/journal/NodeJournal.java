@@ -232,9 +232,12 @@ public final class NodeJournal {
     }
   }
 
-  /** Begins to apply {@link DamageRemedy#SALVAGE} on a thread of the disk, if it applies. */
+  /**
+   * Begins to apply {@link DamageRemedy#SALVAGE} on a thread of the disk, if it applies and no
+   * other remedy has been chosen.
+   */
   public synchronized void beginSalvage() {
-    if (canBeSalvaged()) {
+    if (canBeSalvaged() && !(state instanceof Outdated)) {
       apply(DamageRemedy.SALVAGE);
       opening(state.latest().orElseThrow().secret()).ifPresent(JournalOpening::nudge);
     }

@@ -97,6 +97,23 @@ class RemedySafeguardsTest extends ThreeValues {
     }
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void salvageBeginsWithoutATickUnlessAReplacementWasChosen(boolean isReplaced) {
+    node.close();
+    damageLongValue();
+    start();
+    assertWithheld();
+    if (isReplaced) {
+      node.journal.apply(DamageRemedy.REPLACE);
+    }
+
+    node.journal.beginSalvage();
+    node.flush();
+
+    assertThat(node.values().keySet()).hasSize(isReplaced ? 0 : 2);
+  }
+
   @Test
   void salvageCountsTheUnreadableBytes() {
     node.close();
