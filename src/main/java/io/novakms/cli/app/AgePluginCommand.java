@@ -3,6 +3,7 @@ package io.novakms.cli.app;
 import static io.novakms.cli.app.AgeConnection.require;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.novakms.caller.CallException;
 import io.novakms.caller.ClusterCaller;
 import io.novakms.cli.CommandException;
 import io.novakms.cli.ExitCode;
@@ -99,12 +100,28 @@ final class AgePluginCommand extends AppCommand {
    */
   private void callClusterOrYield() {
     try {
-      callCluster();
+      callClusterAndAdvise();
     } catch (RuntimeException e) {
       if (!hasOtherRecipients || ExitCode.of(e) == ExitCode.INTERNAL) {
         throw e;
       }
       age.send("msg", Terminal.shown(e.getMessage()).getBytes(UTF_8));
+    }
+  }
+
+  /** A refusal for lack of a channel names a setting that post-quantum files ignore. */
+  private void callClusterAndAdvise() {
+    try {
+      callCluster();
+    } catch (CallException e) {
+      if (!requiresChannel() || !e.code().equals("unsupported")) {
+        throw e;
+      }
+      throw new CommandException(
+          ExitCode.of(e),
+          e.getMessage()
+              + ". Post-quantum files always need a channel, so such nodes also need the recipient"
+              + " from 'nova-kms age recipient --no-post-quantum'");
     }
   }
 

@@ -208,7 +208,9 @@ class EncryptionCommandsTest {
           });
       NodeAddress address =
           new NodeAddress(front.url(), cluster.node().wallet(), cluster.node().publicKey());
-      TestShell shell = DevApps.appShellFor(cluster, List.of(address), directory);
+      TestShell shell =
+          DevApps.appShellFor(cluster, List.of(address), directory)
+              .with("NOVA_KMS_CLIENT_POST_QUANTUM", "prefer");
 
       Result written =
           plugin(shell, "recipient-v1", postQuantum() + "-> wrap-file-key\n" + FILE_KEY + "\n");
@@ -217,7 +219,8 @@ class EncryptionCommandsTest {
       assertThat(List.of(written, read))
           .allSatisfy(
               result -> {
-                assertThat(result.err()).contains("a post-quantum channel is required");
+                assertThat(result.err())
+                    .contains("offers no post-quantum channel", "--no-post-quantum");
                 assertThat(result.out()).isEmpty();
               });
       assertThat(requests).noneMatch(target -> target.startsWith("/kms/"));
