@@ -20,6 +20,7 @@ import io.novakms.message.ClaimResponse.Verdict;
 import io.novakms.message.DeltaRequest;
 import io.novakms.message.LookupRequest;
 import io.novakms.message.ProposalData;
+import io.novakms.message.ReadRequest;
 import io.novakms.message.RecentWrites;
 import io.novakms.message.RecentWrites.Effect;
 import io.novakms.message.RecordKey;
@@ -59,9 +60,12 @@ import io.novakms.sync.SyncExtensions;
 import io.novakms.sync.SyncHandler;
 import io.novakms.sync.SyncRequest;
 import io.novakms.sync.lookup.LookupHandler;
+import io.novakms.sync.lookup.LookupListener;
 import io.novakms.sync.push.DeltaPush;
 import io.novakms.sync.push.ReplicatedWrites;
 import io.novakms.sync.push.WriteListener;
+import io.novakms.sync.read.FreshReads;
+import io.novakms.sync.read.ReadParts;
 import io.novakms.testing.Members;
 import io.novakms.testing.MemoryTrust;
 import io.novakms.testing.ReportedStatus;
@@ -107,11 +111,13 @@ public final class ClaimNode {
   Runnable onTickerRead = () -> {};
   Claims claims;
   ClaimedWrites writes;
+  FreshReads fresh;
 
   private final ClaimCluster cluster;
   private final KnownIncarnations incarnations;
   private final SyncContext context;
   private final DeltaPush push;
+  private RecordIntake intake;
   private ReplicatedWrites plain;
   private final Random random;
   private PeerSet peers = PeerSet.NONE;
@@ -312,7 +318,7 @@ public final class ClaimNode {
   }
 
   private void startClaims() {
-    RecordIntake intake =
+    intake =
         new RecordIntake(store, Replica.VALUES, Replica.LIMITS, clock, Replica.ALL_APPS, () -> {});
     Claims.Surroundings around =
         new Claims.Surroundings(
@@ -337,6 +343,18 @@ public final class ClaimNode {
     writes = new ClaimedWrites(claims, plain, keepsJournal, config.writes());
     registers = new LedgerRegisters(claims, plain, keepsJournal, TIMEOUT);
     plain = plain.respecting(writes);
+    ReadParts parts =
+        new ReadParts(
+            context,
+            () -> peers,
+            cluster::probe,
+            store,
+            writes.copies(),
+            intake,
+            TIMEOUT,
+            new NoMetrics());
+    fresh = new FreshReads(parts, writes, () -> true);
+    handlers.put(ReadRequest.TYPE, fresh.handler());
   }
 
   private void append() {
@@ -354,7 +372,13 @@ public final class ClaimNode {
     return body.path("type").asText();
   }
 
-  private static final class NoMetrics implements WriteListener {
+  private static final class NoMetrics implements WriteListener, LookupListener {
+    @Override
+    public void ended(Result result, Duration waited) {}
+
+    @Override
+    public void asked(int keys) {}
+
     @Override
     public void replicated(Duration waited) {}
 

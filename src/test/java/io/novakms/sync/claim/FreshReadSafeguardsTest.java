@@ -1,0 +1,238 @@
+package io.novakms.sync.claim;
+
+import static io.novakms.sync.Replica.APP;
+import static io.novakms.sync.claim.ClaimCluster.KEY;
+import static io.novakms.sync.claim.ClaimCluster.assertUndecided;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.novakms.message.ClaimRequest;
+import io.novakms.message.ReadRequest;
+import io.novakms.model.KmsException.Kind;
+import io.novakms.store.DataRecord;
+import io.novakms.store.VectorClock;
+import io.novakms.sync.read.Reader;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** What a fresh read may return beside promises and proposals, and when it becomes a claim. */
+class FreshReadSafeguardsTest {
+  private final ClaimCluster cluster = new ClaimCluster(3);
+  private final ClaimNode a = cluster.get(0);
+  private final ClaimNode b = cluster.get(1);
+  private final ClaimNode c = cluster.get(2);
+  private int longWaits;
+
+  @BeforeEach
+  void store() {
+    cluster.storeEverywhere(cluster.record(KEY, "old"));
+  }
+
+  @Test
+  void agreeingMembersCostOneMessageAndNoClaim() {
+    assertThat(read(a)).contains("old");
+
+    assertThat(b.count(ReadRequest.TYPE) + c.count(ReadRequest.TYPE)).isEqualTo(1);
+    assertThat(a.writes.counts().rounds()).isZero();
+  }
+
+  @Test
+  void recordOfOneMemberReachesAMajorityBeforeItIsReturned() {
+    c.isReachable = false;
+    a.merge(cluster.record(KEY, "new"));
+
+    assertThat(read(a)).contains("new");
+    assertThat(b.stored(KEY)).contains("new");
+  }
+
+  @Test
+  void recordThatNoOtherMemberCanStoreIsNotReturned() {
+    c.isReachable = false;
+    a.merge(cluster.record(KEY, "new"));
+    b.diskFailure = Optional.of(Kind.UNAVAILABLE);
+
+    assertUndecided(() -> readInGrace(a));
+  }
+
+  @Test
+  void nodeThatCannotStoreReturnsTheRecordOfTheOthers() {
+    DataRecord later = cluster.record(KEY, "new");
+    b.merge(later);
+    c.merge(later);
+    a.diskFailure = Optional.of(Kind.UNAVAILABLE);
+
+    assertThat(readInGrace(a)).contains("new");
+  }
+
+  @Test
+  void twoRecordsOfOneMillisecondGiveTheSameResultEverywhere() {
+    c.isReachable = false;
+    DataRecord one = cluster.record(KEY, "one");
+    DataRecord other = cluster.record(KEY, "other");
+    a.merge(one);
+    b.merge(other);
+    String winner = one.isLaterThan(other) ? "one" : "other";
+
+    assertThat(List.of(read(a), read(b))).containsOnly(Optional.of(winner));
+  }
+
+  @Test
+  void promiseThatFollowsTheRecordIsNotOvertaken() {
+    cluster.members.forEach(node -> node.prepare(KEY, cluster.nowMs() + 1));
+    cluster.members.forEach(node -> node.prepare(KEY, cluster.nowMs() + 2));
+
+    assertThat(readInGrace(a)).contains("old");
+  }
+
+  @Test
+  void recordThatArrivedAfterALaterPromiseIsReturnedOnlyByAClaim() {
+    cluster.members.forEach(node -> node.prepare(KEY, cluster.nowMs() + 5));
+    cluster.storeEverywhere(cluster.record(KEY, "displaceable"));
+    cluster.members.forEach(node -> node.prepare(KEY, cluster.nowMs() + 6));
+
+    assertUndecided(() -> readInGrace(a));
+    assertThat(read(a)).contains("displaceable");
+    assertThat(b.count(ClaimRequest.ACCEPT)).isPositive();
+  }
+
+  @Test
+  void proposalOfAMinorityIsPassedOver() {
+    a.accept(KEY, "proposed");
+
+    assertThat(readInGrace(a)).contains("old");
+  }
+
+  @Test
+  void proposalThatMayHaveBeenDecidedIsDecidedFirst() {
+    b.accept(KEY, "proposed");
+    c.isReachable = false;
+
+    assertUndecided(() -> readInGrace(a));
+    assertThat(read(a)).contains("proposed");
+  }
+
+  @Test
+  void keyThatOnlyHasAProposalIsListedOnceThatIsDecided() {
+    b.accept(ClaimCluster.keys(1).get(0), "proposed");
+    c.isReachable = false;
+
+    assertThat(a.fresh.list(reader(a, false, true), "", Optional.empty(), 9).keys())
+        .containsExactly("key", "key-0");
+  }
+
+  @Test
+  void writerDoesNotCountForARecordWhoseTimeMayStillChange() {
+    c.isReachable = false;
+    a.writes.beginWrite(APP, KEY.key());
+    DataRecord pending = cluster.record(KEY, "pending");
+    cluster.storeEverywhere(pending);
+
+    assertUndecided(() -> read(b));
+    assertThat(a.count(ClaimRequest.CLAIM)).as("claims that would overtake the write").isZero();
+
+    // The next write has begun, so only the acknowledgement can end the read.
+    a.writes.beginWrite(APP, KEY.key());
+    a.writes.endWrite(APP, KEY.key(), Optional.of(pending));
+    assertThat(read(b)).contains("pending");
+  }
+
+  @Test
+  void expiredValueIsAbsentWithoutAClaim() {
+    storeExpiringValue();
+    cluster.loop.pass(Duration.ofSeconds(1));
+
+    assertThat(read(a)).isEmpty();
+    assertThat(a.writes.counts().rounds()).isZero();
+  }
+
+  @Test
+  void expiredValueThatAClaimMayRenewIsReplacedFirst() {
+    storeExpiringValue();
+    cluster.members.forEach(node -> node.prepare(KEY, cluster.nowMs()));
+    cluster.loop.pass(Duration.ofSeconds(1));
+
+    assertThat(read(a)).isEmpty();
+    assertThat(b.count(ClaimRequest.ACCEPT)).isPositive();
+  }
+
+  @Test
+  void consistentReadReplacesAnExpiredValue() {
+    storeExpiringValue();
+    cluster.loop.pass(Duration.ofSeconds(1));
+
+    assertThat(read(a, reader(a, true, true))).isEmpty();
+    assertThat(b.count(ClaimRequest.ACCEPT)).isPositive();
+  }
+
+  @Test
+  void memberThatHasNotCaughtUpDoesNotCount() {
+    c.isReachable = false;
+    b.restart();
+
+    assertUndecided(() -> read(a));
+    assertUndecided(() -> read(b));
+  }
+
+  @Test
+  void readNeedsAMajorityOfTheFormerMembershipToo() {
+    c.isReachable = false;
+    a.beginChangeFrom(a.wallet, c.wallet);
+
+    assertUndecided(() -> read(a));
+  }
+
+  @Test
+  void onlyAReadThatWaitsLongTakesAPlace() {
+    read(a);
+    longWaits = 0;
+    read(a);
+    assertThat(longWaits).isZero();
+
+    cluster.delay(Duration.ofMillis(300));
+    read(a);
+    assertThat(longWaits).isPositive();
+  }
+
+  @Test
+  void failingMemberIsReplacedAtOnce() {
+    read(a);
+    ClaimNode asked = b.count(ReadRequest.TYPE) > 0 ? b : c;
+    asked.dropped = Set.of(ReadRequest.TYPE);
+    long before = cluster.nowMs();
+
+    assertThat(read(a)).contains("old");
+    assertThat(cluster.nowMs()).isEqualTo(before);
+  }
+
+  private void storeExpiringValue() {
+    cluster.storeEverywhere(
+        new DataRecord(
+            KEY.key(), ClaimCluster.seal(APP, "lease"), VectorClock.EMPTY, cluster.nowMs(), 100));
+  }
+
+  private Optional<String> read(ClaimNode node) {
+    return read(node, reader(node, false, true));
+  }
+
+  /** Reads without the possibility of a claim. */
+  private Optional<String> readInGrace(ClaimNode node) {
+    return read(node, reader(node, false, false));
+  }
+
+  private static Optional<String> read(ClaimNode node, Reader reader) {
+    return node.fresh
+        .readAll(reader, List.of(KEY.key()))
+        .get(0)
+        .get()
+        .live()
+        .map(record -> ClaimCluster.open(APP, record));
+  }
+
+  private Reader reader(ClaimNode node, boolean isConsistent, boolean mayClaim) {
+    return new Reader(
+        node.secret, APP, isConsistent, mayClaim, () -> longWaits++, IllegalStateException::new);
+  }
+}
