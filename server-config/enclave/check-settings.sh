@@ -54,8 +54,8 @@ has CHAIN_CONFIRMATIONS '.+' ||
 custodians=$(entries KMS_CUSTODIANS | grep -c '.=.' || true)
 threshold=$(entries KMS_CUSTODY_THRESHOLD | grep -Ex '[0-9]{1,3}' || echo 0)
 [ "$custodians" -ge 2 ] ||
-  refuse "KMS_CUSTODIANS must list two or more custodians. Only they can give the master secret back once all" \
-    "enclaves have stopped. Each gets a line from 'nova-kms custodian new-key'."
+  refuse "KMS_CUSTODIANS must list two or more custodians, separated by commas. Only they can give the master" \
+    "secret back once all enclaves have stopped. Each gets a line from 'nova-kms custodian new-key'."
 if ! [ "$threshold" -ge 2 ] || { [ "$custodians" -ge 2 ] && [ "$threshold" -gt "$custodians" ]; }; then
   refuse "KMS_CUSTODY_THRESHOLD must be the number of custodians that a recovery needs, from 2 to all of them."
 fi

@@ -71,6 +71,8 @@ class ImageDefaultsTest {
     assertThat(reasonOf(refused(image(Map.of()))))
         .contains("its image is " + measurement, "that measurement in KMS_PEER_PREDECESSORS");
     assertThat(reasonOf(refused(image(Map.of("KMS_PEER_REFUSED", measurement)))))
+        .as("beside a peer that lacks the secret too")
+        .contains("which is in KMS_PEER_REFUSED")
         .doesNotContain("that measurement in");
 
     Machine successor = nodes.add(image(Map.of("KMS_PEER_PREDECESSORS", measurement)));
