@@ -176,8 +176,14 @@ public final class CatchUp {
         throw new KmsException(Kind.NOT_FOUND, "no other member has the wallet " + wallet);
       }
     }
+    named.forEach(incarnations::awaitWordOf);
     named.stream().filter(lost::add).forEach(recovery::lost);
     settle();
+  }
+
+  /** Returns whether an operator has declared {@code member} lost, and it has been silent since. */
+  public boolean isGone(Wallet member) {
+    return incarnations.isSilent(member) && isLost(Set.of(member));
   }
 
   /** Whether an operator declared so of each of {@code named}. */

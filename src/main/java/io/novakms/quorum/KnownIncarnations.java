@@ -10,8 +10,10 @@ import io.novakms.model.Wallet;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -50,6 +52,8 @@ public final class KnownIncarnations implements IncarnationKeeper {
   private final Clock clock;
   private final Optional<IncarnationLog> log;
   private final Optional<Duration> longestAway;
+
+  private final Set<Wallet> silent = ConcurrentHashMap.newKeySet();
 
   // Changed under the lock of this object.
   private volatile IncarnationState state;
@@ -130,6 +134,7 @@ public final class KnownIncarnations implements IncarnationKeeper {
    * knew of.
    */
   public void learn(IncarnationView view) {
+    silent.remove(view.member());
     Wallet wallet = self.get();
     long farthest = clock.millis() + FARTHEST.toMillis();
     Incarnations known = view.known().only((member, incarnation) -> incarnation <= farthest);
@@ -223,6 +228,16 @@ public final class KnownIncarnations implements IncarnationKeeper {
   /** Appends the present incarnation to the journal again. */
   public synchronized void saveAgain() {
     become(current());
+  }
+
+  /** Begins to watch whether {@code member} states its incarnation again. */
+  void awaitWordOf(Wallet member) {
+    silent.add(member);
+  }
+
+  /** Returns whether {@code member} has stated nothing since {@link #awaitWordOf}. */
+  boolean isSilent(Wallet member) {
+    return silent.contains(member);
   }
 
   /** Returns whether members have ended an incarnation that they knew this process to be in. */

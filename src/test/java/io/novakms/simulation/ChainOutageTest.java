@@ -120,7 +120,12 @@ class ChainOutageTest {
     assertRefusedAtOnce(app, () -> app.callAsPerson(a, "/apps/2/secrets/set", secret));
     assertRefusedAtOnce(stranger, () -> derive(stranger, a));
     assertThat(DataCalls.text(cluster.get(a, "kept", false))).isEqualTo("x");
-    assertThat(call(() -> app.get(a, "/kms/data")).body().path("complete").asBoolean(true))
+    assertThat(call(() -> app.get(a, "/kms/data")).body().path("fresh").asBoolean()).isTrue();
+    assertThat(
+            call(() -> app.get(a, "/kms/data?consistent=false"))
+                .body()
+                .path("complete")
+                .asBoolean(true))
         .isFalse();
   }
 

@@ -174,6 +174,12 @@ final class ChangingCluster implements AutoCloseable {
     return nodes.within(app.process(), () -> sendGet(node, key, isConsistent));
   }
 
+  /** Reads the node's own copy of a value. */
+  AppClient.Reply getOwn(Machine node, String key) {
+    return nodes.within(
+        app.process(), () -> app.get(node, "/kms/data?consistent=false&key=" + key));
+  }
+
   /** As {@link #put}, for a caller that runs in the app's process. */
   AppClient.Reply sendPut(Machine node, String key, String value, boolean ifAbsent) {
     ObjectNode body = JsonNodeFactory.instance.objectNode().put("key", key);

@@ -51,7 +51,10 @@ final class CrowdEpisode {
     List<CompletableFuture<Boolean>> local = new ArrayList<>();
     for (int second = 0; second < SECONDS; second++) {
       local.add(isPrompt(second, () -> derive(calls.app).isOk()));
-      local.add(isPrompt(second, () -> calls.app.get(machine(), "/kms/data?key=warm-0").isOk()));
+      local.add(
+          isPrompt(
+              second,
+              () -> calls.app.get(machine(), "/kms/data?consistent=false&key=warm-0").isOk()));
       local.add(isPrompt(second, () -> calls.app.status(machine()).has("node")));
     }
     long late = local.stream().filter(call -> !calls.await(call)).count();

@@ -414,7 +414,7 @@ class DamageAtStartTest extends EightValues {
 
     assertThat(operator.restore(first, backup)).isTrue();
 
-    assertThat(status(first, "later")).isEqualTo(200);
+    assertThat(cluster.getOwn(first, "later").status()).isEqualTo(200);
     assertWhole();
   }
 

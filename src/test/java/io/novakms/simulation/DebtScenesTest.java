@@ -167,7 +167,8 @@ class DebtScenesTest {
         assertThat(refusal.status()).isEqualTo(503);
         assertThat(refusal.toString()).contains("Mount the volumes", "'The journal is lost'");
       }
-      assertThat(read(node, "wallet")).isEqualTo(200);
+      assertThat(read(node, "wallet")).isEqualTo(503);
+      assertThat(cluster.getOwn(node, "wallet").status()).isEqualTo(200);
     }
 
     operator.lost(first, "self");
@@ -341,7 +342,7 @@ class DebtScenesTest {
     positions.write(forged.getBytes(StandardCharsets.US_ASCII));
 
     restart(List.of(first), node -> {});
-    assertThat(all).allMatch(node -> read(node, "wallet") == 200);
+    assertThat(all).allMatch(node -> cluster.getOwn(node, "wallet").isOk());
     assertUndecided("other");
 
     operator.lost(all.get(1), "self");

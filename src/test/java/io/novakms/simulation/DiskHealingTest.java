@@ -162,7 +162,7 @@ class DiskHealingTest extends EightValues {
     DataCalls.ok(delete(healthy, "k1"));
     cluster.pass(TWO_TICKS);
 
-    AppClient.Reply changed = cluster.get(first, "k0", false);
+    AppClient.Reply changed = cluster.getOwn(first, "k0");
     assertThat(changed.isOk() ? DataCalls.text(changed) : changed.status()).isIn("new", 503);
     assertThat(status(first, "k1")).isIn(404, 503);
     assertThat(status(first, "k2")).isEqualTo(200);
@@ -185,7 +185,8 @@ class DiskHealingTest extends EightValues {
     ObjectNode gets = JsonNodeFactory.instance.objectNode();
     for (int i = 0; i < 100; i++) {
       puts.withArray("operations").add(DataCalls.value("row" + i, "a").put("op", "put"));
-      gets.withArray("operations").add(DataCalls.key("row" + i).put("op", "get"));
+      gets.withArray("operations")
+          .add(DataCalls.key("row" + i).put("op", "get").put("local", true));
     }
     DataCalls.ok(call(first, "POST", "/kms/batch", puts));
     first.failDisk(1);
@@ -270,5 +271,11 @@ class DiskHealingTest extends EightValues {
     assertThat(first.disk().files()).doesNotContain(damaged);
     assertThat(cluster.status(first).at("/node/findings").findValuesAsText("code"))
         .doesNotContain("disk_damaged");
+  }
+
+  /** These scenes are about a node's own copy. {@link FreshReadCostTest} has the default reads. */
+  @Override
+  int status(Machine node, String key) {
+    return cluster.getOwn(node, key).status();
   }
 }

@@ -109,7 +109,8 @@ abstract class EightValues {
 
   boolean isListComplete(Machine node) {
     AppClient app = cluster.app();
-    AppClient.Reply list = cluster.nodes().within(app.process(), () -> app.get(node, "/kms/data"));
+    AppClient.Reply list =
+        cluster.nodes().within(app.process(), () -> app.get(node, "/kms/data?consistent=false"));
     return list.body().required("complete").asBoolean();
   }
 

@@ -200,12 +200,16 @@ class FreshReadsTest {
     Remedies operator = new Remedies(cluster);
     operator.lost(a, b.wallet().address());
     operator.lost(a, c.wallet().address());
-    ok(get(a, "key=replaced"));
+    ok(cluster.put(a, "heard", "v", false));
+    cluster.pass(Duration.ofSeconds(1));
 
     cluster.isolate(List.of(a));
     ok(cluster.put(b, "replaced", "new", false));
 
     assertThat(get(a, "key=replaced").status()).isEqualTo(503);
+    operator.lost(a, b.wallet().address());
+    operator.lost(a, c.wallet().address());
+    assertThat(text(get(a, "key=replaced"))).isEqualTo("old");
   }
 
   @Test

@@ -61,8 +61,9 @@ class HoldersTest {
     assertThat(cluster.put(a, "plain", "x", false).status()).isEqualTo(503);
     assertThat(cluster.put(a, "lock", "other", true).status()).isEqualTo(503);
     assertThat(cluster.get(a, "missing", false).status()).isEqualTo(503);
-    assertThat(DataCalls.text(cluster.get(a, "lock", false))).isEqualTo("mine");
-    assertThat(keyless.askedTypes()).contains("delta", "claim", "lookup");
+    assertThat(cluster.get(a, "lock", false).status()).isEqualTo(503);
+    assertThat(DataCalls.text(cluster.getOwn(a, "lock"))).isEqualTo("mine");
+    assertThat(keyless.askedTypes()).contains("delta", "claim", "read");
   }
 
   @ParameterizedTest

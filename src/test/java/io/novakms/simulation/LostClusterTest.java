@@ -230,7 +230,7 @@ class LostClusterTest {
     restart(two, node -> {});
 
     assertThat(all).allMatch(node -> read(node, "last") == 503 && pay(node, 2) == 503);
-    assertThat(all).allMatch(node -> read(node, "later") == 200);
+    assertThat(all).allMatch(node -> cluster.getOwn(node, "later").isOk());
     operator.lost(second, "self");
     assertRecovered();
   }

@@ -125,7 +125,8 @@ class LostJournalTest {
     List<Machine> two = cluster.machines().subList(0, 2);
 
     restartEmpty(two);
-    assertThat(read(node, "wallet")).isEqualTo(200);
+    assertThat(cluster.getOwn(node, "wallet").status()).isEqualTo(200);
+    assertThat(read(node, "wallet")).isEqualTo(503);
     assertThat(read(node, "other")).isEqualTo(503);
     assertThat(cluster.status(node).at("/node/data_problem").asText())
         .contains("'The journal is lost'");

@@ -118,8 +118,9 @@ public final class FreshReads {
       PagePoll.Result page =
           poll(
               reader, new ReadRequest.OfList(reader.app(), prefix, from, wanted, Optional.empty()));
-      keys.addAll(live(reader, page.keys(), begun));
-      isConfirmed &= page.isConfirmed();
+      Listed live = live(reader, page.keys(), begun);
+      keys.addAll(live.keys());
+      isConfirmed &= page.isConfirmed() && live.isConfirmed();
       from = page.last();
     } while (from.isPresent() && keys.size() < limit);
     return new Listed(keys.subList(0, Math.min(limit, keys.size())), isConfirmed);
@@ -137,17 +138,20 @@ public final class FreshReads {
   }
 
   /** Returns the keys on which the members agree, and those others that a read finds. */
-  private List<String> live(Reader reader, Map<String, Boolean> agreed, long begun) {
+  private Listed live(Reader reader, Map<String, Boolean> agreed, long begun) {
     List<String> disputed = agreed.keySet().stream().filter(key -> !agreed.get(key)).toList();
     Set<String> absent = new HashSet<>();
+    boolean isConfirmed = true;
     for (int i = 0; i < disputed.size(); i += ReadRequest.MAX_QUESTIONS) {
       requireTime(begun);
       List<String> some =
           disputed.subList(i, Math.min(disputed.size(), i + ReadRequest.MAX_QUESTIONS));
       Map<String, Attempt<Found>> found = read(reader, some);
       some.stream().filter(key -> found.get(key).get().live().isEmpty()).forEach(absent::add);
+      isConfirmed &= some.stream().allMatch(key -> found.get(key).get().isConfirmed());
     }
-    return agreed.keySet().stream().filter(key -> !absent.contains(key)).toList();
+    return new Listed(
+        agreed.keySet().stream().filter(key -> !absent.contains(key)).toList(), isConfirmed);
   }
 
   private void requireTime(long begun) {

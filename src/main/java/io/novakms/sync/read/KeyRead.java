@@ -110,7 +110,8 @@ final class KeyRead {
         exchange.last != null
             && ask.brought().isEmpty()
             && ask.question().equals(exchange.last.question());
-    if (isSame && untilDueNanos(exchange) > 0 || ask.isBulk() && awaitsFirstAnswer()) {
+    if (isSame && untilDueNanos(exchange) > 0
+        || ask.isBulk() && exchange.answer != null && awaitsFirstAnswer()) {
       return Optional.empty();
     }
     exchange.last = ask;

@@ -79,13 +79,18 @@ final class MemberLink {
   }
 
   private void sendDue() {
-    nextSmall().ifPresent(this::send);
+    for (Optional<Message> next = nextSmall(); next.isPresent(); next = nextSmall()) {
+      send(next.get());
+    }
     nextBulk().ifPresent(this::send);
   }
 
   private synchronized Optional<Message> nextSmall() {
     small.removeIf(one -> one.poll().isOver());
-    Optional<Duration> pause = small.isEmpty() ? Optional.empty() : pace.untilNextMessage();
+    Optional<Duration> pause =
+        small.isEmpty()
+            ? Optional.empty()
+            : pace.untilNextMessage(small.size() >= ReadRequest.MAX_QUESTIONS);
     if (pause.filter(Duration::isZero).isPresent()) {
       pace.sent();
       return Optional.of(take(small, MAX_MESSAGE_BYTES, false));

@@ -20,9 +20,6 @@ final class MemberLinks {
   private final ReadParts node;
   private final Map<Wallet, MemberLink> links = new ConcurrentHashMap<>();
 
-  /** Members that have answered since an operator declared them lost. */
-  private final Set<Wallet> returned = ConcurrentHashMap.newKeySet();
-
   /** The start times of each app's polls, oldest first. Guarded by the lock of this object. */
   private final Map<AppId, List<Long>> polls = new HashMap<>();
 
@@ -53,26 +50,6 @@ final class MemberLinks {
 
   /** Forgets the links to former members. */
   void retain(Set<Wallet> members) {
-    if (links.keySet().retainAll(members)) {
-      returned.retainAll(members);
-    }
-  }
-
-  /** Notes that {@code member} has answered. */
-  void answered(Wallet member) {
-    if (isDeclaredLost(member)) {
-      returned.add(member);
-    }
-  }
-
-  /**
-   * Returns whether an operator has declared {@code member} lost, and it has not answered since.
-   */
-  boolean isLost(Wallet member) {
-    return isDeclaredLost(member) && !returned.contains(member);
-  }
-
-  private boolean isDeclaredLost(Wallet member) {
-    return node.context().catchUp().isLost(Set.of(member));
+    links.keySet().retainAll(members);
   }
 }

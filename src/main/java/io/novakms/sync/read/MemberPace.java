@@ -81,13 +81,17 @@ final class MemberPace {
         && untilOverdueNanos() <= 0;
   }
 
-  /** Returns the pause before the next message; empty if one in flight has to end first. */
-  synchronized Optional<Duration> untilNextMessage() {
-    if (inFlight.isEmpty()) {
-      return Optional.of(Duration.ZERO);
-    }
+  /**
+   * Returns the pause before the next message; empty if one in flight has to end first.
+   *
+   * @param isFull whether no further question fits into the message
+   */
+  synchronized Optional<Duration> untilNextMessage(boolean isFull) {
     if (inFlight.size() >= MAX_IN_FLIGHT) {
       return Optional.empty();
+    }
+    if (inFlight.isEmpty() || isFull) {
+      return Optional.of(Duration.ZERO);
     }
     // A near member gets a second message only if the first may be lost: sharing saves CPU time.
     long roundTrip = roundTrip().orElse(0L);

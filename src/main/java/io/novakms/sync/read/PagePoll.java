@@ -26,6 +26,8 @@ final class PagePoll {
   private final OfList question;
   private final Page own;
   private final Map<Wallet, Page> pages = new HashMap<>();
+  private final String digest;
+  private final Set<Wallet> differing = new HashSet<>();
   private final Set<Wallet> asked = new HashSet<>();
 
   /**
@@ -42,21 +44,30 @@ final class PagePoll {
     this.poll = poll;
     this.question = question;
     this.own = OwnPages.page(node, poll.secret(), question, OwnPages.MAX_COMPARED_CHARS);
+    this.digest = OwnPages.digest(own);
     pages.put(poll.self(), own);
   }
 
   /** Returns the result, or asks the members that are still needed for it. */
   Optional<Result> advance() {
     poll.update();
-    if (poll.isEnough(Set.copyOf(pages.keySet()))) {
-      return Optional.of(combine());
+    Set<Wallet> agreeing = new HashSet<>(pages.keySet());
+    agreeing.removeAll(differing);
+    if (poll.isEnough(agreeing)) {
+      return Optional.of(combine(agreeing));
     }
-    for (Wallet member : poll.nearest()) {
+    // Reading the keys on which members differ is slow, so first look for a majority that agrees.
+    for (Wallet member : differing.isEmpty() ? poll.nearest() : poll.askable()) {
       if (asked.add(member)) {
-        ask(member, question.with(Optional.of(OwnPages.digest(own))), COMPARISON_BYTES);
+        ask(member, question.with(Optional.of(digest)), COMPARISON_BYTES);
       }
     }
-    return Optional.empty();
+    boolean awaitsComparison =
+        asked.stream()
+            .filter(poll::isExpected)
+            .anyMatch(member -> !pages.containsKey(member) && !differing.contains(member));
+    Set<Wallet> all = Set.copyOf(pages.keySet());
+    return !awaitsComparison && poll.isEnough(all) ? Optional.of(combine(all)) : Optional.empty();
   }
 
   private void ask(Wallet member, OfList list, int bytes) {
@@ -71,12 +82,13 @@ final class PagePoll {
     } else if (((ReadResponse.Comparison) answer).isSame()) {
       pages.put(member, own);
     } else {
+      differing.add(member);
       ask(member, question, OwnPages.MAX_SENT_CHARS);
     }
   }
 
-  private Result combine() {
-    List<Page> distinct = pages.values().stream().distinct().toList();
+  private Result combine(Set<Wallet> members) {
+    List<Page> distinct = members.stream().map(pages::get).distinct().toList();
     Optional<String> last =
         distinct.stream()
             .filter(Page::hasMore)
@@ -91,6 +103,6 @@ final class PagePoll {
     last.<Map<String, Integer>>map(end -> listed.headMap(end, true))
         .orElse(listed)
         .forEach((key, count) -> keys.put(key, count == distinct.size()));
-    return new Result(keys, last, poll.isMajority(Set.copyOf(pages.keySet())));
+    return new Result(keys, last, poll.isMajority(members));
   }
 }

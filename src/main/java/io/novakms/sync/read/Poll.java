@@ -85,7 +85,6 @@ final class Poll implements AutoCloseable {
     post(
         () -> {
           Wallet member = response.view().member();
-          links.answered(member);
           if (admit(member, response.memory(), response.hasClaims())) {
             replies.forEach(Runnable::run);
           }
@@ -136,7 +135,7 @@ final class Poll implements AutoCloseable {
     for (Wallet member : others) {
       MemberPace.Rank rank = links.to(member).pace.rank();
       boolean isAway = failed.contains(member) || rank.isSuspect();
-      if (isAway && !reader.isConsistent() && links.isLost(member)) {
+      if (isAway && !reader.isConsistent() && node.context().catchUp().isGone(member)) {
         lost.add(member);
       }
       if (!failed.contains(member)) {

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.novakms.message.ClaimRequest;
 import io.novakms.message.ReadRequest;
+import io.novakms.message.RecordKey;
 import io.novakms.model.KmsException.Kind;
 import io.novakms.store.DataRecord;
 import io.novakms.store.VectorClock;
@@ -205,6 +206,44 @@ class FreshReadSafeguardsTest {
 
     assertThat(read(a)).contains("old");
     assertThat(cluster.nowMs()).isEqualTo(before);
+  }
+
+  @Test
+  void listPassesOverAMemberThatCannotStoreWhatItLacks() {
+    read(a);
+    ClaimNode near = b.count(ReadRequest.TYPE) > 0 ? b : c;
+    ClaimNode far = near == b ? c : b;
+    for (RecordKey key : ClaimCluster.keys(500)) {
+      DataRecord record = cluster.record(key, "v");
+      a.merge(record);
+      far.merge(record);
+    }
+    near.diskFailure = Optional.of(Kind.UNAVAILABLE);
+    far.latency = Duration.ofMillis(5);
+
+    assertThat(a.fresh.list(reader(a, false, true), "key-", Optional.empty(), 999).keys())
+        .hasSize(500);
+    assertThat(far.count(ReadRequest.TYPE)).isEqualTo(1);
+  }
+
+  @Test
+  void veryLongKeyOfANativeNodeIsRead() {
+    RecordKey key = new RecordKey(APP, "k".repeat(20_000));
+    cluster.storeEverywhere(cluster.record(key, "v"));
+
+    assertThat(a.fresh.readAll(reader(a, false, true), List.of(key.key())).get(0).get().live())
+        .isPresent();
+  }
+
+  @Test
+  void fullMessagesDoNotWaitForEachOther() {
+    cluster.delay(Duration.ofMillis(10));
+    List<String> keys = ClaimCluster.keys(512).stream().map(RecordKey::key).toList();
+    long before = cluster.nowMs();
+
+    assertThat(a.fresh.readAll(reader(a, false, true), keys))
+        .allMatch(found -> found.get().live().isEmpty());
+    assertThat(cluster.nowMs() - before).isLessThan(20);
   }
 
   private void storeExpiringValue() {
