@@ -33,12 +33,17 @@ public final class NodeInEnclave implements AutoCloseable {
 
   /** Starts the node with exactly these settings, which may name a keystore instead. */
   public NodeInEnclave(Map<String, String> all, Path scratch) throws IOException {
+    this(all, 0, scratch);
+  }
+
+  /** As above, on {@code port}. */
+  NodeInEnclave(Map<String, String> all, int port, Path scratch) throws IOException {
     KmsConfig config = NodeSettings.load(all).config();
     World world =
         new ServerWorld(
             Egress.DIRECT, Optional.of(Path.of(all.get("KMS_CA_FILE"))), workers, workers);
     this.beans = new Beans(config, world);
-    this.server = new EmbeddedServer(beans, ListenAddress.LOOPBACK, 0, scratch);
+    this.server = new EmbeddedServer(beans, ListenAddress.LOOPBACK, port, scratch);
     timer.scheduleWithFixedDelay(beans.get(TickBean.class)::beat, 0, 200, TimeUnit.MILLISECONDS);
   }
 
