@@ -17,9 +17,11 @@ import sys
 from pathlib import Path
 from typing import Any
 
+from Cryptodome.Cipher import AES
 from Cryptodome.Hash import keccak
 from Cryptodome.IO import PEM, PKCS8
 from Cryptodome.Util.asn1 import DerOctetString, DerSequence
+from Cryptodome.Util.Padding import unpad
 from cryptography.hazmat.primitives import hashes, serialization
 from cryptography.hazmat.primitives.asymmetric import ec, mlkem
 from cryptography.hazmat.primitives.ciphers.aead import AESGCM
@@ -31,13 +33,27 @@ SUITE = b"HPKE" + bytes.fromhex("0051 0002 0002")
 P384 = ec.SECP384R1()
 
 
+def octets(der: bytes) -> bytes:
+    """Returns the content of an OCTET STRING."""
+    return DerOctetString().decode(der).payload
+
+
 def read_key(pem: str, password: str) -> tuple[Any, bytes | None]:
     """Returns a key file's P-384 key, and its hybrid seed if it has one."""
-    algorithm, content, _ = PKCS8.unwrap(PEM.decode(pem)[0], password.encode())
+    scheme, encrypted = DerSequence().decode(PEM.decode(pem)[0])
+    kdf, cipher = DerSequence().decode(DerSequence().decode(scheme)[1])
+    salt, iterations = DerSequence().decode(DerSequence().decode(kdf)[1])[:2]
+    key = hashlib.pbkdf2_hmac("sha256", password.encode(), octets(salt), iterations, 32)
+    aes = AES.new(key, AES.MODE_CBC, iv=octets(DerSequence().decode(cipher)[1]))
+    try:
+        plain = unpad(aes.decrypt(octets(encrypted)), 16)
+        algorithm, content, _ = PKCS8.unwrap(plain)
+    except ValueError:
+        raise ValueError("the password is wrong") from None
     if algorithm != HYBRID_OID:
-        return serialization.load_pem_private_key(pem.encode(), password.encode()), None
+        return serialization.load_der_private_key(plain, None), None
     seed, p384 = DerSequence().decode(content)
-    return serialization.load_der_private_key(p384, None), DerOctetString().decode(seed).payload
+    return serialization.load_der_private_key(p384, None), octets(seed)
 
 
 def open_box(seed: bytes, info: bytes, box: dict[str, str]) -> bytes:
