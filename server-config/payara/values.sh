@@ -20,13 +20,14 @@ open_values() {
     [ -e "$node_dir/$file" ] || fail "$node_dir has no $file; name a directory that nova-kms init created"
     [ -r "$node_dir/$file" ] || fail "the user $(id -un) can't read $node_dir/$file; run this as the node's user"
   done
+  [ "$(node_env | LC_ALL=C tr -dc '\000' | wc -c)" -eq 0 ] || fail "$env_file has a NUL character; save it as UTF-8"
 }
 
 # Prints the node's node.env in UTF-8.
 node_env() {
-  case $(od -An -N2 -tx1 "$env_file" | tr -d ' ') in
-    fffe | ??00) iconv -f UTF-16LE -t UTF-8 ;;
-    feff | 00??) iconv -f UTF-16BE -t UTF-8 ;;
+  case $(od -An -N4 -tx1 "$env_file" | tr -d ' ') in
+    fffe0000 | 0000feff) iconv -f UTF-32 -t UTF-8 ;;
+    fffe* | feff*) iconv -f UTF-16 -t UTF-8 ;;
     *) cat ;;
   esac < "$env_file"
 }

@@ -3,8 +3,8 @@ package io.novakms.auth;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import io.novakms.config.TextFile;
 import io.novakms.config.TypedAddress;
-import io.novakms.config.TypedText;
 import io.novakms.crypto.StrictJson;
 import io.novakms.model.KmsException;
 import io.novakms.model.Wallet;
@@ -35,7 +35,7 @@ public final class AdminList {
   public static Optional<Set<Wallet>> parse(byte[] stored) {
     Set<Wallet> admins = new LinkedHashSet<>();
     try {
-      JsonNode list = StrictJson.value(TypedText.of(stored));
+      JsonNode list = StrictJson.value(TextFile.decodeLeniently(stored));
       if (!list.isArray()) {
         return Optional.empty();
       }

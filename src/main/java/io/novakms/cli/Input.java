@@ -2,6 +2,7 @@ package io.novakms.cli;
 
 import io.novakms.config.TypedText;
 import io.novakms.tool.ToolException;
+import io.novakms.tool.ToolFiles;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -37,6 +38,11 @@ public final class Input {
       throw new ToolException(nameOf(file) + " is longer than the limit of " + maxBytes + " bytes");
     }
     return bytes;
+  }
+
+  /** As {@link #bytes}, for a text file. */
+  public String text(Path file, int maxBytes) {
+    return ToolFiles.text(nameOf(file), bytes(file, maxBytes));
   }
 
   /** Computes a result from a stream, which it does not close. */
@@ -120,7 +126,7 @@ public final class Input {
   }
 
   private Optional<String> saved(Optional<Path> file, String variable) {
-    return file.map(path -> TypedText.of(bytes(path, MAX_PASSWORD_BYTES)))
+    return file.map(path -> text(path, MAX_PASSWORD_BYTES))
         .or(() -> Optional.ofNullable(shell.environment().get(variable)))
         .map(TypedText::ofPassword);
   }

@@ -74,8 +74,13 @@ public final class NodeFile implements ConfigSource {
         byte[] content = in.readNBytes(SettingsText.MAX_BYTES + 1);
         require(content.length <= SettingsText.MAX_BYTES, path + " is larger than 1 MiB");
         return new NodeFile(
-            directory, overridesEnvironment, TypedText.of(content), attributes.lastModifiedTime());
+            directory,
+            overridesEnvironment,
+            TextFile.decode(content),
+            attributes.lastModifiedTime());
       }
+    } catch (TextFile.EncodingException e) {
+      throw new InvalidValueException(e.messageFor(path));
     } catch (IOException e) {
       throw new InvalidValueException(cause(path, e));
     }

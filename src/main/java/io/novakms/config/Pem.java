@@ -27,7 +27,7 @@ public record Pem(String label, byte[] der) {
    */
   public static List<Pem> blocks(byte[] file) {
     List<Pem> blocks = new ArrayList<>();
-    Matcher block = BLOCK.matcher(TypedText.of(file));
+    Matcher block = BLOCK.matcher(TextFile.decodeLeniently(file));
     while (block.find()) {
       String body = block.group("body");
       Checks.that(body != null && !body.contains("-----"), "a block of it has no end");

@@ -2,8 +2,6 @@ package io.novakms.config;
 
 import static io.novakms.config.InvalidValueException.require;
 
-import java.nio.charset.Charset;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -38,22 +36,6 @@ public final class TypedText {
   private static final Set<String> OFF = Set.of("false", "no", "n", "off", "0");
 
   private TypedText() {}
-
-  /**
-   * The text of {@code file} as editors save it: in UTF-8 or, as on Windows, in UTF-16, with or
-   * without a byte order mark.
-   */
-  public static String of(byte[] file) {
-    Charset charset = StandardCharsets.UTF_8;
-    if (file.length > 1) {
-      // Without a mark, every other byte of plain text is zero.
-      boolean isLittle = file[0] == (byte) 0xff && file[1] == (byte) 0xfe || file[1] == 0;
-      boolean isBig = file[0] == (byte) 0xfe && file[1] == (byte) 0xff || file[0] == 0;
-      charset = isLittle ? StandardCharsets.UTF_16LE : isBig ? StandardCharsets.UTF_16BE : charset;
-    }
-    String text = new String(file, charset);
-    return text.startsWith("\ufeff") ? text.substring(1) : text;
-  }
 
   /** {@code text} without what can't be seen around it. */
   public static String stripped(String text) {

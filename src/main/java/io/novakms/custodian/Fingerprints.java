@@ -1,6 +1,5 @@
 package io.novakms.custodian;
 
-import io.novakms.config.TypedText;
 import io.novakms.model.Custodian;
 import io.novakms.tool.ToolException;
 import io.novakms.tool.ToolFiles;
@@ -21,7 +20,7 @@ final class Fingerprints {
   /** Reads entries that are separated by lines or commas, and shows one line for each. */
   static void show(Path file, Report report) {
     String text =
-        TypedText.of(ToolFiles.read(file, MAX_BYTES, "a list of custodians"))
+        ToolFiles.readText(file, MAX_BYTES, "a list of custodians")
             .replaceAll("(?m)^\\h*#.*$|^[>\\h]+", "")
             .replaceFirst("^\\s*KMS_CUSTODIANS=", "")
             .replaceAll("[\"']", "");

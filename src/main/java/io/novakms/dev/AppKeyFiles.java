@@ -51,7 +51,7 @@ public record AppKeyFiles(Path directory) {
   }
 
   private static <T> T read(Path file, String kind, Function<byte[], T> parser) {
-    String hex = TypedText.unquoted(TypedText.of(ToolFiles.readKey(file)));
+    String hex = TypedText.unquoted(ToolFiles.readKeyText(file));
     try {
       return parser.apply(Hex.decode(hex));
     } catch (IllegalArgumentException e) {

@@ -81,7 +81,7 @@ final class DevDirectory implements AutoCloseable {
       new SecureRandom().nextBytes(random);
       ToolFiles.createForOwner(file, wanted.map(TypedText::stripped).orElse(Hex.encode(random)));
     }
-    String saved = TypedText.stripped(TypedText.of(Files.readAllBytes(file)));
+    String saved = TypedText.stripped(ToolFiles.text(file, Files.readAllBytes(file)));
     if (wanted.isPresent() && !TypedText.stripped(wanted.get()).equals(saved)) {
       throw new ToolException(
           path + " was created with a different seed. Leave out --seed, or use a new directory");
@@ -98,7 +98,9 @@ final class DevDirectory implements AutoCloseable {
   int generations(int wanted) throws IOException {
     Path file = path.resolve("generations");
     String saved =
-        Files.notExists(file) ? "1" : TypedText.stripped(TypedText.of(Files.readAllBytes(file)));
+        Files.notExists(file)
+            ? "1"
+            : TypedText.stripped(ToolFiles.text(file, Files.readAllBytes(file)));
     if (!saved.matches("[1-9]|[1-5][0-9]|6[0-4]")) {
       throw new ToolException(file + " must contain a number from 1 to 64");
     }

@@ -2,7 +2,6 @@ package io.novakms.tool;
 
 import io.novakms.attestation.Attestation;
 import io.novakms.config.ImageMeasurements;
-import io.novakms.config.TypedText;
 import io.novakms.model.Hex;
 import io.novakms.model.Measurement;
 import java.io.File;
@@ -25,9 +24,7 @@ public final class Measurements {
   public static Measurement image(String typed) {
     File file = new File(typed);
     String text =
-        file.isFile()
-            ? TypedText.of(ToolFiles.read(file.toPath(), MAX_FILE_BYTES, "a measurement"))
-            : typed;
+        file.isFile() ? ToolFiles.readText(file.toPath(), MAX_FILE_BYTES, "a measurement") : typed;
     if (!text.toUpperCase(Locale.ROOT).contains("PCR0")) {
       return Measurement.parse(text.replace(',', ':'));
     }

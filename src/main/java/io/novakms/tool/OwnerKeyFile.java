@@ -89,7 +89,7 @@ public final class OwnerKeyFile {
    * @throws ToolException where there is none, or the password is another; it says which
    */
   public WalletKey read(Supplier<char[]> password) {
-    String text = TypedText.of(ToolFiles.readKey(path));
+    String text = ToolFiles.readKeyText(path);
     Matcher bare = BARE.matcher(TypedText.unquoted(text));
     byte[] secret = bare.matches() ? Hex.decode(bare.group(1)) : decrypted(text, password);
     try {

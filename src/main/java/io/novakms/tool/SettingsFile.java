@@ -1,7 +1,6 @@
 package io.novakms.tool;
 
 import io.novakms.config.SettingsText;
-import io.novakms.config.TypedText;
 import io.novakms.disk.DurableFiles;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -36,7 +35,7 @@ public final class SettingsFile {
   }
 
   private static String textOf(Path path) {
-    return TypedText.of(ToolFiles.read(path, SettingsText.MAX_BYTES, "a settings file"));
+    return ToolFiles.readText(path, SettingsText.MAX_BYTES, "a settings file");
   }
 
   /**

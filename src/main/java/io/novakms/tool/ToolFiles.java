@@ -1,5 +1,7 @@
 package io.novakms.tool;
 
+import io.novakms.config.TextFile;
+import io.novakms.config.TextFile.EncodingException;
 import io.novakms.disk.DiskFault;
 import io.novakms.disk.DurableFiles;
 import java.io.IOException;
@@ -35,6 +37,29 @@ public final class ToolFiles {
       throw new ToolException(path + " does not exist");
     } catch (IOException e) {
       throw new ToolException(path + " can't be read");
+    }
+  }
+
+  /** As {@link #readKey}, for a key that is text. */
+  public static String readKeyText(Path path) {
+    return text(path, readKey(path));
+  }
+
+  /** As {@link #read}, for a text file. */
+  public static String readText(Path path, long maxBytes, String what) {
+    return text(path, read(path, maxBytes, what));
+  }
+
+  /**
+   * Returns the {@linkplain TextFile#decode text} in {@code content}.
+   *
+   * @throws ToolException with the name of the {@code file} and the line, if it is not text
+   */
+  public static String text(Object file, byte[] content) {
+    try {
+      return TextFile.decode(content);
+    } catch (EncodingException e) {
+      throw new ToolException(e.messageFor(file));
     }
   }
 

@@ -2,6 +2,7 @@ package io.novakms.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.smallrye.config.EnvConfigSource;
 import io.smallrye.config.PropertiesConfigSource;
@@ -103,6 +104,16 @@ class NodeFileTest {
 
     assertThat(fromFile.tee().keystorePassword().orElseThrow().reveal())
         .isEqualTo(load("").config().tee().keystorePassword().orElseThrow().reveal());
+  }
+
+  @Test
+  void refusesLatin1WithItsLineInsteadOfUsingAnotherPath() throws IOException {
+    Path file = directory.resolve("node.env");
+    Files.writeString(
+        file, NEEDED + "KMS_DATA_DIR=/srv/donn\u00e9es\n", StandardCharsets.ISO_8859_1);
+
+    assertThatThrownBy(() -> KmsConfigLoader.load(server()))
+        .hasMessageContaining(file + ", line 6: it is not valid UTF-8. Save it as UTF-8");
   }
 
   @Test

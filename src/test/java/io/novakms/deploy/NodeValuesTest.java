@@ -106,6 +106,13 @@ class NodeValuesTest {
   }
 
   @Test
+  void utf16WithoutAMarkIsRefusedAsTheNodeRefusesIt() throws Exception {
+    Files.writeString(node.resolve("node.env"), "HTTPS_PORT=9441\n", StandardCharsets.UTF_16LE);
+
+    assertRefused("has a NUL character; save it as UTF-8", "true");
+  }
+
+  @Test
   void pathThatAShellWouldExpandIsRefused() throws Exception {
     node = Files.move(node, node.resolveSibling("$HOME"));
 

@@ -4,7 +4,7 @@ import io.novakms.caller.ClusterCaller;
 import io.novakms.cli.CommandException;
 import io.novakms.cli.ExitCode;
 import io.novakms.cli.Output;
-import io.novakms.config.TypedText;
+import io.novakms.config.TextFile;
 import io.novakms.crypto.CiphertextHeader;
 import io.novakms.crypto.MasterSecret;
 import java.util.Base64;
@@ -53,7 +53,7 @@ public final class DecryptCommand extends CipherCommand {
   /** A binary ciphertext is never valid Base64, because its format is a control character. */
   private static byte[] decoded(byte[] input) {
     try {
-      return Base64.getDecoder().decode(TypedText.of(input).replaceAll("\\s", ""));
+      return Base64.getDecoder().decode(TextFile.decode(input).replaceAll("\\s", ""));
     } catch (IllegalArgumentException e) {
       return input;
     }

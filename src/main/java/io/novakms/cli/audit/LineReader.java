@@ -1,10 +1,6 @@
 package io.novakms.cli.audit;
 
-import static java.nio.charset.StandardCharsets.UTF_16;
-import static java.nio.charset.StandardCharsets.UTF_16BE;
-import static java.nio.charset.StandardCharsets.UTF_16LE;
-import static java.nio.charset.StandardCharsets.UTF_8;
-
+import io.novakms.config.TextFile;
 import io.novakms.model.Hex;
 import java.io.IOException;
 import java.io.InputStream;
@@ -13,12 +9,10 @@ import java.io.PushbackInputStream;
 import java.io.Reader;
 import java.util.zip.GZIPInputStream;
 
-/** Reads the lines of UTF-8 or UTF-16, either of which may be in gzip, in constant memory. */
+/** Reads the lines of a {@link TextFile}, which may be damaged or in gzip, in constant memory. */
 final class LineReader {
   /** Longer lines are cut off. Docker's longest line has about 100,000 characters. */
   static final int MAX_LINE_CHARS = 1 << 18;
-
-  private static final int MARK_BYTES = 4;
 
   private final Reader text;
   private final char[] buffer = new char[1 << 14];
@@ -63,8 +57,8 @@ final class LineReader {
   }
 
   private static Reader decoded(InputStream file) throws IOException {
-    PushbackInputStream bytes = new PushbackInputStream(file, MARK_BYTES);
-    byte[] first = bytes.readNBytes(MARK_BYTES);
+    PushbackInputStream bytes = new PushbackInputStream(file, TextFile.MARK_BYTES);
+    byte[] first = bytes.readNBytes(TextFile.MARK_BYTES);
     bytes.unread(first);
     String mark = Hex.encode(first);
     if (mark.startsWith("1f8b")) {
@@ -76,11 +70,10 @@ final class LineReader {
     if (mark.equals("4c504b53")) {
       throw new UnreadableFormatException("is a file of journald. Read it with journalctl --file");
     }
-    if (mark.matches("(feff|fffe).*")) {
-      return new InputStreamReader(bytes, UTF_16);
+    if (mark.matches("((?!00)..00){2}|(00(?!00)..){2}")) {
+      // Otherwise every line would be skipped as damaged.
+      throw new UnreadableFormatException("is UTF-16 without a byte order mark. Save it as UTF-8");
     }
-    boolean isLittleEndian = mark.matches("(?!00)..00(?!00)..00");
-    boolean isBigEndian = mark.matches("00(?!00)..00(?!00)..");
-    return new InputStreamReader(bytes, isLittleEndian ? UTF_16LE : isBigEndian ? UTF_16BE : UTF_8);
+    return new InputStreamReader(bytes, TextFile.charsetOf(first));
   }
 }

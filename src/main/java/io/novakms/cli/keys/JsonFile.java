@@ -8,7 +8,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectReader;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.novakms.cli.Input;
-import io.novakms.config.TypedText;
 import io.novakms.tool.ToolException;
 import java.nio.file.Path;
 
@@ -35,11 +34,7 @@ public final class JsonFile {
 
   /** As {@link #read(Input, Path)}, for a file of at most {@code maxBytes}. */
   public static JsonNode read(Input input, Path file, int maxBytes) {
-    String text = TypedText.of(input.bytes(file, maxBytes));
-    // A replaced character in a message prefix would change the hash, and so the address.
-    if (text.indexOf('\ufffd') >= 0) {
-      throw new ToolException(file + " is not valid UTF-8. Save it as UTF-8");
-    }
+    String text = input.text(file, maxBytes);
     try {
       JsonNode json = READER.readTree(text);
       if (!json.isObject()) {

@@ -4,7 +4,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.cli.Output;
 import io.novakms.config.TypedAddress;
-import io.novakms.config.TypedText;
 import io.novakms.config.TypedUrl;
 import io.novakms.crypto.StrictJson;
 import io.novakms.model.KmsException;
@@ -33,7 +32,7 @@ public record IdentityFile(Wallet wallet, TeePublicKey key, Optional<URI> url) {
   /** Reads the file {@code path}, or the one in the directory {@code path}. */
   public static IdentityFile read(Path path) {
     Path file = Files.isDirectory(path) ? path.resolve(NAME) : path;
-    String text = TypedText.of(ToolFiles.readKey(file));
+    String text = ToolFiles.readKeyText(file);
     try {
       JsonNode json = StrictJson.value(text);
       return new IdentityFile(

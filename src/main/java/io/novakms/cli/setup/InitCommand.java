@@ -118,9 +118,7 @@ public final class InitCommand extends Subcommand {
   @Override
   protected ExitCode run() {
     Optional<String> trusted =
-        cluster
-            .authorities()
-            .map(file -> TypedText.of(ToolFiles.read(file, MAX_CA_BYTES, "certificates")));
+        cluster.authorities().map(file -> ToolFiles.readText(file, MAX_CA_BYTES, "certificates"));
     // The first plan checks the user's settings before the chain is asked.
     KmsConfig own = plan(trusted.isPresent(), Map.of()).get(0).config();
     requireCustodians(own);

@@ -148,7 +148,7 @@ public final class InitKubernetesCommand extends Subcommand {
 
   private String custodianList() {
     String list =
-        TypedText.of(ToolFiles.read(custodians, MAX_FILE_BYTES, "a list of custodians"))
+        ToolFiles.readText(custodians, MAX_FILE_BYTES, "a list of custodians")
             .lines()
             .map(line -> TypedText.unquoted(line).replaceFirst(",$", ""))
             .filter(line -> !line.isEmpty() && !line.startsWith("#"))

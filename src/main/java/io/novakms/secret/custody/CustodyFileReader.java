@@ -2,7 +2,7 @@ package io.novakms.secret.custody;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.novakms.config.TypedText;
+import io.novakms.config.TextFile;
 import io.novakms.crypto.CanonicalJson;
 import io.novakms.crypto.CryptoProviders;
 import io.novakms.crypto.Eip191;
@@ -59,7 +59,7 @@ public final class CustodyFileReader {
   }
 
   private static String withoutLayout(byte[] copy) {
-    String text = TypedText.of(copy);
+    String text = TextFile.decodeLeniently(copy);
     // In a mail there are words around it, or the marks of a block of code.
     int start = Math.max(0, text.indexOf('{'));
     int end = Math.max(start, text.lastIndexOf('}') + 1);

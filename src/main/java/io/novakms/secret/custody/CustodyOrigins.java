@@ -3,7 +3,7 @@ package io.novakms.secret.custody;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.novakms.attestation.OriginRecord;
-import io.novakms.config.TypedText;
+import io.novakms.config.TextFile;
 import io.novakms.crypto.CanonicalJson;
 import io.novakms.crypto.MasterSecret;
 import io.novakms.crypto.StrictJson;
@@ -63,7 +63,7 @@ public final class CustodyOrigins {
    * Returns the records in a copy. A damaged one is left out, so that it can't prevent a recovery.
    */
   public static List<OriginRecord> in(byte[] copy) {
-    String text = CustodyFileReader.LAYOUT.matcher(TypedText.of(copy)).replaceAll("");
+    String text = CustodyFileReader.LAYOUT.matcher(TextFile.decodeLeniently(copy)).replaceAll("");
     return Stream.concat(
             decoded(RECORD, text).map(bytes -> new String(bytes, StandardCharsets.UTF_8)),
             decoded(OLDER, text).limit(1).flatMap(bytes -> inflated(bytes).lines()))

@@ -1,6 +1,7 @@
 package io.novakms.cli.audit;
 
 import static java.nio.charset.StandardCharsets.UTF_16;
+import static java.nio.charset.StandardCharsets.UTF_16LE;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -154,6 +155,16 @@ class AuditCommandTest {
     assertThat(audit(events("1"), newest, lock, oldest, middle).ok().out())
         .isEqualTo(events("1 1 3 2 4 5"));
     assertThat(audit(events("1"), newest, oldest).err()).contains("seq 4 to 4 is missing");
+  }
+
+  @Test
+  void refusesUtf16WithoutAMarkInsteadOfSkippingEveryLine() throws IOException {
+    Path file = Files.writeString(directory.resolve("audit.log"), events("1"), UTF_16LE);
+
+    Result result = audit("", file);
+
+    assertThat(result.err()).contains("is UTF-16 without a byte order mark");
+    assertThat(result.status()).isNotZero();
   }
 
   @Test
