@@ -1,53 +1,66 @@
 package io.novakms.http.guard;
 
-import io.novakms.auth.ChannelRoute;
-import io.novakms.model.KmsException;
-import java.util.Optional;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.novakms.auth.Binding;
+import io.novakms.auth.Proof;
+import io.novakms.model.TeePublicKey;
+import jakarta.servlet.http.HttpServletResponse;
+import jakarta.ws.rs.core.Response.ResponseBuilder;
+import java.util.function.Consumer;
 
 /**
- * The forms of request that a route accepts. The form decides which text the caller must have
- * signed, so a proof for one form is worthless in every other.
+ * The form of one request: an envelope, no body, the opening of a channel, or a message in a
+ * channel. It has the steps that differ between these. {@link GuardSteps#chooseForm} creates it.
  */
-enum Form {
-  /** No body, and a response in an envelope. */
-  WITHOUT_BODY,
+abstract sealed class Form permits InEnvelope, InChannel {
+  final InboundRequest request;
+  final Proof proof;
+  final Binding binding;
 
-  /** Envelopes only. */
-  ENVELOPE,
+  Form(InboundRequest request, Proof proof) {
+    this.request = request;
+    this.proof = proof;
+    this.binding = request.binding(proof);
+  }
 
-  /** A channel if the request has a ticket, and otherwise envelopes. */
-  ENVELOPE_OR_CHANNEL,
+  /** Counts the request against the rate limits of a caller that the registry knows. */
+  <C> void countRate(CallerRates<C> rates, C caller) {
+    rates.registered(request, proof.wallet(), caller);
+  }
 
-  /** A channel only. */
-  CHANNEL,
+  /** Reads the body of a caller whose registered key is {@code key}. */
+  SealedBody read(TeePublicKey key, BodyLimit limit) {
+    return new SealedBody(key, request.json(limit, proof));
+  }
 
-  /** The envelope that opens a channel. */
-  OPENING;
+  /** Parses the body of a person, who has no registered key. */
+  final SealedBody parse(byte[] body) {
+    JsonNode json = request.json(body, proof);
+    return new SealedBody(sender(json), json);
+  }
+
+  /** Returns the key that sealed {@code json}, or that opened its channel. */
+  abstract TeePublicKey sender(JsonNode json);
 
   /**
-   * Returns the route that the proof must cover; empty if the request needs the former proof.
+   * Returns the plaintext of {@code sealed}.
    *
-   * @throws KmsException UNAUTHORIZED if the query lacks what this form requires
+   * @throws io.novakms.model.KmsException unless the caller sealed it for this request
    */
-  Optional<ChannelRoute> channelRoute(InboundRequest request) {
-    return switch (this) {
-      case WITHOUT_BODY, ENVELOPE -> Optional.empty();
-      case ENVELOPE_OR_CHANNEL -> route(request, true);
-      case CHANNEL -> required(route(request, true), "digest=<hex>&channel=<ticket>");
-      case OPENING -> required(route(request, false), "digest=<hex>");
-    };
+  abstract JsonNode open(SealedBody sealed, BodyLimit limit);
+
+  /** Returns the sealer of responses to {@code sealed}. */
+  abstract Sealer sealer(SealedBody sealed);
+
+  /** Seals the successful {@code response} to a request whose plaintext was {@code body}. */
+  ObjectNode sealSuccess(SealedBody sealed, JsonNode body, JsonNode response) {
+    return sealer(sealed).seal(HttpServletResponse.SC_OK, response);
   }
 
-  private static Optional<ChannelRoute> route(InboundRequest request, boolean hasTicket) {
-    return request.channelRoute().filter(route -> route.ticket().isPresent() == hasTicket);
-  }
-
-  private static Optional<ChannelRoute> required(Optional<ChannelRoute> route, String query) {
-    if (route.isEmpty()) {
-      throw new KmsException(
-          KmsException.Kind.UNAUTHORIZED,
-          "the query of this route must be exactly ?" + query + " (protocol, section 22)");
-    }
-    return route;
-  }
+  /**
+   * Begins the response's signature, if this form has one. The result waits for the signature, and
+   * adds it to a response.
+   */
+  abstract Consumer<ResponseBuilder> beginSignature();
 }

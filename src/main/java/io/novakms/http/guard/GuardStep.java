@@ -7,7 +7,10 @@ import io.novakms.model.KmsException;
 import io.novakms.tee.TeeException;
 import java.util.Optional;
 
-/** The steps of the {@link RequestGuard} in their order, and how a refusal of each is counted. */
+/**
+ * The steps of the guards whose refusals are counted, and the meter of each refusal. A handler's
+ * refusals are the route's own, and are not counted here.
+ */
 enum GuardStep {
   /** The gate is open to the caller's kind. */
   GATE,
@@ -23,11 +26,7 @@ enum GuardStep {
   /** The body is a JSON object within its limit, and there is memory for it. */
   BODY,
   /** The body is an envelope that the caller's registered key sealed. */
-  ENVELOPE,
-  /** The route's handler runs. What it refuses is the route's own, and not the guard's. */
-  HANDLER,
-  /** The answer is sealed and signed. */
-  ANSWER;
+  ENVELOPE;
 
   /** The meter of {@code error}, which this step threw; empty where the guard refused nothing. */
   Optional<Refusal> refusal(KmsException error) {
@@ -50,7 +49,6 @@ enum GuardStep {
                 default -> Refusal.ENVELOPE_INVALID;
               };
           case ENVELOPE -> ofEnvelope(error);
-          case HANDLER, ANSWER -> null;
         });
   }
 

@@ -13,48 +13,50 @@ import io.novakms.http.message.Json;
 import io.novakms.model.KmsException;
 import io.novakms.model.KmsException.Kind;
 import io.novakms.model.TeePublicKey;
+import jakarta.ws.rs.core.Response.ResponseBuilder;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.Optional;
+import java.util.function.Consumer;
 
-/** Opens one request that came in a channel, and seals its response (protocol, section 22). */
-final class InChannel implements Sealer {
+/**
+ * The form of a request in a channel, whose response is sealed in the channel and needs no
+ * signature (protocol, section 22).
+ */
+final class InChannel extends Form implements Sealer {
   private final ChannelCipher cipher;
   private final Channels.Channel channel;
   private final ChannelRoute route;
-  private final Proof proof;
 
   private InChannel(
-      ChannelCipher cipher, Channels.Channel channel, ChannelRoute route, Proof proof) {
+      ChannelCipher cipher,
+      Channels.Channel channel,
+      ChannelRoute route,
+      InboundRequest request,
+      Proof proof) {
+    super(request, proof);
     this.cipher = cipher;
     this.channel = channel;
     this.route = route;
-    this.proof = proof;
   }
 
   /**
-   * Returns the channel that {@code proof} names; empty if it names none.
+   * Resumes the channel whose ticket {@code proof} covers.
    *
    * @param registered the registered key of an app; empty for a person
    * @throws KmsException UNAUTHORIZED if the ticket is not one of this process for this caller
    */
-  static Optional<InChannel> of(Channels channels, Proof proof, Optional<TeePublicKey> registered) {
-    return proof
-        .channelRoute()
-        .filter(route -> route.ticket().isPresent())
-        .map(
-            route ->
-                new InChannel(
-                    channels.cipher(),
-                    channels.resume(proof, route.ticket().orElseThrow(), registered),
-                    route,
-                    proof));
+  static InChannel resume(
+      Channels channels, InboundRequest request, Proof proof, Optional<TeePublicKey> registered) {
+    ChannelRoute route = proof.channelRoute().orElseThrow();
+    Channels.Channel channel = channels.resume(proof, route.ticket().orElseThrow(), registered);
+    return new InChannel(channels.cipher(), channel, route, request, proof);
   }
 
-  /** Returns the key with which the caller opened the channel. */
-  TeePublicKey callerKey() {
+  @Override
+  TeePublicKey sender(JsonNode json) {
     return channel.callerKey();
   }
 
@@ -64,7 +66,8 @@ final class InChannel implements Sealer {
    * @throws KmsException UNAUTHORIZED if the channel has expired, TOO_LARGE if no envelope within
    *     {@code limit} could hold the plaintext, and BAD_REQUEST if the body is not authentic JSON
    */
-  JsonNode open(JsonNode body, BodyLimit limit) {
+  @Override
+  JsonNode open(SealedBody body, BodyLimit limit) {
     if (channel.isExpired()) {
       throw new KmsException(
           Kind.UNAUTHORIZED,
@@ -75,7 +78,7 @@ final class InChannel implements Sealer {
     String context =
         ChannelRoute.requestContext(route.method(), route.path(), proof.nonce(), proof.timestamp());
     try {
-      byte[] sealed = Base64.getDecoder().decode(body.path(ChannelRoute.FIELD).asText());
+      byte[] sealed = Base64.getDecoder().decode(body.json().path(ChannelRoute.FIELD).asText());
       // Otherwise a value could be stored that callers without a channel can't write again.
       if (sealed.length - ChannelCipher.OVERHEAD_BYTES > limit.bytes() / 2) {
         throw limit.tooLarge();
@@ -88,6 +91,16 @@ final class InChannel implements Sealer {
           "'in_channel' must be Base64 of UTF-8 text that is sealed for this channel and request",
           e);
     }
+  }
+
+  @Override
+  Sealer sealer(SealedBody sealed) {
+    return this;
+  }
+
+  @Override
+  Consumer<ResponseBuilder> beginSignature() {
+    return response -> {};
   }
 
   @Override

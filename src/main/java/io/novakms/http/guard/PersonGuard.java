@@ -1,10 +1,15 @@
 package io.novakms.http.guard;
 
+import static io.novakms.http.guard.GuardStep.BODY;
+import static io.novakms.http.guard.GuardStep.ENVELOPE;
+import static io.novakms.http.guard.GuardStep.GATE;
+import static io.novakms.http.guard.GuardStep.PROOF;
+import static io.novakms.http.guard.GuardStep.RATE_LIMIT;
+import static io.novakms.http.guard.GuardStep.REGISTRY;
+
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.audit.Actor;
 import io.novakms.audit.AuditLog;
-import io.novakms.auth.Binding;
 import io.novakms.auth.CallerAuthentication;
 import io.novakms.auth.CallerKind;
 import io.novakms.auth.Channels;
@@ -16,35 +21,27 @@ import io.novakms.auth.ResponseSigner;
 import io.novakms.config.KmsConfig;
 import io.novakms.config.LiveSettings;
 import io.novakms.http.message.Errors;
-import io.novakms.metrics.EnvelopeCallers;
 import io.novakms.metrics.NodeMetrics;
-import io.novakms.metrics.RefusalMeters;
 import io.novakms.model.AppId;
 import io.novakms.model.KmsException;
 import io.novakms.model.KmsException.Kind;
-import io.novakms.model.TeePublicKey;
 import io.novakms.model.Wallet;
 import io.novakms.node.Gate;
 import io.novakms.node.GatePermit;
 import io.novakms.registry.AppCaller;
 import io.novakms.secret.VerifiedSecret;
-import io.novakms.tee.Envelope;
 import io.novakms.tee.Envelopes;
 import jakarta.enterprise.context.Dependent;
 import jakarta.inject.Inject;
 import jakarta.servlet.http.HttpServletRequest;
-import jakarta.servlet.http.HttpServletResponse;
-import jakarta.ws.rs.core.MediaType;
 import jakarta.ws.rs.core.Response;
 import jakarta.ws.rs.core.Response.ResponseBuilder;
 import java.math.BigInteger;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiConsumer;
-import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.UnaryOperator;
 
 /**
  * Admits requests that a person signed with a wallet: an app's admin, or an operator.
@@ -53,22 +50,14 @@ import java.util.function.UnaryOperator;
  * the signature covers the path and the body, and the plaintext names the signer. Without the
  * second, the party that terminates TLS could sign another person's envelope for an app of its own
  * and read the secret there. The TEE opens nothing before the signer's permission is known.
+ *
+ * <p>{@link #answer} and {@link #answerSealed} list the steps in their order.
  */
 @Dependent
 public class PersonGuard {
-  private static final CallerKind KIND = CallerKind.PERSON;
-
   private final Gate gate;
-  private final CallerAuthentication authentication;
   private final RateLimits limits;
-  private final Envelopes envelopes;
-  private final Bindings bindings;
-  private final Channels channels;
-  private final EnvelopeCallers envelopeCallers;
-  private final ResponseSigner signer;
-  private final NonceStore nonces;
-  private final AuditLog log;
-  private final RefusalMeters refusals;
+  private final GuardParts parts;
   private final BodyLimit bodyLimit;
   private final LiveSettings settings;
   private final WaitingCalls waiting;
@@ -86,18 +75,13 @@ public class PersonGuard {
     }
   }
 
-  /**
-   * A request whose signer has permission. Its body is not yet opened.
-   *
-   * @param key the key that sealed the envelope, or that opened the channel
-   */
-  private record Permitted(
-      InboundRequest request,
-      RequestAudit audit,
-      Proof proof,
-      JsonNode envelope,
-      TeePublicKey key,
-      Optional<InChannel> channel) {}
+  /** A request whose signer has permission, with the plaintext of its body. */
+  private record Opened(GuardSteps steps, Proof proof, SealedBody sealed, JsonNode body) {
+    @Override
+    public String toString() {
+      return "Opened[body hidden]";
+    }
+  }
 
   /** The refusal of a wallet that is not an admin, with this node's signature of that fact. */
   private static final class SignedRefusal extends KmsException {
@@ -128,16 +112,9 @@ public class PersonGuard {
       WaitingCalls waiting) {
     this.waiting = waiting;
     this.gate = gate;
-    this.authentication = authentication;
     this.limits = limits;
-    this.envelopes = envelopes;
-    this.bindings = bindings;
-    this.channels = channels;
-    this.envelopeCallers = metrics.envelopeCallers();
-    this.signer = signer;
-    this.nonces = nonces;
-    this.log = log;
-    this.refusals = metrics.refusals();
+    this.parts =
+        new GuardParts(authentication, envelopes, bindings, channels, signer, nonces, log, metrics);
     this.bodyLimit = BodyLimit.ofApps(settings.current());
     this.settings = settings;
   }
@@ -152,18 +129,11 @@ public class PersonGuard {
       String action,
       boolean admitsBackupOperators,
       Function<OperatorRequest, JsonNode> handler) {
-    InboundRequest request = new InboundRequest(received);
-    RequestAudit audit = new RequestAudit(log, Actor.Kind.OPERATOR, request, action);
-    return audit.of(
-        () ->
-            answer(
-                permit(
-                    request,
-                    audit,
-                    Form.ENVELOPE,
-                    Optional.empty(),
-                    proof -> requireOperator(proof.wallet(), admitsBackupOperators)),
-                (permitted, body) -> handler.apply(new OperatorRequest(body, audit))));
+    GuardSteps steps = steps(received, AcceptedForms.ENVELOPE, Actor.Kind.OPERATOR, action);
+    Consumer<Proof> permission = proof -> requireOperator(proof.wallet(), admitsBackupOperators);
+    Function<Opened, JsonNode> route =
+        opened -> handler.apply(new OperatorRequest(opened.body(), steps.audit()));
+    return steps.audit().of(() -> answer(steps, Optional.empty(), permission, route));
   }
 
   /**
@@ -178,46 +148,97 @@ public class PersonGuard {
       AppId app,
       BiConsumer<VerifiedSecret, Wallet> requireAdmin,
       RequestGuard.Handler<AppCaller> handler) {
-    return answerAppAdmin(received, action, Form.ENVELOPE_OR_CHANNEL, app, requireAdmin, handler);
-  }
-
-  private Response answerAppAdmin(
-      HttpServletRequest received,
-      String action,
-      Form form,
-      AppId app,
-      BiConsumer<VerifiedSecret, Wallet> requireAdmin,
-      RequestGuard.Handler<AppCaller> handler) {
-    InboundRequest request = new InboundRequest(received);
-    RequestAudit audit = new RequestAudit(log, Actor.Kind.APP_ADMIN, request, action);
-    return audit.of(
-        () -> {
-          try (GatePermit open = enter();
-              WaitingCalls.Place place = waiting.ofApp(app, request.memory())) {
-            open.requireChain("requests of an app's admins");
-            Consumer<Proof> permission = proof -> admit(requireAdmin, open.secret(), proof);
-            return answer(
-                permit(request, audit, form, Optional.of(app), permission),
-                (permitted, body) -> audited(handler, asApp(permitted, body, app, open, place)));
-          } catch (SignedRefusal e) {
-            audit.refused(e);
-            return Response.fromResponse(Errors.answer(e))
-                .header(NotAdminException.HEADER, e.signature)
-                .build();
-          }
-        });
+    GuardSteps steps =
+        steps(received, AcceptedForms.ENVELOPE_OR_CHANNEL, Actor.Kind.APP_ADMIN, action);
+    return steps.audit().of(() -> answerAtOpenGate(steps, app, requireAdmin, handler));
   }
 
   /** Answers the request of an admin of {@code app} to open a channel. */
   public Response openChannel(
       HttpServletRequest received, AppId app, BiConsumer<VerifiedSecret, Wallet> requireAdmin) {
-    return answerAppAdmin(
-        received,
-        ChannelOpening.ACTION,
-        Form.OPENING,
-        app,
-        requireAdmin,
-        new ChannelOpening(channels));
+    GuardSteps steps =
+        steps(received, AcceptedForms.OPENING, Actor.Kind.APP_ADMIN, ChannelOpening.ACTION);
+    ChannelOpening handler = new ChannelOpening(parts.channels());
+    return steps.audit().of(() -> answerAtOpenGate(steps, app, requireAdmin, handler));
+  }
+
+  private GuardSteps steps(
+      HttpServletRequest received, AcceptedForms accepted, Actor.Kind actor, String action) {
+    return new GuardSteps(parts, CallerKind.PERSON, accepted, received, actor, action);
+  }
+
+  private Response answerAtOpenGate(
+      GuardSteps steps,
+      AppId app,
+      BiConsumer<VerifiedSecret, Wallet> requireAdmin,
+      RequestGuard.Handler<AppCaller> handler) {
+    try (GatePermit permit = steps.get(GATE, gate::enter);
+        WaitingCalls.Place place = waiting.ofApp(app, steps.request().memory())) {
+      permit.requireChain("requests of an app's admins");
+      return answer(
+          steps,
+          Optional.of(app),
+          proof -> admit(requireAdmin, permit.secret(), proof),
+          opened -> audited(handler, asApp(opened, app, permit, place)));
+    } catch (SignedRefusal e) {
+      steps.audit().refused(e);
+      return Response.fromResponse(Errors.answer(e))
+          .header(NotAdminException.HEADER, e.signature)
+          .build();
+    }
+  }
+
+  /**
+   * Runs all steps after the gate. A refusal outside {@link #answerSealed} is thrown, and is not
+   * sealed. The body is read early, because the proof covers it and it names the key for responses.
+   */
+  private Response answer(
+      GuardSteps steps,
+      Optional<AppId> app,
+      Consumer<Proof> permission,
+      Function<Opened, JsonNode> handler) {
+    InboundRequest request = steps.request();
+    steps.requireJsonType();
+    steps.check(RATE_LIMIT, () -> limits.requests().check(request.client()));
+    byte[] bytes = steps.get(BODY, () -> request.bytes(bodyLimit));
+    Proof proof = steps.get(PROOF, () -> authenticate(steps, bytes));
+    steps.check(RATE_LIMIT, () -> limits.checkProven(request.client(), proof.wallet()));
+    steps.check(REGISTRY, () -> permission.accept(proof));
+    limits.known().add(proof.wallet());
+    steps.audit().known(app);
+    Form form = steps.get(PROOF, () -> steps.chooseForm(proof, app, Optional.empty()));
+    steps.check(BODY, () -> app.ifPresent(request.memory()::ofApp));
+    SealedBody sealed = steps.get(BODY, () -> form.parse(bytes));
+
+    ResponseBuilder response = answerSealed(steps, proof, form, sealed, handler);
+    request.memory().coverAnswer();
+    form.beginSignature().accept(response);
+    return steps.withNextNonce(response, proof);
+  }
+
+  /** Runs the steps whose refusals and faults are sealed for the caller. */
+  private ResponseBuilder answerSealed(
+      GuardSteps steps,
+      Proof proof,
+      Form form,
+      SealedBody sealed,
+      Function<Opened, JsonNode> handler) {
+    InboundRequest request = steps.request();
+    try {
+      steps.check(RATE_LIMIT, () -> limits.checkRegistered(request.client(), proof.wallet()));
+      JsonNode body = steps.get(ENVELOPE, () -> form.open(sealed, bodyLimit));
+      JsonNode result = handler.apply(new Opened(steps, proof, sealed, body));
+      steps.audit().handled();
+      return steps.sealSuccess(form, sealed, body, result);
+    } catch (RuntimeException e) {
+      return steps.sealFailure(form, sealed, e);
+    }
+  }
+
+  private Proof authenticate(GuardSteps steps, byte[] body) {
+    String path = steps.request().path();
+    return steps.authenticate(
+        header -> parts.authentication().authenticatePerson(header, path, body));
   }
 
   /**
@@ -231,7 +252,7 @@ public class PersonGuard {
       place.take();
       requireAdmin.accept(secret, proof.wallet());
     } catch (NotAdminException e) {
-      throw new SignedRefusal(e, signer.notAdmin(proof));
+      throw new SignedRefusal(e, parts.signer().notAdmin(proof));
     }
   }
 
@@ -245,14 +266,6 @@ public class PersonGuard {
     request.audit().handled();
     request.audit().requireWritten();
     return plain;
-  }
-
-  private GatePermit enter() {
-    try {
-      return gate.enter();
-    } catch (KmsException e) {
-      throw counted(GuardStep.GATE, e);
-    }
   }
 
   private void requireOperator(Wallet wallet, boolean admitsBackupOperators) {
@@ -276,118 +289,20 @@ public class PersonGuard {
                 : admitsBackupOperators ? " or KMS_BACKUP_OPERATORS" : ""));
   }
 
-  private Permitted permit(
-      InboundRequest request,
-      RequestAudit audit,
-      Form form,
-      Optional<AppId> app,
-      Consumer<Proof> permission) {
-    GuardStep step = GuardStep.RATE_LIMIT;
-    try {
-      request.requireJsonType();
-      limits.requests().check(request.client());
-
-      step = GuardStep.BODY;
-      byte[] body = request.bytes(bodyLimit);
-
-      step = GuardStep.PROOF;
-      UnaryOperator<String> header = name -> request.header(name).orElse(null);
-      Proof proof =
-          form.channelRoute(request)
-              .map(route -> authentication.authenticate(KIND, header, route))
-              .orElseGet(() -> authentication.authenticatePerson(header, request.path(), body));
-      audit.proven(proof.wallet());
-
-      step = GuardStep.RATE_LIMIT;
-      limits.checkProven(request.client(), proof.wallet());
-
-      step = GuardStep.REGISTRY;
-      permission.accept(proof);
-      limits.known().add(proof.wallet());
-      audit.known(app);
-      step = GuardStep.PROOF;
-      Optional<InChannel> channel = InChannel.of(channels, proof, Optional.empty());
-      if (proof.channelRoute().isEmpty()) {
-        app.ifPresent(envelopeCallers::record);
-      }
-      step = GuardStep.BODY;
-      app.ifPresent(request.memory()::ofApp);
-      JsonNode envelope = request.json(body, proof);
-      TeePublicKey key =
-          channel.map(InChannel::callerKey).orElseGet(() -> Envelope.parse(envelope).sender());
-      return new Permitted(request, audit, proof, envelope, key, channel);
-    } catch (KmsException e) {
-      throw counted(step, e);
-    }
-  }
-
-  /** Opens the body and runs the handler. From here on, errors are sealed, too. */
-  private Response answer(Permitted permitted, BiFunction<Permitted, JsonNode, JsonNode> handler) {
-    InboundRequest request = permitted.request();
-    Proof proof = permitted.proof();
-    Optional<InChannel> channel = permitted.channel();
-    Sealer sealer =
-        channel.isPresent()
-            ? channel.get()
-            : bindings.envelopeFor(permitted.key(), Envelope.field(permitted.envelope()));
-    Binding binding = request.binding(proof);
-    ResponseBuilder response;
-    GuardStep step = GuardStep.RATE_LIMIT;
-    try {
-      limits.checkRegistered(request.client(), proof.wallet());
-
-      step = GuardStep.ENVELOPE;
-      JsonNode body = open(permitted, binding);
-
-      step = GuardStep.HANDLER;
-      JsonNode plain = handler.apply(permitted, body);
-      permitted.audit().handled();
-
-      step = GuardStep.ANSWER;
-      ObjectNode sealed =
-          sealer.seal(HttpServletResponse.SC_OK, bindings.bound(KIND, binding, body, plain));
-      response = Response.ok(sealed, MediaType.APPLICATION_JSON_TYPE);
-    } catch (KmsException e) {
-      permitted.audit().refused(counted(step, e));
-      response = bindings.refusal(binding, sealer, Errors.answer(e));
-    } catch (RuntimeException e) {
-      permitted.audit().failed();
-      response = bindings.refusal(binding, sealer, Errors.fault(e));
-    }
-    request.memory().coverAnswer();
-    if (channel.isEmpty()) {
-      response.header(KIND.responseHeader(), signer.begin(proof).get());
-    }
-    return response.header(RequestGuard.NEXT_NONCE, nonces.issueNext(proof)).build();
-  }
-
-  private JsonNode open(Permitted permitted, Binding binding) {
-    if (permitted.channel().isPresent()) {
-      return permitted.channel().get().open(permitted.envelope(), bodyLimit);
-    }
-    JsonNode body = envelopes.open(permitted.key(), permitted.envelope()).body();
-    bindings.checkSigned(binding, body, permitted.proof());
-    return body;
-  }
-
   private AuthenticatedRequest<AppCaller> asApp(
-      Permitted permitted, JsonNode body, AppId app, GatePermit permit, WaitingCalls.Place place) {
-    Wallet wallet = permitted.proof().wallet();
+      Opened opened, AppId app, GatePermit permit, WaitingCalls.Place place) {
+    InboundRequest request = opened.steps().request();
+    Wallet wallet = opened.proof().wallet();
     // A person has no instance, so the instance id is 0.
     return new AuthenticatedRequest<>(
-        new AppCaller(app, BigInteger.ZERO, permitted.key(), wallet),
-        permitted.proof(),
+        new AppCaller(app, BigInteger.ZERO, opened.sealed().key(), wallet),
+        opened.proof(),
         permit,
-        permitted.request(),
-        permitted.envelope(),
-        body,
-        permitted.audit(),
-        cost -> limits.checkCost(permitted.request().client(), wallet, cost),
+        request,
+        opened.sealed().json(),
+        opened.body(),
+        opened.steps().audit(),
+        cost -> limits.checkCost(request.client(), wallet, cost),
         place);
-  }
-
-  private KmsException counted(GuardStep step, KmsException error) {
-    step.refusal(error).ifPresent(refusal -> refusals.count(KIND, refusal));
-    return error;
   }
 }

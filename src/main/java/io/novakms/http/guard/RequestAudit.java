@@ -82,6 +82,11 @@ public final class RequestAudit {
     actor = actor.known(app);
   }
 
+  /** Returns the caller's app; empty until the registry has named one. */
+  Optional<AppId> app() {
+    return actor.app();
+  }
+
   /** The caller holds the key of the custodian called {@code name}. */
   public void isCustodian(String name) {
     actor = actor.named(name);

@@ -1,0 +1,148 @@
+package io.novakms.http.guard;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.novakms.audit.Actor;
+import io.novakms.auth.CallerKind;
+import io.novakms.auth.ChannelRoute;
+import io.novakms.auth.Proof;
+import io.novakms.http.message.Errors;
+import io.novakms.model.AppId;
+import io.novakms.model.KmsException;
+import io.novakms.model.TeePublicKey;
+import jakarta.servlet.http.HttpServletRequest;
+import jakarta.ws.rs.core.MediaType;
+import jakarta.ws.rs.core.Response;
+import jakarta.ws.rs.core.Response.ResponseBuilder;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
+
+/**
+ * The steps that {@link RequestGuard} and {@link PersonGuard} share, for one request. Each guard
+ * calls them in its own order. Not thread-safe.
+ */
+final class GuardSteps {
+  private final GuardParts parts;
+  private final CallerKind kind;
+  private final AcceptedForms accepted;
+  private final InboundRequest request;
+  private final RequestAudit audit;
+
+  /**
+   * Begins a request and its audit event.
+   *
+   * @param actor the caller's role in the event
+   * @param action the name of the event
+   */
+  GuardSteps(
+      GuardParts parts,
+      CallerKind kind,
+      AcceptedForms accepted,
+      HttpServletRequest received,
+      Actor.Kind actor,
+      String action) {
+    this.parts = parts;
+    this.kind = kind;
+    this.accepted = accepted;
+    this.request = new InboundRequest(received);
+    this.audit = new RequestAudit(parts.log(), actor, request, action);
+  }
+
+  InboundRequest request() {
+    return request;
+  }
+
+  RequestAudit audit() {
+    return audit;
+  }
+
+  /** Returns the result of {@code work}, and counts its refusal as one of {@code step}. */
+  <T> T get(GuardStep step, Supplier<T> work) {
+    try {
+      return work.get();
+    } catch (KmsException e) {
+      throw counted(step, e);
+    }
+  }
+
+  /** Runs {@code check}, and counts its refusal as one of {@code step}. */
+  void check(GuardStep step, Runnable check) {
+    try {
+      check.run();
+    } catch (KmsException e) {
+      throw counted(step, e);
+    }
+  }
+
+  private KmsException counted(GuardStep step, KmsException error) {
+    step.refusal(error).ifPresent(refusal -> parts.metrics().refusals().count(kind, refusal));
+    return error;
+  }
+
+  /** Rejects a body that is declared as something other than JSON, if the route reads one. */
+  void requireJsonType() {
+    if (accepted != AcceptedForms.WITHOUT_BODY) {
+      request.requireJsonType();
+    }
+  }
+
+  /**
+   * Verifies the caller's proof, which uses up its nonce, and notes the wallet in the audit event.
+   *
+   * @param ordinary verifies the headers of a request that neither opens nor uses a channel
+   */
+  Proof authenticate(Function<UnaryOperator<String>, Proof> ordinary) {
+    UnaryOperator<String> header = name -> request.header(name).orElse(null);
+    Optional<ChannelRoute> route = accepted.channelRoute(request);
+    Proof proof =
+        route.isPresent()
+            ? parts.authentication().authenticate(kind, header, route.get())
+            : ordinary.apply(header);
+    audit.proven(proof.wallet());
+    return proof;
+  }
+
+  /**
+   * Returns the form that {@code proof} covers, and notes an app that uses no channel.
+   *
+   * @param registered the registered key of an app or a peer; empty for a person
+   * @throws KmsException UNAUTHORIZED if a ticket is not one of this process for this caller
+   */
+  Form chooseForm(Proof proof, Optional<AppId> app, Optional<TeePublicKey> registered) {
+    if (proof.channelRoute().isPresent()) {
+      return proof.channelRoute().get().ticket().isPresent()
+          ? InChannel.resume(parts.channels(), request, proof, registered)
+          : new InEnvelope.Opening(parts, request, proof);
+    }
+    app.ifPresent(parts.metrics().envelopeCallers()::record);
+    return accepted == AcceptedForms.WITHOUT_BODY
+        ? new InEnvelope.WithoutBody(parts, request, proof)
+        : new InEnvelope(parts, request, proof);
+  }
+
+  /** Binds the handler's {@code result} to the request with {@code body}, and seals it. */
+  ResponseBuilder sealSuccess(Form form, SealedBody sealed, JsonNode body, JsonNode result) {
+    JsonNode bound = parts.bindings().bound(kind, form.binding, body, result);
+    return Response.ok(form.sealSuccess(sealed, body, bound), MediaType.APPLICATION_JSON_TYPE);
+  }
+
+  /** Notes a refusal or a fault in the audit event, and returns its sealed response. */
+  ResponseBuilder sealFailure(Form form, SealedBody sealed, RuntimeException failure) {
+    Sealer sealer = form.sealer(sealed);
+    if (!(failure instanceof KmsException refusal)) {
+      audit.failed();
+      return parts.bindings().refusal(form.binding, sealer, Errors.fault(failure));
+    }
+    audit.refused(refusal);
+    // A person's sealed refusal says no more than the plain one: it has no values of a policy.
+    return kind == CallerKind.PERSON
+        ? parts.bindings().refusal(form.binding, sealer, Errors.answer(refusal))
+        : parts.bindings().refusal(form.binding, sealer, refusal);
+  }
+
+  /** Completes {@code response} with a nonce for the caller's next request. */
+  Response withNextNonce(ResponseBuilder response, Proof proof) {
+    return response.header(RequestGuard.NEXT_NONCE, parts.nonces().issueNext(proof)).build();
+  }
+}

@@ -1,0 +1,24 @@
+package io.novakms.http.guard;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.MissingNode;
+import io.novakms.model.TeePublicKey;
+
+/**
+ * The body of a request before it is opened.
+ *
+ * @param key the caller's key for envelopes
+ * @param json the body as it was sent; missing if it has not been read
+ */
+record SealedBody(TeePublicKey key, JsonNode json) {
+  /** Returns the stand-in for a body that has not been read. */
+  static SealedBody unread(TeePublicKey key) {
+    return new SealedBody(key, MissingNode.getInstance());
+  }
+
+  /** Hides the body, which a faulty caller may have sent as plaintext. */
+  @Override
+  public String toString() {
+    return "SealedBody[body hidden]";
+  }
+}
