@@ -12,9 +12,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What a node with a verified secret waits for before it may open, one after the other: that it
- * knows whether its data is stale, has read its own journal, is not the only one with a secret that
- * it made, and has a snapshot of a peer. Not thread-safe: for the tick alone.
+ * The conditions that a node with a verified secret must meet before its gate opens. {@link
+ * #missing} lists the eight steps in their order. Not thread-safe: for the tick alone.
  */
 public final class OpeningConditions {
   private final LegacyMembers members;
