@@ -79,6 +79,8 @@ fi
 
 # In the C locale, Java cannot open a file whose name is not ASCII.
 case ${LC_ALL:-${LC_CTYPE:-${LANG:-C}}} in C | POSIX) export LC_ALL=C.UTF-8 ;; esac
+# Java reports a full disk only as the system's text, which must therefore be English.
+export LANGUAGE=C
 
 # Whether Java starts with these options.
 runs_with() {

@@ -21,17 +21,17 @@ final class CallerEnvironment {
   /** Precedes the number of a part of the script's {@code /proc/self/environ}, in Base64. */
   private static final String ORIGINAL = "NOVA_KMS_ORIGINAL_";
 
-  private static final String LOCALE = "LC_ALL";
+  private static final List<String> LOCALE = List.of("LC_ALL", "LANGUAGE");
   private static final List<String> REPLACED =
-      List.of(LOCALE, "JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS", "_JAVA_OPTIONS");
+      List.of("LC_ALL", "LANGUAGE", "JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS", "_JAVA_OPTIONS");
 
   private CallerEnvironment() {}
 
-  /** Returns the caller's variables, with the UTF-8 locale that the command and a node need. */
+  /** Returns the caller's variables, with the locale that the command and a node need. */
   static Map<String, String> withOwnLocale() {
     Map<String, String> environment = new HashMap<>(System.getenv());
     restore(environment);
-    environment.compute(LOCALE, (name, callers) -> System.getenv(name));
+    LOCALE.forEach(name -> environment.compute(name, (same, callers) -> System.getenv(name)));
     return environment;
   }
 

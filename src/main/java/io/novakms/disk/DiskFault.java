@@ -14,6 +14,10 @@ import java.util.regex.Pattern;
 /**
  * Says what the operating system means by a failure. Java has no exception of its own for a full
  * disk, and none that names the owner of what a process may not use.
+ *
+ * <p>Java reports no error numbers, only the C library's text, so the start scripts ask for English
+ * with {@code LANGUAGE=C}. A text in another language matches no pattern here. A failed write or
+ * sync then counts as a fault of the disk, which is never ignored, unless the volume has no space.
  */
 public final class DiskFault {
   private static final Pattern FULL = Pattern.compile("(?i)no space left|quota exceeded");
@@ -41,8 +45,7 @@ public final class DiskFault {
   }
 
   private static boolean says(IOException failure, Pattern english) {
-    return SystemMessages.OF_PROCESS.inEnglish(reason(failure)).stream()
-        .anyMatch(english.asPredicate());
+    return english.matcher(reason(failure)).find();
   }
 
   /** Returns {@code failure} with the name of the operation in its message. */
@@ -68,16 +71,7 @@ public final class DiskFault {
    * Returns whether an fsync failed because the file system has none, and not because of a fault.
    */
   static boolean isUnsupportedSync(IOException failure) {
-    if (says(failure, UNSUPPORTED)) {
-      return true;
-    }
-    // Java reports EINVAL only as translated text, so this compares it with a real one.
-    try (FileChannel device = FileChannel.open(Path.of("/dev/null"))) {
-      device.force(true);
-      return false;
-    } catch (IOException invalid) {
-      return invalid.getMessage() != null && invalid.getMessage().equals(failure.getMessage());
-    }
+    return says(failure, UNSUPPORTED);
   }
 
   /**

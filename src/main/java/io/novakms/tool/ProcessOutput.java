@@ -6,13 +6,10 @@ import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintStream;
-import java.nio.ByteBuffer;
-import java.nio.channels.Pipe;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Objects;
 
 /**
  * The standard output or error of this process. A closed pipe is not an error of this stream,
@@ -132,22 +129,11 @@ public final class ProcessOutput extends PrintStream {
       try {
         target.write(bytes, offset, length);
       } catch (IOException e) {
-        if (!isBrokenPipe(e)) {
+        // The launcher asks for English. In another language, a closed pipe is a failed write.
+        if (!"Broken pipe".equals(e.getMessage())) {
           throw e;
         }
         isClosed = true;
-      }
-    }
-
-    /** Java reports EPIPE only as translated text, so this compares it with a real one. */
-    private static boolean isBrokenPipe(IOException failure) throws IOException {
-      Pipe pipe = Pipe.open();
-      pipe.source().close();
-      try (Pipe.SinkChannel sink = pipe.sink()) {
-        sink.write(ByteBuffer.allocate(1));
-        return false;
-      } catch (IOException broken) {
-        return Objects.equals(broken.getMessage(), failure.getMessage());
       }
     }
   }

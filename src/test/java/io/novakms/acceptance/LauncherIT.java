@@ -165,7 +165,9 @@ class LauncherIT {
   }
 
   @Test
-  void closedPipeStaysQuietForAReport() throws IOException {
+  void closedPipeStaysQuietForAReportInAnyLanguage() throws IOException {
+    launcher.with("LC_ALL", "C.UTF-8").with("LANGUAGE", "de");
+
     Result result = launcher.run("{ nova-kms kv get --help; echo $? > status; } | true");
 
     assertThat(result.err()).isEmpty();

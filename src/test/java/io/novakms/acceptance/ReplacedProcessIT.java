@@ -153,7 +153,7 @@ class ReplacedProcessIT {
 
   @Test
   void programOfTheDevelopmentNodeGetsTheCallersVariables() {
-    String variables = "a.b=c home=d JDK_JAVA_OPTIONS=-javaagent:of-the-program.jar";
+    String variables = "a.b=c home=d LANGUAGE=de JDK_JAVA_OPTIONS=-javaagent:of-the-program.jar";
 
     String seen = launcher.run("env " + variables + " nova-kms dev --port 0 -- env").ok();
 

@@ -186,6 +186,17 @@ class FileDiskTest {
   }
 
   @Test
+  void failureInAnotherLanguageIsAFaultUnlessTheVolumeHasNoSpace() throws IOException {
+    IOException full =
+        new IOException("Auf dem Ger\u00e4t ist kein Speicherplatz mehr verf\u00fcgbar");
+
+    assertThat(DiskFault.ofWrite(full, parent, Long.MAX_VALUE))
+        .isInstanceOf(DiskFullException.class);
+    assertThat(DiskFault.ofWrite(full, parent, 1)).isSameAs(full);
+    assertThat(DiskFault.isUnsupportedSync(new IOException("Eingabe-/Ausgabefehler"))).isFalse();
+  }
+
+  @Test
   void fileThatCannotBeFilledIsRemoved() throws IOException {
     // An interrupt makes the first write fail.
     Thread.currentThread().interrupt();
