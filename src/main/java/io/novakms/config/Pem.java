@@ -1,10 +1,15 @@
 package io.novakms.config;
 
+import java.io.IOException;
+import java.io.StringReader;
+import java.io.StringWriter;
+import java.io.UncheckedIOException;
 import java.util.ArrayList;
-import java.util.Base64;
 import java.util.List;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.bouncycastle.util.io.pem.PemObject;
+import org.bouncycastle.util.io.pem.PemReader;
+import org.bouncycastle.util.io.pem.PemWriter;
 
 /**
  * One block of a PEM file (RFC 7468). Whatever is around the blocks counts for nothing, be it a
@@ -15,10 +20,10 @@ import java.util.regex.Pattern;
  * @param der its content
  */
 public record Pem(String label, byte[] der) {
-  private static final Pattern BLOCK =
-      Pattern.compile(
-          "-----BEGIN (?<label>[A-Z0-9 ]+)-----((?<body>.*?)-----END \\k<label>-----)?",
-          Pattern.DOTALL);
+  /** Characters that PEM does not use, such as the marks of a quoted mail. */
+  private static final Pattern FOREIGN = Pattern.compile("[^A-Za-z0-9+/=: \\r\\n-]");
+
+  private static final Pattern BOUNDARY = Pattern.compile("-----(BEGIN|END) [A-Z0-9 ]+-----");
 
   /**
    * The blocks in {@code file}, in order; none where it is no PEM.
@@ -26,19 +31,31 @@ public record Pem(String label, byte[] der) {
    * @throws IllegalArgumentException where one is cut off, or no Base64
    */
   public static List<Pem> blocks(byte[] file) {
+    String text = FOREIGN.matcher(TextFile.decodeLeniently(file)).replaceAll("");
+    // The reader finds a boundary only on a line of its own.
+    String lines = BOUNDARY.matcher(text).replaceAll("\n$0\n");
     List<Pem> blocks = new ArrayList<>();
-    Matcher block = BLOCK.matcher(TextFile.decodeLeniently(file));
-    while (block.find()) {
-      String body = block.group("body");
-      Checks.that(body != null && !body.contains("-----"), "a block of it has no end");
-      blocks.add(new Pem(block.group("label"), Base64.getMimeDecoder().decode(body)));
+    try (PemReader reader = new PemReader(new StringReader(lines))) {
+      for (PemObject block = reader.readPemObject();
+          block != null;
+          block = reader.readPemObject()) {
+        blocks.add(new Pem(block.getType(), block.getContent()));
+      }
+    } catch (IOException e) {
+      // The cause may quote a key.
+      throw new IllegalArgumentException("a PEM block is cut off or damaged");
     }
     return blocks;
   }
 
   /** The block as text, with a line end behind each of its lines. */
   public String text() {
-    String body = Base64.getMimeEncoder(64, new byte[] {'\n'}).encodeToString(der);
-    return "-----BEGIN " + label + "-----\n" + body + "\n-----END " + label + "-----\n";
+    StringWriter text = new StringWriter();
+    try (PemWriter writer = new PemWriter(text)) {
+      writer.writeObject(new PemObject(label, der));
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    return text.toString().replace("\r\n", "\n");
   }
 }

@@ -177,6 +177,10 @@ class ClientTlsTest {
         arguments("with a byte order mark each", bytes("\ufeff" + one + "\ufeff" + two), 2),
         arguments("with Windows line ends", bytes((one + two).replace("\n", "\r\n")), 2),
         arguments("in UTF-16", (one + two).getBytes(StandardCharsets.UTF_16), 2),
+        arguments(
+            "with a comment in Latin-1",
+            ("# Autorit\u00e9\n" + one + two).getBytes(StandardCharsets.ISO_8859_1),
+            2),
         arguments("with comments", bytes("# One\n" + one + "\nsubject=CN = two-2\n" + two), 2),
         arguments("of openssl", bytes((one + two).replace("CERTIFICATE", "X509 CERTIFICATE")), 2),
         arguments("in DER", der, 1));

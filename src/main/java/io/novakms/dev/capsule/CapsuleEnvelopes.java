@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
+import io.novakms.config.Pem;
 import io.novakms.model.Hex;
 import io.novakms.model.TeePublicKey;
 import java.nio.ByteBuffer;
@@ -17,7 +18,6 @@ import java.security.PublicKey;
 import java.security.SecureRandom;
 import java.security.spec.X509EncodedKeySpec;
 import java.util.Arrays;
-import java.util.Base64;
 import javax.crypto.Cipher;
 import javax.crypto.KeyAgreement;
 import javax.crypto.Mac;
@@ -51,12 +51,9 @@ final class CapsuleEnvelopes {
 
   /** Answers {@code GET /v1/encryption/public_key}. */
   ObjectNode publicKey() {
-    String base64 = Base64.getMimeEncoder(64, new byte[] {'\n'}).encodeToString(ownPublic.spki());
     return answer()
         .put("public_key_der", "0x" + ownPublic.hex())
-        .put(
-            "public_key_pem",
-            "-----BEGIN PUBLIC KEY-----\n" + base64 + "\n-----END PUBLIC KEY-----\n");
+        .put("public_key_pem", new Pem("PUBLIC KEY", ownPublic.spki()).text());
   }
 
   /** Answers {@code POST /v1/encryption/encrypt}. */
