@@ -357,7 +357,7 @@ public final class Devnet implements AutoCloseable {
         Map.entry("KMS_APP_ID", chain().kmsAppId().toString()),
         Map.entry("KMS_BOOTSTRAP", "generate"),
         Map.entry("KMS_ATTESTATION_ROOT", images.root()),
-        Map.entry("KMS_PEER_CA_FILE", authority.file().toString()),
+        Map.entry("KMS_CA_FILE", authority.file().toString()),
         // As lively as a person who watches wants it.
         Map.entry("KMS_NODE_TICK_SECONDS", "2"),
         Map.entry("PEER_CACHE_TTL_SECONDS", "5"),

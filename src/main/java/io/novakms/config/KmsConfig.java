@@ -331,8 +331,8 @@ public record KmsConfig(
    * @param cacheTtl {@code PEER_CACHE_TTL_SECONDS}: how long a probe of a peer counts
    * @param allowPrivateAddresses {@code KMS_ALLOW_PRIVATE_PEERS}: whether a peer may have a
    *     loopback, link-local or private address
-   * @param caCertificates {@code KMS_CA_FILE} or {@code KMS_PEER_CA_FILE}: a PEM file of further
-   *     authorities to trust, for the chain's providers, too
+   * @param caCertificates {@code KMS_CA_FILE}: a PEM file of further authorities to trust, for the
+   *     chain's providers, too
    * @param connectTimeout {@code PEER_CONNECT_TIMEOUT_SECONDS}
    * @param requestTimeout {@code PEER_REQUEST_TIMEOUT_SECONDS}: of one request as a whole
    */

@@ -204,7 +204,7 @@ final class Settings {
       Setting.of("NO_PROXY", ValueType.PROXY_EXCEPTIONS).alsoNamed("no_proxy").orNothing().local();
 
   static final Setting<Path> CA_FILE =
-      Setting.of("KMS_CA_FILE", ValueType.FILE).alsoNamed("KMS_PEER_CA_FILE").orNothing().local();
+      Setting.of("KMS_CA_FILE", ValueType.FILE).orNothing().local();
 
   // The other nodes.
 

@@ -35,7 +35,7 @@ final class Container implements ServerUnderTest {
   /** Where the files of an operator are seen inside. */
   private static final String FILES = "/etc/nova-kms";
 
-  private static final String AUTHORITIES = "KMS_PEER_CA_FILE";
+  private static final String AUTHORITIES = "KMS_CA_FILE";
 
   /** An argument of Payara Micro, Payara Server and WildFly. */
   private static final List<String> SERVER_ARGUMENTS =

@@ -26,7 +26,7 @@ final class ReleasedNode implements ServerUnderTest {
   private static final Duration READY = Duration.ofMinutes(10);
   private static final int HTTPS = 443;
   private static final int HEALTH = 8081;
-  private static final String AUTHORITIES = "KMS_PEER_CA_FILE";
+  private static final String AUTHORITIES = "KMS_CA_FILE";
 
   private final ServerPlan plan;
   private final List<String> line;

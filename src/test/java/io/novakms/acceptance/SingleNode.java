@@ -206,7 +206,7 @@ public final class SingleNode implements AutoCloseable {
         Map.entry("CAPSULE_API_URL", capsule.url().toString()),
         Map.entry("KMS_BOOTSTRAP", "generate"),
         Map.entry("KMS_ALLOW_PRIVATE_PEERS", "true"),
-        Map.entry("KMS_PEER_CA_FILE", authority.file().toString()),
+        Map.entry("KMS_CA_FILE", authority.file().toString()),
         Map.entry("KMS_NODE_TICK_SECONDS", "1"),
         // A busy machine must not close the gate in the middle of a test.
         Map.entry("KMS_GATE_LEASE_SECONDS", "30"),

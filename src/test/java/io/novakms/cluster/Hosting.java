@@ -21,7 +21,7 @@ enum Hosting {
           '%s' init node --settings cluster.env --cert front.pem --cert-key front.key \\
             --port %d --health-port "$HEALTH_PORT" --set KMS_WARM_UP_SECONDS=0 \\
             $(sed -En 's/^(JMX_PORT|KMS_BOOTSTRAP|.*_(PEERS|SECONDS|MINUTE))=/--set=&/p' node.env) \\
-            --set "KMS_CA_FILE=$KMS_PEER_CA_FILE" --set KMS_CUSTODIANS=%s
+            --set "KMS_CA_FILE=$KMS_CA_FILE" --set KMS_CUSTODIANS=%s
           """
               .formatted(
                   release.command(), node.port(), release.equals(Release.present()) ? "none" : ""));

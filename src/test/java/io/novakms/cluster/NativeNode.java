@@ -67,8 +67,7 @@ final class NativeNode implements AutoCloseable {
         new DeployedNode(wallet(), TestSecrets.verified(secret), Clock.systemUTC(), crypto);
     server.answering("delta", model::answer).answering("snapshot_request", model::answer);
     KmsConfig config =
-        TestSettings.with(
-            Map.of("KMS_PEER_CA_FILE", devnet.certificateAuthority().file().toString()));
+        TestSettings.with(Map.of("KMS_CA_FILE", devnet.certificateAuthority().file().toString()));
     this.http =
         TestParts.peerHttp(
             config.peers(), new UrlPolicy(false, true), TestParts.scheduler(threads));

@@ -91,7 +91,7 @@ final class OperatedNode implements AutoCloseable {
         Map.entry("KMS_KEYSTORE_FILE", directory.resolve("nova-kms.p12").toString()),
         Map.entry("KMS_DATA_DIR", directory.resolve("data").toString()),
         Map.entry("KMS_BOOTSTRAP", "generate"),
-        Map.entry("KMS_PEER_CA_FILE", devnet.certificateAuthority().file().toString()),
+        Map.entry("KMS_CA_FILE", devnet.certificateAuthority().file().toString()),
         Map.entry("KMS_ALLOW_PRIVATE_PEERS", "true"),
         Map.entry("NODE_URL", devnet.chain().rpc().url().toString()),
         Map.entry("NOVA_APP_REGISTRY_ADDRESS", devnet.chain().appRegistry().address().address()),

@@ -178,11 +178,10 @@ class EgressTest {
   }
 
   @Test
-  void authoritiesHaveTwoNamesAndTheOneThatWasSetIsBlamed() {
-    for (String name : List.of("KMS_CA_FILE", "KMS_PEER_CA_FILE")) {
-      assertRefused(name, "/no/such/file.pem")
-          .withMessageContaining("- " + name + " is '/no/such/file.pem'");
-    }
+  void formerNameOfTheAuthoritiesStopsTheNodeAndNamesTheNewOne() {
+    assertRefused("KMS_PEER_CA_FILE", "pom.xml")
+        .withMessageContaining("- KMS_PEER_CA_FILE is 'pom.xml'")
+        .withMessageContaining("rename the setting; allowed: only the name KMS_CA_FILE");
   }
 
   private static String basic(String userInfo) {

@@ -46,7 +46,7 @@ class NodeFileTest {
   void pathsInTheFileAndTheDefaultKeyStoreStartFromTheDirectory() throws IOException {
     Files.writeString(directory.resolve("ca.pem"), "");
 
-    LoadedConfig loaded = load("KMS_DATA_DIR=data\nKMS_PEER_CA_FILE=ca.pem\n");
+    LoadedConfig loaded = load("KMS_DATA_DIR=data\nKMS_CA_FILE=ca.pem\n");
 
     assertThat(loaded.config().dataDir()).contains(directory.resolve("data"));
     assertThat(loaded.config().peers().caCertificates()).contains(directory.resolve("ca.pem"));

@@ -140,7 +140,7 @@ class SettingBoundsTest {
     "KMS_TRUSTED_PROXIES, 10.0.0.1/8",
     "KMS_TRUSTED_PROXIES, proxy.example",
     "KMS_TRUSTED_PROXIES, '10.0.0.0/8;::1'",
-    "KMS_PEER_CA_FILE, /no/such/file.pem"
+    "KMS_CA_FILE, /no/such/file.pem"
   })
   void valueOfAnotherKindIsRefused(String setting, String value) {
     assertOneFault(setting, value);
@@ -191,7 +191,7 @@ class SettingBoundsTest {
 
   @Test
   void authoritiesMustBeAFile(@TempDir Path directory) {
-    assertRefused("KMS_PEER_CA_FILE", directory.toString())
+    assertRefused("KMS_CA_FILE", directory.toString())
         .withMessageContaining("a PEM file that this process can read");
   }
 
