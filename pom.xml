@@ -609,7 +609,7 @@
           <!-- Otherwise a deleted bean stays in the WAR until the next "mvn clean", and breaks its deployment. -->
           <outdatedCheckPath>/</outdatedCheckPath>
           <!-- The nova-kms command is packaged separately. -->
-          <packagingExcludes>WEB-INF/classes/io/novakms/cli/,WEB-INF/classes/io/novakms/dev/,WEB-INF/classes/io/novakms/caller/,WEB-INF/classes/*.class</packagingExcludes>
+          <packagingExcludes>WEB-INF/classes/io/novakms/cli/,WEB-INF/classes/io/novakms/dev/,WEB-INF/classes/io/novakms/caller/,WEB-INF/classes/io/novakms/registrar/,WEB-INF/classes/io/novakms/custodian/,WEB-INF/classes/io/novakms/tool/,WEB-INF/classes/*.class</packagingExcludes>
           <webResources>
             <resource>
               <directory>${library.marks}</directory>

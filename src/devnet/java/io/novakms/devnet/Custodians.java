@@ -1,11 +1,12 @@
 package io.novakms.devnet;
 
+import io.novakms.cli.Main;
+import io.novakms.cli.Shell;
 import io.novakms.crypto.CryptoProviders;
 import io.novakms.crypto.Eip191;
 import io.novakms.crypto.InsecureSecretAccess;
 import io.novakms.crypto.SecretShare;
 import io.novakms.crypto.StrictJson;
-import io.novakms.custodian.CustodianTool;
 import io.novakms.custodian.PrivateKeys;
 import io.novakms.devnet.DisasterStage.Given;
 import io.novakms.secret.custody.CustodianKey;
@@ -16,6 +17,7 @@ import io.novakms.secret.custody.ShareOffer;
 import io.novakms.secret.custody.ShareReceiver;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.PrintStream;
 import java.io.UncheckedIOException;
 import java.net.URI;
@@ -28,20 +30,23 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
-import java.time.Clock;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import javax.crypto.Cipher;
 import javax.crypto.EncryptedPrivateKeyInfo;
 import javax.crypto.SecretKeyFactory;
 import javax.crypto.spec.PBEKeySpec;
 
 /**
- * Three custodians of the local network, of whom two are enough. Each has a key file, and uses the
- * custodian's tool.
+ * Three custodians of the local network, of whom two are enough. Each has a key file, and uses
+ * {@code nova-kms custodian}.
  */
 final class Custodians {
   private static final List<String> NAMES = List.of("anna", "ben", "carla");
@@ -49,7 +54,6 @@ final class Custodians {
   /** Of their key files. */
   static final String PASSWORD = "devnet only, and no secret";
 
-  private static final String TRUST_STORE = "javax.net.ssl.trustStore";
   private static final int OK = 200;
 
   private final Path directory;
@@ -62,12 +66,11 @@ final class Custodians {
   Custodians(Path directory, Devnet devnet) {
     CertificateAuthority authority = devnet.certificateAuthority();
     this.directory = directory;
-    this.trusted = directory.resolve("trusted.jks");
+    this.trusted = authority.file();
     this.rpc = devnet.chain().rpc().url();
     this.images = devnet.imagesRoot();
     this.http = HttpClient.newBuilder().sslContext(authority.trustingContext()).build();
     Directories.make(directory);
-    authority.writeTrustStore(trusted);
   }
 
   List<String> names() {
@@ -81,7 +84,9 @@ final class Custodians {
 
   /** Makes keys for nodes before release 1.11.0. */
   String makeFormerKeys() {
-    return makeKeys(name -> List.of("--for-older-nodes"));
+    return NAMES.stream()
+        .map(name -> FormerCustodianKey.create(name, key(name), PASSWORD))
+        .collect(Collectors.joining(","));
   }
 
   /** Adds a hybrid key to each former key. */
@@ -104,9 +109,9 @@ final class Custodians {
       words.addAll(options.apply(name));
       Given made = tool(words.toArray(String[]::new));
       if (!made.taken()) {
-        throw new DevnetException("the custodian's tool makes no key: " + made.reported());
+        throw new DevnetException("nova-kms custodian made no key: " + made.reported());
       }
-      lines.add(made.reported());
+      lines.add(made.reported().lines().findFirst().orElseThrow());
     }
     return String.join(",", lines);
   }
@@ -193,22 +198,17 @@ final class Custodians {
     return directory.resolve("custody.json");
   }
 
-  /** The tool trusts what Java's settings name: for its time, the local network's authority. */
+  /** Runs {@code nova-kms custodian}, which trusts the local network's authority. */
   private Given tool(String... arguments) {
     ByteArrayOutputStream printed = new ByteArrayOutputStream();
-    Console console = new Console(new PrintStream(printed, true, StandardCharsets.UTF_8));
-    String usual = System.getProperty(TRUST_STORE);
-    System.setProperty(TRUST_STORE, trusted.toString());
-    try {
-      int status = new CustodianTool(console, Clock.systemUTC()).run(arguments);
-      return new Given(status == 0, printed.toString(StandardCharsets.UTF_8).strip());
-    } finally {
-      if (usual == null) {
-        System.clearProperty(TRUST_STORE);
-      } else {
-        System.setProperty(TRUST_STORE, usual);
-      }
-    }
+    PrintStream out = new PrintStream(printed, true, StandardCharsets.UTF_8);
+    Map<String, String> environment =
+        Map.of("KMS_CUSTODIAN_PASSWORD", PASSWORD, "KMS_CA_FILE", trusted.toString());
+    int status =
+        Main.run(
+            new Shell(InputStream.nullInputStream(), out, out, environment, Optional.empty()),
+            Stream.concat(Stream.of("custodian"), Stream.of(arguments)).toArray(String[]::new));
+    return new Given(status == 0, printed.toString(StandardCharsets.UTF_8).strip());
   }
 
   private HttpResponse<byte[]> send(HttpRequest request) {
@@ -239,28 +239,5 @@ final class Custodians {
 
   private static char[] password() {
     return PASSWORD.toCharArray();
-  }
-
-  /** A custodian who agrees. */
-  private record Console(PrintStream out) implements io.novakms.tool.Terminal {
-    @Override
-    public PrintStream err() {
-      return out;
-    }
-
-    @Override
-    public char[] password() {
-      return Custodians.password();
-    }
-
-    @Override
-    public char[] newPassword() {
-      return Custodians.password();
-    }
-
-    @Override
-    public boolean agrees() {
-      return true;
-    }
   }
 }

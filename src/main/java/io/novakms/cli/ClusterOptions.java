@@ -7,6 +7,7 @@ import io.novakms.tool.Machine;
 import io.novakms.tool.ToolException;
 import java.net.URI;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -63,6 +64,20 @@ public final class ClusterOptions {
   /** Returns the PEM file of additional certificate authorities. */
   public Optional<Path> authorities() {
     return Optional.ofNullable(authorities).or(() -> settings().authorities());
+  }
+
+  /** Returns the providers of a cluster whose settings file does not exist yet. */
+  List<URI> providersWithoutFile() {
+    if (rpc == null && shell().variable("NODE_URL").isEmpty()) {
+      throw new ToolException("--rpc is needed");
+    }
+    return ClusterSettings.of(Optional.empty(), Optional.ofNullable(rpc), shell().environment())
+        .providers();
+  }
+
+  /** As {@link #authorities}, for a cluster whose settings file does not exist yet. */
+  Optional<Path> authoritiesWithoutFile() {
+    return Optional.ofNullable(authorities).or(() -> pathIn(shell(), "KMS_CA_FILE"));
   }
 
   /** Opens the chain's provider. The caller closes it. */

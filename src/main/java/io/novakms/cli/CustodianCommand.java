@@ -1,12 +1,17 @@
 package io.novakms.cli;
 
+import io.novakms.attestation.AttestationVerifier;
+import io.novakms.config.TypedText;
 import io.novakms.custodian.CustodianCommands;
+import io.novakms.custodian.GiveOptions;
+import io.novakms.custodian.NodeTarget;
+import io.novakms.secret.custody.Purpose;
 import io.novakms.tool.ClusterSettings;
+import io.novakms.tool.Measurements;
 import io.novakms.tool.OriginCheck;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Clock;
-import java.util.Map;
 import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -36,6 +41,9 @@ final class CustodianCommand {
 
   /** Runs one operation. */
   abstract static class Operation extends ToolCommand {
+    /** Returns false if the node refused or proved nothing. */
+    abstract boolean run(CustodianCommands commands);
+
     @Override
     protected final ExitCode run() {
       CustodianCommands commands =
@@ -43,7 +51,7 @@ final class CustodianCommand {
               terminal("KMS_CUSTODIAN_PASSWORD", "Give the share?"),
               Clock.systemUTC(),
               this::settings);
-      boolean succeeded = commands.run(arguments(Map.of())).orElseThrow();
+      boolean succeeded = run(commands);
       output().result(commands.result().put("ok", succeeded), () -> {});
       return succeeded ? ExitCode.OK : ExitCode.REFUSED;
     }
@@ -65,6 +73,11 @@ final class CustodianCommand {
             "A file with the key's password, or - for standard input. Default:"
                 + " KMS_CUSTODIAN_PASSWORD, else a prompt.")
     private Path passwordFile;
+
+    @Override
+    final Optional<Path> passwordFile() {
+      return Optional.ofNullable(passwordFile);
+    }
   }
 
   /** The node to ask, and what it must prove. */
@@ -94,6 +107,21 @@ final class CustodianCommand {
 
     @Option(names = "--ca", paramLabel = "FILE", description = CA)
     private Path authorities;
+
+    NodeTarget target() {
+      boolean waivesImage = measurement != null && TypedText.isNone(measurement);
+      return new NodeTarget(
+          node,
+          Optional.ofNullable(authorities),
+          ToolCommand.parsed("--root", root, AttestationVerifier::new)
+              .orElseGet(AttestationVerifier::new),
+          waivesImage
+              ? Optional.empty()
+              : ToolCommand.parsed("--measurement", measurement, Measurements::image),
+          waivesImage,
+          ToolCommand.parsed(OriginCheck.IMAGES, originMeasurement, Measurements::image),
+          allowsUnprovenOrigin);
+    }
   }
 
   @Command(
@@ -108,16 +136,17 @@ final class CustodianCommand {
     private Path file;
 
     @Option(
-        names = CustodianCommands.EXTEND,
+        names = "--extend",
         paramLabel = "KEYFILE",
         description =
             "Add the hybrid key to a copy of this former key, under its password. Nodes that list the new entry then still accept shares from former custody files.")
     private Path former;
 
-    @Option(
-        names = CustodianCommands.FOR_OLDER_NODES,
-        description = "Create a P-384 key without a hybrid part, as nodes before 1.11.0 need.")
-    private boolean isForOlderNodes;
+    @Override
+    boolean run(CustodianCommands commands) {
+      commands.newKey(name, file, Optional.ofNullable(former));
+      return true;
+    }
   }
 
   @Command(
@@ -127,6 +156,12 @@ final class CustodianCommand {
   static final class Fingerprint extends Operation {
     @Parameters(paramLabel = "FILE", description = "A file with the lines that new-key printed.")
     private Path file;
+
+    @Override
+    boolean run(CustodianCommands commands) {
+      commands.fingerprint(file);
+      return true;
+    }
   }
 
   @Command(
@@ -142,6 +177,12 @@ final class CustodianCommand {
 
     @Option(names = "--ca", paramLabel = "FILE", description = CA)
     private Path authorities;
+
+    @Override
+    boolean run(CustodianCommands commands) {
+      commands.look(file, Optional.ofNullable(rpc), Optional.ofNullable(authorities));
+      return true;
+    }
   }
 
   @Command(
@@ -154,6 +195,12 @@ final class CustodianCommand {
 
     @Option(names = "--key", paramLabel = "KEYFILE", required = true, description = KEY)
     private Path key;
+
+    @Override
+    boolean run(CustodianCommands commands) {
+      commands.check(file, key);
+      return true;
+    }
   }
 
   @Command(
@@ -163,6 +210,11 @@ final class CustodianCommand {
       footer = "  nova-kms custodian attest --node https://kms-1.example.com")
   static final class Attest extends Operation {
     @Mixin private NodeOptions node;
+
+    @Override
+    boolean run(CustodianCommands commands) {
+      return commands.attest(node.target());
+    }
   }
 
   @Command(
@@ -197,5 +249,13 @@ final class CustodianCommand {
 
     @Option(names = "--yes", description = "Do not ask for confirmation.")
     private boolean yes;
+
+    @Override
+    boolean run(CustodianCommands commands) {
+      Purpose purpose = rehearse ? Purpose.REHEARSE : Purpose.RECOVER;
+      return commands.give(
+          new GiveOptions(file, key, rpc, Optional.ofNullable(movedTo), purpose, yes),
+          node.target());
+    }
   }
 }

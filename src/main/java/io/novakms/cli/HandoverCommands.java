@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.model.AppId;
 import io.novakms.model.Wallet;
 import io.novakms.registrar.RegistryCommands;
-import io.novakms.tool.Arguments;
+import io.novakms.tool.ToolException;
 import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -44,9 +44,19 @@ final class HandoverCommands {
     private boolean cancel;
 
     @Override
-    Optional<ObjectNode> run(RegistryCommands commands, Arguments arguments) {
-      return Optional.of(
-          commands.handOver(arguments, cluster.settings(), new AdminProbe(cluster, output())));
+    ObjectNode run(RegistryCommands commands) {
+      if (cancel) {
+        if (app != null || receiver != null) {
+          throw new ToolException(
+              "--cancel withdraws all offers, and takes neither ADDRESS nor --app");
+        }
+        return commands.cancelTransfer();
+      }
+      if (receiver == null) {
+        throw new ToolException("ADDRESS is needed");
+      }
+      return commands.transfer(
+          receiver, Optional.ofNullable(app), new AdminProbe(cluster, output()));
     }
   }
 
@@ -58,5 +68,10 @@ final class HandoverCommands {
             + " deployed. The command then lists them with the remedy, and exits with 1."
       },
       footer = "  nova-kms registry accept --key new-owner.json")
-  static final class Accept extends RegistryCommand.Change {}
+  static final class Accept extends RegistryCommand.Change {
+    @Override
+    ObjectNode run(RegistryCommands commands) {
+      return commands.accept();
+    }
+  }
 }

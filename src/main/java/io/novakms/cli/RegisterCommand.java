@@ -3,10 +3,11 @@ package io.novakms.cli;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.cli.setup.IdentityFile;
 import io.novakms.model.AppId;
+import io.novakms.model.TeePublicKey;
 import io.novakms.model.Wallet;
 import io.novakms.registrar.NewInstance;
+import io.novakms.registrar.RegisterOptions;
 import io.novakms.registrar.RegistryCommands;
-import io.novakms.tool.Arguments;
 import io.novakms.tool.ToolException;
 import java.net.URI;
 import java.nio.file.Path;
@@ -75,10 +76,20 @@ final class RegisterCommand extends RegistryCommand.Change {
   private boolean force;
 
   @Override
-  Optional<ObjectNode> run(RegistryCommands commands, Arguments arguments) {
-    return identities == null
-        ? super.run(commands, arguments)
-        : Optional.of(commands.register(readIdentities(), arguments, cluster.settings()));
+  ObjectNode run(RegistryCommands commands) {
+    RegisterOptions options =
+        new RegisterOptions(Optional.ofNullable(app), Optional.ofNullable(version), ifNew, force);
+    if (identities != null) {
+      return commands.register(readIdentities(), options);
+    }
+    if (node != null) {
+      return commands.registerNode(node, Optional.ofNullable(url), options);
+    }
+    if (instanceWallet == null) {
+      throw new ToolException("--wallet is needed, or --node");
+    }
+    Optional<TeePublicKey> key = parsed("--tee-pubkey", teePubkey, TeePublicKey::parse);
+    return commands.registerWallet(instanceWallet, key, Optional.ofNullable(url), options);
   }
 
   private List<NewInstance> readIdentities() {

@@ -1,16 +1,22 @@
 package io.novakms.cli;
 
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.novakms.crypto.CryptoProviders;
 import io.novakms.model.AppId;
 import io.novakms.model.Wallet;
+import io.novakms.registrar.DeployOptions;
+import io.novakms.registrar.Ether;
+import io.novakms.registrar.OwnerOptions;
 import io.novakms.registrar.RegistryCommands;
-import io.novakms.tool.Arguments;
+import io.novakms.tool.ClusterSettings;
+import io.novakms.tool.Measurements;
+import io.novakms.tool.OwnerKeyFile;
 import io.novakms.tool.Terminal;
+import io.novakms.tool.ToolException;
+import java.math.BigInteger;
 import java.net.URI;
-import java.net.URL;
 import java.nio.file.Path;
-import java.util.HashMap;
-import java.util.Map;
 import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -50,26 +56,18 @@ final class RegistryCommand {
   static final String APP = "The app's id. Default: the KMS's own app.";
   static final String URL = "The URL at which others reach the node. Default: --node.";
   static final String FORCE = "Go on even if another member has the same URL.";
+  private static final String YES = "Do not ask for confirmation.";
   private static final String UNLINKED =
       "Accept an app whose dappContract is not this KMSRegistry. Check its id carefully.";
 
   /** Runs one operation. */
   abstract static class Operation extends ToolCommand {
-    /** Adds the values that come from the environment or from files. */
-    abstract void complete(Map<String, String> values);
-
-    /** Passes the arguments on. */
-    Optional<ObjectNode> run(RegistryCommands commands, Arguments arguments) {
-      return commands.run(arguments);
-    }
+    /** Does the work, and returns its result for programs. */
+    abstract ObjectNode run(Terminal terminal);
 
     @Override
     protected final ExitCode run() {
-      Map<String, String> more = new HashMap<>();
-      complete(more);
-      Terminal terminal = terminal(WalletOptions.PASSWORD_VARIABLE, "Send this?");
-      RegistryCommands commands = new RegistryCommands(terminal, shell().environment());
-      ObjectNode result = run(commands, arguments(more)).orElseThrow();
+      ObjectNode result = run(terminal(WalletOptions.PASSWORD_VARIABLE, "Send this?"));
       output().result(result, () -> {});
       return RegistryCommands.isUnfinished(result) ? ExitCode.REFUSED : ExitCode.OK;
     }
@@ -79,24 +77,30 @@ final class RegistryCommand {
   abstract static class OnCluster extends Operation {
     @Mixin ClusterOptions cluster;
 
-    @Override
-    Optional<ObjectNode> run(RegistryCommands commands, Arguments arguments) {
-      return commands.run(arguments, cluster::settings);
-    }
+    /** Calls the operation with this command's options. */
+    abstract ObjectNode run(RegistryCommands commands);
 
     @Override
-    void complete(Map<String, String> values) {
-      cluster.file().ifPresent(file -> values.put("--settings", file.toString()));
-      cluster.authorities().ifPresent(file -> values.put("--ca", file.toString()));
+    final ObjectNode run(Terminal terminal) {
+      return run(new RegistryCommands(terminal, ownerOptions(), cluster.settings()));
+    }
+
+    OwnerOptions ownerOptions() {
+      return new OwnerOptions(Optional.empty(), Optional.empty(), cluster.authorities(), false);
     }
   }
 
-  /** An operation that sends transactions. */
+  /** An operation that sends transactions to the contracts of an existing cluster. */
   abstract static class Sending extends OnCluster {
     @Mixin WalletOptions wallet;
 
-    @Option(names = "--yes", description = "Do not ask for confirmation.")
-    private boolean yes;
+    @Option(names = "--yes", description = YES)
+    boolean yes;
+
+    @Override
+    final Optional<Path> passwordFile() {
+      return wallet.passwordFile();
+    }
   }
 
   /** An operation whose transactions another wallet can send. */
@@ -110,11 +114,9 @@ final class RegistryCommand {
     private Path safeBatch;
 
     @Override
-    void complete(Map<String, String> values) {
-      super.complete(values);
-      if (safeBatch == null) {
-        wallet.file().ifPresent(file -> values.put("--key", file.toString()));
-      }
+    final OwnerOptions ownerOptions() {
+      Optional<Path> key = safeBatch == null ? wallet.file() : wallet.typedFile();
+      return new OwnerOptions(key, Optional.ofNullable(safeBatch), cluster.authorities(), yes);
     }
   }
 
@@ -135,8 +137,18 @@ final class RegistryCommand {
     private Path passwordFile;
 
     @Override
-    void complete(Map<String, String> values) {
-      // It needs neither a cluster nor an existing wallet.
+    Optional<Path> passwordFile() {
+      return Optional.ofNullable(passwordFile);
+    }
+
+    @Override
+    ObjectNode run(Terminal terminal) {
+      Wallet wallet =
+          new OwnerKeyFile(file, CryptoProviders.available())
+              .create(terminal.newPassword())
+              .wallet();
+      terminal.out().println(wallet);
+      return JsonNodeFactory.instance.objectNode().put("wallet", wallet.address());
     }
   }
 
@@ -152,7 +164,13 @@ final class RegistryCommand {
         "  nova-kms registry deploy --rpc https://rpc.example.org --app-registry 0x0f68...4cc8"
             + " --settings cluster.env --key owner.json"
       })
-  static final class Deploy extends Sending {
+  static final class Deploy extends Operation {
+    @Mixin private ClusterOptions cluster;
+    @Mixin private WalletOptions wallet;
+
+    @Option(names = "--yes", description = YES)
+    private boolean yes;
+
     @Option(
         names = "--app-registry",
         paramLabel = "ADDRESS",
@@ -168,18 +186,23 @@ final class RegistryCommand {
     @Option(names = "--unlinked", description = UNLINKED)
     private boolean unlinked;
 
-    /** The settings file does not exist yet, so nothing can be read from it. */
     @Override
-    void complete(Map<String, String> values) {
-      cluster.file().ifPresent(file -> values.put("--settings", file.toString()));
-      wallet.file().ifPresent(file -> values.put("--key", file.toString()));
-      if (arguments(values).value("--rpc").isEmpty()) {
-        shell().variable("NODE_URL").ifPresent(url -> values.put("--rpc", url));
-      }
-      if (arguments(values).value("--ca").isEmpty()) {
-        ClusterOptions.pathIn(shell(), "KMS_CA_FILE")
-            .ifPresent(file -> values.put("--ca", file.toString()));
-      }
+    Optional<Path> passwordFile() {
+      return wallet.passwordFile();
+    }
+
+    @Override
+    ObjectNode run(Terminal terminal) {
+      DeployOptions plan =
+          new DeployOptions(
+              cluster.providersWithoutFile(),
+              cluster.file().orElseThrow(() -> new ToolException("--settings is needed")),
+              Optional.ofNullable(registry),
+              Optional.ofNullable(app),
+              unlinked);
+      OwnerOptions owner =
+          new OwnerOptions(wallet.file(), Optional.empty(), cluster.authoritiesWithoutFile(), yes);
+      return RegistryCommands.deploy(terminal, owner, plan);
     }
   }
 
@@ -193,6 +216,11 @@ final class RegistryCommand {
 
     @Option(names = "--unlinked", description = UNLINKED)
     private boolean unlinked;
+
+    @Override
+    ObjectNode run(RegistryCommands commands) {
+      return commands.setApp(app, unlinked, cluster.file());
+    }
   }
 
   @Command(
@@ -223,6 +251,12 @@ final class RegistryCommand {
             "Register a new app with this name first. Without a key, run the command again once the"
                 + " app exists, to enroll its version.")
     private boolean newApp;
+
+    @Override
+    ObjectNode run(RegistryCommands commands) {
+      Optional<byte[]> image = parsed("--measurement", measurement, Measurements::codeMeasurement);
+      return commands.enroll(name, image, Optional.ofNullable(app), newApp);
+    }
   }
 
   @Command(
@@ -238,6 +272,11 @@ final class RegistryCommand {
 
     @Option(names = "--force", description = FORCE)
     private boolean force;
+
+    @Override
+    ObjectNode run(RegistryCommands commands) {
+      return commands.update(node, Optional.ofNullable(url), force);
+    }
   }
 
   @Command(
@@ -247,6 +286,11 @@ final class RegistryCommand {
   static final class Remove extends Change {
     @Parameters(paramLabel = "WALLET", description = "The instance's wallet.")
     private Wallet instance;
+
+    @Override
+    ObjectNode run(RegistryCommands commands) {
+      return commands.remove(instance);
+    }
   }
 
   @Command(
@@ -256,7 +300,12 @@ final class RegistryCommand {
         "All nodes close until one of them sets a hash. To rotate the secret, use rotate commit."
       },
       footer = "  nova-kms registry reset-hash --key owner.json")
-  static final class ResetHash extends Change {}
+  static final class ResetHash extends Change {
+    @Override
+    ObjectNode run(RegistryCommands commands) {
+      return commands.resetHash();
+    }
+  }
 
   @Command(
       name = "list",
@@ -265,6 +314,11 @@ final class RegistryCommand {
   static final class Listing extends OnCluster {
     @Option(names = "--app", paramLabel = "ID", description = APP)
     private AppId app;
+
+    @Override
+    ObjectNode run(RegistryCommands commands) {
+      return commands.list(Optional.ofNullable(app));
+    }
   }
 
   @Command(
@@ -277,6 +331,11 @@ final class RegistryCommand {
   static final class Apps extends OnCluster {
     @Option(names = "--app", paramLabel = "ID", description = "Show only this app.")
     private AppId app;
+
+    @Override
+    ObjectNode run(RegistryCommands commands) {
+      return commands.apps(Optional.ofNullable(app));
+    }
   }
 
   @Command(
@@ -295,5 +354,15 @@ final class RegistryCommand {
 
     @Option(names = "--app", paramLabel = "ID", description = APP)
     private AppId app;
+
+    @Override
+    ObjectNode run(RegistryCommands commands) {
+      BigInteger wei = Ether.parse(amount);
+      Optional<Wallet> receiver =
+          recipient.equals("all")
+              ? Optional.empty()
+              : Optional.of(ClusterSettings.typed(recipient));
+      return commands.fund(receiver, wei, Optional.ofNullable(app));
+    }
   }
 }

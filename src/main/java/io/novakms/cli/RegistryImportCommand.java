@@ -4,10 +4,9 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.cli.keys.JsonFile;
 import io.novakms.model.AppId;
+import io.novakms.registrar.OwnerOptions;
 import io.novakms.registrar.RegistryCommands;
-import io.novakms.tool.Arguments;
 import java.nio.file.Path;
-import java.util.Map;
 import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -43,16 +42,14 @@ final class RegistryImportCommand extends RegistryCommand.Sending {
   private AppId kmsApp;
 
   @Override
-  void complete(Map<String, String> values) {
-    super.complete(values);
-    if (!dryRun) {
-      wallet.file().ifPresent(key -> values.put("--key", key.toString()));
-    }
+  OwnerOptions ownerOptions() {
+    Optional<Path> key = dryRun ? wallet.typedFile() : wallet.file();
+    return new OwnerOptions(key, Optional.empty(), cluster.authorities(), yes);
   }
 
   @Override
-  Optional<ObjectNode> run(RegistryCommands commands, Arguments arguments) {
+  ObjectNode run(RegistryCommands commands) {
     JsonNode export = JsonFile.read(input(), file, MAX_BYTES);
-    return Optional.of(commands.importApps(export, arguments, cluster.settings()));
+    return commands.importApps(export, Optional.ofNullable(kmsApp), dryRun);
   }
 }

@@ -1,6 +1,11 @@
 package io.novakms.cli;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.model.AppId;
+import io.novakms.registrar.RegistryCommands;
+import io.novakms.registrar.StatusCommand;
+import io.novakms.registrar.StatusOptions;
+import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -23,6 +28,10 @@ final class RegistryStatusCommands {
             "The version's id, or its name if that is not a number. Without it, the whole app is"
                 + " changed.")
     private String version;
+
+    final StatusOptions options(boolean isForced) {
+      return new StatusOptions(Optional.ofNullable(app), Optional.ofNullable(version), isForced);
+    }
   }
 
   /** A change that can lock instances out. */
@@ -30,7 +39,7 @@ final class RegistryStatusCommands {
     @Option(
         names = "--force",
         description = "Go on even if this closes the last nodes, or changes the KMS's own app.")
-    private boolean force;
+    boolean force;
   }
 
   @Command(
@@ -45,7 +54,12 @@ final class RegistryStatusCommands {
         "  nova-kms registry revoke --app 2",
         "  nova-kms registry revoke --version 1.2.0"
       })
-  static final class Revoke extends Restriction {}
+  static final class Revoke extends Restriction {
+    @Override
+    ObjectNode run(RegistryCommands commands) {
+      return commands.changeStatus(StatusCommand.REVOKE, options(force));
+    }
+  }
 
   @Command(
       name = "deprecate",
@@ -59,7 +73,12 @@ final class RegistryStatusCommands {
         "  nova-kms registry deprecate --app 2 --version v1",
         "  nova-kms registry deprecate --app 2"
       })
-  static final class Deprecate extends Restriction {}
+  static final class Deprecate extends Restriction {
+    @Override
+    ObjectNode run(RegistryCommands commands) {
+      return commands.changeStatus(StatusCommand.DEPRECATE, options(force));
+    }
+  }
 
   @Command(
       name = "reinstate",
@@ -69,5 +88,10 @@ final class RegistryStatusCommands {
             + " an INACTIVE app."
       },
       footer = "  nova-kms registry reinstate --app 2 --version v1")
-  static final class Reinstate extends OfStatus {}
+  static final class Reinstate extends OfStatus {
+    @Override
+    ObjectNode run(RegistryCommands commands) {
+      return commands.changeStatus(StatusCommand.REINSTATE, options(false));
+    }
+  }
 }

@@ -1,58 +1,39 @@
 package io.novakms.cli;
 
-import io.novakms.tool.Arguments;
 import io.novakms.tool.Terminal;
+import io.novakms.tool.ToolException;
 import java.io.PrintStream;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.HashMap;
-import java.util.HashSet;
-import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Model.OptionSpec;
-import picocli.CommandLine.ParseResult;
-import picocli.CommandLine.Spec;
+import java.util.function.Function;
 
-/**
- * A subcommand whose work is in the WAR, where the released tools call it without picocli.
- * Subclasses only declare and describe the options, which this class passes on as they were typed.
- */
+/** A subcommand whose work reports on a {@link Terminal}. */
 abstract class ToolCommand extends Subcommand {
-  @Spec private CommandSpec command;
-
   /**
-   * Returns the command's name and what was typed.
+   * Parses the value of an option; empty if {@code text} is null, because it was not given.
    *
-   * @param more values to add, which replace typed ones
+   * @throws ToolException if {@code parser} throws an {@link IllegalArgumentException}
    */
-  final Arguments arguments(Map<String, String> more) {
-    ParseResult parsed = command.commandLine().getParseResult();
-    List<String> words = new ArrayList<>(List.of(command.name()));
-    parsed.matchedPositionalsSet().forEach(word -> words.addAll(word.originalStringValues()));
-    Map<String, String> values = new HashMap<>();
-    Set<String> flags = new HashSet<>();
-    for (OptionSpec option : parsed.matchedOptionsSet()) {
-      if (!option.typeInfo().isBoolean()) {
-        values.put(option.longestName(), option.originalStringValues().get(0));
-      } else if (!option.inherited() && Boolean.TRUE.equals(option.getValue())) {
-        flags.add(option.longestName());
-      }
+  static <T> Optional<T> parsed(String option, String text, Function<String, T> parser) {
+    try {
+      return Optional.ofNullable(text).map(parser);
+    } catch (IllegalArgumentException e) {
+      throw new ToolException(option + " is invalid: " + e.getMessage());
     }
-    values.putAll(more);
-    return new Arguments(words, values, flags);
+  }
+
+  /** Returns the value of {@code --password-file}. */
+  Optional<Path> passwordFile() {
+    return Optional.empty();
   }
 
   /**
-   * Returns the tool's terminal. With {@code --json}, its text goes to standard error.
+   * Returns the terminal. With {@code --json}, its text goes to standard error.
    *
    * @param variable the environment variable that may hold the password
    * @param question asks for the user's agreement
    */
   final Terminal terminal(String variable, String question) {
-    Optional<Path> passwordFile = arguments(Map.of()).path("--password-file");
     return new Terminal() {
       @Override
       public PrintStream out() {
@@ -71,12 +52,12 @@ abstract class ToolCommand extends Subcommand {
 
       @Override
       public char[] password() {
-        return input().password(passwordFile, variable);
+        return input().password(passwordFile(), variable);
       }
 
       @Override
       public char[] newPassword() {
-        return input().newPassword(passwordFile, variable);
+        return input().newPassword(passwordFile(), variable);
       }
 
       @Override

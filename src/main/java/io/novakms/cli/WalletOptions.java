@@ -37,7 +37,17 @@ public final class WalletOptions {
 
   /** Returns the key file that the option or the environment names. */
   public Optional<Path> file() {
-    return Optional.ofNullable(file).or(() -> ClusterOptions.pathIn(shell(), "NOVA_KMS_KEY_FILE"));
+    return typedFile().or(() -> ClusterOptions.pathIn(shell(), "NOVA_KMS_KEY_FILE"));
+  }
+
+  /** Returns the value of {@code --key}, whatever the environment names. */
+  Optional<Path> typedFile() {
+    return Optional.ofNullable(file);
+  }
+
+  /** Returns the value of {@code --password-file}. */
+  Optional<Path> passwordFile() {
+    return Optional.ofNullable(passwordFile);
   }
 
   /**
@@ -60,7 +70,7 @@ public final class WalletOptions {
 
   /** Returns the password in {@code --password-file}, else in {@code variable}, else asks. */
   public char[] password(String variable) {
-    return new Input(shell()).password(Optional.ofNullable(passwordFile), variable);
+    return new Input(shell()).password(passwordFile(), variable);
   }
 
   private Shell shell() {

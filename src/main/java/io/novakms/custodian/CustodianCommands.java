@@ -1,9 +1,6 @@
 package io.novakms.custodian;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.novakms.attestation.AttestationVerifier;
-import io.novakms.config.TypedPath;
-import io.novakms.config.TypedText;
 import io.novakms.crypto.CryptoProviders;
 import io.novakms.model.Custodian;
 import io.novakms.model.Measurement;
@@ -11,10 +8,7 @@ import io.novakms.registry.VersionListing;
 import io.novakms.secret.custody.CustodianKey;
 import io.novakms.secret.custody.CustodyEntry;
 import io.novakms.secret.custody.CustodyFile;
-import io.novakms.secret.custody.Purpose;
-import io.novakms.tool.Arguments;
 import io.novakms.tool.ClusterSettings;
-import io.novakms.tool.Measurements;
 import io.novakms.tool.NodeClient;
 import io.novakms.tool.OriginCheck;
 import io.novakms.tool.Terminal;
@@ -29,20 +23,11 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/** The operations behind both {@code nova-kms custodian} and {@link CustodianTool}. */
+/**
+ * The operations of {@code nova-kms custodian}. Each throws {@link ToolException} if it was not
+ * carried out.
+ */
 public final class CustodianCommands {
-  /** The flag of {@code new-key} for a key that nodes before release 1.11.0 accept. */
-  public static final String FOR_OLDER_NODES = "--for-older-nodes";
-
-  /** The option of {@code new-key} that names a former key to keep beside the hybrid one. */
-  public static final String EXTEND = "--extend";
-
-  private static final String NODE = "--node";
-  private static final String RPC = "--rpc";
-  private static final String MEASUREMENT = "--measurement";
-  private static final String ROOT = "--root";
-  private static final String CA = "--ca";
-
   private final Terminal terminal;
   private final Clock clock;
   private final Supplier<ClusterSettings> settings;
@@ -62,38 +47,15 @@ public final class CustodianCommands {
     this.report = new Report(terminal.out());
   }
 
-  /**
-   * Runs the command that the first word of {@code arguments} names.
-   *
-   * @return false if the node refused or proved nothing; empty if there is no such command
-   * @throws ToolException if the command was not carried out
-   */
-  public Optional<Boolean> run(Arguments arguments) {
-    return switch (arguments.word(0).orElse("")) {
-      case "new-key" -> Optional.of(newKey(arguments));
-      case "fingerprint" -> Optional.of(fingerprint(arguments));
-      case "look" -> Optional.of(look(arguments));
-      case "check" -> Optional.of(check(arguments));
-      case "attest" -> Optional.of(attest(arguments));
-      case "give" -> Optional.of(give(arguments));
-      default -> Optional.empty();
-    };
-  }
-
   /** Returns the facts that the command has shown, for programs. */
   public ObjectNode result() {
     return report.json();
   }
 
-  private boolean newKey(Arguments arguments) {
-    String name = arguments.word(1, "NAME");
-    Path file = arguments.path(2, "KEYFILE");
+  /** Creates a key file. It also holds the P-384 key of {@code former}, if that is given. */
+  public void newKey(String name, Path file, Optional<Path> former) {
     if (!Custodian.isName(name)) {
       throw new ToolException("a custodian's name must be " + Custodian.NAMES);
-    }
-    Optional<Path> former = arguments.path(EXTEND);
-    if (former.isPresent() && arguments.has(FOR_OLDER_NODES)) {
-      throw new ToolException(EXTEND + " and " + FOR_OLDER_NODES + " exclude each other");
     }
     char[] password = former.isPresent() ? terminal.password() : terminal.newPassword();
     PrivateKeys base =
@@ -103,7 +65,7 @@ public final class CustodianCommands {
     if (base.hybrid().isPresent()) {
       throw new ToolException(former.orElseThrow() + " already has a hybrid key: keep using it");
     }
-    PrivateKeys keys = arguments.has(FOR_OLDER_NODES) ? base : base.extended(crypto);
+    PrivateKeys keys = base.extended(crypto);
     new KeyFile(file, crypto).create(keys, password);
     Custodian custodian = keys.custodian(crypto).named(name);
     terminal.out().println(custodian);
@@ -112,32 +74,29 @@ public final class CustodianCommands {
         .json()
         .put("custodian", custodian.toString())
         .put("fingerprint", custodian.fingerprint());
-    return true;
   }
 
-  private boolean fingerprint(Arguments arguments) {
-    Fingerprints.show(arguments.path(1, "FILE"), report);
-    return true;
+  /** Shows the fingerprints of the custodians that {@code file} lists. */
+  public void fingerprint(Path file) {
+    Fingerprints.show(file, report);
   }
 
-  private boolean look(Arguments arguments) {
-    CustodyFile file = file(arguments);
+  /** Shows a custody file and, with {@code rpc}, what the chain says about it. */
+  public void look(Path custodyFile, Optional<URI> rpc, Optional<Path> authorities) {
+    CustodyFile file = SavedCopy.read(custodyFile, crypto).file();
     Optional<Registry> registry =
-        arguments
-            .value(RPC)
-            .map(
-                given -> Registry.read(file.cluster(), arguments.url(RPC), authorities(arguments)));
+        rpc.map(url -> Registry.read(file.cluster(), url, orFromSettings(authorities)));
     report.file(file, registry);
     registry
         .flatMap(read -> read.objectionTo(file.cluster()))
         .ifPresent(why -> report.line("warning", why));
     report.settings(file);
-    return true;
   }
 
-  private boolean check(Arguments arguments) {
-    CustodyFile file = file(arguments);
-    CustodianKey key = key(arguments);
+  /** Checks that the custodian's share opens and matches the custody file. */
+  public void check(Path custodyFile, Path keyFile) {
+    CustodyFile file = SavedCopy.read(custodyFile, crypto).file();
+    CustodianKey key = key(keyFile);
     CustodyEntry entry = key.entryIn(file);
     key.open(file).destroy();
     report.line(
@@ -148,45 +107,61 @@ public final class CustodianCommands {
       report.line(
           "warning", "this file does not use your hybrid key, so only P-384 protects the share");
     }
-    return true;
   }
 
-  private boolean attest(Arguments arguments) {
-    NodeClient node = new NodeClient(arguments.url(NODE), authorities(arguments));
+  /** Shows what a node proves, and returns whether that is its image and any required origin. */
+  public boolean attest(NodeTarget target) {
+    NodeClient node = new NodeClient(target.url(), orFromSettings(target.authorities()));
     NodeClient.ReportedIdentity reported = node.status();
     report.line("node", reported.wallet());
     report.line("teePubkey", reported.key().hex());
-    OriginProof origin = origin(arguments);
-    return proof(arguments).show(node, reported).isPresent()
+    OriginProof origin = origin(target);
+    return proof(target).show(node, reported).isPresent()
         && origin.showServedBy(node, reported.wallet());
   }
 
-  private ImageProof proof(Arguments arguments) {
-    return new ImageProof(verifier(arguments), image(arguments), crypto.random(), report);
+  /** Gives the custodian's share to a node, and returns whether the node accepted it. */
+  public boolean give(GiveOptions options, NodeTarget target) {
+    Optional<String> warning =
+        target.image().isPresent()
+            ? Optional.empty()
+            : Optional.of(UnnamedImage.SHARE.warningUnder(settings()));
+    SavedCopy copy = SavedCopy.read(options.custodyFile(), crypto);
+    Optional<Path> authorities = orFromSettings(target.authorities());
+    NodeClient node = new NodeClient(target.url(), authorities);
+    if (options.movedTo().isPresent() && target.image().isEmpty()) {
+      // Anyone can deploy contracts with the file's hash, so only the image vouches for new ones.
+      throw new ToolException("--moved-to requires --measurement: nothing was sent");
+    }
+    Registry registry =
+        options
+            .movedTo()
+            .map(moved -> movedRegistry(moved, options.rpc(), authorities))
+            .orElseGet(() -> Registry.read(copy.file().cluster(), options.rpc(), authorities));
+    if (target.image().isEmpty() && !target.waivesImage()) {
+      requireNoEnclaves(copy.file(), options.rpc(), authorities);
+    }
+    CustodianKey key = key(options.keyFile());
+    return new ShareDelivery(copy, key, node, registry, proof(target), origin(target), clock)
+        .give(options.purpose(), warning, () -> options.isConfirmed() || terminal.agrees());
   }
 
-  /** Returns the image that the node must run; empty without the option, or with {@code none}. */
-  private static Optional<Measurement> image(Arguments arguments) {
-    return arguments.value(
-        MEASUREMENT, text -> TypedText.isNone(text) ? null : Measurements.image(text));
+  private ImageProof proof(NodeTarget target) {
+    return new ImageProof(target.verifier(), target.image(), crypto.random(), report);
   }
 
-  private OriginProof origin(Arguments arguments) {
-    Optional<Measurement> running = image(arguments);
-    Optional<Measurement> earlier = arguments.value(OriginCheck.IMAGES, Measurements::image);
+  private OriginProof origin(NodeTarget target) {
+    Optional<Measurement> running = target.image();
+    Optional<Measurement> earlier = target.originImage();
     boolean isRequired =
-        !arguments.has(OriginCheck.WAIVER)
+        !target.waivesOrigin()
             && (earlier.isPresent() || running.isPresent() && settings().isStrict());
     List<Measurement> images = Stream.concat(running.stream(), earlier.stream()).toList();
-    return new OriginProof(new OriginCheck(verifier(arguments), images), isRequired, report);
+    return new OriginProof(new OriginCheck(target.verifier(), images), isRequired, report);
   }
 
-  private static AttestationVerifier verifier(Arguments arguments) {
-    return arguments.value(ROOT, AttestationVerifier::new).orElseGet(AttestationVerifier::new);
-  }
-
-  private Optional<Path> authorities(Arguments arguments) {
-    return arguments.path(CA).or(() -> settings().authorities());
+  private Optional<Path> orFromSettings(Optional<Path> authorities) {
+    return authorities.or(() -> settings().authorities());
   }
 
   /** Reads the settings once, because their file may be a pipe. */
@@ -197,29 +172,9 @@ public final class CustodianCommands {
     return loaded;
   }
 
-  private boolean give(Arguments arguments) {
-    Optional<String> warning =
-        image(arguments).isPresent()
-            ? Optional.empty()
-            : Optional.of(UnnamedImage.SHARE.warningUnder(settings()));
-    SavedCopy copy = copy(arguments);
-    NodeClient node = new NodeClient(arguments.url(NODE), authorities(arguments));
-    URI rpc = arguments.url(RPC);
-    Registry registry = registry(copy.file(), rpc, arguments);
-    if (arguments.value(MEASUREMENT).isEmpty()) {
-      requireNoEnclaves(copy.file(), rpc, arguments);
-    }
-    CustodianKey key = key(arguments);
-    Purpose purpose = arguments.has("--rehearse") ? Purpose.REHEARSE : Purpose.RECOVER;
-    ShareDelivery giving =
-        new ShareDelivery(copy, key, node, registry, proof(arguments), origin(arguments), clock);
-    return giving.give(purpose, warning, () -> arguments.has("--yes") || terminal.agrees());
-  }
-
   /** The registry's owner can list any program as a node, and only an image tells them apart. */
-  private void requireNoEnclaves(CustodyFile file, URI rpc, Arguments arguments) {
-    Optional<VersionListing> measured =
-        Registry.measuredVersion(file.cluster(), rpc, authorities(arguments));
+  private static void requireNoEnclaves(CustodyFile file, URI rpc, Optional<Path> authorities) {
+    Optional<VersionListing> measured = Registry.measuredVersion(file.cluster(), rpc, authorities);
     if (measured.isPresent()) {
       throw new ToolException(
           "version "
@@ -230,31 +185,15 @@ public final class CustodianCommands {
     }
   }
 
-  /** Anyone can deploy contracts with the file's hash, so only the image vouches for new ones. */
-  private Registry registry(CustodyFile file, URI rpc, Arguments arguments) {
-    Optional<Path> moved = arguments.path("--moved-to");
-    if (moved.isEmpty()) {
-      return Registry.read(file.cluster(), rpc, authorities(arguments));
-    }
-    if (image(arguments).isEmpty()) {
-      throw new ToolException("--moved-to requires --measurement: nothing was sent");
-    }
-    ClusterSettings target = ClusterSettings.of(moved, Optional.empty(), Map.of());
+  private Registry movedRegistry(Path settingsFile, URI rpc, Optional<Path> authorities) {
+    ClusterSettings target =
+        ClusterSettings.of(Optional.of(settingsFile), Optional.empty(), Map.of());
     report.line("moved to", "KMSRegistry " + target.kmsRegistry() + ", KMS app " + target.app());
     report.line("", "NovaAppRegistry " + target.appRegistry());
-    return Registry.readMoved(target, rpc, authorities(arguments));
+    return Registry.readMoved(target, rpc, authorities);
   }
 
-  private CustodyFile file(Arguments arguments) {
-    return copy(arguments).file();
-  }
-
-  private SavedCopy copy(Arguments arguments) {
-    return SavedCopy.read(arguments.path(1, "FILE"), crypto);
-  }
-
-  private CustodianKey key(Arguments arguments) {
-    KeyFile file = new KeyFile(arguments.required("--key", TypedPath::parse), crypto);
-    return file.read(terminal.password()).custodian(crypto);
+  private CustodianKey key(Path keyFile) {
+    return new KeyFile(keyFile, crypto).read(terminal.password()).custodian(crypto);
   }
 }

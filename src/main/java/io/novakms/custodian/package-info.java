@@ -1,8 +1,7 @@
 /**
- * The custodian's tool: a program of its own inside the WAR, which makes a key, looks at custody
- * files, and gives a share to a node.
+ * The work of {@code nova-kms custodian}: creates a key, checks custody files, and gives a share to
+ * a node.
  *
- * <p>May import the rooms up to secret.custody, and tool. Must stay out: everything that a node
- * runs.
+ * <p>It is not in the WAR. It may import {@code tool} and the packages below it.
  */
 package io.novakms.custodian;

@@ -6,7 +6,6 @@ import io.novakms.model.Wallet;
 import io.novakms.registry.AppListing;
 import io.novakms.registry.OwnedContracts;
 import io.novakms.registry.tx.OwnerCalls;
-import io.novakms.tool.Arguments;
 import io.novakms.tool.ClusterSettings;
 import io.novakms.tool.Terminal;
 import io.novakms.tool.ToolException;
@@ -14,7 +13,7 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /** {@code set-app}: binds a {@code KMSRegistry} to its app, which can be done only once. */
-record AppBinding(Owner owner, Arguments arguments, ClusterSettings cluster) {
+record AppBinding(Owner owner, ClusterSettings cluster, boolean acceptsUnlinked) {
   /** Describes an app so that its owner recognizes it. */
   static String describe(AppId app, AppListing listing) {
     return "app "
@@ -30,8 +29,8 @@ record AppBinding(Owner owner, Arguments arguments, ClusterSettings cluster) {
     return "bind KMSRegistry to " + describe(app, listing) + ", permanently";
   }
 
-  void run() {
-    AppId app = app();
+  /** Binds {@code app}, and adds it to the settings file if there is one. */
+  void run(AppId app, Optional<Path> settingsFile) {
     Wallet kms = cluster.kmsRegistry();
     OwnedContracts contracts = owner.contracts(cluster.appRegistry(), kms);
     Optional<AppId> bound = contracts.kmsApp();
@@ -43,7 +42,7 @@ record AppBinding(Owner owner, Arguments arguments, ClusterSettings cluster) {
       return;
     }
     owner.result().put("kms_app_id", app.value());
-    Optional<Path> file = arguments.path("--settings").filter(Presence::mayBeFile);
+    Optional<Path> file = settingsFile.filter(Presence::mayBeFile);
     file.ifPresent(path -> ClusterSettings.addApp(path, app));
     owner.line(
         "done",
@@ -55,7 +54,7 @@ record AppBinding(Owner owner, Arguments arguments, ClusterSettings cluster) {
   /** Returns whether the transaction was sent, and not only printed. */
   private boolean bind(OwnedContracts contracts, AppId app, Wallet kms) {
     AppListing listing = contracts.listing(app);
-    if (!listing.dappContract().equals(kms) && !arguments.has("--unlinked")) {
+    if (!listing.dappContract().equals(kms) && !acceptsUnlinked) {
       throw new ToolException(
           "The contract of "
               + describe(app, listing)
@@ -68,13 +67,5 @@ record AppBinding(Owner owner, Arguments arguments, ClusterSettings cluster) {
     owner.requireIs(contracts.owner(kms), kms);
     Change change = Change.call(change(app, listing), kms, OwnerCalls.setKmsAppId(app));
     return owner.change(change).isPresent();
-  }
-
-  private AppId app() {
-    try {
-      return AppId.parse(arguments.word(1, "ID"));
-    } catch (IllegalArgumentException e) {
-      throw new ToolException("ID must be an app's id: " + e.getMessage());
-    }
   }
 }

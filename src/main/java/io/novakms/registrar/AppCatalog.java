@@ -9,7 +9,6 @@ import io.novakms.registry.AppRecord;
 import io.novakms.registry.Instance;
 import io.novakms.registry.OwnedContracts;
 import io.novakms.registry.VersionListing;
-import io.novakms.tool.Arguments;
 import io.novakms.tool.Terminal;
 import java.math.BigInteger;
 import java.util.List;
@@ -18,9 +17,8 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /** {@code apps}: lists every app with its versions and instances. */
-record AppCatalog(Owner owner, Arguments arguments, OwnedContracts contracts) {
-  void run(Optional<AppId> kms) {
-    Optional<AppId> only = arguments.value("--app", AppId::parse);
+record AppCatalog(Owner owner, OwnedContracts contracts) {
+  void run(Optional<AppId> only, Optional<AppId> kms) {
     // Every registry has an app 1, so a wrong contract fails here instead of listing nothing.
     AppEntry first = contracts.entry(only.orElse(AppId.of(1)));
     List<AppEntry> apps = only.isPresent() ? List.of(first) : contracts.apps();
@@ -32,9 +30,6 @@ record AppCatalog(Owner owner, Arguments arguments, OwnedContracts contracts) {
       add(app, versions.get(app.id()), instances.getOrDefault(app.id(), List.of()));
     }
     kms.ifPresent(id -> owner.result().put("kms_app_id", id.value()));
-    if (arguments.has("--json")) {
-      owner.print(owner.result());
-    }
   }
 
   private void add(AppEntry entry, List<VersionListing> versions, List<Instance> instances) {
@@ -78,8 +73,6 @@ record AppCatalog(Owner owner, Arguments arguments, OwnedContracts contracts) {
   }
 
   private void line(String name, String text) {
-    if (!arguments.has("--json")) {
-      owner.line(name, Terminal.shown(text));
-    }
+    owner.line(name, Terminal.shown(text));
   }
 }

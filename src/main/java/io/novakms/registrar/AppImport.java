@@ -9,7 +9,6 @@ import io.novakms.registry.AppEntry;
 import io.novakms.registry.Instance;
 import io.novakms.registry.InstanceStatus;
 import io.novakms.registry.OwnedContracts;
-import io.novakms.tool.Arguments;
 import io.novakms.tool.ClusterSettings;
 import io.novakms.tool.ToolException;
 import java.util.HashMap;
@@ -24,24 +23,24 @@ import java.util.stream.Stream;
  */
 final class AppImport {
   private final Owner owner;
-  private final Arguments arguments;
+  private final Optional<AppId> formerKmsApp;
   private final AppExport export;
   private final Wallet registry;
   private final OwnedContracts contracts;
 
-  AppImport(Owner owner, Arguments arguments, ClusterSettings cluster, AppExport export) {
+  AppImport(Owner owner, ClusterSettings cluster, AppExport export, Optional<AppId> formerKmsApp) {
     this.owner = owner;
-    this.arguments = arguments;
+    this.formerKmsApp = formerKmsApp;
     this.export = export;
     this.registry = cluster.appRegistry();
     this.contracts = owner.contracts(registry, cluster.kmsRegistry());
   }
 
-  void run() {
+  void run(boolean isDryRun) {
     if (contracts.isPlatform()) {
       throw refusal("The Nova platform's registry assigns its own ids. Deploy your own registry");
     }
-    boolean sends = !arguments.has("--dry-run");
+    boolean sends = !isDryRun;
     if (sends) {
       owner.requireIs(contracts.owner(registry), registry);
       // Only the owner changes the registry, so the plan holds while its account sends nothing
@@ -84,7 +83,7 @@ final class AppImport {
               + ", but that id is the KMS's here, and its instances get the master secret."
               + " Remove that app from the file if it does not use this cluster");
     }
-    if (arguments.value("--kms-app").isEmpty()) {
+    if (formerKmsApp.isEmpty()) {
       throw refusal(
           "The KMS was app %s, and is app %s here. No key depends on its id. Accept that with --kms-app %s"
               .formatted(former, kms, former));
@@ -96,15 +95,16 @@ final class AppImport {
   }
 
   private AppId formerKms() {
-    Optional<AppId> typed = arguments.value("--kms-app", AppId::parse);
-    if (typed.isPresent() && export.kms().isPresent() && !typed.equals(export.kms())) {
+    if (formerKmsApp.isPresent()
+        && export.kms().isPresent()
+        && !formerKmsApp.equals(export.kms())) {
       throw refusal("--kms-app must be the file's kms_app_id, " + export.kms().get());
     }
     Optional<AppId> asDeployed =
         Optional.ofNullable(export.apps().get(1))
             .filter(app -> app.listing().metadata().equals(Deployment.KMS))
             .map(app -> AppId.of(1));
-    return typed
+    return formerKmsApp
         .or(export::kms)
         .or(() -> asDeployed)
         .orElseThrow(

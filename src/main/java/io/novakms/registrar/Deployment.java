@@ -1,6 +1,5 @@
 package io.novakms.registrar;
 
-import io.novakms.config.TypedPath;
 import io.novakms.disk.Presence;
 import io.novakms.model.AppId;
 import io.novakms.model.KmsException;
@@ -9,7 +8,6 @@ import io.novakms.registry.AppListing;
 import io.novakms.registry.OwnedContracts;
 import io.novakms.registry.tx.Account.Receipt;
 import io.novakms.registry.tx.OwnerCalls;
-import io.novakms.tool.Arguments;
 import io.novakms.tool.ClusterSettings;
 import io.novakms.tool.ToolException;
 import io.novakms.tool.ToolFiles;
@@ -35,13 +33,13 @@ final class Deployment {
   private final Optional<AppId> existingApp;
   private final boolean acceptsUnlinked;
 
-  Deployment(Owner owner, Arguments arguments) {
+  Deployment(Owner owner, DeployOptions options) {
     this.owner = owner;
-    this.providers = arguments.urls("--rpc");
-    this.file = arguments.required("--settings", TypedPath::parse);
-    this.registry = arguments.value("--app-registry").map(ClusterSettings::typed);
-    this.existingApp = arguments.value("--app", AppId::parse);
-    this.acceptsUnlinked = arguments.has("--unlinked");
+    this.providers = options.providers();
+    this.file = options.settingsFile();
+    this.registry = options.appRegistry();
+    this.existingApp = options.app();
+    this.acceptsUnlinked = options.acceptsUnlinked();
   }
 
   /**

@@ -9,7 +9,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** Amounts as people write them. */
-final class Ether {
+public final class Ether {
   private static final int DECIMALS = 18;
   private static final Pattern AMOUNT =
       Pattern.compile("([0-9]{1,12}(?:\\.[0-9]{1,18})?) ?(ether|eth|gwei|wei)?");
@@ -23,7 +23,7 @@ final class Ether {
    *
    * @throws ToolException where it is none, or zero
    */
-  static BigInteger parse(String text) {
+  public static BigInteger parse(String text) {
     Matcher parts = AMOUNT.matcher(text.strip().toLowerCase(Locale.ROOT));
     if (parts.matches()) {
       String unit = parts.group(2) == null ? "ether" : parts.group(2);

@@ -7,7 +7,6 @@ import io.novakms.model.Wallet;
 import io.novakms.registry.AppListing;
 import io.novakms.registry.OwnedContracts;
 import io.novakms.registry.tx.OwnerCalls;
-import io.novakms.tool.Arguments;
 import io.novakms.tool.ClusterSettings;
 import io.novakms.tool.ToolException;
 import java.util.List;
@@ -22,30 +21,18 @@ import java.util.stream.Collectors;
  */
 final class Handover {
   private final Owner owner;
-  private final Arguments arguments;
   private final ClusterSettings cluster;
   private final OwnedContracts contracts;
   private final HandoverReport report;
 
-  Handover(Owner owner, Arguments arguments, ClusterSettings cluster, AdminCheck nodes) {
+  Handover(Owner owner, ClusterSettings cluster, AdminCheck nodes) {
     this.owner = owner;
-    this.arguments = arguments;
     this.cluster = cluster;
     this.contracts = owner.contracts(cluster.appRegistry(), cluster.kmsRegistry());
     this.report = new HandoverReport(owner, cluster, contracts, nodes);
   }
 
-  void transfer() {
-    Optional<AppId> app = arguments.value("--app", AppId::parse);
-    if (arguments.has("--cancel")) {
-      if (app.isPresent() || arguments.word(1).isPresent()) {
-        throw new ToolException(
-            "--cancel withdraws all offers, and takes neither ADDRESS nor --app");
-      }
-      cancel();
-      return;
-    }
-    Wallet receiver = ClusterSettings.typed(arguments.word(1, "ADDRESS"));
+  void transfer(Wallet receiver, Optional<AppId> app) {
     if (List.of(Wallet.NOBODY, cluster.appRegistry(), cluster.kmsRegistry()).contains(receiver)) {
       throw new ToolException(
           "ADDRESS must be the new owner's wallet or multisig, and not zero or one of the"
@@ -61,9 +48,6 @@ final class Handover {
   }
 
   void accept() {
-    if (arguments.has("--cancel") || arguments.value("--app").isPresent()) {
-      throw new ToolException("accept takes neither --app nor --cancel. Nothing was sent");
-    }
     List<Ownership> all = Ownership.read(contracts, cluster);
     Wallet receiver =
         signer()
@@ -95,7 +79,7 @@ final class Handover {
     report.show(former, receiver, !own.isEmpty());
   }
 
-  private void cancel() {
+  void cancel() {
     List<Ownership> all = Ownership.read(contracts, cluster);
     List<Ownership> offered = only(all, one -> one.offeredTo().isPresent());
     Optional<Wallet> sender = signer().or(() -> firstOwner(offered));

@@ -9,7 +9,6 @@ import io.novakms.registry.rpc.ContractRead;
 import io.novakms.registry.rpc.Quantity;
 import io.novakms.registry.rpc.RpcCall;
 import io.novakms.registry.tx.PatientRpc;
-import io.novakms.tool.Arguments;
 import io.novakms.tool.ClusterSettings;
 import io.novakms.tool.Machine;
 import io.novakms.tool.Terminal;
@@ -29,14 +28,12 @@ public final class HashReset implements AutoCloseable {
   /**
    * Opens the chain, and the owner's key file if there is one.
    *
-   * @param arguments {@code --key}, {@code --safe-batch}, {@code --yes} and {@code --ca}, as for
-   *     the registry commands
    * @throws ToolException if the key file can't be read, or is not the owner's
    */
-  public HashReset(Terminal terminal, Arguments arguments, ClusterSettings cluster) {
+  public HashReset(Terminal terminal, OwnerOptions options, ClusterSettings cluster) {
     this.contract = cluster.kmsRegistry();
-    this.owner = new Owner(terminal, arguments, cluster.providers(), CryptoProviders.available());
-    World world = Machine.world(arguments.path("--ca"));
+    this.owner = new Owner(terminal, options, cluster.providers(), CryptoProviders.available());
+    World world = Machine.world(options.authorities());
     this.rpc =
         new PatientRpc(Machine.provider(world, Machine.firstWorking(world, cluster.providers())));
     try {

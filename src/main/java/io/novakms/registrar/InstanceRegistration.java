@@ -11,7 +11,6 @@ import io.novakms.registry.OwnedContracts;
 import io.novakms.registry.VersionListing;
 import io.novakms.registry.VersionStatus;
 import io.novakms.registry.tx.OwnerCalls;
-import io.novakms.tool.Arguments;
 import io.novakms.tool.ClusterSettings;
 import io.novakms.tool.Terminal;
 import io.novakms.tool.ToolException;
@@ -30,7 +29,7 @@ import java.util.stream.Stream;
  * wallet. A move therefore stops the old instance, and then registers a new one.
  */
 record InstanceRegistration(
-    Owner owner, Arguments arguments, ClusterSettings cluster, OwnedContracts contracts) {
+    Owner owner, RegisterOptions options, ClusterSettings cluster, OwnedContracts contracts) {
   /** The transactions for one wallet. {@code stop} is present if the wallet moves. */
   private record Step(Wallet wallet, String url, Optional<Change> stop, Change register) {
     Stream<Change> changes() {
@@ -57,7 +56,7 @@ record InstanceRegistration(
     for (NewInstance added : instances) {
       step(id, version, added, Optional.ofNullable(former.get(added))).ifPresent(steps::add);
     }
-    new MemberUrls(owner, arguments, contracts)
+    new MemberUrls(owner, contracts, options.isForced())
         .requireFree(id, steps.stream().collect(Collectors.toMap(Step::wallet, Step::url)));
     checkAvailability(id, steps);
     return steps.isEmpty() || send(steps);
@@ -90,7 +89,7 @@ record InstanceRegistration(
   }
 
   private boolean namesVersion() {
-    return arguments.value("--version").isPresent();
+    return options.version().isPresent();
   }
 
   /**
@@ -107,7 +106,7 @@ record InstanceRegistration(
               + app.id()
               + ". Check --app, or remove the wallet first");
     }
-    if (!namesVersion() && wallets == 1 && !arguments.has("--if-new")) {
+    if (!namesVersion() && wallets == 1 && !options.acceptsRegistered()) {
       throw new ToolException(
           already(known)
               + ": update changes a node's URL and key, and register --version moves a wallet to"
@@ -123,8 +122,8 @@ record InstanceRegistration(
       throw new ToolException("app " + app.id() + " has no version yet: enroll one");
     }
     VersionListing version =
-        arguments
-            .value("--version")
+        options
+            .version()
             .map(typed -> TypedVersion.find(contracts, app, typed))
             .orElseGet(() -> contracts.version(app.id(), app.latestVersionId()));
     String subject = Descriptions.of(version) + " of app " + app.id();

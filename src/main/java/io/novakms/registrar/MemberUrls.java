@@ -6,7 +6,6 @@ import io.novakms.peer.UrlPolicy;
 import io.novakms.registry.Instance;
 import io.novakms.registry.Member;
 import io.novakms.registry.OwnedContracts;
-import io.novakms.tool.Arguments;
 import io.novakms.tool.ToolException;
 import java.net.URI;
 import java.util.ArrayList;
@@ -20,7 +19,7 @@ import java.util.TreeSet;
  * Keeps two members from having one URL. Only one of them could answer, but both would count in
  * every majority.
  */
-record MemberUrls(Owner owner, Arguments arguments, OwnedContracts contracts) {
+record MemberUrls(Owner owner, OwnedContracts contracts, boolean isForced) {
   /**
    * Checks the URLs that instances of {@code app} are about to get, if that app is the KMS.
    *
@@ -57,7 +56,7 @@ record MemberUrls(Owner owner, Arguments arguments, OwnedContracts contracts) {
         conflicts.add("  nova-kms registry remove " + other.wallet());
       }
     }
-    if (arguments.has("--force")) {
+    if (isForced) {
       conflicts.forEach(owner::warn);
     } else if (!conflicts.isEmpty()) {
       throw new ToolException(

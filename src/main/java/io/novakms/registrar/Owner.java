@@ -13,7 +13,6 @@ import io.novakms.registry.tx.Account;
 import io.novakms.registry.tx.Account.Receipt;
 import io.novakms.registry.tx.PatientRpc;
 import io.novakms.registry.tx.RevertReason;
-import io.novakms.tool.Arguments;
 import io.novakms.tool.Machine;
 import io.novakms.tool.OwnerKeyFile;
 import io.novakms.tool.ProcessOutput;
@@ -42,7 +41,7 @@ final class Owner implements AutoCloseable {
   private static final Duration PATIENCE = Duration.ofMinutes(10);
 
   private final Terminal terminal;
-  private final Arguments arguments;
+  private final OwnerOptions options;
   private final PatientRpc rpc;
   private final ObjectNode result = JsonNodeFactory.instance.objectNode();
   private final Optional<WalletKey> key;
@@ -54,21 +53,18 @@ final class Owner implements AutoCloseable {
    *
    * @throws ToolException where the key file can't be read
    */
-  Owner(Terminal terminal, Arguments arguments, List<URI> providers, CryptoProviders crypto) {
+  Owner(Terminal terminal, OwnerOptions options, List<URI> providers, CryptoProviders crypto) {
     this.terminal = terminal;
-    this.arguments = arguments;
-    arguments.path(SafeBatch.OPTION).ifPresent(this::checkBatchFile);
-    World world = Machine.world(arguments.path("--ca"));
+    this.options = options;
+    options.safeBatch().ifPresent(this::checkBatchFile);
+    World world = Machine.world(options.authorities());
     this.rpc = new PatientRpc(Machine.provider(world, Machine.firstWorking(world, providers)));
-    this.key =
-        arguments
-            .path("--key")
-            .map(file -> new OwnerKeyFile(file, crypto).read(terminal::password));
+    this.key = options.key().map(file -> new OwnerKeyFile(file, crypto).read(terminal::password));
     this.account = key.map(known -> new Account(rpc, known));
   }
 
   private void checkBatchFile(Path file) {
-    if (arguments.value("--key").isPresent()) {
+    if (options.key().isPresent()) {
       throw new ToolException(
           "--safe-batch leaves the signing to a Safe, so it can't be combined with the owner's key."
               + " Nothing was sent");
@@ -81,7 +77,7 @@ final class Owner implements AutoCloseable {
 
   /** Writes the printed transactions to the file that {@code --safe-batch} names, if any. */
   void saveBatch() {
-    Optional<Path> file = arguments.path(SafeBatch.OPTION);
+    Optional<Path> file = options.safeBatch();
     if (file.isEmpty()) {
       return;
     }
@@ -166,6 +162,11 @@ final class Owner implements AutoCloseable {
     return Optional.empty();
   }
 
+  /** Returns the PEM file of additional certificate authorities. */
+  Optional<Path> authorities() {
+    return options.authorities();
+  }
+
   /** Returns the key in the key file, if one is named. */
   Optional<WalletKey> key() {
     return key;
@@ -219,7 +220,7 @@ final class Owner implements AutoCloseable {
     for (String change : changes) {
       line("will", change);
     }
-    if (!arguments.has("--yes") && !terminal.agrees()) {
+    if (!options.isConfirmed() && !terminal.agrees()) {
       throw new ToolException("not confirmed: nothing was sent");
     }
   }
@@ -307,11 +308,6 @@ final class Owner implements AutoCloseable {
   /** Warns on standard error, which keeps a printed transaction alone on standard output. */
   void warn(String text) {
     terminal.err().println("WARNING: " + Terminal.shown(text));
-  }
-
-  /** Prints {@code json} alone, for another program. */
-  void print(ObjectNode json) {
-    terminal.out().println(json);
   }
 
   @Override

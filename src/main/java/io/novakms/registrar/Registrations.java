@@ -3,7 +3,6 @@ package io.novakms.registrar;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.novakms.config.TypedAddress;
 import io.novakms.crypto.CryptoProviders;
 import io.novakms.model.AppId;
 import io.novakms.model.Hex;
@@ -16,19 +15,15 @@ import io.novakms.registry.InstanceStatus;
 import io.novakms.registry.OwnedContracts;
 import io.novakms.registry.tx.Account.Receipt;
 import io.novakms.registry.tx.OwnerCalls;
-import io.novakms.tool.Arguments;
 import io.novakms.tool.ClusterSettings;
-import io.novakms.tool.Measurements;
 import io.novakms.tool.NodeClient;
 import io.novakms.tool.Terminal;
 import io.novakms.tool.ToolException;
 import java.math.BigInteger;
 import java.net.URI;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Function;
 
 /** Who is in the registry, and how that changes. Each change says what the chain has then. */
 final class Registrations {
@@ -38,38 +33,20 @@ final class Registrations {
       "The platform registers each instance by its attestation, when it deploys it";
 
   private final Owner owner;
-  private final Arguments arguments;
   private final ClusterSettings cluster;
-  private final CryptoProviders crypto;
+  private final Optional<AppId> namedApp;
 
-  Registrations(Owner owner, Arguments arguments, ClusterSettings cluster, CryptoProviders crypto) {
+  /** Works on {@code app}, or on the KMS's own app if that is empty. */
+  Registrations(Owner owner, ClusterSettings cluster, Optional<AppId> app) {
     this.owner = owner;
-    this.arguments = arguments;
     this.cluster = cluster;
-    this.crypto = crypto;
+    this.namedApp = app;
   }
 
-  /** Runs one of its commands. */
-  void run(String command) {
-    switch (command) {
-      case "enroll" -> enroll();
-      case "register" -> register();
-      case "update" -> update();
-      case "remove" -> remove();
-      case "fund" -> fund();
-      default -> list();
-    }
-  }
-
-  private void enroll() {
-    String name = arguments.word(1, "NAME");
-    byte[] measurement =
-        arguments
-            .value("--measurement", Measurements::codeMeasurement)
-            .orElseGet(() -> new byte[MEASUREMENT_BYTES]);
+  void enroll(String name, Optional<byte[]> image, boolean isNewApp) {
+    byte[] measurement = image.orElseGet(() -> new byte[MEASUREMENT_BYTES]);
     requireOwner("The platform enrolls each version that it builds");
-    Optional<AppId> existing =
-        arguments.has("--new-app") ? unfinishedApp(name) : Optional.of(app());
+    Optional<AppId> existing = isNewApp ? unfinishedApp(name) : Optional.of(app());
     warnOfDuplicate(name, existing);
     Optional<AppId> app = existing.or(() -> registerApp(name));
     if (app.isEmpty()) {
@@ -152,54 +129,55 @@ final class Registrations {
     return app;
   }
 
-  private void register() {
+  /** Registers a running node, which proves its keys. */
+  void registerNode(URI node, Optional<URI> url, RegisterOptions options) {
     requireOwner(BY_ATTESTATION);
-    NodeIdentity identity;
-    Optional<String> url;
-    if (arguments.value("--node").isPresent()) {
-      identity = proven();
-      url = Optional.of(registeredUrl());
-    } else {
-      Wallet wallet = needed("--wallet", TypedAddress::parse);
-      identity = new NodeIdentity(wallet, keyOf(wallet));
-      url = arguments.value("--url").map(given -> arguments.url("--url").toString());
-    }
-    add(List.of(new NewInstance(identity.wallet(), identity.key(), url)));
+    NodeIdentity identity = proven(node);
+    Optional<String> registered = Optional.of(registeredUrl(node, url));
+    add(List.of(new NewInstance(identity.wallet(), identity.key(), registered)), options);
+  }
+
+  /** Registers an instance whose keys the user has typed. */
+  void registerWallet(
+      Wallet wallet, Optional<TeePublicKey> key, Optional<URI> url, RegisterOptions options) {
+    requireOwner(BY_ATTESTATION);
+    TeePublicKey known = key.orElseGet(() -> formerKeyOf(wallet, options));
+    add(List.of(new NewInstance(wallet, known, url.map(URI::toString))), options);
   }
 
   /** Registers instances whose keys the caller has read. */
-  void register(List<NewInstance> instances) {
+  void register(List<NewInstance> instances, RegisterOptions options) {
     requireOwner(BY_ATTESTATION);
-    add(instances);
+    add(instances, options);
   }
 
-  private void add(List<NewInstance> instances) {
-    if (new InstanceRegistration(owner, arguments, cluster, contracts()).run(app(), instances)) {
+  private void add(List<NewInstance> instances, RegisterOptions options) {
+    if (new InstanceRegistration(owner, options, cluster, contracts()).run(app(), instances)) {
       instances.forEach(added -> contracts().instance(added.wallet()).ifPresent(this::show));
     }
   }
 
   /** A wallet that moves to another version of its app keeps its key, unless one is given. */
-  private TeePublicKey keyOf(Wallet wallet) {
-    if (arguments.value("--tee-pubkey").isEmpty() && arguments.value("--version").isPresent()) {
-      Optional<Instance> former =
-          contracts().instance(wallet).filter(known -> known.appId().equals(app()));
-      try {
-        return TeePublicKey.parse(former.map(Instance::teePublicKey).orElse(""));
-      } catch (IllegalArgumentException e) {
-        throw new ToolException(
-            "App " + app() + " has no key of " + wallet + ". Check --app, or add --tee-pubkey");
-      }
+  private TeePublicKey formerKeyOf(Wallet wallet, RegisterOptions options) {
+    if (options.version().isEmpty()) {
+      throw new ToolException("--tee-pubkey is needed, or --node");
     }
-    return needed("--tee-pubkey", TeePublicKey::parse);
+    Optional<Instance> former =
+        contracts().instance(wallet).filter(known -> known.appId().equals(app()));
+    try {
+      return TeePublicKey.parse(former.map(Instance::teePublicKey).orElse(""));
+    } catch (IllegalArgumentException e) {
+      throw new ToolException(
+          "App " + app() + " has no key of " + wallet + ". Check --app, or add --tee-pubkey");
+    }
   }
 
-  private void update() {
+  void update(URI node, Optional<URI> newUrl, boolean isForced) {
     requireOwner(BY_ATTESTATION);
-    NodeIdentity identity = proven();
+    NodeIdentity identity = proven(node);
     Instance known = registered(identity.wallet());
-    String url = registeredUrl();
-    new MemberUrls(owner, arguments, contracts())
+    String url = registeredUrl(node, newUrl);
+    new MemberUrls(owner, contracts(), isForced)
         .requireFree(known.appId(), Map.of(known.wallet(), url));
     change(
         identity.wallet(),
@@ -207,8 +185,7 @@ final class Registrations {
         OwnerCalls.updateInstance(known.id(), url, identity.key()));
   }
 
-  private void remove() {
-    Wallet wallet = ClusterSettings.typed(arguments.word(1, "WALLET"));
+  void remove(Wallet wallet) {
     Instance known = registered(wallet);
     String where = known.url().isBlank() ? "" : " at " + Terminal.shown(known.url());
     String what = "end the membership of instance " + known.id() + where;
@@ -234,11 +211,9 @@ final class Registrations {
     }
   }
 
-  private void fund() {
-    String receiver = arguments.word(1, "WALLET");
-    BigInteger wei = Ether.parse(arguments.word(2, "AMOUNT"));
-    List<Wallet> wallets =
-        receiver.equals("all") ? members() : List.of(ClusterSettings.typed(receiver));
+  /** Sends {@code wei} to {@code receiver}, or to each active instance if that is empty. */
+  void fund(Optional<Wallet> receiver, BigInteger wei) {
+    List<Wallet> wallets = receiver.map(List::of).orElseGet(this::members);
     List<Change> payments =
         wallets.stream()
             .map(to -> Change.pay("send " + Ether.of(wei) + " to " + to, to, wei))
@@ -265,11 +240,13 @@ final class Registrations {
     return contracts().activeInstances(contracts().app(app()));
   }
 
-  private NodeIdentity proven() {
-    Optional<Path> authorities = arguments.path("--ca");
-    NodeClient node = new NodeClient(arguments.url("--node"), authorities);
+  private NodeIdentity proven(URI url) {
+    NodeClient node = new NodeClient(url, owner.authorities());
     return NodeIdentity.prove(
-        node, crypto, this::isRegistered, warning -> owner.explain("WARNING", warning));
+        node,
+        CryptoProviders.available(),
+        this::isRegistered,
+        warning -> owner.explain("WARNING", warning));
   }
 
   private boolean isRegistered(NodeIdentity identity) {
@@ -282,11 +259,7 @@ final class Registrations {
     }
   }
 
-  private void list() {
-    if (arguments.has("--json")) {
-      owner.print(json(activeInstances()));
-      return;
-    }
+  void list() {
     List<Instance> instances = contracts().instances(app());
     owner.result().setAll(json(instances));
     owner.result().putArray("instances");
@@ -371,17 +344,10 @@ final class Registrations {
   }
 
   private AppId app() {
-    return arguments.value("--app", AppId::parse).orElseGet(cluster::app);
+    return namedApp.orElseGet(cluster::app);
   }
 
-  private String registeredUrl() {
-    URI url = arguments.url(arguments.value("--url").isPresent() ? "--url" : "--node");
-    return url.toString().replaceFirst("/+$", "");
-  }
-
-  private <T> T needed(String option, Function<String, T> parser) {
-    return arguments
-        .value(option, parser)
-        .orElseThrow(() -> new ToolException(option + " is needed, or --node"));
+  private static String registeredUrl(URI node, Optional<URI> url) {
+    return url.orElse(node).toString().replaceFirst("/+$", "");
   }
 }

@@ -1,127 +1,33 @@
 package io.novakms.registrar;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.crypto.CryptoProviders;
+import io.novakms.model.AppId;
+import io.novakms.model.TeePublicKey;
 import io.novakms.model.Wallet;
-import io.novakms.tool.Arguments;
 import io.novakms.tool.ClusterSettings;
-import io.novakms.tool.OwnerKeyFile;
 import io.novakms.tool.Terminal;
 import io.novakms.tool.ToolException;
+import java.math.BigInteger;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 
-/** The operations behind both {@code nova-kms registry} and {@link RegistryTool}. */
-public final class RegistryCommands {
-  private final Terminal terminal;
-  private final Map<String, String> environment;
-  private final CryptoProviders crypto = CryptoProviders.available();
+/**
+ * The operations of {@code nova-kms registry}. Each reports on the terminal, returns its result for
+ * programs, and throws {@link ToolException} if it was not carried out. An empty {@code app} means
+ * the KMS's own app, unless a method says otherwise.
+ */
+public record RegistryCommands(Terminal terminal, OwnerOptions options, ClusterSettings cluster) {
+  private static final AdminCheck NO_NODES = (key, apps) -> Map.of();
 
-  /** Reports on {@code terminal}, and finds settings in {@code environment}. */
-  public RegistryCommands(Terminal terminal, Map<String, String> environment) {
-    this.terminal = terminal;
-    this.environment = Map.copyOf(environment);
-  }
-
-  /**
-   * Runs the command that the first word of {@code arguments} names.
-   *
-   * @return the result for programs; empty if there is no such command
-   * @throws ToolException if the command was not carried out
-   */
-  public Optional<ObjectNode> run(Arguments arguments) {
-    return run(
-        arguments,
-        () -> {
-          Optional<URI> rpc = arguments.value("--rpc").map(given -> arguments.url("--rpc"));
-          return ClusterSettings.of(arguments.path("--settings"), rpc, environment);
-        });
-  }
-
-  /** As {@link #run(Arguments)}, for a caller that reads the cluster's settings itself. */
-  public Optional<ObjectNode> run(Arguments arguments, Supplier<ClusterSettings> settings) {
-    String command = arguments.word(0).orElse("");
-    arguments.requireAtMost(
-        switch (command) {
-          case "fund" -> 3;
-          case "new-key", "enroll", "remove", "set-app", "transfer" -> 2;
-          default -> 1;
-        });
-    return Optional.ofNullable(
-        switch (command) {
-          case "new-key" -> newKey(arguments);
-          case "deploy" ->
-              as(
-                  arguments,
-                  arguments.urls("--rpc"),
-                  owner -> new Deployment(owner, arguments).run());
-          case "set-app",
-              "enroll",
-              "register",
-              "update",
-              "remove",
-              "list",
-              "fund",
-              "reset-hash",
-              "revoke",
-              "deprecate",
-              "reinstate",
-              "apps" ->
-              onCluster(command, arguments, settings.get());
-          case "transfer", "accept" -> handOver(arguments, settings.get(), (key, apps) -> Map.of());
-          default -> null;
-        });
-  }
-
-  /**
-   * Runs {@code register} for {@code instances}, which must have different wallets, with one
-   * confirmation.
-   *
-   * @return the result for programs
-   * @throws ToolException if the command was not carried out
-   */
-  public ObjectNode register(
-      List<NewInstance> instances, Arguments arguments, ClusterSettings cluster) {
-    return as(
-        arguments,
-        cluster.providers(),
-        owner -> new Registrations(owner, arguments, cluster, crypto).register(instances));
-  }
-
-  /**
-   * Runs {@code transfer} or {@code accept}, and asks {@code nodes} about the former owner's key.
-   *
-   * @return the result for programs
-   * @throws ToolException if the command was not carried out
-   */
-  public ObjectNode handOver(Arguments arguments, ClusterSettings cluster, AdminCheck nodes) {
-    Consumer<Handover> step =
-        arguments.word(0, "COMMAND").equals("accept") ? Handover::accept : Handover::transfer;
-    return as(
-        arguments,
-        cluster.providers(),
-        owner -> step.accept(new Handover(owner, arguments, cluster, nodes)));
-  }
-
-  /**
-   * Runs {@code import} for {@code json}, which is the output of {@code apps --json}.
-   *
-   * @return the result for programs
-   * @throws ToolException if the command was not carried out
-   */
-  public ObjectNode importApps(JsonNode json, Arguments arguments, ClusterSettings cluster) {
-    AppExport export = AppExport.parse(json);
-    return as(
-        arguments,
-        cluster.providers(),
-        owner -> new AppImport(owner, arguments, cluster, export).run());
+  /** Deploys the contracts of a new cluster, and writes its settings file. */
+  public static ObjectNode deploy(Terminal terminal, OwnerOptions options, DeployOptions plan) {
+    return run(terminal, options, plan.providers(), owner -> new Deployment(owner, plan).run());
   }
 
   /** Returns whether {@code result} is that of a handover that leaves rights to a former owner. */
@@ -129,39 +35,113 @@ public final class RegistryCommands {
     return result.path("outcome").asText().equals(HandoverReport.UNFINISHED);
   }
 
-  private ObjectNode onCluster(String command, Arguments arguments, ClusterSettings cluster) {
-    return as(
-        arguments,
-        cluster.providers(),
-        owner -> {
-          switch (command) {
-            case "set-app" -> new AppBinding(owner, arguments, cluster).run();
-            case "revoke", "deprecate", "reinstate" ->
-                new StatusChange(StatusCommand.named(command), owner, arguments, cluster).run();
-            case "reset-hash" -> HashReset.withoutRotation(owner, cluster);
-            case "apps" ->
-                new AppCatalog(
-                        owner,
-                        arguments,
-                        owner.contracts(cluster.appRegistry(), cluster.kmsRegistry()))
-                    .run(cluster.appIfSet());
-            default -> new Registrations(owner, arguments, cluster, crypto).run(command);
-          }
-        });
+  /** Binds {@code KMSRegistry} to {@code app}, and adds the app to the settings file. */
+  public ObjectNode setApp(AppId app, boolean acceptsUnlinked, Optional<Path> settingsFile) {
+    return run(owner -> new AppBinding(owner, cluster, acceptsUnlinked).run(app, settingsFile));
   }
 
-  private ObjectNode as(Arguments arguments, List<URI> providers, Consumer<Owner> work) {
-    try (Owner owner = new Owner(terminal, arguments, providers, crypto)) {
+  /** Enrolls a version of {@code app}, or of a new app that is also called {@code name}. */
+  public ObjectNode enroll(
+      String name, Optional<byte[]> measurement, Optional<AppId> app, boolean isNewApp) {
+    return onApp(app, registry -> registry.enroll(name, measurement, isNewApp));
+  }
+
+  /** Registers {@code instances}, which must have different wallets, with one confirmation. */
+  public ObjectNode register(List<NewInstance> instances, RegisterOptions how) {
+    return onApp(how.app(), registry -> registry.register(instances, how));
+  }
+
+  /** Registers the running {@code node}, under {@code url} if others reach it there. */
+  public ObjectNode registerNode(URI node, Optional<URI> url, RegisterOptions how) {
+    return onApp(how.app(), registry -> registry.registerNode(node, url, how));
+  }
+
+  /** Registers {@code wallet}. It needs no {@code key} if it moves to another version. */
+  public ObjectNode registerWallet(
+      Wallet wallet, Optional<TeePublicKey> key, Optional<URI> url, RegisterOptions how) {
+    return onApp(how.app(), registry -> registry.registerWallet(wallet, key, url, how));
+  }
+
+  /** Updates the record of {@code node}. If forced, it may get another member's URL. */
+  public ObjectNode update(URI node, Optional<URI> url, boolean isForced) {
+    return onApp(Optional.empty(), registry -> registry.update(node, url, isForced));
+  }
+
+  /** Stops the instance of {@code wallet}, whatever its app is. */
+  public ObjectNode remove(Wallet wallet) {
+    return onApp(Optional.empty(), registry -> registry.remove(wallet));
+  }
+
+  /** Sends {@code wei} to {@code receiver}, or else to each active instance of {@code app}. */
+  public ObjectNode fund(Optional<Wallet> receiver, BigInteger wei, Optional<AppId> app) {
+    return onApp(app, registry -> registry.fund(receiver, wei));
+  }
+
+  /** Shows the contracts and the instances of {@code app}. */
+  public ObjectNode list(Optional<AppId> app) {
+    return onApp(app, Registrations::list);
+  }
+
+  /** Shows every app, or {@code only} one, with its versions and instances. */
+  public ObjectNode apps(Optional<AppId> only) {
+    return run(
+        owner ->
+            new AppCatalog(owner, owner.contracts(cluster.appRegistry(), cluster.kmsRegistry()))
+                .run(only, cluster.appIfSet()));
+  }
+
+  /** Changes the status of a version or an app. */
+  public ObjectNode changeStatus(StatusCommand command, StatusOptions subject) {
+    return run(owner -> new StatusChange(command, owner, subject, cluster).run());
+  }
+
+  /** Clears the master secret's hash. */
+  public ObjectNode resetHash() {
+    return run(owner -> HashReset.withoutRotation(owner, cluster));
+  }
+
+  /**
+   * Gives {@code app} to {@code receiver}. Without an app, it offers both contracts, and asks
+   * {@code nodes} about the former owner's key.
+   */
+  public ObjectNode transfer(Wallet receiver, Optional<AppId> app, AdminCheck nodes) {
+    return run(owner -> new Handover(owner, cluster, nodes).transfer(receiver, app));
+  }
+
+  /** Withdraws the offers of {@link #transfer}. */
+  public ObjectNode cancelTransfer() {
+    return run(owner -> new Handover(owner, cluster, NO_NODES).cancel());
+  }
+
+  /** Takes over the contracts that were offered. */
+  public ObjectNode accept() {
+    return run(owner -> new Handover(owner, cluster, NO_NODES).accept());
+  }
+
+  /**
+   * Fills the registry from {@code json}, which is the result of {@link #apps}.
+   *
+   * @param formerKmsApp the KMS's id in {@code json}, if it has another one now
+   */
+  public ObjectNode importApps(JsonNode json, Optional<AppId> formerKmsApp, boolean isDryRun) {
+    AppExport export = AppExport.parse(json);
+    return run(owner -> new AppImport(owner, cluster, export, formerKmsApp).run(isDryRun));
+  }
+
+  private ObjectNode onApp(Optional<AppId> app, Consumer<Registrations> work) {
+    return run(owner -> work.accept(new Registrations(owner, cluster, app)));
+  }
+
+  private ObjectNode run(Consumer<Owner> work) {
+    return run(terminal, options, cluster.providers(), work);
+  }
+
+  private static ObjectNode run(
+      Terminal terminal, OwnerOptions options, List<URI> providers, Consumer<Owner> work) {
+    try (Owner owner = new Owner(terminal, options, providers, CryptoProviders.available())) {
       work.accept(owner);
       owner.saveBatch();
       return owner.result();
     }
-  }
-
-  private ObjectNode newKey(Arguments arguments) {
-    Path file = arguments.path(1, "KEYFILE");
-    Wallet wallet = new OwnerKeyFile(file, crypto).create(terminal.newPassword()).wallet();
-    terminal.out().println(wallet);
-    return JsonNodeFactory.instance.objectNode().put("wallet", wallet.address());
   }
 }

@@ -20,9 +20,6 @@ import java.util.stream.Collectors;
  * in {@code safe-global/safe-react-apps}.
  */
 final class SafeBatch {
-  /** The option that names the file. */
-  static final String OPTION = "--safe-batch";
-
   private SafeBatch() {}
 
   /** Returns the file's content for {@code changes}, none of which may create a contract. */

@@ -11,7 +11,6 @@ import io.novakms.registry.OwnedContracts;
 import io.novakms.registry.VersionListing;
 import io.novakms.registry.VersionStatus;
 import io.novakms.registry.tx.OwnerCalls;
-import io.novakms.tool.Arguments;
 import io.novakms.tool.ClusterSettings;
 import io.novakms.tool.ToolException;
 import java.util.List;
@@ -24,7 +23,7 @@ import java.util.Optional;
 final class StatusChange {
   private final StatusCommand command;
   private final Owner owner;
-  private final Arguments arguments;
+  private final StatusOptions options;
   private final Wallet registry;
   private final OwnedContracts contracts;
   private final AppRecord app;
@@ -33,13 +32,13 @@ final class StatusChange {
   private final boolean isPlatform;
 
   /**
-   * Reads the app that {@code arguments} name.
+   * Reads the app that {@code options} name.
    *
    * @throws ToolException if they name neither an app nor a version
    */
-  StatusChange(StatusCommand command, Owner owner, Arguments arguments, ClusterSettings cluster) {
-    Optional<AppId> named = arguments.value("--app", AppId::parse);
-    if (named.isEmpty() && arguments.value("--version").isEmpty()) {
+  StatusChange(StatusCommand command, Owner owner, StatusOptions options, ClusterSettings cluster) {
+    Optional<AppId> named = options.app();
+    if (named.isEmpty() && options.version().isEmpty()) {
       throw new ToolException(
           "Name what to "
               + command.word()
@@ -48,7 +47,7 @@ final class StatusChange {
     }
     this.command = command;
     this.owner = owner;
-    this.arguments = arguments;
+    this.options = options;
     this.registry = cluster.appRegistry();
     this.contracts = owner.contracts(registry, cluster.kmsRegistry());
     this.app = contracts.app(named.orElseGet(cluster::app));
@@ -59,8 +58,8 @@ final class StatusChange {
 
   void run() {
     owner.result().put("app_id", app.id().value());
-    arguments
-        .value("--version")
+    options
+        .version()
         .map(typed -> TypedVersion.find(contracts, app, typed))
         .ifPresentOrElse(this::changeVersion, this::changeApp);
   }
@@ -201,7 +200,7 @@ final class StatusChange {
   }
 
   private void requireForce(String danger) {
-    if (!arguments.has("--force")) {
+    if (!options.isForced()) {
       throw new ToolException(danger + ". To do it anyway, add --force. Nothing was sent");
     }
     owner.warn(danger);

@@ -5,7 +5,7 @@ import io.novakms.registry.VersionStatus;
 import java.util.Locale;
 
 /** The commands that change the status of a version or an app, with the status that each sets. */
-enum StatusCommand {
+public enum StatusCommand {
   REVOKE(VersionStatus.REVOKED, AppStatus.REVOKED),
   DEPRECATE(VersionStatus.DEPRECATED, AppStatus.INACTIVE),
   REINSTATE(VersionStatus.ENROLLED, AppStatus.ACTIVE);
@@ -16,10 +16,6 @@ enum StatusCommand {
   StatusCommand(VersionStatus ofVersion, AppStatus ofApp) {
     this.ofVersion = ofVersion;
     this.ofApp = ofApp;
-  }
-
-  static StatusCommand named(String word) {
-    return valueOf(word.toUpperCase(Locale.ROOT));
   }
 
   String word() {

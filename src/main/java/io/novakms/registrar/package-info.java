@@ -1,7 +1,6 @@
 /**
- * The registry's tool: a program of its own inside the WAR. With it the owner of the two contracts
- * puts them on a chain, and says who is a node and who is an app.
+ * The work of {@code nova-kms registry}: deploys the two contracts, and registers nodes and apps.
  *
- * <p>May import the rooms up to registry, and tool. Must stay out: everything that a node runs.
+ * <p>It is not in the WAR. It may import {@code tool} and the packages below it.
  */
 package io.novakms.registrar;

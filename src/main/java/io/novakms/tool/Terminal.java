@@ -10,8 +10,8 @@ public interface Terminal {
   /** For why it was not done. */
   PrintStream err();
 
-  /** Reports what a long operation is waiting for. Scripts that use the WAR's tools expect none. */
-  default void progress(String text) {}
+  /** Reports what a long operation is waiting for. */
+  void progress(String text);
 
   /** The password of the key file. */
   char[] password();

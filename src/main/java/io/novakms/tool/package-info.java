@@ -1,7 +1,7 @@
 /**
- * What the tools in the WAR share, which are programs of their own: what is typed, the terminal,
- * and a node that is asked from outside.
+ * Code that the parts of the {@code nova-kms} command share: settings and key files, the terminal,
+ * and unauthenticated requests to a node.
  *
- * <p>May import all rooms above. Must stay out: what any single tool does.
+ * <p>It is not in the WAR. It may import the WAR's packages below the entry points.
  */
 package io.novakms.tool;

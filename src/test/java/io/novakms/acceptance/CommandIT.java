@@ -48,8 +48,9 @@ class CommandIT {
 
   @Test
   void warContainsNothingOfTheCommand() {
-    assertThat(BuiltWar.entries("WEB-INF/classes/io/novakms/tool/.+")).isNotEmpty();
-    assertThat(BuiltWar.entries(".*/io/novakms/(cli|dev|caller)/.*")).isEmpty();
+    assertThat(BuiltWar.entries("WEB-INF/classes/io/novakms/node/.+")).isNotEmpty();
+    assertThat(BuiltWar.entries(".*/io/novakms/(cli|dev|caller|registrar|custodian|tool)/.*"))
+        .isEmpty();
     assertThat(BuiltWar.entries("WEB-INF/lib/(picocli|tomcat|jersey|smallrye|bcpkix).*")).isEmpty();
   }
 

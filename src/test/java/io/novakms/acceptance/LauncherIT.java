@@ -8,7 +8,6 @@ import io.novakms.cli.DevApps;
 import io.novakms.cli.TestShell;
 import io.novakms.dev.DevCluster;
 import io.novakms.dev.DevSetup;
-import io.novakms.testing.BuiltWar;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -136,15 +135,11 @@ class LauncherIT {
         "nova-kms derive db --json",
         "nova-kms kv get full",
         "nova-kms custodian new-key anna anna.pem",
-        "nova-kms dev --port 0",
-        "java -cp \"$LIB\" io.novakms.custodian.CustodianTool new-key anna anna.pem",
-        "java -cp \"$LIB\" io.novakms.registrar.RegistryTool --version"
+        "nova-kms dev --port 0"
       })
   void outputThatCannotBeWrittenIsAFailure(String line) {
     reference.piping("value").run("kv", "put", "full").ok();
-    launcher
-        .with("KMS_CUSTODIAN_PASSWORD", "correct horse battery")
-        .with("LIB", BuiltWar.path().resolveSibling("lib/nova-kms-command.jar"));
+    launcher.with("KMS_CUSTODIAN_PASSWORD", "correct horse battery");
 
     Result result = launcher.run(line + " > /dev/full");
 

@@ -8,7 +8,14 @@ import com.tngtech.archunit.core.importer.ClassFileImporter;
 /** What the WAR is made of. */
 final class Product {
   /** The packages of the nova-kms command, which are not in the WAR. */
-  static final String[] COMMAND = {"io.novakms.cli..", "io.novakms.dev..", "io.novakms.caller.."};
+  static final String[] COMMAND = {
+    "io.novakms.cli..",
+    "io.novakms.dev..",
+    "io.novakms.caller..",
+    "io.novakms.registrar..",
+    "io.novakms.custodian..",
+    "io.novakms.tool.."
+  };
 
   /**
    * The classes of the WAR and of the command; read once, which takes seconds. The standalone tools

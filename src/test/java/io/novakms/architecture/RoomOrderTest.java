@@ -18,6 +18,8 @@ import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The house: which room may import which (the order is the design's). */
 @Tag("ci")
@@ -67,10 +69,8 @@ class RoomOrderTest {
           "transport",
           "wiring",
           "wiring.server",
-          "admin",
-          "tool");
-  private static final List<String> ENTRIES =
-      List.of("http", "health", "timer", "custodian", "registrar");
+          "admin");
+  private static final List<String> ENTRIES = List.of("http", "health", "timer");
 
   /** The rooms inside an entry, in their order. */
   private static final List<String> HTTP_ROOMS =
@@ -161,6 +161,20 @@ class RoomOrderTest {
                                     .toArray(String[]::new))
                             .allowEmptyShould(true)
                             .check(PRODUCT)));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"tool", "custodian", "registrar"})
+  void lowerPackageOfTheCommandImportsOnlyToolAndTheLayersOfTheWar(String lower) {
+    noClasses()
+        .that()
+        .resideInAPackage(name(lower))
+        .should()
+        .dependOnClassesThat(
+            resideInAnyPackage(Product.COMMAND)
+                .and(not(resideInAnyPackage(name(lower), name("tool"))))
+                .or(resideInAnyPackage(ENTRIES.stream().map(this::name).toArray(String[]::new))))
+        .check(Product.WITH_COMMAND);
   }
 
   @TestFactory

@@ -45,12 +45,10 @@ class SecretAccessTest {
     assertThat(usersOf(InsecureSecretAccess.class))
         .containsExactly(
             "crypto.SecretSealing",
-            "custodian.PrivateKeys",
             "secret.custody.ShareOffer",
             "tee.KeystoreFile",
             "tee.SealedCandidateFile",
-            "tee.SealedSecretFile",
-            "tool.OwnerKeyFile");
+            "tee.SealedSecretFile");
   }
 
   @Test

@@ -49,7 +49,7 @@ import org.junit.jupiter.api.TestFactory;
 @Tag("ci")
 class WorldTest {
   private static final String OUTSIDE =
-      "io\\.novakms\\.(transport|wiring\\.server|http|health|timer|admin|tool|custodian|registrar)(\\..*)?";
+      "io\\.novakms\\.(transport|wiring\\.server|http|health|timer|admin)(\\..*)?";
 
   private static final JavaClasses NODE =
       Product.CLASSES.that(

@@ -11,6 +11,7 @@ import io.novakms.dev.ClusterOnAnvil.Node;
 import io.novakms.devnet.Anvil;
 import io.novakms.devnet.AnvilExtension;
 import io.novakms.devnet.DevChain;
+import io.novakms.devnet.FormerCustodianKey;
 import io.novakms.model.Custodian;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -82,7 +83,9 @@ class PostQuantumPageTest {
     book.set("url", first.url());
     book.set("rpc", chain.rpc().url());
     for (String name : NAMES) {
-      book.run("%s=$(nova-kms custodian new-key %1$s %1$s.pem --for-older-nodes)".formatted(name));
+      book.set(
+          name,
+          FormerCustodianKey.create(name, directory.resolve(name + ".pem"), Runbook.PASSWORD));
     }
     settings.put("KMS_CUSTODIANS", book.get("anna") + "," + book.get("ben"));
     settings.put("KMS_CUSTODY_THRESHOLD", "2");

@@ -5,11 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.cli.TestShell.Result;
-import io.novakms.crypto.StrictJson;
-import io.novakms.registrar.RegistryTool;
-import io.novakms.testing.TestTerminal;
 import java.time.Duration;
-import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -94,7 +90,7 @@ class RegistryStatusTest extends WithAppOnAnvil {
   }
 
   @Test
-  void appsListsEveryAppWithItsVersionsAndInstancesAlsoFromTheWar() {
+  void appsListsEveryAppWithItsVersionsAndInstances() {
     String measurement = "0x" + "ab".repeat(32);
     change("enroll", "bank\u001b[2J", "--new-app", "--measurement", measurement).ok();
 
@@ -107,9 +103,5 @@ class RegistryStatusTest extends WithAppOnAnvil {
             " version   2 ENROLLED, 'v2'",
             "app        3 ACTIVE, 'bank?[2J'",
             measurement);
-    TestTerminal terminal = new TestTerminal("");
-    new RegistryTool(terminal, Map.of()).run("apps", "--json", "--settings", settings.toString());
-    assertThat(StrictJson.value(terminal.printed()))
-        .isEqualTo(shell.run("registry", "apps", "--json").json());
   }
 }

@@ -20,7 +20,7 @@ import org.web3j.utils.Numeric;
 
 /** Runs the {@code sh} blocks of a page of the guide in this process, one section at a time. */
 final class Runbook {
-  private static final String PASSWORD = "only for this test";
+  static final String PASSWORD = "only for this test";
   private static final Pattern BLOCK = Pattern.compile("(?s)```sh\n(.*?) *```");
   private static final Pattern ASSIGNMENT = Pattern.compile("(\\w+)=\\$\\((.*)\\)");
   private static final Pattern FILE =

@@ -1,6 +1,6 @@
 package io.novakms.devnet;
 
-import io.novakms.custodian.CustodianTool;
+import io.novakms.cli.Main;
 import io.novakms.testing.ControlTool;
 import io.novakms.testing.ControlTool.Run;
 import java.io.IOException;
@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The custodians' tool as a custodian runs it: a process of its own, which trusts the local
+ * {@code nova-kms custodian} as a custodian runs it: a process of its own, which trusts the local
  * network's certificates by Java's settings and takes its password from the environment.
  */
 final class CustodianProcess {
@@ -55,7 +55,13 @@ final class CustodianProcess {
   String makeKeys() {
     List<String> lines = new ArrayList<>();
     for (String name : custodians.names()) {
-      lines.add(run("new-key", name, custodians.key(name).toString()).printed());
+      Run made = run("new-key", name, custodians.key(name).toString());
+      lines.add(
+          made.printed()
+              .lines()
+              .filter(line -> line.startsWith(name + "="))
+              .findFirst()
+              .orElseThrow(() -> new AssertionError(made.printed())));
     }
     return String.join(",", lines);
   }
@@ -75,7 +81,7 @@ final class CustodianProcess {
     line.add("-Djavax.net.ssl.trustStore=" + store);
     line.add("-Djavax.net.ssl.trustStorePassword=" + STORE_PASSWORD);
     line.addAll(List.of("-cp", System.getProperty("java.class.path")));
-    line.add(CustodianTool.class.getName());
+    line.addAll(List.of(Main.class.getName(), "custodian"));
     line.addAll(List.of(arguments));
     return ControlTool.java(PASSWORD, line);
   }

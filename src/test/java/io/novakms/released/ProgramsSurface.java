@@ -1,7 +1,6 @@
 package io.novakms.released;
 
 import io.novakms.admin.ControlSurface;
-import io.novakms.custodian.CustodianTool;
 import io.novakms.devnet.DevnetMain;
 import io.novakms.testing.ControlTool;
 import io.novakms.testing.ControlTool.Run;
@@ -26,8 +25,7 @@ final class ProgramsSurface {
 
   /** Commands, options, and exit statuses. */
   static Stream<String> lines() {
-    return Stream.of(
-            control(), custodian(), devnet(), FilesSurface.files().flatMap(ProgramsSurface::script))
+    return Stream.of(control(), devnet(), FilesSurface.files().flatMap(ProgramsSurface::script))
         .flatMap(lines -> lines);
   }
 
@@ -38,14 +36,6 @@ final class ProgramsSurface {
         Synopsis.ofUsage(program, runs.values().iterator().next().printed()),
         runs.entrySet().stream()
             .map(run -> program + ": status " + run.getValue().exit() + " for " + run.getKey()));
-  }
-
-  private static Stream<String> custodian() {
-    String program = "CustodianTool";
-    Run unexplained = java(CustodianTool.class);
-    return Stream.concat(
-        Synopsis.ofUsage(program, unexplained.printed()),
-        Stream.of(program + ": status " + unexplained.exit() + " where it is not done"));
   }
 
   private static Stream<String> devnet() {

@@ -4,15 +4,11 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.cli.ClusterNodes;
 import io.novakms.cli.ExitCode;
 import io.novakms.registrar.HashReset;
-import io.novakms.tool.Arguments;
+import io.novakms.registrar.OwnerOptions;
 import io.novakms.tool.ToolException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.HashMap;
-import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -92,13 +88,13 @@ final class RotateCommitCommand extends NodeSubcommand {
   }
 
   private HashReset openOwner() {
-    Map<String, String> values = new HashMap<>();
-    Optional.ofNullable(ownerKey).ifPresent(file -> values.put("--key", file.toString()));
-    Optional.ofNullable(safeBatch).ifPresent(file -> values.put("--safe-batch", file.toString()));
-    cluster().authorities().ifPresent(file -> values.put("--ca", file.toString()));
     return new HashReset(
         new OwnerTerminal(shell(), input(), output(), Optional.ofNullable(ownerPassword)),
-        new Arguments(List.of(), values, yes ? Set.of("--yes") : Set.of()),
+        new OwnerOptions(
+            Optional.ofNullable(ownerKey),
+            Optional.ofNullable(safeBatch),
+            cluster().authorities(),
+            yes),
         cluster().settings());
   }
 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.novakms.cli.TestShell;
 import io.novakms.crypto.CryptoProviders;
 import io.novakms.crypto.StrictJson;
 import io.novakms.devnet.Anvil;
@@ -12,11 +13,9 @@ import io.novakms.devnet.CertificateAuthority;
 import io.novakms.devnet.DevChain;
 import io.novakms.devnet.FreePorts;
 import io.novakms.devnet.RpcClient;
-import io.novakms.registrar.RegistryTool;
 import io.novakms.registry.MemoryRegistry;
 import io.novakms.registry.ScriptedProvider;
 import io.novakms.tee.TeeKeys;
-import io.novakms.testing.TestTerminal;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -26,6 +25,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -36,10 +36,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The registry's tool, with a real chain and a node that answers. */
+/** {@code nova-kms registry}, with a real chain and a node that answers. */
 @ExtendWith(AnvilExtension.class)
 @Tag("ci")
-class RegistryToolTest extends ServedNode {
+class RegistryWithNodeTest extends ServedNode {
   private static final String PASSWORD = "correct horse battery";
   private static final String OTHER = "0x5aAeb6053F3E94C9b9A09f33669435E7Ef1BeAed";
 
@@ -47,8 +47,9 @@ class RegistryToolTest extends ServedNode {
 
   private static RpcClient chain;
 
-  private final TestTerminal terminal = new TestTerminal(PASSWORD);
   private final String url = http.base().toString();
+  private String password = PASSWORD;
+  private String answer = "yes";
   private String deployed;
 
   /** Puts the contracts on the chain, by the way that an operator goes. */
@@ -61,7 +62,7 @@ class RegistryToolTest extends ServedNode {
       "deploy", "--settings", settings(), "--rpc", chain.url().toString(), "--key", key.toString()
     };
 
-    assertThat(printed(new TestTerminal(PASSWORD), 0, line))
+    assertThat(printed(new TestShell().typing("yes"), 0, line))
         .contains("will       put KMSRegistry on the chain", "has the cluster's settings");
   }
 
@@ -84,7 +85,11 @@ class RegistryToolTest extends ServedNode {
     assertThat(shown)
         .contains("will       register " + node.tee.wallet() + " at " + url)
         .contains("instance   1 ACTIVE, version 1, " + node.tee.wallet() + " " + url);
-    JsonNode members = StrictJson.object(run(0, "list", "--json")).path("nodes");
+    JsonNode members =
+        new TestShell()
+            .run("registry", "list", "--json", "--settings", settings())
+            .json()
+            .path("nodes");
     assertThat(members).hasSize(1);
     assertThat(members.get(0).path("wallet").asText()).isEqualTo(node.tee.wallet().address());
     assertThat(members.get(0).path("teePubkey").asText()).isEqualTo(node.tee.publicKey().hex());
@@ -106,7 +111,7 @@ class RegistryToolTest extends ServedNode {
     assertThat(chain.call("eth_getBalance", wallet, "latest").asText())
         .isEqualTo("0xb1a2bc2ec50000");
     assertThat(run(0, "remove", wallet)).contains("instance   1 STOPPED");
-    assertThat(run(0, "list")).contains("instance   1 STOPPED", "KMSRegistry ", "none yet");
+    assertThat(show(0, "list")).contains("instance   1 STOPPED", "KMSRegistry ", "none yet");
     assertThat(run(2, "remove", wallet)).contains("has no ACTIVE instance");
   }
 
@@ -134,7 +139,7 @@ class RegistryToolTest extends ServedNode {
   @Test
   void nothingIsSentThatIsNotAgreedTo() {
     String block = chain.call("eth_blockNumber").asText();
-    terminal.agrees = false;
+    answer = "no";
 
     assertThat(run(2, "enroll", "1.0.0")).endsWith("not confirmed: nothing was sent");
     assertThat(chain.call("eth_blockNumber").asText()).isEqualTo(block);
@@ -152,7 +157,7 @@ class RegistryToolTest extends ServedNode {
         Map.of("from", DevChain.OWNER.address(), "to", to, "data", data);
     JsonNode hash = chain.call("eth_sendTransaction", transaction);
     await().until(() -> chain.call("eth_getTransactionReceipt", hash), JsonNode::isObject);
-    assertThat(run(0, "list")).contains("app        1, version 1");
+    assertThat(show(0, "list")).contains("app        1, version 1");
   }
 
   @Test
@@ -185,7 +190,7 @@ class RegistryToolTest extends ServedNode {
     run(0, "fund", wallet, "1 ether");
     assertThat(printed(2, "enroll", "2", "--settings", settings(), "--key", file.toString()))
         .contains("belongs to " + DevChain.OWNER, "is for " + wallet);
-    terminal.password = "another password";
+    password = "another password";
     assertThat(
             printed(2, "fund", wallet, "0.1", "--settings", settings(), "--key", file.toString()))
         .endsWith("the password is wrong, or the file is damaged");
@@ -220,27 +225,33 @@ class RegistryToolTest extends ServedNode {
       delimiter = '|',
       value = {
         "remove 0x5aAeb6053F3E94C9b9A09f33669435E7Ef1BeAee | its checksum is wrong (EIP-55)",
-        "remove 0x12 | 0x12 is not an address",
+        "remove 0x12 | Invalid value for positional parameter at index 0 (WALLET)",
         "fund 0x5aAeb6053F3E94C9b9A09f33669435E7Ef1BeAed 1,5 | amount of ether, such as 0.05",
         "fund 0x5aAeb6053F3E94C9b9A09f33669435E7Ef1BeAed 0 | amount of ether, such as 0.05",
         "fund 0x5aAeb6053F3E94C9b9A09f33669435E7Ef1BeAed 999999999 | can't pay for it",
-        "enroll | NAME is needed",
+        "enroll | Missing required parameter: 'NAME'",
         "enroll x --measurement 12 | --measurement is invalid",
         "register | --wallet is needed, or --node",
-        "register --node kms-1.example.com | --node needs a URL",
+        "register --node kms-1.example.com | '--node': it does not begin with http://",
         "register --node http://127.0.0.1:DOWN | gave no answer",
-        "register --node --url https://kms-1.example.com | --node needs one value",
-        "remove 0x5aAeb6053F3E94C9b9A09f33669435E7Ef1BeAed 0x12 | unexpected argument '0x12'",
-        "fund 0x5aAeb6053F3E94C9b9A09f33669435E7Ef1BeAed 20 gwei | unexpected argument 'gwei'",
+        "register --node --url https://kms-1.example.com | Expected parameter for option '--node'",
+        "remove 0x5aAeb6053F3E94C9b9A09f33669435E7Ef1BeAed 0x12 | Unmatched argument at index 3: '0x12'",
+        "fund 0x5aAeb6053F3E94C9b9A09f33669435E7Ef1BeAed 20 gwei | Unmatched argument at index 4: 'gwei'",
         "enroll 1.0.0 --app 7 | AppNotFound: the registry has no app of this id",
-        "list --app 7 | AppNotFound: the registry has no app of this id",
-        "update | --node is needed",
-        "expel | there is no command expel",
-        "expel | usage: RegistryTool COMMAND"
+        "update | Missing required option: '--node",
+        "register --wallet 0x5aAeb6053F3E94C9b9A09f33669435E7Ef1BeAed | --tee-pubkey is needed",
+        "transfer | ADDRESS is needed",
+        "expel | 'expel'"
       })
   void badInputIsToldInWords(String line, String words) {
     String typed = line.replace("DOWN", Integer.toString(FreePorts.next()));
     assertThat(run(2, typed.split(" "))).contains(words);
+  }
+
+  @Test
+  void unknownAppIsNotListed() {
+    assertThat(show(2, "list", "--app", "7"))
+        .contains("AppNotFound: the registry has no app of this id");
   }
 
   @Test
@@ -301,14 +312,23 @@ class RegistryToolTest extends ServedNode {
     return printed(status, all.toArray(String[]::new));
   }
 
-  private String printed(int status, String... command) {
-    return printed(terminal, status, command);
+  /** Runs a command that takes no key. */
+  private String show(int status, String... command) {
+    return printed(new TestShell().with("NOVA_KMS_SETTINGS", settings()), status, command);
   }
 
-  private static String printed(TestTerminal terminal, int status, String... command) {
-    int ended = new RegistryTool(terminal, Map.of()).run(command);
-    String printed = terminal.printed();
-    assertThat(ended).as(printed).isEqualTo(status);
+  private String printed(int status, String... command) {
+    return printed(
+        new TestShell().with("KMS_OWNER_PASSWORD", password).typing(answer), status, command);
+  }
+
+  /** Returns both streams, with the result or the error last. */
+  private static String printed(TestShell shell, int status, String... command) {
+    TestShell.Result result =
+        shell.run(Stream.concat(Stream.of("registry"), Stream.of(command)).toArray());
+    String printed =
+        (status == 0 ? result.err() + result.out() : result.out() + result.err()).strip();
+    assertThat(result.status()).as(printed).isEqualTo(status);
     assertThat(printed).doesNotContain(DevChain.OWNER_PRIVATE_KEY.substring(2));
     return printed;
   }

@@ -12,7 +12,6 @@ import io.novakms.crypto.CryptoProviders;
 import io.novakms.crypto.Hpke;
 import io.novakms.crypto.MasterSecret;
 import io.novakms.crypto.P384;
-import io.novakms.custodian.CustodianTool;
 import io.novakms.dev.capsule.AttestationAuthority;
 import io.novakms.dev.capsule.CapsuleAttestation;
 import io.novakms.dev.capsule.EnclaveImage;
@@ -34,13 +33,11 @@ import io.novakms.secret.custody.CustodyFiles;
 import io.novakms.secret.custody.CustodyOrigins;
 import io.novakms.secret.custody.Purpose;
 import io.novakms.secret.custody.ShareKey;
-import io.novakms.testing.ControlTool;
-import io.novakms.testing.ManualTime;
 import io.novakms.testing.Members;
 import io.novakms.testing.TestCustodians;
+import io.novakms.testing.TestNode;
 import io.novakms.testing.TestOrigins;
 import io.novakms.testing.TestSettings;
-import io.novakms.testing.TestTerminal;
 import io.novakms.testing.TlsEnd;
 import java.io.IOException;
 import java.io.StringWriter;
@@ -51,6 +48,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.security.Provider;
 import java.time.Clock;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -81,9 +79,9 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The custodian's tool, against a node over HTTP and a chain over JSON-RPC. */
+/** {@code nova-kms custodian}, against a node over HTTP and a chain over JSON-RPC. */
 @Tag("ci")
-class CustodianToolTest extends ServedNode {
+class CustodianCommandTest extends ServedNode {
   private static final String PASSWORD = "correct horse battery";
 
   private static final CryptoProviders CRYPTO = CryptoProviders.available();
@@ -99,18 +97,16 @@ class CustodianToolTest extends ServedNode {
   private final MemoryRegistry registry = new MemoryRegistry();
   @AutoClose private final ScriptedProvider rpc = ScriptedProvider.answering(registry);
 
-  private final TestTerminal terminal = new TestTerminal(PASSWORD);
+  private String password = PASSWORD;
+  private String answer = "yes";
   private String url;
   private Path file;
 
   @BeforeAll
   static void makeKeys() throws IOException {
-    TestTerminal terminal = new TestTerminal(PASSWORD);
-    CustodianTool tool = new CustodianTool(terminal, new ManualTime());
-    assertThat(tool.run("new-key", "anna", path("anna.pem"))).isZero();
-    anna = terminal.printed();
-    assertThat(tool.run("new-key", "ben", path("ben.pem"))).isZero();
-    ben = terminal.printed();
+    TestShell shell = new TestShell().with("KMS_CUSTODIAN_PASSWORD", PASSWORD);
+    anna = shell.run("custodian", "new-key", "anna", keyOf("anna")).ok().out().strip();
+    ben = shell.run("custodian", "new-key", "ben", keyOf("ben")).ok().out().strip();
     Files.copy(keyOf("ben"), keyOf("ben-as-made"));
     weaken(keyOf("anna"));
     weaken(keyOf("ben"));
@@ -149,18 +145,21 @@ class CustodianToolTest extends ServedNode {
 
   @BeforeEach
   void oneRegisteredNodeWithAFile() throws IOException {
-    serve(
-        Map.of(
-            "KMS_ATTESTATION_ROOT",
-            ORIGINS.root(),
-            "KMS_CUSTODIANS",
-            anna + "," + ben,
-            "KMS_CUSTODY_THRESHOLD",
-            "2",
-            "NOVA_APP_REGISTRY_ADDRESS",
-            registry.apps.address().address(),
-            "KMS_REGISTRY_ADDRESS",
-            registry.kms.address().address()));
+    KmsConfig config =
+        TestSettings.with(
+            Map.of(
+                "KMS_ATTESTATION_ROOT",
+                ORIGINS.root(),
+                "KMS_CUSTODIANS",
+                anna + "," + ben,
+                "KMS_CUSTODY_THRESHOLD",
+                "2",
+                "NOVA_APP_REGISTRY_ADDRESS",
+                registry.apps.address().address(),
+                "KMS_REGISTRY_ADDRESS",
+                registry.kms.address().address()));
+    // The command reads the real clock.
+    serve(new TestNode(config, Clock.systemUTC(), time, Runnable::run));
     node.members();
     url = http.base().toString();
     node.custody.verified(node.secret);
@@ -180,9 +179,8 @@ class CustodianToolTest extends ServedNode {
   }
 
   @Test
-  void novaKmsCommandRehearsesWithTheSameOperations() {
+  void rehearsalTakesAPipedPasswordAndPrintsJson() {
     TestShell shell = new TestShell().piping(PASSWORD + "\n");
-    serveForTheCommand();
     String line = "custodian give " + file + " --rehearse --yes --json --password-file - --node ";
     line += http.base() + " --rpc " + rpc.url() + " --key ";
 
@@ -205,7 +203,7 @@ class CustodianToolTest extends ServedNode {
 
   @Test
   void shortPasswordIsRefused() {
-    terminal.password = "short";
+    password = "short";
 
     assertThat(run(2, "new-key", "carla", path("carla.pem"))).contains("at least 12 characters");
     assertThat(Path.of(path("carla.pem"))).doesNotExist();
@@ -244,7 +242,7 @@ class CustodianToolTest extends ServedNode {
 
   @Test
   void wrongPasswordOpensNothing() {
-    terminal.password = "wrong horse battery";
+    password = "wrong horse battery";
 
     assertThat(run(2, "check", file.toString(), "--key", path("ben.pem")))
         .contains("the password is wrong");
@@ -261,7 +259,7 @@ class CustodianToolTest extends ServedNode {
     give(0, "anna");
 
     assertThat(run(2, "look", file.toString(), "--rpc", "localhost:8545"))
-        .contains("--rpc needs a URL, not localhost:8545: it does not");
+        .contains("'--rpc': it does not begin with http://");
   }
 
   @Test
@@ -289,13 +287,14 @@ class CustodianToolTest extends ServedNode {
 
   @Test
   void twoCustodiansRehearse() {
+    Instant start = Instant.now();
     give(0, "anna", "--rehearse");
 
     assertThat(give(0, "ben", "--rehearse"))
         .contains("purpose    rehearse", "the shares make the master secret")
         .contains("warning    without --measurement", "it may have kept the share")
         .doesNotContain("nothing was kept");
-    assertThat(node.custody.rehearsedAt()).contains(time.instant());
+    assertThat(node.custody.rehearsedAt().orElseThrow()).isBetween(start, Instant.now());
   }
 
   @Test
@@ -312,7 +311,6 @@ class CustodianToolTest extends ServedNode {
 
   @Test
   void strictCustodianGivesNothingForASecretWithoutARecord() {
-    serveForTheCommand();
     String[] options = {
       "--root", nodeRuns(IMAGE).root(), "--measurement", IMAGE.measurement() + ""
     };
@@ -337,16 +335,6 @@ class CustodianToolTest extends ServedNode {
     assertThat(node.custody.shares(Purpose.REHEARSE)).isZero();
     strict.run((Object[]) (line + " --allow-unproven-origin").split(" ")).ok();
     assertThat(node.custody.shares(Purpose.REHEARSE)).isOne();
-  }
-
-  /** The command reads the real clock. */
-  private void serveForTheCommand() {
-    serveInRealTime();
-    url = http.base().toString();
-    node.members();
-    node.custody.verified(node.secret);
-    registry.answer(registry.kms.masterSecretHash(), node.secret.hash().toString());
-    register(node.tee.wallet(), node.tee.publicKey());
   }
 
   @Test
@@ -445,7 +433,7 @@ class CustodianToolTest extends ServedNode {
       give(0, "anna", "--rehearse");
       front.does((real, asked) -> isShare(asked) ? front.kept() : real.ask(asked));
 
-      assertThat(give(2, "anna", "--rehearse")).contains("belongs to another request");
+      assertThat(give(3, "anna", "--rehearse")).contains("belongs to another request");
     }
   }
 
@@ -461,11 +449,12 @@ class CustodianToolTest extends ServedNode {
         List<String> line = giving("anna");
         // This node has its secret, so it refuses a share that is not for a rehearsal.
         line.addAll(i % 3 == 0 ? List.of() : List.of("--rehearse"));
-        int status = new CustodianTool(terminal, time).run(line.toArray(String[]::new));
-        String printed = terminal.printed();
+        TestShell.Result result = run(line);
+        int status = result.status();
+        String printed = result.out() + result.err();
         seen.add(status);
 
-        if (status == 2) {
+        if (status == 3) {
           assertThat(printed).contains("the share was sent, and the node may have accepted it");
         } else {
           assertThat(status).as(printed).isEqualTo(i % 3 == 0 ? 1 : 0);
@@ -473,7 +462,7 @@ class CustodianToolTest extends ServedNode {
         }
       }
     }
-    assertThat(seen).containsExactlyInAnyOrder(0, 1, 2);
+    assertThat(seen).containsExactlyInAnyOrder(0, 1, 3);
   }
 
   @ParameterizedTest
@@ -656,7 +645,7 @@ class CustodianToolTest extends ServedNode {
 
   @Test
   void nothingIsSentUnlessTheCustodianAgrees() {
-    terminal.agrees = false;
+    answer = "no";
 
     assertNothingIsSent("not confirmed");
   }
@@ -694,12 +683,12 @@ class CustodianToolTest extends ServedNode {
   void imageMustBeNamedOnceAVersionWasEnrolledWithOne(VersionStatus status) {
     String root = nodeRuns(IMAGE).root();
     enrollSecondVersion(status);
-    terminal.password = "it is not asked for";
+    password = "it is not asked for";
 
     assertNothingIsSent("version 2 of the KMS was enrolled as an enclave image", "--root", root);
     assertThat(give(2, "anna", "--rehearse")).contains("--measurement must name");
 
-    terminal.password = PASSWORD;
+    password = PASSWORD;
     assertThat(give(0, "anna", "--root", root, "--measurement", IMAGE.measurement().toString()))
         .contains("1 of 2 shares were given");
   }
@@ -748,31 +737,13 @@ class CustodianToolTest extends ServedNode {
 
   @Test
   void whatIsMissingOnTheCommandLineIsReported() {
-    assertThat(run(2)).contains("usage:");
-    assertThat(run(2, "give", file.toString())).contains("--node is needed");
-    assertThat(run(2, "look", "--explode")).contains("there is no option --explode");
-    assertThat(run(2, "check", file.toString(), "--key")).contains("--key needs one value");
+    assertThat(run(2)).contains("Usage:");
+    assertThat(run(2, "give", file.toString())).contains("Missing required options", "--node");
+    assertThat(run(2, "look", file.toString(), "--explode"))
+        .contains("Unknown option: '--explode'");
+    assertThat(run(2, "check", file.toString(), "--key"))
+        .contains("Missing required parameter for option '--key'");
     assertThat(run(2, "look", directory.resolve("none").toString())).contains("does not exist");
-  }
-
-  @Test
-  void toolRunsByItself() {
-    ControlTool.Run run =
-        ControlTool.java(
-            Map.of("KMS_CUSTODIAN_PASSWORD", PASSWORD),
-            List.of(
-                "-cp",
-                System.getProperty("java.class.path"),
-                CustodianTool.class.getName(),
-                "check",
-                file.toString(),
-                "--key",
-                path("anna.pem")));
-
-    assertThat(run.printed())
-        .startsWith("share 1    of anna opens, and is right")
-        .endsWith(Custodian.parse(anna).fingerprint());
-    assertThat(run.exit()).isZero();
   }
 
   /** Checks that a node which lost its secret gets no share, and that the tool says {@code why}. */
@@ -794,12 +765,19 @@ class CustodianToolTest extends ServedNode {
     return line;
   }
 
-  /** Runs the tool, which has to end with {@code status}; returns what it printed. */
+  /** Runs the command, which has to end with {@code status}; returns what it printed. */
   private String run(int status, String... line) {
-    int ended = new CustodianTool(terminal, time).run(line);
-    String printed = terminal.printed();
-    assertThat(ended).as(printed).isEqualTo(status);
+    TestShell.Result result = run(List.of(line));
+    String printed = result.out() + result.err();
+    assertThat(result.status()).as(printed).isEqualTo(status);
     return printed;
+  }
+
+  private TestShell.Result run(List<String> line) {
+    return new TestShell()
+        .with("KMS_CUSTODIAN_PASSWORD", password)
+        .typing(answer)
+        .run(Stream.concat(Stream.of("custodian"), line.stream()).toArray());
   }
 
   private void register(Wallet wallet, TeePublicKey key) {
