@@ -6,25 +6,21 @@ import io.novakms.tool.ToolException;
 import io.novakms.tool.ToolFiles;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.security.GeneralSecurityException;
-import java.security.NoSuchAlgorithmException;
-import java.security.SecureRandom;
+import java.security.Provider;
 import java.util.Arrays;
-import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
-import javax.crypto.Cipher;
-import javax.crypto.IllegalBlockSizeException;
-import javax.crypto.SecretKey;
-import javax.crypto.SecretKeyFactory;
-import javax.crypto.spec.IvParameterSpec;
-import javax.crypto.spec.PBEKeySpec;
-import javax.crypto.spec.PBEParameterSpec;
-import org.bouncycastle.asn1.ASN1Primitive;
+import org.bouncycastle.asn1.nist.NISTObjectIdentifiers;
 import org.bouncycastle.asn1.pkcs.EncryptedPrivateKeyInfo;
-import org.bouncycastle.asn1.pkcs.PKCSObjectIdentifiers;
 import org.bouncycastle.asn1.pkcs.PrivateKeyInfo;
-import org.bouncycastle.asn1.x509.AlgorithmIdentifier;
+import org.bouncycastle.crypto.util.PBKDF2Config;
+import org.bouncycastle.jce.provider.BouncyCastleProvider;
+import org.bouncycastle.operator.OperatorCreationException;
+import org.bouncycastle.pkcs.PKCS8EncryptedPrivateKeyInfo;
+import org.bouncycastle.pkcs.PKCS8EncryptedPrivateKeyInfoBuilder;
+import org.bouncycastle.pkcs.PKCSException;
+import org.bouncycastle.pkcs.jcajce.JcePKCSPBEInputDecryptorProviderBuilder;
+import org.bouncycastle.pkcs.jcajce.JcePKCSPBEOutputEncryptorBuilder;
 
 /**
  * A custodian's private key in a file: PKCS#8, encrypted with a password (RFC 5958; PBES2 of RFC
@@ -35,15 +31,14 @@ final class KeyFile {
   /** As little as a password may have. */
   static final int LEAST_PASSWORD = 12;
 
-  private static final String ALGORITHM = "PBEWithHmacSHA256AndAES_256";
   private static final String LABEL = "ENCRYPTED PRIVATE KEY";
-  private static final String BEGIN = "-----BEGIN " + LABEL + "-----";
-  private static final String END = "-----END " + LABEL + "-----";
   private static final String CONVERSION =
       "`openssl pkcs8 -topk8 -v2 aes-256-cbc -in OLD -out NEW` converts a private key to this format";
   private static final int ITERATIONS = 600_000;
   private static final int SALT_BYTES = 16;
-  private static final int LINE_CHARS = 64;
+
+  /** Providers encode a password differently, so the result must not depend on their order. */
+  private static final Provider PROVIDER = new BouncyCastleProvider();
 
   private final Path path;
   private final CryptoProviders crypto;
@@ -67,8 +62,8 @@ final class KeyFile {
     byte[] plain = new byte[0];
     try {
       plain = keys.pkcs8();
-      write(encrypted(plain, password));
-    } catch (IOException | GeneralSecurityException e) {
+      ToolFiles.createForOwner(path, new Pem(LABEL, encrypted(plain, password)).text());
+    } catch (IOException | OperatorCreationException e) {
       throw new IllegalStateException("this Java can't encrypt a key", e);
     } finally {
       Arrays.fill(plain, (byte) 0);
@@ -81,32 +76,34 @@ final class KeyFile {
    * @throws ToolException where there is none, or the password is another; it says which
    */
   PrivateKeys read(char[] password) {
-    EncryptedPrivateKeyInfo info = encrypted();
+    PrivateKeyInfo info = decrypted(encrypted(), password);
     byte[] plain = new byte[0];
     try {
-      plain = EncryptedKey.decrypt(info, password);
+      plain = info.getEncoded();
       return PrivateKeys.of(plain, crypto);
-    } catch (NoSuchAlgorithmException e) {
-      throw new ToolException(path + " uses an unsupported encryption; " + CONVERSION);
-    } catch (IllegalBlockSizeException e) {
-      throw damaged();
-    } catch (IOException | GeneralSecurityException | RuntimeException e) {
+    } catch (IOException | RuntimeException e) {
       // Bouncy Castle's readers throw all kinds. Without the cause, whose text may quote what it
       // read.
       throw new ToolException(
-          isKey(plain)
-              ? path + " holds a key that is not a P-384 key; use the file that new-key created"
-              : path + " can't be opened: the password is wrong");
+          path + " holds a key that is not a P-384 key; use the file that new-key created");
     } finally {
       Arrays.fill(plain, (byte) 0);
     }
   }
 
-  private static boolean isKey(byte[] plain) {
+  private PrivateKeyInfo decrypted(EncryptedPrivateKeyInfo info, char[] password) {
+    // Bouncy Castle refuses the empty password that OpenSSL allows. HMAC pads its key with zeros
+    // (RFC 2104, section 2), so one NUL character derives the same key.
+    char[] nonEmpty = password.length == 0 ? new char[1] : password;
     try {
-      return PrivateKeyInfo.getInstance(plain) != null;
-    } catch (RuntimeException e) {
-      return false;
+      return new PKCS8EncryptedPrivateKeyInfo(info)
+          .decryptPrivateKeyInfo(
+              new JcePKCSPBEInputDecryptorProviderBuilder().setProvider(PROVIDER).build(nonEmpty));
+    } catch (PKCSException e) {
+      throw new ToolException(
+          e.getCause() instanceof OperatorCreationException
+              ? path + " uses an unsupported encryption; " + CONVERSION
+              : path + " can't be opened: the password is wrong");
     }
   }
 
@@ -146,33 +143,18 @@ final class KeyFile {
   }
 
   private static byte[] encrypted(byte[] plain, char[] password)
-      throws GeneralSecurityException, IOException {
-    byte[] salt = new byte[SALT_BYTES];
-    byte[] iv = new byte[SALT_BYTES];
-    SecureRandom random = new SecureRandom();
-    random.nextBytes(salt);
-    random.nextBytes(iv);
-    Cipher cipher = Cipher.getInstance(ALGORITHM, EncryptedKey.PROVIDER);
-    PBEParameterSpec how = new PBEParameterSpec(salt, ITERATIONS, new IvParameterSpec(iv));
-    cipher.init(Cipher.ENCRYPT_MODE, secretKey(password), how);
-    ASN1Primitive parameters = ASN1Primitive.fromByteArray(cipher.getParameters().getEncoded());
-    return new EncryptedPrivateKeyInfo(
-            new AlgorithmIdentifier(PKCSObjectIdentifiers.id_PBES2, parameters),
-            cipher.doFinal(plain))
+      throws OperatorCreationException, IOException {
+    PBKDF2Config derivation =
+        new PBKDF2Config.Builder()
+            .withPRF(PBKDF2Config.PRF_SHA256)
+            .withIterationCount(ITERATIONS)
+            .withSaltLength(SALT_BYTES)
+            .build();
+    return new PKCS8EncryptedPrivateKeyInfoBuilder(plain)
+        .build(
+            new JcePKCSPBEOutputEncryptorBuilder(derivation, NISTObjectIdentifiers.id_aes256_CBC)
+                .setProvider(PROVIDER)
+                .build(password))
         .getEncoded();
-  }
-
-  private static SecretKey secretKey(char[] password) throws GeneralSecurityException {
-    PBEKeySpec spec = new PBEKeySpec(password);
-    try {
-      return SecretKeyFactory.getInstance(ALGORITHM, EncryptedKey.PROVIDER).generateSecret(spec);
-    } finally {
-      spec.clearPassword();
-    }
-  }
-
-  private void write(byte[] der) {
-    String body = Base64.getMimeEncoder(LINE_CHARS, new byte[] {'\n'}).encodeToString(der);
-    ToolFiles.createForOwner(path, BEGIN + "\n" + body + "\n" + END + "\n");
   }
 }

@@ -16,7 +16,14 @@ class WarDependenciesTest {
         .should()
         .dependOnClassesThat(
             resideInAnyPackage(Product.COMMAND)
-                .or(resideInAnyPackage("picocli..", "org.apache..", "org.bouncycastle.cert..")))
+                .or(
+                    resideInAnyPackage(
+                        "picocli..",
+                        "org.apache..",
+                        "org.bouncycastle.cert..",
+                        "org.bouncycastle.openssl..",
+                        "org.bouncycastle.operator..",
+                        "org.bouncycastle.pkcs..")))
         .check(Product.CLASSES);
   }
 }

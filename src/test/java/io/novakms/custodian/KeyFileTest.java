@@ -3,6 +3,7 @@ package io.novakms.custodian;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.novakms.config.Pem;
 import io.novakms.crypto.CryptoProviders;
 import io.novakms.crypto.InsecureSecretAccess;
 import io.novakms.crypto.P384;
@@ -21,9 +22,15 @@ import java.security.NoSuchAlgorithmException;
 import java.util.Base64;
 import java.util.List;
 import java.util.Random;
+import javax.crypto.Cipher;
+import javax.crypto.SecretKeyFactory;
+import javax.crypto.spec.PBEKeySpec;
 import org.bouncycastle.asn1.ASN1ObjectIdentifier;
+import org.bouncycastle.asn1.ASN1Primitive;
 import org.bouncycastle.asn1.pkcs.EncryptedPrivateKeyInfo;
+import org.bouncycastle.asn1.pkcs.PKCSObjectIdentifiers;
 import org.bouncycastle.asn1.pkcs.PrivateKeyInfo;
+import org.bouncycastle.asn1.x509.AlgorithmIdentifier;
 import org.bouncycastle.jce.provider.BouncyCastleProvider;
 import org.bouncycastle.openssl.PKCS8Generator;
 import org.bouncycastle.openssl.jcajce.JcaPEMWriter;
@@ -35,6 +42,7 @@ import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Key files as other tools, editors and mail programs save them. */
@@ -66,6 +74,7 @@ class KeyFileTest {
       assertOpens(saved, StandardCharsets.UTF_8);
     }
     assertOpens("\ufeff" + pem, StandardCharsets.UTF_16LE);
+    assertOpens("Schl\u00fcssel von Anna\n" + pem, StandardCharsets.ISO_8859_1);
   }
 
   @ParameterizedTest
@@ -93,6 +102,41 @@ class KeyFileTest {
     }
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "SHA1,a",
+    "SHA224,a",
+    "SHA256,''",
+    "SHA256,zw\u00f6lf \u20ac",
+    "SHA384,a",
+    "SHA512,a"
+  })
+  void keyThatJavaEncryptedOpens(String hash, String typed) throws Exception {
+    char[] password = typed.toCharArray();
+    String algorithm = "PBEWithHmac" + hash + "AndAES_256";
+    Cipher cipher = Cipher.getInstance(algorithm, "SunJCE");
+    cipher.init(
+        Cipher.ENCRYPT_MODE,
+        SecretKeyFactory.getInstance(algorithm, "SunJCE").generateSecret(new PBEKeySpec(password)));
+    ASN1Primitive parameters = ASN1Primitive.fromByteArray(cipher.getParameters().getEncoded());
+    Files.write(
+        file,
+        new EncryptedPrivateKeyInfo(
+                new AlgorithmIdentifier(PKCSObjectIdentifiers.id_PBES2, parameters),
+                cipher.doFinal(InsecureSecretAccess.pkcs8(key)))
+            .getEncoded());
+
+    assertThat(keyFile().read(password).envelope().publicKey()).isEqualTo(key.publicKey());
+  }
+
+  @Test
+  void unknownEncryptionIsNotCalledAWrongPassword() throws IOException {
+    AlgorithmIdentifier unknown = new AlgorithmIdentifier(new ASN1ObjectIdentifier("1.2.3.4"));
+    byte[] der = new EncryptedPrivateKeyInfo(unknown, new byte[16]).getEncoded();
+
+    assertRefused(new Pem("ENCRYPTED PRIVATE KEY", der).text(), PASSWORD, "unsupported encryption");
+  }
+
   @Test
   void onlyAnotherPasswordIsCalledOne() throws Exception {
     String pem = pem(PKCS8Generator.AES_256_CBC);
@@ -100,6 +144,8 @@ class KeyFileTest {
     assertRefused(pem, "battery horse correct", "the password is wrong");
     assertRefused(pem.substring(0, 200), PASSWORD, "is not a complete key in PEM");
     assertRefused(pem.replaceFirst("\n.{64}\n", "\n"), PASSWORD, "is not a complete key in PEM");
+    assertRefused(pem, "", "the password is wrong");
+    assertRefused(pem.substring(0, 200) + "\n" + pem, PASSWORD, "is not a complete key in PEM");
     assertRefused("", PASSWORD, "is not a complete key in PEM");
     assertRefused(
         pem.replace("ENCRYPTED PRIVATE", "EC PRIVATE"), PASSWORD, "holds EC PRIVATE KEY, and no");
