@@ -7,6 +7,7 @@ import io.novakms.cli.ExitCode;
 import io.novakms.cli.Output;
 import io.novakms.cli.Subcommand;
 import io.novakms.config.KmsConfig;
+import io.novakms.config.TextFile;
 import io.novakms.config.TypedText;
 import io.novakms.node.Finding;
 import io.novakms.tool.ToolException;
@@ -118,7 +119,10 @@ public final class InitCommand extends Subcommand {
   @Override
   protected ExitCode run() {
     Optional<String> trusted =
-        cluster.authorities().map(file -> ToolFiles.readText(file, MAX_CA_BYTES, "certificates"));
+        cluster
+            .authorities()
+            .map(file -> ToolFiles.read(file, MAX_CA_BYTES, "certificates"))
+            .map(TextFile::decodeLeniently);
     // The first plan checks the user's settings before the chain is asked.
     KmsConfig own = plan(trusted.isPresent(), Map.of()).get(0).config();
     requireCustodians(own);

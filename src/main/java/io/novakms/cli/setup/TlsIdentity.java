@@ -1,6 +1,7 @@
 package io.novakms.cli.setup;
 
 import io.novakms.config.Pem;
+import io.novakms.config.TextFile;
 import io.novakms.crypto.Pkcs12Format;
 import io.novakms.tool.ToolException;
 import io.novakms.tool.ToolFiles;
@@ -146,7 +147,7 @@ final class TlsIdentity {
   }
 
   private static PrivateKey readKey(Path file) {
-    String text = ToolFiles.readText(file, MAX_FILE_BYTES, "a key");
+    String text = TextFile.decodeLeniently(ToolFiles.read(file, MAX_FILE_BYTES, "a key"));
     String invalid = file + " must contain an unencrypted RSA or EC private key in PEM";
     try (PEMParser parser = new PEMParser(new StringReader(text))) {
       for (Object block = parser.readObject(); block != null; block = parser.readObject()) {
