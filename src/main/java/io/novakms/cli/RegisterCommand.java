@@ -85,11 +85,9 @@ final class RegisterCommand extends RegistryCommand.Change {
     if (node != null) {
       return commands.registerNode(node, Optional.ofNullable(url), options);
     }
-    if (instanceWallet == null) {
-      throw new ToolException("--wallet is needed, or --node");
-    }
     Optional<TeePublicKey> key = parsed("--tee-pubkey", teePubkey, TeePublicKey::parse);
-    return commands.registerWallet(instanceWallet, key, Optional.ofNullable(url), options);
+    return commands.registerWallet(
+        Optional.ofNullable(instanceWallet), key, Optional.ofNullable(url), options);
   }
 
   private List<NewInstance> readIdentities() {

@@ -139,8 +139,13 @@ final class Registrations {
 
   /** Registers an instance whose keys the user has typed. */
   void registerWallet(
-      Wallet wallet, Optional<TeePublicKey> key, Optional<URI> url, RegisterOptions options) {
+      Optional<Wallet> typed,
+      Optional<TeePublicKey> key,
+      Optional<URI> url,
+      RegisterOptions options) {
     requireOwner(BY_ATTESTATION);
+    // Checked second, because no option would help on the platform's registry.
+    Wallet wallet = typed.orElseThrow(() -> new ToolException("--wallet is needed, or --node"));
     TeePublicKey known = key.orElseGet(() -> formerKeyOf(wallet, options));
     add(List.of(new NewInstance(wallet, known, url.map(URI::toString))), options);
   }

@@ -56,9 +56,12 @@ public record RegistryCommands(Terminal terminal, OwnerOptions options, ClusterS
     return onApp(how.app(), registry -> registry.registerNode(node, url, how));
   }
 
-  /** Registers {@code wallet}. It needs no {@code key} if it moves to another version. */
+  /**
+   * Registers {@code wallet}, and refuses if it is missing. It needs no {@code key} if it moves to
+   * another version.
+   */
   public ObjectNode registerWallet(
-      Wallet wallet, Optional<TeePublicKey> key, Optional<URI> url, RegisterOptions how) {
+      Optional<Wallet> wallet, Optional<TeePublicKey> key, Optional<URI> url, RegisterOptions how) {
     return onApp(how.app(), registry -> registry.registerWallet(wallet, key, url, how));
   }
 
