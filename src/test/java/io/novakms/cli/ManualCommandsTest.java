@@ -65,7 +65,9 @@ class ManualCommandsTest {
       if (word.equals("--")) {
         break;
       } else if (word.startsWith("--")) {
-        if (!command.optionsMap().containsKey(word.split("=")[0])) {
+        String name = word.split("=")[0];
+        if (!command.optionsMap().containsKey(name)
+            && !command.negatedOptionsMap().containsKey(name)) {
           unknown.add(word);
         }
       } else if (command.subcommands().containsKey(word)) {

@@ -54,7 +54,7 @@ class SameSecretTest {
 
     cluster.nodes().becomes(() -> first.isClosedFor(Reason.JOURNAL_NEEDS_CONSENT));
     cluster.nodes().becomes(() -> second.isOpen() && third.isOpen());
-    assertThat(cluster.get(second, "wallet", false).isOk()).isTrue();
+    assertThat(cluster.getOwn(second, "wallet").isOk()).isTrue();
     first.process().execute(() -> first.node().journal().orElseThrow().readOlderJournal());
     assertAllServeWithTheValue(candidate);
   }
@@ -129,6 +129,10 @@ class SameSecretTest {
     cluster.pass(LONG.plus(Rotator.NOTICE));
 
     assertThat(List.of(second, third)).allMatch(node -> Rotator.serves(node, candidate));
+    assertThat(cluster.getOwn(second, "wallet").isOk()).isTrue();
+    for (Machine node : List.of(second, third)) {
+      new Remedies(cluster).lost(node, "awaited");
+    }
     assertThat(cluster.get(second, "wallet", false).isOk()).isTrue();
   }
 

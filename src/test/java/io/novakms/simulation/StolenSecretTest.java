@@ -147,7 +147,7 @@ class StolenSecretTest {
     cluster.nodes().becomes(() -> member.isClosedFor(Reason.JOURNAL_LOST));
     new Remedies(cluster).lost(member, "self");
     cluster.nodes().becomes(member::isOpen);
-    assertThat(cluster.get(member, "planted", false).isOk()).isTrue();
+    assertThat(cluster.getOwn(member, "planted").isOk()).isTrue();
   }
 
   @Test

@@ -16,7 +16,11 @@ import picocli.CommandLine.Option;
     },
     synopsisSubcommandLabel = "COMMAND",
     subcommands = {AgeCommand.Recipient.class, AgeCommand.Identity.class, AgePluginCommand.class},
-    footer = {"  age -e -j nova-kms -o model.age model", "  age -d -j nova-kms model.age"})
+    footer = {
+      "  nova-kms age recipient",
+      "  age -e -j nova-kms -o model.age model",
+      "  age -d -j nova-kms model.age"
+    })
 public final class AgeCommand {
   static final String IDENTITY = "AGE-PLUGIN-NOVA-KMS-1HJ7MET";
 
