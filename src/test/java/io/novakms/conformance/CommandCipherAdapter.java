@@ -9,6 +9,7 @@ import io.novakms.crypto.StrictJson;
 import io.novakms.dev.AppKeyFiles;
 import io.novakms.model.Wallet;
 import io.novakms.policy.Policy;
+import io.novakms.tool.ChannelUse;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -67,6 +68,9 @@ final class CommandCipherAdapter implements Client {
         .with("NODE_URL", request.path("rpcUrl").asText())
         .with("NOVA_APP_REGISTRY_ADDRESS", request.path("novaAppRegistry").asText())
         .with("KMS_APP_ID", request.path("kmsAppId").asText());
+    if (request.has("post_quantum")) {
+      shell.with(ChannelUse.SETTING, request.get("post_quantum").asText());
+    }
     return NaiveClient.object();
   }
 

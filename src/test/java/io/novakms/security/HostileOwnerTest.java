@@ -268,11 +268,10 @@ class HostileOwnerTest {
     impostor.copiesSignature = true;
     assertThat(run(set, "--measurement", CURRENT.measurement()).err())
         .contains("whose keys are not the node's");
-    assertThat(platform.shell().with(ChannelUse.SETTING, "require").piping("x").run(set).err())
-        .contains("a post-quantum channel is required");
+    assertThat(run(set).err()).contains("the node offers no post-quantum channel");
     assertThat(impostor.received).isEmpty();
 
-    run(set);
+    platform.shell().with(ChannelUse.SETTING, "prefer").piping("hunter2").run(set);
     assertThat(impostor.received).isNotEmpty().allMatch(plain -> plain.contains("token"));
   }
 
