@@ -206,6 +206,23 @@ class AcceptorSafeguardsTest {
   }
 
   @Test
+  void memberThatHasShownAWriteDoesNotObjectToIt() {
+    DataRecord shown = cluster.record(KEY, "shown");
+    a.merge(shown);
+    a.writes.copies().look(a.secret, KEY, Optional.empty(), List.of());
+    cluster.deliver();
+    DataRecord unseen = cluster.record(KEY, "unseen");
+    cluster.deliver();
+    a.merge(cluster.record(KEY, "later"));
+    a.writes.copies().look(a.secret, KEY, Optional.empty(), List.of());
+
+    assertThat(push(shown).predecessors().get(KEY).objectsTo(shown)).isFalse();
+    Predecessor objection = push(unseen).predecessors().get(KEY);
+    assertThat(objection.objectsTo(unseen)).isTrue();
+    assertThat(objection.shownMs()).as("the write may be restamped").isLessThan(now);
+  }
+
+  @Test
   void malformedAppIdDoesNotFailTheRestOfAPush() {
     ObjectNode request = delta(cluster.record(KEY, "plain"));
     request.withObjectProperty("data").putArray("not an app").addObject();

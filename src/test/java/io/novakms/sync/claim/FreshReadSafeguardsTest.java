@@ -77,7 +77,7 @@ class FreshReadSafeguardsTest {
     b.merge(other);
     String winner = one.isLaterThan(other) ? "one" : "other";
 
-    assertThat(List.of(read(a), read(b))).containsOnly(Optional.of(winner));
+    assertThat(List.of(readInGrace(a), readInGrace(b))).containsOnly(Optional.of(winner));
   }
 
   @Test
