@@ -18,6 +18,7 @@ import io.novakms.devnet.AppClient;
 import io.novakms.devnet.CertificateAuthority;
 import io.novakms.testing.ClientJars;
 import io.novakms.testing.Jvm;
+import io.novakms.tool.ChannelUse;
 import java.io.File;
 import java.net.URI;
 import java.nio.file.Files;
@@ -200,7 +201,8 @@ class TransportFailuresIT {
 
   /** Gives {@code call} to a new client, while the front follows {@code plan}. */
   private static JsonNode ask(Client client, ObjectNode call, ObjectNode plan) {
-    client.ask(connect(), PATIENCE);
+    boolean needsEnvelopes = plan.path("form").asText().equals(Form.ENVELOPE.name());
+    client.ask(needsEnvelopes ? connect().put("post_quantum", "prefer") : connect(), PATIENCE);
     front.ask(plan, PATIENCE);
     JsonNode answer = client.ask(call, PATIENCE);
     assertThat(front.ask(object(), PATIENCE).path("hasOccurred").asBoolean())
@@ -243,7 +245,9 @@ class TransportFailuresIT {
     return switch (subject) {
       case COMMAND ->
           new CommandAdapter(
-              DevApps.appShellFor(cluster, nodes, directory).with("KMS_CA_FILE", authority.file()));
+              DevApps.appShellFor(cluster, nodes, directory)
+                  .with("KMS_CA_FILE", authority.file())
+                  .with(ChannelUse.SETTING, "prefer"));
       case JAVA -> java();
       case PYTHON -> python("--blocking");
       case PYTHON_ASYNC -> python("--async");
