@@ -16,6 +16,7 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.ToDoubleFunction;
+import java.util.stream.Stream;
 
 /**
  * Writes to one of three nodes that are answered at once, when a majority holds them, and where
@@ -55,12 +56,39 @@ final class WritesPart implements Part {
 
   @Override
   public void measure(Settings settings, Report report) {
+    if (Stream.of(LOCAL, MAJORITY, ONCE, CONDITIONAL)
+        .anyMatch(name -> name.matches(settings.only()))) {
+      measureWrites(settings, report);
+    }
+    if (FRESH.matches(settings.only())) {
+      measureReads(settings, report);
+    }
+  }
+
+  /** Reads are fresh only at nodes that demand a majority for each write. */
+  private void measureReads(Settings settings, Report report) {
+    try (WritesStage stage = new WritesStage(settings, "reads", Optional.empty(), "majority")) {
+      new Load(MAJORITY, stage, put("majority"))
+          .driver()
+          .send(put("majority"), settings.threads(), settings.threads() * KEYS_PER_THREAD);
+      List<Load> loads =
+          List.of(
+              new Load(OWN_COPY, stage, get("&consistent=false")), new Load(FRESH, stage, fresh()));
+      for (Load load : loads) {
+        load.driver().send(load.request(), settings.threads(), settings.warmUp() / loads.size());
+      }
+      compare(loads, 1, settings, report);
+      compare(loads, settings.threads(), settings, report);
+      addReadTarget(report, "CPU time", FRESH_CPU, settings.threads(), ALL_CPU);
+      addReadTarget(report, "duration", FRESH_DURATION, 1, "median");
+    }
+  }
+
+  private void measureWrites(Settings settings, Report report) {
     try (WritesStage stage = new WritesStage(settings, "writes", Optional.empty())) {
       List<Load> loads = new ArrayList<>(plain("", stage));
       loads.add(new Load(ONCE, stage, once()));
       loads.add(new Load(CONDITIONAL, stage, conditional()));
-      loads.add(new Load(FRESH, stage, get("")));
-      loads.add(new Load("GET with consistent=true", stage, get("&consistent=true")));
       if (settings.former().isPresent()) {
         try (WritesStage former = new WritesStage(settings, "former", settings.former())) {
           loads.addAll(plain("former release: ", former));
@@ -75,8 +103,7 @@ final class WritesPart implements Part {
   private static List<Load> plain(String title, WritesStage stage) {
     return List.of(
         new Load(title + LOCAL, stage, put("local")),
-        new Load(title + MAJORITY, stage, put("majority")),
-        new Load(title + OWN_COPY, stage, get("&consistent=false")));
+        new Load(title + MAJORITY, stage, put("majority")));
   }
 
   private void measure(List<Load> all, Settings settings, Report report) {
@@ -94,10 +121,6 @@ final class WritesPart implements Part {
               report.figure(title(ONCE, 1) + "median").value()
                   / report.figure(title(MAJORITY, 1) + "median").value(),
               "times"));
-    }
-    if (loads.stream().map(Load::name).toList().containsAll(List.of(FRESH, OWN_COPY))) {
-      addReadTarget(report, "CPU time", FRESH_CPU, settings.threads(), ALL_CPU);
-      addReadTarget(report, "duration", FRESH_DURATION, 1, "median");
     }
     if (loads.size() == all.size()) {
       addTargets(settings, report);
@@ -203,6 +226,15 @@ final class WritesPart implements Part {
           .ifPresentOrElse(
               version -> body.put("if_version", version), () -> body.put("if_absent", true));
       versions.put(key, write(client, body).path("version").textValue());
+    };
+  }
+
+  private static Request fresh() {
+    return (client, thread, number) -> {
+      JsonNode read = client.call("GET", "/kms/data?key=" + key(thread, number), Optional.empty());
+      if (!read.path("fresh").asBoolean()) {
+        throw new IllegalStateException("no majority confirmed the read");
+      }
     };
   }
 

@@ -36,6 +36,11 @@ final class WritesStage implements AutoCloseable {
    * @param war of another release; empty for the one that the build made
    */
   WritesStage(Settings settings, String place, Optional<Path> war) {
+    this(settings, place, war, "local");
+  }
+
+  /** As above, for nodes with the write concern {@code concern}. */
+  WritesStage(Settings settings, String place, Optional<Path> war, String concern) {
     Path directory = settings.directory().resolve(place);
     Devnet.Options usual = Devnet.Options.in(directory);
     devnet =
@@ -50,7 +55,7 @@ final class WritesStage implements AutoCloseable {
       nodes =
           devnet.addNodes(
               Stream.of("first", "second", "third")
-                  .map(name -> plans.plan(name, HEAP).with("KMS_WRITE_CONCERN", "local"))
+                  .map(name -> plans.plan(name, HEAP).with("KMS_WRITE_CONCERN", concern))
                   .map(plans::withKeystore)
                   .toList());
       List<NodeContact> contacts = nodes.stream().map(BenchNodes::contact).toList();
