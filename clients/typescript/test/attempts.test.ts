@@ -35,7 +35,8 @@ test('only a sealed 429 of a first attempt makes the next one a first attempt', 
     .toString('hex');
   const node = { url, wallet: `0x${'11'.repeat(20)}`, teePubkey };
 
-  await assert.rejects(NovaKms.nodes([node], { keys, timeoutMs: 120_000 }).put('k', 'v'), Conflict);
+  const kms = NovaKms.nodes([node], { keys, postQuantum: 'prefer', timeoutMs: 120_000 });
+  await assert.rejects(kms.put('k', 'v'), Conflict);
 
   assert.deepEqual(retries, [undefined, undefined, true, true]);
 });
