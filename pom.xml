@@ -11,7 +11,7 @@
     <relativePath>src/build/pom.xml</relativePath>
   </parent>
   <artifactId>nova-kms</artifactId>
-  <version>1.11.0</version>
+  <version>2.0.0</version>
   <packaging>war</packaging>
 
   <name>Nova KMS</name>
@@ -20,7 +20,7 @@
   <properties>
     <maven.compiler.release>17</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
-    <project.build.outputTimestamp>2027-01-04T00:00:00Z</project.build.outputTimestamp>
+    <project.build.outputTimestamp>2027-01-05T00:00:00Z</project.build.outputTimestamp>
 
     <jakartaee.version>10.0.0</jakartaee.version>
     <microprofile.config.version>3.0.3</microprofile.config.version>

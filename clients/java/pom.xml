@@ -6,7 +6,7 @@
        after it has packaged the node, and sets kms.root to enable the tests against a real node. -->
   <groupId>io.novakms</groupId>
   <artifactId>nova-kms-client</artifactId>
-  <version>1.11.0</version>
+  <version>2.0.0</version>
 
   <name>Nova KMS: client</name>
   <description>Keys, values and signatures of a Nova KMS cluster, for apps in Java.</description>
@@ -14,7 +14,7 @@
   <properties>
     <maven.compiler.release>17</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
-    <project.build.outputTimestamp>2027-01-04T00:00:00Z</project.build.outputTimestamp>
+    <project.build.outputTimestamp>2027-01-05T00:00:00Z</project.build.outputTimestamp>
     <oldest.jackson.version>2.14.0</oldest.jackson.version>
     <excludedGroups>soak</excludedGroups>
     <web3j.version>4.13.0</web3j.version>
