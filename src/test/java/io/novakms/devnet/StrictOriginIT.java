@@ -88,7 +88,7 @@ class StrictOriginIT {
     remove(second);
     DevnetNode third = lacking(devnet.addNode(strict("third")));
     CUSTODIANS.forEach(name -> give(name, third).ok());
-    serving(third);
+    openWithoutData(third);
     assertThat(verify("--origin-measurement", FIRST.measurement()).ok().out())
         .contains("Origin of the master secret: generation 0");
 
@@ -108,6 +108,7 @@ class StrictOriginIT {
                 image("first", FIRST).unregistered(),
                 common("seeded")
                     .with("KMS_ALLOW_SEED", "true")
+                    .with("KMS_EMPTY_START", "accept")
                     .with("MASTER_SECRET_HEX", Hex.encode(seed))
                     .unregistered()));
     DevnetNode first = nodes.get(0);
@@ -126,7 +127,7 @@ class StrictOriginIT {
     DevnetNode strict = lacking(devnet.addNode(strict("strict")));
     assertNotProven(give("anna", strict));
     CUSTODIANS.forEach(name -> give(name, strict, "--allow-unproven-origin").ok());
-    serving(strict);
+    openWithoutData(strict);
     assertNotProven(attest(strict, STRICT, "--origin-measurement", FIRST.measurement()));
     assertNotProven(verify("--origin-measurement", FIRST.measurement()));
 
@@ -188,6 +189,13 @@ class StrictOriginIT {
         .with("KMS_TRUST", "strict")
         .with("KMS_SECRET_ORIGIN", devnet.chain().masterSecretHash().orElseThrow().toString())
         .with("KMS_PEER_PREDECESSORS", FIRST.measurement().toString());
+  }
+
+  /** A recovered node has the secret but no data, and stays closed until an operator consents. */
+  private void openWithoutData(DevnetNode node) {
+    eventually(() -> assertThat(node.look().reason()).isEqualTo(Reason.JOURNAL_LOST.code()));
+    run("node", "lost", "self", "--node", node.url()).ok();
+    serving(node);
   }
 
   private void download(DevnetNode node, String route) throws IOException {
