@@ -2,6 +2,7 @@ package io.novakms.keys;
 
 import io.novakms.diagnostics.LogContext;
 import io.novakms.model.KmsException;
+import io.novakms.peer.Failures;
 import io.novakms.secret.VerifiedSecret;
 import io.novakms.store.KeyRecordName;
 import java.lang.System.Logger.Level;
@@ -33,17 +34,17 @@ public final class DisplacedLocks {
       try {
         records.local(secret, name).ifPresent(value -> recover(secret, name, value));
       } catch (KmsException e) {
-        LOG.log(Level.DEBUG, "the locks of a backup will be added later: {0}", e.getMessage());
+        logDelay(e);
       }
     }
   }
 
   private void recover(VerifiedSecret secret, KeyRecordName name, byte[] value) {
     AppLocks displaced = KeyLocks.decode(Optional.of(value));
-    AppLocks present = locks.local(secret, name.app());
-    if (present.recovering(displaced).isEmpty()) {
+    Optional<AppLocks> joined = locks.local(secret, name.app()).recovering(displaced);
+    if (joined.isEmpty()) {
       records.unmark(secret, name);
-    } else if (joined(present, displaced).isEmpty()) {
+    } else if (encodeIfItFits(joined.get()).isEmpty()) {
       if (withoutRoom.add(name)) {
         LOG.log(
             Level.WARNING,
@@ -56,16 +57,25 @@ public final class DisplacedLocks {
           .updateInBackground(
               secret,
               KeyRecordName.of(KeyRecordName.LOCKS_KIND, name.app()),
-              decided -> joined(KeyLocks.decode(decided), displaced))
-          .whenComplete((done, failure) -> underWay.remove(name));
+              decided ->
+                  KeyLocks.decode(decided)
+                      .recovering(displaced)
+                      .flatMap(DisplacedLocks::encodeIfItFits))
+          .whenComplete(
+              (done, failure) -> {
+                underWay.remove(name);
+                if (failure != null) {
+                  logDelay(Failures.cause(failure));
+                }
+              });
     }
   }
 
-  /** Returns the next value of the record; empty if it lacks nothing, or has no room yet. */
-  private static Optional<byte[]> joined(AppLocks present, AppLocks displaced) {
-    return present
-        .recovering(displaced)
-        .map(AppLocks::encode)
-        .filter(value -> value.length <= KeyRecords.MAX_BYTES);
+  private static Optional<byte[]> encodeIfItFits(AppLocks locks) {
+    return Optional.of(locks.encode()).filter(value -> value.length <= KeyRecords.MAX_BYTES);
+  }
+
+  private static void logDelay(Throwable failure) {
+    LOG.log(Level.DEBUG, "the locks of a backup will be added later: {0}", failure.getMessage());
   }
 }

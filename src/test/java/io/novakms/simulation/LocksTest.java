@@ -13,10 +13,12 @@ import io.novakms.simulation.AppClient.Reply;
 import io.novakms.simulation.BackupCalls.Backup;
 import io.novakms.store.KeyRecordName;
 import io.novakms.store.RecordsUnderSecret;
+import io.novakms.testing.LogLines;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.logging.Level;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -225,8 +227,14 @@ class LocksTest {
     loseAllData();
     List<String> later = disableLongNames("later");
 
-    restore(backup);
-    assertThat(disabledAfterTicks()).isEqualTo(later);
+    try (LogLines log = new LogLines("io.novakms.sync")) {
+      restore(backup);
+      assertThat(disabledAfterTicks()).isEqualTo(later);
+      assertThat(log.lines(Level.WARNING))
+          .singleElement()
+          .asString()
+          .contains("are not enforced", "'nova-kms key enable'");
+    }
     long rounds = node(0).node().claims().counts().rounds();
     cluster.pass(Duration.ofMinutes(1));
     assertThat(node(0).node().claims().counts().rounds()).isEqualTo(rounds);
