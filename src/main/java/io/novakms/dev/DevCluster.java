@@ -61,7 +61,12 @@ public final class DevCluster implements AutoCloseable {
     DevNode node =
         own(
             new DevNode(
-                settings, nodeKeys, options.listen(), options.port(), directory.resolve("work")));
+                settings,
+                nodeKeys,
+                options.listen(),
+                options.port(),
+                directory.resolve("work"),
+                true));
     this.warnings = node.warnings();
     this.address =
         new NodeAddress(

@@ -42,14 +42,9 @@ final class DevNode implements AutoCloseable {
   /**
    * Builds the node and starts listening. It does not tick yet.
    *
+   * @param isDevelopment false applies the rules of a deployed node
    * @throws ToolException if a setting is invalid
    */
-  DevNode(Map<String, String> settings, TeeKeys keys, ListenAddress address, int port, Path scratch)
-      throws IOException {
-    this(settings, keys, address, port, scratch, true);
-  }
-
-  /** As above. Unless {@code isDevelopment}, the node applies the rules of a deployed one. */
   DevNode(
       Map<String, String> settings,
       TeeKeys keys,

@@ -267,7 +267,8 @@ class OwnChainTest {
     settings.put("MAX_CLOCK_SKEW_MS", "3600000");
     TeeKeys keys = TeeKeys.generate(CryptoProviders.available());
     Wallet wallet = keys.walletKey().wallet();
-    DevNode node = new DevNode(settings, keys, ListenAddress.LOOPBACK, 0, file(wallet.address()));
+    DevNode node =
+        new DevNode(settings, keys, ListenAddress.LOOPBACK, 0, file(wallet.address()), true);
     nodes.add(node);
     String key = Hex.encode(keys.envelopeKeys().publicKey().spki());
     Object[] register = {"register", "--wallet", wallet, "--tee-pubkey", key, "--url", node.url()};
