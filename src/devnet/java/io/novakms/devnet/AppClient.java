@@ -117,10 +117,12 @@ public final class AppClient {
         .orElse(false);
   }
 
-  /** The keys of all values. */
+  /** Returns the keys of all values in the node's own copy. */
   public List<String> keys() {
     List<String> keys = new ArrayList<>();
-    call("GET", DATA, Optional.empty()).path("keys").forEach(key -> keys.add(key.asText()));
+    call("GET", DATA + "?consistent=false", Optional.empty())
+        .path("keys")
+        .forEach(key -> keys.add(key.asText()));
     return keys;
   }
 

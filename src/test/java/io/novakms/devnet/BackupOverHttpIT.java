@@ -3,7 +3,6 @@ package io.novakms.devnet;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.cli.TestShell;
 import io.novakms.model.Reason;
 import java.io.IOException;
@@ -12,7 +11,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
@@ -56,13 +54,9 @@ class BackupOverHttpIT {
       operate(devnet, 0, "restore", "--upload", backup).ok();
       awaitAll(stage::serves, "a node does not serve after the restore");
 
-      // Each node's own copy shows that the restore has pushed the records.
+      // Each node lists its own copy, so this shows that the restore has pushed the records.
       for (int node = 0; node < NODES; node++) {
-        JsonNode own =
-            client(devnet, app, node).call("GET", "/kms/data?consistent=false", Optional.empty());
-        assertThat(own.path("keys"))
-            .map(JsonNode::asText)
-            .containsExactlyInAnyOrderElementsOf(KEYS);
+        assertThat(client(devnet, app, node).keys()).containsExactlyInAnyOrderElementsOf(KEYS);
       }
       for (String key : KEYS) {
         assertThat(stage.get(0, NODES - 1, key).orElseThrow()).asString(UTF_8).isEqualTo(key);
