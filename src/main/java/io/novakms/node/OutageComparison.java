@@ -7,7 +7,6 @@ import io.novakms.message.OutageReport;
 import io.novakms.peer.Peer;
 import io.novakms.peer.PeerTransport;
 import io.novakms.secret.VerifiedSecret;
-import io.novakms.store.StoreDigest;
 import io.novakms.sync.RecordIntake;
 import io.novakms.sync.SyncContext;
 import io.novakms.sync.SyncHandler;
@@ -21,7 +20,8 @@ import java.util.random.RandomGenerator;
 
 /**
  * Checks without the chain whether this node holds every acknowledged write. In an outage members
- * exchange no records, so it compares digests.
+ * exchange no records, so it compares digests. These omit the records that nodes write by
+ * themselves, which are no acknowledged writes, and which a drain changes even in an outage.
  *
  * <p>The membership may have changed unseen, and members that still read the chain may have
  * accepted writes by themselves. Every last known member must therefore respond, and name the same
@@ -74,7 +74,7 @@ public final class OutageComparison {
         context.catchUp().caughtUpView(secret.hash()).isPresent()
             && proposals.areOwnKnown()
             && proposals.areStored();
-    long sum = intake.digest(secret).sum(0, StoreDigest.BUCKETS);
+    long sum = intake.digest(secret).sumOfUsers();
     return new HeldRecords(HexFormat.of().toHexDigits(sum), isCaughtUp);
   }
 

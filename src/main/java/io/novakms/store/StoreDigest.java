@@ -9,6 +9,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.ConcurrentNavigableMap;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
@@ -57,6 +58,8 @@ public final class StoreDigest implements DigestView {
   /** The sums of the key records, by bucket. They are kept apart because 1.11.0 has none. */
   private final ConcurrentNavigableMap<Integer, Long> keyRecordSums = new ConcurrentSkipListMap<>();
 
+  private final AtomicLong lockSum = new AtomicLong();
+
   /** What exists only once the hash is known: sums, and the entries of each bucket from 0 on. */
   private record Tables(
       ToLongFunction<byte[]> hash, AtomicLongArray sums, Entry[][] entries, int[] sizes) {}
@@ -101,6 +104,11 @@ public final class StoreDigest implements DigestView {
   @Override
   public long sum(int from, int to) {
     return sumOfKeyRecords(from, to) + sumOfOthers(from, to);
+  }
+
+  /** Returns the sum of all records that are not {@link KeyRecordName#isAutomatic}. */
+  public long sumOfUsers() {
+    return lockSum.get() + sumOfOthers(0, BUCKETS);
   }
 
   private long sumOfOthers(int from, int to) {
@@ -205,6 +213,9 @@ public final class StoreDigest implements DigestView {
   private void addToSum(Tables now, Entry entry, long hash) {
     if (KeyRecordName.isKeyRecord(entry.app, entry.record.key())) {
       keyRecordSums.merge(entry.bucket, hash, (sum, more) -> sum + more == 0 ? null : sum + more);
+      if (!KeyRecordName.isAutomatic(entry.app, entry.record.key())) {
+        lockSum.addAndGet(hash);
+      }
     } else {
       now.sums().addAndGet(entry.bucket, hash);
     }

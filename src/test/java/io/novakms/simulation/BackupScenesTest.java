@@ -167,6 +167,53 @@ class BackupScenesTest {
     assertThat(backUp(a).missing()).isEmpty();
   }
 
+  @Test
+  void drainsInAnOutageLeaveTheBackupComplete() {
+    start(3, Map.of("KMS_CHAIN_GRACE_SECONDS", "3600"));
+    silenceChain();
+
+    // Each node deletes its own marker, which no other member can receive now.
+    cluster.machines().forEach(new Remedies(cluster)::drain);
+
+    assertThat(backUp(a).missing()).isEmpty();
+  }
+
+  @Test
+  void memberThatHasGoneBackMakesACompleteBackupInAnOutage() {
+    start(3, Map.of("KMS_CHAIN_GRACE_SECONDS", "3600"));
+    c.kill();
+    c.runPreviousRelease(true);
+    c.start();
+    cluster.awaitServing(c);
+    silenceChain();
+
+    assertThat(backUp(c).missing()).isEmpty();
+  }
+
+  @Test
+  void inAnOutageAMemberThatLacksALockMakesNoCompleteBackup() {
+    start(3, Map.of("KMS_CHAIN_GRACE_SECONDS", "3600"));
+    cluster.isolate(List.of(c));
+    cluster.app().waitFor(Duration.ofSeconds(30));
+    DataCalls.ok(new LockCalls(cluster).disable(a, "agent"));
+    silenceChain();
+    cluster.reconnect();
+
+    assertThat(backUp(c).missing().orElseThrow()).contains("holds other records");
+    assertThat(backUp(a).missing()).isEmpty();
+  }
+
+  @Test
+  void noteOfUseThatCannotBeDecidedLeavesTheBackupComplete() {
+    start(3, Map.of());
+    b.refusedTypes().add(ClaimRequest.LEDGER_ACCEPT);
+    c.refusedTypes().add(ClaimRequest.LEDGER_ACCEPT);
+    assertThat(new LockCalls(cluster).derive(a, "agent")).isEmpty();
+    cluster.pass(Duration.ofSeconds(15));
+
+    assertThat(backUp(a).missing()).isEmpty();
+  }
+
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void debtorDoesNotCompleteAMajority(boolean isOutage) {

@@ -7,6 +7,7 @@ import io.novakms.message.RecordKey;
 import io.novakms.peer.Peer;
 import io.novakms.secret.VerifiedSecret;
 import io.novakms.store.DataRecord;
+import io.novakms.store.KeyRecordName;
 import io.novakms.store.RecordScope;
 import io.novakms.store.RecordsUnderSecret;
 import io.novakms.sync.SyncContext;
@@ -103,9 +104,11 @@ public final class OpenProposals {
             context.scheduler());
   }
 
+  /** A record that nodes write by themselves must not make a backup incomplete. */
   private void note(RecordKey key, Proposal proposal) {
     proposal
         .record()
+        .filter(record -> !KeyRecordName.isAutomatic(key.app(), key.key()))
         .ifPresent(record -> found.merge(key, record, (a, b) -> a.isLaterThan(b) ? a : b));
   }
 }
