@@ -26,6 +26,7 @@ public record ReadResponse(
   private static final String CONFIRMS = "confirms";
   private static final String STORED = "stored";
   private static final String ACCEPTED = "accepted";
+  private static final String COPIED = "copied";
   private static final String SETTLED = "settled";
   private static final String BYTES = "bytes";
   private static final String FORGOTTEN = "forgotten";
@@ -44,6 +45,7 @@ public record ReadResponse(
    *
    * @param confirmed the record for which the member counts in a read's majority, if any
    * @param accepted a proposal that is later than the stored record
+   * @param isCopied whether the member has that proposal from another one, and did not accept it
    * @param settled a record that is known to have taken effect with its present time
    * @param bytes the size of the records that a fetch would bring
    * @param isPromised whether the member has promised a ballot that is later than its record
@@ -53,6 +55,7 @@ public record ReadResponse(
       RecordStamp stored,
       Optional<RecordStamp> confirmed,
       RecordStamp accepted,
+      boolean isCopied,
       RecordStamp settled,
       int bytes,
       boolean isPromised,
@@ -118,6 +121,7 @@ public record ReadResponse(
           stored,
           flag(json, CONFIRMS) ? Optional.of(confirmed) : Optional.empty(),
           RecordStamp.read(json.path(ACCEPTED)),
+          json.path(COPIED).booleanValue(),
           RecordStamp.read(json.path(SETTLED)),
           json.path(BYTES).intValue(),
           json.path(PROMISED).booleanValue(),
@@ -171,6 +175,9 @@ public record ReadResponse(
         .ifPresent(stamp -> write(json, FORGOTTEN, stamp));
     write(json, STORED, copy.stored());
     write(json, ACCEPTED, copy.accepted());
+    if (copy.isCopied()) {
+      json.put(COPIED, true);
+    }
     write(json, SETTLED, copy.settled());
     if (copy.bytes() > 0) {
       json.put(BYTES, copy.bytes());

@@ -190,6 +190,8 @@ class FreshReadsTest {
   @Test
   void readsGoOnIfOneMemberIsDownAndAnotherHasRestarted() {
     start(JOURNALS);
+    // The refusal leaves a promise, which the restarted member copies.
+    assertThat(cluster.put(a, "replaced", "new", true).status()).isEqualTo(409);
     c.kill();
     b.kill();
     b.start();

@@ -57,12 +57,15 @@ final class ClaimMemory {
    *
    * @param usedAt when it was used last, by the ticker
    * @param preceding a record that was stored before every promise with a later time
+   * @param isCopied whether {@code accepted} was copied from another member. This one may have
+   *     promised a later ballot without showing it, so the copy is no vote for the proposal
    */
-  record Kept(Ballot promised, Proposal accepted, long usedAt, RecordStamp preceding) {
-    static final Kept NOTHING = new Kept(Ballot.NONE, Proposal.NONE, 0, RecordStamp.NONE);
+  record Kept(
+      Ballot promised, Proposal accepted, long usedAt, RecordStamp preceding, boolean isCopied) {
+    static final Kept NOTHING = new Kept(Ballot.NONE, Proposal.NONE, 0, RecordStamp.NONE, false);
 
     private Kept with(Proposal proposal, long nanos) {
-      return new Kept(promised, proposal, nanos, preceding);
+      return new Kept(promised, proposal, nanos, preceding, false);
     }
 
     /**
@@ -145,7 +148,7 @@ final class ClaimMemory {
       return new Promise(Taken.LATER, former);
     }
     RecordStamp preceding = kept.isPrecededBy(stored) ? stored : kept.preceding();
-    Kept next = new Kept(ballot, kept.accepted(), ticker.nanos(), preceding);
+    Kept next = new Kept(ballot, kept.accepted(), ticker.nanos(), preceding, kept.isCopied());
     return new Promise(put(recordKey, next), former);
   }
 
@@ -174,13 +177,15 @@ final class ClaimMemory {
   synchronized void merge(RecordKey recordKey, long promisedMs, Proposal accepted) {
     Kept kept = of(recordKey);
     Ballot theirs = new Ballot(promisedMs, -1);
+    boolean isLater = accepted.ballot().compareTo(kept.accepted().ballot()) > 0;
     store(
         recordKey,
         new Kept(
             theirs.timeMs() > kept.promised().timeMs() ? theirs : kept.promised(),
-            accepted.ballot().compareTo(kept.accepted().ballot()) > 0 ? accepted : kept.accepted(),
+            isLater ? accepted : kept.accepted(),
             ticker.nanos(),
-            RecordStamp.NONE));
+            RecordStamp.NONE,
+            isLater || kept.isCopied()));
   }
 
   /**

@@ -102,7 +102,8 @@ public final class OwnCopies {
     RecordsUnderSecret stored = member.current(secret);
     Optional<RecordStamp> forgotten = merge(stored, key, offers);
     // The proposal before the record, because it moves from the claims to the store.
-    Proposal accepted = claims.memory.of(key).accepted();
+    ClaimMemory.Kept before = claims.memory.of(key);
+    Proposal accepted = before.accepted();
     ShownRecords.Look look = member.shown.showToRead(stored, key);
     Optional<DataRecord> record = look.record();
     RecordStamp stamp = RecordStamp.of(record);
@@ -110,7 +111,10 @@ public final class OwnCopies {
 
     Optional<DataRecord> open =
         accepted.record().filter(one -> record.map(one::isLaterThan).orElse(true));
-    boolean counts = look.isShown() && (record.isEmpty() || kept.isPrecededBy(stamp));
+    // A member without all claims has only copied promises, and would count without them too.
+    boolean counts =
+        look.isShown()
+            && (record.isEmpty() || kept.isPrecededBy(stamp) || claims.recovery.forgottenMs() >= 0);
     Optional<DataRecord> settled = record.filter(accepted::isDecidedAs);
     boolean isAgreed = counts && open.isEmpty() && named.orElse(stamp).equals(stamp);
     if (settled.isEmpty() && !isAgreed) {
@@ -122,6 +126,7 @@ public final class OwnCopies {
             Optional.of(forgotten.filter(one -> record.isEmpty()).orElse(stamp))
                 .filter(one -> counts),
             RecordStamp.of(open),
+            open.isPresent() && before.isCopied(),
             RecordStamp.of(settled),
             rivals(record, settled, named.orElse(stamp)).stream()
                 .mapToInt(DataRecord::chargedBytes)

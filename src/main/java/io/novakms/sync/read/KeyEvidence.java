@@ -38,7 +38,12 @@ final class KeyEvidence {
   private static final class Report {
     final Set<RecordStamp> newest = new HashSet<>();
     final Set<RecordStamp> held = new HashSet<>();
+    final Set<RecordStamp> stored = new HashSet<>();
     boolean wasUnpromised;
+
+    boolean holds(RecordStamp stamp, boolean heedsPromises) {
+      return held.contains(stamp) || !heedsPromises && stored.contains(stamp);
+    }
 
     boolean hadNothingAfter(RecordStamp stamp) {
       return newest.stream().anyMatch(one -> !one.mayWinOver(stamp));
@@ -51,7 +56,10 @@ final class KeyEvidence {
     report.newest.add(copy.newest());
     report.wasUnpromised |= !copy.isPromised();
     copy.confirmed().ifPresent(report.held::add);
-    if (copy.accepted().exists()) {
+    if (!copy.isBusy()) {
+      report.stored.add(copy.stored());
+    }
+    if (copy.accepted().exists() && !copy.isCopied()) {
       report.held.add(copy.accepted());
     }
     if (copy.settled().exists()) {
@@ -70,14 +78,18 @@ final class KeyEvidence {
     }
   }
 
-  /** Returns the latest record that is recent and final, if {@code isEnough} tells majorities. */
-  Optional<RecordStamp> result(Predicate<Set<Wallet>> isEnough) {
+  /**
+   * Returns the latest record that is recent and final, if {@code isEnough} tells majorities.
+   *
+   * @param heedsPromises false if a member also counts for a record that followed a later promise
+   */
+  Optional<RecordStamp> result(Predicate<Set<Wallet>> isEnough, boolean heedsPromises) {
     for (RecordStamp stamp : records.descendingKeySet()) {
       // An absence is no write that a claim could displace, so it is final once it is recent.
       if (isEnough.test(members(report -> report.hadNothingAfter(stamp)))
           && (!stamp.exists()
               || settled.contains(stamp)
-              || isEnough.test(members(report -> report.held.contains(stamp))))) {
+              || isEnough.test(members(report -> report.holds(stamp, heedsPromises))))) {
         return Optional.of(stamp);
       }
     }

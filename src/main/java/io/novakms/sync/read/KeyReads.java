@@ -78,7 +78,9 @@ final class KeyReads {
   }
 
   private boolean ends(Poll poll, KeyRead read) {
-    Optional<RecordStamp> result = read.evidence.result(poll::isEnough);
+    // A promise would otherwise block its key for as long as no claim can be decided.
+    boolean heedsPromises = !read.isStuck() || poll.canDecideClaims();
+    Optional<RecordStamp> result = read.evidence.result(poll::isEnough, heedsPromises);
     if (result.isEmpty()) {
       return read.isStuck() && needsClaim(read);
     }
@@ -88,9 +90,9 @@ final class KeyReads {
         return needsClaim(read);
       }
       // A claim that found the value alive may still renew it.
-      if (!poll.isEnough(read.evidence.unpromised())) {
+      if (heedsPromises && !poll.isEnough(read.evidence.unpromised())) {
         read.dispute();
-        return !read.isInProgress() && needsClaim(read);
+        return !read.isInProgress() && poll.canDecideClaims() && needsClaim(read);
       }
     }
     read.unstored(result.get())

@@ -48,6 +48,7 @@ final class Poll implements AutoCloseable {
 
   private final Map<Wallet, IncarnationView> views = new HashMap<>();
   private final Set<Wallet> failed = new HashSet<>();
+  private final Set<Wallet> withClaims = new HashSet<>();
   private final Set<Wallet> lost = new HashSet<>();
   private final Map<Set<Wallet>, Boolean> majorities = new HashMap<>();
   private final Map<Wallet, MemberPace.Rank> ranks = new TreeMap<>();
@@ -116,6 +117,9 @@ final class Poll implements AutoCloseable {
                 : former.incarnation() == memory.view().incarnation());
     if (counts) {
       views.put(member, memory.view());
+      if (hasClaims) {
+        withClaims.add(member);
+      }
     } else {
       views.remove(member);
       failed.add(member);
@@ -191,6 +195,11 @@ final class Poll implements AutoCloseable {
    */
   boolean isEnough(Set<Wallet> members) {
     return isMajority(members) || !lost.isEmpty() && areAllButTheLost(counted(members));
+  }
+
+  /** Returns whether a majority has answered that it remembers every claim. */
+  boolean canDecideClaims() {
+    return isMajority(Set.copyOf(withClaims));
   }
 
   private Set<Wallet> counted(Set<Wallet> members) {

@@ -1,5 +1,6 @@
 package io.novakms.sync.claim;
 
+import static io.novakms.store.TestStores.recordsOf;
 import static io.novakms.sync.Replica.APP;
 import static io.novakms.sync.claim.ClaimCluster.KEY;
 import static io.novakms.sync.claim.ClaimCluster.assertUndecided;
@@ -11,6 +12,7 @@ import io.novakms.message.RecordKey;
 import io.novakms.model.KmsException.Kind;
 import io.novakms.store.DataRecord;
 import io.novakms.store.VectorClock;
+import io.novakms.sync.Replica;
 import io.novakms.sync.read.Reader;
 import java.time.Duration;
 import java.util.List;
@@ -115,6 +117,23 @@ class FreshReadSafeguardsTest {
     assertThat(read(a)).contains("proposed");
   }
 
+  /** A claim of {@code b} and {@code c} has not seen the proposal, and may still displace it. */
+  @Test
+  void proposalThatARestartedMemberHasCopiedIsNotTakenAsDecided() {
+    a.accept(KEY, "proposed");
+    b.prepare(KEY, cluster.nowMs() + 1);
+    c.prepare(KEY, cluster.nowMs() + 1);
+    b.restart();
+    b.tick();
+    assertThat(b.writes.counts().isCaughtUp()).isTrue();
+    b.prepare(KEY, cluster.nowMs() + 2);
+    c.isReachable = false;
+
+    assertUndecided(() -> readInGrace(a));
+    assertThat(a.stored(KEY)).contains("old");
+    assertThat(read(a)).contains("proposed");
+  }
+
   @Test
   void keyThatOnlyHasAProposalIsListedOnceThatIsDecided() {
     b.accept(ClaimCluster.keys(1).get(0), "proposed");
@@ -138,6 +157,16 @@ class FreshReadSafeguardsTest {
     a.writes.beginWrite(APP, KEY.key());
     a.writes.endWrite(APP, KEY.key(), Optional.of(pending));
     assertThat(read(b)).contains("pending");
+  }
+
+  @Test
+  void writerDoesNotCountForItsRecordIfNoClaimCanBeDecidedEither() {
+    restartBesideADeadMember(b);
+    a.writes.beginWrite(APP, KEY.key());
+    cluster.storeEverywhere(cluster.record(KEY, "pending"));
+    cluster.loop.after(Duration.ofMillis(50), () -> a.latency = Duration.ofMinutes(1));
+
+    assertUndecided(() -> read(b));
   }
 
   @Test
@@ -169,9 +198,67 @@ class FreshReadSafeguardsTest {
   }
 
   @Test
+  void tombstoneThatOneMemberHasForgottenIsConfirmedWithoutAClaim() {
+    cluster.storeEverywhere(new DataRecord(KEY.key(), null, VectorClock.EMPTY, cluster.nowMs(), 0));
+    cluster.loop.pass(Replica.LIMITS.tombstoneRetention().plusSeconds(1));
+    b.store.feed().acknowledged(Long.MAX_VALUE);
+    b.store.feed().compared(Long.MAX_VALUE);
+    assertThat(b.store.collect()).isEqualTo(1);
+    c.isReachable = false;
+
+    assertThat(readInGrace(a)).isEmpty();
+    assertThat(readInGrace(b)).isEmpty();
+    assertThat(recordsOf(b.store).record(APP, KEY.key())).isEmpty();
+  }
+
+  @Test
   void memberThatHasNotCaughtUpDoesNotCount() {
     c.isReachable = false;
     b.restart();
+
+    assertUndecided(() -> read(a));
+    assertUndecided(() -> read(b));
+  }
+
+  @Test
+  void copiedPromiseDoesNotDelayAReadBesideADeadMember() {
+    a.prepare(KEY, cluster.nowMs());
+    restartBesideADeadMember(b);
+    long before = cluster.nowMs();
+
+    assertThat(read(a)).contains("old");
+    assertThat(read(b)).contains("old");
+    assertThat(cluster.nowMs()).isEqualTo(before);
+  }
+
+  @Test
+  void recordBehindAPromiseIsReturnedIfNoClaimCanBeDecided() {
+    a.prepare(KEY, cluster.nowMs() + 5);
+    a.merge(cluster.record(KEY, "new"));
+    restartBesideADeadMember(b);
+    long before = cluster.nowMs();
+
+    assertThat(read(a)).contains("new");
+    assertThat(cluster.nowMs() - before)
+        .as("the time that a claim of the unreachable member gets")
+        .isGreaterThanOrEqualTo(ClaimCluster.TIMEOUT.toMillis() / 3);
+    assertThat(read(b)).contains("new");
+  }
+
+  @Test
+  void expiredValueBehindAPromiseIsAbsentIfNoClaimCanBeDecided() {
+    storeExpiringValue();
+    a.prepare(KEY, cluster.nowMs());
+    restartBesideADeadMember(b);
+
+    assertThat(read(a)).isEmpty();
+    assertThat(read(b)).isEmpty();
+  }
+
+  @Test
+  void proposalIsNotPassedOverIfNoClaimCanBeDecided() {
+    a.accept(KEY, "proposed");
+    restartBesideADeadMember(b);
 
     assertUndecided(() -> read(a));
     assertUndecided(() -> read(b));
@@ -244,6 +331,16 @@ class FreshReadSafeguardsTest {
     assertThat(a.fresh.readAll(reader(a, false, true), keys))
         .allMatch(found -> found.get().live().isEmpty());
     assertThat(cluster.nowMs() - before).isLessThan(20);
+  }
+
+  /** Leaves {@code node} with the claims of {@code a}, but unable to take part in further ones. */
+  private void restartBesideADeadMember(ClaimNode node) {
+    node.keepJournal();
+    c.isReachable = false;
+    node.restart();
+    node.tick();
+    cluster.loop.pass(Duration.ofSeconds(11));
+    assertThat(node.writes.counts().isCaughtUp()).isFalse();
   }
 
   private void storeExpiringValue() {
