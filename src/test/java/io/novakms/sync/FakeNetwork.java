@@ -14,6 +14,7 @@ import io.novakms.peer.PeerFaults;
 import io.novakms.peer.PeerKind;
 import io.novakms.peer.PeerStatus;
 import io.novakms.peer.PeerTransport;
+import io.novakms.peer.ProtocolNumber;
 import io.novakms.tee.TeeException;
 import io.novakms.testing.ScriptedPeers;
 import java.nio.charset.StandardCharsets;
@@ -104,6 +105,9 @@ public final class FakeNetwork {
   /** The time since the last long transfer, as every node's transport reports it. */
   public volatile Optional<Duration> sinceLongTransfer = Optional.empty();
 
+  /** The number that all replicas have stated. Without one, they are sent no key records. */
+  volatile int protocolNumber = ProtocolNumber.NONE;
+
   /** The requests of the long transfers that every node reports as running. */
   public volatile List<JsonNode> longTransfers = List.of();
 
@@ -155,7 +159,8 @@ public final class FakeNetwork {
                 : send(from, peer.wallet(), withoutProcess(body), mac.orElseThrow()),
         () -> sinceLongTransfer,
         () -> longTransfers,
-        peer -> kinds.getOrDefault(new Way(from, peer.wallet()), PeerKind.UNKNOWN));
+        peer -> kinds.getOrDefault(new Way(from, peer.wallet()), PeerKind.UNKNOWN),
+        () -> protocolNumber);
   }
 
   /** A real transport learns the kind from a sealed response, which it also gets with a status. */

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.novakms.config.KmsConfig;
+import io.novakms.message.DeltaRequest;
 import io.novakms.model.KmsException;
 import io.novakms.model.Scheduler;
 import io.novakms.model.Ticker;
@@ -18,12 +19,14 @@ import io.novakms.node.GateState.Serving;
 import io.novakms.node.GateState.Unavailable;
 import io.novakms.node.Maintenance;
 import io.novakms.node.ScriptedHeart;
+import io.novakms.peer.ProtocolNumber;
 import io.novakms.sync.FakeNetwork.Weather;
 import io.novakms.testing.InstantTimeouts;
 import io.novakms.testing.Members;
 import io.novakms.testing.OwnThread;
 import io.novakms.testing.TestParts;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
@@ -220,6 +223,48 @@ class MaintenanceTest {
 
     assertThat(cluster.finish(stopped).notReplicated()).isZero();
     assertThat(a.progress(b).lag()).isZero();
+  }
+
+  @Test
+  void nodeThatStopsDeliversAgainToMembersThatHaveRestartedUnnoticed() {
+    network.protocolNumber = ProtocolNumber.CURRENT;
+    a.put("k", "1");
+    cluster.pass(INTERVAL);
+    b.restart();
+    c.restart();
+    a.putAutomatic();
+    network.setTo(Weather.DELAY, b, c);
+    network.sent.clear();
+    CompletableFuture<DrainResult> stopped =
+        CompletableFuture.supplyAsync(() -> maintenance.stop(TIME), OwnThread.EXECUTOR);
+    awaitPushesTo(b, 1, stopped);
+    awaitPushesTo(c, 1, stopped);
+
+    // The responses to the automatic record show the restarts, and the next pushes are lost.
+    network.setTo(Weather.DROP, b, c);
+    cluster.deliver();
+    awaitPushesTo(b, 4, stopped);
+    network.setTo(Weather.FINE, b);
+    cluster.time.advance(Duration.ofSeconds(2));
+
+    assertThat(cluster.finish(stopped).notReplicated()).isZero();
+    assertThat(b.get("k")).isEqualTo("1");
+  }
+
+  /** Lets back-offs end until {@code peer} was sent that many pushes, or {@code work} is over. */
+  private void awaitPushesTo(Replica peer, int count, CompletableFuture<?> work) {
+    await()
+        .until(
+            () -> {
+              cluster.tasks.runAll();
+              cluster.time.advance(Duration.ofMillis(100));
+              return work.isDone()
+                  || List.copyOf(network.sent).stream()
+                          .filter(sent -> sent.to().equals(peer.wallet))
+                          .filter(sent -> sent.type().equals(DeltaRequest.TYPE))
+                          .count()
+                      >= count;
+            });
   }
 
   /** Others take it until they find the removal themselves. */

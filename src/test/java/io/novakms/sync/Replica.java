@@ -32,6 +32,7 @@ import io.novakms.store.Change;
 import io.novakms.store.ChangeFeed;
 import io.novakms.store.DataRecord;
 import io.novakms.store.DataStore;
+import io.novakms.store.KeyRecordName;
 import io.novakms.store.LedgerKeys;
 import io.novakms.store.TestStores;
 import io.novakms.store.VectorClock;
@@ -257,7 +258,15 @@ public final class Replica implements FakeNetwork.Host {
 
   /** Stores the ledger of the wallet with this number, and returns its key. */
   public String putLedger(int number) {
-    String key = LedgerKeys.of(APP, Members.wallet(number));
+    return putBesideLedgers(LedgerKeys.of(APP, Members.wallet(number)));
+  }
+
+  /** Stores a record of the kind that nodes write by themselves. */
+  void putAutomatic() {
+    putBesideLedgers(KeyRecordName.COVERAGE.key());
+  }
+
+  private String putBesideLedgers(String key) {
     byte[] sealed = VALUES.seal(secret.keys().dataKey(LedgerKeys.NAMESPACE), new byte[] {1});
     VectorClock version = VectorClock.EMPTY.raised(wallet, 1);
     recordsOf(store)

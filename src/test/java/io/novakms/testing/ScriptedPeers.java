@@ -9,11 +9,13 @@ import io.novakms.peer.Peer;
 import io.novakms.peer.PeerKind;
 import io.novakms.peer.PeerStatus;
 import io.novakms.peer.PeerTransport;
+import io.novakms.peer.ProtocolNumber;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 
 /**
@@ -24,13 +26,15 @@ import java.util.function.Supplier;
  * @param longTransfer returns the time since the last long transfer
  * @param travelling returns the requests of the long transfers that are running
  * @param kinds what the responses of each have shown it to be
+ * @param number the protocol number that all have stated
  */
 public record ScriptedPeers(
     Function<Peer, CompletableFuture<PeerStatus>> statuses,
     Answers answers,
     Supplier<Optional<Duration>> longTransfer,
     Supplier<List<JsonNode>> travelling,
-    Function<Peer, PeerKind> kinds)
+    Function<Peer, PeerKind> kinds,
+    IntSupplier number)
     implements PeerTransport {
   /** The proof of every request. */
   public static final String SIGNATURE = "0x" + "5a".repeat(65);
@@ -42,6 +46,16 @@ public record ScriptedPeers(
         Peer peer, ObjectNode body, Optional<SyncMac> mac, Duration deadline);
   }
 
+  /** Creates peers that have stated no protocol number. */
+  public ScriptedPeers(
+      Function<Peer, CompletableFuture<PeerStatus>> statuses,
+      Answers answers,
+      Supplier<Optional<Duration>> longTransfer,
+      Supplier<List<JsonNode>> travelling,
+      Function<Peer, PeerKind> kinds) {
+    this(statuses, answers, longTransfer, travelling, kinds, () -> ProtocolNumber.NONE);
+  }
+
   /** Creates peers of ours with which there has been no long transfer. */
   public ScriptedPeers(Function<Peer, CompletableFuture<PeerStatus>> statuses, Answers answers) {
     this(statuses, answers, Optional::empty, List::of, peer -> PeerKind.OURS);
@@ -49,12 +63,17 @@ public record ScriptedPeers(
 
   /** Returns the same peers, of other kinds. */
   public ScriptedPeers ofKinds(Function<Peer, PeerKind> others) {
-    return new ScriptedPeers(statuses, answers, longTransfer, travelling, others);
+    return new ScriptedPeers(statuses, answers, longTransfer, travelling, others, number);
   }
 
   @Override
   public PeerKind kind(Peer peer) {
     return kinds.apply(peer);
+  }
+
+  @Override
+  public int protocol(Peer peer) {
+    return number.getAsInt();
   }
 
   /** Peers that tell their status, and answer nothing else. */
