@@ -73,6 +73,16 @@ final class CapsuleKms implements NovaKms {
   }
 
   @Override
+  public NovaKms consistent(boolean isConsistent) {
+    return NovaKms.super.consistent(isConsistent).within(deadline);
+  }
+
+  @Override
+  public NovaKms inFormat(int format) {
+    return NovaKms.super.inFormat(format).within(deadline);
+  }
+
+  @Override
   public NovaKms inGeneration(int generation) {
     if (Generations.checked(generation) != 0) {
       throw unsupported("generations other than 0");

@@ -95,6 +95,12 @@ sealed class ClusterKms implements NovaKms permits FakeKms {
   }
 
   @Override
+  public NovaKms inFormat(int format) {
+    NovaKms.super.inFormat(format);
+    return new ClusterKms(this, deadline, isDefaultDeadline, generation, erasableKey, consistency);
+  }
+
+  @Override
   public NovaKms withErasableKey(String name) {
     return new ClusterKms(
         this,

@@ -135,7 +135,7 @@ public interface NovaKms extends AutoCloseable {
   }
 
   /**
-   * Returns this client, whose {@link #encrypt} always writes format 2.
+   * Returns a view that changes nothing, because {@link #encrypt} always writes format 2.
    *
    * @throws IllegalArgumentException for any other format
    */

@@ -2,6 +2,7 @@ package io.novakms.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
+import static org.junit.jupiter.api.Named.named;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.core.JsonFactory;
@@ -29,11 +30,15 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.bouncycastle.util.BigIntegers;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Named;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** A closed client leaves nothing behind, and disturbs nothing else. */
 class LifetimeTest {
@@ -107,8 +112,16 @@ class LifetimeTest {
     }
   }
 
-  @Test
-  void viewsOfRequestsShareOneConnectionUntilTheClientIsClosed() {
+  static Stream<Named<UnaryOperator<NovaKms>>> views() {
+    return Stream.of(
+        named("within", kms -> kms.within(Duration.ofMinutes(2))),
+        named("inFormat", kms -> kms.inFormat(2)),
+        named("consistent", kms -> kms.consistent(false)));
+  }
+
+  @ParameterizedTest
+  @MethodSource("views")
+  void viewsOfRequestsShareOneConnectionUntilTheClientIsClosed(UnaryOperator<NovaKms> viewOf) {
     Set<Integer> ports = ConcurrentHashMap.newKeySet();
     LocalServer.Responder recording =
         exchange -> {
@@ -118,7 +131,7 @@ class LifetimeTest {
     try (LocalServer runtime = LocalServer.answering(recording)) {
       NovaKms kms = new ClientSettings(name -> null).capsule(runtime.url(), true, NovaKms.DEADLINE);
       for (int request = 0; request < 20; request++) {
-        try (NovaKms view = kms.within(Duration.ofMinutes(2))) {
+        try (NovaKms view = viewOf.apply(kms)) {
           view.derive("a", "", 1);
         }
       }
@@ -132,11 +145,12 @@ class LifetimeTest {
     }
   }
 
-  @Test
-  void viewsOfAClientOfNodesShareOneConnection() {
+  @ParameterizedTest
+  @MethodSource("views")
+  void viewsOfAClientOfNodesShareOneConnection(UnaryOperator<NovaKms> viewOf) {
     try (NovaKms kms = NovaKms.nodes(Nodes.listed(node.node()), keys)) {
       for (int request = 0; request < 20; request++) {
-        try (NovaKms view = kms.within(Duration.ofMinutes(2))) {
+        try (NovaKms view = viewOf.apply(kms)) {
           view.derive("a", "", 1);
         }
       }
