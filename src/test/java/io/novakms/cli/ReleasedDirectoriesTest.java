@@ -12,6 +12,7 @@ import io.novakms.dev.DevSetup;
 import io.novakms.dev.NodeSettings;
 import io.novakms.tee.KeystoreFile;
 import io.novakms.tee.TeeKeys;
+import io.novakms.testing.FrozenCluster;
 import io.novakms.testing.ReleasedZip;
 import io.novakms.tool.ClusterSettings;
 import io.novakms.tool.OwnerKeyFile;
@@ -35,7 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Opens the files and directories that {@code nova-kms} of releases 1.1.0 and 1.2.0 wrote. */
+/** Opens the files and directories that {@code nova-kms} of earlier releases wrote. */
 class ReleasedDirectoriesTest {
   @TempDir private Path directory;
 
@@ -99,6 +100,20 @@ class ReleasedDirectoriesTest {
       assertThat(app.run("secret", "list", "--app", 2).ok().out()).contains("TOKEN");
       assertThat(HttpClient.newHttpClient().send(object, BodyHandlers.ofString()).body())
           .isEqualTo("{\"value\":\"c3RvcmVkIGJ5IDEuMi4w\",\"content_type\":\"text/plain\"}");
+    }
+  }
+
+  @Test
+  void dataDirectoryWithKeyRecordsServesItsAppAndKeepsItsLock() throws IOException {
+    Path data = new FrozenCluster("2.0.0").unpack("dev", directory);
+
+    try (DevCluster cluster = new DevSetup().withData(data).start()) {
+      TestShell app = DevApps.ownerShell(cluster).with("NOVA_KMS_APP_KEYS", data.resolve("app-2"));
+
+      assertThat(app.run("kv", "get", "greeting").ok().out()).isEqualTo("kept by 2.0.0");
+      assertThat(app.run("derive", "database").ok().out())
+          .startsWith("0c13cdb09ca41c841d9b4fb4e9ca9d05cbf04b61b63cbacacf8afb0af688ae88");
+      assertThat(app.run("derive", "agent-7", "--json").err()).contains("key_disabled");
     }
   }
 

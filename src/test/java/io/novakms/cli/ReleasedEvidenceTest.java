@@ -11,6 +11,7 @@ import java.util.List;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Reads the audit files and key proofs of earlier releases. */
 class ReleasedEvidenceTest {
@@ -44,6 +45,17 @@ class ReleasedEvidenceTest {
   }
 
   @ParameterizedTest
+  @ValueSource(strings = "2.0.0")
+  void auditFilesGiveTheEventsOfALockAndOfAnErasableKey(FrozenCluster frozen) throws IOException {
+    Path a = frozen.unpack("a", directory);
+    Path b = frozen.unpack("b", directory);
+
+    assertThat(events("lifted", a, b)).containsExactlyInAnyOrder("key.disable", "key.enable");
+    assertThat(events("nova-kms/erasable/customer-7", a, b))
+        .contains("erasable_key.create", "erasable_key.erase");
+  }
+
+  @ParameterizedTest
   @MethodSource("withProofs")
   void proofVerifies(FrozenCluster frozen) throws IOException {
     Path proof = frozen.unpack("proof.json", directory);
@@ -55,5 +67,15 @@ class ReleasedEvidenceTest {
 
     assertThat(result.ok().out())
         .containsIgnoringCase(frozen.expected("addresses").get(0).asText());
+  }
+
+  private static List<String> events(String name, Path a, Path b) {
+    return new TestShell()
+        .run("audit", "--app=2", "--name", name, a, b)
+        .ok()
+        .out()
+        .lines()
+        .map(line -> StrictJson.value(line).path("event").asText())
+        .toList();
   }
 }

@@ -58,6 +58,7 @@ class ReleasedClustersTest {
   @TempDir private Path directory;
   private DevChain chain;
   private String emptyChain;
+  private String appName = "shop";
 
   @BeforeEach
   void deploy(Anvil anvil) throws IOException {
@@ -103,11 +104,32 @@ class ReleasedClustersTest {
 
     awaitGate(a, "open");
     awaitGate(b, "open");
+    if (frozen.isAtLeast("2.0.0")) {
+      assertThat(keyList().get("since_ms")).isEqualTo(frozen.json("keys.json").get("since_ms"));
+    }
     assertServes(frozen, 1);
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"1.4.0", "1.6.0", "1.11.0"})
+  @ValueSource(strings = "2.0.0")
+  void anotherAppWithTheRecordedIdIsRefused(FrozenCluster frozen) throws IOException {
+    appName = "another";
+    awaitGate(startAlone(frozen, "c-displaced"), "open");
+
+    assertThat(shell.run("kv", "get", "first", "--json").err()).contains("app_id_reassigned");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = "2.0.0")
+  void displacedLocksJoinThoseOfTheBackup(FrozenCluster frozen) throws IOException {
+    awaitGate(startAlone(frozen, "c-displaced"), "open");
+
+    await().atMost(ClusterOnAnvil.PATIENCE).untilAsserted(() -> assertDisabled("agent-8"));
+    assertDisabled("agent-7");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"1.4.0", "1.6.0", "1.11.0", "2.0.0"})
   void debtorStaysClosedUntilAMemberHasItsData(FrozenCluster frozen) throws IOException {
     register(frozen, 1, frozen.unpack("a", directory), frozen.unpack("b-in-debt", directory));
     NodeInEnclave debtor = start("b-in-debt");
@@ -144,7 +166,7 @@ class ReleasedClustersTest {
   }
 
   @ParameterizedTest(name = "{0}, generation {1}, custody format {2}")
-  @CsvSource({"1.1.0, 0, 1", "1.1.0, 1, 2", "1.11.0, 1, 3"})
+  @CsvSource({"1.1.0, 0, 1", "1.1.0, 1, 2", "1.11.0, 1, 3", "2.0.0, 1, 3"})
   void custodiansAndABackupRecoverTheCluster(FrozenCluster frozen, int generation, int format)
       throws IOException {
     Path kept = frozen.unpack("generation-" + generation, directory);
@@ -187,6 +209,10 @@ class ReleasedClustersTest {
   }
 
   private void assertServes(FrozenCluster frozen, int newest) {
+    if (frozen.isAtLeast("2.0.0")) {
+      assertKeyRecordsApply(frozen);
+      shell.run("key", "min-generation", 0, "--app=2").ok();
+    }
     JsonNode values = frozen.values(newest);
     assertThat(values.properties())
         .isNotEmpty()
@@ -204,14 +230,44 @@ class ReleasedClustersTest {
     }
   }
 
-  /** Repeats a read until the members have caught up, which can follow the gate's opening. */
+  /** Must precede the app's calls, which change the notes of use. */
+  private void assertKeyRecordsApply(FrozenCluster frozen) {
+    JsonNode listed = keyList();
+    for (String field : List.of("keys", "generations", "locks", "revision")) {
+      assertThat(listed.get(field)).as(field).isEqualTo(frozen.json("keys.json").required(field));
+    }
+    assertDisabled("agent-7");
+    assertThat(shell.run("derive", "database", "--json").err()).contains("generation_retired");
+    assertThat(shell.run("derive", "database", "--json", "--app-keys", laterApp()).err())
+        .contains("generation_required");
+  }
+
+  private void assertDisabled(String name) {
+    assertThat(shell.run("derive", name, "--generation=1", "--json").err())
+        .contains("key_disabled");
+  }
+
+  private JsonNode keyList() {
+    return StrictJson.value(whenCaughtUp("key", "list", "--app=2", "--json"));
+  }
+
   private String read(String key) {
+    return whenCaughtUp("kv", "get", key);
+  }
+
+  /** Repeats a command until the members have caught up, which can follow the gate's opening. */
+  private String whenCaughtUp(Object... command) {
     return await()
         .atMost(ClusterOnAnvil.PATIENCE)
         .pollDelay(Duration.ZERO)
-        .until(() -> shell.run("kv", "get", key), result -> result.status() != 3)
+        .until(() -> shell.run(command), result -> result.status() != 3)
         .ok()
         .out();
+  }
+
+  /** Returns the keys of app 3, which the frozen clusters did not have at their rotation. */
+  private Path laterApp() {
+    return directory.resolve("later-app");
   }
 
   private NodeInEnclave startAlone(FrozenCluster frozen, String name) throws IOException {
@@ -219,12 +275,16 @@ class ReleasedClustersTest {
     return start(name);
   }
 
-  /** Registers the app and the nodes in {@code homes}, and sets the hash of a generation. */
+  /** Registers the apps and the nodes in {@code homes}, and sets the hash of a generation. */
   private void register(FrozenCluster frozen, int generation, Path... homes) throws IOException {
     Path app = frozen.unpack("app", directory);
     shell.with("NOVA_KMS_APP_KEYS", app);
-    AppId shop = chain.registerApp("shop", Optional.empty(), Optional.empty());
-    register(shop, new AppKeyFiles(app).read(CRYPTO), "");
+    // As on the frozen clusters' chains, the first version has the app's name.
+    shell.run("registry", "enroll", appName, "--new-app", "--yes").ok();
+    register(AppId.of(2), new AppKeyFiles(app).read(CRYPTO), "");
+    shell.run("init-app", laterApp()).ok();
+    AppId later = chain.registerApp("later", Optional.empty(), Optional.empty());
+    register(later, new AppKeyFiles(laterApp()).read(CRYPTO), "");
     List<Wallet> members = new ArrayList<>();
     for (Path home : homes) {
       String password = SettingsFile.read(home.resolve("node.env")).get("KMS_KEYSTORE_PASSWORD");

@@ -9,17 +9,22 @@ import io.novakms.crypto.CryptoProviders;
 import io.novakms.crypto.DataKey;
 import io.novakms.crypto.MasterSecret;
 import io.novakms.crypto.StoredValues;
+import io.novakms.disk.FileDisk;
 import io.novakms.model.AppId;
 import io.novakms.store.Change;
 import io.novakms.store.DataRecord;
+import io.novakms.store.Forgotten;
 import io.novakms.tee.SealedSecretFile;
 import io.novakms.testing.FrozenCluster;
 import io.novakms.tool.SettingsFile;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -54,6 +59,59 @@ class ReleasedRecordsTest {
   @ValueSource(strings = {"1.1.0", "1.11.0"})
   void backupFromBeforeTheRotationHasAllValues(FrozenCluster frozen) throws IOException {
     assertValues(backup(frozen, 0), frozen, 0);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = "2.0.0")
+  void journalAfterALongDowntimeIsWhole(FrozenCluster frozen, @TempDir Path directory)
+      throws IOException {
+    Path data = frozen.unpack("b-whole/data", directory);
+
+    IncarnationMark mark = read(frozen, data, "b", change -> {}).formerIncarnation().orElseThrow();
+
+    assertThat(mark.isComplete()).isFalse();
+    assertThat(mark.isWhole()).isTrue();
+    assertThat(mark.known()).containsOnlyKeys(frozen.wallet("a"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = "2.0.0")
+  void journalNamesAForgottenKeyRecord(FrozenCluster frozen, @TempDir Path directory)
+      throws IOException {
+    List<String> forgotten = new ArrayList<>();
+    JournalReader reader =
+        new JournalReader() {
+          @Override
+          public void stored(Change change) {}
+
+          @Override
+          public void forgot(Forgotten record) {
+            forgotten.add(record.app() + " " + record.key());
+          }
+        };
+
+    read(frozen, frozen.unpack("c-forgetting/data", directory), "c-displaced", reader);
+
+    assertThat(forgotten)
+        .containsExactly("0 run/0/" + frozen.wallet("c-displaced") + "-0", "2 deleted");
+  }
+
+  /** The mark is an empty file, so its name is its whole format. */
+  @Test
+  void markOfAReplacedJournalIsFound(@TempDir Path directory) throws IOException {
+    String journal = "journal-e4d87822f4720eb3-0e81406e06a29a14-";
+    Files.createFile(directory.resolve(journal + "replaced.segment.new"));
+
+    assertThat(new ReplacedMark(new FileDisk(directory), journal + "000000000001.segment").exists())
+        .isTrue();
+  }
+
+  private static Journal read(FrozenCluster frozen, Path data, String node, JournalReader reader)
+      throws IOException {
+    JournalSetup setup = Fixtures.setup(new FileDisk(data), Runnable::run, 1);
+    Journal journal = Journal.open(setup, frozen.wallet(node), frozen.secret(1), reader);
+    journal.close().join();
+    return journal;
   }
 
   private static List<Change> backup(FrozenCluster frozen, int generation) throws IOException {

@@ -1,14 +1,20 @@
 package io.novakms.journal;
 
+import io.novakms.crypto.CryptoProviders;
 import io.novakms.crypto.MasterSecret;
+import io.novakms.crypto.StoredValues;
 import io.novakms.disk.FileDisk;
 import io.novakms.model.Wallet;
 import io.novakms.store.Change;
+import io.novakms.store.DataRecord;
+import io.novakms.store.KeyRecordName;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 
 /** Reads all records of a journal or a backup, for the tests of other packages. */
 public final class StoredFiles {
@@ -21,6 +27,21 @@ public final class StoredFiles {
     JournalSetup setup = Fixtures.setup(new FileDisk(directory), Runnable::run, 1);
     Journal.open(setup, node, secret, records::add).close().join();
     return records;
+  }
+
+  /** Returns the last value that each key record had, even if it was deleted afterwards. */
+  public static Map<KeyRecordName, byte[]> keyRecords(List<Change> changes, MasterSecret secret) {
+    StoredValues cipher = new StoredValues(CryptoProviders.available());
+    Map<KeyRecordName, byte[]> values = new HashMap<>();
+    for (Change change : changes) {
+      DataRecord record = change.record();
+      if (KeyRecordName.isKeyRecord(change.app(), record.key()) && !record.isTombstone()) {
+        values.put(
+            KeyRecordName.parse(record.key()).orElseThrow(),
+            cipher.open(secret.keys().dataKey(change.app()), record.ciphertext()));
+      }
+    }
+    return values;
   }
 
   /** Returns the records of a backup, which must be complete. */
