@@ -10,7 +10,11 @@ public final class AppRates {
   private final RateLimiter limiter;
 
   AppRates(Ticker ticker) {
-    this.limiter = new RateLimiter(app -> Optional.empty(), ticker);
+    this.limiter =
+        RateLimiter.byCost(
+            app -> Optional.empty(),
+            ticker,
+            "The operator can raise KMS_APP_RATE_LIMIT_PER_MINUTE or KMS_APP_RATE_EXCEPTIONS");
   }
 
   /** Changes the limits, without refilling a bucket. */

@@ -11,7 +11,12 @@ public final class RateLimitedException extends KmsException {
 
   /** Says {@code why}, and to try again after {@code retryAfter}, whole seconds. */
   public RateLimitedException(String why, Duration retryAfter) {
-    super(Kind.RATE_LIMITED, why + ": try again in " + retryAfter.toSeconds() + " s");
+    this(why, retryAfter, "");
+  }
+
+  /** As above, followed by {@code advice}. */
+  RateLimitedException(String why, Duration retryAfter, String advice) {
+    super(Kind.RATE_LIMITED, why + ": try again in " + retryAfter.toSeconds() + " s" + advice);
     this.retryAfter = retryAfter;
   }
 

@@ -33,6 +33,7 @@ public final class RateLimiter {
 
   private final LoadingCache<Object, Allowance> buckets;
   private final LongAdder refused = new LongAdder();
+  private final String advice;
   private volatile Function<Object, Optional<Integer>> rates;
 
   /** A client's bucket, and the rate that it has been given. */
@@ -65,12 +66,25 @@ public final class RateLimiter {
 
   /** Lets {@code perMinute} requests of each client through. */
   public RateLimiter(int perMinute, Ticker ticker) {
-    this(always(perMinute), ticker);
+    this(always(perMinute), ticker, "");
   }
 
-  /** Creates a limiter with a rate for each client; a client without one is not limited. */
-  RateLimiter(Function<Object, Optional<Integer>> rates, Ticker ticker) {
+  /** Creates a limiter that counts requests by their cost. Its refusals name {@code step}. */
+  static RateLimiter byCost(int perMinute, Ticker ticker, String step) {
+    return byCost(always(perMinute), ticker, step);
+  }
+
+  /** As above, with a rate for each client; a client without one is not limited. */
+  static RateLimiter byCost(Function<Object, Optional<Integer>> rates, Ticker ticker, String step) {
+    return new RateLimiter(
+        rates,
+        ticker,
+        ". A batch, a costly algorithm or a large body can count as several requests. " + step);
+  }
+
+  private RateLimiter(Function<Object, Optional<Integer>> rates, Ticker ticker, String advice) {
     this.rates = rates;
+    this.advice = advice;
     TickerMeter meter = new TickerMeter(ticker);
     this.buckets =
         Caffeine.newBuilder()
@@ -195,7 +209,7 @@ public final class RateLimiter {
     if (tokens > excess && !bucket.tryConsume(tokens - excess)) {
       refused.increment();
       long nanos = bucket.estimateAbilityToConsume(total - excess).getNanosToWaitForRefill();
-      throw new RateLimitedException(why, Duration.ofSeconds(nanos / NANOS_PER_SECOND + 1));
+      throw new RateLimitedException(why, Duration.ofSeconds(nanos / NANOS_PER_SECOND + 1), advice);
     }
   }
 

@@ -25,7 +25,9 @@ public final class RateLimits {
   private volatile boolean limitsPerWallet;
 
   private RateLimits(Ticker ticker) {
-    this.requests = new RateLimiter(Integer.MAX_VALUE, ticker);
+    this.requests =
+        RateLimiter.byCost(
+            Integer.MAX_VALUE, ticker, "The operator can set a higher RATE_LIMIT_PER_MINUTE");
     this.nonces = new RateLimiter(Integer.MAX_VALUE, ticker);
     this.looks = new RateLimiter(Integer.MAX_VALUE, ticker);
     this.pace = new RateLimiter(Integer.MAX_VALUE, ticker);

@@ -23,7 +23,11 @@ public record WalletRates(
   /** Returns the default limits, with no request counted yet. */
   public static WalletRates standard(Ticker ticker) {
     return new WalletRates(
-        new RateLimiter(PER_MINUTE, ticker),
+        RateLimiter.byCost(
+            PER_MINUTE,
+            ticker,
+            "Use more instances or nodes, or have the operator set RATE_LIMIT_PER_MINUTE above "
+                + PER_MINUTE),
         new RateLimiter(2 * PER_MINUTE, ticker),
         new RateLimiter(UNREGISTERED_PER_MINUTE, ticker),
         new UnknownWallets(UNREGISTERED_PER_MINUTE, ticker));

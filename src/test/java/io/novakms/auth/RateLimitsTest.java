@@ -5,6 +5,7 @@ import static io.novakms.auth.Clients.passed;
 import static io.novakms.auth.Clients.shared;
 import static io.novakms.testing.Members.wallet;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.novakms.model.AppId;
 import io.novakms.model.Wallet;
@@ -16,6 +17,7 @@ import org.junit.jupiter.api.Test;
 
 class RateLimitsTest {
   private static final ClientAddress EVERYBODY = shared("127.0.0.1");
+  private static final String WEIGHTS = "can count as several requests";
 
   private final ManualTicker ticker = new ManualTicker();
   private final RateLimits limits =
@@ -93,6 +95,40 @@ class RateLimitsTest {
     limits.follow(TestSettings.with(Map.of("KMS_APP_RATE_EXCEPTIONS", "7=9")));
 
     assertThat(passed(20, request)).isZero();
+  }
+
+  @Test
+  void refusalAfterLargeResponsesNamesTheWeightsAndTheStep() {
+    RateLimits standard = RateLimits.of(TestSettings.with(Map.of()), ticker);
+    standard.charge(wallet(1), 6_000);
+
+    assertThatThrownBy(() -> standard.checkRegistered(EVERYBODY, wallet(1)))
+        .hasMessageContainingAll(
+            "try again in 1 s",
+            WEIGHTS,
+            "more instances or nodes",
+            "RATE_LIMIT_PER_MINUTE above 6000");
+  }
+
+  @Test
+  void refusalByALimitOfTheOperatorNamesTheWeightsAndItsSetting() {
+    ClientAddress address = client("192.0.2.1");
+    limits.checkCost(address, wallet(1), 5);
+    limits.apps().setLimits(TestSettings.with(Map.of("KMS_APP_RATE_EXCEPTIONS", "7=3")).apps());
+    limits.apps().check(AppId.of(7), 3, 3);
+
+    assertThatThrownBy(() -> limits.checkCost(address, wallet(1), 3))
+        .hasMessageContainingAll(WEIGHTS, "higher RATE_LIMIT_PER_MINUTE");
+    assertThatThrownBy(() -> limits.apps().check(AppId.of(7), 1, 1))
+        .hasMessageContainingAll(WEIGHTS, "KMS_APP_RATE_LIMIT_PER_MINUTE");
+  }
+
+  @Test
+  void refusalOfANonceNamesNoLimitOfRequests() {
+    Runnable fetchNonce = () -> limits.nonces().check(client("192.0.2.1"));
+    passed(1_000, fetchNonce);
+
+    assertThatThrownBy(fetchNonce::run).hasMessageNotContaining("RATE_LIMIT_PER_MINUTE");
   }
 
   @Test
