@@ -3256,6 +3256,11 @@ components:
           description: For `check_safety`, the node's findings, including those that are not public.
           type: array
           items: {$ref: "#/components/schemas/Finding"}
+        refuses_exposures:
+          description: >-
+            For `rotate_check`, true if `rotate_prepare` refuses the listed `exposures`, and
+            `rotate_prepare_exposed` accepts them. Release 1.11.0 omits it, and accepts them.
+          type: boolean
         generations:
           description: For `download`, the digits by which names of backups refer to this cluster.
           type: array

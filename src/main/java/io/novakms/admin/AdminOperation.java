@@ -249,7 +249,8 @@ public enum AdminOperation {
           new Action<>(
               "checkRotation",
               "Asks every member, and lists the unmet conditions for preparing"
-                  + " (problems) and for resetting the hash (commitProblems). Changes nothing",
+                  + " (problems) and for resetting the hash (commitProblems). If refusesExposures is true,"
+                  + " prepareRotation also needs exposures to be empty. Changes nothing",
               List.of(),
               (on, given) -> on.rotation.check(),
               RotationOperations.CHECK,

@@ -98,6 +98,13 @@ public final class TestShell {
         status, out.toString(StandardCharsets.UTF_8), err.toString(StandardCharsets.UTF_8));
   }
 
+  /** Returns the subcommand that {@code arguments} name, without running it. */
+  public <T> T parse(Class<T> type, String... arguments) {
+    Shell shell = shell(new ByteArrayOutputStream(), new ByteArrayOutputStream());
+    var commands = Main.commandLine(shell, arguments).parseArgs(arguments).asCommandLineList();
+    return type.cast(commands.get(commands.size() - 1).getCommand());
+  }
+
   /** Returns the surroundings that a command would get. */
   Shell shell(ByteArrayOutputStream out, ByteArrayOutputStream err) {
     return new Shell(
