@@ -87,7 +87,8 @@ final class MemberCheck {
                     + member
                     + ": the logs have nothing of this former member, "
                     + url
-                    + unless);
+                    + unless
+                    + ". Add its log, or pass a --since after its removal");
           }
         });
     for (Wallet member : urls.keySet()) {

@@ -17,6 +17,7 @@ import java.io.IOException;
 import java.math.BigInteger;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
 import java.util.function.LongPredicate;
@@ -70,7 +71,9 @@ class FormerMembersTest {
 
   @Test
   void removedMemberCountsOnlyInTheTimeOfItsMembership() {
-    assertFails(audit("--since", whileMember), MISSING);
+    Result missing = audit("--since", whileMember);
+    assertFails(missing, MISSING);
+    assertThat(missing.err()).contains("Add its log, or pass a --since after its removal");
     audit("--since", afterRemoval).ok();
     assertThat(audit("--since=2020-01-01", "--until=2020-01-02").err()).doesNotContain(MISSING);
 
@@ -144,11 +147,14 @@ class FormerMembersTest {
         - Long.decode(call.at("/params/0/fromBlock").asText());
   }
 
-  /** Begins a new second of the chain's time, and returns it. */
+  /**
+   * Begins a new second of the chain's time, and returns it. That time is ahead of the clock,
+   * because the running node's log proves nothing about the time before its start.
+   */
   private Instant nextSecond() {
     JsonNode head = chain.rpc().call("eth_getBlockByNumber", "latest", false);
-    long next =
-        Math.max(Long.decode(head.path("timestamp").asText()), Instant.now().getEpochSecond()) + 1;
+    long ahead = Instant.now().plus(Duration.ofMinutes(10)).getEpochSecond();
+    long next = Math.max(Long.decode(head.path("timestamp").asText()), ahead) + 1;
     chain.rpc().call("evm_mine", next);
     return Instant.ofEpochSecond(next);
   }
