@@ -41,9 +41,15 @@ public final class TextFile {
       return line;
     }
 
-    /** Returns the message with the name of the {@code file} and the line. */
+    /** Returns the message for a {@code file} of settings, keys or passwords, with the line. */
     public String messageFor(Object file) {
-      return file + ", line " + line + ": " + getMessage();
+      return file
+          + ", line "
+          + line
+          + ": "
+          + getMessage()
+          + ". To keep a path, password or seed that release 1.11.0 has read from it,"
+          + " write U+FFFD for each invalid byte";
     }
   }
 

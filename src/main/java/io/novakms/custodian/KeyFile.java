@@ -100,10 +100,12 @@ final class KeyFile {
           .decryptPrivateKeyInfo(
               new JcePKCSPBEInputDecryptorProviderBuilder().setProvider(PROVIDER).build(nonEmpty));
     } catch (PKCSException e) {
+      // That substitute does not work for the ciphers of PBES1, which use no HMAC.
+      String hint = password.length == 0 ? ". If it is really empty, " + CONVERSION : "";
       throw new ToolException(
           e.getCause() instanceof OperatorCreationException
               ? path + " uses an unsupported encryption; " + CONVERSION
-              : path + " can't be opened: the password is wrong");
+              : path + " can't be opened: the password is wrong" + hint);
     }
   }
 

@@ -61,6 +61,8 @@ class TextFileTest {
     assertThatExceptionOfType(EncodingException.class)
         .isThrownBy(() -> TextFile.decode(file))
         .extracting(refusal -> refusal.messageFor("a.env"))
-        .isEqualTo("a.env, " + problem + ". Save it as UTF-8");
+        .asString()
+        .startsWith("a.env, " + problem + ". Save it as UTF-8")
+        .endsWith("write U+FFFD for each invalid byte");
   }
 }

@@ -103,6 +103,22 @@ class KeyFileTest {
     }
   }
 
+  @Test
+  void keyInMd5AndDesWithAnEmptyPasswordNamesItsConversion() throws Exception {
+    String algorithm = "PBEWithMD5AndDES";
+    Cipher cipher = Cipher.getInstance(algorithm, "SunJCE");
+    cipher.init(
+        Cipher.ENCRYPT_MODE,
+        SecretKeyFactory.getInstance(algorithm, "SunJCE").generateSecret(new PBEKeySpec(null)));
+    byte[] encrypted = cipher.doFinal(InsecureSecretAccess.pkcs8(key));
+    Files.write(
+        file,
+        new javax.crypto.EncryptedPrivateKeyInfo(cipher.getParameters(), encrypted).getEncoded());
+
+    assertThatThrownBy(() -> keyFile().read(new char[0]))
+        .hasMessageContaining("openssl pkcs8 -topk8 -v2 aes-256-cbc");
+  }
+
   @ParameterizedTest
   @CsvSource({
     "SHA1,a",

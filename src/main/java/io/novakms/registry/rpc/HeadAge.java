@@ -16,7 +16,8 @@ final class HeadAge {
   private static final long NANOS_PER_MS = 1_000_000;
 
   private static final String ON_DEMAND =
-      ". A development chain that mines on demand needs CHAIN_MAX_AGE_SECONDS=0";
+      ". For a slower chain, set the value that 'nova-kms cluster timing' prints"
+          + ". A development chain that mines on demand needs CHAIN_MAX_AGE_SECONDS=0";
 
   private static final String BY_WALL_CLOCK =
       "this node's clock is ahead, or "

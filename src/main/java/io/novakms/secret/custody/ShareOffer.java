@@ -98,7 +98,8 @@ public record ShareOffer(Purpose purpose, CustodyFile file, SecretShare share, I
     try {
       return key.open(HybridBox.parse(json.path(HYBRID_SHARE)), file, index, purpose);
     } catch (IllegalArgumentException e) {
-      throw malformed(HYBRID_SHARE, "a box with 32 bytes");
+      throw malformed(
+          HYBRID_SHARE, "a box with 32 bytes. Use the command of release 1.11.0 or later");
     }
   }
 

@@ -108,7 +108,8 @@ class HeadAgeTest {
   private void assertTooOld(long number, Instant made) {
     assertThatThrownBy(() -> guard.doubt(block(number, made)))
         .isInstanceOf(ChainException.class)
-        .hasMessageContaining("mines on demand needs CHAIN_MAX_AGE_SECONDS=0");
+        .hasMessageContainingAll(
+            "'nova-kms cluster timing' prints", "mines on demand needs CHAIN_MAX_AGE_SECONDS=0");
   }
 
   private static ChainBlock block(long number, Instant made) {

@@ -95,7 +95,7 @@ class HybridCustodyTest {
     former.remove("hybrid_share");
 
     assertThatThrownBy(() -> ShareOffer.parse(former, reader, key))
-        .hasMessageContaining("hybrid_share");
+        .hasMessageContainingAll("hybrid_share", "command of release 1.11.0 or later");
   }
 
   @ParameterizedTest
