@@ -4867,7 +4867,7 @@ components:
           description: A digest of the permissions of apps that it would accept in an outage
           type: string
         records_digest:
-          description: For `with_records`, a digest of its values, deletions, ledgers and locks
+          description: For `with_records`, a digest of its records without markers and notes of use
           type: string
         records_complete:
           description: For `with_records`, whether it has caught up and has stored all that it accepted

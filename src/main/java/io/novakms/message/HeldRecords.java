@@ -9,7 +9,8 @@ import java.util.Optional;
  * it. It lets a node check a backup during an outage of the chain, when members exchange no
  * records.
  *
- * @param digest equal at two members if they hold the same values, deletions, ledgers and locks
+ * @param digest equal at two members if they hold the same records, apart from markers and notes of
+ *     use
  * @param isCaughtUp whether the member has caught up, and has stored every proposal that it
  *     accepted
  */

@@ -20,8 +20,8 @@ import java.util.random.RandomGenerator;
 
 /**
  * Checks without the chain whether this node holds every acknowledged write. In an outage members
- * exchange no records, so it compares digests. These omit the records that nodes write by
- * themselves, which are no acknowledged writes, and which a drain changes even in an outage.
+ * exchange no records, so it compares digests. These omit markers and notes of use, which are no
+ * acknowledged writes, and which a drain changes even in an outage.
  *
  * <p>The membership may have changed unseen, and members that still read the chain may have
  * accepted writes by themselves. Every last known member must therefore respond, and name the same
@@ -74,7 +74,7 @@ public final class OutageComparison {
         context.catchUp().caughtUpView(secret.hash()).isPresent()
             && proposals.areOwnKnown()
             && proposals.areStored();
-    long sum = intake.digest(secret).sumOfUsers();
+    long sum = intake.digest(secret).sumForBackups();
     return new HeldRecords(HexFormat.of().toHexDigits(sum), isCaughtUp);
   }
 

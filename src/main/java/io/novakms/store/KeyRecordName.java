@@ -29,6 +29,9 @@ public record KeyRecordName(String kind, AppId app, String suffix) {
   /** The kind of the markers of processes that may have notes on the use of keys. */
   public static final String RUN_KIND = "run";
 
+  /** The kind of the records that hold the notes on the use of an app's keys. */
+  public static final String USAGE_KIND = "usage";
+
   /** The kind of the records that hold an app's locks. */
   public static final String LOCKS_KIND = "locks";
 
@@ -65,6 +68,14 @@ public record KeyRecordName(String kind, AppId app, String suffix) {
   /** Returns whether nodes write a stored record by themselves, and not for an app or a person. */
   public static boolean isAutomatic(AppId app, String key) {
     return isKeyRecord(app, key) && !key.startsWith(LOCKS_KIND + "/");
+  }
+
+  /** Returns whether a stored record is a marker or a note, without which a backup is complete. */
+  public static boolean isDispensable(AppId app, String key) {
+    return isKeyRecord(app, key)
+        && parse(key)
+            .filter(name -> name.isAboutMembers() || name.kind.equals(USAGE_KIND))
+            .isPresent();
   }
 
   /** Returns whether the record describes the running cluster, which a backup cannot vouch for. */

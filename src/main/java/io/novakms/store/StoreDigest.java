@@ -58,7 +58,7 @@ public final class StoreDigest implements DigestView {
   /** The sums of the key records, by bucket. They are kept apart because 1.11.0 has none. */
   private final ConcurrentNavigableMap<Integer, Long> keyRecordSums = new ConcurrentSkipListMap<>();
 
-  private final AtomicLong lockSum = new AtomicLong();
+  private final AtomicLong neededKeyRecordSum = new AtomicLong();
 
   /** What exists only once the hash is known: sums, and the entries of each bucket from 0 on. */
   private record Tables(
@@ -106,9 +106,9 @@ public final class StoreDigest implements DigestView {
     return sumOfKeyRecords(from, to) + sumOfOthers(from, to);
   }
 
-  /** Returns the sum of all records that are not {@link KeyRecordName#isAutomatic}. */
-  public long sumOfUsers() {
-    return lockSum.get() + sumOfOthers(0, BUCKETS);
+  /** Returns the sum of all records that are not {@link KeyRecordName#isDispensable}. */
+  public long sumForBackups() {
+    return neededKeyRecordSum.get() + sumOfOthers(0, BUCKETS);
   }
 
   private long sumOfOthers(int from, int to) {
@@ -213,8 +213,8 @@ public final class StoreDigest implements DigestView {
   private void addToSum(Tables now, Entry entry, long hash) {
     if (KeyRecordName.isKeyRecord(entry.app, entry.record.key())) {
       keyRecordSums.merge(entry.bucket, hash, (sum, more) -> sum + more == 0 ? null : sum + more);
-      if (!KeyRecordName.isAutomatic(entry.app, entry.record.key())) {
-        lockSum.addAndGet(hash);
+      if (!KeyRecordName.isDispensable(entry.app, entry.record.key())) {
+        neededKeyRecordSum.addAndGet(hash);
       }
     } else {
       now.sums().addAndGet(entry.bucket, hash);

@@ -12,8 +12,6 @@ import java.util.concurrent.CompletableFuture;
 
 /** The key records that hold each app's {@link AppUse}. They are never deleted. Thread-safe. */
 public final class UseRecords {
-  private static final String KIND = "usage";
-
   private final KeyRecords records;
   private final UseLimits limits;
 
@@ -63,7 +61,9 @@ public final class UseRecords {
 
   /** Returns the apps that have a record in this node's copy. */
   List<AppId> apps(VerifiedSecret secret) {
-    return records.names(secret, KIND).stream().map(KeyRecordName::app).toList();
+    return records.names(secret, KeyRecordName.USAGE_KIND).stream()
+        .map(KeyRecordName::app)
+        .toList();
   }
 
   /** Returns whether the use of an app without a record is no longer stored. */
@@ -96,6 +96,6 @@ public final class UseRecords {
   }
 
   private static KeyRecordName name(AppId app) {
-    return KeyRecordName.of(KIND, app);
+    return KeyRecordName.of(KeyRecordName.USAGE_KIND, app);
   }
 }

@@ -178,8 +178,9 @@ class BackupScenesTest {
     assertThat(backUp(a).missing()).isEmpty();
   }
 
+  /** A member of 1.11.0 has no key records, such as an operator's consent to an app's new id. */
   @Test
-  void memberThatHasGoneBackMakesACompleteBackupInAnOutage() {
+  void inAnOutageOnlyTheMemberThatHasGoneBackMakesNoCompleteBackup() {
     start(3, Map.of("KMS_CHAIN_GRACE_SECONDS", "3600"));
     c.kill();
     c.runPreviousRelease(true);
@@ -187,7 +188,8 @@ class BackupScenesTest {
     cluster.awaitServing(c);
     silenceChain();
 
-    assertThat(backUp(c).missing()).isEmpty();
+    assertThat(backUp(c).missing().orElseThrow()).contains("holds other records");
+    assertThat(backUp(a).missing()).isEmpty();
   }
 
   @Test

@@ -104,11 +104,11 @@ public final class OpenProposals {
             context.scheduler());
   }
 
-  /** A record that nodes write by themselves must not make a backup incomplete. */
+  /** A note of use must not make a backup incomplete. */
   private void note(RecordKey key, Proposal proposal) {
     proposal
         .record()
-        .filter(record -> !KeyRecordName.isAutomatic(key.app(), key.key()))
+        .filter(record -> !KeyRecordName.isDispensable(key.app(), key.key()))
         .ifPresent(record -> found.merge(key, record, (a, b) -> a.isLaterThan(b) ? a : b));
   }
 }
