@@ -79,7 +79,7 @@ final class KeyReads {
 
   private boolean ends(Poll poll, KeyRead read) {
     // A promise would otherwise block its key for as long as no claim can be decided.
-    boolean heedsPromises = !read.isStuck() || poll.canDecideClaims();
+    boolean heedsPromises = !read.isStuck() || reader.mayClaim() && poll.canDecideClaims();
     Optional<RecordStamp> result = read.evidence.result(poll::isEnough, heedsPromises);
     if (result.isEmpty()) {
       return read.isStuck() && needsClaim(read);

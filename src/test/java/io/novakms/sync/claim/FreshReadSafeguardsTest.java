@@ -87,7 +87,8 @@ class FreshReadSafeguardsTest {
     cluster.members.forEach(node -> node.prepare(KEY, cluster.nowMs() + 1));
     cluster.members.forEach(node -> node.prepare(KEY, cluster.nowMs() + 2));
 
-    assertThat(readInGrace(a)).contains("old");
+    assertThat(read(a)).contains("old");
+    assertThat(a.writes.counts().rounds()).isZero();
   }
 
   @Test
@@ -96,9 +97,19 @@ class FreshReadSafeguardsTest {
     cluster.storeEverywhere(cluster.record(KEY, "displaceable"));
     cluster.members.forEach(node -> node.prepare(KEY, cluster.nowMs() + 6));
 
-    assertUndecided(() -> readInGrace(a));
     assertThat(read(a)).contains("displaceable");
     assertThat(b.count(ClaimRequest.ACCEPT)).isPositive();
+  }
+
+  @Test
+  void copiedPromiseDoesNotBlockItsKeyInTheGracePeriod() {
+    a.prepare(KEY, cluster.nowMs());
+    b.restart();
+    b.tick();
+    assertThat(b.writes.counts().isCaughtUp()).isTrue();
+    c.isReachable = false;
+
+    assertThat(readInGrace(a)).contains("old");
   }
 
   @Test
