@@ -198,7 +198,14 @@ final class Answer {
       throw refusal("The answer must be one line, but several were pasted");
     }
     if (answer.chars().anyMatch(c -> c < ' ' && c != '\t' && c != '\n')) {
-      throw refusal("The text has a control character, as from an arrow key. Enter it again");
+      String otherwise =
+          switch (kind) {
+            case CONFIRMATION -> "";
+            case PASSWORD -> ", or use --password-file FILE";
+            case VALUE, FILE -> ", or use --file FILE";
+          };
+      throw refusal(
+          "The text has a control character, as from an arrow key. Enter it again" + otherwise);
     }
     return ProcessText.requireIntact(answer, "The typed text");
   }

@@ -81,6 +81,13 @@ class AnswerTest {
   }
 
   @Test
+  void valueThatAPromptCannotTakeNamesTheOptionForAFile() {
+    assertRefused(Kind.VALUE, "one\rtwo\r", "Use --file, or paste after --file - and press Ctrl-D");
+    assertRefused(Kind.VALUE, "a\033[Db\r", "use --file FILE");
+    assertRefused(Kind.PASSWORD, "a\033[Db\r", "use --password-file FILE");
+  }
+
+  @Test
   void arrowKeyAndInvalidBytesAreRefused() {
     assertRefused(Kind.PASSWORD, "a\033[Db\r", "control character");
     assertRefused(Kind.PASSWORD, "a\ufffd\r", "The typed text");
