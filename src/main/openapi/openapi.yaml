@@ -4055,6 +4055,7 @@ components:
           $ref: "#/components/schemas/RecordStamp"
           description: A record of the request that it has forgotten, and counts for instead
         accepted: {$ref: "#/components/schemas/RecordStamp", description: A later proposal}
+        copied: {description: Whether it only copied that proposal from another member, type: boolean}
         settled: {$ref: "#/components/schemas/RecordStamp", description: A record known to be final}
         bytes: {description: The size of the records that `fetch` would bring, type: integer}
         promised: {description: Whether it has a promise that is later than its record, type: boolean}

@@ -38,12 +38,7 @@ final class KeyEvidence {
   private static final class Report {
     final Set<RecordStamp> newest = new HashSet<>();
     final Set<RecordStamp> held = new HashSet<>();
-    final Set<RecordStamp> stored = new HashSet<>();
     boolean wasUnpromised;
-
-    boolean holds(RecordStamp stamp, boolean heedsPromises) {
-      return held.contains(stamp) || !heedsPromises && stored.contains(stamp);
-    }
 
     boolean hadNothingAfter(RecordStamp stamp) {
       return newest.stream().anyMatch(one -> !one.mayWinOver(stamp));
@@ -56,9 +51,6 @@ final class KeyEvidence {
     report.newest.add(copy.newest());
     report.wasUnpromised |= !copy.isPromised();
     copy.confirmed().ifPresent(report.held::add);
-    if (!copy.isBusy()) {
-      report.stored.add(copy.stored());
-    }
     if (copy.accepted().exists() && !copy.isCopied()) {
       report.held.add(copy.accepted());
     }
@@ -78,18 +70,14 @@ final class KeyEvidence {
     }
   }
 
-  /**
-   * Returns the latest record that is recent and final, if {@code isEnough} tells majorities.
-   *
-   * @param heedsPromises false if a member also counts for a record that followed a later promise
-   */
-  Optional<RecordStamp> result(Predicate<Set<Wallet>> isEnough, boolean heedsPromises) {
+  /** Returns the latest record that is recent and final, if {@code isEnough} tells majorities. */
+  Optional<RecordStamp> result(Predicate<Set<Wallet>> isEnough) {
     for (RecordStamp stamp : records.descendingKeySet()) {
       // An absence is no write that a claim could displace, so it is final once it is recent.
       if (isEnough.test(members(report -> report.hadNothingAfter(stamp)))
           && (!stamp.exists()
               || settled.contains(stamp)
-              || isEnough.test(members(report -> report.holds(stamp, heedsPromises))))) {
+              || isEnough.test(members(report -> report.held.contains(stamp))))) {
         return Optional.of(stamp);
       }
     }

@@ -78,21 +78,19 @@ final class KeyReads {
   }
 
   private boolean ends(Poll poll, KeyRead read) {
-    // A promise would otherwise block its key for as long as no claim can be decided.
-    boolean heedsPromises = !read.isStuck() || reader.mayClaim() && poll.canDecideClaims();
-    Optional<RecordStamp> result = read.evidence.result(poll::isEnough, heedsPromises);
+    Optional<RecordStamp> result = read.evidence.result(poll::isEnough);
     if (result.isEmpty()) {
-      return read.isStuck() && needsClaim(read);
+      return read.isStuck() && needsClaim(poll, read);
     }
     Optional<DataRecord> record = read.evidence.record(result.get());
     if (record.filter(held -> held.isExpired(begunMs)).isPresent() && reader.mayClaim()) {
       if (reader.isConsistent()) {
-        return needsClaim(read);
+        return needsClaim(poll, read);
       }
       // A claim that found the value alive may still renew it.
-      if (heedsPromises && !poll.isEnough(read.evidence.unpromised())) {
+      if (!poll.isEnough(read.evidence.unpromised())) {
         read.dispute();
-        return !read.isInProgress() && poll.canDecideClaims() && needsClaim(read);
+        return !read.isInProgress() && needsClaim(poll, read);
       }
     }
     read.unstored(result.get())
@@ -104,8 +102,9 @@ final class KeyReads {
     return true;
   }
 
-  private boolean needsClaim(KeyRead read) {
-    return toClaim.add(read.key.key());
+  /** A claim that can't be decided would only renew the promise that blocks the key. */
+  private boolean needsClaim(Poll poll, KeyRead read) {
+    return (!reader.mayClaim() || poll.canDecideClaims()) && toClaim.add(read.key.key());
   }
 
   private boolean askAndWait(Poll poll, List<KeyRead> open) {

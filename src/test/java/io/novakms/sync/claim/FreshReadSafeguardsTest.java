@@ -87,8 +87,7 @@ class FreshReadSafeguardsTest {
     cluster.members.forEach(node -> node.prepare(KEY, cluster.nowMs() + 1));
     cluster.members.forEach(node -> node.prepare(KEY, cluster.nowMs() + 2));
 
-    assertThat(read(a)).contains("old");
-    assertThat(a.writes.counts().rounds()).isZero();
+    assertThat(readInGrace(a)).contains("old");
   }
 
   @Test
@@ -97,19 +96,9 @@ class FreshReadSafeguardsTest {
     cluster.storeEverywhere(cluster.record(KEY, "displaceable"));
     cluster.members.forEach(node -> node.prepare(KEY, cluster.nowMs() + 6));
 
+    assertUndecided(() -> readInGrace(a));
     assertThat(read(a)).contains("displaceable");
     assertThat(b.count(ClaimRequest.ACCEPT)).isPositive();
-  }
-
-  @Test
-  void copiedPromiseDoesNotBlockItsKeyInTheGracePeriod() {
-    a.prepare(KEY, cluster.nowMs());
-    b.restart();
-    b.tick();
-    assertThat(b.writes.counts().isCaughtUp()).isTrue();
-    c.isReachable = false;
-
-    assertThat(readInGrace(a)).contains("old");
   }
 
   @Test
@@ -168,16 +157,6 @@ class FreshReadSafeguardsTest {
     a.writes.beginWrite(APP, KEY.key());
     a.writes.endWrite(APP, KEY.key(), Optional.of(pending));
     assertThat(read(b)).contains("pending");
-  }
-
-  @Test
-  void writerDoesNotCountForItsRecordIfNoClaimCanBeDecidedEither() {
-    restartBesideADeadMember(b);
-    a.writes.beginWrite(APP, KEY.key());
-    cluster.storeEverywhere(cluster.record(KEY, "pending"));
-    cluster.loop.after(Duration.ofMillis(50), () -> a.latency = Duration.ofMinutes(1));
-
-    assertUndecided(() -> read(b));
   }
 
   @Test
@@ -242,28 +221,27 @@ class FreshReadSafeguardsTest {
     assertThat(cluster.nowMs()).isEqualTo(before);
   }
 
+  /** The member that seems dead may still reach {@code a}, and end its claim there. */
   @Test
-  void recordBehindAPromiseIsReturnedIfNoClaimCanBeDecided() {
+  void recordBehindAPromiseIsNotReturnedBesideAnUnreachableMember() {
     a.prepare(KEY, cluster.nowMs() + 5);
-    a.merge(cluster.record(KEY, "new"));
+    a.merge(cluster.record(KEY, "displaceable"));
     restartBesideADeadMember(b);
-    long before = cluster.nowMs();
 
-    assertThat(read(a)).contains("new");
-    assertThat(cluster.nowMs() - before)
-        .as("the time that a claim of the unreachable member gets")
-        .isGreaterThanOrEqualTo(ClaimCluster.TIMEOUT.toMillis() / 3);
-    assertThat(read(b)).contains("new");
+    assertUndecided(() -> read(a));
+    assertUndecided(() -> read(b));
+    assertThat(a.writes.counts().rounds()).as("claims, which would renew the promise").isZero();
   }
 
   @Test
-  void expiredValueBehindAPromiseIsAbsentIfNoClaimCanBeDecided() {
+  void expiredValueBehindAPromiseIsNotAbsentBesideAnUnreachableMember() {
     storeExpiringValue();
     a.prepare(KEY, cluster.nowMs());
     restartBesideADeadMember(b);
 
-    assertThat(read(a)).isEmpty();
-    assertThat(read(b)).isEmpty();
+    assertUndecided(() -> read(a));
+    assertUndecided(() -> read(b));
+    assertThat(a.writes.counts().rounds()).as("claims, which would renew the promise").isZero();
   }
 
   @Test
