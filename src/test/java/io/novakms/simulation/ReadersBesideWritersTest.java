@@ -95,6 +95,10 @@ class ReadersBesideWritersTest {
         regions.calls.node(members - 1).kill();
       }
       regions.nodes.pass(Duration.ofSeconds(10));
+      // Only 32 calls can wait for a node's first look-up of the wallet, which is not tested here.
+      for (int node = 0; node < members - down; node++) {
+        DataCalls.ok(regions.calls.send(node, DataCalls.value("other", "value")));
+      }
       Load load = new Load(regions.calls, Duration.ofMillis(150 + 9L * roundTripMs));
       for (int writer = 0; writer < writers; writer++) {
         load.write(writer % (members - down), "writer " + writer, isConditional);
