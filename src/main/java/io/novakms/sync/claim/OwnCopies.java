@@ -111,7 +111,7 @@ public final class OwnCopies {
 
     Optional<DataRecord> open =
         accepted.record().filter(one -> record.map(one::isLaterThan).orElse(true));
-    // A member without all claims has only copied promises, and would count without them too.
+    // A member without all claims accepts no proposal, and would count if it had no promises.
     boolean counts =
         look.isShown()
             && (record.isEmpty() || kept.isPrecededBy(stamp) || claims.recovery.forgottenMs() >= 0);

@@ -258,11 +258,11 @@ final class Poll implements AutoCloseable {
   String whyUndecided() {
     Set<Wallet> counted = counted(views.keySet());
     if (wouldBeMajority(counted)) {
-      return "the members did not agree on it in time";
+      return canDecideClaims()
+          ? "the members did not agree on it in time"
+          : "the members did not agree on it, and too few can decide an interrupted write"
+              + missingFrom(withClaims);
     }
-    Set<Wallet> missing = new TreeSet<>(others);
-    missing.add(self);
-    missing.removeAll(counted);
     return counted.size()
         + " of "
         + (others.size() + 1)
@@ -272,8 +272,14 @@ final class Poll implements AutoCloseable {
         + (quorum.isJoint()
             ? ", and a pending membership change needs the former majority too"
             : "")
-        + "; these did not answer or have not caught up: "
-        + missing;
+        + missingFrom(counted);
+  }
+
+  private String missingFrom(Set<Wallet> present) {
+    Set<Wallet> missing = new TreeSet<>(others);
+    missing.add(self);
+    missing.removeAll(present);
+    return "; these did not answer or have not caught up: " + missing;
   }
 
   @Override

@@ -5,6 +5,7 @@ import static io.novakms.sync.Replica.APP;
 import static io.novakms.sync.claim.ClaimCluster.KEY;
 import static io.novakms.sync.claim.ClaimCluster.assertUndecided;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.novakms.message.ClaimRequest;
 import io.novakms.message.ReadRequest;
@@ -249,7 +250,9 @@ class FreshReadSafeguardsTest {
     a.accept(KEY, "proposed");
     restartBesideADeadMember(b);
 
-    assertUndecided(() -> read(a));
+    assertThatThrownBy(() -> read(a))
+        .hasMessageContainingAll("interrupted write", b.wallet.toString(), c.wallet.toString())
+        .hasMessageNotContaining(a.wallet.toString());
     assertUndecided(() -> read(b));
   }
 
