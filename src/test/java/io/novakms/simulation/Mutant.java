@@ -202,7 +202,7 @@ record Mutant(String name, List<Edit> edits) {
         new Mutant(
             "a member that restarted takes over no proposal",
             CLAIM + "ClaimMemory.java",
-            "accepted.ballot().compareTo(kept.accepted().ballot()) > 0 ? accepted : kept.accepted(),",
+            "isLater ? accepted : kept.accepted(),",
             "kept.accepted(),"),
         new Mutant(
             "a member that restarted asks nobody before it takes part",
