@@ -532,7 +532,7 @@ final class Cluster implements LegacyMember.Surroundings {
                 machine ->
                     !machine.isRunning()
                         || machine.startedAfter(write.invoked)
-                        || History.has(History.contents(machine), key, write))
+                        || machine.holdsInMemory(key, write))
             .count();
     held += legacy.stream().filter(member -> member.holds(key, write)).count();
     held += accidents.mayCount(write.node) ? 1 : 0;

@@ -3,6 +3,7 @@ package io.novakms.simulation;
 import io.novakms.config.KmsConfig;
 import io.novakms.crypto.RepeatableCrypto;
 import io.novakms.journal.SimulatedDisk;
+import io.novakms.message.RecordKey;
 import io.novakms.model.KmsException;
 import io.novakms.model.Reason;
 import io.novakms.model.Wallet;
@@ -16,6 +17,7 @@ import io.novakms.store.Change;
 import io.novakms.store.ChangeFeed;
 import io.novakms.store.DataRecord;
 import io.novakms.store.RecordScope;
+import io.novakms.sync.claim.TestClaims;
 import io.novakms.tee.SealedSecrets;
 import io.novakms.tee.TeeKeys;
 import io.novakms.wiring.NodeGraph;
@@ -222,8 +224,16 @@ final class Machine implements Network.Host {
 
   /** Whether it has {@code write}, or what may be in its place, in its memory or in its journal. */
   boolean holds(History.Key key, Write write) {
-    return isRunning() && History.has(History.contents(this), key, write)
+    return isRunning() && holdsInMemory(key, write)
         || keepsJournal() && History.has(journalled, key, write);
+  }
+
+  /** Without journals, a claim is acknowledged once a majority has accepted its proposal. */
+  boolean holdsInMemory(History.Key key, Write write) {
+    return History.has(History.contents(this), key, write)
+        || TestClaims.accepted(node.keptClaims(), new RecordKey(key.app, key.name))
+            .filter(record -> record.updatedAtMs() >= History.lowest(write))
+            .isPresent();
   }
 
   private void ends() {

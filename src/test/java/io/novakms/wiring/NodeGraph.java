@@ -40,6 +40,7 @@ import io.novakms.secret.rotation.Rotations;
 import io.novakms.store.DataStore;
 import io.novakms.sync.SyncContext;
 import io.novakms.sync.SyncService;
+import io.novakms.sync.claim.Claims;
 import io.novakms.sync.claim.ConditionalWrites;
 import io.novakms.sync.lookup.AbsentReads;
 import io.novakms.sync.push.DeltaPush;
@@ -229,6 +230,10 @@ public final class NodeGraph implements AutoCloseable {
 
   public ConditionalWrites claims() {
     return bean(ConditionalWrites.class);
+  }
+
+  public Claims keptClaims() {
+    return bean(QuorumGraph.class).keptClaims;
   }
 
   public Ledgers ledgers() {

@@ -1,0 +1,15 @@
+package io.novakms.sync.claim;
+
+import io.novakms.message.RecordKey;
+import io.novakms.store.DataRecord;
+import java.util.Optional;
+
+/** Gives tests of whole nodes access to what a member keeps of claims. */
+public final class TestClaims {
+  private TestClaims() {}
+
+  /** Returns the record of the latest proposal that the member has for {@code key}. */
+  public static Optional<DataRecord> accepted(Claims claims, RecordKey key) {
+    return claims.memory.of(key).accepted().record();
+  }
+}
