@@ -36,7 +36,7 @@ final class DevNode implements AutoCloseable {
   private final ScheduledExecutorService timer =
       Executors.newSingleThreadScheduledExecutor(DevNode::daemon);
   private final List<String> warnings;
-  private final Beans beans;
+  final Beans beans;
   private final EmbeddedServer server;
 
   /**

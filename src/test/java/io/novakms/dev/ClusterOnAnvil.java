@@ -19,6 +19,7 @@ import io.novakms.devnet.FreePorts;
 import io.novakms.devnet.NodeContact;
 import io.novakms.model.AppId;
 import io.novakms.model.Wallet;
+import io.novakms.sync.claim.ConditionalWrites;
 import io.novakms.tee.TeeKeys;
 import java.io.IOException;
 import java.io.InputStream;
@@ -182,6 +183,13 @@ public final class ClusterOnAnvil implements AutoCloseable {
       await()
           .atMost(PATIENCE)
           .until(() -> status().at("/node/reason").asText("open"), reason::equals);
+      return this;
+    }
+
+    /** Waits until it has copied the others' claims, which it can't do once one of them is down. */
+    public Node awaitClaims() {
+      ConditionalWrites claims = running.beans.get(ConditionalWrites.class);
+      await().atMost(PATIENCE).until(() -> claims.counts().isCaughtUp());
       return this;
     }
 

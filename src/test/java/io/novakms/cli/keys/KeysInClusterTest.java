@@ -80,7 +80,7 @@ class KeysInClusterTest {
     for (Node node : cluster.nodes()) {
       node.startAsDeployed(Map.of("MASTER_SECRET_HEX", "5a".repeat(32)));
     }
-    cluster.nodes().forEach(node -> node.awaitGate("open"));
+    cluster.nodes().forEach(node -> node.awaitGate("open").awaitClaims());
   }
 
   /** Returns once the node has recorded which apps were enrolled before. */
