@@ -8,6 +8,7 @@ import io.novakms.cli.DevApps;
 import io.novakms.cli.TestShell;
 import io.novakms.dev.DevCluster;
 import io.novakms.dev.DevSetup;
+import io.novakms.diagnostics.BuildVersion;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -203,7 +204,7 @@ class LauncherIT {
     launcher.with(variable, "-Xlog:gc:file=gc.log -XX:+UseG1GC");
 
     assertThat(launcher.run("nova-kms --version; cat gc.log").ok())
-        .contains("Using G1", "nova-kms 1.");
+        .contains("Using G1", "nova-kms " + BuildVersion.VERSION);
   }
 
   @ParameterizedTest
