@@ -24,7 +24,7 @@ final class RetryRun {
     this.chance = new Chance(seed).of("retries");
   }
 
-  /** Sends the writes in batches. With an odd seed, one member takes no {@code claim_batch}. */
+  /** Sends the writes in batches. */
   RetryRun inBatches() {
     sendsBatches = true;
     return this;
@@ -40,7 +40,6 @@ final class RetryRun {
       settings.put("KMS_DATA_DIR", "/data");
     }
     QuietNodes nodes = new QuietNodes(seed, chance.oneOf(List.of(3, 3, 3, 4, 5)), settings);
-
     try (DataCalls calls = new DataCalls(nodes)) {
       if (sendsBatches) {
         calls.sendBatches();
@@ -98,7 +97,8 @@ final class RetryRun {
     calls.nodes.machines().forEach(machine -> machine.clock().setOffset(Duration.ZERO));
     calls.nodes.pass(Duration.ofSeconds(12));
     for (int node = 0; node < calls.nodes.machines().size(); node++) {
-      calls.read(node, "unused");
+      // A write reaches every member, whereas a read asks only a majority.
+      calls.send(node, DataCalls.value("unused", ""));
     }
   }
 }
