@@ -51,6 +51,9 @@ abstract class ShiftedClockContract {
     clock = ShiftedClock.with(library.orElseThrow(), file);
     Map<String, String> others = new HashMap<>(clock.environment());
     others.put("MAX_CLOCK_SKEW_MS", Long.toString(MAX_SKEW.toMillis()));
+    // By default, a clock that is ten minutes ahead makes every block look stale, and the tick
+    // stops before it compares the clocks.
+    others.put("CHAIN_MAX_AGE_SECONDS", "3600");
     node = SingleNode.prepare(getClass().getSimpleName(), Jdks.ofThisTest(), driver, others);
     node.server().start();
     node.awaitClosed("not_registered");
