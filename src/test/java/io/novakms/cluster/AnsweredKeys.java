@@ -2,18 +2,19 @@ package io.novakms.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.novakms.cluster.KeptCluster.Read;
 import io.novakms.cluster.KeptCluster.Said;
 import io.novakms.devnet.AppCallException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
@@ -22,6 +23,9 @@ import java.util.stream.IntStream;
 final class AnsweredKeys {
   private static final int AT_ONCE = 8;
   private static final Duration READ_EVERY = Duration.ofMillis(20);
+
+  /** Fresh reads are rarer, because they also occupy the other nodes. */
+  private static final Duration READ_FRESH_EVERY = Duration.ofMillis(200);
 
   /** A node that serves is asked less often, which leaves the processors to those that start. */
   private static final Duration AFTER_A_VALUE = Duration.ofMillis(100);
@@ -38,13 +42,18 @@ final class AnsweredKeys {
     inParallel(IntStream.range(0, count).boxed().toList(), number -> write(0));
   }
 
+  /** Returns the key that was acknowledged first. */
+  String first() {
+    return keys.get(0);
+  }
+
   /** The keys whose value {@code node} does not give. */
-  List<String> notReadFrom(int node) {
+  List<String> notReadFrom(int node, Read read) {
     List<String> missing = Collections.synchronizedList(new ArrayList<>());
     inParallel(
         List.copyOf(keys),
         key -> {
-          if (cluster.askOnce(node, key) != Said.VALUE) {
+          if (cluster.askOnce(node, key, read) != Said.VALUE) {
             missing.add(key);
           }
         });
@@ -99,8 +108,8 @@ final class AnsweredKeys {
     Apps(boolean writing) {
       for (int i = 0; i < KeptCluster.NODES; i++) {
         int node = i;
-        Random random = new Random();
-        again(READ_EVERY, () -> read(node, keys.get(random.nextInt(keys.size()))));
+        again(READ_EVERY, () -> readAnyKey(node, Read.OWN_COPY));
+        again(READ_FRESH_EVERY, () -> readAnyKey(node, Read.FRESH));
         if (writing) {
           again(WRITE_EVERY, () -> write(node));
         }
@@ -123,11 +132,12 @@ final class AnsweredKeys {
               threads));
     }
 
-    private void read(int node, String key) {
+    private void readAnyKey(int node, Read read) {
+      String key = keys.get(ThreadLocalRandom.current().nextInt(keys.size()));
       try {
-        Said said = cluster.askOnce(node, key);
+        Said said = cluster.askOnce(node, key, read);
         if (said == Said.ABSENT) {
-          lies.add("node-" + node + " on " + key);
+          lies.add("node-" + node + " on " + key + ", " + read);
         } else if (said == Said.VALUE) {
           LockSupport.parkNanos(AFTER_A_VALUE.toNanos());
         }

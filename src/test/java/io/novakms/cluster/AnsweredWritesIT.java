@@ -4,6 +4,7 @@ import static io.novakms.cluster.Clusters.awaitServing;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.novakms.cluster.KeptCluster.Read;
 import io.novakms.cluster.KeptCluster.Said;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -102,8 +103,9 @@ class AnsweredWritesIT {
             cluster.awaitCatchUp();
           }
         });
+    awaitAbsent("never/" + round++);
     for (int node = 0; node < KeptCluster.NODES; node++) {
-      assertThat(answered.notReadFrom(node)).isEmpty();
+      assertReadsAllKeys(node);
     }
   }
 
@@ -129,14 +131,17 @@ class AnsweredWritesIT {
           cluster.start(restarting);
           awaitServing(cluster.nodes().get(restarting));
 
-          assertThat(answered.notReadFrom(restarting)).isEmpty();
+          assertThat(answered.notReadFrom(restarting, Read.OWN_COPY)).isEmpty();
           // The one that is down can hold what no other does.
-          assertThat(cluster.askOnce(restarting, never)).isEqualTo(Said.NOTHING);
-          assertThat(cluster.askOnce(other, never)).isEqualTo(Said.NOTHING);
+          for (int node : List.of(restarting, other)) {
+            assertThat(cluster.askOnce(node, never, Read.OWN_COPY)).isEqualTo(Said.NOTHING);
+            assertThat(cluster.askOnce(node, never, Read.FRESH)).isEqualTo(Said.NOTHING);
+            assertThat(cluster.askOnce(node, answered.first(), Read.FRESH)).isEqualTo(Said.NOTHING);
+          }
 
           cluster.start(down);
           awaitAbsent(never);
-          assertThat(answered.notReadFrom(down)).isEmpty();
+          assertReadsAllKeys(down);
         });
     cluster.awaitCatchUp();
   }
@@ -150,17 +155,25 @@ class AnsweredWritesIT {
           cluster.start(one);
           cluster.start(another);
           awaitAbsent("never/" + round++);
-          assertThat(answered.notReadFrom(one)).isEmpty();
-          assertThat(answered.notReadFrom(another)).isEmpty();
+          assertReadsAllKeys(one);
+          assertReadsAllKeys(another);
         });
     cluster.awaitCatchUp();
+  }
+
+  private static void assertReadsAllKeys(int node) {
+    // The own copy first, because a fresh read repairs it.
+    assertThat(answered.notReadFrom(node, Read.OWN_COPY)).isEmpty();
+    assertThat(answered.notReadFrom(node, Read.FRESH)).isEmpty();
   }
 
   private static void awaitAbsent(String key) {
     awaitServing(cluster.nodes());
     for (int i = 0; i < KeptCluster.NODES; i++) {
       int node = i;
-      await().atMost(DEADLINE).until(() -> cluster.askOnce(node, key) == Said.ABSENT);
+      for (Read read : Read.values()) {
+        await().atMost(DEADLINE).until(() -> cluster.askOnce(node, key, read) == Said.ABSENT);
+      }
     }
   }
 
@@ -169,6 +182,7 @@ class AnsweredWritesIT {
     int other = KeptCluster.NODES - killed - troubled;
     String name = "killed/" + round++;
     String key = trouble == Trouble.REFUSES ? KeptCluster.largeKey(name) : name;
+    cluster.awaitClaims();
     if (trouble == Trouble.CUT_OFF) {
       cluster.cut(killed, troubled);
     } else if (trouble == Trouble.HANGS) {
@@ -178,13 +192,21 @@ class AnsweredWritesIT {
     cluster.write(killed, key);
     cluster.kill(killed);
 
-    if (trouble == Trouble.NONE) {
-      assertThat(List.of(cluster.ask(other, key), cluster.ask(troubled, key))).contains(Said.VALUE);
+    List<Integer> holders = trouble == Trouble.NONE ? List.of(other, troubled) : List.of(other);
+    assertThat(holders).anyMatch(node -> cluster.askOnce(node, key, Read.OWN_COPY) == Said.VALUE);
+    if (trouble == Trouble.HANGS) {
+      // One node of three is no majority.
+      assertThat(cluster.askOnce(other, key, Read.FRESH)).isEqualTo(Said.NOTHING);
+    } else if (trouble == Trouble.REFUSES) {
+      assertThat(cluster.askOnce(other, key, Read.FRESH)).isNotEqualTo(Said.ABSENT);
     } else {
       assertThat(cluster.ask(other, key)).isEqualTo(Said.VALUE);
+      assertThat(cluster.ask(troubled, key)).isEqualTo(Said.VALUE);
     }
     cluster.repair();
     awaitServing(cluster.nodes());
-    await().atMost(DEADLINE).until(() -> cluster.ask(killed, key) == Said.VALUE);
+    for (Read read : Read.values()) {
+      await().atMost(DEADLINE).until(() -> cluster.askOnce(killed, key, read) == Said.VALUE);
+    }
   }
 }

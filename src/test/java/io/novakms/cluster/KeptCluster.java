@@ -50,6 +50,20 @@ final class KeptCluster implements AutoCloseable {
     NOTHING
   }
 
+  /** A kind of read. */
+  enum Read {
+    /** Returns a value that the node has, even without a majority. */
+    OWN_COPY("&consistent=false"),
+    /** The default, which needs a majority that has caught up. */
+    FRESH("");
+
+    private final String query;
+
+    Read(String query) {
+      this.query = query;
+    }
+  }
+
   KeptCluster(Class<?> test) {
     devnet = Clusters.start(test);
     links = new PeerLinks(Path.of("target", "clusters", test.getSimpleName()));
@@ -73,18 +87,19 @@ final class KeptCluster implements AutoCloseable {
     clients.get(node).put(key, value(key), 0);
   }
 
-  /** What {@code node} says about {@code key}; where it is undecided, after half a minute. */
+  /** Returns the result of a fresh read, which is repeated up to 30 times while undecided. */
   Said ask(int node, String key) {
     return reported(node, key, () -> clients.get(node).get(key).map(AppClient.Value::bytes));
   }
 
   /** What {@code node} says about {@code key} at once. */
-  Said askOnce(int node, String key) {
+  Said askOnce(int node, String key, Read read) {
+    String path = "/kms/data?key=" + key + read.query;
     return reported(
         node,
         key,
         () -> {
-          JsonNode answer = clients.get(node).call("GET", "/kms/data?key=" + key, Optional.empty());
+          JsonNode answer = clients.get(node).call("GET", path, Optional.empty());
           return Optional.of(Base64.getDecoder().decode(answer.path("value").asText()));
         });
   }
@@ -129,6 +144,15 @@ final class KeptCluster implements AutoCloseable {
   void awaitCatchUp() {
     awaitServing(nodes);
     await().atMost(Clusters.DEADLINE).until(() -> nodes.stream().allMatch(DevnetNode::hasCaughtUp));
+  }
+
+  /**
+   * Waits until any two nodes can confirm a fresh read. A node without a journal also needs the
+   * others' claims for that. It copies them in a tick, and its status does not show when it has.
+   */
+  void awaitClaims() {
+    awaitCatchUp();
+    nodes.forEach(node -> Clusters.awaitTicks(node, 2));
   }
 
   /** Lets a node hang, with all that it has in memory. */
