@@ -21,8 +21,10 @@ import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Base64;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.awaitility.core.ThrowingRunnable;
@@ -139,11 +141,12 @@ class FailingDisksIT {
       clients.get(2).delete("k0");
       Clusters.awaitTicks(sick, 2);
 
-      try {
-        assertThat(client(sick).get("k0")).isEmpty();
-      } catch (AppCallException unknown) {
-        assertThat(unknown.status()).isEqualTo(503);
-      }
+      assertThatThrownBy(() -> readOwnCopy(sick, "k0"))
+          .isInstanceOfSatisfying(
+              AppCallException.class, refusal -> assertThat(refusal.status()).isIn(404, 503));
+      assertThat(readOwnCopy(sick, "k1")).isEqualTo(VALUE);
+      // The other two nodes are a majority.
+      assertThat(client(sick).get("k0")).isEmpty();
       assertThat(client(sick).get("k1").orElseThrow().bytes()).isEqualTo(VALUE);
     }
     awaitWrites(sick);
@@ -214,6 +217,12 @@ class FailingDisksIT {
             assertThat(client(node).get(name).orElseThrow().bytes()).isEqualTo(VALUE);
           }
         });
+  }
+
+  private static byte[] readOwnCopy(DevnetNode node, String name) {
+    String path = "/kms/data?consistent=false&key=" + name;
+    String value = client(node).call("GET", path, Optional.empty()).required("value").asText();
+    return Base64.getDecoder().decode(value);
   }
 
   private static void assertUnavailable(Runnable call) {
