@@ -6,6 +6,7 @@ import static io.novakms.cluster.Clusters.awaitTicks;
 import static io.novakms.cluster.Clusters.status;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.devnet.AppClient;
 import io.novakms.devnet.Capsules;
 import io.novakms.devnet.Devnet;
@@ -125,7 +126,9 @@ class UnusualNodesIT {
     last.process().kill();
 
     AppClient other = app.get(devnet.nodes().indexOf(seeded));
-    assertThat(other.get("late").orElseThrow().bytes()).containsExactly(1);
+    // Two of four members serve, which is too few for a fresh read.
+    JsonNode copy = other.call("GET", "/kms/data?consistent=false&key=late", Optional.empty());
+    assertThat(Base64.getDecoder().decode(copy.required("value").asText())).containsExactly(1);
   }
 
   @Test
