@@ -5855,6 +5855,11 @@ components:
           description: The wallets of the members that it waits for before it has caught up
           type: array
           items: {type: string}
+        awaits_claims:
+          description: >-
+            Whether it has yet to copy the other members' claims. If another member stops
+            meanwhile, conditional writes and reads may fail
+          type: boolean
         protocol:
           description: The optional features that it has
           type: array

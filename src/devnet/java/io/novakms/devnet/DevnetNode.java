@@ -143,9 +143,12 @@ public final class DevnetNode implements AutoCloseable {
     return probe.json(url(), "/status");
   }
 
-  /** Returns whether the node reports that it has caught up; false if it does not answer. */
+  /** Returns whether the node reports that it has all records and claims; false if it is silent. */
   public boolean hasCaughtUp() {
-    return status().filter(status -> status.at("/node/vouches").asBoolean()).isPresent();
+    return status()
+        .filter(status -> status.at("/node/vouches").asBoolean())
+        .filter(status -> !status.at("/node/awaits_claims").asBoolean())
+        .isPresent();
   }
 
   /** How it looks now. */

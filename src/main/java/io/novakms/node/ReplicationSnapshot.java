@@ -53,6 +53,14 @@ public record ReplicationSnapshot(
     unprotectedBy = new TreeSet<>(unprotectedBy);
   }
 
+  /**
+   * Returns whether this node has yet to copy the other members' claims. Where reads are not fresh,
+   * a member may be native, and then the copy never ends.
+   */
+  public boolean awaitsClaims() {
+    return readsFresh && !claims.isCaughtUp();
+  }
+
   /** The state of these parts now. */
   public static ReplicationSnapshot of(
       CatchUp catchUp,

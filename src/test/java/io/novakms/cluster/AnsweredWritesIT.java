@@ -182,7 +182,7 @@ class AnsweredWritesIT {
     int other = KeptCluster.NODES - killed - troubled;
     String name = "killed/" + round++;
     String key = trouble == Trouble.REFUSES ? KeptCluster.largeKey(name) : name;
-    cluster.awaitClaims();
+    cluster.awaitCatchUp();
     if (trouble == Trouble.CUT_OFF) {
       cluster.cut(killed, troubled);
     } else if (trouble == Trouble.HANGS) {

@@ -146,15 +146,6 @@ final class KeptCluster implements AutoCloseable {
     await().atMost(Clusters.DEADLINE).until(() -> nodes.stream().allMatch(DevnetNode::hasCaughtUp));
   }
 
-  /**
-   * Waits until any two nodes can confirm a fresh read. A node without a journal also needs the
-   * others' claims for that. It copies them in a tick, and its status does not show when it has.
-   */
-  void awaitClaims() {
-    awaitCatchUp();
-    nodes.forEach(node -> Clusters.awaitTicks(node, 2));
-  }
-
   /** Lets a node hang, with all that it has in memory. */
   void pause(int node) {
     signal(node, "STOP");

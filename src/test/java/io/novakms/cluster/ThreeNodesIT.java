@@ -223,6 +223,7 @@ class ThreeNodesIT
   void killedNodeLosesNothingThatItAnsweredAndComesBackWithTheSecretOfTheOthers() {
     String signature = signature(app.get(0));
     assertThat(app).extracting(ThreeNodesIT::signature).containsOnly(signature);
+    await().atMost(Clusters.DEADLINE).until(() -> nodes.stream().allMatch(DevnetNode::hasCaughtUp));
     DevnetNode killed = nodes.get(1);
     app.get(1).put("answered", bytes("at the last moment"), 0);
     killed.process().kill();

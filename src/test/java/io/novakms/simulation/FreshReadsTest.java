@@ -202,6 +202,36 @@ class FreshReadsTest {
     assertThat(get(a, "key=replaced&consistent=true").status()).isEqualTo(503);
   }
 
+  @Test
+  void statusShowsARestartedMemberThatHasAllRecordsButNotTheClaims() {
+    start(JOURNALS);
+    c.kill();
+    b.kill();
+    b.start();
+    cluster.pass(Duration.ofSeconds(30));
+    assertThat(cluster.status(b).at("/node/vouches").asBoolean()).isTrue();
+    assertThat(awaitsClaims(b)).isTrue();
+
+    c.start();
+    cluster.pass(Duration.ofSeconds(30));
+
+    assertThat(awaitsClaims(b)).isFalse();
+  }
+
+  @Test
+  void memberDoesNotAwaitTheClaimsOfANativeOne() {
+    start(Map.of());
+    cluster.nodes().addLegacyMember();
+    cluster.nodes().addLegacyMember();
+    cluster.pass(Duration.ofMinutes(1));
+    b.kill();
+    b.start();
+    cluster.pass(Duration.ofMinutes(1));
+
+    assertThat(b.node().claims().counts().isCaughtUp()).isFalse();
+    assertThat(awaitsClaims(b)).isFalse();
+  }
+
   @ParameterizedTest
   @ValueSource(strings = {"/data", "none"})
   void readsGoOnAfterTheLossOfADiskAndAMachineIsAccepted(String directory) {
@@ -301,6 +331,10 @@ class FreshReadsTest {
     ok(cluster.put(a, "replaced", "old", false));
     ok(cluster.put(a, "deleted", "old", false));
     cluster.pass(Duration.ofSeconds(20));
+  }
+
+  private boolean awaitsClaims(Machine node) {
+    return cluster.status(node).requiredAt("/node/awaits_claims").booleanValue();
   }
 
   private void writeWithoutC() {

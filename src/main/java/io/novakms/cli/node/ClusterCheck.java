@@ -43,7 +43,7 @@ record ClusterCheck(ClusterView view, List<BrokenLinks.Link> broken, Optional<In
     List<String> obstacles = faults();
     if (obstacles.isEmpty()) {
       for (MemberReport member : view.members()) {
-        if (member.isCatchingUp()) {
+        if (member.isCatchingUp() || member.awaitsClaims()) {
           obstacles.add(member.url() + " has not caught up");
         } else if (!member.isLegacy() && !member.isSettledWith(view.wallets())) {
           obstacles.add(member.url() + " has not finished a change of the members");

@@ -113,6 +113,11 @@ record MemberReport(Wallet wallet, String url, JsonNode status, String problem) 
     return isRunning() && !status.at("/node/vouches").asBoolean(true);
   }
 
+  /** Returns whether the node says that it has yet to copy the other members' claims. */
+  boolean awaitsClaims() {
+    return isRunning() && status.at("/node/awaits_claims").asBoolean();
+  }
+
   /** Returns whether the node speaks only the original protocol, which has no catching up. */
   boolean isLegacy() {
     return isRunning() && !status.path("node").has("vouches");
@@ -141,7 +146,8 @@ record MemberReport(Wallet wallet, String url, JsonNode status, String problem) 
             : membership.path("settled").asBoolean()
                 && texts(membership.path("members"))
                     .equals(members.stream().map(Wallet::address).collect(Collectors.toSet()));
-    return serves() && graceLeft().isEmpty() && status.at("/node/vouches").asBoolean() && agrees;
+    boolean hasAll = status.at("/node/vouches").asBoolean() && !awaitsClaims();
+    return serves() && graceLeft().isEmpty() && hasAll && agrees;
   }
 
   /** Returns whether this node says that it cannot reach {@code other}. */

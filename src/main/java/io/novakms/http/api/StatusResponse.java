@@ -69,6 +69,7 @@ public final class StatusResponse {
         .with("life", now.incarnation())
         .with("vouches", now.replication().catchUp().isCaughtUp())
         .with("awaited_members", now.replication().catchUp().waitingFor())
+        .with("awaits_claims", now.replication().awaitsClaims())
         .with("protocol", ProtocolExtensions.NAMES)
         .with("protocol_number", ProtocolNumber.CURRENT);
   }

@@ -51,6 +51,14 @@ class ClusterCheckTest {
   }
 
   @Test
+  void memberThatLacksClaimsIsAwaitedButIsNoFailure() {
+    node(2).put("awaits_claims", true);
+
+    assertThat(check.isHealthy()).isTrue();
+    assertThat(check.obstacles()).containsExactly("https://node-2 has not caught up");
+  }
+
+  @Test
   void awaitsMembersThatStillCountARemovedOne() {
     members.remove(2);
 
