@@ -1,6 +1,6 @@
 // What the client knows about each signing algorithm: its key formats, digests and verification.
 import { createHash, createPublicKey, verify, type Hash } from 'node:crypto';
-import { ml_dsa65, ml_dsa87 } from './post-quantum.js';
+import { ml_dsa65, ml_dsa87 } from './noble.js';
 
 /** The post-quantum signing algorithms (FIPS 204). */
 export type MlDsa = 'ml-dsa-65' | 'ml-dsa-87';
@@ -60,10 +60,6 @@ export function verifierOf(
   algorithm: Exclude<Algorithm, 'secp256k1'>,
   publicKey: Uint8Array,
 ): (message: Uint8Array, signature: Uint8Array) => boolean {
-  if (isMlDsa(algorithm)) {
-    // Node has ML-DSA only from version 24 on.
-    return (message, signature) => ML_DSA[algorithm].verify(signature, message, publicKey);
-  }
   const key = createPublicKey(pemOf(algorithm, publicKey) ?? '');
   const hash = isNistCurve(algorithm) ? ECDSA_HASHES[algorithm] : null;
   return (message, signature) => verify(hash, message, key, signature);

@@ -8,7 +8,7 @@ import {
   randomBytes,
 } from 'node:crypto';
 import { fromHex, type Hex } from './ethereum.js';
-import { ml_kem1024 } from './post-quantum.js';
+import { ml_kem1024 } from './noble.js';
 import { freshBytes } from './random.js';
 
 const INFO = 'NovaKMS:Channel:1';

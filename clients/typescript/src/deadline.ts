@@ -75,18 +75,16 @@ export class Deadline {
     };
     if (signal?.aborted || session.isClosed || ms <= 0) throw reason();
     const abort = new AbortController();
-    let stop = () => {};
-    const stopped = new Promise<never>((_, reject) => {
-      stop = () => {
-        reject(reason());
-        abort.abort();
-      };
-    });
+    const { promise: stopped, reject } = Promise.withResolvers<never>();
+    const stop = () => {
+      reject(reason());
+      abort.abort();
+    };
     const timer = setTimeout(stop, Math.min(Math.ceil(ms), MAX_TIMER_MS));
     const forget = signal && onAbort(signal, stop);
     session.waits.add(stop);
     try {
-      return await Promise.race([stopped, (async () => work(abort.signal))()]);
+      return await Promise.race([stopped, Promise.try(work, abort.signal)]);
     } catch (error) {
       // If one of several requests has failed, nothing else would limit the others.
       abort.abort();

@@ -1,7 +1,7 @@
 // The ciphertext formats of `encrypt`, which the clients for all languages share: a header, followed
 // by the output of AES-256-GCM. The header's salt gives each message its own key. Format 2 asks a node
 // for that key. Format 1, which is only read, computes it from one root key.
-import { createCipheriv, createDecipheriv, createHmac, type Cipher, type Decipher } from 'node:crypto';
+import { createCipheriv, createDecipheriv, createHmac, type Cipheriv, type Decipheriv } from 'node:crypto';
 import { InvalidCiphertext } from './errors.js';
 import { MAX_GENERATION } from './generations.js';
 import { readText } from './json.js';
@@ -192,13 +192,12 @@ export function opener(
 }
 
 /** Replaces the bytes by the cipher's output, which in GCM has the same length. */
-function transform(cipher: Cipher | Decipher, data: Uint8Array): void {
+function transform(cipher: Cipheriv | Decipheriv, data: Uint8Array): void {
   for (let start = 0; start < data.length; start += CHUNK_BYTES) {
     const chunk = cipher.update(data.subarray(start, start + CHUNK_BYTES));
     data.set(chunk, start);
-    // Newer runtimes let much more garbage pile up, but they can free a buffer at once.
-    const memory = chunk.buffer as { byteLength: number; transfer?(length: number): unknown };
-    if (memory.byteLength === CHUNK_BYTES) memory.transfer?.(0);
+    // The garbage collector would let many chunks pile up, so each is freed at once.
+    if (chunk.buffer.byteLength === CHUNK_BYTES) chunk.buffer.transfer(0);
   }
 }
 

@@ -1,6 +1,5 @@
 // Ethereum's basic values, read from the forms that JavaScript libraries and JSON use.
-import { secp256k1 } from '@noble/curves/secp256k1';
-import { keccak_256 } from '@noble/hashes/sha3';
+import { keccak_256, secp256k1 } from './noble.js';
 
 /** Hex text that starts with `0x`. */
 export type Hex = `0x${string}`;
@@ -105,8 +104,9 @@ export function messageHash(message: Uint8Array | string): Uint8Array {
 
 /** Returns r, s and v. The protocol's proofs count v from 0, and wallets from 27. */
 export function signDigest(privateKey: Uint8Array, digest: Uint8Array, firstV: 0 | 27): Hex {
-  const { r, s, recovery } = secp256k1.sign(digest, privateKey);
-  return toHex(Buffer.concat([word(r), word(s), Uint8Array.of(recovery + firstV)]));
+  // This format has the recovery bit first.
+  const signed = secp256k1.sign(digest, privateKey, { prehash: false, format: 'recovered' });
+  return toHex(Uint8Array.of(...signed.subarray(1), signed[0]! + firstV));
 }
 
 /** Splits a 65-byte signature whose v is 0, 1, 27 or 28. */
@@ -127,8 +127,8 @@ export function splitSignature(signature: unknown): { r: bigint; s: bigint; yPar
 export function recover(digest: Uint8Array, signature: unknown): Hex | undefined {
   try {
     const { r, s, yParity } = splitSignature(signature);
-    const point = new secp256k1.Signature(r, s).addRecoveryBit(yParity).recoverPublicKey(digest);
-    return addressOf(point.toRawBytes(false));
+    const point = new secp256k1.Signature(r, s, yParity).recoverPublicKey(digest);
+    return addressOf(point.toBytes(false));
   } catch {
     return undefined;
   }

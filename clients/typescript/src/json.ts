@@ -49,7 +49,7 @@ export function readText(name: string, value: unknown): string {
       `'${name}' must be a string, not ${value === null ? 'null' : typeof value}`,
     );
   }
-  if (/\p{Surrogate}/u.test(value)) {
+  if (!value.isWellFormed()) {
     throw new TypeError(`'${name}' must be a string without lone surrogates`);
   }
   return value;

@@ -1,10 +1,10 @@
 // JSON Web Tokens (RFC 7519), signed by a key that stays in the cluster.
 import { createHash } from 'node:crypto';
-import { p256, p384 } from '@noble/curves/nist';
 import { isMlDsa, isNistCurve, verifierOf, type Algorithm } from './algorithms.js';
 import { claimsJson, headerJson } from './claims.js';
 import { UnexpectedKey } from './errors.js';
 import { fromHex, type Hex } from './ethereum.js';
+import { p256, p384 } from './noble.js';
 import type { Content } from './operations.js';
 import { checkOptions } from './options.js';
 import type { Signature } from './values.js';
@@ -74,7 +74,7 @@ export function jwtSigner(
         );
       // A token has r and s side by side, and not in DER (RFC 7518, section 3.4).
       const signature = isNistCurve(algorithm)
-        ? CURVES[algorithm].curve.Signature.fromDER(signed).toCompactRawBytes()
+        ? CURVES[algorithm].curve.Signature.fromBytes(signed, 'der').toBytes('compact')
         : signed;
       return `${message}.${Buffer.from(signature).toString('base64url')}`;
     },

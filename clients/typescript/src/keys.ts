@@ -1,9 +1,9 @@
 // The two key pairs that identify an instance of an app.
 import { createHash } from 'node:crypto';
-import { secp256k1 } from '@noble/curves/secp256k1';
 import { EnvelopeCipher, type Envelope } from './envelope.js';
 import { addressOf, fromHex, messageHash, signDigest, toHex, type Hex } from './ethereum.js';
 import { Http, NoAnswer, type Response } from './http.js';
+import { secp256k1 } from './noble.js';
 import { readUrl } from './urls.js';
 
 /** The address of the Capsule runtime inside an enclave, unless its manifest changes it. */

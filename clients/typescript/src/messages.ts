@@ -1,5 +1,4 @@
 // Encrypts or decrypts the messages of one call, whose keys it fetches in batches.
-import { concatBytes } from '@noble/hashes/utils';
 import { UNKNOWN_GENERATION } from './answer.js';
 import type { Batches } from './batches.js';
 import type { Deadline } from './deadline.js';
@@ -17,6 +16,7 @@ import { readName, seedOf, type ErasableKeys } from './erasable.js';
 import { GenerationRetired, InvalidCiphertext, NovaKmsError, Refused } from './errors.js';
 import type { Json } from './json.js';
 import type { LatestKeys } from './latest.js';
+import { concatBytes } from './noble.js';
 import { op, type Operation } from './operations.js';
 import type { Policy } from './policy.js';
 import { only, type Row } from './rows.js';

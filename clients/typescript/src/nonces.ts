@@ -40,8 +40,8 @@ export class NonceTurns implements NonceManager {
     const lane = this.#lanes.get(parameters.chainId) ?? { last: Promise.resolve(), resets: 0 };
     this.#lanes.set(parameters.chainId, lane);
     const { last, resets } = lane;
-    let release = () => {};
-    lane.last = new Promise((resolve) => (release = resolve));
+    const { promise: released, resolve: release } = Promise.withResolvers<void>();
+    lane.last = released;
     await last;
     const nonce = await this.#next(lane, parameters).catch((error: unknown) => {
       release();

@@ -97,7 +97,7 @@ function parse(given: string): unknown {
   try {
     value = JSON.parse(text);
   } catch (error) {
-    throw new TypeError(`'policy' is not valid JSON: ${(error as Error).message}`);
+    throw new TypeError(`'policy' is not valid JSON: ${(error as Error).message}`, { cause: error });
   }
   const open: Set<unknown>[] = [];
   for (const [token, string, colon] of text.matchAll(

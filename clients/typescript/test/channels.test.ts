@@ -93,8 +93,8 @@ test('concurrent first calls share one opening', async (t) => {
 
 test("a call does not hang with another call's opening", async (t) => {
   const [node, kms] = await start(t);
-  let release = (reply: Reply): void => assert.fail(String(reply));
-  node.replies.opening.push(new Promise((resolve) => (release = resolve)));
+  const { promise: held, resolve: release } = Promise.withResolvers<Reply>();
+  node.replies.opening.push(held);
   const calls = [kms.get('k'), kms.get('k')];
 
   assert.equal((await Promise.race(calls))?.text(), 'v');

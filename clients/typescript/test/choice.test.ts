@@ -19,17 +19,11 @@ const CASES: { name: string; steps: string[] }[] = JSON.parse(vectors('node-choi
 function stopTime(t: TestContext): (ms: number) => Promise<void> {
   let now = 0;
   t.mock.method(performance, 'now', () => now);
-  // The interface of Node's own mock timers differs between the supported versions.
-  const timers = new Map<() => void, number>();
-  t.mock.method(globalThis, 'setTimeout', (run: () => void, ms: number) => {
-    timers.set(run, now + ms);
-    return run;
-  });
-  t.mock.method(globalThis, 'clearTimeout', (run: () => void) => timers.delete(run));
+  t.mock.timers.enable({ apis: ['setTimeout'] });
   return async (ms) => {
     await new Promise(setImmediate);
     now += ms;
-    for (const [run, at] of timers) if (at <= now && timers.delete(run)) run();
+    t.mock.timers.tick(ms);
     await new Promise(setImmediate);
   };
 }

@@ -5,12 +5,11 @@ import { mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'n
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { TestContext } from 'node:test';
-import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { novaKms, type Dev } from './programs.js';
 import { setups, TOOLS } from './setups.js';
 
-const PROJECT = fileURLToPath(new URL('..', import.meta.url));
+const PROJECT = join(import.meta.dirname, '..');
 
 export async function installedPackage(t: TestContext, dev: Dev, anvil: string): Promise<void> {
   const folder = mkdtempSync(join(tmpdir(), 'nova-kms-'));
@@ -43,13 +42,12 @@ export async function installedPackage(t: TestContext, dev: Dev, anvil: string):
   // Later examples continue the first one.
   writeFileSync(join(folder, 'example.mts'), examples.join('\n'));
 
-  const tsc = [
-    process.execPath,
-    join(PROJECT, 'node_modules', 'typescript', 'bin', 'tsc'),
-    ...'--strict --skipLibCheck --target es2022 --types node --typeRoots'.split(' '),
+  const compiler = (name: string) => [
+    join(PROJECT, 'node_modules', '.bin', name),
+    ...'--strict --skipLibCheck --target es2025 --types node --typeRoots'.split(' '),
     join(PROJECT, 'node_modules', '@types'),
   ];
-  await run([...tsc, '--module', 'nodenext', 'example.mts']);
+  await run([...compiler('tsc'), '--module', 'nodenext', 'example.mts']);
   const printed = await run([process.execPath, 'example.mjs']);
 
   assert.ok((examples[0] ?? '').trim().split('\n').length <= 10);
@@ -62,5 +60,5 @@ export async function installedPackage(t: TestContext, dev: Dev, anvil: string):
   );
   assert.equal(await run([process.execPath, released, ciphertexts]), 'ok\n');
 
-  await setups(t, folder, tsc, run);
+  await setups(t, folder, compiler, run);
 }

@@ -5,13 +5,7 @@ import { join } from 'node:path';
 import type { TestContext } from 'node:test';
 
 /** What the set-ups need beside the package. They are too large for `devDependencies`. */
-export const TOOLS = [
-  'bun@1.5.0',
-  'esbuild@0.28.2',
-  'jest@30.5.2',
-  'jose6@npm:jose@6.3.2',
-  'jsonwebtoken@9.0.3',
-];
+export const TOOLS = ['bun@1.5.0', 'esbuild@0.28.2', 'jest@30.5.2', 'jsonwebtoken@9.0.3'];
 
 const IMPORTS = `
 import assert from 'node:assert/strict';
@@ -33,6 +27,7 @@ async function app() {
   assert.ok(await kms.delete(name));
   await new KmsSigner(await kms.account('k')).signMessage('hello');
   await kms.signFile('k', [Buffer.from('a file')], { algorithm: 'ml-dsa-65' });
+  for (const algorithm of ['p256', 'ml-dsa-65']) await (await kms.jwtSigner('k', { algorithm })).sign({});
   assert.equal((await new FakeKms().derive('k')).toString('hex').length, 64);
   return 'ok';
 }`;
@@ -91,12 +86,12 @@ for (const given of [(key) => key, (key) => key.toString('hex')]) {
 }
 console.log('ok');`;
 
-// jose and Node's OpenSSL share no code with the client. They have ML-DSA from Node 24 on.
+// jose and Node's OpenSSL share no code with the client.
 const OUTSIDE_VERIFIERS = `
 import assert from 'node:assert/strict';
 import { verify } from 'node:crypto';
 import { readFileSync } from 'node:fs';
-import * as jose from 'jose6';
+import * as jose from 'jose';
 import { NovaKms } from 'nova-kms';
 import { FakeKms } from 'nova-kms/testing';
 for (const kms of [NovaKms.configured(), new FakeKms()]) {
@@ -112,13 +107,14 @@ for (const kms of [NovaKms.configured(), new FakeKms()]) {
 console.log('ok');`;
 
 /**
- * @param folder a project in which the package, `TOOLS` and ethers are installed
+ * @param folder a project in which the package, `TOOLS`, ethers and jose are installed
+ * @param compiler returns the command of TypeScript 7 or 6
  * @param run runs a command there, requires success, and returns its standard output
  */
 export async function setups(
   t: TestContext,
   folder: string,
-  tsc: string[],
+  compiler: (name: 'tsc' | 'tsc6') => string[],
   run: (command: string[]) => Promise<string>,
 ): Promise<void> {
   const files = {
@@ -134,13 +130,10 @@ export async function setups(
   };
   Object.entries(files).forEach(([name, text]) => writeFileSync(join(folder, name), text));
   const node = process.execPath;
-  const oldestNode = process.env.NOVA_KMS_OLDEST_NODE ?? node;
-  const newestNode = process.env.NOVA_KMS_NEWEST_NODE;
   const tool = (name: string) => join(folder, 'node_modules', '.bin', name);
   const prints = async (...command: string[]) => assert.equal(await run(command), 'ok\n');
 
-  await t.test('import on the oldest Node', () => prints(oldestNode, 'app.mjs'));
-  await t.test('require on the oldest Node', () => prints(oldestNode, 'app.cjs'));
+  await t.test('import', () => prints(node, 'app.mjs'));
   await t.test('require', () => prints(node, 'app.cjs'));
   await t.test('Bun', () => prints(tool('bun'), 'app.mjs'));
   await t.test('Jest without a configuration', async () => void (await run([tool('jest')])));
@@ -155,19 +148,17 @@ export async function setups(
     const options = ['--bundle', '--minify', '--platform=node', '--format=esm'];
     for (const bundle of ['one.mjs', 'two.mjs'])
       await run([tool('esbuild'), 'library.mjs', ...options, `--outfile=${bundle}`]);
-    await prints(oldestNode, 'bundles.mjs');
+    await prints(node, 'bundles.mjs');
   });
   await t.test("ethers' Signer type in both module systems", async () => {
-    const check = [...tsc, '--noEmit', 'signer.cts'];
-    await run([...check, '--module', 'node16', 'signer.mts']);
-    await run([...check, '--module', 'nodenext']);
-    await run([...check, '--module', 'commonjs', '--moduleResolution', 'node10']);
+    const check = ['--noEmit', 'signer.cts', '--module'];
+    await run([...compiler('tsc'), ...check, 'node16', 'signer.mts']);
+    await run([...compiler('tsc'), ...check, 'nodenext']);
+    // TypeScript 7 has dropped this resolution, which ignores `exports`.
+    const node10 = ['--moduleResolution', 'node10', '--ignoreDeprecations', '6.0'];
+    await run([...compiler('tsc6'), ...check, 'commonjs', ...node10]);
   });
-  await t.test(
-    'jose and OpenSSL verify P-384 and ML-DSA',
-    { skip: !newestNode && 'NOVA_KMS_NEWEST_NODE does not name a Node 24' },
-    () => prints(newestNode ?? node, 'verifiers.mjs'),
-  );
+  await t.test('jose and OpenSSL verify P-384 and ML-DSA', () => prints(node, 'verifiers.mjs'));
   await t.test('a JWT of another key, or of the text of release 1.1.0, is refused', () =>
     prints(node, 'jwt.mjs'),
   );

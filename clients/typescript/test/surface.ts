@@ -1,5 +1,4 @@
 // Describes the package's public API. `node build/surface.js` prints it for a new release.
-import { fileURLToPath } from 'node:url';
 import ts from 'typescript';
 
 const ENTRIES = ['nova-kms', 'nova-kms/ethers', 'nova-kms/testing'];
@@ -7,7 +6,7 @@ const ENTRIES = ['nova-kms', 'nova-kms/ethers', 'nova-kms/testing'];
 /** Returns one fact for each export, each of its own members, and each call that must compile. */
 export function surface(): string[] {
   const options = { module: ts.ModuleKind.NodeNext, strict: true, types: [] };
-  const here = fileURLToPath(import.meta.url);
+  const here = import.meta.filename;
   const files = ENTRIES.map(
     (entry) =>
       ts.resolveModuleName(entry, here, options, ts.sys, undefined, undefined, ts.ModuleKind.ESNext)
@@ -56,4 +55,4 @@ export function surface(): string[] {
     .sort();
 }
 
-if (process.argv[1] === fileURLToPath(import.meta.url)) console.log(surface().join('\n'));
+if (import.meta.main) console.log(surface().join('\n'));

@@ -1,10 +1,10 @@
 // An in-memory client for an app's unit tests. Import it from `nova-kms/testing`.
-import { sha256 } from '@noble/hashes/sha2';
 import { NovaKms } from '../client.js';
 import { Conflict, Undecided, type NovaKmsError } from '../errors.js';
 import { readBytes, toHex } from '../ethereum.js';
 import { readGeneration } from '../generations.js';
 import { readText } from '../json.js';
+import { sha256 } from '../noble.js';
 import { checkOptions } from '../options.js';
 import { asPolicy, type PolicyLike } from '../policy.js';
 import { hasPolicy, secretKey } from '../secrets.js';

@@ -1,12 +1,10 @@
 // The fake's signing keys, made from derived bytes exactly as a node makes them.
 import { createHash } from 'node:crypto';
-import { ed25519 } from '@noble/curves/ed25519';
-import { p256, p384 } from '@noble/curves/nist';
-import { secp256k1 } from '@noble/curves/secp256k1';
 import { ECDSA_HASHES, isMlDsa, isNistCurve, ML_DSA, type MlDsa } from '../algorithms.js';
 import { Refused } from '../errors.js';
 import { toHex, toNumber } from '../ethereum.js';
 import type { Json } from '../json.js';
+import { ed25519, p256, p384, secp256k1 } from '../noble.js';
 
 /** Returns so many derived bytes of one key. */
 type Derive = (length: number) => Uint8Array;
@@ -44,19 +42,21 @@ export function keyPairOf(algorithm: string, derive: Derive): KeyPair {
 }
 
 export function secp256k1Secret(derive: Derive): Uint8Array {
-  return scalar(secp256k1.CURVE.n, derive);
+  return scalar(secp256k1.Point.Fn.ORDER, derive);
 }
 
 function nistPair(algorithm: 'p256' | 'p384', derive: Derive): KeyPair {
   const curve = { p256, p384 }[algorithm];
-  const secret = scalar(curve.CURVE.n, derive);
+  const secret = scalar(curve.Point.Fn.ORDER, derive);
   return {
     secret,
     publicKey: () => curve.getPublicKey(secret, false),
     sign(message, given) {
       const digest = message ? createHash(ECDSA_HASHES[algorithm]).update(message).digest() : given;
       if (!digest) return undefined;
-      return { signature: toHex(curve.sign(digest, secret).toDERRawBytes()), digest: toHex(digest) };
+      // A node does not normalize s on these curves.
+      const signature = curve.sign(digest, secret, { prehash: false, lowS: false, format: 'der' });
+      return { signature: toHex(signature), digest: toHex(digest) };
     },
   };
 }

@@ -1,7 +1,4 @@
 // The fake's keys, derived and used exactly as a node does.
-import { secp256k1 } from '@noble/curves/secp256k1';
-import { hkdf } from '@noble/hashes/hkdf';
-import { sha256 } from '@noble/hashes/sha2';
 import { UNKNOWN_GENERATION } from '../answer.js';
 import { sealer } from '../encryption.js';
 import { Refused } from '../errors.js';
@@ -20,6 +17,7 @@ import { proofDigest } from '../proofs.js';
 import type { Delegation, WireTransaction } from '../transactions.js';
 import { typedDataDigest, type WireTypedData } from '../typed-data.js';
 import { authorizationDigest, checkTransaction, encodeTransaction } from '../encoding.js';
+import { hkdf, secp256k1, sha256 } from '../noble.js';
 import { keyPairOf, secp256k1Secret, type KeyPair } from './key-pairs.js';
 import { Locks } from './locks.js';
 import { checkCaller, checkContent, type Caller, type Rules } from './rules.js';

@@ -20,12 +20,12 @@ export class FakeNode implements Way {
   }
 
   ask(request: Request): Promise<Json | undefined> {
-    return new Promise((resolve) => {
+    return Promise.try(() => {
       if (request.path === BATCH) throw new NoBatches();
       const fault = this.faults.shift();
       const response = !fault || fault.afterEffect ? this.#perform(request) : undefined;
       if (fault) throw fault.error;
-      resolve(response);
+      return response;
     });
   }
 
