@@ -1,7 +1,7 @@
-// A client of Nova KMS in one file, as docs/design/protocol.md describes it. It needs Node.js 18 or newer
-// (tested with 20), and two small packages for what Node.js does not have: keccak256, and
+// A client of Nova KMS in one file, as docs/design/protocol.md describes it. It needs Node.js 26 or newer,
+// and two small packages for what Node.js does not have: keccak256, and
 // signatures over a hash that is already made
-// (npm install @noble/curves@1.9.7 @noble/hashes@1.8.0).
+// (npm install @noble/curves@2.5.2 @noble/hashes@2.5.1).
 //
 //   import { NovaKms } from './client.mjs';
 //   const kms = new NovaKms(nodes, app);   // as in devnet.json: "nodes", or one of them, and one of "apps"
@@ -14,10 +14,10 @@
 // In a TEE the two private keys stay with the Capsule API; `sign`, `seal` and `open` ask it then.
 
 import crypto from 'node:crypto';
-import { readFileSync, realpathSync } from 'node:fs';
-import { fileURLToPath } from 'node:url';
-import { secp256k1 } from '@noble/curves/secp256k1';
-import { keccak_256 } from '@noble/hashes/sha3';
+import { readFileSync } from 'node:fs';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { secp256k1 } from '@noble/curves/secp256k1.js';
+import { keccak_256 } from '@noble/hashes/sha3.js';
 
 const bytes = (hex) => Buffer.from(hex.replace(/^0x/i, ''), 'hex');
 
@@ -29,23 +29,23 @@ const personalHash = (text) => {
 };
 
 /** The address of an uncompressed public key. */
-const address = (point) => '0x' + Buffer.from(keccak_256(point.subarray(1))).subarray(12).toString('hex');
+const address = (point) => '0x' + keccak_256(point.subarray(1)).subarray(12).toHex();
 
 export const walletOf = (privateKey) => address(secp256k1.getPublicKey(bytes(privateKey), false));
 
 /** Signs `text`: 0x, r, s, v 0 or 1. */
 export function sign(text, privateKey) {
-  const signature = secp256k1.sign(personalHash(text), bytes(privateKey), { lowS: true });
-  return '0x' + signature.toCompactHex() + signature.recovery.toString(16).padStart(2, '0');
+  const [v, ...rs] = secp256k1.sign(personalHash(text), bytes(privateKey), { prehash: false, format: 'recovered' });
+  return '0x' + Uint8Array.of(...rs, v).toHex();
 }
 
 /** The wallet that signed `text`. */
 export function signer(text, signature) {
   const raw = bytes(signature);
   const v = raw[64] < 27 ? raw[64] : raw[64] - 27;
-  const rs = secp256k1.Signature.fromCompact(raw.subarray(0, 64));
+  const rs = secp256k1.Signature.fromBytes(raw.subarray(0, 64), 'compact');
   if (raw.length !== 65 || v > 1) throw new Error('that is no signature');
-  return address(rs.addRecoveryBit(v).recoverPublicKey(personalHash(text)).toRawBytes(false));
+  return address(rs.addRecoveryBit(v).recoverPublicKey(personalHash(text)).toBytes(false));
 }
 
 // Envelopes: P-384, HKDF-SHA256 and AES-256-GCM.
@@ -82,7 +82,7 @@ export function open(own, theirs, envelope) {
 
 /** Fresh keys of an app's instance outside a TEE; the registry is told the wallet and the teePubkey. */
 export function newApp() {
-  const walletPrivateKey = '0x' + Buffer.from(secp256k1.utils.randomPrivateKey()).toString('hex');
+  const walletPrivateKey = '0x' + secp256k1.utils.randomSecretKey().toHex();
   const pair = crypto.generateKeyPairSync('ec', { namedCurve: 'P-384' });
   return {
     wallet: walletOf(walletPrivateKey),
@@ -232,7 +232,7 @@ export class NovaKms {
       // What a node said tells the caller more than that the last one was cut short.
       told = failures.find((e) => e instanceof Refused && mayPass(e)) ?? told;
       if (!failures.some(mayPass) || Date.now() + wait >= end) throw told ?? failures[0];
-      await new Promise((resolve) => setTimeout(resolve, wait));
+      await sleep(wait);
     }
   }
 
@@ -376,7 +376,7 @@ async function main([file, nodeName, appId, command, ...args]) {
   console.log(String(await commands[command](...args)));
 }
 
-if (process.argv[1] && realpathSync(process.argv[1]) === fileURLToPath(import.meta.url)) {
+if (import.meta.main) {
   main(process.argv.slice(2)).catch((e) => {
     console.error(e.message);
     process.exitCode = 1;
