@@ -44,7 +44,7 @@ async def with_tasks(calls: int, at_once: int) -> Run:
                 try:
                     await kms.derive(f"burst/{number}", timeout=TIMEOUT)
                     successes += 1
-                except NovaKmsError as e:  # noqa: PERF203
+                except NovaKmsError as e:
                     print(e, file=sys.stderr)
             return successes
 
@@ -69,7 +69,7 @@ def with_threads(calls: int, at_once: int) -> Run:
                 try:
                     kms.derive(f"burst/{number}", timeout=TIMEOUT)
                     succeeded.append(number)
-                except NovaKmsError as e:  # noqa: PERF203
+                except NovaKmsError as e:
                     print(e, file=sys.stderr)
         finally:
             returned.append(first)

@@ -98,7 +98,7 @@ def main() -> None:
         for fail in failures(Path(folder)):
             try:
                 fail()
-            except Exception:  # noqa: PERF203
+            except Exception:
                 sentry_sdk.capture_exception()
 
 

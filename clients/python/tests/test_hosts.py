@@ -20,6 +20,7 @@ from collections.abc import Callable, Iterator
 from pathlib import Path
 from typing import Any
 
+import httpcore2
 import pytest
 from cryptography import x509
 from cryptography.hazmat.primitives import hashes, serialization
@@ -29,7 +30,6 @@ from mock_node import MockNode
 from programs import VECTORS
 
 from nova_kms import AppKeys, AsyncNovaKms, Node, NovaKms, Registry, Unavailable, sockets, transport
-from nova_kms.http_library import httpcore
 from nova_kms.jobs import Job
 from nova_kms.network_errors import NoAnswer
 from nova_kms.runtime import Session, within
@@ -414,16 +414,16 @@ def test_task_tries_each_address_of_a_name(
 def test_each_address_gets_a_second_before_any_gets_more(
     app: AppKeys, nodes: list[MockNode], monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    connect, limits = httpcore.SyncBackend().connect_tcp, []
+    connect, limits = httpcore2.SyncBackend().connect_tcp, []
 
     def slowly(_: object, address: str, port: int, seconds: float) -> Any:
         limits.append(seconds)
         if len(limits) < 3:
-            raise httpcore.ConnectTimeout
+            raise httpcore2.ConnectTimeout
         return connect(address, port, seconds)
 
     monkeypatch.setattr(sockets, "_addresses", lambda *_: ["127.0.0.1"] * 2)
-    monkeypatch.setattr(httpcore.SyncBackend, "connect_tcp", slowly)
+    monkeypatch.setattr(httpcore2.SyncBackend, "connect_tcp", slowly)
     with NovaKms.nodes([nodes[0].node], app, timeout=3600) as kms:
         kms.derive("p")
 

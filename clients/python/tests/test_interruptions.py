@@ -69,7 +69,7 @@ async def interrupted_call(kms: AsyncNovaKms, limits: Limits) -> str:
                 assert call.cancelled(), "the cancellation was swallowed"
                 return how
         await asyncio.wait_for(call, limits.draw() if how == "wait_for" else None)
-    except (Unavailable, asyncio.TimeoutError):
+    except TimeoutError, Unavailable:
         return how
     return "done"
 

@@ -93,7 +93,7 @@ def test_fake_takes_call_data_for_canonical_if_eth_abi_encodes_it_alike() -> Non
         )
         try:
             expected = data.startswith(eth_abi.encode(kinds, eth_abi.decode(kinds, bytes(data))))
-        except (DecodingError, OverflowError):
+        except DecodingError, OverflowError:
             expected = False
         assert is_canonical(kinds, bytes(data)) == expected, data.hex()
         verdicts.append(expected)

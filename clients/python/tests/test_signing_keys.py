@@ -27,7 +27,7 @@ from nova_kms.testing import AsyncFakeKms, FakeKms
 NEW = ["p384", "ml-dsa-65", "ml-dsa-87"]
 METHODS = {"p256": [ec.ECDSA(hashes.SHA256())], "p384": [ec.ECDSA(hashes.SHA384())]}
 JOSE = {"p256": "ES256", "p384": "ES384", "ed25519": "EdDSA"}
-NOON = datetime.datetime(2100, 1, 1, 12, 0, 0, 900_000, tzinfo=datetime.timezone.utc)
+NOON = datetime.datetime(2100, 1, 1, 12, 0, 0, 900_000, tzinfo=datetime.UTC)
 
 
 def verify(pem: str, algorithm: str, signature: bytes, message: bytes) -> None:

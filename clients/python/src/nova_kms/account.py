@@ -223,7 +223,7 @@ def _as_eth_account_reads(data: Mapping[str, Any]) -> dict[str, Any]:
 def _require_declared_members(domain: Mapping[str, Any], members: Any) -> None:
     try:
         declared = {member["name"] for member in members}
-    except (KeyError, TypeError):
+    except KeyError, TypeError:
         raise ValueError(f"each member of 'typed_data.types.{DOMAIN}' needs a 'name'") from None
     given = {name for name, value in domain.items() if value is not None}
     if missing := declared - given:
@@ -240,7 +240,7 @@ def _typed_data_with(hashes: bytes, candidates: Iterable[object]) -> Mapping[str
                 data = typed_data_fields(_as_eth_account_reads(candidate))
                 if hash_parts(data) == hashes:
                     return data
-            except (ValueError, TypeError, AttributeError):
+            except ValueError, TypeError, AttributeError:
                 continue
     return None
 

@@ -1,6 +1,6 @@
 """Sockets for asyncio that can be closed without awaiting anything.
 
-A cancelled task can't be relied on to finish an ``await`` in its clean-up. httpcore's own backend
+A cancelled task can't be relied on to finish an ``await`` in its clean-up. httpcore2's own backend
 therefore loses sockets if a request is cancelled while it connects or closes.
 """
 
@@ -14,19 +14,18 @@ import socket
 import ssl
 import weakref
 from collections.abc import Callable, Iterable
-from typing import Any, TypeVar
+from typing import Any
 
-from .http_library import bare_host, httpcore
+import httpcore2
+
 from .network_errors import HandshakeError
 from .runtime import TimeUp, within
-
-T = TypeVar("T")
 
 _READ_BYTES = 64 * 1024
 _SECONDS_PER_ADDRESS = 1.0
 
 
-class _Stream(httpcore.AsyncNetworkStream):
+class _Stream(httpcore2.AsyncNetworkStream):
     def __init__(self, connection: socket.socket) -> None:
         self._socket = connection
 
@@ -37,25 +36,24 @@ class _Stream(httpcore.AsyncNetworkStream):
         try:
             return await asyncio.get_running_loop().sock_recv(self._socket, max_bytes)
         except OSError as e:
-            raise httpcore.ReadError(e) from None
+            raise httpcore2.ReadError(e) from None
 
     async def write(self, buffer: bytes, timeout: float | None = None) -> None:
         try:
             await asyncio.get_running_loop().sock_sendall(self._socket, buffer)
         except OSError as e:
-            raise httpcore.WriteError(e) from None
+            raise httpcore2.WriteError(e) from None
 
     async def start_tls(
         self,
         ssl_context: ssl.SSLContext,
         server_hostname: str | None = None,
         timeout: float | None = None,
-    ) -> httpcore.AsyncNetworkStream:
-        server_hostname = server_hostname and bare_host(server_hostname)
+    ) -> httpcore2.AsyncNetworkStream:
         secured = _TlsStream(self, self._socket, ssl_context, server_hostname)
         try:
             await secured.shake_hands()
-        except (ssl.SSLError, httpcore.NetworkError) as e:
+        except (ssl.SSLError, httpcore2.NetworkError) as e:
             raise HandshakeError(e, server_hostname) from None
         return secured
 
@@ -98,7 +96,7 @@ class _TlsStream(_Stream):
         while rest:
             rest = rest[await self._complete(functools.partial(self._tls.write, rest)) :]
 
-    async def _complete(self, step: Callable[[], T]) -> T:
+    async def _complete[T](self, step: Callable[[], T]) -> T:
         while True:
             with contextlib.suppress(ssl.SSLWantReadError):
                 result = step()
@@ -120,7 +118,7 @@ def _close_all(sockets: list[socket.socket]) -> None:
         sockets.pop().close()
 
 
-class AsyncSockets(httpcore.AsyncNetworkBackend):
+class AsyncSockets(httpcore2.AsyncNetworkBackend):
     """Owns the socket of a pool that has one connection at a time."""
 
     def __init__(self) -> None:
@@ -137,16 +135,16 @@ class AsyncSockets(httpcore.AsyncNetworkBackend):
         port: int,
         timeout: float | None = None,
         local_address: str | None = None,
-        socket_options: Iterable[httpcore.SOCKET_OPTION] | None = None,
-    ) -> httpcore.AsyncNetworkStream:
+        socket_options: Iterable[httpcore2.SOCKET_OPTION] | None = None,
+    ) -> httpcore2.AsyncNetworkStream:
         try:
-            *others, last = await _addresses(bare_host(host), port)
+            *others, last = await _addresses(host, port)
             for family, address in others:
                 with contextlib.suppress(OSError, TimeUp):
                     return await within(_SECONDS_PER_ADDRESS, self._connect(family, address))
             return await self._connect(*last)
         except (OSError, UnicodeError) as e:
-            raise httpcore.ConnectError(e) from None
+            raise httpcore2.ConnectError(e) from None
 
     async def _connect(self, family: int, address: Any) -> _Stream:
         self.close()

@@ -11,11 +11,9 @@ import sys
 import threading
 from collections.abc import Awaitable, Callable
 from contextvars import ContextVar
-from typing import Any, TypeVar
+from typing import Any
 
 from .errors import Unavailable
-
-T = TypeVar("T")
 
 _IS_BACKGROUND: ContextVar[bool] = ContextVar("nova_kms_background", default=False)
 # The garbage collector would report each pending task, and each error in its clean-up.
@@ -23,7 +21,7 @@ _tasks: set[asyncio.Future[Any]] = set()
 _greenlets: set[Any] = set()
 
 
-def in_thread(work: Callable[[], T]) -> concurrent.futures.Future[T] | None:
+def in_thread[T](work: Callable[[], T]) -> concurrent.futures.Future[T] | None:
     """Starts ``work``. Returns None if no thread can start, as while the interpreter exits."""
     future: concurrent.futures.Future[T] = concurrent.futures.Future()
 
@@ -51,7 +49,7 @@ def in_thread(work: Callable[[], T]) -> concurrent.futures.Future[T] | None:
     return future
 
 
-def start_task(work: Awaitable[T]) -> asyncio.Future[T]:
+def start_task[T](work: Awaitable[T]) -> asyncio.Future[T]:
     """Starts a task, which belongs to the background if the running one does."""
     task = asyncio.ensure_future(work)
     if _IS_BACKGROUND.get():
@@ -60,7 +58,7 @@ def start_task(work: Awaitable[T]) -> asyncio.Future[T]:
     return task
 
 
-def start_background_task(work: Awaitable[T]) -> asyncio.Future[T]:
+def start_background_task[T](work: Awaitable[T]) -> asyncio.Future[T]:
     """Starts a task that the app does not know, and so can't end before it closes the loop."""
     abandoned = [task for task in _tasks.copy() if task.get_loop().is_closed()]
     # In another thread, so that their clean-up can't touch the running loop.

@@ -6,7 +6,7 @@ import os
 from collections.abc import Coroutine, Iterable, Mapping, Sequence
 from datetime import timedelta
 from types import TracebackType
-from typing import TYPE_CHECKING, Any, Literal, TypeVar, cast, overload
+from typing import TYPE_CHECKING, Any, Literal, cast, overload
 
 from .batches import BatchResult
 from .channel import PostQuantum
@@ -27,8 +27,6 @@ from .values import BudgetUsage, KeyList, PublicKey, Signature, Value, Written
 
 if TYPE_CHECKING:
     from .account import KmsAccount
-
-T = TypeVar("T")
 
 
 @stays_in_process
@@ -139,7 +137,7 @@ class NovaKms:
     ) -> None:
         self.close()
 
-    def _run(self, call: Coroutine[Any, Any, T]) -> T:
+    def _run[T](self, call: Coroutine[Any, Any, T]) -> T:
         return self._sessions.get().run(call)
 
     def derive(

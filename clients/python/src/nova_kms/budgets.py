@@ -26,5 +26,5 @@ def usage_of(response: Response, policy: Policy) -> dict[str, BudgetUsage]:
             name: BudgetUsage(*(int(given[name][part]) for part in ("max", "used", "remaining")))
             for name in policy.to_dict()["budgets"]
         }
-    except (KeyError, TypeError, ValueError):
+    except KeyError, TypeError, ValueError:
         raise malformed("budgets") from None

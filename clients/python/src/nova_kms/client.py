@@ -485,7 +485,7 @@ class AsyncNovaKms:
                 value = await self.get(key, consistent=consistent, timeout=timeout)
                 if value is not None:
                     value = await self._open_secret(name, value, readers, timeout)
-            except (Undecided, Unavailable):
+            except Undecided, Unavailable:
                 if end.remaining() <= 0:
                     raise
             else:

@@ -7,21 +7,18 @@ only case in which the blocking client starts one.
 from __future__ import annotations
 
 import asyncio
-import concurrent.futures
 import contextvars
 import math
 import threading
 import weakref
 from collections.abc import Coroutine, Mapping, Sequence
-from typing import Any, TypeVar
+from typing import Any
 
 from .cluster import Directory
 from .envelope import Envelope
 from .keys import Keys, attestation_of
 from .request import Deadline, Node
 from .runtime import PerProcess, TimeUp, blocking_call, within
-
-T = TypeVar("T")
 
 _CLOSE_SECONDS = 30.0
 
@@ -50,7 +47,7 @@ class Bridge:
         self._starting = PerProcess(threading.Lock)
         weakref.finalize(self, _stop_loop, self._loops)
 
-    async def call(self, work: Coroutine[Any, Any, T]) -> T:
+    async def call[T](self, work: Coroutine[Any, Any, T]) -> T:
         """Awaits ``work``: directly under asyncio, and on the loop in a blocking call."""
         call = blocking_call()
         if call is None:
@@ -61,7 +58,7 @@ class Bridge:
         future = contextvars.Context().run(asyncio.run_coroutine_threadsafe, work, loop)
         try:
             return future.result(call.remaining())
-        except concurrent.futures.TimeoutError:
+        except TimeoutError:
             raise TimeUp from None
         finally:
             future.cancel()

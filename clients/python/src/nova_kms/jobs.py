@@ -6,15 +6,13 @@ import asyncio
 import concurrent.futures
 import contextlib
 from collections.abc import Collection, Coroutine
-from typing import Any, Generic, TypeVar
+from typing import Any
 
 from .background import in_thread, start_background_task
 from .runtime import blocking_call
 
-T = TypeVar("T")
 
-
-class Job(Generic[T]):
+class Job[T]:
     """A running coroutine, which must limit its own time."""
 
     def __init__(self, future: asyncio.Future[T] | concurrent.futures.Future[T]) -> None:
@@ -63,5 +61,5 @@ class Job(Generic[T]):
         if isinstance(self._future, asyncio.Future):
             await asyncio.wait([self._future], timeout=seconds)
         else:
-            with contextlib.suppress(concurrent.futures.TimeoutError):
+            with contextlib.suppress(TimeoutError):
                 self._future.exception(seconds)

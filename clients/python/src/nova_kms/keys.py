@@ -73,7 +73,7 @@ class AppKeys:
             raise ValueError("wallet: the key is not a secp256k1 private key") from None
         try:
             self._envelopes = EnvelopeCipher(from_hex(tee))
-        except (ValueError, TypeError):
+        except ValueError, TypeError:
             raise ValueError("tee: the key is not a P-384 private key in DER (PKCS #8)") from None
 
     @property

@@ -6,7 +6,7 @@ import ssl
 from http import HTTPStatus
 from urllib.parse import SplitResult
 
-from .http_library import httpcore
+import httpcore2
 
 _PASSING = (HTTPStatus.REQUEST_TIMEOUT, HTTPStatus.TOO_MANY_REQUESTS)
 _ALLOW = (
@@ -30,7 +30,7 @@ class NoAnswer(Exception):
         self.is_permanent = is_permanent
 
 
-class HandshakeError(httpcore.ConnectError):
+class HandshakeError(httpcore2.ConnectError):
     """TLS failed with ``host``, which is the server or its proxy."""
 
     def __init__(self, cause: object, host: str | None) -> None:
@@ -43,7 +43,7 @@ def through(proxy: SplitResult | None) -> str:
     return f" through {_name(proxy)}" if proxy else ""
 
 
-def connect_failure(error: httpcore.ConnectError, proxy: SplitResult | None) -> NoAnswer:
+def connect_failure(error: httpcore2.ConnectError, proxy: SplitResult | None) -> NoAnswer:
     """Explains why no connection was opened."""
     cause = error.args[0] if error.args else error
     is_beyond = isinstance(error, HandshakeError) and error.host != (proxy and proxy.hostname)

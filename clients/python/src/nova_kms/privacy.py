@@ -11,16 +11,12 @@ import inspect
 import sys
 import traceback
 from collections.abc import Callable
-from typing import Any, NoReturn, TypeVar, cast
+from typing import Any, NoReturn, cast
 
 from .errors import NovaKmsError
 
-E = TypeVar("E", bound=BaseException)
-F = TypeVar("F", bound=Callable[..., Any])
-C = TypeVar("C", bound=type)
 
-
-def without_frames(error: E, outer: BaseException | None = None) -> E:
+def without_frames[E: BaseException](error: E, outer: BaseException | None = None) -> E:
     """Removes the tracebacks of an error and its causes, up to the caller's own ``outer`` error.
 
     An unexpected error keeps its stack as text in a note, so that it can still be reported.
@@ -29,6 +25,7 @@ def without_frames(error: E, outer: BaseException | None = None) -> E:
         error, (NovaKmsError, ValueError, TypeError)
     ):
         stack = "".join(traceback.format_tb(error.__traceback__)[1:])
+        # Unlike add_note, this also works if the error is a frozen dataclass.
         vars(error).setdefault("__notes__", []).append(f"Raised in:\n{stack}".rstrip())
     todo: list[BaseException | None] = [error]
     seen = {id(None), id(outer)}
@@ -40,12 +37,12 @@ def without_frames(error: E, outer: BaseException | None = None) -> E:
     return error
 
 
-def hides_frames(function: F) -> F:
+def hides_frames[F: Callable[..., Any]](function: F) -> F:
     """Makes a function raise its errors without its frames and arguments."""
 
     @functools.wraps(function)
     def call(*arguments: Any, **options: Any) -> Any:
-        outer = sys.exc_info()[1]
+        outer = sys.exception()
         try:
             return function(*arguments, **options)
         except BaseException as e:
@@ -54,7 +51,7 @@ def hides_frames(function: F) -> F:
 
     @functools.wraps(function)
     async def awaited(*arguments: Any, **options: Any) -> Any:
-        outer = sys.exc_info()[1]
+        outer = sys.exception()
         try:
             return await function(*arguments, **options)
         except BaseException as e:
@@ -64,7 +61,7 @@ def hides_frames(function: F) -> F:
     return cast("F", awaited if inspect.iscoroutinefunction(function) else call)
 
 
-def methods_hide_frames(kind: C) -> C:
+def methods_hide_frames[C: type](kind: C) -> C:
     """Applies :func:`hides_frames` to each public method of a class."""
     for name, member in list(vars(kind).items()):
         if isinstance(member, classmethod):
@@ -74,7 +71,7 @@ def methods_hide_frames(kind: C) -> C:
     return kind
 
 
-def stays_in_process(kind: C) -> C:
+def stays_in_process[C: type](kind: C) -> C:
     """Makes pickling fail with a clear error. Copies still work, and share their connections."""
 
     def refuse(self: object, protocol: int) -> NoReturn:

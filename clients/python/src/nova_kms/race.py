@@ -6,14 +6,11 @@ import math
 import threading
 from collections.abc import Awaitable, Callable, Sequence
 from time import monotonic
-from typing import Generic, TypeVar
 
 from .choice import Choice
 from .jobs import Job
 from .request import Deadline, Node
 from .runtime import TimeUp
-
-T = TypeVar("T")
 
 _POLL = 0.02
 _LARGE_RESPONSE_BYTES = 32_000
@@ -62,7 +59,7 @@ class Attempt:
             self._on_large(self)
 
 
-class Race(Generic[T]):
+class Race[T]:
     """Runs one attempt at each node, and gives the caller their outcomes in the nodes' order.
 
     An attempt runs in the caller's thread, unless it starts early. The first one that ends the call

@@ -312,5 +312,5 @@ class Registry:
             raise NoAnswer(describe_refusal(status, error))
         try:
             return decode([call.result], from_hex(returned))[0]
-        except (ValueError, DecodingError):
+        except ValueError, DecodingError:
             raise NoAnswer("its response is not a valid result of the registry") from None

@@ -4,12 +4,9 @@ from __future__ import annotations
 
 from collections.abc import Awaitable, Callable, Iterable, Sequence
 from dataclasses import dataclass, field
-from typing import TypeVar
 
 from .errors import NovaKmsError, Refused
 from .snapshots import SnapshotFields
-
-T = TypeVar("T")
 
 RowResult = bytes | NovaKmsError
 """A row's ciphertext or plaintext, or the error that belongs to that row."""
@@ -29,7 +26,7 @@ class Row(SnapshotFields):
     erasable_key: str | None = None
 
 
-async def map_rows(
+async def map_rows[T](
     rows: Iterable[Row | bytes],
     check: Callable[[Row], T],
     process: Callable[[Sequence[T]], Awaitable[list[RowResult]]],
@@ -40,7 +37,7 @@ async def map_rows(
     for index, row in enumerate(rows):
         try:
             checked.append(check(row if isinstance(row, Row) else Row(row)))
-        except (TypeError, ValueError) as e:  # noqa: PERF203
+        except (TypeError, ValueError) as e:
             kind = TypeError if isinstance(e, TypeError) else ValueError
             raise kind(f"row {index}: {e}") from None
     results: list[RowResult] = []

@@ -17,13 +17,11 @@ import time
 from collections import deque
 from collections.abc import Awaitable, Callable, Coroutine, Iterable, Iterator, Sequence
 from contextvars import ContextVar
-from typing import Any, Generic, NamedTuple, Protocol, TypeVar
+from typing import Any, NamedTuple, Protocol, Self
 
 from .background import start_task
 from .errors import Unavailable
 from .turns import Turns
-
-T = TypeVar("T")
 
 _MAX_WAIT = 86_400.0
 _POLL_SECONDS = 0.1
@@ -60,7 +58,7 @@ class Session:
         self._sockets: set[socket.socket] = set()
         self._waits: set[asyncio.Future[None]] = set()
 
-    def run(self, call: Coroutine[Any, Any, T], end: float = math.inf) -> T:
+    def run[T](self, call: Coroutine[Any, Any, T], end: float = math.inf) -> T:
         """Runs ``call`` to its end in this thread."""
         token = _CALL.set(BlockingCall(self, end))
         try:
@@ -86,10 +84,7 @@ class Session:
                 _SESSION.reset(token)
 
     async def wait(self, seconds: float, event: asyncio.Future[Any] | None = None) -> None:
-        """Suspends a task until ``event`` is done or the time is up.
-
-        Unlike ``asyncio.wait_for`` before Python 3.12, it never swallows a cancellation.
-        """
+        """Suspends a task until ``event`` is done or the time is up."""
         loop = asyncio.get_running_loop()
         woken: asyncio.Future[None] = loop.create_future()
         timer = loop.call_later(min(max(seconds, 0), _MAX_WAIT), _wake, woken)
@@ -181,7 +176,7 @@ def _session() -> Session:
     return _SESSION.get() or Session()
 
 
-async def within(seconds: float, work: Awaitable[T]) -> T:
+async def within[T](seconds: float, work: Awaitable[T]) -> T:
     """Awaits ``work``, and raises :class:`TimeUp` if it takes longer than ``seconds``."""
     call = _CALL.get()
     if call is None:
@@ -193,7 +188,7 @@ async def within(seconds: float, work: Awaitable[T]) -> T:
         _CALL.reset(token)
 
 
-async def watched(watch: Watch, work: Awaitable[T]) -> T:
+async def watched[T](watch: Watch, work: Awaitable[T]) -> T:
     """Awaits ``work``, and raises :class:`TimeUp` when ``watch`` does."""
     token = _WATCH.set(watch)
     try:
@@ -204,7 +199,7 @@ async def watched(watch: Watch, work: Awaitable[T]) -> T:
             _WATCH.reset(token)
 
 
-async def _as_task(waits: Iterable[float], work: Awaitable[T]) -> T:
+async def _as_task[T](waits: Iterable[float], work: Awaitable[T]) -> T:
     task = start_task(work)
     try:
         for seconds in waits:
@@ -227,7 +222,7 @@ async def sleep(seconds: float) -> None:
         call.session.check()
 
 
-async def gather(jobs: Sequence[Callable[[], Awaitable[T]]], at_once: int = 8) -> list[T]:
+async def gather[T](jobs: Sequence[Callable[[], Awaitable[T]]], at_once: int = 8) -> list[T]:
     """Runs jobs concurrently. Returns their results in order, or raises the first error."""
     todo = deque(enumerate(jobs))
     results: dict[int, T] = {}
@@ -266,7 +261,7 @@ async def gather(jobs: Sequence[Callable[[], Awaitable[T]]], at_once: int = 8) -
     return [results[position] for position in range(len(jobs))]
 
 
-class PerProcess(Generic[T]):
+class PerProcess[T]:
     """A value that a forked process makes anew, since a lost thread may hold its locks."""
 
     def __init__(self, make: Callable[[], T]) -> None:
@@ -284,7 +279,7 @@ class PerProcess(Generic[T]):
         return self._values.pop(os.getpid(), None)
 
 
-class PerLoop(Generic[T]):
+class PerLoop[T]:
     """A value that belongs to the running event loop."""
 
     def __init__(self, make: Callable[[], T]) -> None:
@@ -381,7 +376,7 @@ class Slot:
         if release is not None:
             release()
 
-    def __enter__(self) -> Slot:
+    def __enter__(self) -> Self:
         return self
 
     def __exit__(self, *error: object) -> None:

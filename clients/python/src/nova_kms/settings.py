@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 from collections.abc import Callable, Iterable, Mapping
 from pathlib import Path
-from typing import TypeVar, cast, get_args
+from typing import cast, get_args
 
 from .capsule import Capsule
 from .channel import PostQuantum, has_ml_kem
@@ -19,8 +19,6 @@ from .registry import Registry
 from .request import Way, node_url
 from .transport import Http, check_url
 from .variables import PREFIX, check_names
-
-T = TypeVar("T")
 
 _NUMBER = r"([0-9]+(?:\.[0-9]+)?)"
 _DURATION = re.compile(rf"P(?:{_NUMBER}D)?(?:T(?:{_NUMBER}H)?(?:{_NUMBER}M)?(?:{_NUMBER}S)?)?")
@@ -135,7 +133,7 @@ class Settings:
     def _text(self, name: str) -> str:
         return unquoted(self._environment.get(PREFIX + name, ""))
 
-    def _optional(self, name: str, read: Callable[[str], T]) -> T | None:
+    def _optional[T](self, name: str, read: Callable[[str], T]) -> T | None:
         try:
             return read(self._text(name)) if self._text(name) else None
         except (ValueError, OSError) as e:
@@ -143,7 +141,7 @@ class Settings:
             reason = getattr(e, "strerror", None) or e
             raise ValueError(f"{PREFIX}{name} is not usable: {reason}") from None
 
-    def _required(self, name: str, read: Callable[[str], T]) -> T:
+    def _required[T](self, name: str, read: Callable[[str], T]) -> T:
         value = self._optional(name, read)
         if value is None:
             raise ValueError(f"{PREFIX}{name} is not set; 'nova-kms dev' prints local settings")

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import abc
 from collections.abc import Callable, Iterable, Mapping
-from typing import TYPE_CHECKING, Any, ClassVar, Generic, NoReturn, TypeVar
+from typing import TYPE_CHECKING, Any, ClassVar, NoReturn, Self
 
 from cryptography.exceptions import InvalidSignature
 from cryptography.hazmat.primitives import hashes
@@ -24,9 +24,6 @@ if TYPE_CHECKING:
     _MlDsaPublicKey = MLDSA65PublicKey | MLDSA87PublicKey
     _PublicKey = ec.EllipticCurvePublicKey | ed25519.Ed25519PublicKey | _MlDsaPublicKey
 
-P = TypeVar("P", bound="_PublicKey")
-M = TypeVar("M", bound="_MlDsaPublicKey")
-K = TypeVar("K")
 
 _BASE58 = "123456789ABCDEFGHJKLMNPQRSTUVWXYZabcdefghijkmnopqrstuvwxyz"
 # A longer message is signed by its hash, because a request holds only a few times as much.
@@ -47,7 +44,7 @@ def _unexpected(public_key: bytes) -> UnexpectedKey:
 
 
 @stays_in_process
-class _ClusterKey(abc.ABC, Generic[P]):
+class _ClusterKey[P: _PublicKey](abc.ABC):
     """A key whose signatures the cluster makes, and the client verifies."""
 
     _public_key: P
@@ -96,10 +93,10 @@ class _ClusterKey(abc.ABC, Generic[P]):
     def private_bytes(self, *arguments: Any, **options: Any) -> NoReturn:
         _refuse_export()
 
-    def __copy__(self: K) -> K:
+    def __copy__(self) -> Self:
         return self
 
-    def __deepcopy__(self: K, memo: Any) -> K:
+    def __deepcopy__(self, memo: Any) -> Self:
         return self
 
 
@@ -196,7 +193,7 @@ class Ed25519Key(_ClusterKey[ed25519.Ed25519PublicKey], ed25519.Ed25519PrivateKe
         _refuse_export()
 
 
-class _MlDsaKey(_ClusterKey[M]):
+class _MlDsaKey[M: _MlDsaPublicKey](_ClusterKey[M]):
     _algorithm: ClassVar[str]
 
     def __init__(self, public_key: bytes, sign: Callable[..., Signature]) -> None:

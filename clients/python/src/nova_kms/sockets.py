@@ -18,8 +18,9 @@ import ssl
 from collections.abc import Callable, Iterable
 from typing import Any
 
+import httpcore2
+
 from .background import in_thread
-from .http_library import bare_host, httpcore
 from .network_errors import HandshakeError
 from .runtime import BlockingCall, TimeUp, blocking_call, current_watch
 
@@ -34,7 +35,7 @@ def _call() -> BlockingCall:
     return call
 
 
-def _open(step: Callable[[], httpcore.NetworkStream]) -> httpcore.NetworkStream:
+def _open(step: Callable[[], httpcore2.NetworkStream]) -> httpcore2.NetworkStream:
     """Runs a step that can't be resumed, in a thread if another attempt may overtake it."""
     watch, context = current_watch(), contextvars.copy_context()
     future = in_thread(lambda: context.run(step)) if watch and watch.is_raced else None
@@ -49,13 +50,13 @@ def _open(step: Callable[[], httpcore.NetworkStream]) -> httpcore.NetworkStream:
     return future.result()
 
 
-def _discard(opened: concurrent.futures.Future[httpcore.NetworkStream]) -> None:
+def _discard(opened: concurrent.futures.Future[httpcore2.NetworkStream]) -> None:
     if opened.exception() is None:
         opened.result().close()
 
 
-class _Stream(httpcore.NetworkStream):
-    def __init__(self, stream: httpcore.NetworkStream) -> None:
+class _Stream(httpcore2.NetworkStream):
+    def __init__(self, stream: httpcore2.NetworkStream) -> None:
         self._stream = stream
         self._socket: socket.socket = stream.get_extra_info("socket")
 
@@ -63,7 +64,7 @@ class _Stream(httpcore.NetworkStream):
         call = _call()
         with call.session.waiting_on(self._socket):
             while True:
-                with contextlib.suppress(httpcore.ReadTimeout):
+                with contextlib.suppress(httpcore2.ReadTimeout):
                     return self._stream.read(max_bytes, call.next_wait())
 
     def write(self, buffer: bytes, timeout: float | None = None) -> None:
@@ -77,17 +78,15 @@ class _Stream(httpcore.NetworkStream):
         ssl_context: ssl.SSLContext,
         server_hostname: str | None = None,
         timeout: float | None = None,
-    ) -> httpcore.NetworkStream:
-        return _open(
-            lambda: self._secure(ssl_context, server_hostname and bare_host(server_hostname))
-        )
+    ) -> httpcore2.NetworkStream:
+        return _open(lambda: self._secure(ssl_context, server_hostname))
 
-    def _secure(self, context: ssl.SSLContext, host: str | None) -> httpcore.NetworkStream:
+    def _secure(self, context: ssl.SSLContext, host: str | None) -> httpcore2.NetworkStream:
         with contextlib.ExitStack() as on_failure:
             on_failure.callback(self.close)
             try:
                 secured = self._stream.start_tls(context, host, _call().remaining())
-            except httpcore.ConnectError as e:
+            except httpcore2.ConnectError as e:
                 raise HandshakeError(e.args[0] if e.args else e, host) from None
             on_failure.pop_all()
         return _Stream(secured)
@@ -99,7 +98,7 @@ class _Stream(httpcore.NetworkStream):
         return self._stream.get_extra_info(info)
 
 
-class DeadlineSockets(httpcore.NetworkBackend):
+class DeadlineSockets(httpcore2.NetworkBackend):
     """Opens connections whose waits end with the running blocking call's deadline."""
 
     def connect_tcp(
@@ -108,19 +107,19 @@ class DeadlineSockets(httpcore.NetworkBackend):
         port: int,
         timeout: float | None = None,
         local_address: str | None = None,
-        socket_options: Iterable[httpcore.SOCKET_OPTION] | None = None,
-    ) -> httpcore.NetworkStream:
-        return _open(lambda: self._connect(bare_host(host), port))
+        socket_options: Iterable[httpcore2.SOCKET_OPTION] | None = None,
+    ) -> httpcore2.NetworkStream:
+        return _open(lambda: self._connect(host, port))
 
-    def _connect(self, host: str, port: int) -> httpcore.NetworkStream:
-        call, sockets = _call(), httpcore.SyncBackend()
+    def _connect(self, host: str, port: int) -> httpcore2.NetworkStream:
+        call, sockets = _call(), httpcore2.SyncBackend()
         addresses = _addresses(host, call)
         # Each address first gets a second, so that a silent one does not hold up the others.
         limits = (_SECONDS_PER_ADDRESS, math.inf) if addresses[1:] else (math.inf,)
         *others, (_, last) = itertools.product(limits, addresses)
         for position, (limit, address) in enumerate(others):
             share = call.remaining() / (len(addresses) - position % len(addresses))
-            with contextlib.suppress(httpcore.ConnectError, httpcore.ConnectTimeout):
+            with contextlib.suppress(httpcore2.ConnectError, httpcore2.ConnectTimeout):
                 return _Stream(sockets.connect_tcp(address, port, min(share, limit)))
         return _Stream(sockets.connect_tcp(last, port, call.remaining()))
 
@@ -141,5 +140,5 @@ def _addresses(host: str, call: BlockingCall) -> list[str]:
     elif not concurrent.futures.wait([resolver], call.remaining()).done:
         raise TimeUp
     if not found:
-        raise httpcore.ConnectError(socket.gaierror(socket.EAI_NONAME, "unknown host"))
+        raise httpcore2.ConnectError(socket.gaierror(socket.EAI_NONAME, "unknown host"))
     return found

@@ -55,5 +55,5 @@ def _rest(stream: _Stream) -> Iterator[bytes]:
 def _is_at_start(stream: _Stream) -> bool:
     try:
         return stream.tell() == 0
-    except (AttributeError, OSError):
+    except AttributeError, OSError:
         return False

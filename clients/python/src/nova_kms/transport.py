@@ -18,10 +18,10 @@ from typing import Any, NamedTuple
 from urllib.parse import SplitResult, quote, unquote, urlsplit
 
 import certifi
+import httpcore2
 
 from .async_sockets import AsyncSockets
 from .errors import request_label
-from .http_library import httpcore, parse_url
 from .network_errors import NoAnswer, check_forwarded, connect_failure, through, tunnel_failure
 from .proxies import proxy_for
 from .runtime import PerLoop, PerProcess, TimeUp, blocking_call, current_watch
@@ -130,14 +130,14 @@ class _Pools:
     def __init__(self) -> None:
         # A blocking request has a pool to itself. A shared one would poll all its idle sockets
         # twice for each request, while it holds a lock for which the other threads wait.
-        self.blocking: set[httpcore.ConnectionPool] = set()
-        self.idle: dict[str, deque[httpcore.ConnectionPool]] = {}
+        self.blocking: set[httpcore2.ConnectionPool] = set()
+        self.idle: dict[str, deque[httpcore2.ConnectionPool]] = {}
 
 
 class _Line(NamedTuple):
     """A pool for one asynchronous request at a time, and the owner of its socket."""
 
-    pool: httpcore.AsyncConnectionPool
+    pool: httpcore2.AsyncConnectionPool
     sockets: AsyncSockets
 
 
@@ -181,15 +181,15 @@ class Http:
                 response = await self._send_async(origin(url), request)
             else:
                 response = self._send_blocking(origin(url), request)
-        except httpcore.TimeoutException:
+        except httpcore2.TimeoutException:
             raise TimeUp from None
-        except httpcore.ConnectError as e:
+        except httpcore2.ConnectError as e:
             # Only this error precedes the request's first byte. A certificate can also be rejected
             # later, if the server renegotiates.
             raise connect_failure(e, _proxy(url)) from None
-        except httpcore.ProxyError as e:
+        except httpcore2.ProxyError as e:
             raise tunnel_failure(int(str(e).partition(" ")[0]), _proxy(url)) from None
-        except (httpcore.NetworkError, httpcore.ProtocolError, ssl.SSLError) as e:
+        except (httpcore2.NetworkError, httpcore2.ProtocolError, ssl.SSLError) as e:
             raise NoAnswer(f"the exchange{way_to(url)} failed ({type(e).__name__})") from None
         if not response.is_ok:
             is_tunnelled = urlsplit(url).scheme == "https"
@@ -202,12 +202,11 @@ class Http:
         try:
             pool = idle.pop()
         except IndexError:
-            pool = httpcore.ConnectionPool(
+            pool = httpcore2.ConnectionPool(
                 **self._options(place), network_backend=DeadlineSockets()
             )
             pools.blocking.add(pool)
         with contextlib.ExitStack() as unless_kept:
-            # After a failed handshake behind a proxy, httpcore 1 would keep the connection.
             unless_kept.callback(pool.close)
             unless_kept.callback(pools.blocking.discard, pool)
             with pool.stream(**request) as answer:
@@ -236,7 +235,7 @@ class Http:
     def _new_line(self, place: str) -> _Line:
         sockets = AsyncSockets()
         return _Line(
-            httpcore.AsyncConnectionPool(**self._options(place), network_backend=sockets), sockets
+            httpcore2.AsyncConnectionPool(**self._options(place), network_backend=sockets), sockets
         )
 
     def _options(self, place: str) -> dict[str, Any]:
@@ -246,7 +245,7 @@ class Http:
         if proxy := _proxy(place):
             trust = _proxy_trust(self._authorities) if proxy.scheme == "https" else None
             address = origin(proxy.geturl())
-            options["proxy"] = httpcore.Proxy(address, _credentials(proxy), ssl_context=trust)
+            options["proxy"] = httpcore2.Proxy(address, _credentials(proxy), ssl_context=trust)
         return options
 
     async def close(self) -> None:
@@ -312,7 +311,7 @@ def _request(
         sent["authorization"] = "Basic " + base64.b64encode(b":".join(credentials)).decode()
     target = quote((url.path or "/") + ("?" + url.query if url.query else ""), _URL_CHARACTERS)
     address = f"{url.scheme}://{sent['host']}{target}"
-    return {"method": method, "url": parse_url(address), "headers": sent, "content": content}
+    return {"method": method, "url": httpcore2.URL(address), "headers": sent, "content": content}
 
 
 def _append(read: bytearray, chunk: bytes) -> None:

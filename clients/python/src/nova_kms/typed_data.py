@@ -57,7 +57,7 @@ def typed_data_fields(data: Mapping[str, Any]) -> dict[str, Any]:
             name: [{"name": member["name"], "type": member["type"]} for member in members]
             for name, members in data["types"].items()
         }
-    except (KeyError, TypeError):
+    except KeyError, TypeError:
         raise ValueError("each member in 'typed_data.types' needs a 'name' and a 'type'") from None
     domain = {name: value for name, value in data["domain"].items() if value is not None}
     types.setdefault(
