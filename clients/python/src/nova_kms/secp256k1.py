@@ -1,16 +1,13 @@
 """ECDSA on secp256k1, with signatures from which the signer can be recovered.
 
-libsecp256k1 does the work if ``coincurve`` is installed, which has no wheels for the newest Python
-versions. Otherwise OpenSSL signs, and this module recovers signers. Both libraries sign in constant
-time and give the same bytes (RFC 6979). The arithmetic in this module sees only public values.
+OpenSSL signs, in constant time and deterministically (RFC 6979), and this module recovers signers.
+The arithmetic in this module sees only public values.
 """
 
 from __future__ import annotations
 
 import functools
-import importlib
 import itertools
-from typing import Any
 
 from cryptography.hazmat.primitives import hashes
 from cryptography.hazmat.primitives.asymmetric import ec, utils
@@ -29,14 +26,9 @@ _INFINITY = (0, 1, 0)
 _WINDOW_BITS = 6
 _DIGITS = 1 << _WINDOW_BITS
 
-_Affine = tuple[int, int]
-_Jacobian = tuple[int, int, int]
-_Table = list[list[_Affine]]
-
-try:
-    _coincurve: Any = importlib.import_module("coincurve")
-except ImportError:
-    _coincurve = None
+type _Affine = tuple[int, int]
+type _Jacobian = tuple[int, int, int]
+type _Table = list[list[_Affine]]
 
 
 class PrivateKey:
@@ -52,22 +44,13 @@ class PrivateKey:
         number = int.from_bytes(secret, "big")
         if not 0 < number < ORDER:
             raise ValueError("the key is not a secp256k1 private key")
-        self._key: Any
-        if _coincurve is None:
-            self._key = ec.derive_private_key(number, ec.SECP256K1())
-            point = self._key.public_key().public_bytes(
-                Encoding.X962, PublicFormat.UncompressedPoint
-            )
-        else:
-            self._key = _coincurve.PrivateKey(word(number))
-            point = self._key.public_key.format(compressed=False)
-        self.public_key: bytes = point
+        self._key = ec.derive_private_key(number, ec.SECP256K1())
+        point = self._key.public_key().public_bytes(Encoding.X962, PublicFormat.UncompressedPoint)
+        self.public_key = point
         self.address = address_of(point)
 
     def sign(self, digest: bytes) -> bytes:
         """Returns r, s in the lower half, and v as 0 or 1."""
-        if not isinstance(self._key, ec.EllipticCurvePrivateKey):
-            return bytes(self._key.sign_recoverable(digest, hasher=None))
         method = ec.ECDSA(utils.Prehashed(hashes.SHA256()), deterministic_signing=True)
         r, s = utils.decode_dss_signature(self._key.sign(digest, method))
         s = min(s, ORDER - s)
@@ -104,12 +87,6 @@ def recover(digest: bytes, signature: bytes) -> bytes:
     is_in_range = 0 < r < ORDER and 0 < s < ORDER and parity in (b"\0", b"\1")
     if not is_in_range or len(digest) != WORD_BYTES:
         raise ValueError("the signature is invalid")
-    if _coincurve is not None:
-        try:
-            key = _coincurve.PublicKey.from_signature_and_message(signature, digest, hasher=None)
-        except Exception as e:  # coincurve 20 raises a bare Exception
-            raise ValueError("the signature is invalid") from e
-        return bytes(key.format(compressed=False))
     inverse = pow(r, -1, ORDER)
     factor = -int.from_bytes(digest, "big") * inverse % ORDER
     point = _affine(_sum_of_multiples(factor, s * inverse % ORDER, _lift(r, parity[0])))
