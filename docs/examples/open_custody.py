@@ -1,12 +1,10 @@
 """Opens a custody file as docs/design/protocol.md describes it, without any code of Nova KMS.
 
-    pip install "cryptography>=48" pycryptodomex
+    pip install "cryptography>=51" pycryptodomex
     python open_custody.py custody.json anna.pem ben.pem
 
 It prints the master secret, so run it only on an offline machine that you wipe afterwards.
 """
-
-from __future__ import annotations
 
 import base64
 import getpass

@@ -603,7 +603,7 @@ def test_cryptography_without_ml_kem_is_refused(
     monkeypatch.setattr(channel, "mlkem", lacking)
     monkeypatch.setattr("nova_kms.settings.has_ml_kem", channel.has_ml_kem.__wrapped__)
 
-    with pytest.raises(ValueError, match="upgrade cryptography"):
+    with pytest.raises(ValueError, match="install it from a wheel"):
         NovaKms.nodes([node.node], app, post_quantum=mode)
 
 

@@ -6,7 +6,9 @@ import os
 from pathlib import Path
 
 import pytest
+import tink
 from programs import REPOSITORY
+from tink import secret_key_access, streaming_aead
 
 from nova_kms.testing import FakeKms
 
@@ -14,19 +16,16 @@ from nova_kms.testing import FakeKms
 def test_file_decrypts_and_a_shortened_one_replaces_nothing(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    tink = pytest.importorskip("tink")
-    streaming = pytest.importorskip("tink.streaming_aead")
-    token = pytest.importorskip("tink.secret_key_access").TOKEN
     page = (REPOSITORY / "docs/reference/advisories.md").read_text(encoding="utf-8")
     section = page.split("# Files of the former Tink recipe\n")[1]
     recipe = section.split("```python\n")[1].split("```")[0]
     monkeypatch.chdir(tmp_path)
     kms, content = FakeKms(), os.urandom(3 << 20)
-    streaming.register()
-    handle = tink.new_keyset_handle(streaming.streaming_aead_key_templates.AES256_GCM_HKDF_1MB)
-    keyset = tink.proto_keyset_format.serialize(handle, token)
+    streaming_aead.register()
+    handle = tink.new_keyset_handle(streaming_aead.streaming_aead_key_templates.AES256_GCM_HKDF_1MB)
+    keyset = tink.proto_keyset_format.serialize(handle, secret_key_access.TOKEN)
     Path("model.key").write_bytes(kms.encrypt(keyset, b"models/7", format=2))
-    cipher = handle.primitive(streaming.StreamingAead)
+    cipher = handle.primitive(streaming_aead.StreamingAead)
     with cipher.new_encrypting_stream(Path("model.enc").open("wb"), b"models/7") as target:
         target.write(content)
 

@@ -7,16 +7,16 @@ import datetime
 import io
 import json
 import os
-import subprocess
-import sys
 from pathlib import Path
 from typing import Any
+from unittest.mock import Mock
 
 import jwcrypto.jwk
 import jwcrypto.jwt
 import jwt
 import pytest
 from cryptography import x509
+from cryptography.exceptions import UnsupportedAlgorithm
 from cryptography.hazmat.primitives import hashes, serialization
 from cryptography.hazmat.primitives.asymmetric import ec
 from programs import VECTORS
@@ -164,21 +164,9 @@ def test_digest_of_another_length_is_refused(algorithm: Any) -> None:
         FakeKms().sign("k", digest=bytes(32), algorithm=algorithm)
 
 
-def test_package_works_with_a_cryptography_that_lacks_ml_dsa() -> None:
-    program = """
-import sys
-from cryptography.hazmat.primitives import asymmetric
-from cryptography.hazmat.primitives.asymmetric import ec
-import cryptography.hazmat.primitives.serialization
-vars(asymmetric).pop("mldsa", None)
-sys.modules[asymmetric.__name__ + ".mldsa"] = None
-from nova_kms.testing import FakeKms
-FakeKms().signing_key("k", "p384").sign_jwt({})
-try:
-    FakeKms().signing_key("k", "ml-dsa-65")
-except ImportError as e:
-    print(e)
-"""
-    printed = subprocess.check_output([sys.executable, "-c", program], text=True, timeout=300)
+def test_cryptography_without_ml_dsa_is_reported(monkeypatch: pytest.MonkeyPatch) -> None:
+    lacking = Mock(**{"MLDSA65PrivateKey.from_seed_bytes.side_effect": UnsupportedAlgorithm("")})
+    monkeypatch.setattr("nova_kms.ml_dsa.mldsa", lacking)
 
-    assert "need cryptography 49" in printed
+    with pytest.raises(ImportError, match=r"built with OpenSSL 3\.5"):
+        FakeKms().signing_key("k", "ml-dsa-65")

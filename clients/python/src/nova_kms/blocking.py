@@ -865,8 +865,8 @@ class NovaKms:
     ) -> SigningKey:
         """Returns a private key object for ``cryptography``, which also signs JWTs and files.
 
-        Its signing methods block. An ML-DSA key needs ``cryptography`` 49, or else this raises an
-        ImportError.
+        Its signing methods block. If ``cryptography`` was built without ML-DSA, such a key raises
+        an ImportError.
         """
         made = self._client.signing_key(
             key, algorithm, policy=policy, generation=generation, timeout=timeout

@@ -1,52 +1,38 @@
-"""ML-DSA (FIPS 204) from ``cryptography``, whose older releases lack it."""
+"""ML-DSA (FIPS 204) from ``cryptography``."""
 
 from __future__ import annotations
 
 import hashlib
 from collections.abc import Iterable
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from cryptography.exceptions import UnsupportedAlgorithm
-
-try:
-    from cryptography.hazmat.primitives.asymmetric import mldsa
-except ImportError:
-    _HAS_EXTERNAL_MU = False
-else:
-    _HAS_EXTERNAL_MU = hasattr(mldsa.MLDSA65PublicKey, "verify_mu")
-
-if TYPE_CHECKING or _HAS_EXTERNAL_MU:
-    PrivateKey65 = mldsa.MLDSA65PrivateKey
-    PrivateKey87 = mldsa.MLDSA87PrivateKey
-else:
-    PrivateKey65 = PrivateKey87 = object
+from cryptography.hazmat.primitives.asymmetric import mldsa
 
 MU_BYTES = 64
 _MAX_CONTEXT_BYTES = 255
-_TOO_OLD = (
-    "ML-DSA keys need cryptography 49 or newer, built with OpenSSL 3.5 or newer as its wheels "
-    "are: pip install --upgrade cryptography"
+_UNSUPPORTED = (
+    "ML-DSA keys need a cryptography that is built with OpenSSL 3.5 or newer, as its wheels are: "
+    "pip install --force-reinstall --only-binary :all: cryptography"
 )
 
 
 def public_key(algorithm: str, encoded: bytes) -> Any:
-    """Reads a public key, or raises an ImportError if ``cryptography`` is too old."""
+    """Reads a public key, or raises an ImportError if ``cryptography`` lacks ML-DSA."""
     return _load(algorithm, "PublicKey", "from_public_bytes", encoded)
 
 
 def private_key(algorithm: str, seed: bytes) -> Any:
-    """Expands a seed of 32 bytes, or raises an ImportError if ``cryptography`` is too old."""
+    """Expands a seed of 32 bytes, or raises an ImportError if ``cryptography`` lacks ML-DSA."""
     return _load(algorithm, "PrivateKey", "from_seed_bytes", seed)
 
 
 def _load(algorithm: str, half: str, method: str, data: bytes) -> Any:
-    if not _HAS_EXTERNAL_MU:
-        raise ImportError(_TOO_OLD)
     kind = getattr(mldsa, "MLDSA" + algorithm.removeprefix("ml-dsa-") + half)
     try:
         return getattr(kind, method)(data)
     except UnsupportedAlgorithm:
-        raise ImportError(_TOO_OLD) from None
+        raise ImportError(_UNSUPPORTED) from None
 
 
 def mu(encoded_key: bytes, message: Iterable[bytes], context: bytes = b"") -> bytes:

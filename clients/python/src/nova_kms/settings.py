@@ -56,7 +56,7 @@ class Settings:
         if mode != "off" and not has_ml_kem():
             raise ValueError(
                 "calls to nodes need ML-KEM, which the installed cryptography lacks; install "
-                "version 48 or newer from a wheel: pip install --upgrade cryptography"
+                "it from a wheel: pip install --force-reinstall --only-binary :all: cryptography"
             )
         return mode
 

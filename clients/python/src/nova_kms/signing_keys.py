@@ -4,11 +4,11 @@ from __future__ import annotations
 
 import abc
 from collections.abc import Callable, Iterable, Mapping
-from typing import TYPE_CHECKING, Any, ClassVar, NoReturn, Self
+from typing import Any, ClassVar, NoReturn, Self
 
 from cryptography.exceptions import InvalidSignature
 from cryptography.hazmat.primitives import hashes
-from cryptography.hazmat.primitives.asymmetric import ec, ed25519, utils
+from cryptography.hazmat.primitives.asymmetric import ec, ed25519, mldsa, utils
 from cryptography.hazmat.primitives.serialization import Encoding, PublicFormat
 
 from . import ml_dsa
@@ -18,12 +18,8 @@ from .privacy import stays_in_process
 from .streams import File, chunks
 from .values import Signature
 
-if TYPE_CHECKING:
-    from cryptography.hazmat.primitives.asymmetric.mldsa import MLDSA65PublicKey, MLDSA87PublicKey
-
-    _MlDsaPublicKey = MLDSA65PublicKey | MLDSA87PublicKey
-    _PublicKey = ec.EllipticCurvePublicKey | ed25519.Ed25519PublicKey | _MlDsaPublicKey
-
+type _MlDsaPublicKey = mldsa.MLDSA65PublicKey | mldsa.MLDSA87PublicKey
+type _PublicKey = ec.EllipticCurvePublicKey | ed25519.Ed25519PublicKey | _MlDsaPublicKey
 
 _BASE58 = "123456789ABCDEFGHJKLMNPQRSTUVWXYZabcdefghijkmnopqrstuvwxyz"
 # A longer message is signed by its hash, because a request holds only a few times as much.
@@ -229,13 +225,13 @@ class _MlDsaKey[M: _MlDsaPublicKey](_ClusterKey[M]):
         _refuse_export()
 
 
-class MLDSA65Key(_MlDsaKey["MLDSA65PublicKey"], ml_dsa.PrivateKey65):
+class MLDSA65Key(_MlDsaKey[mldsa.MLDSA65PublicKey], mldsa.MLDSA65PrivateKey):
     """An ML-DSA-65 key."""
 
     _algorithm = "ml-dsa-65"
 
 
-class MLDSA87Key(_MlDsaKey["MLDSA87PublicKey"], ml_dsa.PrivateKey87):
+class MLDSA87Key(_MlDsaKey[mldsa.MLDSA87PublicKey], mldsa.MLDSA87PrivateKey):
     """An ML-DSA-87 key."""
 
     _algorithm = "ml-dsa-87"
