@@ -7,8 +7,6 @@ and, in this interpreter, the Python client. Both releases call one development 
 release, and take turns.
 """
 
-from __future__ import annotations
-
 import argparse
 import json
 import os

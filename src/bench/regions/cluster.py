@@ -1,7 +1,5 @@
 """A chain and nodes on the hosts of `links`, set up with the commands of the guide."""
 
-from __future__ import annotations
-
 import contextlib
 import json
 import os

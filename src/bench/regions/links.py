@@ -5,8 +5,6 @@ packets between them, so TCP behaves as it does on a real link. Host 0 is the ca
 which has the chain and the apps, and is beside every node.
 """
 
-from __future__ import annotations
-
 import asyncio
 import contextlib
 import ctypes

@@ -4,8 +4,6 @@ It needs Linux, root, `mvn package`, and the Python client in this interpreter. 
 network namespaces of its own. The nodes' logs are in target/bench/regions.
 """
 
-from __future__ import annotations
-
 import argparse
 import contextlib
 import os

@@ -6,8 +6,6 @@ clients hold their own keys. All calls take turns, and the first half of the tim
 programs up.
 """
 
-from __future__ import annotations
-
 import argparse
 import contextlib
 import json

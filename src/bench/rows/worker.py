@@ -1,7 +1,5 @@
 """Performs the calls that run.py names. It also calls Vault, and creates the erasable keys."""
 
-from __future__ import annotations
-
 import json
 import os
 import sys
