@@ -24,28 +24,29 @@
 
     <jakartaee.version>10.0.0</jakartaee.version>
     <microprofile.config.version>3.0.3</microprofile.config.version>
-    <snakeyaml.version>2.5</snakeyaml.version>
-    <microprofile.health.version>4.0.1</microprofile.health.version>
+    <snakeyaml.version>2.7</snakeyaml.version>
+    <microprofile.health.version>4.0.2</microprofile.health.version>
     <payara.version>6.2025.10</payara.version>
-    <payara7.version>7.2026.11</payara7.version>
+    <payara7.version>7.2026.12</payara7.version>
     <wildfly.version>39.0.1.Final</wildfly.version>
 
     <!-- Later releases of web3j are compiled for Java 21, and the WAR must run on Java 17.
          OkHttp stays on the major version against which this web3j is built. -->
     <web3j.version>4.13.0</web3j.version>
     <okhttp.version>4.12.1</okhttp.version>
-    <okio.version>3.6.0</okio.version>
+    <okio.version>3.19.0</okio.version>
+    <kotlin.version>2.5.0</kotlin.version>
     <bouncycastle.version>1.87</bouncycastle.version>
     <accp.version>2.5.0</accp.version>
     <secp256k1.version>0.23.0</secp256k1.version>
-    <slf4j.version>2.0.13</slf4j.version>
+    <slf4j.version>2.0.20</slf4j.version>
     <jackson.version>2.23.1</jackson.version>
     <caffeine.version>3.3.1</caffeine.version>
-    <bucket4j.version>8.21.0</bucket4j.version>
+    <bucket4j.version>8.24.0</bucket4j.version>
     <micrometer.version>1.18.1</micrometer.version>
     <prometheus.client.version>1.10.0</prometheus.client.version>
     <picocli.version>4.7.7</picocli.version>
-    <jline.version>4.6.0</jline.version>
+    <jline.version>4.7.1</jline.version>
     <tomcat.version>10.1.63</tomcat.version>
     <jersey.version>3.1.12</jersey.version>
 
@@ -59,7 +60,8 @@
     <payara.micro.jar>${project.build.directory}/server/payara-micro.jar</payara.micro.jar>
 
     <!-- Tests. -->
-    <junit.version>5.14.1</junit.version>
+    <!-- jqwik needs version 1 of the JUnit Platform. From 1.10 on, its terms restrict who may use it. -->
+    <junit.version>5.14.5</junit.version>
     <assertj.version>3.27.7</assertj.version>
     <jazzer.version>0.30.0</jazzer.version>
     <headlong.version>13.3.1</headlong.version>
@@ -67,18 +69,18 @@
     <fray.version>0.9.2</fray.version>
     <asm.version>9.9.1</asm.version>
     <fray.kotlin.version>2.2.21</fray.kotlin.version>
-    <archunit.version>1.5.0</archunit.version>
-    <awaitility.version>4.3.0</awaitility.version>
-    <selenium.version>4.52.0</selenium.version>
-    <kubernetes.version>25.0.0</kubernetes.version>
-    <gson.version>2.13.1</gson.version>
+    <archunit.version>1.5.1</archunit.version>
+    <awaitility.version>4.4.1</awaitility.version>
+    <selenium.version>4.55.0</selenium.version>
+    <kubernetes.version>27.0.1</kubernetes.version>
+    <gson.version>2.15.0</gson.version>
     <arquillian.version>1.10.2.Final</arquillian.version>
     <arquillian.jakarta.version>10.0.0.Final</arquillian.jakarta.version>
     <arquillian.payara.version>3.1</arquillian.payara.version>
     <arquillian.wildfly.version>5.1.0.Final</arquillian.wildfly.version>
-    <json.schema.version>1.5.9</json.schema.version>
-    <smallrye.config.version>3.14.1</smallrye.config.version>
-    <smallrye.health.version>4.2.0</smallrye.health.version>
+    <json.schema.version>2.0.8</json.schema.version>
+    <smallrye.config.version>4.3.1</smallrye.config.version>
+    <smallrye.health.version>4.3.0</smallrye.health.version>
 
     <wildfly.home>${project.build.directory}/server/wildfly-${wildfly.version}</wildfly.home>
     <payara.server.home>${project.build.directory}/server/payara6</payara.server.home>
@@ -113,6 +115,22 @@
         <groupId>org.bouncycastle</groupId>
         <artifactId>bcprov-jdk18on</artifactId>
         <version>${bouncycastle.version}</version>
+      </dependency>
+      <!-- Maven would take the version that the nearest library names, even if it is too old for another. -->
+      <dependency>
+        <groupId>org.jetbrains.kotlin</groupId>
+        <artifactId>kotlin-stdlib</artifactId>
+        <version>${kotlin.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.squareup.okio</groupId>
+        <artifactId>okio</artifactId>
+        <version>${okio.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.slf4j</groupId>
+        <artifactId>slf4j-api</artifactId>
+        <version>${slf4j.version}</version>
       </dependency>
     </dependencies>
   </dependencyManagement>
@@ -408,18 +426,19 @@
         <directory>src/main/filtered</directory>
       </resource>
     </resources>
-    <!-- Maven's own defaults differ between its versions, and the enclave image pins every plugin. -->
+    <!-- Maven's own defaults differ between its versions, and the enclave image pins every plugin.
+         Each must still run on Maven 3.8. -->
     <pluginManagement>
       <plugins>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-resources-plugin</artifactId>
-          <version>3.3.1</version>
+          <version>3.5.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-surefire-plugin</artifactId>
-          <version>3.5.4</version>
+          <version>3.6.1</version>
         </plugin>
       </plugins>
     </pluginManagement>
@@ -427,7 +446,7 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-enforcer-plugin</artifactId>
-        <version>3.6.2</version>
+        <version>3.7.0</version>
         <executions>
           <execution>
             <id>needed-tools</id>
@@ -452,7 +471,7 @@
       <plugin>
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>build-helper-maven-plugin</artifactId>
-        <version>3.6.1</version>
+        <version>3.6.2</version>
         <executions>
           <execution>
             <!-- NodeControl.java runs by itself, and is also the JMX client of the nova-kms command. -->
@@ -485,7 +504,7 @@
       <plugin>
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>exec-maven-plugin</artifactId>
-        <version>3.6.2</version>
+        <version>3.6.4</version>
         <executions>
           <execution>
             <id>anvil-and-contracts</id>
@@ -572,7 +591,7 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-compiler-plugin</artifactId>
-        <version>3.14.1</version>
+        <version>3.16.0</version>
         <configuration>
           <parameters>true</parameters>
           <showWarnings>true</showWarnings>
@@ -588,7 +607,7 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-dependency-plugin</artifactId>
-        <version>3.8.1</version>
+        <version>3.11.0</version>
         <executions>
           <execution>
             <id>server-under-test</id>
@@ -615,7 +634,7 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-war-plugin</artifactId>
-        <version>3.4.0</version>
+        <version>3.5.1</version>
         <configuration>
           <failOnMissingWebXml>false</failOnMissingWebXml>
           <attachClasses>false</attachClasses>
@@ -813,6 +832,7 @@
                   <include>clients/java/**/*.java</include>
                 </includes>
                 <googleJavaFormat>
+                  <!-- The last version that runs on Java 17. Spotless 3 refuses it on Java 25. -->
                   <version>1.28.0</version>
                 </googleJavaFormat>
               </java>
@@ -1017,7 +1037,7 @@
           <plugin>
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-invoker-plugin</artifactId>
-            <version>3.9.1</version>
+            <version>3.10.1</version>
             <executions>
               <execution>
                 <!-- The library that apps install is a project of its own; tests on servers use its jar. -->
@@ -1064,7 +1084,7 @@
           <plugin>
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-failsafe-plugin</artifactId>
-            <version>3.5.4</version>
+            <version>3.6.1</version>
             <configuration>
               <!-- The same output and locale as for the unit tests. -->
               <redirectTestOutputToFile>true</redirectTestOutputToFile>
@@ -1174,7 +1194,7 @@
           <plugin>
             <groupId>org.cyclonedx</groupId>
             <artifactId>cyclonedx-maven-plugin</artifactId>
-            <version>2.9.1</version>
+            <version>2.9.3</version>
             <executions>
               <execution>
                 <id>bill-of-materials</id>
@@ -1197,7 +1217,7 @@
           <plugin>
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-antrun-plugin</artifactId>
-            <version>3.1.0</version>
+            <version>3.2.0</version>
             <executions>
               <execution>
                 <id>release-files</id>

@@ -27,7 +27,7 @@ COPY server-config/payara server-config/payara
 RUN find . -exec touch {} + && chmod -R u=rwX,go=rX . && sh server-config/enclave/package.sh
 
 # All that this image adds to its base, made so that others can make the same: docs/guide/enclave.md.
-ARG PAYARA_MICRO_SHA256=3ad4bf8e17f9e1871aecefd6e84b104f5a08b3242020af995077910f4f914481
+ARG PAYARA_MICRO_SHA256=dd32b43970a78f7bbadb2f1bd093dc9c15ae2ba54a99afe67d131993ece19688
 RUN echo "${PAYARA_MICRO_SHA256}  target/server/payara-micro.jar" | sha256sum -c - \
   && sh server-config/enclave/assemble.sh /opt target/server/payara-micro.jar target/nova-kms.war
 

@@ -17,11 +17,11 @@ case ${1:-check} in
 esac
 cd "$(dirname "$0")/../.."
 
-# Older versions of Maven would ignore the options below, and check nothing.
+# Maven 3.8 would ignore the options below, and check nothing. Other versions download other files.
 versions=$(mvn --batch-mode --version)
-if ! echo "$versions" | grep -Eq 'Apache Maven 3\.9\.(9|[1-9][0-9])' ||
+if ! echo "$versions" | grep -Eq 'Apache Maven 3\.10\.' ||
   ! echo "$versions" | grep -q 'Java version: 25'; then
-  echo "package.sh: the image needs Maven 3.9 (3.9.9 or later) on Java 25, but found:" >&2
+  echo "package.sh: the image needs Maven 3.10 on Java 25, but found:" >&2
   echo "$versions" >&2
   exit 1
 fi

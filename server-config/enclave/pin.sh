@@ -6,13 +6,13 @@
 # images   writes the current digests of the two images below into the Dockerfile; needs Docker
 # capsule  writes the checksum of the installed capsule-cli, and the current digests of the images from
 #          which it takes the runtime and the kernel, into capsule.env; needs Docker
-# jars     writes the checksums of all files that Maven downloads; needs Maven 3.9 on JDK 25
+# jars     writes the checksums of all files that Maven downloads; needs Maven 3.10 on JDK 25
 #
 # Without an argument, it does all three.
 set -eu
 
 base_image=debian:trixie-slim
-build_image=maven:3.9-eclipse-temurin-25
+build_image=maven:3.10-eclipse-temurin-25
 cd "$(dirname "$0")/../.."
 enclave='server-config/enclave'
 

@@ -12,7 +12,7 @@
 
   <properties>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
-    <pitest.version>1.30.2</pitest.version>
+    <pitest.version>1.31.0</pitest.version>
     <pitest.junit5.version>1.2.3</pitest.junit5.version>
 
     <!-- Payara 7 needs Java 21; the profile payara-7 chooses it if the JDK allows. -->
@@ -118,7 +118,7 @@
           <plugin>
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-clean-plugin</artifactId>
-            <version>3.4.1</version>
+            <version>3.5.0</version>
             <executions>
               <execution>
                 <!-- Otherwise the next ordinary build would find no changed file, and would not compile their users. -->

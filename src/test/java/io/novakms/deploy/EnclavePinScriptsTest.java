@@ -222,7 +222,7 @@ class EnclavePinScriptsTest {
   void packagingRefusesAMavenThatWouldIgnoreTheChecksums() throws Exception {
     Tool.install(clone.resolve("bin/mvn"), "echo 'Apache Maven 3.8.7'; echo 'Java version: 25'");
 
-    assertFails(run("package.sh"), "needs Maven 3.9");
+    assertFails(run("package.sh"), "needs Maven 3.10");
   }
 
   private void publish(String digest) throws IOException {

@@ -32,7 +32,7 @@ class EnclaveImageIT {
   private static final List<String> TOOLS = List.of("podman", "buildah", "runc", "debootstrap");
 
   private static final String BASE = "localhost/nova-kms-base-slim";
-  private static final String MAVEN = "localhost/nova-kms-builder";
+  private static final String JDK = "localhost/nova-kms-jdk";
   private static final String BUILDER = "localhost/nova-kms-builder-with-authority";
   private static final String IMAGE = "localhost/nova-kms-enclave";
 
@@ -99,7 +99,7 @@ class EnclaveImageIT {
     String pin = "(?m)^\\w+(  \\S+/maven-enforcer-plugin-\\S+\\.jar\n)";
 
     assertThatThrownBy(() -> buildWithChecksums(pin, "0".repeat(64) + "$1"))
-        .hasMessageContainingAll("maven-enforcer-plugin", "checksum mismatch");
+        .hasMessageContainingAll("maven-enforcer-plugin", "Checksum validation failed");
     assertThatThrownBy(() -> buildWithChecksums(pin, ""))
         .hasMessageContainingAll("maven-enforcer-plugin", "Missing from summaryFile");
   }
@@ -172,19 +172,23 @@ class EnclaveImageIT {
    * authority joins the public ones of that JDK, so it reaches a node only in the way that they do.
    */
   private static void buildBuilder() throws IOException, InterruptedException {
-    if (run("podman", "images", "--quiet", MAVEN + ":latest").isEmpty()) {
+    if (run("podman", "images", "--quiet", JDK + ":latest").isEmpty()) {
       extend(
           BASE,
-          MAVEN,
+          JDK,
           """
-          RUN apt-get update && apt-get install -y --no-install-recommends maven openjdk-25-jdk-headless
+          RUN apt-get update && apt-get install -y --no-install-recommends openjdk-25-jdk-headless
           ENV JAVA_HOME=/usr/lib/jvm/java-25-openjdk-amd64
           """);
     }
+    // Debian's Maven is too old, so the image gets the one that runs this build.
+    run("sh", "-c", "cp -RL \"$(dirname \"$(realpath \"$(command -v mvn)\")\")/..\" maven");
     extend(
-        MAVEN,
+        JDK,
         BUILDER,
         """
+        COPY maven /opt/maven
+        ENV PATH=/opt/maven/bin:/usr/sbin:/usr/bin
         COPY ca.pem /
         RUN keytool -importcert -cacerts -storepass changeit -noprompt -alias test -file /ca.pem
         """);
@@ -232,7 +236,7 @@ class EnclaveImageIT {
                 "--timestamp=0"));
     // What Maven has fetched already.
     line.add("--volume=" + Path.of(System.getProperty("user.home"), ".m2") + ":/root/.m2");
-    // Debian's Maven may need other plugins, from a mirror that only this machine's Java trusts.
+    // Maven may need other plugins, from a mirror that only this machine's Java trusts.
     Path trusted = Path.of(System.getProperty("java.home"), "lib", "security", "cacerts");
     Path options =
         Files.writeString(

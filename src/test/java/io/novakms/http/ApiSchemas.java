@@ -3,22 +3,23 @@ package io.novakms.http;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.networknt.schema.JsonSchema;
-import com.networknt.schema.JsonSchemaFactory;
-import com.networknt.schema.SchemaValidatorsConfig;
-import com.networknt.schema.SpecVersion.VersionFlag;
+import com.networknt.schema.Schema;
+import com.networknt.schema.SchemaRegistry;
+import com.networknt.schema.SchemaRegistryConfig;
+import com.networknt.schema.SpecificationVersion;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 /** Holds JSON against the schemas of an OpenAPI document. */
 final class ApiSchemas {
-  private static final JsonSchemaFactory FACTORY =
-      JsonSchemaFactory.getInstance(VersionFlag.V202012);
-  private static final SchemaValidatorsConfig CONFIG =
-      SchemaValidatorsConfig.builder().formatAssertionsEnabled(true).build();
+  private static final SchemaRegistryConfig CONFIG =
+      SchemaRegistryConfig.builder().formatAssertionsEnabled(true).build();
+  private static final SchemaRegistry REGISTRY =
+      SchemaRegistry.withDefaultDialect(
+          SpecificationVersion.DRAFT_2020_12, registry -> registry.schemaRegistryConfig(CONFIG));
 
   private final JsonNode components;
-  private final Map<JsonNode, JsonSchema> compiled = new ConcurrentHashMap<>();
+  private final Map<JsonNode, Schema> compiled = new ConcurrentHashMap<>();
 
   private ApiSchemas(JsonNode components) {
     this.components = components;
@@ -52,10 +53,10 @@ final class ApiSchemas {
     }
   }
 
-  private JsonSchema compile(JsonNode schema) {
+  private Schema compile(JsonNode schema) {
     ObjectNode root = JsonNodeFactory.instance.objectNode();
     root.set("components", components);
     root.putArray("allOf").add(schema);
-    return FACTORY.getSchema(root, CONFIG);
+    return REGISTRY.getSchema(root);
   }
 }

@@ -7,9 +7,9 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.networknt.schema.JsonSchema;
-import com.networknt.schema.JsonSchemaFactory;
-import com.networknt.schema.SpecVersion.VersionFlag;
+import com.networknt.schema.Schema;
+import com.networknt.schema.SchemaRegistry;
+import com.networknt.schema.SpecificationVersion;
 import io.novakms.crypto.StrictJson;
 import io.novakms.diagnostics.BuildVersion;
 import io.novakms.model.Reason;
@@ -72,7 +72,7 @@ class OpenApiTest extends ServedNode {
     ObjectNode badParameter = document.deepCopy();
     ((ObjectNode) badParameter.at("/paths/~1kms~1data/get/parameters/0")).remove("in");
 
-    JsonSchema schema = openApiSchema();
+    Schema schema = openApiSchema();
     assertThat(schema.validate(noTitle)).isNotEmpty();
     assertThat(schema.validate(badSchema)).isNotEmpty();
     assertThat(schema.validate(badParameter)).isNotEmpty();
@@ -277,12 +277,11 @@ class OpenApiTest extends ServedNode {
     return document.at(reference.substring(1));
   }
 
-  private static JsonSchema openApiSchema() throws IOException {
+  private static Schema openApiSchema() throws IOException {
     String official = Files.readString(OFFICIAL);
     String id = StrictJson.object(official).path("$id").textValue();
-    return JsonSchemaFactory.getInstance(
-            VersionFlag.V202012,
-            factory -> factory.schemaLoaders(loaders -> loaders.schemas(Map.of(id, official))))
+    return SchemaRegistry.withDefaultDialect(
+            SpecificationVersion.DRAFT_2020_12, registry -> registry.schemas(Map.of(id, official)))
         .getSchema(DIALECT.formatted(id));
   }
 }
