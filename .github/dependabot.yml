@@ -11,7 +11,7 @@ updates:
       small-updates:
         update-types: [minor, patch]
   - package-ecosystem: npm
-    directories: [/clients/typescript, /.ci/linters, /src/main/solidity]
+    directories: [/clients/typescript, /.ci/linters, /src/main/solidity, /src/test/recipes]
     schedule: { interval: weekly }
     groups:
       small-updates:

@@ -20,7 +20,7 @@ jobs:
       - name: Install the prerequisites
         run: |
           apt-get update
-          apt-get install -y --no-install-recommends bzip2 ca-certificates curl git maven nodejs npm \
+          apt-get install -y --no-install-recommends bzip2 ca-certificates curl git maven \
             openjdk-17-jdk-headless openssl procps unzip
       - uses: actions/checkout@08c6903cd8c0fde910a37f88322edcfb5dd907a8 # v5.0.0
         with:
@@ -30,6 +30,10 @@ jobs:
       - uses: mamba-org/setup-micromamba@d7c9bd84e824b79d2af72a2d4196c7f4300d3476 # v3.0.0
         with:
           init-shell: none
+      - name: Install Node.js and Python
+        run: |
+          .ci/conda nodejs 26 >> "$GITHUB_PATH"
+          .ci/conda python "$(cat .python-version)" >> "$GITHUB_PATH"
       - name: Run CI
         run: |
           git config --global --add safe.directory "$GITHUB_WORKSPACE"
@@ -55,7 +59,7 @@ jobs:
           java-version: 25
       - uses: actions/setup-python@e797f83bcb11b83ae66e0230d6156d7c80228e7c # v6.0.0
         with:
-          python-version: "3.14"
+          python-version-file: .python-version
       - name: Build the command, and install the client
         run: |
           mvn --batch-mode --no-transfer-progress -Dmaven.test.skip=true -Dsolidity.skip=true -Dspotless.check.skip=true package

@@ -24,7 +24,7 @@ import java.util.stream.Stream;
  * the line before it says what to do about that.
  */
 final class SolidityBuild {
-  private static final int OLDEST_NODE = 18;
+  private static final int OLDEST_NODE = 26;
   private static final int NPM_MINUTES = 10;
   private static final int COMPILE_MINUTES = 5;
   private static final boolean WINDOWS =
