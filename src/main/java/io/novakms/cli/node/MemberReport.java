@@ -108,6 +108,11 @@ record MemberReport(Wallet wallet, String url, JsonNode status, String problem) 
     return isRunning() && status.at("/node/service_available").asBoolean();
   }
 
+  /** Returns whether the node's gate is open, or only an operator holds it closed. */
+  boolean isOpenOrDrained() {
+    return isOpen() || reported("reason").equals(Reason.DRAINED.code());
+  }
+
   /** Returns whether the node says that it may still lack acknowledged writes. */
   boolean isCatchingUp() {
     return isRunning() && !status.at("/node/vouches").asBoolean(true);
@@ -146,8 +151,7 @@ record MemberReport(Wallet wallet, String url, JsonNode status, String problem) 
             : membership.path("settled").asBoolean()
                 && texts(membership.path("members"))
                     .equals(members.stream().map(Wallet::address).collect(Collectors.toSet()));
-    boolean hasAll = status.at("/node/vouches").asBoolean() && !awaitsClaims();
-    return serves() && graceLeft().isEmpty() && hasAll && agrees;
+    return serves() && graceLeft().isEmpty() && status.at("/node/vouches").asBoolean() && agrees;
   }
 
   /** Returns whether this node says that it cannot reach {@code other}. */

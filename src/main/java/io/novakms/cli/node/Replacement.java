@@ -41,10 +41,13 @@ record Replacement(Wallet old, String url) {
     if (leaving.filter(cluster::isDown).isPresent() && cluster.members().size() > 1) {
       return removeIfOthersRun(cluster);
     }
+    // A broken node may refuse to give its claims, so that only its removal ends the wait for them.
+    boolean canCopyClaims = leaving.map(MemberReport::isOpenOrDrained).orElse(true);
     for (MemberReport member : cluster.members()) {
       // The old node may have been drained.
       boolean isExcused = member.wallet().equals(old) && member.isRunning();
-      if (!isExcused && !member.isSettledWith(cluster.wallets())) {
+      boolean isCopying = canCopyClaims && member.awaitsClaims();
+      if (!isExcused && (isCopying || !member.isSettledWith(cluster.wallets()))) {
         return waitFor(member);
       }
     }

@@ -39,14 +39,6 @@ class MemberReportTest {
   }
 
   @Test
-  void memberThatLacksClaimsIsNotSafeToBuildOn() {
-    MemberReport member = servingWith(null);
-    member.status().withObjectProperty("node").put("awaits_claims", true);
-
-    assertThat(member.isSettledWith(Set.of(WALLET))).isFalse();
-  }
-
-  @Test
   void memberThatWaitsForConsentNamesTheCommandThatEndsTheWait() {
     MemberReport member = servingWith(null);
     assertThat(member.consentCommand()).isEmpty();

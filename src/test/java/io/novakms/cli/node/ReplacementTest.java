@@ -17,6 +17,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** An operator who does what the guide says, in a cluster that is only a few maps. */
 class ReplacementTest {
@@ -65,6 +67,19 @@ class ReplacementTest {
     running.put("https://n9", NEW);
 
     assertThat(next("https://n9").text()).contains("nova-kms registry fund " + NEW);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"true, , wait", "false, drained, wait", "false, chain_unreachable, remove"})
+  void memberThatLacksClaimsIsAwaitedUnlessTheOldNodeIsBroken(
+      boolean isOpen, String reason, String step) {
+    cluster(3);
+    ClusterView view = view();
+    node(view, OLD).put("service_available", isOpen).put("reason", reason);
+    node(view, Members.wallet(2)).put("awaits_claims", true);
+
+    assertThat(new Replacement(OLD, "https://n1").next(view, Optional.of(OLD)).name())
+        .isEqualTo(step);
   }
 
   @Test
@@ -116,6 +131,10 @@ class ReplacementTest {
 
   private Replacement.Step next(String url) {
     return new Replacement(OLD, url).next(view(), Optional.ofNullable(running.get(url)));
+  }
+
+  private static ObjectNode node(ClusterView view, Wallet wallet) {
+    return view.member(wallet).orElseThrow().status().withObjectProperty("node");
   }
 
   private ClusterView view() {
