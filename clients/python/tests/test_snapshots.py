@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import asyncio
 import copy
+import functools
 import inspect
 import io
 import pickle
@@ -182,6 +183,16 @@ def test_tools_still_see_coroutine_functions() -> None:
         assert asyncio.run(AsyncFakeKms().get("")) is None
     for function in (AsyncNovaKms.encrypt, verify_key_proof_async):
         assert pickle.loads(pickle.dumps(function)) is copy.deepcopy(function) is function
+
+
+def test_blocking_wrapper_of_a_method_is_no_coroutine_function() -> None:
+    kms = AsyncFakeKms()
+
+    @functools.wraps(kms.encrypt)
+    def encrypt(data: bytes) -> bytes:
+        return asyncio.run(kms.encrypt(data))
+
+    assert not inspect.iscoroutinefunction(encrypt)
 
 
 def test_none_in_an_optional_field_of_a_row_is_absent() -> None:

@@ -9,6 +9,7 @@ from __future__ import annotations
 import dataclasses
 import functools
 import inspect
+import types
 from collections.abc import Callable, Iterable, Mapping, MutableSequence
 from typing import Any, NoReturn, cast
 
@@ -59,6 +60,56 @@ def lend(data: bytes) -> Any:
     return Lent(data) if isinstance(data, (bytearray, memoryview)) else data
 
 
+class _SnapshotsArguments:
+    """A coroutine function that takes a snapshot of its arguments as soon as it is called.
+
+    The body of an ``async def`` starts only when it is awaited, which is too late for a call that
+    was passed to ``asyncio.gather`` or ``create_task``. A plain function could take the snapshot in
+    time, but ``functools.wraps`` would copy its mark as a coroutine function to an app's blocking
+    wrapper. This object therefore presents itself as the function that it wraps.
+    """
+
+    def __init__(self, function: Callable[..., Any]) -> None:
+        self._function = function
+        functools.update_wrapper(self, function)
+        parameters = inspect.signature(function).parameters.values()
+        # Holds both the position and the name, because a caller may use either.
+        self._iterables = {
+            place
+            for position, parameter in enumerate(parameters)
+            if str(parameter.annotation).startswith("Iterable[")
+            for place in (position, parameter.name)
+        }
+
+    def __call__(self, /, *arguments: Any, **options: Any) -> Any:
+        try:
+            return self._function(
+                *[self._snapshot(position, value) for position, value in enumerate(arguments)],
+                **{name: self._snapshot(name, value) for name, value in options.items()},
+            )
+        except Exception as e:
+            return _fail(e)
+
+    def __get__(self, instance: object, owner: type | None = None) -> Any:
+        return self if instance is None else types.MethodType(self, instance)
+
+    def __getattr__(self, name: str) -> Any:
+        return getattr(self._function, name)
+
+    @property  # type: ignore[misc]
+    def __class__(self) -> type:
+        return types.FunctionType
+
+    def __reduce_ex__(self, protocol: object) -> str:
+        # Like a function, it is pickled by its name and is never copied.
+        return self._function.__qualname__
+
+    def _snapshot(self, place: int | str, value: Any) -> Any:
+        if place in self._iterables and isinstance(value, Iterable) and not isinstance(value, str):
+            return [snapshot(element) for element in value]
+        return snapshot(value)
+
+
 @hides_frames
 async def _fail(error: Exception) -> NoReturn:
     """Raises an error where the caller of a coroutine function expects it: at the ``await``."""
@@ -66,36 +117,8 @@ async def _fail(error: Exception) -> NoReturn:
 
 
 def snapshots_arguments[F: Callable[..., Any]](function: F) -> F:
-    """Makes a coroutine function use its arguments as they were when it was called.
-
-    The body of an ``async def`` starts only when it is awaited, which is too late for a call that
-    was passed to ``asyncio.gather`` or ``create_task``. So a plain function takes the snapshot.
-    """
-    # Holds both the position and the name, because a caller may use either.
-    iterables = {
-        place
-        for position, parameter in enumerate(inspect.signature(function).parameters.values())
-        if str(parameter.annotation).startswith("Iterable[")
-        for place in (position, parameter.name)
-    }
-
-    def copy(place: int | str, value: Any) -> Any:
-        if place in iterables and isinstance(value, Iterable) and not isinstance(value, str):
-            return [snapshot(element) for element in value]
-        return snapshot(value)
-
-    @inspect.markcoroutinefunction
-    @functools.wraps(function)
-    def call(*arguments: Any, **options: Any) -> Any:
-        try:
-            return function(
-                *[copy(position, value) for position, value in enumerate(arguments)],
-                **{name: copy(name, value) for name, value in options.items()},
-            )
-        except Exception as e:
-            return _fail(e)
-
-    return cast("F", call)
+    """Makes a coroutine function use its arguments as they were when it was called."""
+    return cast("F", _SnapshotsArguments(function))
 
 
 def methods_snapshot_arguments[C: type](kind: C) -> C:
