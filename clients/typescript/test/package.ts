@@ -34,6 +34,8 @@ export async function installedPackage(t: TestContext, dev: Dev, anvil: string):
     `./${packed.trim()}`,
     ...TOOLS,
   ]);
+  const notices = join(folder, 'node_modules/nova-kms/dist/cjs/noble.LICENSE.txt');
+  assert.match(readFileSync(notices, 'utf8'), /Permission is hereby granted/);
   for (const library of ['viem', 'ethers', 'jose']) {
     symlinkSync(join(PROJECT, 'node_modules', library), join(folder, 'node_modules', library));
   }
