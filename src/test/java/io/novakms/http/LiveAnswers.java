@@ -69,7 +69,8 @@ public final class LiveAnswers implements Witness {
   @Override
   public void opened(String method, String target, String request, JsonNode answer) {
     JsonNode operation = operation(method, target);
-    if (request != null) {
+    // A node ignores the body of a read, so no schema describes it.
+    if (request != null && !method.equals("GET")) {
       JsonNode sent = operation.path("requestBody").path("content").path("application/json");
       open.check(sent.path("x-sealed-schema"), StrictJson.value(request), "what was taken");
     }
