@@ -5695,7 +5695,7 @@ components:
           format: int64
           minimum: 0
         total_bytes:
-          description: The bytes of keys and stored values
+          description: The bytes of all records, including ledgers and the node's notes of the keys' use
           type: integer
           format: int64
           minimum: 0

@@ -108,7 +108,7 @@ abstract class ServerContract
   void serves() {
     node.awaitServing();
     app.forgetNonce();
-    storeBefore = node.json("/status").path("data_store");
+    storeBefore = appsAndValues(node.json("/status"));
   }
 
   @AfterAll
@@ -231,6 +231,11 @@ abstract class ServerContract
   public void assertNothingChanged() {
     JsonNode status = node.json("/status");
     assertThat(status.at("/node/service_available").asBoolean()).isTrue();
-    assertThat(status.path("data_store")).isEqualTo(storeBefore);
+    assertThat(appsAndValues(status)).isEqualTo(storeBefore);
+  }
+
+  /** Leaves out the size, which grows when a tick stores the use of an earlier test's keys. */
+  private static JsonNode appsAndValues(JsonNode status) {
+    return status.withObject("/data_store").deepCopy().without("total_bytes");
   }
 }
