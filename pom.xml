@@ -20,7 +20,7 @@
   <properties>
     <maven.compiler.release>17</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
-    <project.build.outputTimestamp>2027-01-05T00:00:00Z</project.build.outputTimestamp>
+    <project.build.outputTimestamp>2027-01-08T00:00:00Z</project.build.outputTimestamp>
 
     <jakartaee.version>10.0.0</jakartaee.version>
     <microprofile.config.version>3.0.3</microprofile.config.version>
@@ -60,11 +60,12 @@
     <payara.micro.jar>${project.build.directory}/server/payara-micro.jar</payara.micro.jar>
 
     <!-- Tests. -->
-    <!-- jqwik needs version 1 of the JUnit Platform. From 1.10 on, its terms restrict who may use it. -->
+    <!-- jqwik needs version 1 of the JUnit Platform. -->
     <junit.version>5.14.5</junit.version>
     <assertj.version>3.27.7</assertj.version>
     <jazzer.version>0.30.0</jazzer.version>
     <headlong.version>13.3.1</headlong.version>
+    <!-- From 1.10 on, jqwik's terms restrict who may use it. -->
     <jqwik.version>1.9.3</jqwik.version>
     <fray.version>0.9.2</fray.version>
     <asm.version>9.9.1</asm.version>

@@ -14,7 +14,7 @@
   <properties>
     <maven.compiler.release>17</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
-    <project.build.outputTimestamp>2027-01-05T00:00:00Z</project.build.outputTimestamp>
+    <project.build.outputTimestamp>2027-01-08T00:00:00Z</project.build.outputTimestamp>
     <oldest.jackson.version>2.14.0</oldest.jackson.version>
     <excludedGroups>soak</excludedGroups>
     <web3j.version>4.13.0</web3j.version>
