@@ -23,6 +23,7 @@ if ! echo "$versions" | grep -Eq 'Apache Maven 3\.10\.' ||
   ! echo "$versions" | grep -q 'Java version: 25'; then
   echo "package.sh: the image needs Maven 3.10 on Java 25, but found:" >&2
   echo "$versions" >&2
+  echo "Run 'server-config/enclave/pin.sh images' again, or pass a BUILD_IMAGE with those versions." >&2
   exit 1
 fi
 

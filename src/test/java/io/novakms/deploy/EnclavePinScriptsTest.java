@@ -222,7 +222,10 @@ class EnclavePinScriptsTest {
   void packagingRefusesAMavenThatWouldIgnoreTheChecksums() throws Exception {
     Tool.install(clone.resolve("bin/mvn"), "echo 'Apache Maven 3.8.7'; echo 'Java version: 25'");
 
-    assertFails(run("package.sh"), "needs Maven 3.10");
+    Outcome outcome = run("package.sh");
+
+    assertFails(outcome, "needs Maven 3.10");
+    assertThat(outcome.printed()).contains("pin.sh images");
   }
 
   private void publish(String digest) throws IOException {
