@@ -51,9 +51,6 @@ abstract class ShiftedClockContract {
     clock = ShiftedClock.with(library.orElseThrow(), file);
     Map<String, String> others = new HashMap<>(clock.environment());
     others.put("MAX_CLOCK_SKEW_MS", Long.toString(MAX_SKEW.toMillis()));
-    // By default, a clock that is ten minutes ahead makes every block look stale, and the tick
-    // stops before it compares the clocks.
-    others.put("CHAIN_MAX_AGE_SECONDS", "3600");
     node = SingleNode.prepare(getClass().getSimpleName(), Jdks.ofThisTest(), driver, others);
     node.server().start();
     node.awaitClosed("not_registered");
@@ -106,11 +103,17 @@ abstract class ShiftedClockContract {
 
   private void stepAhead() {
     app.call("PUT", DATA, value("brief", "still there").put("ttl_ms", 300_000));
-    clock.set(Duration.ofMinutes(10));
+    clock.set(Duration.ofMinutes(1));
 
     node.awaitClosed("clock_skew");
     awaitDetail("ahead of the chain's blocks");
+
+    // Beyond CHAIN_MAX_AGE_SECONDS, the tick stops at the block before it compares the clocks.
+    clock.set(Duration.ofMinutes(10));
+    node.awaitClosed("chain_unreachable");
+    awaitDetail("this node's clock is ahead");
     awaitTicks(5);
+    assertThat(node.health("ready")).isEqualTo(503);
     assertThat(node.health("live")).isEqualTo(200);
 
     clock.set(Duration.ZERO);
