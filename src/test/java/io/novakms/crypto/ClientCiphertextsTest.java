@@ -43,6 +43,8 @@ class ClientCiphertextsTest {
     assertThat(header.path()).isEqualTo(vector.path("path").asText());
     assertThat(ciphertexts.encrypt(key, name, header, bytes(vector, "plaintext"), data))
         .isEqualTo(bytes(vector, "ciphertext"));
+    assertThat(CiphertextHeader.isSecretWithPolicy(bytes(vector, "ciphertext")))
+        .isNotEqualTo(header.isErasable());
     assertDecryptsOnlyUnchanged(vector, key, name);
   }
 

@@ -120,6 +120,25 @@ class StoreTrustSafeguardsTest {
 
     node.trust.apply(new TrustEvent.DamageAccepted(OTHER, loss));
     assertThat(node.trust.current().mayVouch()).isTrue();
+    assertThat(node.trust.acceptedLosses()).isOne();
+  }
+
+  /** The lost data may have had notes of the keys' use. */
+  @Test
+  void consentAndRestoreCountAsALossButAJournalThatIsBackDoesNot() throws IOException {
+    node.serve();
+    node.start();
+    node.find(Reading.COMPLETE, NOTED);
+    assertThat(node.trust.acceptedLosses()).isZero();
+
+    long loss = node.start().currentLoss();
+    node.trust.apply(new TrustEvent.Restored(Optional.empty(), loss));
+    assertThat(node.trust.acceptedLosses()).isOne();
+
+    node.serve();
+    node.start();
+    node.trust.apply(TrustEvent.Simple.LOSS_ACCEPTED);
+    assertThat(node.trust.acceptedLosses()).isOne();
   }
 
   /** Otherwise a restart would find the mark of the damage, and be in debt again. */

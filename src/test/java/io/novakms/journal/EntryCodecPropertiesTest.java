@@ -39,6 +39,18 @@ class EntryCodecPropertiesTest {
     assertThat(EntryCodec.encode(Fixtures.APP, locks)[0]).isOne();
   }
 
+  @Example
+  void recordOfALaterFormatIsRefused() {
+    DataRecord record = new DataRecord("key", new byte[1], VectorClock.EMPTY, 1, 0);
+    byte[] entry = EntryCodec.encode(Fixtures.APP, record);
+
+    entry[0] = 3;
+
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> EntryCodec.decode(entry))
+        .withMessageContaining("later version");
+  }
+
   @Property
   void cutPlaintextIsNeverAnotherKey(
       @ForAll("apps") AppId app, @ForAll("records") DataRecord record, @ForAll int cut) {

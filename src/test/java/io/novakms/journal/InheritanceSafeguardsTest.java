@@ -400,6 +400,22 @@ class InheritanceSafeguardsTest {
   }
 
   @Test
+  void interruptedFreshStartLeavesNoPartOfAFormerJournalReadable() {
+    write(FORMER, OLD, record("first", 0)).close();
+    write(FORMER, OLD, record("second", 0)).close();
+    List<SimulatedDisk> copies = new ArrayList<>();
+    watched.before("rename " + files(FORMER).get(1) + ".*", () -> copies.add(disk.copy()));
+    node.journal.setAside(OLD.hash());
+    node.serve(OLD);
+    copies.get(0).processEnds();
+    JournaledNode next = JournaledNode.started(copies.get(0), Fixtures.wallet(9), 2);
+
+    next.serve(OLD);
+
+    assertThat(next.values()).isEmpty();
+  }
+
+  @Test
   void valueThatALaterJournalForgotStaysForgottenAndLeavesTheDisk() {
     DataRecord replaced = record("key", 2);
     DataRecord deletion = Fixtures.tombstone("key", 1);

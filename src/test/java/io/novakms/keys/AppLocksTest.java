@@ -29,6 +29,7 @@ class AppLocksTest {
     "a:b, a:bc, false",
     "nova-kms/encrypt/v2, nova-kms/encrypt/v2/00ff, true",
     "nova-kms/encrypt/v1, nova-kms/encrypt/v2/00ff, false",
+    "nineteen-characters, nineteen-characters-and-more, false",
     "nova-kms/encrypt, nova-kms/encrypt/v2/00ff, false"
   })
   void nameCoversItselfAndItsContexts(String disabled, String name, boolean isCovered) {

@@ -352,6 +352,19 @@ class KnownIncarnationsTest {
     assertThat(afterwards(DAY, ahead, true).hasCaughtUp()).isFalse();
   }
 
+  /** Only a member that has lost nothing may replace another one's damaged journal. */
+  @Test
+  void nodeStaysWholeOverALongDowntimeOnlyWithAnUncutJournalThatWasWhole() {
+    IncarnationMark behind = new IncarnationMark(7, false, Map.of(), born);
+    IncarnationMark restarted = new IncarnationMark(7, false, Map.of(), born, 0, false, true);
+    time.advance(Duration.ofDays(2));
+
+    assertThat(afterwards(DAY, seventh, true).staysWhole()).isTrue();
+    assertThat(afterwards(DAY, restarted, true).staysWhole()).isTrue();
+    assertThat(afterwards(DAY, seventh, false).staysWhole()).isFalse();
+    assertThat(afterwards(DAY, behind, true).staysWhole()).isFalse();
+  }
+
   private static Incarnations known(long self, long peer) {
     return Incarnations.NONE.with(SELF, self).with(PEER, peer);
   }

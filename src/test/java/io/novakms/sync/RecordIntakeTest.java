@@ -114,6 +114,19 @@ class RecordIntakeTest {
   }
 
   @Test
+  void appsValueIsNotTakenByANodeWhoseClockIsBehind() {
+    byte[] sealed = Replica.VALUES.seal(Replica.SECRET.keys().dataKey(APP), new byte[1]);
+    DataRecord value =
+        new DataRecord("locks/7", sealed, VectorClock.EMPTY, sender.clock.millis(), 0);
+    receiver.clock.offset(Replica.SKEW.plusSeconds(1).negated());
+    RecordData data = RecordData.of(List.of(new Change(APP, value)));
+
+    MergeStats stats = intake(Replica.ALL_APPS, () -> {}).take(Replica.SECRET, data, sender.wallet);
+
+    assertThat(stats.merged()).isZero();
+  }
+
+  @Test
   void onlyAppsWithARejectedRecordAreReportedAsIncomplete() {
     RecordIntake intake =
         intake(

@@ -112,6 +112,24 @@ class PreparationSafeguardsTest {
   }
 
   @Test
+  void exposurePreventsOnlyAPreparationThatHasNotAcceptedIt() {
+    second.hybrid = Optional.empty();
+
+    assertRefused(first.rotations::prepareUnlessExposed, "under P-384 alone");
+    assertRefused(first.rotations::prepareUnlessExposed, "--accept-exposure");
+
+    assertThat(first.rotations.prepare().candidate().generation()).isOne();
+  }
+
+  @Test
+  void clusterWithoutAnExposureNeedsNoConsent() {
+    first.hybrid = Optional.of(new HybridStanding(true, Map.of()));
+    second.hybrid = first.hybrid;
+
+    assertThat(first.rotations.prepareUnlessExposed().candidate().generation()).isOne();
+  }
+
+  @Test
   void silentMemberPreventsTheCommit() {
     first.prepareRotation();
     second.drops = step("status");

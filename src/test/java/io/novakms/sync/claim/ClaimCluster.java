@@ -15,6 +15,7 @@ import io.novakms.peer.PeerException;
 import io.novakms.peer.PeerKind;
 import io.novakms.peer.PeerTransport;
 import io.novakms.peer.Probe;
+import io.novakms.peer.ProtocolNumber;
 import io.novakms.store.DataRecord;
 import io.novakms.store.LedgerKeys;
 import io.novakms.store.VectorClock;
@@ -52,6 +53,9 @@ public final class ClaimCluster {
 
   /** The registered nodes. A node notices a change at its next tick. */
   public final List<ClaimNode> members = new ArrayList<>();
+
+  /** The protocol number that every node's transport reports for the others. */
+  public int protocol = ProtocolNumber.NONE;
 
   /** The requests of the long transfers that every node's transport reports as running. */
   List<JsonNode> longTransfers = List.of();
@@ -109,7 +113,7 @@ public final class ClaimCluster {
   }
 
   /** Returns a record of the present time, which no node has stored. */
-  DataRecord record(RecordKey key, String value) {
+  public DataRecord record(RecordKey key, String value) {
     return new DataRecord(key.key(), seal(key.app(), value), VectorClock.EMPTY, nowMs(), 0);
   }
 
@@ -143,7 +147,8 @@ public final class ClaimCluster {
         (peer, body, mac, deadline) -> call(peer, node -> node.receive(from, body)),
         () -> longTransfers.stream().findAny().map(running -> Duration.ZERO),
         () -> longTransfers,
-        this::kind);
+        this::kind,
+        () -> protocol);
   }
 
   private PeerKind kind(Peer peer) {

@@ -94,13 +94,15 @@ public final class ClaimNode {
   public final Wallet wallet;
   public final SkewedClock clock;
   public final DataStore store;
+  public final DeltaPush push;
   public boolean isReachable = true;
   public LedgerRegisters registers;
+  public ReadParts readParts;
 
   final List<ObjectNode> received = new ArrayList<>();
-  final Map<String, SyncHandler> handlers = new HashMap<>();
+  public final Map<String, SyncHandler> handlers = new HashMap<>();
   final CatchUp records;
-  Peer peer;
+  public Peer peer;
   KmsConfig config = ClaimCluster.CONFIG;
   KmsConfig.Sync settings = Replica.SETTINGS;
   VerifiedSecret secret = SECRET;
@@ -120,7 +122,6 @@ public final class ClaimNode {
   private final ClaimCluster cluster;
   private final KnownIncarnations incarnations;
   private final SyncContext context;
-  private final DeltaPush push;
   private RecordIntake intake;
   private ReplicatedWrites plain;
   private final Random random;
@@ -161,7 +162,7 @@ public final class ClaimNode {
   }
 
   /** Reads the members, runs the upkeep of claims, and delivers the resulting messages. */
-  void tick() {
+  public void tick() {
     List<ClaimNode> others = cluster.members.stream().filter(node -> node != this).toList();
     peers = Members.peers(others.stream().map(node -> node.peer).toArray(Peer[]::new));
     for (ClaimNode other : others.stream().filter(node -> node.isReachable).toList()) {
@@ -191,7 +192,7 @@ public final class ClaimNode {
   }
 
   /** Tells this node of a pending change from the membership {@code former} to the present one. */
-  void beginChangeFrom(Wallet... former) {
+  public void beginChangeFrom(Wallet... former) {
     Set<Wallet> present =
         cluster.members.stream().map(node -> node.wallet).collect(Collectors.toSet());
     records.memberships().coordinateWhile(() -> true);
@@ -231,13 +232,18 @@ public final class ClaimNode {
   }
 
   /** Returns the value in this node's store. */
-  Optional<String> stored(RecordKey key) {
+  public Optional<String> stored(RecordKey key) {
     return recordsOf(store)
         .get(key.app(), key.key())
         .map(record -> ClaimCluster.open(key.app(), record));
   }
 
-  void merge(DataRecord record) {
+  /** Makes the disk refuse every further record. */
+  public void failDisk() {
+    diskFailure = Optional.of(Kind.UNAVAILABLE);
+  }
+
+  public void merge(DataRecord record) {
     recordsOf(store).merge(APP, record, wallet);
   }
 
@@ -255,8 +261,12 @@ public final class ClaimNode {
   }
 
   /** Accepts {@code value} from a proposer that then fails, and returns the proposed record. */
-  DataRecord accept(RecordKey key, String value) {
-    DataRecord record = cluster.record(key, value);
+  public DataRecord accept(RecordKey key, String value) {
+    return adopt(key, cluster.record(key, value));
+  }
+
+  /** Accepts the proposal of {@code record} from a proposer that then fails. */
+  DataRecord adopt(RecordKey key, DataRecord record) {
     Effect effect = new Effect(record.updatedAtMs(), record.valueVersion());
     prepare(key, record.updatedAtMs());
     assertThat(propose(key, record, new RecentWrites(0, Map.of("own 1", effect))).verdict())
@@ -344,7 +354,7 @@ public final class ClaimNode {
     writes = new ClaimedWrites(claims, plain, keepsJournal, config.writes());
     registers = new LedgerRegisters(claims, plain, keepsJournal, TIMEOUT);
     plain = plain.respecting(writes);
-    ReadParts parts =
+    readParts =
         new ReadParts(
             context,
             () -> peers,
@@ -354,7 +364,7 @@ public final class ClaimNode {
             intake,
             TIMEOUT,
             new NoMetrics());
-    fresh = new FreshReads(parts, writes, () -> true);
+    fresh = new FreshReads(readParts, writes, () -> true);
     handlers.put(ReadRequest.TYPE, fresh.handler());
   }
 

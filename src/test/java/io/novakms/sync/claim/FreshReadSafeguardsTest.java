@@ -110,6 +110,23 @@ class FreshReadSafeguardsTest {
   }
 
   @Test
+  void proposalOfAMajorityIsReturnedAndStoredWithoutAClaim() {
+    b.adopt(KEY, a.accept(KEY, "proposed"));
+    c.isReachable = false;
+
+    assertThat(readInGrace(a)).contains("proposed");
+    assertThat(a.stored(KEY)).contains("proposed");
+  }
+
+  @Test
+  void keyWhoseDeletionAMajorityHasOnlyAcceptedIsNotListed() {
+    DataRecord deletion = new DataRecord(KEY.key(), null, VectorClock.EMPTY, cluster.nowMs(), 0);
+    cluster.members.forEach(node -> node.adopt(KEY, deletion));
+
+    assertThat(a.fresh.list(reader(a, false, true), "", Optional.empty(), 9).keys()).isEmpty();
+  }
+
+  @Test
   void proposalThatMayHaveBeenDecidedIsDecidedFirst() {
     b.accept(KEY, "proposed");
     c.isReachable = false;

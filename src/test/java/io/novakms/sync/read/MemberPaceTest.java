@@ -2,9 +2,13 @@ package io.novakms.sync.read;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.novakms.peer.Probe;
 import io.novakms.testing.ManualTicker;
+import io.novakms.testing.ReportedStatus;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Optional;
+import java.util.OptionalInt;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -35,6 +39,57 @@ class MemberPaceTest {
     ticker.advance(Duration.ofMillis(2));
 
     assertThat(pace.untilNextMessage(false)).contains(Duration.ZERO);
+  }
+
+  @Test
+  void distantMemberGetsFourMessagesInEachRoundTrip() {
+    Probe probe =
+        new Probe(
+            OptionalInt.of(200),
+            Duration.ZERO,
+            Instant.EPOCH,
+            Optional.of(ReportedStatus.serving(true).status().withRoundTrip(Duration.ofMillis(90))),
+            Optional.empty());
+    MemberPace distant = new MemberPace(ticker, () -> Optional.of(probe));
+
+    for (int sent = 1; sent < 4; sent++) {
+      distant.sent(1);
+      assertThat(distant.untilNextMessage(false)).contains(Duration.ofMillis(30));
+    }
+    distant.sent(1);
+
+    assertThat(distant.untilNextMessage(true)).isEmpty();
+  }
+
+  @Test
+  void memberIsSuspectWhileItIsOverdueAndForTenSecondsAfterAFailure() {
+    exchange(1, 2);
+    long sentAt = ticker.nanos();
+    pace.sent(1);
+    ticker.advance(Duration.ofMillis(27));
+    assertThat(pace.rank().isSuspect()).isFalse();
+    ticker.advance(Duration.ofMillis(1));
+    assertThat(pace.rank().isSuspect()).isTrue();
+
+    pace.ended(sentAt, MemberPace.Outcome.FAILED);
+    assertThat(pace.rank()).isEqualTo(new MemberPace.Rank(true, Duration.ofMillis(2).toNanos()));
+    ticker.advance(Duration.ofSeconds(10));
+    assertThat(pace.rank().isSuspect()).isFalse();
+  }
+
+  @Test
+  void memberIsSilentOnlyWhileTheMessageAfterARecentTimeOutIsOverdue() {
+    pace.sent(1);
+    pace.ended(ticker.nanos(), MemberPace.Outcome.TIMED_OUT);
+    assertThat(pace.isSilent()).isFalse();
+    pace.sent(1);
+    assertThat(pace.isSilent()).isFalse();
+
+    ticker.advance(Duration.ofSeconds(1));
+    assertThat(pace.isSilent()).isTrue();
+
+    ticker.advance(Duration.ofSeconds(9));
+    assertThat(pace.isSilent()).isFalse();
   }
 
   private void exchange(int requests, int tookMs) {
