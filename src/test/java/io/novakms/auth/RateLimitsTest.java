@@ -85,6 +85,25 @@ class RateLimitsTest {
   }
 
   @Test
+  void publicRoutesFollowTheirOwnRate() {
+    limits.follow(TestSettings.with(Map.of("PUBLIC_RATE_LIMIT_PER_MINUTE", "3")));
+
+    assertThat(passed(20, () -> limits.looks().check(client("192.0.2.1")))).isEqualTo(3);
+  }
+
+  @Test
+  void limitThatTheOperatorHasSetReplacesThoseOfWallets() {
+    ClientAddress address = client("192.0.2.1");
+
+    limits.charge(wallet(1), 6_000);
+    assertThat(passed(200, () -> limits.checkUnregistered(address, wallet(2)))).isEqualTo(200);
+    assertThat(passed(7_000, () -> limits.checkRegistered(address, wallet(3)))).isEqualTo(7_000);
+
+    limits.follow(TestSettings.with(Map.of()));
+    assertThat(passed(1, () -> limits.checkRegistered(address, wallet(1)))).isOne();
+  }
+
+  @Test
   void appKeepsItsEmptyBucketAcrossAnExceptionAndATimeWithoutLimit() {
     Runnable request = () -> limits.apps().check(AppId.of(7), 1, 1);
     limits.follow(TestSettings.with(Map.of("KMS_APP_RATE_LIMIT_PER_MINUTE", "3")));

@@ -33,6 +33,8 @@ class DirectRoutesTest extends ServedApp implements DirectRoutesContract {
           true  | POST | /kms/public-key          | X-Other: 1
           true  | POST | /kms/sign                | X-Other: 1
           true  | PUT  | /kms/data                | X-Other: 1
+          true  | POST | /kms/channel             | X-Other: 1
+          false | POST | /kms/data                | X-Other: 1
           false | GET  | /kms/data?key=a;b        | X-Other: 1
           false | POST | /sync                    | Accept: application/json
           true  | GET  | /kms/data?key=a%20b      | X-Other: 1
@@ -51,6 +53,13 @@ class DirectRoutesTest extends ServedApp implements DirectRoutesContract {
     http.send(method, target, header);
 
     assertThat(server.wasDirect()).isEqualTo(isDirect);
+  }
+
+  @Test
+  void deletionIsDirect() {
+    http.send("DELETE", "/kms/data");
+
+    assertThat(server.wasDirect()).isTrue();
   }
 
   @Test

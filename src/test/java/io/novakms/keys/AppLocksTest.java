@@ -56,10 +56,65 @@ class AppLocksTest {
     assertThat(locks.encode()).asString(UTF_8).isEqualTo(stored);
   }
 
+  @Test
+  void lostRecordAddsOnceEachLockThatNoEqualOneReplaces() {
+    Wallet own = Wallet.parse(WALLET);
+    Wallet other = Wallet.parse("0x" + "cd".repeat(20));
+    AppLocks present = record(2, disabled("a", own), minimum(1, own));
+    AppLocks lost =
+        record(
+            1,
+            disabled("a", own),
+            disabled("a", other),
+            disabled("b", own),
+            minimum(1, own),
+            minimum(1, other),
+            minimum(2, own));
+
+    AppLocks joined = present.recovering(lost).orElseThrow();
+
+    assertThat(joined.all()).hasSize(6);
+    assertThat(joined.recovering(lost)).isEmpty();
+  }
+
+  @Test
+  void locksOfAnEarlierRevisionAreNotRecoveredUnlessTheRecordBeganAnew() {
+    Wallet own = Wallet.parse(WALLET);
+    AppLocks present = record(2, disabled("a", own), disabled("b", own));
+
+    assertThat(present.recovering(present)).isEmpty();
+    assertThat(present.recovering(record(2, disabled("lifted", own)))).isEmpty();
+    assertThat(present.recovering(record(1, disabled("lost", own)))).isPresent();
+  }
+
+  @Test
+  void recordThatWasRecoveredThroughAnotherIsNotRecoveredAgain() {
+    AppLocks oldest = record(1, disabled("a", Wallet.parse(WALLET)));
+    AppLocks middle = record(2).recovering(oldest).orElseThrow();
+
+    assertThat(record(3).recovering(middle).orElseThrow().recovering(oldest)).isEmpty();
+  }
+
   @ParameterizedTest
   @ValueSource(strings = {"", "{}", "{\"revision\":1,\"locks\":[{\"later_kind\":1,\"by\":\"W\"}]}"})
   void unknownFormIsNotTakenForNoLock(String stored) {
     assertThatIllegalArgumentException()
         .isThrownBy(() -> AppLocks.decode(stored.replace("W", WALLET).getBytes(UTF_8)));
+  }
+
+  private static AppLocks record(long begunMs, Lock... locks) {
+    AppLocks record = AppLocks.NONE.begunBy(Instant.ofEpochMilli(begunMs));
+    for (Lock lock : locks) {
+      record = record.next(any -> false, Optional.of(lock));
+    }
+    return record;
+  }
+
+  private static Lock disabled(String name, Wallet by) {
+    return new Lock.Disabled(name, by, Instant.EPOCH, 1);
+  }
+
+  private static Lock minimum(int generation, Wallet by) {
+    return new Lock.Minimum(generation, by, Instant.EPOCH, 1);
   }
 }

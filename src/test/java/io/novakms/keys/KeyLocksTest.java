@@ -6,6 +6,7 @@ import static io.novakms.sync.claim.ClaimCluster.assertUndecided;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.novakms.crypto.SigningAlgorithm;
 import io.novakms.keys.KeyLocks.Changed;
 import io.novakms.keys.KeyLocks.Lifting;
 import io.novakms.store.KeyRecordName;
@@ -123,6 +124,17 @@ class KeyLocksTest {
 
     assertThatThrownBy(() -> disable(OWNER, "key")).hasMessageContaining("the disk");
     assertThat(locks.local(SECRET, APP).all()).isEmpty();
+  }
+
+  @Test
+  void onlyTheDerivationOfTheProbesPathWithoutAContextIsAProbe() {
+    Optional<SigningAlgorithm> signing = Optional.of(SigningAlgorithm.SECP256K1);
+    String path = KeyUse.PROBE_PATH;
+
+    assertThat(new KeyUse(APP, path, "", Optional.empty(), Optional.empty(), 0).isProbe()).isTrue();
+    assertThat(new KeyUse(APP, path, "x", Optional.empty(), Optional.empty(), 0).isProbe())
+        .isFalse();
+    assertThat(new KeyUse(APP, path, "", signing, Optional.empty(), 0).isProbe()).isFalse();
   }
 
   @Test

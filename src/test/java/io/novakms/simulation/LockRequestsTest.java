@@ -7,8 +7,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.crypto.StrictJson;
+import io.novakms.model.AppId;
 import io.novakms.simulation.AppClient.Reply;
+import io.novakms.store.TestStores;
 import io.novakms.testing.AuditLines;
+import java.time.Duration;
+import java.util.HashMap;
 import java.util.Map;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
@@ -17,7 +21,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** What the routes for locks refuse and audit, at one node. */
 class LockRequestsTest {
-  @AutoClose private final ChangingCluster cluster = new ChangingCluster(163, 1, Map.of());
+  private final Map<String, String> settings = new HashMap<>();
+  @AutoClose private final ChangingCluster cluster = new ChangingCluster(163, 1, settings);
   @AutoClose private final AuditLines audit = new AuditLines();
   private final LockCalls owner = new LockCalls(cluster);
   private final Machine node = cluster.machines().get(0);
@@ -59,6 +64,42 @@ class LockRequestsTest {
   void listNamesOldSecretsOnlyIfAsked() {
     assertThat(list(object()).has("old_secrets")).isFalse();
     assertThat(list(object().put("below", 0)).get("old_secrets")).isEmpty();
+  }
+
+  @Test
+  void oldSecretBeyondTheFirstThousandPreventsAMinimum() {
+    ObjectNode secret = object().put("name", "token").put("plaintext", "aGk=");
+    secret.putObject("policy").put("policy", 1).putObject("callers").put("min_version", 1);
+    ok(owner.send(node, "secrets/set", secret));
+    new Rotator(cluster).rotate(node);
+    AppId app = cluster.app().app();
+    byte[] plain =
+        node.node().values().seal(node.offeredSecret().get().keys().dataKey(app), new byte[1]);
+    for (int i = 0; i < 1_000; i++) {
+      TestStores.put(node.node().store(), app, "nova-kms/secrets/plain" + i, plain, 0);
+    }
+
+    assertThat(owner.setMinimum(node, 1).code()).isEqualTo("old_secrets");
+  }
+
+  /** A mistyped id must not look like a stopped key. */
+  @Test
+  void operatorCanLiftTheLocksOfARevokedAppButSetNone() {
+    LockCalls operator = new LockCalls(cluster, cluster.nodes().app());
+    settings.put("KMS_OPERATORS", operator.person().tee().wallet().address());
+    Machine added = cluster.add();
+    added.start();
+    cluster.awaitSettled();
+    new Rotator(cluster).rotate(node);
+    ok(owner.setMinimum(added, 1));
+    cluster.nodes().chain().revoke(cluster.app().app());
+    cluster.pass(Duration.ofMinutes(5));
+
+    ok(
+        operator.afterList(
+            added, "min-generation", object().put("generation", 0).put("others", true)));
+    assertThat(operator.setMinimum(added, 1).status()).isEqualTo(403);
+    assertThat(operator.disable(added, "key").status()).isEqualTo(403);
   }
 
   @Test

@@ -67,19 +67,7 @@ public final class NodeEntry {
     this.clusterKey = new ClusterKeyResource(node.gate(), node.chainFacts(), node.signer());
     this.identity = new IdentityResource(guard, node.observer());
     this.sync = new SyncResource(guard, node.sync());
-    AppData data =
-        new AppData(
-            node.store(),
-            node.values(),
-            node.writes(),
-            node.absent(),
-            node.bean(FreshReads.class),
-            node.repair(),
-            node.claims(),
-            node.catchUp(),
-            keyGuard,
-            node.config(),
-            node.ticker());
+    AppData data = data(node, keyGuard);
     KeyOperations keys =
         new KeyOperations(
             node.chainFacts(), node.attested(), node.ledgers(), keyGuard, node.metrics(), clock);
@@ -101,6 +89,22 @@ public final class NodeEntry {
             node.limits(),
             keys,
             node.metrics());
+  }
+
+  /** Returns the handlers of the values of {@code node}. */
+  public static AppData data(NodeGraph node, KeyGuard keyGuard) {
+    return new AppData(
+        node.store(),
+        node.values(),
+        node.writes(),
+        node.absent(),
+        node.bean(FreshReads.class),
+        node.repair(),
+        node.claims(),
+        node.catchUp(),
+        keyGuard,
+        node.config(),
+        node.ticker());
   }
 
   /** Returns the guard of the routes of apps and peers. */

@@ -5,8 +5,11 @@ import static io.novakms.sync.Replica.SECRET;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.novakms.keys.KeyNode;
+import io.novakms.keys.KeyRecords;
 import io.novakms.keys.KeyUse;
+import io.novakms.message.DeltaRequest;
 import io.novakms.model.AppId;
+import io.novakms.store.KeyRecordName;
 import io.novakms.sync.SyncHandler;
 import io.novakms.sync.claim.ClaimCluster;
 import java.time.Duration;
@@ -242,6 +245,29 @@ class UseSafeguardsTest {
     b.handOver(true);
 
     assertThat(b.knowsMarkerOf(b)).isTrue();
+  }
+
+  @Test
+  void markerStaysUntilAMajorityHasStoredTheWrittenNotes() {
+    b.notes.used(APP, TOKEN);
+    cluster.drop(DeltaRequest.TYPE);
+    b.handOver(true);
+    assertThat(b.uses.local(SECRET, APP)).isPresent();
+    assertThat(b.knowsMarkerOf(b)).isTrue();
+
+    cluster.drop();
+    b.handOver(true);
+
+    assertThat(b.knowsMarkerOf(b)).isFalse();
+  }
+
+  @Test
+  void coverageThatOnlyAnotherMemberHasNarrowedCounts() {
+    KeyRecords.Change narrow = present -> Optional.of(new Coverage(0, Long.MAX_VALUE).encode());
+    a.keys.node.isReachable = false;
+    b.keys.records.update(SECRET, KeyRecordName.COVERAGE, narrow);
+
+    assertThat(report().completeSinceMs()).contains(Long.MAX_VALUE);
   }
 
   @Test

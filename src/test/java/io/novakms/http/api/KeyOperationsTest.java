@@ -75,6 +75,17 @@ class KeyOperationsTest {
   }
 
   @Test
+  void costlySignatureCountsAsSeveralRequestsOfItsApp() {
+    ObjectNode body = object().put("key", "k").put("algorithm", "ml-dsa-87").put("message", "m");
+
+    assertOk(guarded.asApp(app, body, keys::sign));
+
+    assertThat(graph.metrics().appLoads().totals().get(GuardedNode.APP).answered())
+        .isEqualTo(OperationCost.requests(OperationCost.ofSignature(body)))
+        .isGreaterThan(1);
+  }
+
+  @Test
   void eventOfASignatureHasItsKindAndDigest() {
     Answer response = guarded.asApp(app, body("sign"), keys::sign);
 
