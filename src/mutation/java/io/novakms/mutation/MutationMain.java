@@ -53,7 +53,8 @@ public final class MutationMain {
           "--targetClasses=" + option("classes", String.join(",", patterns)),
           "--targetTests=" + option("tests", "io.novakms.*.*Test"),
           "--excludedTestClasses=" + excludedTests(scopes),
-          "--excludedGroups=ci,long,soak",
+          // Some rules need a cluster, and only the simulations tagged "mutation" reach them.
+          "--excludedGroups=ci & !mutation,long,soak",
           "--mutators=REMOVE_CONDITIONALS,VOID_METHOD_CALLS,NON_VOID_METHOD_CALLS,"
               + "EXPERIMENTAL_NAKED_RECEIVER",
           "--excludedMethods=hashCode",

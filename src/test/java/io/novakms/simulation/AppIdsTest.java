@@ -21,6 +21,7 @@ import org.junit.jupiter.api.Test;
 
 /** A chain that shows another app under an id, in a simulated cluster. */
 @Tag("ci")
+@Tag("mutation")
 class AppIdsTest {
   private static final AppId APP = AppId.of(2);
   private static final String REASSIGNED = "app_id_reassigned";

@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Test;
 
 /** Which apps get keys of generation 0 without naming it, and what an upgrade records. */
 @Tag("ci")
+@Tag("mutation")
 class AppsAfterRotationTest {
   private static final String REQUIRED = "generation_required";
   private static final String DERIVE = "/kms/derive";

@@ -21,6 +21,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The round trips and messages of fresh reads. All times are simulated. */
 @Tag("ci")
+@Tag("mutation")
 class FreshReadCostTest {
   private static final Duration ROUND_TRIP = Distance.NEAR.roundTrip;
   private static final Duration ONE_ROUND_TRIP = ROUND_TRIP.multipliedBy(3).dividedBy(2);

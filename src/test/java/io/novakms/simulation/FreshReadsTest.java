@@ -23,6 +23,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The promise {@code fresh}: a default read or list shows every acknowledged write, or fails. */
 @Tag("ci")
+@Tag("mutation")
 class FreshReadsTest {
   private static final Map<String, String> JOURNALS =
       Map.of("KMS_DATA_DIR", "/data", "KMS_EMPTY_START", "ask", "KMS_CHAIN_GRACE_SECONDS", "3600");

@@ -25,6 +25,7 @@ import org.junit.jupiter.api.Test;
 
 /** The bounds of the noted use, at a whole node in virtual time. */
 @Tag("ci")
+@Tag("mutation")
 class KeyUseLimitsTest {
   private static final AppId APP = AppId.of(2);
   private static final int FIRST_OTHER = 100;

@@ -28,6 +28,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The noted use of keys in clusters of whole nodes, in virtual time. */
 @Tag("ci")
+@Tag("mutation")
 class KeyUseTest {
   private static final Map<String, String> JOURNALS = Map.of("KMS_DATA_DIR", "/data");
   private static final AppId APP = AppId.of(2);

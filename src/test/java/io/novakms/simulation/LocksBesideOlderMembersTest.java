@@ -20,6 +20,7 @@ import org.junit.jupiter.api.Test;
 
 /** The start of key records, and locks beside members that are native or run release 1.11.0. */
 @Tag("ci")
+@Tag("mutation")
 class LocksBesideOlderMembersTest {
   private static final Map<String, String> JOURNALS = Map.of("KMS_DATA_DIR", "/data");
   private static final Duration MINUTE = Duration.ofMinutes(1);

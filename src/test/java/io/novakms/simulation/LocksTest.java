@@ -28,6 +28,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Locks on keys, at whole nodes in virtual time. */
 @Tag("ci")
+@Tag("mutation")
 class LocksTest {
   private static final Map<String, String> JOURNALS = Map.of("KMS_DATA_DIR", "/data");
   private static final String DISABLED = "key_disabled";
