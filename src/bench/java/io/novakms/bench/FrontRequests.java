@@ -29,6 +29,10 @@ final class FrontRequests {
   static final Request GET =
       (client, thread, number) ->
           client.send("GET", "/kms/data?key=" + key(thread, number), Optional.empty());
+  static final Request LOCAL_GET =
+      (client, thread, number) ->
+          client.send(
+              "GET", "/kms/data?consistent=false&key=" + key(thread, number), Optional.empty());
   static final Request SIGN =
       (client, thread, number) ->
           client.send(
@@ -44,6 +48,7 @@ final class FrontRequests {
     requests.put("derive", DERIVE);
     requests.put("put", PUT);
     requests.put("get", GET);
+    requests.put("local get", LOCAL_GET);
     if (settings.former().isEmpty()) {
       // The first release has no such route.
       requests.put("sign", SIGN);
