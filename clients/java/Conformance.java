@@ -1,6 +1,3 @@
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.client.Algorithm;
 import io.novakms.client.InstanceKeys;
 import io.novakms.client.Node;
@@ -25,6 +22,9 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Plays this client for the conformance kit (docs/reference/conformance.md), which starts it:
@@ -49,7 +49,7 @@ public final class Conformance {
     for (String line = lines.readLine(); line != null; line = lines.readLine()) {
       JsonNode ask = JSON.readTree(line);
       ObjectNode answer = JSON.createObjectNode();
-      if (ask.path("do").asText().equals("connect")) {
+      if (ask.path("do").asString().equals("connect")) {
         boolean isCapsule = text(ask, "mode").equals("capsule");
         kms = isCapsule ? capsule(ask) : connect(ask, List.of(args).contains("--registry"));
         answer.put("mode", isCapsule ? "capsule" : "direct");
@@ -136,7 +136,7 @@ public final class Conformance {
       case "list" -> kms.iterateKeys(text(ask, "prefix")).forEach(answer.putArray("keys")::add);
       case "get_many" -> {
         List<String> keys = new ArrayList<>();
-        ask.path("keys").forEach(name -> keys.add(name.asText()));
+        ask.path("keys").forEach(name -> keys.add(name.asString()));
         ObjectNode values = answer.putObject("values");
         kms.getMany(keys)
             .forEach((name, value) -> value.ifPresent(found -> values.put(name, found.bytes())));
@@ -144,7 +144,7 @@ public final class Conformance {
       case "put_many" -> {
         Map<String, byte[]> values = new LinkedHashMap<>();
         for (Map.Entry<String, JsonNode> value : ask.path("values").properties()) {
-          values.put(value.getKey(), Base64.getDecoder().decode(value.getValue().asText()));
+          values.put(value.getKey(), Base64.getDecoder().decode(value.getValue().asString()));
         }
         kms.putMany(values);
       }
@@ -222,6 +222,6 @@ public final class Conformance {
   }
 
   private static String text(JsonNode json, String name) {
-    return json.path(name).asText();
+    return json.path(name).asString();
   }
 }

@@ -12,19 +12,17 @@
   <description>Keys, values and signatures of a Nova KMS cluster, for apps in Java.</description>
 
   <properties>
-    <maven.compiler.release>17</maven.compiler.release>
+    <maven.compiler.release>25</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2027-01-08T00:00:00Z</project.build.outputTimestamp>
-    <oldest.jackson.version>2.14.0</oldest.jackson.version>
     <excludedGroups>soak</excludedGroups>
-    <web3j.version>4.13.0</web3j.version>
   </properties>
 
   <dependencies>
     <dependency>
-      <groupId>com.fasterxml.jackson.core</groupId>
+      <groupId>tools.jackson.core</groupId>
       <artifactId>jackson-databind</artifactId>
-      <version>2.23.1</version>
+      <version>3.3.1</version>
     </dependency>
     <!-- secp256k1 and keccak256, which Java lacks: pure Java, so it runs on every platform, and in an
          enclave whose /tmp runs no native library. -->
@@ -34,11 +32,12 @@
       <version>1.87</version>
     </dependency>
 
-    <!-- On a server they are there; elsewhere nothing needs them. -->
+    <!-- Servers have these, and other apps do not need them. CDI and Servlet stay at the versions of
+         Jakarta EE 10, so that the compiler refuses any API that Payara 6 and WildFly 39 lack. -->
     <dependency>
       <groupId>org.eclipse.microprofile.config</groupId>
       <artifactId>microprofile-config-api</artifactId>
-      <version>3.0.3</version>
+      <version>3.1.3</version>
       <scope>provided</scope>
     </dependency>
     <dependency>
@@ -58,7 +57,7 @@
     <dependency>
       <groupId>org.web3j</groupId>
       <artifactId>core</artifactId>
-      <version>${web3j.version}</version>
+      <version>6.1.0</version>
       <scope>provided</scope>
       <optional>true</optional>
       <exclusions>
@@ -79,6 +78,14 @@
           <artifactId>*</artifactId>
         </exclusion>
         <exclusion>
+          <groupId>io.vertx</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+        <exclusion>
+          <groupId>io.netty</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+        <exclusion>
           <groupId>org.connid</groupId>
           <artifactId>*</artifactId>
         </exclusion>
@@ -88,7 +95,7 @@
     <dependency>
       <groupId>org.junit.jupiter</groupId>
       <artifactId>junit-jupiter</artifactId>
-      <version>5.14.5</version>
+      <version>6.1.3</version>
       <scope>test</scope>
     </dependency>
     <dependency>
@@ -137,6 +144,30 @@
     <plugins>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-enforcer-plugin</artifactId>
+        <version>3.6.2</version>
+        <executions>
+          <execution>
+            <goals>
+              <goal>enforce</goal>
+            </goals>
+            <configuration>
+              <rules>
+                <requireJavaVersion>
+                  <version>[25,)</version>
+                  <message>Nova KMS is built with JDK 25 or newer; set JAVA_HOME to one.</message>
+                </requireJavaVersion>
+                <requireMavenVersion>
+                  <version>[3.10,)</version>
+                  <message>Nova KMS is built with Maven 3.10 or newer.</message>
+                </requireMavenVersion>
+              </rules>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-compiler-plugin</artifactId>
         <version>3.16.0</version>
         <configuration>
@@ -167,7 +198,7 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
-        <version>3.6.1</version>
+        <version>3.7.0</version>
         <configuration>
           <forkCount>3</forkCount>
           <argLine>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Dsun.net.httpserver.nodelay=true</argLine>
@@ -235,7 +266,7 @@
           <plugin>
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-source-plugin</artifactId>
-            <version>3.4.0</version>
+            <version>3.5.0</version>
             <executions>
               <execution>
                 <goals>
@@ -274,7 +305,7 @@
            has new warnings, and they must not stop a user's build. -->
       <id>warnings-are-errors</id>
       <activation>
-        <jdk>[17,26)</jdk>
+        <jdk>[25,26)</jdk>
         <property>
           <name>kms.root</name>
         </property>
@@ -307,28 +338,67 @@
             <artifactId>maven-dependency-plugin</artifactId>
             <executions>
               <execution>
-                <id>oldest-jackson</id>
+                <!-- Older libraries that apps bring, and beside which the client must work. -->
+                <id>libraries-of-apps</id>
                 <goals>
                   <goal>copy</goal>
                 </goals>
                 <phase>pre-integration-test</phase>
                 <configuration>
-                  <outputDirectory>${project.build.directory}/oldest-jackson</outputDirectory>
                   <artifactItems>
                     <artifactItem>
                       <groupId>com.fasterxml.jackson.core</groupId>
                       <artifactId>jackson-annotations</artifactId>
-                      <version>${oldest.jackson.version}</version>
+                      <version>2.14.0</version>
+                      <outputDirectory>${project.build.directory}/jackson-2</outputDirectory>
                     </artifactItem>
                     <artifactItem>
                       <groupId>com.fasterxml.jackson.core</groupId>
                       <artifactId>jackson-core</artifactId>
-                      <version>${oldest.jackson.version}</version>
+                      <version>2.14.0</version>
+                      <outputDirectory>${project.build.directory}/jackson-2</outputDirectory>
                     </artifactItem>
                     <artifactItem>
                       <groupId>com.fasterxml.jackson.core</groupId>
                       <artifactId>jackson-databind</artifactId>
-                      <version>${oldest.jackson.version}</version>
+                      <version>2.14.0</version>
+                      <outputDirectory>${project.build.directory}/jackson-2</outputDirectory>
+                    </artifactItem>
+                    <artifactItem>
+                      <groupId>tools.jackson.core</groupId>
+                      <artifactId>jackson-core</artifactId>
+                      <version>3.0.0</version>
+                      <outputDirectory>${project.build.directory}/oldest-jackson</outputDirectory>
+                    </artifactItem>
+                    <artifactItem>
+                      <groupId>tools.jackson.core</groupId>
+                      <artifactId>jackson-databind</artifactId>
+                      <version>3.0.0</version>
+                      <outputDirectory>${project.build.directory}/oldest-jackson</outputDirectory>
+                    </artifactItem>
+                    <artifactItem>
+                      <groupId>org.web3j</groupId>
+                      <artifactId>core</artifactId>
+                      <version>4.13.0</version>
+                      <outputDirectory>${project.build.directory}/web3j-4</outputDirectory>
+                    </artifactItem>
+                    <artifactItem>
+                      <groupId>org.web3j</groupId>
+                      <artifactId>crypto</artifactId>
+                      <version>4.13.0</version>
+                      <outputDirectory>${project.build.directory}/web3j-4</outputDirectory>
+                    </artifactItem>
+                    <artifactItem>
+                      <groupId>org.web3j</groupId>
+                      <artifactId>rlp</artifactId>
+                      <version>4.13.0</version>
+                      <outputDirectory>${project.build.directory}/web3j-4</outputDirectory>
+                    </artifactItem>
+                    <artifactItem>
+                      <groupId>org.web3j</groupId>
+                      <artifactId>utils</artifactId>
+                      <version>4.13.0</version>
+                      <outputDirectory>${project.build.directory}/web3j-4</outputDirectory>
                     </artifactItem>
                     <artifactItem>
                       <!-- It has no ML-KEM or ML-DSA. -->
@@ -345,7 +415,7 @@
           <plugin>
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-failsafe-plugin</artifactId>
-            <version>3.6.1</version>
+            <version>3.7.0</version>
             <configuration>
               <forkCount>3</forkCount>
               <argLine>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</argLine>

@@ -4,7 +4,7 @@
  * because web3j's jars and the Config API have no stable module names.
  */
 module nova.kms.client {
-  requires transitive com.fasterxml.jackson.databind;
+  requires transitive tools.jackson.databind;
   requires transitive java.net.http;
   requires org.bouncycastle.provider;
 

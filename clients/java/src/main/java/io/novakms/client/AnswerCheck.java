@@ -1,7 +1,5 @@
 package io.novakms.client;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -10,6 +8,8 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Whether an answer is a certain node's, and to just the request that was sent to it. */
 final class AnswerCheck {
@@ -148,8 +148,8 @@ final class AnswerCheck {
 
   private static String mismatch(Answer answer, JsonNode bound) {
     boolean isRerouted =
-        sha256(answer.requestSignature()).equals(bound.path("request").textValue())
-            && !answer.route().equals(bound.path("route").textValue());
+        sha256(answer.requestSignature()).equals(bound.path("request").stringValue(null))
+            && !answer.route().equals(bound.path("route").stringValue(null));
     return "it is the response to another request"
         + (isRerouted
             ? ", whose path or query differs; check that no proxy sorts or changes them"
@@ -157,11 +157,11 @@ final class AnswerCheck {
   }
 
   private static boolean isBound(Answer answer, JsonNode bound) {
-    return answer.method().equals(bound.path("method").textValue())
-        && answer.route().equals(bound.path("route").textValue())
-        && sha256(answer.requestSignature()).equals(bound.path("request").textValue())
+    return answer.method().equals(bound.path("method").stringValue(null))
+        && answer.route().equals(bound.path("route").stringValue(null))
+        && sha256(answer.requestSignature()).equals(bound.path("request").stringValue(null))
         && bound.path("status").isIntegralNumber()
-        && bound.path("status").asInt() == answer.status();
+        && Json.asInt(bound.path("status"), 0) == answer.status();
   }
 
   static String sha256(String text) {

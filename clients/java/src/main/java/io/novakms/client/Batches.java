@@ -1,8 +1,5 @@
 package io.novakms.client;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.client.NovaKmsException.NotReplicated;
 import io.novakms.client.NovaKmsException.Refused;
 import io.novakms.client.NovaKmsException.Unavailable;
@@ -15,6 +12,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Sends any number of operations in batches that fit a node's limits. An operation without a final
@@ -60,7 +60,7 @@ final class Batches {
     List<Entry<?>> part = List.of();
     long bytes = 0;
     for (Entry<?> entry : entries) {
-      int size = entry.json().toString().getBytes(StandardCharsets.UTF_8).length;
+      int size = Json.write(entry.json()).getBytes(StandardCharsets.UTF_8).length;
       if (part.isEmpty() || part.size() == MAX_OPERATIONS || bytes + size > MAX_JSON_BYTES) {
         part = new ArrayList<>();
         parts.add(part);
@@ -87,7 +87,7 @@ final class Batches {
       Entry<?> entry = entries.get(i);
       if (results.isEmpty()) {
         singles.add(entry);
-      } else if (results.get().get(i).path("status").asInt() == 413 && entry.isRead()) {
+      } else if (Json.asInt(results.get().get(i).path("status"), 0) == 413 && entry.isRead()) {
         tooLarge.add(entry);
       } else if (!entry.accept(results.get().get(i))) {
         singles.add(entry);
@@ -164,7 +164,7 @@ final class Batches {
 
     /** Records {@code result} if it is final, and returns whether it was. */
     boolean accept(JsonNode result) {
-      int status = result.path("status").asInt();
+      int status = Json.asInt(result.path("status"), 0);
       if (status == 200) {
         boolean isHonoured = single.isHonoured().test(result);
         if (isHonoured) {
@@ -174,7 +174,7 @@ final class Batches {
       }
       NodeException refusal =
           NodeException.proven(status, result, Duration.ZERO)
-              .in(result.path(RequestIds.FIELD).asText());
+              .in(Json.asText(result.path(RequestIds.FIELD)));
       if (status == 404 && refusal.code().equals("not_found")) {
         succeed(Optional.empty());
         return true;

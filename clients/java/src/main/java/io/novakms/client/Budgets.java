@@ -1,6 +1,5 @@
 package io.novakms.client;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.client.NovaKmsException.BudgetExceeded;
 import io.novakms.client.Requests.Request;
 import java.math.BigInteger;
@@ -9,6 +8,7 @@ import java.util.Collections;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import tools.jackson.databind.JsonNode;
 
 /** The requests and responses about a key's budgets. */
 final class Budgets {
@@ -39,9 +39,9 @@ final class Budgets {
       usage.put(
           name,
           new BudgetUsage(
-              amount(given.path("max").asText()),
-              amount(given.path("used").asText()),
-              amount(given.path("remaining").asText())));
+              amount(given.path("max").asString("")),
+              amount(given.path("used").asString("")),
+              amount(given.path("remaining").asString(""))));
     }
     return Collections.unmodifiableMap(usage);
   }

@@ -18,7 +18,6 @@ public final class CachedSecret {
   private final Supplier<Value> source;
   private final LongSupplier nanoTime;
 
-  /** Not a monitor, which would hold a virtual thread's carrier during a read on Java 21. */
   private final ReentrantLock reading = new ReentrantLock();
 
   private volatile String current;

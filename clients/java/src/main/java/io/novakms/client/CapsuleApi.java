@@ -1,6 +1,5 @@
 package io.novakms.client;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -8,6 +7,7 @@ import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Optional;
+import tools.jackson.databind.node.ObjectNode;
 
 /** The Capsule runtime's API, which an enclave has on loopback (protocol, section 9). */
 final class CapsuleApi {
@@ -35,7 +35,7 @@ final class CapsuleApi {
   record Told(int status, ObjectNode body, String text, Duration retryAfter) {
     /** The runtime's words about an error. */
     String error() {
-      return body.path("error").asText(text).strip();
+      return (body.hasNonNull("error") ? Json.asText(body.get("error")) : text).strip();
     }
   }
 
@@ -50,7 +50,7 @@ final class CapsuleApi {
         json ->
             request
                 .header("Content-Type", "application/json")
-                .POST(HttpRequest.BodyPublishers.ofString(json.toString())));
+                .POST(HttpRequest.BodyPublishers.ofString(Json.write(json))));
     HttpResponse<byte[]> response = http.send(request.build(), limit);
     String text = new String(response.body(), StandardCharsets.UTF_8);
     ObjectNode answer;

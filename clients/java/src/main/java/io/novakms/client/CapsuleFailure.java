@@ -1,6 +1,5 @@
 package io.novakms.client;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.client.NovaKmsException.Conflict;
 import io.novakms.client.NovaKmsException.NotReplicated;
 import io.novakms.client.NovaKmsException.Refused;
@@ -9,6 +8,7 @@ import io.novakms.client.NovaKmsException.Unavailable;
 import io.novakms.client.NovaKmsException.Undecided;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * What the Capsule runtime said instead of doing what was asked. It answers nearly all with 400;
@@ -39,8 +39,8 @@ record CapsuleFailure(int status, String code, String words, boolean ofNode) {
     int status = Integer.parseInt(node.group(1));
     try {
       ObjectNode error = Json.object(node.group(2));
-      String code = error.path("code").asText();
-      return new CapsuleFailure(status, code, error.path("message").asText(), true);
+      String code = Json.asText(error.path("code"));
+      return new CapsuleFailure(status, code, Json.asText(error.path("message")), true);
     } catch (IllegalArgumentException e) {
       return new CapsuleFailure(status, "", node.group(2), true);
     }

@@ -1,8 +1,8 @@
 package io.novakms.client;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.time.Duration;
 import java.util.Optional;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Keys that the Capsule runtime has, and uses for its enclave. */
 final class CapsuleKeys implements InstanceKeys {
@@ -44,7 +44,7 @@ final class CapsuleKeys implements InstanceKeys {
     ObjectNode request = Json.object().put("message", text).put("include_attestation", false);
     ObjectNode signed = call("/v1/eth/sign", request);
     // An app can outlive its runtime's keys if 'nova-kms dev' restarts.
-    String signer = signed.path("address").textValue();
+    String signer = signed.path("address").stringValue(null);
     if (signer != null && !signer.equalsIgnoreCase(wallet)) {
       wallet = Wallets.normal(signer);
       teePubkey = null;
@@ -95,7 +95,7 @@ final class CapsuleKeys implements InstanceKeys {
   }
 
   private static String text(ObjectNode answer, String name) {
-    String text = answer.path(name).textValue();
+    String text = answer.path(name).stringValue(null);
     if (text == null) {
       throw NodeException.noAnswer("the enclave's runtime left out '" + name + "'", null);
     }

@@ -1,6 +1,5 @@
 package io.novakms.client;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.client.CapsuleApi.Told;
 import io.novakms.client.NovaKmsException.Refused;
 import io.novakms.client.NovaKmsException.Unavailable;
@@ -11,6 +10,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Stream;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * The cluster through the Capsule runtime's {@code /v1/kms/*} routes.
@@ -136,7 +136,7 @@ final class CapsuleKms implements NovaKms {
 
   private Optional<Value> read(String key, Deadline end) {
     return call("/v1/kms/kv/get", Json.object().put("key", key), false, end)
-        .filter(response -> response.path("found").asBoolean(true))
+        .filter(response -> Json.asBoolean(response.path("found"), true))
         .map(response -> new Value(base64(response, "value"), 0, ""));
   }
 
@@ -241,7 +241,7 @@ final class CapsuleKms implements NovaKms {
   }
 
   private static void requireSuccess(ObjectNode response) {
-    if (!response.path("success").asBoolean()) {
+    if (!Json.asBoolean(response.path("success"), false)) {
       throw new Unavailable("the Capsule runtime did not confirm the write", null);
     }
   }

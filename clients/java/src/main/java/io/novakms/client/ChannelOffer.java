@@ -2,14 +2,14 @@ package io.novakms.client;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.Base64;
 import org.bouncycastle.crypto.digests.SHA256Digest;
 import org.bouncycastle.crypto.generators.HKDFBytesGenerator;
 import org.bouncycastle.crypto.params.HKDFParameters;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** The caller's secrets for opening one channel (protocol, section 22). */
 final class ChannelOffer {
@@ -45,7 +45,7 @@ final class ChannelOffer {
   Channel accepted(JsonNode response, byte[] parties, String digest) {
     byte[] ciphertext = Base64.getDecoder().decode(Json.text(response, "kem_ciphertext"));
     String ticket = Json.text(response, "ticket");
-    long seconds = Math.min(response.path("expires_in_seconds").asLong(), MAX_SECONDS);
+    long seconds = Math.min(Json.asLong(response.path("expires_in_seconds"), 0), MAX_SECONDS);
     if (!ticket.matches("[A-Za-z0-9_-]{1,512}") || seconds <= 0) {
       throw new IllegalArgumentException("the ticket or its lifetime is invalid");
     }

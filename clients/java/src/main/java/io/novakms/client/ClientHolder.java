@@ -60,34 +60,10 @@ final class ClientHolder {
 
   private void shutDownIfDue() {
     if (isReleased && users == 0) {
-      shutDown(client);
+      client.shutdownNow();
       Http.routesOf(client).ifPresent(Routes::release);
       client = null;
       isReleased = false;
     }
-  }
-
-  private static void shutDown(HttpClient client) {
-    try {
-      HttpClient.class.getMethod("shutdownNow").invoke(client);
-    } catch (NoSuchMethodException e) {
-      interruptSelector(client);
-    } catch (ReflectiveOperationException e) {
-      throw new IllegalStateException("the HTTP client could not be shut down", e);
-    }
-  }
-
-  /**
-   * Ends a client before Java 21, which has no method for it. Such a client should end once it is
-   * unreachable, but never does if an exchange was cancelled at the wrong moment. Its one thread
-   * closes all connections when it is interrupted, and is named after the number that ends the
-   * client's {@code toString()}.
-   */
-  private static void interruptSelector(HttpClient client) {
-    String name =
-        client.toString().replaceFirst(".*\\((\\d+)\\)$", "HttpClient-$1-SelectorManager");
-    Thread.getAllStackTraces().keySet().stream()
-        .filter(thread -> thread.getName().equals(name))
-        .forEach(Thread::interrupt);
   }
 }

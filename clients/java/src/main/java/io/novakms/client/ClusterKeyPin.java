@@ -1,9 +1,9 @@
 package io.novakms.client;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.net.URI;
 import java.net.http.HttpRequest;
 import java.util.stream.StreamSupport;
+import tools.jackson.databind.JsonNode;
 
 /** Checks that a pinned cluster key has certified a node. Safe for use by many threads. */
 final class ClusterKeyPin {
@@ -36,7 +36,7 @@ final class ClusterKeyPin {
     String text = "NovaKMS:NodeKey:" + node.wallet() + ":" + TeeKeys.sha256(node.teePubkey());
     if (StreamSupport.stream(certificates(limit).spliterator(), false)
         .limit(MAX_CERTIFICATES)
-        .noneMatch(signature -> isByPinnedKey(text, signature.asText()))) {
+        .noneMatch(signature -> isByPinnedKey(text, signature.asString("")))) {
       throw NodeException.notCertified(clusterKey);
     }
     isCertified = true;

@@ -1,7 +1,5 @@
 package io.novakms.client;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.client.Requests.Request;
 import java.time.Duration;
 import java.util.List;
@@ -9,6 +7,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.function.Predicate;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Turns calls into the protocol's requests. */
 sealed class ClusterKms implements NovaKms permits FakeKms {
@@ -268,7 +268,7 @@ sealed class ClusterKms implements NovaKms permits FakeKms {
             + consistency.query();
     // An older node ignores the demand, and lists its own copy.
     Predicate<JsonNode> isHonoured =
-        page -> consistency != Consistency.CONSISTENT || page.path("fresh").asBoolean();
+        page -> consistency != Consistency.CONSISTENT || Json.asBoolean(page.path("fresh"), false);
     Request request = new Request("GET", route, Optional.empty(), isHonoured);
     return PagedKeys.Page.of(ask(request, end), prefix, after);
   }
@@ -311,7 +311,7 @@ sealed class ClusterKms implements NovaKms permits FakeKms {
             plain.body(),
             plain.isHonoured().and(response -> response.path("proof").isObject()));
     ObjectNode published =
-        Responses.echoing(ask(request, Deadline.in(deadline)), "key", key).deepCopy();
+        (ObjectNode) Responses.echoing(ask(request, Deadline.in(deadline)), "key", key).deepCopy();
     published.remove("bound");
     return new KeyProof(published);
   }

@@ -2,16 +2,11 @@ package io.novakms.client;
 
 import java.lang.System.Logger.Level;
 import java.util.Optional;
-import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
 
 /** The client that the app's settings describe, created when it is first needed. */
 final class ConfiguredCluster implements Supplier<Optional<NovaKms>> {
   private final ClientSettings settings;
-
-  /** Not a monitor, because reading a setting may wait for another config source. */
-  private final ReentrantLock lock = new ReentrantLock();
-
   private NovaKms kms;
   private Optional<Boolean> consistent = Optional.empty();
   private boolean hasWarned;
@@ -22,16 +17,7 @@ final class ConfiguredCluster implements Supplier<Optional<NovaKms>> {
 
   /** Returns empty if there are no settings, and logs that once. */
   @Override
-  public Optional<NovaKms> get() {
-    lock.lock();
-    try {
-      return connectOnce();
-    } finally {
-      lock.unlock();
-    }
-  }
-
-  private Optional<NovaKms> connectOnce() {
+  public synchronized Optional<NovaKms> get() {
     if (kms == null && settings.areThere()) {
       consistent = settings.configConsistent();
       kms = settings.connect();
@@ -49,15 +35,10 @@ final class ConfiguredCluster implements Supplier<Optional<NovaKms>> {
   }
 
   /** Closes the client, if there is one. A later {@link #get} creates another. */
-  void release() {
-    lock.lock();
-    try {
-      if (kms != null) {
-        kms.close();
-        kms = null;
-      }
-    } finally {
-      lock.unlock();
+  synchronized void release() {
+    if (kms != null) {
+      kms.close();
+      kms = null;
     }
   }
 }

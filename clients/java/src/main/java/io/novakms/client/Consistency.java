@@ -1,6 +1,6 @@
 package io.novakms.client;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** What a read or a list asks of a node. */
 enum Consistency {

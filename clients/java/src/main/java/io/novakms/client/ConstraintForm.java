@@ -4,10 +4,6 @@ import static io.novakms.client.PolicyValues.optional;
 import static io.novakms.client.PolicyValues.set;
 import static io.novakms.client.PolicyValues.value;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.fasterxml.jackson.databind.node.TextNode;
 import java.math.BigInteger;
 import java.util.Collections;
 import java.util.List;
@@ -15,6 +11,10 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.node.StringNode;
 
 /**
  * Brings the constraints of one policy into normal form, which depends on the types of their
@@ -40,7 +40,7 @@ final class ConstraintForm {
           "min_ratio",
           "halves");
   private static final Pattern BUDGET_NAME = Pattern.compile("[a-z][a-z0-9_]{0,31}");
-  private static final JsonNode SELF = TextNode.valueOf("self");
+  private static final JsonNode SELF = StringNode.valueOf("self");
 
   /** The types of the parameters of a function or the parts of a tuple, and a place among them. */
   private record Siblings(List<String> types, int own) {
@@ -211,7 +211,8 @@ final class ConstraintForm {
   private static List<String> parts(Fields items, String type) {
     if (!type.endsWith("]")) {
       items.require(type.startsWith("("), "applies only to tuples and arrays, not to " + type);
-      return types(FunctionSignature.parse(new Fields(items.path(), TextNode.valueOf("f" + type))));
+      return types(
+          FunctionSignature.parse(new Fields(items.path(), StringNode.valueOf("f" + type))));
     }
     int count = items.elements().size();
     items.require(
@@ -229,6 +230,6 @@ final class ConstraintForm {
   }
 
   private static BigInteger number(JsonNode normal, String name) {
-    return new BigInteger(normal.get(name).asText());
+    return new BigInteger(normal.get(name).asString(""));
   }
 }

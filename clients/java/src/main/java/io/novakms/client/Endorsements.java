@@ -1,6 +1,5 @@
 package io.novakms.client;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.client.NovaKmsException.InvalidProof;
 import io.novakms.client.NovaKmsException.Unavailable;
 import io.novakms.client.Registry.MemberList;
@@ -13,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import tools.jackson.databind.JsonNode;
 
 /** Asks the members of one cluster whether they endorse a signer. Safe for use by many threads. */
 final class Endorsements {

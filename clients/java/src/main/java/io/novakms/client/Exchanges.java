@@ -1,7 +1,5 @@
 package io.novakms.client;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.client.Requests.Request;
 import java.net.URI;
 import java.net.http.HttpRequest;
@@ -12,6 +10,8 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.DoubleConsumer;
 import java.util.function.Function;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Single HTTP exchanges with one node, in an envelope or in a channel. Each proves the instance's
@@ -53,7 +53,7 @@ final class Exchanges {
       throw answer.refusal(false);
     }
     JsonNode response = answer.error();
-    if (!response.path("nonce").isTextual()) {
+    if (!response.path("nonce").isString()) {
       throw NodeException.notBelieved(200, "the response does not contain a nonce", null);
     }
     return response;
@@ -84,7 +84,7 @@ final class Exchanges {
         isRead ? Json.object().put("route", plain.route()) : plain.body().orElseThrow();
     String timestamp = timestamp();
     String context = String.join(":", "request", method, path, nonce, timestamp);
-    String body = channel.cipher().seal(context, fields.toString(), random()).toString();
+    String body = Json.write(channel.cipher().seal(context, Json.write(fields), random()));
     String digest = AnswerCheck.sha256(body);
     String route = path + "?digest=" + digest + "&channel=" + channel.ticket();
     Proof proof = channelProof(nonce, timestamp, method, route);
@@ -145,8 +145,8 @@ final class Exchanges {
   }
 
   private String envelope(ObjectNode fields, ObjectNode bound) {
-    String plaintext = fields.deepCopy().set("bound", bound).toString();
-    return keys.seal(node.teePubkey(), plaintext).json().toString();
+    String plaintext = Json.write(fields.deepCopy().set("bound", bound));
+    return Json.write(keys.seal(node.teePubkey(), plaintext).json());
   }
 
   private HttpRequest request(String method, String route, Optional<String> body, Proof proof) {
@@ -185,7 +185,7 @@ final class Exchanges {
     }
     if (plain.isBatch()) {
       for (JsonNode result : content.path("results")) {
-        if (result instanceof ObjectNode fields && fields.path("status").asInt() != 200) {
+        if (result instanceof ObjectNode fields && Json.asInt(fields.path("status"), 0) != 200) {
           fields.put(RequestIds.FIELD, answer.requestId());
         }
       }

@@ -1,7 +1,5 @@
 package io.novakms.client;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.client.FakeKms.Failure;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
@@ -12,6 +10,8 @@ import java.util.Base64;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.function.Function;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Answers the protocol's requests from memory, so that the fake shares the real client's code. */
 final class FakeCluster implements Requests {
@@ -112,11 +112,11 @@ final class FakeCluster implements Requests {
   synchronized void store(String key, byte[] value) {
     ObjectNode body = Json.object().put("key", key);
     JsonNode present = store.get(new Fields("", body), now.toEpochMilli()).orElse(Json.object());
-    if (Secrets.hasPolicy(Base64.getDecoder().decode(present.path("value").asText()))
+    if (Secrets.hasPolicy(Base64.getDecoder().decode(present.path("value").asString("")))
         && !Secrets.hasPolicy(value)) {
       throw new NovaKmsException.Conflict(
           "the secret has a policy: set it with a policy, or delete it first",
-          present.path("version").asText(),
+          present.path("version").asString(""),
           null);
     }
     body.put("value", Base64.getEncoder().encodeToString(value));

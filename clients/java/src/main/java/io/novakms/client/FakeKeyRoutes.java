@@ -1,12 +1,12 @@
 package io.novakms.client;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.math.BigInteger;
 import java.time.Duration;
 import java.util.Base64;
 import java.util.Optional;
 import java.util.function.Function;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** The fake's derive, public-key and sign routes. */
 final class FakeKeyRoutes {
@@ -20,7 +20,7 @@ final class FakeKeyRoutes {
 
   /** Creates the routes for one request, which selects a generation up to {@code latest}. */
   FakeKeyRoutes(FakeKeys latest, Fields request) {
-    int generation = request.json().path("generation").asInt();
+    int generation = request.json().path("generation").asInt(0);
     if (generation > latest.generation()) {
       throw new NovaKmsException.Refused(
           "the fake says 400 unknown_generation: 'generation' must be at most "
@@ -34,7 +34,7 @@ final class FakeKeyRoutes {
   JsonNode derive(Fields request, PolicyCheck check) {
     Fields path = request.get("path");
     Fields context = request.get("context");
-    int length = request.json().path("length").asInt();
+    int length = request.json().path("length").asInt(0);
     path.require(
         path.utf8().length >= 1 && path.utf8().length <= MAX_PATH_BYTES,
         "must have 1 to 4096 bytes of UTF-8");
@@ -62,7 +62,7 @@ final class FakeKeyRoutes {
     response.put("public_key", key.hex());
     key.address().ifPresent(address -> response.put("address", address));
     policy.ifPresent(rules -> response.set("policy", rules.json()));
-    if (request.json().path("proof").asBoolean()) {
+    if (request.json().path("proof").asBoolean(false)) {
       VerifiedKey stated =
           new VerifiedKey(
               keys.appId(), name, key, policy.map(Policy::hash), policy, keys.generation());

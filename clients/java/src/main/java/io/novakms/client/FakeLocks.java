@@ -1,10 +1,10 @@
 package io.novakms.client;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.client.NovaKmsException.GenerationRetired;
 import io.novakms.client.NovaKmsException.KeyDisabled;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import tools.jackson.databind.JsonNode;
 
 /** The fake's disabled names and its minimum generation. Thread-safe. */
 final class FakeLocks {
@@ -28,9 +28,9 @@ final class FakeLocks {
 
   /** Throws if a node would refuse this request to derive or sign. */
   void check(JsonNode request) {
-    String context = request.path("context").asText("");
+    String context = request.path("context").asString("");
     String name =
-        request.path(request.has("key") ? "key" : "path").asText()
+        request.path(request.has("key") ? "key" : "path").asString("")
             + (context.isEmpty() ? "" : ":" + context);
     if (name.equals(NodeClient.PROBE_PATH)) {
       return;
@@ -38,7 +38,7 @@ final class FakeLocks {
     if (disabled.stream().anyMatch(locked -> covers(locked, name))) {
       throw new KeyDisabled("this key was disabled by the test", null);
     }
-    int generation = request.path("generation").asInt();
+    int generation = request.path("generation").asInt(0);
     if (generation < minGeneration) {
       throw new GenerationRetired(
           ("generation " + generation + " is below this app's minimum of " + minGeneration)

@@ -1,8 +1,5 @@
 package io.novakms.client;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.client.NovaKmsException.Conflict;
 import java.util.Base64;
 import java.util.HashMap;
@@ -12,6 +9,9 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Supplier;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** The fake's stored values, with a node's default limits. Times are Unix milliseconds. */
 final class FakeStore {
@@ -44,7 +44,7 @@ final class FakeStore {
     int limit = request.get("limit").integer().intValueExact();
     ObjectNode page = Json.object().put("prefix", prefix).put("complete", true);
     ArrayNode keys = page.putArray("keys");
-    for (String key : values.tailMap(request.json().path("after").asText(), false).keySet()) {
+    for (String key : values.tailMap(request.json().path("after").asString(""), false).keySet()) {
       if (key.startsWith(prefix) && live(key, now).isPresent()) {
         if (keys.size() == limit) {
           return page.set("next", keys.get(limit - 1));
@@ -76,7 +76,7 @@ final class FakeStore {
             }
             return Optional.of(describe(key, present.get()));
           }
-          long ttl = request.json().path("ttl_ms").asLong();
+          long ttl = request.json().path("ttl_ms").asLong(0);
           values.put(key, new Stored(value, now, ttl, "%032x".formatted(++writes)));
           return Optional.of(describe(key, values.get(key)));
         });
@@ -105,7 +105,9 @@ final class FakeStore {
     }
     List<String> id = List.of(key(request), request.get("id").text());
     JsonNode content =
-        request.json().<ObjectNode>deepCopy().retain("value", "ttl_ms", "if_absent", "if_version");
+        ((ObjectNode) request.json())
+            .deepCopy()
+            .retain("value", "ttl_ms", "if_absent", "if_version");
     Done earlier = done.get(id);
     if (earlier == null || now - earlier.at() > ID_LIFETIME_MS) {
       Optional<JsonNode> response = write.get();
@@ -114,9 +116,9 @@ final class FakeStore {
     }
     request.get("id").require(earlier.request().equals(content), "was used for a different write");
     Optional<Stored> present = live(key(request), now);
-    String granted = earlier.response().path("version").asText();
+    String granted = earlier.response().path("version").asString("");
     boolean isLock =
-        content.path("ttl_ms").asLong() > 0
+        content.path("ttl_ms").asLong(0) > 0
             && (content.has("if_absent") || content.has("if_version"));
     if (isLock && present.filter(stored -> stored.version().equals(granted)).isEmpty()) {
       throw new Conflict(
@@ -139,7 +141,7 @@ final class FakeStore {
     boolean isViolated =
         version.isPresent()
             ? present.filter(stored -> stored.version().equals(version.text())).isEmpty()
-            : request.json().path("if_absent").asBoolean() && present.isPresent();
+            : request.json().path("if_absent").asBoolean(false) && present.isPresent();
     if (isViolated) {
       throw conflict(present);
     }

@@ -119,7 +119,7 @@ final class FakeTransaction {
 
   private static int type(Fields type, Fields gasPrice, Fields access, Fields authorizations) {
     if (type.isPresent()) {
-      Integer named = TYPES.get(type.json().asText());
+      Integer named = TYPES.get(Json.asText(type.json()));
       int number = named != null ? named : type.unsigned(8).intValue();
       type.require(TYPES.containsValue(number), "must be 0, 1, 2 or 4");
       return number;

@@ -1,12 +1,12 @@
 package io.novakms.client;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.TextNode;
 import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.StringNode;
 
 /**
  * A JSON value with its path. Each accessor throws an {@link IllegalArgumentException} that names
@@ -29,9 +29,7 @@ record Fields(String path, JsonNode json) {
   /** Returns the names of this object's members. */
   List<String> names() {
     require(json.isObject(), "must be a JSON object");
-    List<String> names = new ArrayList<>();
-    json.fieldNames().forEachRemaining(names::add);
-    return names;
+    return List.copyOf(json.propertyNames());
   }
 
   /** Requires an object with no other members than {@code known}. */
@@ -50,11 +48,11 @@ record Fields(String path, JsonNode json) {
   }
 
   String text() {
-    require(json.isTextual(), "must be a string");
+    require(json.isString(), "must be a string");
     require(
-        StandardCharsets.UTF_8.newEncoder().canEncode(json.textValue()),
+        StandardCharsets.UTF_8.newEncoder().canEncode(json.stringValue(null)),
         "must not contain half of a surrogate pair");
-    return json.textValue();
+    return json.stringValue(null);
   }
 
   byte[] utf8() {
@@ -81,8 +79,9 @@ record Fields(String path, JsonNode json) {
 
   /** Returns this value with 0x before it, for fields in which a node does not require that. */
   Fields withHexPrefix() {
-    return json.isTextual()
-        ? new Fields(path, TextNode.valueOf("0x" + json.textValue().replaceFirst("^0[xX]", "")))
+    return json.isString()
+        ? new Fields(
+            path, StringNode.valueOf("0x" + json.stringValue(null).replaceFirst("^0[xX]", "")))
         : this;
   }
 
@@ -98,7 +97,7 @@ record Fields(String path, JsonNode json) {
     if (json.isIntegralNumber()) {
       return json.bigIntegerValue();
     }
-    String text = json.isTextual() ? json.textValue() : "";
+    String text = json.isString() ? json.stringValue(null) : "";
     require(QUANTITY.matcher(text).matches(), "must be a whole number");
     return text.regionMatches(true, 0, "0x", 0, 2)
         ? new BigInteger(text.substring(2), 16)

@@ -35,8 +35,7 @@ final class Http {
 
   /**
    * Runs blocking exchanges, so that the caller can bound all of one, including the DNS lookup and
-   * the body. {@code sendAsync} would complete in the common pool: an app can exhaust that pool,
-   * and with two cores Java 17 starts a thread for each of its tasks.
+   * the body. {@code sendAsync} would complete in the common pool: an app can exhaust that pool.
    */
   private final ThreadPoolExecutor exchanges =
       new ThreadPoolExecutor(

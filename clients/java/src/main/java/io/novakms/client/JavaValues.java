@@ -1,14 +1,14 @@
 package io.novakms.client;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.lang.reflect.Array;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.util.Collection;
 import java.util.Map;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Converts Java values to the JSON that nodes read: large numbers as text, bytes as 0x hex. */
 final class JavaValues {
@@ -46,7 +46,7 @@ final class JavaValues {
       return tree(path, tree, depth);
     }
     if (value instanceof byte[] bytes) {
-      return JSON.textNode(Hex.prefixed(bytes));
+      return JSON.stringNode(Hex.prefixed(bytes));
     }
     if (value instanceof Collection<?> elements) {
       return json(path, elements.toArray(), depth);
@@ -64,9 +64,8 @@ final class JavaValues {
   private static JsonNode tree(String path, JsonNode tree, int depth) {
     if (tree.isObject()) {
       ObjectNode object = JSON.objectNode();
-      tree.fieldNames()
-          .forEachRemaining(
-              name -> object.set(name, json(path + "." + name, tree.get(name), depth + 1)));
+      tree.propertyNames()
+          .forEach(name -> object.set(name, json(path + "." + name, tree.get(name), depth + 1)));
       return object;
     }
     if (tree.isArray()) {
@@ -79,7 +78,7 @@ final class JavaValues {
 
   private static JsonNode scalar(String path, Object value) {
     if (value instanceof CharSequence) {
-      return JSON.textNode(value.toString());
+      return JSON.stringNode(value.toString());
     }
     if (value instanceof Boolean flag) {
       return JSON.booleanNode(flag);
@@ -109,6 +108,6 @@ final class JavaValues {
   private static JsonNode number(BigInteger number) {
     return number.abs().bitLength() <= EXACT_BITS
         ? JSON.numberNode(number.longValue())
-        : JSON.textNode(number.toString());
+        : JSON.stringNode(number.toString());
   }
 }

@@ -1,43 +1,141 @@
 package io.novakms.client;
 
-import com.fasterxml.jackson.core.JsonLocation;
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.core.StreamReadConstraints;
-import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectReader;
-import com.fasterxml.jackson.databind.json.JsonMapper;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.io.StringWriter;
+import java.math.BigDecimal;
 import java.util.StringJoiner;
 import java.util.TreeSet;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
+import tools.jackson.core.ObjectReadContext;
+import tools.jackson.core.ObjectWriteContext;
+import tools.jackson.core.StreamReadConstraints;
+import tools.jackson.core.StreamWriteConstraints;
+import tools.jackson.core.TokenStreamLocation;
+import tools.jackson.core.exc.StreamReadException;
+import tools.jackson.core.json.JsonFactory;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
-/** JSON of which there is only one reading: no key twice, and nothing behind the value. */
+/**
+ * Reads and writes JSON of which there is only one reading: no key twice, and nothing behind the
+ * value.
+ *
+ * <p>The client must not use Jackson's mappers, or {@code JsonNode.toString}, which calls one. They
+ * fail to load beside the older {@code jackson-annotations} that a server or an app's Jackson 2
+ * puts in the place of ours.
+ */
 final class Json {
-  private static final int FIRST_WITH_LIMITS = 15;
-  private static final ObjectReader READER = reader();
+  private static final int MAX_DEPTH = 1000;
+  private static final JsonNodeFactory NODES = JsonNodeFactory.instance;
+  private static final JsonFactory FACTORY =
+      JsonFactory.builder()
+          // Names come from outside, and must not fill a shared table.
+          .disable(JsonFactory.Feature.INTERN_PROPERTY_NAMES)
+          .disable(JsonFactory.Feature.CANONICALIZE_PROPERTY_NAMES)
+          .streamReadConstraints(
+              StreamReadConstraints.builder()
+                  .maxNestingDepth(MAX_DEPTH)
+                  // The length of a response is bounded already.
+                  .maxStringLength(Integer.MAX_VALUE)
+                  .build())
+          .streamWriteConstraints(
+              StreamWriteConstraints.builder().maxNestingDepth(MAX_DEPTH).build())
+          .build();
 
   private Json() {}
 
-  private static ObjectReader reader() {
-    JsonMapper mapper =
-        JsonMapper.builder()
-            .enable(DeserializationFeature.FAIL_ON_READING_DUP_TREE_KEY)
-            .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
-            .enable(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS)
-            .build();
-    // The length of an answer is bounded already. Jackson has had a limit of its own since 2.15.
-    if (mapper.getFactory().version().getMinorVersion() >= FIRST_WITH_LIMITS) {
-      mapper
-          .getFactory()
-          .setStreamReadConstraints(
-              StreamReadConstraints.builder().maxStringLength(Integer.MAX_VALUE).build());
+  private static JsonNode read(String text) {
+    try (JsonParser parser = FACTORY.createParser(ObjectReadContext.empty(), text)) {
+      JsonNode value = parser.nextToken() == null ? NODES.missingNode() : value(parser);
+      if (parser.nextToken() != null) {
+        throw new StreamReadException(parser, "text after the value");
+      }
+      return value;
     }
-    return mapper.reader();
+  }
+
+  private static JsonNode value(JsonParser parser) {
+    return switch (parser.currentToken()) {
+      case START_OBJECT -> {
+        ObjectNode object = object();
+        for (String name = parser.nextName(); name != null; name = parser.nextName()) {
+          parser.nextToken();
+          if (object.replace(name, value(parser)) != null) {
+            throw new StreamReadException(parser, "duplicate member");
+          }
+        }
+        yield object;
+      }
+      case START_ARRAY -> {
+        ArrayNode array = NODES.arrayNode();
+        while (parser.nextToken() != JsonToken.END_ARRAY) {
+          array.add(value(parser));
+        }
+        yield array;
+      }
+      case VALUE_NUMBER_INT ->
+          switch (parser.getNumberType()) {
+            case INT -> NODES.numberNode(parser.getIntValue());
+            case LONG -> NODES.numberNode(parser.getLongValue());
+            default -> NODES.numberNode(parser.getBigIntegerValue());
+          };
+      case VALUE_NUMBER_FLOAT -> NODES.numberNode(decimal(parser));
+      case VALUE_STRING -> NODES.stringNode(parser.getString());
+      case VALUE_TRUE, VALUE_FALSE -> NODES.booleanNode(parser.getBooleanValue());
+      default -> NODES.nullNode();
+    };
+  }
+
+  /** Drops trailing zeros, so that a token's claims keep the bytes that they have always had. */
+  private static BigDecimal decimal(JsonParser parser) {
+    try {
+      return parser.getDecimalValue().stripTrailingZeros();
+    } catch (ArithmeticException | NumberFormatException e) {
+      throw new StreamReadException(parser, "exponent out of range");
+    }
+  }
+
+  /** Writes JSON without blanks, with its members in their order. */
+  static String write(JsonNode json) {
+    StringWriter text = new StringWriter();
+    try (JsonParser parser = json.traverse(ObjectReadContext.empty());
+        JsonGenerator generator = FACTORY.createGenerator(ObjectWriteContext.empty(), text)) {
+      parser.nextToken();
+      generator.copyCurrentStructure(parser);
+    }
+    return text.toString();
+  }
+
+  /** Returns the text of a scalar, or the empty text for any other or a missing value. */
+  static String asText(JsonNode value) {
+    return value.isNull() ? "null" : value.asString("");
+  }
+
+  /** Returns a flag, which may also be text or an integer. */
+  static boolean asBoolean(JsonNode value, boolean otherwise) {
+    return value.isIntegralNumber()
+        ? value.bigIntegerValue().signum() != 0
+        : value.asBoolean(otherwise);
+  }
+
+  /** Returns a number as a cast would. It may also be text or a flag. */
+  static long asLong(JsonNode value, long otherwise) {
+    if (value.isBoolean()) {
+      return value.booleanValue() ? 1 : 0;
+    }
+    return value.isNumber() ? value.numberValue().longValue() : value.asLong(otherwise);
+  }
+
+  static int asInt(JsonNode value, int otherwise) {
+    return (int) asLong(value, otherwise);
   }
 
   static ObjectNode object() {
-    return JsonNodeFactory.instance.objectNode();
+    return NODES.objectNode();
   }
 
   /**
@@ -47,10 +145,10 @@ final class Json {
    */
   static ObjectNode object(String text) {
     try {
-      if (READER.readTree(text) instanceof ObjectNode object) {
+      if (read(text) instanceof ObjectNode object) {
         return object;
       }
-    } catch (JsonProcessingException e) {
+    } catch (JacksonException e) {
       throw new IllegalArgumentException("the text is not JSON: " + e.getClass().getSimpleName());
     }
     throw new IllegalArgumentException("the text is not a JSON object");
@@ -63,20 +161,20 @@ final class Json {
    */
   static String text(JsonNode object, String name) {
     JsonNode value = object.path(name);
-    if (!value.isTextual()) {
+    if (!value.isString()) {
       throw new IllegalArgumentException("'" + name + "' is missing or is not text");
     }
-    return value.textValue();
+    return value.stringValue(null);
   }
 
   /** Reads an object that the user supplied, perhaps from a file with a byte order mark. */
   static ObjectNode usersObject(String what, String text) {
     try {
-      if (READER.readTree(withoutMark(text)) instanceof ObjectNode object) {
+      if (read(withoutMark(text)) instanceof ObjectNode object) {
         return object;
       }
-    } catch (JsonProcessingException e) {
-      JsonLocation at = e.getLocation();
+    } catch (JacksonException e) {
+      TokenStreamLocation at = e.getLocation();
       throw new IllegalArgumentException(
           what
               + " must be valid JSON without duplicate members"
@@ -94,8 +192,7 @@ final class Json {
   /** Writes JSON without blanks, with sorted members, and with the escapes of RFC 8785. */
   static String canonical(JsonNode json) {
     if (json.isObject()) {
-      TreeSet<String> names = new TreeSet<>();
-      json.fieldNames().forEachRemaining(names::add);
+      TreeSet<String> names = new TreeSet<>(json.propertyNames());
       StringJoiner members = new StringJoiner(",", "{", "}");
       names.forEach(name -> members.add(quoted(name) + ":" + canonical(json.get(name))));
       return members.toString();
@@ -105,7 +202,7 @@ final class Json {
       json.forEach(element -> elements.add(canonical(element)));
       return elements.toString();
     }
-    return json.isTextual() ? quoted(json.textValue()) : json.toString();
+    return json.isString() ? quoted(json.stringValue(null)) : write(json);
   }
 
   private static String quoted(String text) {

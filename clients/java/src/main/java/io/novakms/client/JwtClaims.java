@@ -1,10 +1,5 @@
 package io.novakms.client;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.DecimalNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.math.BigDecimal;
 import java.time.Instant;
 import java.time.OffsetDateTime;
@@ -17,6 +12,11 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.UUID;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.DecimalNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Converts Java values to a token's JSON, in which a time is a number of seconds (RFC 7519). */
 final class JwtClaims {
@@ -50,7 +50,7 @@ final class JwtClaims {
       if (time == null) {
         continue;
       }
-      if (!time.isNumber() || !Double.isFinite(time.doubleValue())) {
+      if (!time.isNumber() || !Double.isFinite(time.doubleValue(Double.NaN))) {
         String kind =
             time.isNumber() ? "Infinity" : time.getNodeType().name().toLowerCase(Locale.ROOT);
         throw new IllegalArgumentException(
@@ -59,7 +59,8 @@ final class JwtClaims {
       }
       if (time.doubleValue() >= MIN_MILLIS && time.doubleValue() < MAX_MILLIS) {
         throw new IllegalArgumentException(
-            "'claims.%s' must be in seconds, but %s looks like milliseconds".formatted(name, time));
+            "'claims.%s' must be in seconds, but %s looks like milliseconds"
+                .formatted(name, Json.write(time)));
       }
     }
   }
@@ -96,7 +97,7 @@ final class JwtClaims {
 
   private static JsonNode scalar(String path, Object value) {
     if (value instanceof CharSequence || value instanceof UUID) {
-      return JSON.textNode(value.toString());
+      return JSON.stringNode(value.toString());
     }
     if (value instanceof Boolean flag) {
       return JSON.booleanNode(flag);

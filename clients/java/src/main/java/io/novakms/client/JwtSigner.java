@@ -1,6 +1,5 @@
 package io.novakms.client;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.client.NovaKmsException.UnexpectedKey;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
@@ -10,6 +9,7 @@ import java.util.Optional;
 import org.bouncycastle.asn1.ASN1Integer;
 import org.bouncycastle.asn1.ASN1Sequence;
 import org.bouncycastle.util.BigIntegers;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Issues JSON Web Tokens (RFC 7519) with a signing key that stays in the cluster:
@@ -104,7 +104,7 @@ public final class JwtSigner {
   }
 
   private String token(ObjectNode given, ObjectNode claims) {
-    if (given.has("alg") && !given.get("alg").asText().equals(jwsAlgorithm)) {
+    if (given.has("alg") && !given.get("alg").asString("").equals(jwsAlgorithm)) {
       throw new IllegalArgumentException("'header.alg' must be " + jwsAlgorithm + " for this key");
     }
     JwtClaims.checkTimes(claims);
@@ -127,7 +127,7 @@ public final class JwtSigner {
   }
 
   private static String encoded(ObjectNode part) {
-    String json = part.toString();
+    String json = Json.write(part);
     if (!StandardCharsets.UTF_8.newEncoder().canEncode(json)) {
       throw new IllegalArgumentException("a token must not contain half of a surrogate pair");
     }

@@ -1,6 +1,6 @@
 package io.novakms.client;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * The cluster's signed statement that a public key belongs to an app, with the key's name and
@@ -25,7 +25,7 @@ public final class KeyProof {
 
   /** Returns the proof as JSON. It reveals the key's name, public key and policy. */
   public String json() {
-    return json.toString();
+    return Json.write(json);
   }
 
   Fields fields() {

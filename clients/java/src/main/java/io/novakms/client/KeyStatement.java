@@ -1,10 +1,10 @@
 package io.novakms.client;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.math.BigInteger;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * The EIP-712 {@code AppKey} statement of a key proof.

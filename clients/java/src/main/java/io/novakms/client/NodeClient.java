@@ -1,7 +1,5 @@
 package io.novakms.client;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.client.Requests.Request;
 import io.novakms.client.Session.Pass;
 import java.net.URI;
@@ -16,6 +14,8 @@ import java.util.Set;
 import java.util.function.DoubleConsumer;
 import java.util.stream.Collectors;
 import java.util.stream.StreamSupport;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * One node, asked once: it proves the instance's wallet, seals what it sends, and believes only
@@ -288,7 +288,7 @@ public final class NodeClient {
   private Set<String> extensions(TimeLimit limit) {
     return StreamSupport.stream(
             status(http, node.url(), limit).path("protocol").spliterator(), false)
-        .map(JsonNode::asText)
+        .map(Json::asText)
         .collect(Collectors.toSet());
   }
 
@@ -304,6 +304,6 @@ public final class NodeClient {
 
   /** A nonce of {@code GET /nonce}, which {@link #call} fetches for itself. */
   public String nonce(Duration limit) {
-    return exchanges.nonce(Deadline.in(limit)).get("nonce").asText();
+    return exchanges.nonce(Deadline.in(limit)).get("nonce").asString("");
   }
 }

@@ -1,11 +1,11 @@
 package io.novakms.client;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.MissingNode;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeoutException;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.MissingNode;
 
 /** What one node was asked did not come about. */
 public final class NodeException extends RuntimeException {
@@ -147,12 +147,19 @@ public final class NodeException extends RuntimeException {
   /** A refusal with the fields of {@code error}, which the node sealed for this request. */
   static NodeException proven(int status, JsonNode error, Duration retryAfter) {
     return new NodeException(
-        status, code(error), error.path("message").asText(), error, true, retryAfter, true, null);
+        status,
+        code(error),
+        Json.asText(error.path("message")),
+        error,
+        true,
+        retryAfter,
+        true,
+        null);
   }
 
   /** A refusal in plain words, which anyone on the way can have written. */
   static NodeException plain(int status, JsonNode error, boolean signed, Duration retryAfter) {
-    String message = error.path("message").asText();
+    String message = Json.asText(error.path("message"));
     return new NodeException(
         status, code(error), message, MissingNode.getInstance(), signed, retryAfter, true, null);
   }
@@ -180,7 +187,7 @@ public final class NodeException extends RuntimeException {
   }
 
   private static String code(JsonNode error) {
-    String code = error.path("code").asText();
+    String code = Json.asText(error.path("code"));
     return code.isEmpty() ? "no_code" : code;
   }
 
@@ -260,7 +267,7 @@ public final class NodeException extends RuntimeException {
 
   /** A field of a proven refusal; empty where there is none. */
   String proven(String field) {
-    return proof.path(field).asText();
+    return Json.asText(proof.path(field));
   }
 
   /** How long the node asks to wait. */

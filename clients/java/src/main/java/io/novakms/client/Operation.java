@@ -1,7 +1,5 @@
 package io.novakms.client;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.client.Requests.Outcome;
 import io.novakms.client.Requests.Request;
 import java.util.Base64;
@@ -9,6 +7,8 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * One operation of a {@link NovaKms#batch batch}. Each factory method has the arguments, the result
@@ -219,13 +219,13 @@ public final class Operation<T> {
         "POST",
         route,
         Optional.of(body),
-        response -> hash.equalsIgnoreCase(response.path("policy_hash").textValue()));
+        response -> hash.equalsIgnoreCase(response.path("policy_hash").stringValue(null)));
   }
 
   /** Returns the operation that a client with this choice sends in place of this one. */
   Operation<?> with(Consistency consistency) {
     return name.equals("get") && !fields.has("consistent")
-        ? read(fields.path("key").asText(), consistency)
+        ? read(fields.path("key").asString(""), consistency)
         : this;
   }
 
@@ -270,13 +270,13 @@ public final class Operation<T> {
   /** Returns the key of the stored value that this operation reads or writes. */
   Optional<String> storedKey() {
     return isWrite() || name.equals("get")
-        ? Optional.of(fields.path("key").asText())
+        ? Optional.of(fields.path("key").asString(""))
         : Optional.empty();
   }
 
   /** Returns the kind of operation and its key or path, never a value. */
   @Override
   public String toString() {
-    return name + " '" + fields.path(fields.has("key") ? "key" : "path").asText() + "'";
+    return name + " '" + fields.path(fields.has("key") ? "key" : "path").asString("") + "'";
   }
 }

@@ -1,8 +1,5 @@
 package io.novakms.client;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.client.Requests.Request;
 import java.time.Duration;
 import java.util.HashMap;
@@ -13,6 +10,9 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.DoubleSupplier;
 import java.util.function.Predicate;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Lets a plain read see the client's own writes, although calls move between nodes. It remembers
@@ -48,14 +48,14 @@ final class OwnWrites {
     List<JsonNode> operations = request.operations();
     for (int i = 0; i < operations.size(); i++) {
       JsonNode result = request.isBatch() ? content.path("results").path(i) : content;
-      String op = operations.get(i).path("op").asText();
+      String op = operations.get(i).path("op").asString("");
       boolean isWrite = !request.isBatch() || op.equals("put") || op.equals("delete");
-      int status = result.path("status").asInt(200);
+      int status = Json.asInt(result.path("status"), 200);
       if (isWrite && result.isObject() && (status == 200 || status == 404)) {
         // Only a majority confirms an absence. Native nodes report no replicas.
-        boolean hasMajority = status == 404 || result.path("replicas").asInt() > members / 2;
+        boolean hasMajority = status == 404 || Json.asInt(result.path("replicas"), 0) > members / 2;
         latest = new Receipt(node, clock.getAsDouble() + KEPT_SECONDS, hasMajority);
-        String key = operations.get(i).path("key").asText();
+        String key = operations.get(i).path("key").asString("");
         receipts.remove(key);
         receipts.put(key, latest);
       }
@@ -118,7 +118,7 @@ final class OwnWrites {
   }
 
   private static JsonNode consistent(JsonNode entry) {
-    return entry.<ObjectNode>deepCopy().put("consistent", true).without("local");
+    return ((ObjectNode) entry).deepCopy().put("consistent", true).without("local");
   }
 
   private Optional<Receipt> readBy(Request request) {
@@ -127,7 +127,7 @@ final class OwnWrites {
 
   private Optional<Receipt> readBy(JsonNode entry) {
     return Request.isPlainGet(entry)
-        ? unlessOld(receipts.get(entry.path("key").asText()))
+        ? unlessOld(receipts.get(entry.path("key").asString("")))
         : Optional.empty();
   }
 

@@ -1,6 +1,5 @@
 package io.novakms.client;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -11,6 +10,7 @@ import java.util.List;
 import java.util.NoSuchElementException;
 import java.util.Optional;
 import java.util.function.Function;
+import tools.jackson.databind.JsonNode;
 
 /**
  * The keys of an app's values, sorted by their UTF-8 bytes. An iterator fetches one page at a time,
@@ -109,8 +109,8 @@ public final class PagedKeys implements Iterable<String> {
         throw Responses.malformed("keys", null);
       }
       List<String> names = new ArrayList<>();
-      response.path("keys").forEach(name -> names.add(name.asText()));
-      boolean isComplete = response.path("complete").asBoolean();
+      response.path("keys").forEach(name -> names.add(Json.asText(name)));
+      boolean isComplete = Json.asBoolean(response.path("complete"), false);
       if (!response.has("prefix")) {
         return last(new Keys(names, isComplete), prefix, after);
       }

@@ -1,6 +1,5 @@
 package io.novakms.client;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.client.NovaKmsException.PolicyDenied;
 import java.math.BigInteger;
 import java.util.ArrayList;
@@ -211,7 +210,7 @@ record PolicyCheck(PolicyCheck.Caller caller, long blockTime) {
   }
 
   private static boolean contains(Fields set, String text) {
-    return set.elements().stream().map(Fields::json).map(JsonNode::asText).anyMatch(text::equals);
+    return set.elements().stream().map(Fields::json).map(Json::asText).anyMatch(text::equals);
   }
 
   private static boolean startsWith(byte[] bytes, byte[] prefix) {

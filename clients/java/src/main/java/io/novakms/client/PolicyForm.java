@@ -6,14 +6,14 @@ import static io.novakms.client.PolicyValues.set;
 import static io.novakms.client.PolicyValues.value;
 import static io.novakms.client.PolicyValues.word;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.fasterxml.jackson.databind.node.TextNode;
 import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.node.StringNode;
 
 /**
  * Validates one policy and brings it into normal form. The result decides a key's address, so it
@@ -21,7 +21,7 @@ import java.util.TreeSet;
  */
 final class PolicyForm {
   /** Stands for every contract or every chain in a transaction rule. */
-  static final JsonNode ANY = TextNode.valueOf("any");
+  static final JsonNode ANY = StringNode.valueOf("any");
 
   private static final int MAX_RULES = 32;
   private static final int MAX_BUDGETS = 8;
@@ -36,7 +36,7 @@ final class PolicyForm {
   PolicyForm(Fields policy) {
     policy.only(List.of("policy", "callers", "allow", "budgets"));
     Fields version = policy.get("policy");
-    version.require(word(version).asText().equals("1"), "must be 1");
+    version.require(word(version).asString("").equals("1"), "must be 1");
     optional(json, policy, "callers", PolicyForm::callers);
     optional(json, policy, "allow", allow -> set(allow, this::rule));
     policy.require(json.size() > 1, "must have 'callers', 'allow' or both");
@@ -97,7 +97,7 @@ final class PolicyForm {
         normal,
         images,
         "signers",
-        all -> set(all, one -> TextNode.valueOf(Hex.prefixed(one.bytes(PCR_BYTES)))));
+        all -> set(all, one -> StringNode.valueOf(Hex.prefixed(one.bytes(PCR_BYTES)))));
     images.require(!normal.isEmpty(), "must have 'measurements', 'signers' or both");
     return normal;
   }
@@ -161,7 +161,7 @@ final class PolicyForm {
     rule.get("to")
         .require(
             !isAnyContract
-                || (normal.has("function") && normal.get("max_value").asText().equals("0")),
+                || (normal.has("function") && normal.get("max_value").asString("").equals("0")),
             "can be \"any\" only with a 'function' and a 'max_value' of 0");
     rule.require(
         !(isAnyChain || isAnyContract) || constraints.charges() == earlierCharges,

@@ -1,15 +1,15 @@
 package io.novakms.client;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.BooleanNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.fasterxml.jackson.databind.node.TextNode;
 import java.math.BigInteger;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.BooleanNode;
+import tools.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.node.StringNode;
 
 /** Validates the values of a policy, and returns their normal form. */
 final class PolicyValues {
@@ -22,19 +22,19 @@ final class PolicyValues {
 
   static JsonNode value(Fields value, String type) {
     if (type.equals("address")) {
-      return TextNode.valueOf(value.address());
+      return StringNode.valueOf(value.address());
     }
     if (type.equals("bool")) {
       return BooleanNode.valueOf(value.bool());
     }
     if (type.equals("string")) {
-      return TextNode.valueOf(value.text());
+      return StringNode.valueOf(value.text());
     }
     if (type.equals("bytes")) {
-      return TextNode.valueOf(Hex.prefixed(value.bytes()));
+      return StringNode.valueOf(Hex.prefixed(value.bytes()));
     }
     if (AbiTypes.isSized(type, "bytes")) {
-      return TextNode.valueOf(Hex.prefixed(value.bytes(AbiTypes.size(type))));
+      return StringNode.valueOf(Hex.prefixed(value.bytes(AbiTypes.size(type))));
     }
     value.require(AbiTypes.isSized(type, "uint"), "is not allowed for " + type);
     return integer(value, AbiTypes.size(type));
@@ -46,14 +46,14 @@ final class PolicyValues {
 
   static JsonNode positive(Fields value) {
     JsonNode number = word(value);
-    value.require(!number.asText().equals("0"), "must be at least 1");
+    value.require(!number.asString("").equals("0"), "must be at least 1");
     return number;
   }
 
   /** Reads a span of time from {@code min} seconds up to a leap year. */
   static JsonNode seconds(Fields value, int min) {
     JsonNode normal = word(value);
-    BigInteger seconds = new BigInteger(normal.asText());
+    BigInteger seconds = new BigInteger(normal.asString(""));
     value.require(
         seconds.compareTo(BigInteger.valueOf(min)) >= 0 && seconds.compareTo(MAX_SECONDS) <= 0,
         "must be from " + min + " to " + MAX_SECONDS);
@@ -66,14 +66,14 @@ final class PolicyValues {
       number = value.json().bigIntegerValue();
       value.require(number.bitLength() <= EXACT_BITS, "must be in quotes from 2^53 on");
     } else {
-      Matcher text = INTEGER.matcher(value.json().isTextual() ? value.text() : "");
+      Matcher text = INTEGER.matcher(value.json().isString() ? value.text() : "");
       value.require(text.matches(), "must be a whole number, or one in decimal or 0x text");
       number =
           text.group(1) != null ? new BigInteger(text.group(1), 16) : new BigInteger(text.group(2));
     }
     value.require(
         number.signum() >= 0 && number.bitLength() <= bits, "must be from 0 to 2^" + bits + " - 1");
-    return TextNode.valueOf(number.toString());
+    return StringNode.valueOf(number.toString());
   }
 
   static JsonNode set(Fields array, Function<Fields, JsonNode> element) {

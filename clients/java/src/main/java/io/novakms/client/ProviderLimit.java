@@ -1,8 +1,8 @@
 package io.novakms.client;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.util.Locale;
 import java.util.regex.Pattern;
+import tools.jackson.databind.JsonNode;
 
 /** The limit that a response of a chain's provider reports. */
 enum ProviderLimit {
@@ -27,8 +27,8 @@ enum ProviderLimit {
   static ProviderLimit in(int status, JsonNode body) {
     // Infura also sends the bare error in the place of a response.
     JsonNode error = body.path("error").isObject() ? body.path("error") : body;
-    int code = error.path("code").asInt();
-    String words = error.path("message").asText().toLowerCase(Locale.ROOT);
+    int code = Json.asInt(error.path("code"), 0);
+    String words = Json.asText(error.path("message")).toLowerCase(Locale.ROOT);
     if (body.has("result") || words.contains("revert")) {
       return NONE;
     }

@@ -25,8 +25,7 @@ public record PublicKey(Algorithm algorithm, String hex, Optional<String> addres
   /**
    * Returns the key for {@code java.security.Signature} and for JWT libraries. Its {@code
    * getEncoded()} is a SubjectPublicKeyInfo. The JDK itself verifies {@code SHA256withECDSA}
-   * (P-256), {@code SHA384withECDSA}, {@code Ed25519} and, from Java 24 on, {@code ML-DSA}. Before
-   * that, an ML-DSA key is for Bouncy Castle's provider.
+   * (P-256), {@code SHA384withECDSA}, {@code Ed25519} and {@code ML-DSA}.
    */
   public java.security.PublicKey toJavaKey() {
     return KeyFormats.javaKey(this);

@@ -1,6 +1,5 @@
 package io.novakms.client;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -13,6 +12,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.DoubleSupplier;
 import java.util.function.Function;
+import tools.jackson.databind.JsonNode;
 
 /**
  * The attempts of one round of a call, which overlap if a node is slow to answer a read. An attempt

@@ -1,8 +1,5 @@
 package io.novakms.client;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.fasterxml.jackson.databind.node.TextNode;
 import java.math.BigInteger;
 import java.net.URI;
 import java.net.http.HttpRequest;
@@ -17,6 +14,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.IntStream;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.node.StringNode;
 
 /** The chain's list of who is what ({@code NovaAppRegistry}; protocol, section 2). */
 final class Registry {
@@ -234,8 +234,8 @@ final class Registry {
     }
     JsonNode call = Json.object().put("to", contract).put("data", data.toString());
     JsonNode result =
-        result("eth_call", function, List.of(call, TextNode.valueOf("latest")), deadline);
-    return new ContractAnswer(Hex.decode(result.textValue()));
+        result("eth_call", function, List.of(call, StringNode.valueOf("latest")), deadline);
+    return new ContractAnswer(Hex.decode(result.stringValue(null)));
   }
 
   /** Messages name only the provider's host: its path and query often hold an API key. */
@@ -246,13 +246,13 @@ final class Registry {
     HttpRequest post =
         HttpRequest.newBuilder(rpc)
             .header("Content-Type", "application/json")
-            .POST(HttpRequest.BodyPublishers.ofString(request.toString()))
+            .POST(HttpRequest.BodyPublishers.ofString(Json.write(request)))
             .build();
     String provider = "the provider at " + rpc.getHost();
     HttpResponse<byte[]> response = sendWithinLimits(post, provider, deadline);
     ObjectNode answer = new Answer(response, "POST", "", "").error();
-    if (!answer.path("result").isTextual()) {
-      String error = answer.has("error") ? " and " + redacted(answer.get("error").toString()) : "";
+    if (!answer.path("result").isString()) {
+      String error = answer.has("error") ? " and " + redacted(Json.write(answer.get("error"))) : "";
       throw new IllegalArgumentException(
           provider + " answers " + what + " with HTTP " + response.statusCode() + error);
     }

@@ -1,7 +1,5 @@
 package io.novakms.client;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -10,6 +8,8 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.stream.StreamSupport;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Carries out the protocol's requests: the real cluster, or the in-memory node of the fake. */
 interface Requests {
@@ -43,14 +43,14 @@ interface Requests {
       return method.equals("PUT")
           || method.equals("DELETE")
           || (isBatch()
-              && body.orElseThrow().findValuesAsText("op").stream()
+              && body.orElseThrow().findValuesAsString("op").stream()
                   .anyMatch(op -> op.equals("put") || op.equals("delete")));
     }
 
     /** Returns whether this request, or an entry of this batch, may charge a budget. */
     boolean isCharge() {
       return operations().stream()
-          .filter(entry -> route.equals(SIGN) || entry.path("op").asText().equals("sign"))
+          .filter(entry -> route.equals(SIGN) || entry.path("op").asString("").equals("sign"))
           .anyMatch(entry -> entry.path("policy").has("budgets"));
     }
 
@@ -77,7 +77,8 @@ interface Requests {
     }
 
     static boolean isPlainGet(JsonNode entry) {
-      return entry.path("op").asText().equals("get") && !entry.path("consistent").asBoolean();
+      return entry.path("op").asString("").equals("get")
+          && !entry.path("consistent").booleanValue(false);
     }
 
     /** Returns whether this is a list or has a plain get, which a cut-off node may answer too. */
@@ -98,7 +99,7 @@ interface Requests {
     boolean isLocal(JsonNode response) {
       return method.equals("POST")
           ? !isBatch() && !isCharge() && body.filter(fields -> fields.has("usage")).isEmpty()
-          : isPlainGet() && !response.path("fresh").asBoolean();
+          : isPlainGet() && !Json.asBoolean(response.path("fresh"), false);
     }
 
     /** Returns the extra time that this request needs on slow links; 0 unless it is large. */
@@ -108,7 +109,7 @@ interface Requests {
 
     /** Returns the number of characters in the body's JSON. */
     int length() {
-      return body.map(fields -> fields.toString().length()).orElse(0);
+      return body.map(fields -> Json.write(fields).length()).orElse(0);
     }
 
     /** Returns the entries of a batch, or else the body. */

@@ -1,9 +1,9 @@
 package io.novakms.client;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.client.Requests.Outcome;
 import java.util.Base64;
 import java.util.Optional;
+import tools.jackson.databind.JsonNode;
 
 /** Reads verified responses, and checks that each is about the key that was asked for. */
 final class Responses {
@@ -35,7 +35,7 @@ final class Responses {
   static boolean deleted(Outcome outcome, String key) {
     return outcome
         .content()
-        .map(response -> echoing(response, "key", key).path("deleted").asBoolean())
+        .map(response -> Json.asBoolean(echoing(response, "key", key).path("deleted"), false))
         .orElse(outcome.isRepeated());
   }
 
@@ -81,7 +81,7 @@ final class Responses {
     if (!time.isIntegralNumber()) {
       throw malformed("updated_at_ms", null);
     }
-    return time.longValue();
+    return Json.asLong(time, 0);
   }
 
   /** Native nodes send no version. */
@@ -90,7 +90,7 @@ final class Responses {
   }
 
   static Optional<String> optional(JsonNode response, String name) {
-    return Optional.ofNullable(response.path(name).textValue());
+    return Optional.ofNullable(response.path(name).stringValue(null));
   }
 
   private static String text(JsonNode response, String name) {

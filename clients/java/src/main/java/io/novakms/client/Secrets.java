@@ -1,6 +1,5 @@
 package io.novakms.client;
 
-import com.fasterxml.jackson.databind.node.ArrayNode;
 import io.novakms.client.NovaKmsException.InvalidCiphertext;
 import io.novakms.client.NovaKmsException.Refused;
 import io.novakms.client.NovaKmsException.SecretNotSet;
@@ -16,6 +15,7 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.regex.Pattern;
+import tools.jackson.databind.node.ArrayNode;
 
 /** An app's secrets and admins, which are ordinary values under reserved keys. */
 final class Secrets {
@@ -126,7 +126,7 @@ final class Secrets {
   static byte[] admins(Collection<String> wallets) {
     ArrayNode list = Json.object().arrayNode();
     wallets.stream().map(Wallets::checked).distinct().forEach(list::add);
-    return list.toString().getBytes(StandardCharsets.UTF_8);
+    return Json.write(list).getBytes(StandardCharsets.UTF_8);
   }
 
   private static Duration min(Duration first, Duration second) {

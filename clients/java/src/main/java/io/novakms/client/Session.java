@@ -1,6 +1,5 @@
 package io.novakms.client;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.client.Requests.Request;
 import java.time.Duration;
 import java.util.Optional;
@@ -9,6 +8,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.regex.Pattern;
+import tools.jackson.databind.JsonNode;
 
 /**
  * The nonces and the channel of one node, and the choice between that channel and envelopes
@@ -82,8 +82,8 @@ final class Session {
   /** Returns a pass with a nonce from {@code GET /nonce}, which also says which form to use. */
   Pass fresh(TimeLimit limit) {
     JsonNode response = fetchNonce(limit);
-    String nonce = response.get("nonce").asText();
-    String processId = response.path("channels").textValue();
+    String nonce = response.get("nonce").asString("");
+    String processId = response.path("channels").stringValue(null);
     if (mode == PostQuantum.OFF) {
       return new Pass(nonce, Optional.empty(), false, false);
     }
@@ -178,12 +178,12 @@ final class Session {
     }
     if (opened == null) {
       fallBack();
-      return new Pass(fetchNonce(limit).get("nonce").asText(), Optional.empty(), false, false);
+      return new Pass(fetchNonce(limit).get("nonce").asString(""), Optional.empty(), false, false);
     }
     String first =
         NONCE.matcher(next.get()).matches()
             ? next.get()
-            : checked(fetchNonce(limit).get("nonce").asText());
+            : checked(fetchNonce(limit).get("nonce").asString(""));
     return new Pass(first, Optional.of(opened), true, true);
   }
 

@@ -1,10 +1,10 @@
 package io.novakms.client;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.TextNode;
 import java.math.BigInteger;
 import java.util.Base64;
 import java.util.Map;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.StringNode;
 
 /** What a signing key is to sign. */
 public final class ToSign {
@@ -18,13 +18,13 @@ public final class ToSign {
 
   /** A text; secp256k1 signs it as {@code personal_sign} does. */
   public static ToSign message(String text) {
-    return new ToSign("message", TextNode.valueOf(text));
+    return new ToSign("message", StringNode.valueOf(text));
   }
 
   /** Bytes, which are signed as a text is. */
   public static ToSign message(byte[] bytes) {
     return new ToSign(
-        "message_base64", TextNode.valueOf(Base64.getEncoder().encodeToString(bytes)));
+        "message_base64", StringNode.valueOf(Base64.getEncoder().encodeToString(bytes)));
   }
 
   /**
@@ -32,7 +32,7 @@ public final class ToSign {
    * PublicKey#digest} computes it for a file of any size.
    */
   public static ToSign digest(byte[] digest) {
-    return new ToSign("digest", TextNode.valueOf(Hex.encode(digest)));
+    return new ToSign("digest", StringNode.valueOf(Hex.encode(digest)));
   }
 
   /**

@@ -4,9 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.client.NovaKmsException.Conflict;
 import io.novakms.client.NovaKmsException.Refused;
 import io.novakms.client.NovaKmsException.StorageFull;
@@ -26,6 +23,9 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.Parameter;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** What the client sends when it repeats a call, queues one, or meets an older node. */
 @BothForms
@@ -64,8 +64,8 @@ class AttemptsTest {
     kms.put("k", ONE);
     kms.put("k", ONE);
 
-    ObjectNode first = node.bodies.get(0).get("once").deepCopy();
-    assertThat(first.fieldNames()).toIterable().containsExactly("id", "sent_at_ms");
+    ObjectNode first = (ObjectNode) node.bodies.get(0).get("once").deepCopy();
+    assertThat(first.propertyNames()).containsExactly("id", "sent_at_ms");
     assertThat(node.bodies.get(1).get("once")).isEqualTo(first.put("retry", true));
     assertThat(node.bodies.get(2).at("/once/id")).isNotEqualTo(first.get("id"));
     assertThat(node.bodies).noneMatch(body -> body.has("id"));
@@ -80,9 +80,7 @@ class AttemptsTest {
     kms.put("k", ONE);
 
     assertThat(node.bodies).hasSize(3);
-    assertThat(node.bodies.get(2).get("once").fieldNames())
-        .toIterable()
-        .containsExactly("id", "sent_at_ms");
+    assertThat(node.bodies.get(2).get("once").propertyNames()).containsExactly("id", "sent_at_ms");
   }
 
   @Test
@@ -94,7 +92,7 @@ class AttemptsTest {
 
     kms.put("k", ONE);
 
-    ObjectNode first = node.bodies.get(1).get("once").deepCopy();
+    ObjectNode first = (ObjectNode) node.bodies.get(1).get("once").deepCopy();
     assertThat(node.bodies.get(3).get("once")).isEqualTo(first.put("retry", true));
   }
 
@@ -137,7 +135,7 @@ class AttemptsTest {
     kms.put("k", ONE, Write.always().named("mine"));
 
     assertThat(node.bodies.get(0).get("id")).isEqualTo(node.bodies.get(0).at("/once/id"));
-    assertThat(node.bodies.get(1).path("id").asText()).isEqualTo("mine");
+    assertThat(node.bodies.get(1).path("id").asString()).isEqualTo("mine");
     assertThat(node.bodies.get(1).has("once")).isFalse();
   }
 
@@ -219,7 +217,7 @@ class AttemptsTest {
 
     assertThat(results.failed()).isEmpty();
     assertThat(node.bodies).hasSize(2);
-    ObjectNode inBatch = node.bodies.get(0).at("/operations/1/once").deepCopy();
+    ObjectNode inBatch = (ObjectNode) node.bodies.get(0).at("/operations/1/once").deepCopy();
     assertThat(node.bodies.get(1).get("once")).isEqualTo(inBatch.put("retry", true));
   }
 
@@ -312,6 +310,6 @@ class AttemptsTest {
   }
 
   private static ObjectNode written(JsonNode body) {
-    return Json.object().put("key", body.path("key").asText()).put("updated_at_ms", 1);
+    return Json.object().put("key", body.path("key").asString()).put("updated_at_ms", 1);
   }
 }

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.client.NovaKmsException.PolicyDenied;
 import io.novakms.client.NovaKmsException.Refused;
 import java.util.Map;
@@ -14,6 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
+import tools.jackson.databind.JsonNode;
 
 /** The fake's verdicts on bounded policies, and how a denial names a rule. */
 class BoundedPolicyTest {
@@ -95,7 +95,7 @@ class BoundedPolicyTest {
                 SigningContract.PAYEE));
 
     assertThat(sent.at("/policy/allow"))
-        .extracting(rule -> rule.fieldNames().next())
+        .extracting(rule -> rule.propertyNames().iterator().next())
         .containsExactly("transaction", "message", "message");
     assertThat(new Policy(sent.get("policy"))).isEqualTo(policy);
     assertThatThrownBy(() -> fake.sign("k", tooMuch, policy))

@@ -3,8 +3,6 @@ package io.novakms.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.novakms.client.NovaKmsException.Refused;
 import io.novakms.client.NovaKmsException.Unavailable;
 import io.novakms.client.NovaKmsException.Undecided;
@@ -17,6 +15,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** The responses are those of the KMS proxy in nova-enclave-capsule 1.8.1. */
 class CapsuleKmsTest {
@@ -72,7 +72,7 @@ class CapsuleKmsTest {
 
     byte[] sealed = kms.within(NovaKms.DEADLINE).inGeneration(0).encrypt(new byte[] {7});
 
-    assertThat(asked.get("/v1/kms/derive").path("path").asText())
+    assertThat(asked.get("/v1/kms/derive").path("path").asString())
         .matches("nova-kms/encrypt/v2/[0-9a-f]{64}");
     assertThat(kms.decrypt(sealed)).containsExactly(7);
     assertThatThrownBy(() -> kms.withErasableKey("k")).hasMessageContaining("erasable keys");

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.client.NovaKmsException.Refused;
 import io.novakms.client.NovaKmsException.StorageFull;
 import io.novakms.client.NovaKmsException.Unavailable;
@@ -31,6 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
 
 /** When a client opens, replaces and gives up a channel, and what a write then knows. */
 class ChannelTest {
@@ -236,7 +236,7 @@ class ChannelTest {
             ? read(client, PLENTY)
             : client.call("POST", "/kms/derive", Optional.of(Json.object()), PLENTY);
 
-    assertThat(response.at("/bound/route").asText()).contains("r=");
+    assertThat(response.at("/bound/route").asString()).contains("r=");
   }
 
   @Test

@@ -3,8 +3,6 @@ package io.novakms.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.Base64;
@@ -14,6 +12,8 @@ import org.bouncycastle.util.test.FixedSecureRandom;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** A channel's key and bodies are those of the known answers. */
 class ChannelVectorsTest {
@@ -30,12 +30,12 @@ class ChannelVectorsTest {
   @ParameterizedTest(name = "{index}")
   @MethodSource("messages")
   void bodyIsTheKnownOne(JsonNode known) {
-    String context = known.get("context").asText();
-    String plaintext = known.get("plaintext").asText();
+    String context = known.get("context").asString();
+    String plaintext = known.get("plaintext").asString();
 
-    ObjectNode body = cipher.seal(context, plaintext, Hex.decode(known.get("random").asText()));
+    ObjectNode body = cipher.seal(context, plaintext, Hex.decode(known.get("random").asString()));
 
-    assertThat(body).hasToString(known.get("body").asText());
+    assertThat(body).hasToString(known.get("body").asString());
     assertThat(cipher.open(context, body)).isEqualTo(plaintext);
   }
 
@@ -71,18 +71,18 @@ class ChannelVectorsTest {
     ObjectNode response = Json.object().put("kem_ciphertext", base64(known("kem_ciphertext")));
     response.put("ticket", "t").put("channels", "c").put("expires_in_seconds", seconds);
     byte[] parties = known("caller_wallet", "caller_point", "node_wallet", "node_point");
-    return offer.accepted(response, parties, OPENING.get("digest").asText());
+    return offer.accepted(response, parties, OPENING.get("digest").asString());
   }
 
   private static byte[] known(String... names) {
     return TeeKeys.concat(
         Stream.of(names)
-            .map(name -> Hex.decode(OPENING.get(name).asText()))
+            .map(name -> Hex.decode(OPENING.get(name).asString()))
             .toArray(byte[][]::new));
   }
 
   private static byte[] bytes(JsonNode body) {
-    return Base64.getDecoder().decode(body.get("in_channel").asText());
+    return Base64.getDecoder().decode(body.get("in_channel").asString());
   }
 
   private static String base64(byte[] bytes) {

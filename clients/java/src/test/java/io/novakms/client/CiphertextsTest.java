@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.sun.management.ThreadMXBean;
 import io.novakms.client.NovaKmsException.InvalidCiphertext;
 import io.novakms.client.NovaKmsException.Refused;
@@ -16,6 +15,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import tools.jackson.databind.JsonNode;
 
 /** The ciphertext format, against the vectors that all clients share. */
 class CiphertextsTest {
@@ -98,7 +98,7 @@ class CiphertextsTest {
   }
 
   private static byte[] bytes(JsonNode known, String name) {
-    return Hex.decode(known.get(name).asText());
+    return Hex.decode(known.get(name).asString());
   }
 
   @Test

@@ -4,8 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.client.NovaKmsException.Conflict;
 import io.novakms.client.NovaKmsException.NotReplicated;
 import io.novakms.client.NovaKmsException.Refused;
@@ -28,6 +26,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.Parameter;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Three nodes, some of which lie, fail or know nothing, and what an app is told. */
 @BothForms
@@ -283,7 +283,7 @@ class ClusterKmsTest {
     assertThatThrownBy(() -> kms.put("k", BYTES, Write.ifVersion("v1")))
         .isInstanceOf(Undecided.class);
     Set<String> names = new HashSet<>();
-    bodies().forEach(body -> names.add(body.path("id").asText()));
+    bodies().forEach(body -> names.add(body.path("id").asString()));
     assertThat(bodies()).hasSizeGreaterThan(3);
     assertThat(names).hasSize(1).doesNotContain("");
   }
@@ -355,6 +355,6 @@ class ClusterKmsTest {
   }
 
   private static ObjectNode copy(JsonNode body) {
-    return body.deepCopy();
+    return (ObjectNode) body.deepCopy();
   }
 }

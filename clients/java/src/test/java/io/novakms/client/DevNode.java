@@ -1,6 +1,5 @@
 package io.novakms.client;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.ProcessBuilder.Redirect;
@@ -13,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
+import tools.jackson.databind.JsonNode;
 
 /**
  * A real node: {@code nova-kms dev} of the checkout that {@code kms.root} names, or the command in
@@ -56,7 +56,7 @@ final class DevNode implements AutoCloseable {
   Map<String, String> environment() {
     Map<String, String> environment = new HashMap<>();
     JsonNode given = description.path("env");
-    given.fieldNames().forEachRemaining(name -> environment.put(name, given.get(name).asText()));
+    given.propertyNames().forEach(name -> environment.put(name, given.get(name).asString()));
     return environment;
   }
 
@@ -64,8 +64,8 @@ final class DevNode implements AutoCloseable {
   NovaKms direct() {
     return client(
         Map.of(
-            "NOVA_KMS_CLIENT_WALLET_KEY_FILE", description.at("/apps/0/wallet_key_file").asText(),
-            "NOVA_KMS_CLIENT_TEE_KEY_FILE", description.at("/apps/0/tee_key_file").asText()));
+            "NOVA_KMS_CLIENT_WALLET_KEY_FILE", description.at("/apps/0/wallet_key_file").asString(),
+            "NOVA_KMS_CLIENT_TEE_KEY_FILE", description.at("/apps/0/tee_key_file").asString()));
   }
 
   /** Returns a client with these variables on top of {@link #environment}. */

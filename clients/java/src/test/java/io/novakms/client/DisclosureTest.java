@@ -3,8 +3,6 @@ package io.novakms.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.SerializationFeature;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
@@ -14,6 +12,7 @@ import org.assertj.core.util.Throwables;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.ObjectMapper;
 
 /** What loggers and error reporters can see has no secret. */
 class DisclosureTest {
@@ -24,8 +23,7 @@ class DisclosureTest {
   void jacksonWritesAValueWithoutItsBytes() throws IOException {
     Value value = new FakeKms("seed").setSecret("name", SECRET).secret("name");
 
-    assertThat(Json.object(new ObjectMapper().writeValueAsString(value)).fieldNames())
-        .toIterable()
+    assertThat(Json.object(new ObjectMapper().writeValueAsString(value)).propertyNames())
         .containsExactlyInAnyOrder("updatedAtMs", "version");
   }
 
@@ -38,7 +36,7 @@ class DisclosureTest {
 
   @Test
   void jacksonAndToStringShowNoKeyAndNoWrittenValue() throws IOException {
-    ObjectMapper lenient = new ObjectMapper().disable(SerializationFeature.FAIL_ON_EMPTY_BEANS);
+    ObjectMapper mapper = new ObjectMapper();
     InstanceKeys keys = TestKeys.random();
     NovaKms kms =
         NovaKms.nodes(
@@ -50,7 +48,7 @@ class DisclosureTest {
     Results results = new FakeKms("seed").batch(List.of(put, derive));
 
     for (Object holder : List.of(keys, kms, put, results)) {
-      assertThat(lenient.writeValueAsString(holder)).isEqualTo("{}");
+      assertThat(mapper.writeValueAsString(holder)).isEqualTo("{}");
       assertThat(holder.toString()).doesNotContain(SECRET).hasSizeLessThan(KEY.length());
     }
   }

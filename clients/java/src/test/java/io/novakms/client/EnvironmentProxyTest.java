@@ -3,7 +3,6 @@ package io.novakms.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.net.InetSocketAddress;
 import java.net.Proxy;
 import java.net.URI;
@@ -19,6 +18,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
 
 class EnvironmentProxyTest {
   private static final Map<String, String> ENCLAVE =
@@ -59,9 +59,9 @@ class EnvironmentProxyTest {
 
     assertThat(
             new EnvironmentProxy(environment)
-                .address(URI.create(known.get("url").asText()))
+                .address(URI.create(known.get("url").asString()))
                 .map(proxy -> "http://" + proxy.getHostString() + ":" + proxy.getPort()))
-        .isEqualTo(Optional.ofNullable(known.get("proxy").textValue()));
+        .isEqualTo(Optional.ofNullable(known.get("proxy").stringValue(null)));
   }
 
   @ParameterizedTest

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.client.NovaKmsException.KeyErased;
 import io.novakms.client.NovaKmsException.KeyMissing;
 import io.novakms.client.NovaKmsException.Refused;
@@ -15,6 +14,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import tools.jackson.databind.JsonNode;
 
 /** Format 2 and erasable keys in the fake. The conformance kit plays them with real nodes. */
 class ErasableKeysTest {
@@ -30,7 +30,7 @@ class ErasableKeysTest {
   @ParameterizedTest
   @MethodSource("known")
   void decryptsTheKnownBytes(JsonNode known) {
-    String name = known.path("erasable_key").asText();
+    String name = known.path("erasable_key").asString();
     if (!name.isEmpty()) {
       kms.put("nova-kms/erasable/" + name, bytes(known, "stored_value"));
     }
@@ -102,6 +102,6 @@ class ErasableKeysTest {
   }
 
   private static byte[] bytes(JsonNode known, String name) {
-    return Hex.decode(known.get(name).asText());
+    return Hex.decode(known.get(name).asString());
   }
 }

@@ -1,7 +1,5 @@
 package io.novakms.client;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.sun.net.httpserver.HttpExchange;
 import java.io.IOException;
 import java.math.BigInteger;
@@ -29,6 +27,8 @@ import org.web3j.abi.datatypes.Utf8String;
 import org.web3j.abi.datatypes.generated.Bytes32;
 import org.web3j.abi.datatypes.generated.Uint256;
 import org.web3j.crypto.Hash;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** A provider for chain 8453. web3j encodes its results, with the structs of the two contracts. */
 final class FakeChain implements AutoCloseable {
@@ -167,17 +167,17 @@ final class FakeChain implements AutoCloseable {
     JsonNode reply = replies.poll();
     status = reply == null ? 200 : reply.get("status").asInt();
     if (reply != null) {
-      return switch (reply.get("form").asText()) {
-        case "text" -> reply.get("text").asText();
+      return switch (reply.get("form").asString()) {
+        case "text" -> reply.get("text").asString();
         case "bare" -> reply.get("error").toString();
         default -> Json.object().set("error", reply.get("error")).toString();
       };
     }
-    FakeChain contract = call.at("/params/0/to").asText().equals(REDIRECTED) ? redirected : this;
+    FakeChain contract = call.at("/params/0/to").asString().equals(REDIRECTED) ? redirected : this;
     String result =
-        call.path("method").asText().equals("eth_chainId")
+        call.path("method").asString().equals("eth_chainId")
             ? "0x" + Long.toHexString(chainId)
-            : contract.results.get(call.at("/params/0/data").asText());
+            : contract.results.get(call.at("/params/0/data").asString());
     ObjectNode response = Json.object();
     if (result == null) {
       response.putObject("error").put("code", 3).put("message", "execution reverted");

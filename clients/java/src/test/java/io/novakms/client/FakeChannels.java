@@ -1,7 +1,5 @@
 package io.novakms.client;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.Base64;
 import java.util.Map;
 import java.util.Optional;
@@ -14,6 +12,8 @@ import org.bouncycastle.crypto.SecretWithEncapsulation;
 import org.bouncycastle.crypto.kems.MLKEMGenerator;
 import org.bouncycastle.crypto.params.MLKEMParameters;
 import org.bouncycastle.crypto.params.MLKEMPublicKeyParameters;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** The channels of a {@link FakeNode}. */
 final class FakeChannels {
@@ -61,7 +61,7 @@ final class FakeChannels {
 
   /** Returns the plaintext of the response to an opening. */
   ObjectNode open(JsonNode offer, byte[] parties, String digest) {
-    byte[] publicKey = Base64.getDecoder().decode(offer.get("kem_public_key").asText());
+    byte[] publicKey = Base64.getDecoder().decode(offer.get("kem_public_key").asString());
     SecretWithEncapsulation shared =
         new MLKEMGenerator(new java.security.SecureRandom())
             .generateEncapsulated(
@@ -69,7 +69,7 @@ final class FakeChannels {
     byte[] key =
         ChannelOffer.key(
             TeeKeys.concat(
-                shared.getSecret(), Base64.getDecoder().decode(offer.get("secret").asText())),
+                shared.getSecret(), Base64.getDecoder().decode(offer.get("secret").asString())),
             TeeKeys.concat(parties, Hex.decode(digest), publicKey, shared.getEncapsulation()));
     String ticket = UUID.randomUUID().toString();
     ciphers.put(ticket, new ChannelCipher(key));

@@ -54,8 +54,8 @@ class FakeKmsTest implements StorageContract, SigningContract, GenerationContrac
             known -> {
               NovaKms keys = Vectors.fake(known).inGeneration(known.get("generation").intValue());
               assertThat(Hex.encode(keys.derive("disk")))
-                  .isEqualTo(known.get("derived_key").asText());
-              assertThat(keys.address("treasury")).isEqualTo(known.get("address").asText());
+                  .isEqualTo(known.get("derived_key").asString());
+              assertThat(keys.address("treasury")).isEqualTo(known.get("address").asString());
             });
   }
 
@@ -127,6 +127,6 @@ class FakeKmsTest implements StorageContract, SigningContract, GenerationContrac
     byte[] signature = proof.get("proof").get("signature").bytes();
 
     assertThat(Wallets.signer(KeyStatement.of(proof).digest(), signature))
-        .isEqualTo(known.path("signer").asText());
+        .isEqualTo(known.path("signer").asString());
   }
 }

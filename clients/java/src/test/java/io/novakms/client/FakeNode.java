@@ -2,10 +2,6 @@ package io.novakms.client;
 
 import static io.novakms.client.LocalServer.send;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.PropertyNamingStrategies;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.sun.net.httpserver.Headers;
 import com.sun.net.httpserver.HttpExchange;
 import java.io.IOException;
@@ -22,6 +18,11 @@ import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.bouncycastle.crypto.digests.SHA256Digest;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.PropertyNamingStrategies;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * A node over real HTTP as an app sees it: hands out nonces, takes each once, verifies who signs,
@@ -29,7 +30,7 @@ import org.bouncycastle.crypto.digests.SHA256Digest;
  */
 final class FakeNode implements AutoCloseable {
   private static final ObjectMapper JSON =
-      new ObjectMapper().setPropertyNamingStrategy(PropertyNamingStrategies.SNAKE_CASE);
+      JsonMapper.builder().propertyNamingStrategy(PropertyNamingStrategies.SNAKE_CASE).build();
 
   private static final String NOT_PROVEN = "{\"code\":\"unauthorized\",\"message\":\"not proven\"}";
 
@@ -151,7 +152,7 @@ final class FakeNode implements AutoCloseable {
     prove(exchange, keys);
     JsonNode offer = open(sent);
     ObjectNode response = Json.object().put("code", errorCode).put("message", "a message");
-    if (!offer.at("/bound/signer").asText().equals(headers.getFirst("x-app-wallet"))) {
+    if (!offer.at("/bound/signer").asString().equals(headers.getFirst("x-app-wallet"))) {
       failure = 403;
     } else if (failure == 0) {
       byte[] parties =
@@ -213,7 +214,7 @@ final class FakeNode implements AutoCloseable {
             headers.getFirst("x-app-nonce"),
             headers.getFirst("x-app-timestamp"));
     JsonNode body = Json.object(known.get().open(context, sent));
-    String route = body.path("route").asText();
+    String route = body.path("route").asString();
     if (!accepts(exchange, isRead ? "GET " + route : call, true)) {
       return;
     }
@@ -237,7 +238,7 @@ final class FakeNode implements AutoCloseable {
   private UnaryOperator<JsonNode> sealing(ChannelCipher cipher, String digest) {
     return content ->
         cipher.seal(
-            "response:" + content.at("/bound/status").asText() + ":" + digest,
+            "response:" + content.at("/bound/status").asString("") + ":" + digest,
             content.toString(),
             new byte[ChannelCipher.SALT_BYTES]);
   }
@@ -281,7 +282,7 @@ final class FakeNode implements AutoCloseable {
     } else if (rawBody != null) {
       send(exchange, 200, rawBody);
     } else {
-      ObjectNode answered = answer.apply(body).deepCopy();
+      ObjectNode answered = (ObjectNode) answer.apply(body).deepCopy();
       respond(exchange, 200, sealing.apply(binds ? answered.set("bound", bound) : answered));
     }
   }

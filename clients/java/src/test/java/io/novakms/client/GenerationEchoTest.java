@@ -3,8 +3,6 @@ package io.novakms.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.client.NovaKmsException.Refused;
 import io.novakms.client.NovaKmsException.Unavailable;
 import io.novakms.client.web3j.NovaKmsSigner;
@@ -17,6 +15,8 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** The client with nodes that ignore the generation, or that have missed a rotation. */
 class GenerationEchoTest {
@@ -133,9 +133,9 @@ class GenerationEchoTest {
 
   /** Returns a response that would do for each key route, without a generation. */
   private static ObjectNode anyKey(JsonNode request) {
-    ObjectNode response = Json.object().put("path", request.path("path").asText());
+    ObjectNode response = Json.object().put("path", request.path("path").asString());
     response.put(
-        "key", request.path("key").asText(Base64.getEncoder().encodeToString(new byte[32])));
+        "key", request.path("key").asString(Base64.getEncoder().encodeToString(new byte[32])));
     response.putObject("proof");
     return response
         .put("public_key", "04")

@@ -3,18 +3,18 @@ package io.novakms.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
 
 /** Signatures and envelopes, held against the protocol's known answers. */
 class InstanceKeysTest {
   private static final String OTHER_TEE_KEY =
-      envelopes().findFirst().orElseThrow().path("sender_private_pkcs8").asText();
+      envelopes().findFirst().orElseThrow().path("sender_private_pkcs8").asString();
 
   static Stream<JsonNode> proofs() {
     return Vectors.cases("protocol", "proof_of_possession");
@@ -27,11 +27,11 @@ class InstanceKeysTest {
   @ParameterizedTest
   @MethodSource("proofs")
   void signsAsTheProtocolHasIt(JsonNode proof) {
-    InstanceKeys keys = InstanceKeys.of(proof.path("private_key").asText(), OTHER_TEE_KEY);
-    String message = proof.path("message").asText();
-    String signature = proof.path("signature").asText();
+    InstanceKeys keys = InstanceKeys.of(proof.path("private_key").asString(), OTHER_TEE_KEY);
+    String message = proof.path("message").asString();
+    String signature = proof.path("signature").asString();
 
-    assertThat(keys.wallet()).isEqualTo(proof.path("wallet").asText());
+    assertThat(keys.wallet()).isEqualTo(proof.path("wallet").asString());
     assertThat(keys.sign(message)).isEqualTo(signature);
     assertThat(keys.signerOf(message, signature)).isEqualTo(keys.wallet());
     assertThat(keys.signerOf(message, withEthereumsV(signature))).isEqualTo(keys.wallet());
@@ -77,13 +77,14 @@ class InstanceKeysTest {
   @MethodSource("envelopes")
   void opensTheProtocolsEnvelopes(JsonNode known) {
     String wallet = "0x" + "1".repeat(64);
-    InstanceKeys sender = InstanceKeys.of(wallet, known.path("sender_private_pkcs8").asText());
-    InstanceKeys receiver = InstanceKeys.of(wallet, known.path("receiver_private_pkcs8").asText());
+    InstanceKeys sender = InstanceKeys.of(wallet, known.path("sender_private_pkcs8").asString());
+    InstanceKeys receiver =
+        InstanceKeys.of(wallet, known.path("receiver_private_pkcs8").asString());
     Envelope envelope = Envelope.of(known.path("envelope"));
 
-    assertThat(receiver.teePubkey()).isEqualTo(known.path("receiver_tee_pubkey").asText());
+    assertThat(receiver.teePubkey()).isEqualTo(known.path("receiver_tee_pubkey").asString());
     assertThat(receiver.open(sender.teePubkey(), envelope))
-        .isEqualTo(known.path("plaintext").asText());
+        .isEqualTo(known.path("plaintext").asString());
   }
 
   @Test

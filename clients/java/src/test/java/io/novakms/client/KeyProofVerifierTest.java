@@ -3,8 +3,6 @@ package io.novakms.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.client.NovaKmsException.InvalidProof;
 import io.novakms.client.NovaKmsException.Unavailable;
 import java.io.IOException;
@@ -19,6 +17,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** The known proofs against a cluster of three members, some of which fail or disagree. */
 class KeyProofVerifierTest {
@@ -26,7 +26,7 @@ class KeyProofVerifierTest {
   private static final List<JsonNode> PROOFS = proofs().toList();
   private static final List<String> ENDORSEMENTS =
       Vectors.cases("extensions", "cluster_keys")
-          .map(known -> known.path("text").asText())
+          .map(known -> known.path("text").asString())
           .toList();
   private static final String OTHER = "0x" + "11".repeat(20);
 
@@ -81,7 +81,7 @@ class KeyProofVerifierTest {
   @MethodSource("proofs")
   void statementsHashToTheKnownDigests(JsonNode known) {
     assertThat(Hex.prefixed(KeyStatement.of(new Fields("", published(known))).digest()))
-        .isEqualTo(known.path("digest").asText());
+        .isEqualTo(known.path("digest").asString());
   }
 
   @Test
@@ -93,7 +93,7 @@ class KeyProofVerifierTest {
     assertThat(key.appId()).isEqualTo(49);
     assertThat(key.name()).isEqualTo("treasury");
     assertThat(key.publicKey().address()).contains("0xa09f20572580ac2bf95209ec1eb6dd96e907abe4");
-    assertThat(key.policyHash()).contains(PROOFS.get(1).path("policy_hash").asText());
+    assertThat(key.policyHash()).contains(PROOFS.get(1).path("policy_hash").asString());
   }
 
   @ParameterizedTest
@@ -131,7 +131,7 @@ class KeyProofVerifierTest {
   @Test
   void signerThatOnlyOneMemberEndorsesIsInvalid() {
     for (Member member : members.subList(1, 3)) {
-      member.text = member.text.replace(PROOFS.get(0).path("signer").asText(), OTHER);
+      member.text = member.text.replace(PROOFS.get(0).path("signer").asString(), OTHER);
     }
 
     assertThatThrownBy(() -> verify(published(PROOFS.get(0)))).isInstanceOf(InvalidProof.class);
@@ -206,10 +206,10 @@ class KeyProofVerifierTest {
   }
 
   private static ObjectNode published(JsonNode known) {
-    ObjectNode proof = known.deepCopy();
+    ObjectNode proof = (ObjectNode) known.deepCopy();
     proof.retain("app_id", "key", "algorithm", "generation", "policy_hash", "public_key");
     return proof.set(
         "proof",
-        known.<ObjectNode>deepCopy().retain("chain_id", "kms_registry", "signer", "signature"));
+        ((ObjectNode) known).deepCopy().retain("chain_id", "kms_registry", "signer", "signature"));
   }
 }

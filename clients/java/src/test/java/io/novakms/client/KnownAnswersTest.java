@@ -4,20 +4,20 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.client.NovaKmsException.PolicyDenied;
 import java.math.BigInteger;
 import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Policies and the fake give the same answers as the node's vectors. */
 class KnownAnswersTest {
   static Stream<JsonNode> derivations() {
     return Vectors.cases("protocol", "key_derivation")
-        .filter(known -> known.path("app_id").asText().matches("[1-9][0-9]{0,17}"))
-        .filter(known -> !known.path("path").asText().equals("data_key"));
+        .filter(known -> known.path("app_id").asString().matches("[1-9][0-9]{0,17}"))
+        .filter(known -> !known.path("path").asString().equals("data_key"));
   }
 
   static Stream<JsonNode> signingKeys() {
@@ -90,7 +90,9 @@ class KnownAnswersTest {
     assertThat(kms.address(text(known, "key"), policy)).isEqualTo(text(known, "address"));
     if (known.has("derived_key")) {
       kms.setCaller(
-          3, kms.now().minusSeconds(604_800), known.at("/policy/callers/measurements/0").asText());
+          3,
+          kms.now().minusSeconds(604_800),
+          known.at("/policy/callers/measurements/0").asString());
       assertThat(Hex.encode(kms.derive(text(known, "path"), policy)))
           .isEqualTo(text(known, "derived_key"));
     }
@@ -123,6 +125,6 @@ class KnownAnswersTest {
   }
 
   private static String text(JsonNode known, String name) {
-    return known.required(name).asText();
+    return known.required(name).asString();
   }
 }

@@ -3,7 +3,6 @@ package io.novakms.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.net.URI;
 import java.util.List;
 import java.util.stream.DoubleStream;
@@ -13,6 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
 
 /** The rule for choosing a node, by the cases that all clients share. */
 class NodeChoiceTest {
@@ -23,7 +23,7 @@ class NodeChoiceTest {
 
   static Stream<Named<JsonNode>> cases() {
     return Vectors.cases("node-choice", "cases")
-        .map(each -> Named.of(each.path("name").asText(), each.path("steps")));
+        .map(each -> Named.of(each.path("name").asString(), each.path("steps")));
   }
 
   @ParameterizedTest
@@ -31,7 +31,7 @@ class NodeChoiceTest {
   void ruleIsThatOfAllClients(JsonNode steps) {
     choice.order(nodes("abc"), false);
     for (JsonNode step : steps) {
-      String[] words = step.asText().split(" ");
+      String[] words = step.asString().split(" ");
       play(words[0], nodes(words[1]), Integer.parseInt(words[2]));
     }
   }

@@ -3,8 +3,6 @@ package io.novakms.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.net.http.HttpClient;
 import java.time.Clock;
 import java.time.Duration;
@@ -18,6 +16,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.Parameter;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** What one node's answers are worth. */
 @BothForms
@@ -66,7 +66,7 @@ class NodeClientTest {
           node.forgetsNonces = node.requests.size() == 3;
         };
 
-    assertThat(derive("q").path("path").asText()).isEqualTo("q");
+    assertThat(derive("q").path("path").asString()).isEqualTo("q");
     assertThat(node.requests)
         .containsExactly(
             "GET /nonce", "POST /kms/derive", "POST /kms/derive", "GET /nonce", "POST /kms/derive");
@@ -157,7 +157,7 @@ class NodeClientTest {
     node.binds = false;
     client = new NodeClient(node.node(), keys, HttpClient.newHttpClient(), Clock.systemUTC());
     node.rawBody = node.seal(Json.object().put("app_id", 2).put("path", "p")).toString();
-    assertThat(derive("p").path("path").asText()).isEqualTo("p");
+    assertThat(derive("p").path("path").asString()).isEqualTo("p");
 
     // The same envelope arrives again, with the node's signature for the second request.
     assertNotBelieved();
@@ -211,8 +211,8 @@ class NodeClientTest {
     derive("p");
 
     JsonNode bound = node.bounds.get(0);
-    assertThat(bound.path("method").textValue()).isEqualTo("POST");
-    assertThat(bound.path("route").textValue()).matches("/kms/derive\\?r=[0-9a-f]{32}");
+    assertThat(bound.path("method").stringValue(null)).isEqualTo("POST");
+    assertThat(bound.path("route").stringValue(null)).matches("/kms/derive\\?r=[0-9a-f]{32}");
     assertThat(bound.path("at_ms").longValue()).isPositive();
   }
 

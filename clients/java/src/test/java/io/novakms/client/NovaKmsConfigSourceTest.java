@@ -3,7 +3,6 @@ package io.novakms.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.client.NovaKmsException.Unavailable;
 import io.smallrye.config.EnvConfigSource;
 import io.smallrye.config.PropertiesConfigSource;
@@ -30,6 +29,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import tools.jackson.databind.JsonNode;
 
 /** Values of a cluster as configuration, and what becomes of it where there is no cluster. */
 class NovaKmsConfigSourceTest {
@@ -177,7 +177,7 @@ class NovaKmsConfigSourceTest {
                 .mapToObj(i -> alphabet.substring(i, i + 1))
                 .collect(Collectors.joining());
     return Stream.concat(
-        Vectors.cases("config-values", "").map(JsonNode::textValue),
+        Vectors.cases("config-values", "").map(JsonNode::stringValue),
         Stream.generate(drawn).limit(50));
   }
 

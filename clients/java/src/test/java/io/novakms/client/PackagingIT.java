@@ -19,6 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 class PackagingIT {
   private static final String JAR = System.getProperty("kms.client.jar");
   private static final Path TARGET = Path.of("target").toAbsolutePath();
+  private static final Path JACKSON_2 = TARGET.resolve("jackson-2/*");
   private static final String PROGRAM =
       """
       package app;
@@ -67,15 +68,10 @@ class PackagingIT {
   }
 
   @Test
-  void programRunsWithTheOldestJackson() throws Exception {
-    // The source launcher of JDK 22 and newer requires the directory to match the package.
+  void programRunsWithTheOldestJackson3AndTheAnnotationsOfJackson2() throws Exception {
+    // The source launcher requires the directory to match the package.
     Files.writeString(Files.createDirectory(app.resolve("app")).resolve("Main.java"), PROGRAM);
-    String jars;
-    try (Stream<Path> libraries = Files.list(TARGET.resolve("lib"))) {
-      Object[] others =
-          libraries.filter(jar -> !jar.getFileName().toString().startsWith("jackson")).toArray();
-      jars = path(JAR, TARGET.resolve("oldest-jackson/*"), path(others));
-    }
+    String jars = path(JAR, JACKSON_2, TARGET.resolve("oldest-jackson/*"), TARGET.resolve("lib/*"));
 
     assertThat(run("java", "-cp", jars, "app/Main.java", BudgetsTest.POLICY.normalForm()))
         .isEqualToIgnoringNewLines("hello[ether]");
@@ -106,11 +102,16 @@ class PackagingIT {
           }
         }
         """);
-    String jars =
-        path(JAR, TARGET.resolve("old-bouncy-castle/*"), TARGET.resolve("oldest-jackson/*"));
+    String jars = path(JAR, TARGET.resolve("old-bouncy-castle/*"), path(jackson()));
 
     assertThat(run("java", "-cp", jars, "Old.java"))
         .contains("bytes: 32", "channels, which need a newer", "ML-DSA needs a newer");
+  }
+
+  private static Object[] jackson() throws IOException {
+    try (Stream<Path> jars = Files.list(TARGET.resolve("lib"))) {
+      return jars.filter(jar -> jar.getFileName().toString().startsWith("jackson")).toArray();
+    }
   }
 
   private String run(String tool, String... arguments) throws IOException, InterruptedException {

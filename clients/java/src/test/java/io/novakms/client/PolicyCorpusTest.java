@@ -3,7 +3,6 @@ package io.novakms.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -11,6 +10,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
+import tools.jackson.databind.JsonNode;
 
 /** The client accepts exactly the policies that a node accepts, and gives them the same hash. */
 class PolicyCorpusTest {
@@ -27,10 +27,10 @@ class PolicyCorpusTest {
 
   private static boolean agrees(JsonNode known) {
     Set<String> extensions = new TreeSet<>();
-    known.path("extensions").forEach(name -> extensions.add(name.asText()));
+    known.path("extensions").forEach(name -> extensions.add(name.asString()));
     try {
-      Policy policy = Policy.parse(known.get("policy_json").asText());
-      return policy.hash().equals(known.path("policy_hash").asText())
+      Policy policy = Policy.parse(known.get("policy_json").asString());
+      return policy.hash().equals(known.path("policy_hash").asString())
           && policy.extensions().equals(extensions);
     } catch (IllegalArgumentException e) {
       return !known.get("valid").asBoolean();
@@ -46,10 +46,10 @@ class PolicyCorpusTest {
   void policyOfAnAgentHasTheKnownHashAndAddress(JsonNode known) {
     Policy policy = Policy.parse(known.get("policy").toString());
 
-    assertThat(policy.normalForm()).isEqualTo(known.get("normal_form").asText());
-    assertThat(policy.hash()).isEqualTo(known.get("policy_hash").asText());
-    assertThat(Vectors.fake(AGENTS).address(AGENTS.get("key").asText(), policy))
-        .isEqualTo(known.get("address").asText());
+    assertThat(policy.normalForm()).isEqualTo(known.get("normal_form").asString());
+    assertThat(policy.hash()).isEqualTo(known.get("policy_hash").asString());
+    assertThat(Vectors.fake(AGENTS).address(AGENTS.get("key").asString(), policy))
+        .isEqualTo(known.get("address").asString());
   }
 
   static Stream<JsonNode> invalid() {

@@ -3,8 +3,6 @@ package io.novakms.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.client.NovaKmsException.InvalidProof;
 import io.novakms.client.NovaKmsException.Unavailable;
 import java.io.IOException;
@@ -18,12 +16,14 @@ import org.junit.jupiter.api.Named;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** The verifier decides the shared cases as the other clients, the command and the contracts do. */
 class ProofCasesTest {
   private static final BigInteger APP = BigInteger.valueOf(49);
   private static final JsonNode FILE = Json.object(Vectors.text("/vectors/proofs.json"));
-  private static final String KMS_REGISTRY = FILE.get("kms_registry").asText();
+  private static final String KMS_REGISTRY = FILE.get("kms_registry").asString();
 
   private final List<LocalServer> servers = new ArrayList<>();
   private FakeChain chain;
@@ -31,7 +31,7 @@ class ProofCasesTest {
 
   static Stream<Named<JsonNode>> cases() {
     return Vectors.cases("proofs", "cases")
-        .map(known -> Named.of(known.get("name").asText(), known));
+        .map(known -> Named.of(known.get("name").asString(), known));
   }
 
   @BeforeEach
@@ -54,7 +54,7 @@ class ProofCasesTest {
     arrange(known);
     KeyProofVerifier verifier = verifier(known);
 
-    switch (known.get("expect").asText()) {
+    switch (known.get("expect").asString()) {
       case "valid" -> assertThat(verifier.verify(proof(known), APP).appId()).isEqualTo(49);
       case "invalid" ->
           assertThatThrownBy(() -> verifier.verify(proof(known), APP))
@@ -84,7 +84,8 @@ class ProofCasesTest {
   }
 
   private static KeyProof proof(JsonNode known) {
-    ObjectNode proof = FILE.get("proofs").get(known.get("proof").asText()).deepCopy();
+    ObjectNode proof =
+        (ObjectNode) FILE.get("proofs").get(known.get("proof").asString()).deepCopy();
     if (known.get("change") instanceof ObjectNode change) {
       proof.setAll(change);
     }
@@ -92,7 +93,7 @@ class ProofCasesTest {
   }
 
   private KeyProofVerifier verifier(JsonNode known) {
-    String pin = known.path("cluster_key").asText();
+    String pin = known.path("cluster_key").asString();
     int minimum = known.path("min_generation").asInt();
     if (known.has("offline")) {
       return KeyProofVerifier.pinned(pin, minimum);
@@ -104,7 +105,8 @@ class ProofCasesTest {
   }
 
   private void arrange(JsonNode known) throws IOException {
-    chain.masterSecretHash(Hex.decode(FILE.get("hashes").get(known.get("hash").asText()).asText()));
+    chain.masterSecretHash(
+        Hex.decode(FILE.get("hashes").get(known.get("hash").asString()).asString()));
     register(chain, known.get("members"));
     if (known.has("redirected")) {
       register(ofOwner, known.get("redirected"));
@@ -115,14 +117,14 @@ class ProofCasesTest {
   private void register(FakeChain registry, JsonNode members) throws IOException {
     long id = 0;
     for (JsonNode member : members) {
-      String said = FILE.get("endorsements").path(member.path("says").asText()).toString();
+      String said = FILE.get("endorsements").path(member.path("says").asString()).toString();
       LocalServer server = LocalServer.answering(exchange -> said);
       servers.add(server);
       registry.instance(
           ++id,
-          FILE.get("wallets").get(member.get("node").asText()).asText(),
-          member.path("tee_pubkey").asText(FILE.get("tee_pubkey").asText()),
-          member.path("url").asText(server.url().toString()),
+          FILE.get("wallets").get(member.get("node").asString()).asString(),
+          member.path("tee_pubkey").asString(FILE.get("tee_pubkey").asString()),
+          member.path("url").asString(server.url().toString()),
           member.path("verified").asBoolean(true),
           0);
     }

@@ -15,7 +15,7 @@ class RealLocksIT implements LockContract {
   static void start(@TempDir Path directory) throws Exception {
     node = new DevNode("--generations", "3");
     old = node.direct().inGeneration(0).encrypt(DATA);
-    String app = "--app=" + node.description().at("/apps/0/app_id").asText();
+    String app = "--app=" + node.description().at("/apps/0/app_id").asString();
     Programs.run(directory, node.environment(), DevNode.command("key", "disable", "a", app));
     Programs.run(
         directory, node.environment(), DevNode.command("key", "min-generation", "1", "--yes", app));

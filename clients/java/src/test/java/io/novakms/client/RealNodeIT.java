@@ -53,9 +53,9 @@ class RealNodeIT implements StorageContract, SigningContract, GenerationContract
 
   private static KeyProofVerifier verifier() {
     return KeyProofVerifier.of(
-        URI.create(node.description().path("rpc_url").asText()),
-        node.description().path("kms_registry").asText(),
-        node.description().path("app_registry").asText(),
+        URI.create(node.description().path("rpc_url").asString()),
+        node.description().path("kms_registry").asString(),
+        node.description().path("app_registry").asString(),
         node.description().path("kms_app_id").bigIntegerValue());
   }
 
@@ -69,7 +69,12 @@ class RealNodeIT implements StorageContract, SigningContract, GenerationContract
             Programs.JDK.resolve("java").toString(),
             "-XX:TieredStopAtLevel=1",
             "-cp",
-            System.getProperty("java.class.path"),
+            // The program's own libraries, whose jackson-annotations hides the client's.
+            Path.of("target/jackson-2/*").toAbsolutePath()
+                + ":"
+                + Path.of("target/web3j-4/*").toAbsolutePath()
+                + ":"
+                + System.getProperty("java.class.path"),
             released.toString(),
             ciphertexts.toString());
 

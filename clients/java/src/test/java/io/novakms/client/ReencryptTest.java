@@ -3,13 +3,13 @@ package io.novakms.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.client.NovaKmsException.InvalidCiphertext;
 import io.novakms.client.NovaKmsException.KeyErased;
 import io.novakms.client.NovaKmsException.Undecided;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
 
 /** Ciphertexts move to the latest generation. */
 class ReencryptTest {
@@ -53,19 +53,19 @@ class ReencryptTest {
   void formatOneOfTheLatestGenerationIsNotCurrent() {
     JsonNode file = Json.object(Vectors.text("/vectors/encryption.json"));
     FakeKms known =
-        new FakeKms(Hex.decode(file.get("master_secret").asText()), file.get("app_id").asLong());
+        new FakeKms(Hex.decode(file.get("master_secret").asString()), file.get("app_id").asLong());
     JsonNode old =
         Vectors.cases("encryption", "valid")
             .filter(one -> one.get("generation").asInt() == known.latestGeneration())
             .filter(one -> !one.has("policy"))
             .findFirst()
             .orElseThrow();
-    byte[] place = Hex.decode(old.get("associated_data").asText());
+    byte[] place = Hex.decode(old.get("associated_data").asString());
 
-    byte[] moved = known.reencrypt(Hex.decode(old.get("ciphertext").asText()), place);
+    byte[] moved = known.reencrypt(Hex.decode(old.get("ciphertext").asString()), place);
 
     assertThat(moved[3]).isEqualTo((byte) 2);
-    assertThat(Hex.encode(known.decrypt(moved, place))).isEqualTo(old.get("plaintext").asText());
+    assertThat(Hex.encode(known.decrypt(moved, place))).isEqualTo(old.get("plaintext").asString());
   }
 
   @Test

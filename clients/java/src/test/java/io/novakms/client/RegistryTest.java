@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.client.NovaKmsException.Unavailable;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -24,6 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
 
 /** Which nodes the registry's answers make, as web3j encodes them. */
 class RegistryTest {
@@ -131,7 +131,7 @@ class RegistryTest {
 
   private static Stream<JsonNode> replies(String meaning) {
     return Vectors.cases("provider-replies", "replies")
-        .filter(reply -> reply.get("means").asText().equals(meaning));
+        .filter(reply -> reply.get("means").asString().equals(meaning));
   }
 
   @ParameterizedTest

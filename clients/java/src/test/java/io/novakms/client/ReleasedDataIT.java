@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -14,6 +13,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /** Opens the ciphertexts, erasable keys and secrets that earlier releases stored. */
 class ReleasedDataIT {
@@ -44,7 +44,7 @@ class ReleasedDataIT {
 
   @Test
   void ciphertextsOfAllClientsDecrypt() {
-    String plaintext = expected.get("plaintext").asText();
+    String plaintext = expected.get("plaintext").asString();
 
     assertThat(expected.get("ciphertexts"))
         .isNotEmpty()
@@ -61,20 +61,20 @@ class ReleasedDataIT {
   void secretsAreRead() {
     assertThat(expected.get("secrets")).isNotEmpty();
     for (JsonNode entry : expected.get("secrets")) {
-      String name = entry.get("name").asText();
+      String name = entry.get("name").asString();
 
       Value secret =
           entry.get("has_policy").asBoolean() ? kms.secret(name, policy) : kms.secret(name);
 
-      assertThat(secret.bytes()).asString(UTF_8).isEqualTo(entry.get("value").asText());
+      assertThat(secret.bytes()).asString(UTF_8).isEqualTo(entry.get("value").asString());
     }
   }
 
   private static byte[] decrypt(JsonNode entry) {
-    byte[] ciphertext = Base64.getDecoder().decode(entry.get("base64").asText());
-    byte[] place = expected.get("associated_data").asText().getBytes(UTF_8);
+    byte[] ciphertext = Base64.getDecoder().decode(entry.get("base64").asString());
+    byte[] place = expected.get("associated_data").asString().getBytes(UTF_8);
     NovaKms client =
-        entry.has("erasable_key") ? kms.withErasableKey(entry.get("erasable_key").asText()) : kms;
+        entry.has("erasable_key") ? kms.withErasableKey(entry.get("erasable_key").asString()) : kms;
     return entry.path("has_policy").asBoolean()
         ? client.decrypt(ciphertext, place, policy)
         : client.decrypt(ciphertext, place);

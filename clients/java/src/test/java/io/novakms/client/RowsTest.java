@@ -4,9 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.client.NovaKmsException.InvalidCiphertext;
 import io.novakms.client.NovaKmsException.Undecided;
 import io.novakms.client.Requests.Outcome;
@@ -19,6 +16,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** The requests and failures of many rows. {@link GenerationContract} checks their results. */
 class RowsTest {
@@ -99,12 +99,12 @@ class RowsTest {
     assertThat(sealed).map(HexFormat.of()::formatHex).hasSize(1003).doesNotHaveDuplicates();
     assertThat(batches)
         .hasSize(12)
-        .flatMap(batch -> batch.findValuesAsText("consistent"))
+        .flatMap(batch -> batch.findValuesAsString("consistent"))
         .containsExactly("true", "true");
   }
 
   private static JsonNode resultOf(JsonNode operation) {
-    ObjectNode result = operation.<ObjectNode>deepCopy().put("status", 200);
+    ObjectNode result = ((ObjectNode) operation).deepCopy().put("status", 200);
     return operation.has("path")
         ? result.put("key", "A".repeat(43) + "=")
         : result.put("value", "AQEB".repeat(11)).put("updated_at_ms", 1);

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -18,6 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
+import tools.jackson.databind.JsonNode;
 
 /** P-384 and ML-DSA give the known answers of outside libraries. */
 class SigningAlgorithmsTest {
@@ -32,21 +32,21 @@ class SigningAlgorithmsTest {
   @MethodSource("keys")
   void fakeHasTheKnownKeyAndSignature(JsonNode known) throws IOException {
     FakeKms kms =
-        new FakeKms(Hex.decode(FILE.get("master_secret").asText()), known.get("app_id").asLong());
+        new FakeKms(Hex.decode(FILE.get("master_secret").asString()), known.get("app_id").asLong());
     Algorithm algorithm = Algorithm.of(new Fields("algorithm", known.get("algorithm")));
-    String name = known.get("key").asText();
-    byte[] message = known.get("message").asText().getBytes(UTF_8);
+    String name = known.get("key").asString();
+    byte[] message = known.get("message").asString().getBytes(UTF_8);
 
     PublicKey key = kms.publicKey(name, algorithm);
 
-    assertThat(key.hex()).isEqualTo(known.get("public_key").asText());
+    assertThat(key.hex()).isEqualTo(known.get("public_key").asString());
     assertThat(key.address()).isEmpty();
-    assertThat(key.pem()).isEqualTo(known.get("pem").asText());
+    assertThat(key.pem()).isEqualTo(known.get("pem").asString());
     assertThat(JavaValues.json("jwk", key.jwk())).isEqualTo(known.get("jwk"));
     assertThat(Hex.encode(key.digest(new ByteArrayInputStream(message))))
-        .isEqualTo(known.get("digest").asText());
+        .isEqualTo(known.get("digest").asString());
     assertThat(kms.sign(name, algorithm, ToSign.message(message)).signature())
-        .isEqualTo(known.get("signature").asText());
+        .isEqualTo(known.get("signature").asString());
   }
 
   @ParameterizedTest

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.client.NovaKmsException.PolicyDenied;
 import io.novakms.client.NovaKmsException.Refused;
 import io.novakms.client.web3j.NovaKmsSigner;
@@ -15,13 +14,11 @@ import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
-import java.security.Security;
 import java.security.spec.X509EncodedKeySpec;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
-import org.bouncycastle.jce.provider.BouncyCastleProvider;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -34,6 +31,7 @@ import org.web3j.crypto.SignedRawTransaction;
 import org.web3j.crypto.StructuredDataEncoder;
 import org.web3j.crypto.TransactionDecoder;
 import org.web3j.utils.Convert;
+import tools.jackson.databind.JsonNode;
 
 /** How keys behave, in the fake and in a real node alike. web3j and the JDK verify the results. */
 interface SigningContract {
@@ -66,7 +64,7 @@ interface SigningContract {
       what =
           ToSign.authorization(
               fields.path("chainId").bigIntegerValue(),
-              fields.path("address").asText(),
+              fields.path("address").asString(),
               fields.path("nonce").bigIntegerValue());
     } else {
       what =
@@ -76,7 +74,7 @@ interface SigningContract {
     }
 
     if (known.path("right").has("digest")) {
-      assertThat(kms().sign("k", what).digest()).contains(known.at("/right/digest").asText());
+      assertThat(kms().sign("k", what).digest()).contains(known.at("/right/digest").asString());
     } else {
       assertThatThrownBy(() -> kms().sign("k", what)).isInstanceOf(Refused.class);
     }
@@ -135,11 +133,7 @@ interface SigningContract {
       throws GeneralSecurityException, IOException {
     byte[] file = "content".repeat(2_000_000).getBytes(UTF_8);
     PublicKey key = kms().publicKey("k", algorithm);
-    // The JDK has ML-DSA from Java 24 on.
-    java.security.Signature verifier =
-        Security.getProviders("Signature." + scheme) == null
-            ? java.security.Signature.getInstance(scheme, new BouncyCastleProvider())
-            : java.security.Signature.getInstance(scheme);
+    java.security.Signature verifier = java.security.Signature.getInstance(scheme);
     verifier.initVerify(key.toJavaKey());
     verifier.update(file);
 
@@ -154,7 +148,7 @@ interface SigningContract {
   @CsvSource({"P384, true", "ML_DSA_65, false", "ML_DSA_87, false"})
   default void newerAlgorithmsSignMessagesAndHaveProofs(Algorithm algorithm, boolean hasDigest) {
     KeyProof proof = kms().keyProof("k", algorithm);
-    String signer = Json.object(proof.json()).at("/proof/signer").asText();
+    String signer = Json.object(proof.json()).at("/proof/signer").asString();
     BigInteger app = Json.object(proof.json()).get("app_id").bigIntegerValue();
 
     assertThat(KeyProofVerifier.pinned(signer, 0).verify(proof, app).publicKey())

@@ -2,7 +2,6 @@ package io.novakms.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.client.Requests.Request;
 import java.net.http.HttpClient;
 import java.time.Duration;
@@ -18,6 +17,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.Parameter;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Early attempts, reads of own writes and large transfers, on a clock that the test moves. */
 @BothForms
@@ -276,7 +277,7 @@ class SlowNodesTest {
 
   private static Request batch(String entries) {
     return new Request(
-        "POST", Requests.BATCH, Optional.of(json("{'operations':[" + entries + "]}").deepCopy()));
+        "POST", Requests.BATCH, Optional.of((ObjectNode) json("{'operations':[" + entries + "]}")));
   }
 
   private static JsonNode json(String text) {

@@ -3,7 +3,6 @@ package io.novakms.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.client.NovaKmsException.PolicyDenied;
 import io.novakms.client.NovaKmsException.Refused;
 import java.io.IOException;
@@ -21,6 +20,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /** A pinned client uses only certified nodes, and an enclave proves its image when a node asks. */
 class TrustIT {
@@ -34,11 +34,11 @@ class TrustIT {
   @BeforeAll
   static void start() throws IOException {
     node = new DevNode("--apps", "3", "--generations", "2");
-    URI route = URI.create(node.description().path("url").asText() + ClusterKeyPin.ROUTE);
+    URI route = URI.create(node.description().path("url").asString() + ClusterKeyPin.ROUTE);
     try (InputStream response = route.toURL().openStream()) {
       endorsement = new String(response.readAllBytes(), StandardCharsets.UTF_8);
     }
-    clusterKey = Json.object(endorsement).get("signer").asText();
+    clusterKey = Json.object(endorsement).get("signer").asString();
   }
 
   @AfterAll
@@ -60,7 +60,7 @@ class TrustIT {
 
   @Test
   void pinnedAppStartsFromItsFallbackWhileTheProviderIsDown() {
-    String urls = "\"http://127.0.0.1:1, " + node.description().path("url").asText() + "/\"\r";
+    String urls = "\"http://127.0.0.1:1, " + node.description().path("url").asString() + "/\"\r";
     NovaKms kms =
         node.client(
             Map.of(
@@ -96,8 +96,8 @@ class TrustIT {
     InstanceKeys own = TestKeys.random();
     Nodes copies =
         Nodes.listed(
-            new Node(url, own.wallet(), genuine.get("teePubkey").asText()),
-            new Node(url, genuine.get("wallet").asText(), own.teePubkey()));
+            new Node(url, own.wallet(), genuine.get("teePubkey").asString()),
+            new Node(url, genuine.get("wallet").asString(), own.teePubkey()));
     try {
       NovaKms kms = NovaKms.nodes(copies.pinnedTo(clusterKey).withOlderOnes(), own);
 
@@ -110,7 +110,7 @@ class TrustIT {
 
   @Test
   void onlyKeysInTheListedImageGetAnAttestedKey() {
-    Policy listed = attested(node.description().at("/apps/0/attested_measurement").asText());
+    Policy listed = attested(node.description().at("/apps/0/attested_measurement").asString());
     NovaKms inside = node.client(Map.of());
 
     assertThatThrownBy(() -> node.direct().derive("p", "", 32, listed))
@@ -125,11 +125,11 @@ class TrustIT {
   void listedImageReadsASecretThatTheCommandStoredForIt(@TempDir Path directory)
       throws IOException, InterruptedException {
     JsonNode app = node.description().at("/apps/2");
-    Policy listed = attested(app.get("attested_measurement").asText());
+    Policy listed = attested(app.get("attested_measurement").asString());
     Files.writeString(directory.resolve("policy.json"), listed.json().toString());
     Files.writeString(directory.resolve(".env"), "API_KEY=sk-1\n");
     List<String> command = DevNode.command("secret", "import", ".env", "--policy", "policy.json");
-    command.addAll(List.of("--app", app.get("app_id").asText()));
+    command.addAll(List.of("--app", app.get("app_id").asString()));
 
     Programs.run(directory, node.environment(), command);
 
@@ -142,7 +142,7 @@ class TrustIT {
   void batchIsAttestedToo() {
     JsonNode app = node.description().at("/apps/1");
     NovaKms kms = insideOf(app);
-    Policy listed = attested(app.get("attested_measurement").asText());
+    Policy listed = attested(app.get("attested_measurement").asString());
     var derive = Operation.derive("p", "", 32, listed);
 
     Results results = kms.batch(List.of(Operation.put("k", new byte[1]), derive));
@@ -153,8 +153,8 @@ class TrustIT {
   private static NovaKms insideOf(JsonNode app) {
     Map<String, String> settings = new HashMap<>();
     app.get("env")
-        .fieldNames()
-        .forEachRemaining(name -> settings.put(name, app.get("env").get(name).asText()));
+        .propertyNames()
+        .forEach(name -> settings.put(name, app.get("env").get(name).asString()));
     return node.client(settings);
   }
 

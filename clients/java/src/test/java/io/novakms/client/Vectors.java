@@ -1,12 +1,12 @@
 package io.novakms.client;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
+import tools.jackson.databind.JsonNode;
 
 /** Reads the known answers that the node and all clients share. */
 final class Vectors {
@@ -30,6 +30,6 @@ final class Vectors {
   /** Returns a fake with the master secret and app id of a case. */
   static FakeKms fake(JsonNode known) {
     return new FakeKms(
-        Hex.decode(known.path("master_secret").asText()), known.path("app_id").asLong());
+        Hex.decode(known.path("master_secret").asString()), known.path("app_id").asLong());
   }
 }

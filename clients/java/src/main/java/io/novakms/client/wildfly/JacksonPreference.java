@@ -26,9 +26,14 @@ record JacksonPreference(ServletContext app, Properties system) {
   static final String PARAMETER = "resteasy.preferJacksonOverJsonB";
 
   private static final String ATTRIBUTE = "resteasy-prefer-jackson-over-jsonb";
-  private static final String JACKSON = "com.fasterxml.jackson.";
+  private static final String CLIENT = "io.novakms.client.";
   private static final List<String> LIBRARY_PACKAGES =
-      List.of("io.novakms.client.", JACKSON + "annotation.", JACKSON + "databind.");
+      List.of(
+          CLIENT,
+          "com.fasterxml.jackson.annotation.",
+          "com.fasterxml.jackson.databind.",
+          "tools.jackson.databind.");
+  private static final Pattern JACKSON = Pattern.compile("(com/fasterxml|tools)/jackson/");
   private static final Pattern SERVER_FILE =
       Pattern.compile(" (?:-c|--server-config|--read-only-server-config)[= ](.+?\\.xml)");
 
@@ -48,7 +53,7 @@ record JacksonPreference(ServletContext app, Properties system) {
       return Optional.of(PARAMETER + " is set");
     }
     // An app that calls the Jackson in its WAR would package it without this library, too.
-    boolean isPackaged = names.stream().anyMatch(name -> name.startsWith(JACKSON));
+    boolean isPackaged = names.stream().anyMatch(name -> !name.startsWith(CLIENT));
     return isPackaged
         ? callerIn("/WEB-INF/classes/").map(file -> file + " uses it")
         : Optional.empty();
@@ -96,8 +101,7 @@ record JacksonPreference(ServletContext app, Properties system) {
       }
     }
     boolean isCaller =
-        path.endsWith(".class")
-            && text(app.getResourceAsStream(path)).contains(JACKSON.replace('.', '/'));
+        path.endsWith(".class") && JACKSON.matcher(text(app.getResourceAsStream(path))).find();
     return isCaller ? Optional.of(path) : Optional.empty();
   }
 

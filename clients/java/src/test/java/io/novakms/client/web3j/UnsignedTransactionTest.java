@@ -13,7 +13,7 @@ import org.web3j.rlp.RlpList;
 import org.web3j.rlp.RlpString;
 import org.web3j.utils.Numeric;
 
-/** The transaction types that the last web3j for Java 17 cannot build or that nodes do not sign. */
+/** The transaction types that web3j 4 cannot build or that nodes do not sign. */
 class UnsignedTransactionTest {
   /** The digest of "a type 4 transaction" in signing.jsonl, computed with eth-account. */
   private static final String DIGEST =

@@ -2,7 +2,6 @@ package io.novakms.client.wildfly;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonMappingException;
 import io.novakms.client.Value;
 import jakarta.servlet.ServletContext;
 import java.io.IOException;
@@ -17,6 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import tools.jackson.databind.DatabindException;
 
 /** The server's own settings. The main project's SampleOnWildFlyIT covers those of a WAR. */
 class JacksonPreferenceTest {
@@ -67,6 +67,10 @@ class JacksonPreferenceTest {
                 method.getName().equals("getClassLoader") ? loader : null);
     system.setProperty("jboss.server.config.dir", directory.toString());
     return new JacksonPreference((ServletContext) emptyWar, system)
-        .reason(List.of(Value.class.getName(), JsonMappingException.class.getName()));
+        .reason(
+            List.of(
+                Value.class.getName(),
+                DatabindException.class.getName(),
+                "com.fasterxml.jackson.databind.JsonMappingException"));
   }
 }
