@@ -32,16 +32,15 @@ const treasury = await kms.address('treasury');
 const [rich] = await chain('eth_accounts');
 await mined(await chain('eth_sendTransaction', { from: rich, to: treasury, value: '0xde0b6b3a7640000' }));
 
+const payment = { to: '0x3535353535353535353535353535353535353535', value: '0x38d7ea4c68000', data: '0x' };
 const { raw_transaction } = await kms.sign('treasury', {
   transaction: {
     chain_id: await chain('eth_chainId'),
     nonce: await chain('eth_getTransactionCount', treasury, 'pending'),
     max_fee_per_gas: '20000000000',
     max_priority_fee_per_gas: '1000000000',
-    gas_limit: 21000,
-    to: '0x3535353535353535353535353535353535353535',
-    value: '1000000000000000',
-    data: '0x',
+    gas_limit: await chain('eth_estimateGas', { from: treasury, ...payment }),
+    ...payment,
   },
 });
 const { from, status } = await mined(await chain('eth_sendRawTransaction', raw_transaction));

@@ -59,8 +59,11 @@ final class Anvil implements AutoCloseable {
 
   /** Gives {@code address} ten ether. */
   void fund(String address) throws IOException {
-    List<String> parameters = List.of(address, "0x8ac7230489e80000");
-    new Request<>("anvil_setBalance", parameters, new HttpService(url), EthSendTransaction.class)
+    call("anvil_setBalance", address, "0x8ac7230489e80000");
+  }
+
+  void call(String method, String... parameters) throws IOException {
+    new Request<>(method, List.of(parameters), new HttpService(url), EthSendTransaction.class)
         .send();
   }
 

@@ -153,11 +153,13 @@ class Web3jIT {
         List.of(
             maven + "/mvn",
             "-B",
-            "org.apache.maven.plugins:maven-install-plugin:3.1.4:install-file",
+            "org.apache.maven.plugins:maven-install-plugin:3.2.0:install-file",
             "-Dfile=" + System.getProperty("kms.client.jar"),
             "-DpomFile=" + Path.of("pom.xml").toAbsolutePath());
     Programs.run(app, environment, install);
     anvil.fund(kms.address("treasury"));
+    // A recipient that computes something takes more than 21,000 gas, as an unused one will.
+    anvil.call("anvil_setCode", PAYEE, "0x600160010100");
 
     String printed =
         Programs.run(app, environment, List.of("sh", "-ec", readme("sh", "Example.java")));
@@ -166,6 +168,7 @@ class Web3jIT {
     TransactionReceipt receipt = anvil.web3j.ethGetTransactionReceipt(hash).send().getResult();
     assertThat(receipt.isStatusOK()).isTrue();
     assertThat(receipt.getFrom()).isEqualTo(kms.address("treasury"));
+    assertThat(app.resolve("target/dependency")).isDirectoryNotContaining("glob:**/{vertx,netty}*");
   }
 
   private static String readme(String language, String containing) throws IOException {
