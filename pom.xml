@@ -18,37 +18,36 @@
   <description>A distributed key management service for apps that run in TEEs.</description>
 
   <properties>
-    <maven.compiler.release>17</maven.compiler.release>
+    <maven.compiler.release>25</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2027-01-08T00:00:00Z</project.build.outputTimestamp>
 
-    <jakartaee.version>10.0.0</jakartaee.version>
-    <microprofile.config.version>3.0.3</microprofile.config.version>
+    <jakartaee.version>11.0.0</jakartaee.version>
+    <microprofile.config.version>3.1.3</microprofile.config.version>
     <snakeyaml.version>2.7</snakeyaml.version>
     <microprofile.health.version>4.0.2</microprofile.health.version>
     <payara.version>6.2025.10</payara.version>
     <payara7.version>7.2026.12</payara7.version>
     <wildfly.version>39.0.1.Final</wildfly.version>
 
-    <!-- Later releases of web3j are compiled for Java 21, and the WAR must run on Java 17.
-         OkHttp stays on the major version against which this web3j is built. -->
-    <web3j.version>4.13.0</web3j.version>
-    <okhttp.version>4.12.1</okhttp.version>
+    <web3j.version>6.1.0</web3j.version>
+    <okhttp.version>5.5.1</okhttp.version>
     <okio.version>3.19.0</okio.version>
     <kotlin.version>2.5.0</kotlin.version>
     <bouncycastle.version>1.87</bouncycastle.version>
+    <!-- Maven does not resolve the build of 2.6.0 for Linux. -->
     <accp.version>2.5.0</accp.version>
     <secp256k1.version>0.23.0</secp256k1.version>
     <slf4j.version>2.0.20</slf4j.version>
-    <jackson.version>2.23.1</jackson.version>
+    <jackson.version>3.3.1</jackson.version>
     <caffeine.version>3.3.1</caffeine.version>
     <bucket4j.version>8.24.0</bucket4j.version>
     <micrometer.version>1.18.1</micrometer.version>
     <prometheus.client.version>1.10.0</prometheus.client.version>
     <picocli.version>4.7.7</picocli.version>
     <jline.version>4.7.1</jline.version>
-    <tomcat.version>10.1.63</tomcat.version>
-    <jersey.version>3.1.12</jersey.version>
+    <tomcat.version>11.0.30</tomcat.version>
+    <jersey.version>4.0.3</jersey.version>
 
     <!-- Where npm's packages (anvil, solc) and the compiled contracts go. -->
     <npm.directory>${project.build.directory}/npm</npm.directory>
@@ -68,18 +67,20 @@
     <!-- From 1.10 on, jqwik's terms restrict who may use it. -->
     <jqwik.version>1.9.3</jqwik.version>
     <fray.version>0.9.2</fray.version>
+    <!-- The versions with which Fray is built. -->
     <asm.version>9.9.1</asm.version>
     <fray.kotlin.version>2.2.21</fray.kotlin.version>
     <archunit.version>1.5.1</archunit.version>
     <awaitility.version>4.4.1</awaitility.version>
     <selenium.version>4.55.0</selenium.version>
+    <!-- Maven does not resolve the parent pom of 28.0.0. -->
     <kubernetes.version>27.0.1</kubernetes.version>
     <gson.version>2.15.0</gson.version>
     <arquillian.version>1.10.2.Final</arquillian.version>
     <arquillian.jakarta.version>10.0.0.Final</arquillian.jakarta.version>
     <arquillian.payara.version>3.1</arquillian.payara.version>
     <arquillian.wildfly.version>5.1.0.Final</arquillian.wildfly.version>
-    <json.schema.version>2.0.8</json.schema.version>
+    <json.schema.version>3.0.9</json.schema.version>
     <smallrye.config.version>4.3.1</smallrye.config.version>
     <smallrye.health.version>4.3.0</smallrye.health.version>
 
@@ -106,7 +107,7 @@
   <dependencyManagement>
     <dependencies>
       <dependency>
-        <groupId>com.fasterxml.jackson</groupId>
+        <groupId>tools.jackson</groupId>
         <artifactId>jackson-bom</artifactId>
         <version>${jackson.version}</version>
         <type>pom</type>
@@ -165,51 +166,15 @@
       <scope>provided</scope>
     </dependency>
 
-    <!-- Named in signatures of web3j that nothing here calls: javac wants to see it, nothing else
-         does, and it would be a tenth of the WAR. The tests run without it, too. -->
-    <dependency>
-      <groupId>io.reactivex.rxjava2</groupId>
-      <artifactId>rxjava</artifactId>
-      <version>2.2.21</version>
-      <scope>provided</scope>
-    </dependency>
-
     <!-- In the WAR. -->
-    <dependency>
-      <groupId>org.web3j</groupId>
-      <artifactId>core</artifactId>
-      <version>${web3j.version}</version>
-      <exclusions>
-        <exclusion>
-          <groupId>software.amazon.awssdk</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-        <exclusion>
-          <groupId>com.github.jnr</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-        <exclusion>
-          <groupId>org.java-websocket</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-        <exclusion>
-          <groupId>io.consensys.protocols</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-        <!-- Nothing uses it. -->
-        <exclusion>
-          <groupId>org.connid</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-      </exclusions>
-    </dependency>
+    <!-- Only web3j's encodings and cryptography, without the Vert.x and Netty that its support for blobs brings. -->
     <dependency>
       <groupId>org.web3j</groupId>
       <artifactId>abi</artifactId>
       <version>${web3j.version}</version>
       <exclusions>
         <exclusion>
-          <groupId>org.connid</groupId>
+          <groupId>*</groupId>
           <artifactId>*</artifactId>
         </exclusion>
       </exclusions>
@@ -220,11 +185,7 @@
       <version>${web3j.version}</version>
       <exclusions>
         <exclusion>
-          <groupId>io.consensys.protocols</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-        <exclusion>
-          <groupId>org.connid</groupId>
+          <groupId>*</groupId>
           <artifactId>*</artifactId>
         </exclusion>
       </exclusions>
@@ -235,7 +196,7 @@
       <version>${web3j.version}</version>
       <exclusions>
         <exclusion>
-          <groupId>org.connid</groupId>
+          <groupId>*</groupId>
           <artifactId>*</artifactId>
         </exclusion>
       </exclusions>
@@ -245,7 +206,6 @@
       <artifactId>rlp</artifactId>
       <version>${web3j.version}</version>
       <exclusions>
-        <!-- Its dependencies come with core, whose exclusions then apply to them. -->
         <exclusion>
           <groupId>*</groupId>
           <artifactId>*</artifactId>
@@ -254,7 +214,7 @@
     </dependency>
     <dependency>
       <groupId>com.squareup.okhttp3</groupId>
-      <artifactId>okhttp</artifactId>
+      <artifactId>okhttp-jvm</artifactId>
       <version>${okhttp.version}</version>
     </dependency>
     <dependency>
@@ -283,11 +243,11 @@
       <artifactId>bcprov-jdk18on</artifactId>
     </dependency>
     <dependency>
-      <groupId>com.fasterxml.jackson.core</groupId>
+      <groupId>tools.jackson.core</groupId>
       <artifactId>jackson-databind</artifactId>
     </dependency>
     <dependency>
-      <groupId>com.fasterxml.jackson.core</groupId>
+      <groupId>tools.jackson.core</groupId>
       <artifactId>jackson-core</artifactId>
     </dependency>
     <dependency>
@@ -361,6 +321,19 @@
 
     <!-- For the nova-kms command, and not in the WAR. Tests of the HTTP routes run on Tomcat and Jersey, too. -->
     <dependency>
+      <!-- For the owner's key file. -->
+      <groupId>org.web3j</groupId>
+      <artifactId>core</artifactId>
+      <version>${web3j.version}</version>
+      <scope>provided</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
       <groupId>info.picocli</groupId>
       <artifactId>picocli</artifactId>
       <version>${picocli.version}</version>
@@ -386,7 +359,7 @@
     </dependency>
     <dependency>
       <groupId>org.glassfish.jersey.containers</groupId>
-      <artifactId>jersey-container-servlet-core</artifactId>
+      <artifactId>jersey-container-servlet</artifactId>
       <version>${jersey.version}</version>
       <scope>provided</scope>
     </dependency>
@@ -427,8 +400,7 @@
         <directory>src/main/filtered</directory>
       </resource>
     </resources>
-    <!-- Maven's own defaults differ between its versions, and the enclave image pins every plugin.
-         Each must still run on Maven 3.8. -->
+    <!-- Maven's own defaults differ between its versions, and the enclave image pins every plugin. -->
     <pluginManagement>
       <plugins>
         <plugin>
@@ -439,7 +411,7 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-surefire-plugin</artifactId>
-          <version>3.6.1</version>
+          <version>3.7.0</version>
         </plugin>
       </plugins>
     </pluginManagement>
@@ -447,7 +419,7 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-enforcer-plugin</artifactId>
-        <version>3.7.0</version>
+        <version>3.8.0</version>
         <executions>
           <execution>
             <id>needed-tools</id>
@@ -457,12 +429,12 @@
             <configuration>
               <rules>
                 <requireJavaVersion>
-                  <version>[17,)</version>
-                  <message>Nova KMS is built with JDK 17 or newer; set JAVA_HOME to one.</message>
+                  <version>[25,)</version>
+                  <message>Nova KMS is built with JDK 25 or newer; set JAVA_HOME to one.</message>
                 </requireJavaVersion>
                 <requireMavenVersion>
-                  <version>[3.8,)</version>
-                  <message>Nova KMS is built with Maven 3.8 or newer.</message>
+                  <version>[3.10,)</version>
+                  <message>Nova KMS is built with Maven 3.10 or newer.</message>
                 </requireMavenVersion>
               </rules>
             </configuration>
@@ -472,17 +444,18 @@
       <plugin>
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>build-helper-maven-plugin</artifactId>
-        <version>3.6.2</version>
+        <version>3.9.1</version>
         <executions>
           <execution>
-            <!-- NodeControl.java runs by itself, and is also the JMX client of the nova-kms command. -->
-            <id>tool-sources</id>
+            <!-- The nova-kms command. Its JMX client is NodeControl.java, which also runs by itself. -->
+            <id>command-sources</id>
             <goals>
               <goal>add-source</goal>
             </goals>
             <phase>generate-sources</phase>
             <configuration>
               <sources>
+                <source>src/command/java</source>
                 <source>server-config/tools</source>
               </sources>
             </configuration>
@@ -505,7 +478,7 @@
       <plugin>
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>exec-maven-plugin</artifactId>
-        <version>3.6.4</version>
+        <version>3.8.1</version>
         <executions>
           <execution>
             <id>anvil-and-contracts</id>
@@ -730,7 +703,7 @@
           <scope>test</scope>
         </dependency>
         <dependency>
-          <groupId>com.fasterxml.jackson.dataformat</groupId>
+          <groupId>tools.jackson.dataformat</groupId>
           <artifactId>jackson-dataformat-yaml</artifactId>
           <scope>test</scope>
         </dependency>
@@ -824,7 +797,7 @@
           <plugin>
             <groupId>com.diffplug.spotless</groupId>
             <artifactId>spotless-maven-plugin</artifactId>
-            <version>2.46.1</version>
+            <version>3.12.0</version>
             <configuration>
               <java>
                 <includes>
@@ -833,8 +806,8 @@
                   <include>clients/java/**/*.java</include>
                 </includes>
                 <googleJavaFormat>
-                  <!-- The last version that runs on Java 17. Spotless 3 refuses it on Java 25. -->
-                  <version>1.28.0</version>
+                  <!-- Version 2 would indent most lambdas anew. -->
+                  <version>1.37.0</version>
                 </googleJavaFormat>
               </java>
               <pom>
@@ -876,10 +849,6 @@
               <!-- Java would warn on the console that the fuzzer's agent extends the boot class path and uses Unsafe. -->
               <argLine>${kms.unit.jvm} -XX:-PrintWarnings -Dsun.misc.unsafe.memory.access=allow --enable-native-access=ALL-UNNAMED ${argLine}</argLine>
               <excludedGroups>${kms.excluded}</excludedGroups>
-              <classpathDependencyExcludes>
-                <classpathDependencyExclude>io.reactivex.rxjava2:rxjava</classpathDependencyExclude>
-                <classpathDependencyExclude>org.reactivestreams:reactive-streams</classpathDependencyExclude>
-              </classpathDependencyExcludes>
               <systemPropertyVariables>
                 <kms.vectors>${kms.vectors}</kms.vectors>
                 <kms.jdk.newest>${kms.jdk.newest}</kms.jdk.newest>
@@ -1038,7 +1007,7 @@
           <plugin>
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-invoker-plugin</artifactId>
-            <version>3.10.1</version>
+            <version>3.11.0</version>
             <executions>
               <execution>
                 <!-- The library that apps install is a project of its own; tests on servers use its jar. -->
@@ -1085,7 +1054,7 @@
           <plugin>
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-failsafe-plugin</artifactId>
-            <version>3.6.1</version>
+            <version>3.7.0</version>
             <configuration>
               <!-- The same output and locale as for the unit tests. -->
               <redirectTestOutputToFile>true</redirectTestOutputToFile>

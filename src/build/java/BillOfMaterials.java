@@ -1,7 +1,3 @@
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -17,6 +13,10 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Makes the CycloneDX bill of materials describe the release archive. Maven's list also has
@@ -35,7 +35,7 @@ final class BillOfMaterials {
     Path target = Path.of(args[0]);
     Path file = target.resolve("nova-kms.cdx.json");
     ObjectNode bill = (ObjectNode) JSON.readTree(file.toFile());
-    String product = bill.at("/metadata/component/bom-ref").asText();
+    String product = bill.at("/metadata/component/bom-ref").asString();
     ObjectNode server = server(Files.readAllBytes(Path.of(args[1])), args[2]);
 
     ArrayNode components = bill.withArrayProperty("components");
@@ -43,13 +43,13 @@ final class BillOfMaterials {
     components.add(server);
 
     Set<String> kept = new HashSet<>(Set.of(product));
-    components.forEach(component -> kept.add(component.get("bom-ref").asText()));
+    components.forEach(component -> kept.add(component.get("bom-ref").asString()));
     ArrayNode graph = bill.withArrayProperty("dependencies");
-    graph.removeIf(node -> !kept.contains(node.get("ref").asText()));
+    graph.removeIf(node -> !kept.contains(node.get("ref").asString()));
     for (JsonNode node : graph) {
       ArrayNode edges = node.withArrayProperty("dependsOn");
-      edges.removeIf(edge -> !kept.contains(edge.asText()));
-      if (node.get("ref").asText().equals(product)) {
+      edges.removeIf(edge -> !kept.contains(edge.asString()));
+      if (node.get("ref").asString().equals(product)) {
         edges.add(server.get("bom-ref"));
       }
     }
@@ -59,11 +59,15 @@ final class BillOfMaterials {
 
   /** Notes which parts of the release contain a library, and returns whether any does. */
   private static boolean markParts(ObjectNode library, Path target) {
-    String purl = library.get("purl").asText();
+    String purl = library.get("purl").asString();
     String classifier =
         purl.contains("classifier=") ? purl.replaceAll(".*classifier=([^&]*).*", "-$1") : "";
     String jar =
-        library.get("name").asText() + "-" + library.get("version").asText() + classifier + ".jar";
+        library.get("name").asString()
+            + "-"
+            + library.get("version").asString()
+            + classifier
+            + ".jar";
     if (Files.exists(target.resolve("nova-kms/WEB-INF/lib").resolve(jar))) {
       addPart(library, "war");
     }
@@ -100,7 +104,7 @@ final class BillOfMaterials {
                 pom.getProperty("groupId"),
                 pom.getProperty("artifactId"),
                 pom.getProperty("version"));
-        if (seen.add(library.get("purl").asText())) {
+        if (seen.add(library.get("purl").asString())) {
           file.withArrayProperty("components").add(library);
         }
       }

@@ -27,7 +27,7 @@ import java.util.zip.ZipOutputStream;
  */
 final class CommandFiles {
   /** Libraries that only the build needs, and bundles of API jars that are also there singly. */
-  private static final List<String> UNUSED = List.of("rxjava-", "snakeyaml-", "jakarta.jakartaee-");
+  private static final List<String> UNUSED = List.of("snakeyaml-", "jakarta.jakartaee-");
 
   private static final String EXTENSION = "io.novakms.cli.payara.PayaraExtension";
 

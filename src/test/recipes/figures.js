@@ -8,7 +8,7 @@ import { inRepository } from './programs.js';
 const TOLERANCE = 0.03;
 const read = (path) => readFileSync(inRepository(path), 'utf8');
 const forFork = (before, after) => BigInt((IS_FORKED ? after : before).replaceAll(/[,_ ]/g, ''));
-const needs = read('src/main/java/io/novakms/cli/keys/GasNeeds.java');
+const needs = read('src/command/java/io/novakms/cli/keys/GasNeeds.java');
 
 /** The gas limits on which the command bases its warnings, by the names in GasNeeds. */
 export const NEEDS = Object.fromEntries(

@@ -120,7 +120,7 @@ class DocsTest {
   @Test
   void everyPathThatTheProductCitesLeadsStraightToThePage() throws IOException {
     List<String> cited = new ArrayList<>();
-    for (String directory : List.of("src/main", "server-config", "docs/examples")) {
+    for (String directory : List.of("src/main", "src/command", "server-config", "docs/examples")) {
       try (Stream<Path> files = Files.walk(ROOT.resolve(directory))) {
         for (Path file : files.filter(Files::isRegularFile).toList()) {
           String text = Files.readString(file, StandardCharsets.ISO_8859_1);

@@ -2,7 +2,6 @@ package io.novakms;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.model.Hex;
 import java.io.IOException;
 import java.math.BigInteger;
@@ -33,6 +32,7 @@ import org.junit.jupiter.api.Test;
 import org.web3j.crypto.Credentials;
 import org.web3j.crypto.ECKeyPair;
 import org.web3j.crypto.Sign;
+import tools.jackson.databind.JsonNode;
 
 /**
  * The worked example of {@code docs/design/protocol.md}, computed with what Java and web3j have, as
@@ -72,23 +72,23 @@ class ProtocolDocTest {
     ECKeyPair key = key(vector);
     String text =
         "NovaKMS:AppAuth:"
-            + vector.get("nonce").textValue()
+            + vector.get("nonce").stringValue()
             + ":"
-            + vector.get("recipient_wallet").textValue()
+            + vector.get("recipient_wallet").stringValue()
             + ":"
-            + vector.get("timestamp").asText();
+            + vector.get("timestamp").asString();
 
     assertThat(block(0))
         .containsExactly(
             new Line("app's wallet", Credentials.create(key).getAddress()),
-            new Line("node's wallet", vector.get("recipient_wallet").textValue()),
-            new Line("nonce", vector.get("nonce").textValue()),
-            new Line("seconds", vector.get("timestamp").asText()),
+            new Line("node's wallet", vector.get("recipient_wallet").stringValue()),
+            new Line("nonce", vector.get("nonce").stringValue()),
+            new Line("seconds", vector.get("timestamp").asString()),
             new Line("text", text),
             new Line("EIP-191 hash", Hex.encode(hash(text))),
             new Line("x-app-signature", sign(text, key)));
     assertThat(Files.readString(PAGE))
-        .contains("private key `" + vector.get("private_key").textValue() + "`")
+        .contains("private key `" + vector.get("private_key").stringValue() + "`")
         .contains("The text has " + text.getBytes(StandardCharsets.UTF_8).length + " bytes.");
   }
 
@@ -114,7 +114,7 @@ class ProtocolDocTest {
     Cipher cipher = Cipher.getInstance("AES/GCM/NoPadding");
     cipher.init(
         Cipher.ENCRYPT_MODE, new SecretKeySpec(key, "AES"), new GCMParameterSpec(128, nonce));
-    String plaintext = vector.get("plaintext").textValue();
+    String plaintext = vector.get("plaintext").stringValue();
 
     assertThat(block(1))
         .containsExactly(
@@ -138,9 +138,9 @@ class ProtocolDocTest {
     JsonNode request = Vectors.section("proof_of_possession").get(0);
     String text =
         "NovaKMS:Response:"
-            + request.get("signature").textValue()
+            + request.get("signature").stringValue()
             + ":"
-            + request.get("recipient_wallet").textValue();
+            + request.get("recipient_wallet").stringValue();
 
     assertThat(block(2))
         .containsExactly(
@@ -162,11 +162,11 @@ class ProtocolDocTest {
 
     assertThat(reported).hasSize(5).containsEntry("key", Hex.encode(key));
     assertThat(Vectors.cases("key_derivation"))
-        .anyMatch(known -> known.get("key").textValue().equals(reported.get("key")));
+        .anyMatch(known -> known.get("key").stringValue().equals(reported.get("key")));
   }
 
   private static ECKeyPair key(JsonNode vector) {
-    return ECKeyPair.create(Hex.decode(vector.get("private_key").textValue()));
+    return ECKeyPair.create(Hex.decode(vector.get("private_key").stringValue()));
   }
 
   private static byte[] hash(String text) {
@@ -195,7 +195,7 @@ class ProtocolDocTest {
   }
 
   private static byte[] bytes(JsonNode vector, String field) {
-    return Hex.decode(vector.get(field).textValue());
+    return Hex.decode(vector.get(field).stringValue());
   }
 
   private static byte[] point(byte[] spki) {

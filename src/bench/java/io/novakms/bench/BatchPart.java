@@ -1,9 +1,5 @@
 package io.novakms.bench;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.acceptance.MeasuredServer;
 import io.novakms.bench.LoadDriver.Request;
 import io.novakms.devnet.AppClient;
@@ -12,6 +8,10 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /** The node's CPU time for an operation in a batch of 100, against that for a single request. */
 final class BatchPart implements Part {
@@ -54,7 +54,7 @@ final class BatchPart implements Part {
     void single(AppClient client, int thread, int number) {
       ObjectNode fields = fields(thread, number);
       if (this == GET) {
-        client.call(method, path + "?key=" + fields.path("key").asText(), Optional.empty());
+        client.call(method, path + "?key=" + fields.path("key").asString(), Optional.empty());
       } else {
         client.call(method, path, Optional.of(fields));
       }

@@ -1,6 +1,5 @@
 package io.novakms.bench;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.devnet.AppHttp;
 import io.novakms.devnet.AppKeys;
 import io.novakms.devnet.DevChain;
@@ -21,6 +20,7 @@ import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
 
 /** Makes nodes of a local network that run fast rather than start fast. */
 final class BenchNodes {
@@ -117,8 +117,8 @@ final class BenchNodes {
     JsonNode self = awaitThat(node, node::status, "the node answers").path("node");
     return new NodeContact(
         node.url(),
-        Wallet.parse(self.path("tee_wallet").asText()),
-        TeePublicKey.parse(self.path("tee_pubkey").asText()));
+        Wallet.parse(self.path("tee_wallet").asString()),
+        TeePublicKey.parse(self.path("tee_pubkey").asString()));
   }
 
   /** Waits until {@code node} answers {@code GET /health} with 200. */

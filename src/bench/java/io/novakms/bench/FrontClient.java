@@ -1,6 +1,5 @@
 package io.novakms.bench;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.crypto.StrictJson;
 import io.novakms.testing.TestCaller;
 import java.io.BufferedInputStream;
@@ -13,6 +12,7 @@ import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.Optional;
+import tools.jackson.databind.JsonNode;
 
 /**
  * An instance of an app whose requests reach a node as the front of an enclave passes them on: in
@@ -42,7 +42,9 @@ final class FrontClient implements AutoCloseable {
       socket.setTcpNoDelay(true);
       this.in = new BufferedInputStream(socket.getInputStream());
       this.nonce =
-          StrictJson.object(exchange("GET", "/nonce", Map.of(), new byte[0])).get("nonce").asText();
+          StrictJson.object(exchange("GET", "/nonce", Map.of(), new byte[0]))
+              .get("nonce")
+              .asString();
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

@@ -2,13 +2,13 @@ package io.novakms.bench;
 
 import static io.novakms.store.TestStores.recordsOf;
 
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.store.DataStore;
 import io.novakms.store.LedgerKeys;
 import io.novakms.testing.Payments;
 import java.time.Duration;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * The size of a ledger after 100,000 charges in one day, and the CPU time of a further charge

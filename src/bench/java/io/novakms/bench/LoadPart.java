@@ -1,7 +1,5 @@
 package io.novakms.bench;
 
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.bench.LoadDriver.Outcome;
 import io.novakms.bench.LoadDriver.Request;
 import java.time.Duration;
@@ -9,6 +7,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Authenticated requests of several identities to a real node, over real HTTP. */
 final class LoadPart implements Part {

@@ -1,9 +1,9 @@
 package io.novakms.bench;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.crypto.StrictJson;
 import io.novakms.policy.PolicyVectors;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * The node's CPU time for a request to sign, with a policy and without one, by turns. It excludes
@@ -34,8 +34,8 @@ final class PolicyPart implements Part {
   private void compareNested(SigningStage stage, Report report, String request, String title) {
     for (JsonNode vector : PolicyVectors.AGENTS.get("policies")) {
       for (JsonNode known : vector.path("requests")) {
-        if (known.path("name").asText().equals(request)) {
-          ObjectNode policy = vector.get("policy").<ObjectNode>deepCopy().without("budgets");
+        if (known.path("name").asString().equals(request)) {
+          ObjectNode policy = vector.get("policy").asObject().deepCopy().without("budgets");
           policy.findParents("charge").forEach(parent -> ((ObjectNode) parent).remove("charge"));
           // The constraint "self" means another address here than in the vectors.
           String own = stage.address("agent", policy).address().substring(2);
@@ -43,7 +43,7 @@ final class PolicyPart implements Part {
               known
                   .get("request")
                   .toString()
-                  .replace(vector.get("address").asText().substring(2), own);
+                  .replace(vector.get("address").asString().substring(2), own);
           compare(stage, report, title, StrictJson.object(text), policy, NESTED_TARGET);
           return;
         }
@@ -59,7 +59,7 @@ final class PolicyPart implements Part {
       JsonNode request,
       JsonNode policy,
       double target) {
-    ObjectNode plain = request.<ObjectNode>deepCopy().put("key", "agent");
+    ObjectNode plain = request.asObject().deepCopy().put("key", "agent");
     ObjectNode restricted = plain.deepCopy().set("policy", policy);
     double without = 0;
     double with = 0;

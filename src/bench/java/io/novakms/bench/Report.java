@@ -1,7 +1,6 @@
 package io.novakms.bench;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.SerializationFeature;
+import io.novakms.crypto.JsonMappers;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -10,11 +9,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.SerializationFeature;
 
 /** Everything that was measured, as text and as JSON. */
 final class Report {
   private static final ObjectMapper JSON =
-      new ObjectMapper().enable(SerializationFeature.INDENT_OUTPUT);
+      JsonMappers.builder(JsonMappers.factory()).enable(SerializationFeature.INDENT_OUTPUT).build();
 
   private final Map<String, String> machine = Machine.facts();
   private final List<Figure> figures = new ArrayList<>();

@@ -1,6 +1,5 @@
 package io.novakms.bench;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.auth.CallerKind;
 import io.novakms.auth.ClientAddress;
 import io.novakms.crypto.SigningAlgorithm;
@@ -26,6 +25,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.logging.Level;
 import java.util.logging.Logger;
+import tools.jackson.databind.JsonNode;
 
 /** A sole node inside this process that serves one app, without a server or an audit log. */
 final class SigningStage implements AutoCloseable {

@@ -1,8 +1,5 @@
 package io.novakms.bench;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.bench.LoadDriver.Outcome;
 import io.novakms.bench.LoadDriver.Request;
 import io.novakms.devnet.AppClient;
@@ -17,6 +14,9 @@ import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Writes to one of three nodes that are answered at once, when a majority holds them, and where
@@ -227,7 +227,7 @@ final class WritesPart implements Part {
       Optional.ofNullable(versions.get(key))
           .ifPresentOrElse(
               version -> body.put("if_version", version), () -> body.put("if_absent", true));
-      versions.put(key, write(client, body).path("version").textValue());
+      versions.put(key, write(client, body).path("version").stringValue(null));
     };
   }
 

@@ -1,8 +1,5 @@
 package io.novakms.devnet;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.caller.CallException;
 import io.novakms.caller.NodeCaller;
 import io.novakms.model.Wallet;
@@ -15,6 +12,9 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * An app's instance that asks one node, and gets that node's own word, where the client library
@@ -122,7 +122,7 @@ public final class AppClient {
     List<String> keys = new ArrayList<>();
     call("GET", DATA + "?consistent=false", Optional.empty())
         .path("keys")
-        .forEach(key -> keys.add(key.asText()));
+        .forEach(key -> keys.add(key.asString()));
     return keys;
   }
 
@@ -207,10 +207,10 @@ public final class AppClient {
   }
 
   private static String field(JsonNode answer, String name) {
-    if (!answer.path(name).isTextual()) {
+    if (!answer.path(name).isString()) {
       throw malformed(name, null);
     }
-    return answer.get(name).textValue();
+    return answer.get(name).stringValue();
   }
 
   private static AppCallException malformed(String field, Throwable cause) {

@@ -1,7 +1,5 @@
 package io.novakms.devnet;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.novakms.model.Wallet;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -19,6 +17,8 @@ import org.web3j.abi.FunctionReturnDecoder;
 import org.web3j.abi.TypeReference;
 import org.web3j.abi.datatypes.Function;
 import org.web3j.abi.datatypes.Type;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /**
  * One contract on a development chain, called by the names of its functions. Transactions are sent
@@ -40,7 +40,7 @@ public record Contract(RpcClient rpc, Wallet address) {
     Path artifact =
         Path.of(System.getProperty("kms.solidity", "target/solidity")).resolve(name + ".json");
     try {
-      String code = JSON.readTree(Files.readString(artifact)).path("bytecode").asText();
+      String code = JSON.readTree(Files.readString(artifact)).path("bytecode").asString();
       return create(rpc, sender, code, arguments);
     } catch (IOException e) {
       throw new UncheckedIOException(
@@ -52,7 +52,7 @@ public record Contract(RpcClient rpc, Wallet address) {
   public static Contract create(RpcClient rpc, Wallet sender, String code, Type<?>... arguments) {
     String input = code + FunctionEncoder.encodeConstructor(List.of(arguments));
     JsonNode receipt = receipt(rpc, post(rpc, Map.of("from", sender.address(), "data", input)));
-    return new Contract(rpc, Wallet.parse(receipt.path("contractAddress").asText()));
+    return new Contract(rpc, Wallet.parse(receipt.path("contractAddress").asString()));
   }
 
   /**
@@ -81,7 +81,7 @@ public record Contract(RpcClient rpc, Wallet address) {
       LockSupport.parkNanos(Duration.ofMillis(20).toNanos());
       receipt = rpc.call("eth_getTransactionReceipt", hash);
     }
-    if (!receipt.path("status").asText().equals("0x1")) {
+    if (!receipt.path("status").asString().equals("0x1")) {
       throw new IllegalStateException("transaction " + hash + " reverted on the chain");
     }
     return receipt;
@@ -102,7 +102,7 @@ public record Contract(RpcClient rpc, Wallet address) {
    */
   public String callRaw(String function, Type<?>... arguments) {
     String data = encode(function, arguments);
-    return rpc.call("eth_call", Map.of("to", address.address(), "data", data), "latest").asText();
+    return rpc.call("eth_call", Map.of("to", address.address(), "data", data), "latest").asString();
   }
 
   private Map<String, String> transaction(Wallet sender, String function, Type<?>... arguments) {
@@ -123,11 +123,11 @@ public record Contract(RpcClient rpc, Wallet address) {
   private static String post(RpcClient rpc, Map<String, String> transaction, long gas) {
     Map<String, String> complete = new HashMap<>(transaction);
     complete.put("gas", "0x" + Long.toHexString(gas));
-    return rpc.call("eth_sendTransaction", complete).asText();
+    return rpc.call("eth_sendTransaction", complete).asString();
   }
 
   /** The number in a field of a receipt, a log or a block, such as {@code 0x1f}. */
   public static BigInteger number(JsonNode field) {
-    return new BigInteger(field.asText().substring(2), 16);
+    return new BigInteger(field.asString().substring(2), 16);
   }
 }

@@ -1,6 +1,5 @@
 package io.novakms.devnet;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.model.AppId;
 import io.novakms.model.SecretHash;
 import io.novakms.model.Wallet;
@@ -26,6 +25,7 @@ import org.web3j.abi.datatypes.generated.Uint256;
 import org.web3j.abi.datatypes.generated.Uint8;
 import org.web3j.crypto.Hash;
 import org.web3j.utils.Numeric;
+import tools.jackson.databind.JsonNode;
 
 /**
  * The platform's contracts on a development chain, and what their owner can do. Every operation
@@ -286,7 +286,7 @@ public final class DevChain {
   /** The topic at {@code index} of the first log that the registry itself wrote. */
   private BigInteger indexed(JsonNode receipt, int index) {
     for (JsonNode log : receipt.path("logs")) {
-      if (log.path("address").asText().equalsIgnoreCase(appRegistry.address().address())) {
+      if (log.path("address").asString().equalsIgnoreCase(appRegistry.address().address())) {
         return Contract.number(log.path("topics").path(index));
       }
     }

@@ -53,9 +53,9 @@ final class DevnetDisasterStage extends DevnetStage implements DisasterStage {
         .status()
         .map(
             status ->
-                status.at("/node/reason").asText()
+                status.at("/node/reason").asString()
                     + ": "
-                    + status.at("/node/reason_detail").asText())
+                    + status.at("/node/reason_detail").asString())
         .orElse("");
   }
 

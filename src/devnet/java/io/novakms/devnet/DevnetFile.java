@@ -1,7 +1,6 @@
 package io.novakms.devnet;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.SerializationFeature;
+import io.novakms.crypto.JsonMappers;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.math.BigInteger;
@@ -9,6 +8,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.List;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.SerializationFeature;
 
 /**
  * {@code devnet.json}: all that a client of the local network needs. The fields keep their names
@@ -25,7 +26,7 @@ record DevnetFile(
     List<Node> nodes,
     List<App> apps) {
   private static final ObjectMapper JSON =
-      new ObjectMapper().enable(SerializationFeature.INDENT_OUTPUT);
+      JsonMappers.builder(JsonMappers.factory()).enable(SerializationFeature.INDENT_OUTPUT).build();
 
   /** One node. */
   record Node(

@@ -1,6 +1,5 @@
 package io.novakms.devnet;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.dev.capsule.CapsuleEmulator;
 import io.novakms.dev.capsule.EnclaveImage;
 import io.novakms.model.TeePublicKey;
@@ -11,6 +10,7 @@ import java.net.URI;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
+import tools.jackson.databind.JsonNode;
 
 /** One node of the local network: its process, its TEE, and its entry in the registry. */
 public final class DevnetNode implements AutoCloseable {

@@ -1,9 +1,9 @@
 package io.novakms.devnet;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.Optional;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Two of an app's keys in one generation of the master secret.
@@ -15,8 +15,8 @@ public record GenerationKeys(String derived, String address) {
   /** Asks {@code node} for the keys. For generation 0 it asks as an app without rotation does. */
   public static GenerationKeys of(AppClient node, int generation) {
     return new GenerationKeys(
-        ask(node, "/kms/derive", "path", generation).required("key").asText(),
-        ask(node, "/kms/public-key", "key", generation).required("address").asText());
+        ask(node, "/kms/derive", "path", generation).required("key").asString(),
+        ask(node, "/kms/public-key", "key", generation).required("address").asString());
   }
 
   private static JsonNode ask(AppClient node, String route, String field, int generation) {

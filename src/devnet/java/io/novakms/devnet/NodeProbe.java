@@ -1,7 +1,5 @@
 package io.novakms.devnet;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -10,6 +8,9 @@ import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.time.Duration;
 import java.util.Optional;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** Asks nodes how they are, as any client could: over HTTPS, trusting the network's authority. */
 public final class NodeProbe {
@@ -54,7 +55,7 @@ public final class NodeProbe {
   private static Optional<JsonNode> parse(HttpResponse<byte[]> answer) {
     try {
       return Optional.of(JSON.readTree(answer.body()));
-    } catch (IOException e) {
+    } catch (JacksonException e) {
       return Optional.empty();
     }
   }

@@ -1,8 +1,8 @@
 package io.novakms.devnet;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.net.URI;
 import java.util.Objects;
+import tools.jackson.databind.JsonNode;
 
 /**
  * How a node looks from outside at one moment.
@@ -68,9 +68,9 @@ public record NodeView(
         name,
         url,
         serving ? Phase.SERVING : Phase.CLOSED,
-        serving ? "" : node.path("reason").asText(),
-        serving ? "" : Objects.requireNonNullElse(node.path("reason_detail").textValue(), ""),
-        node.path("master_secret").path("state").asText(),
+        serving ? "" : node.path("reason").asString(),
+        serving ? "" : Objects.requireNonNullElse(node.path("reason_detail").stringValue(null), ""),
+        node.path("master_secret").path("state").asString(),
         status.path("cluster").path("total_instances").asInt(),
         status.path("chain").path("block").asLong());
   }

@@ -4,8 +4,6 @@ import static io.novakms.devnet.SceneChecks.await;
 import static io.novakms.devnet.SceneChecks.require;
 import static io.novakms.devnet.SceneChecks.same;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.TextNode;
 import io.novakms.peer.PeerHttp;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -15,6 +13,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.StringNode;
 
 /**
  * The chain answers nobody for two minutes. An app keeps deriving, signing and reading at every
@@ -114,7 +114,7 @@ final class OutageScene {
   private boolean round() {
     for (AppClient client : clients) {
       require(Arrays.equals(client.derive(KEY, "", 32), derived), "the app got another key");
-      client.sign("wallet", "message", TextNode.valueOf("hello"));
+      client.sign("wallet", "message", StringNode.valueOf("hello"));
       require(
           same(client.get(KEY).map(AppClient.Value::bytes), Optional.of(VALUE)),
           "the app read another value");

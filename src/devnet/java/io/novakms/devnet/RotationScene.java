@@ -3,7 +3,6 @@ package io.novakms.devnet;
 import static io.novakms.devnet.SceneChecks.await;
 import static io.novakms.devnet.SceneChecks.require;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.devnet.DisasterStage.Given;
 import io.novakms.model.Reason;
 import io.novakms.registry.InstanceStatus;
@@ -15,6 +14,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
+import tools.jackson.databind.JsonNode;
 
 /**
  * While an app writes, one node is removed and the master secret is rotated twice. Then all nodes
@@ -161,7 +161,7 @@ final class RotationScene {
   }
 
   private static boolean hasRewrittenJournal(JsonNode status) {
-    return status.at("/node/journal_rewrite").asText().equals("complete");
+    return status.at("/node/journal_rewrite").asString().equals("complete");
   }
 
   private void recover() {
@@ -247,7 +247,7 @@ final class RotationScene {
   }
 
   private static boolean isClosed(JsonNode status, Reason reason) {
-    return status.at("/node/reason").asText().equals(reason.code());
+    return status.at("/node/reason").asString().equals(reason.code());
   }
 
   private static URI urlOf(DevnetNode node) {

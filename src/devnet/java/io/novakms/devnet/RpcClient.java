@@ -1,8 +1,5 @@
 package io.novakms.devnet;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
@@ -10,6 +7,9 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.time.Duration;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Plain JSON-RPC to a node, one call at a time: for tests, and for the chain's owner. */
 public final class RpcClient {
@@ -44,7 +44,9 @@ public final class RpcClient {
     JsonNode error = answer.path("error");
     if (error.isObject()) {
       throw new RpcFault(
-          error.path("code").asInt(), error.path("message").asText(), error.path("data").asText());
+          error.path("code").asInt(),
+          error.path("message").asString(),
+          error.path("data").asString());
     }
     return answer.path("result");
   }

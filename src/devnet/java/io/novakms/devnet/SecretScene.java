@@ -3,8 +3,6 @@ package io.novakms.devnet;
 import static io.novakms.devnet.SceneChecks.await;
 import static io.novakms.devnet.SceneChecks.require;
 
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.caller.CallException;
 import io.novakms.caller.ClusterCaller;
 import io.novakms.caller.NodeCaller;
@@ -23,6 +21,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * An app's owner sets a secret before the app has started. The app then reads it through its
@@ -100,7 +100,7 @@ final class SecretScene {
     return response.status() == 200
         ? StrictJson.object(new String(response.body(), StandardCharsets.UTF_8))
             .path("value")
-            .asText()
+            .asString()
         : "";
   }
 }

@@ -1,9 +1,5 @@
 package io.novakms.devnet;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.fasterxml.jackson.databind.node.TextNode;
 import io.novakms.model.Hex;
 import io.novakms.model.Wallet;
 import java.math.BigInteger;
@@ -14,6 +10,10 @@ import org.web3j.abi.datatypes.Address;
 import org.web3j.abi.datatypes.Utf8String;
 import org.web3j.abi.datatypes.generated.Bytes32;
 import org.web3j.abi.datatypes.generated.Uint8;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.node.StringNode;
 
 /**
  * A wallet of an app that is nothing but the name of a signing key: nodes sign, and nobody has its
@@ -54,7 +54,9 @@ final class SigningWallet {
         JsonNodeFactory.instance
             .objectNode()
             .put("chain_id", chain.chainId())
-            .put("nonce", rpc.call("eth_getTransactionCount", sender.address(), "pending").asText())
+            .put(
+                "nonce",
+                rpc.call("eth_getTransactionCount", sender.address(), "pending").asString())
             .put("max_fee_per_gas", fee.toString())
             .put("max_priority_fee_per_gas", fee.toString())
             .put("gas_limit", TRANSFER_GAS)
@@ -62,15 +64,15 @@ final class SigningWallet {
             .put("value", wei.toString())
             .put("data", "0x");
     JsonNode signed = node.sign(key, "transaction", transaction);
-    String hash = rpc.call("eth_sendRawTransaction", signed.path("raw_transaction")).asText();
-    return Wallet.parse(Contract.receipt(rpc, hash).path("from").asText());
+    String hash = rpc.call("eth_sendRawTransaction", signed.path("raw_transaction")).asString();
+    return Wallet.parse(Contract.receipt(rpc, hash).path("from").asString());
   }
 
   /** Whom a contract takes for the one who signed {@code message}, once the node did. */
   Wallet signerByContract(String message) {
     byte[] signature =
         Hex.decode(
-            node.sign(key, "message", TextNode.valueOf(message)).path("signature").asText(),
+            node.sign(key, "message", StringNode.valueOf(message)).path("signature").asString(),
             SIGNATURE_BYTES);
     Address signer =
         (Address)

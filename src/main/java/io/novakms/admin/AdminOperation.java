@@ -19,7 +19,6 @@ import static io.novakms.admin.Shown.STRING;
 import static io.novakms.admin.Shown.WALLET;
 import static io.novakms.admin.Shown.all;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.model.KmsException;
 import io.novakms.node.DrainResult;
 import java.util.List;
@@ -27,6 +26,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
 
 /**
  * The operations of an operator. Each is declared only here: its JMX operation, its route under

@@ -1,11 +1,11 @@
 package io.novakms.admin;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.audit.AuditEvent.Target;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
 
 /** The arguments of one call of an {@link Action}, from JMX or from a JSON request. */
 final class Arguments {

@@ -1,15 +1,15 @@
 package io.novakms.admin;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.Locale;
 import java.util.stream.Stream;
 import javax.management.AttributeList;
 import javax.management.MBeanAttributeInfo;
 import javax.management.MBeanInfo;
 import javax.management.openmbean.CompositeData;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Converts JMX's open values to JSON with names in snake case, so that an operation has the same
@@ -58,7 +58,7 @@ public final class OpenJson {
     if (value instanceof Boolean flag) {
       return JSON.booleanNode(flag);
     }
-    return value == null ? JSON.nullNode() : JSON.textNode(value.toString());
+    return value == null ? JSON.nullNode() : JSON.stringNode(value.toString());
   }
 
   static String snakeCase(String name) {

@@ -1,12 +1,12 @@
 package io.novakms.admin;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.model.KmsException;
 import java.util.Optional;
 import java.util.function.Function;
 import javax.management.openmbean.OpenMBeanParameterInfo;
 import javax.management.openmbean.OpenMBeanParameterInfoSupport;
 import javax.management.openmbean.SimpleType;
+import tools.jackson.databind.JsonNode;
 
 /**
  * A parameter of an {@link AdminOperation}.
@@ -58,20 +58,24 @@ record Parameter<T>(String name, String description, Type<T> type, boolean isOpt
       Optional<T> blank) {
     static final Type<String> TEXT =
         new Type<>(
-            String.class, SimpleType.STRING, "a string", JsonNode::textValue, Optional.of(""));
+            String.class,
+            SimpleType.STRING,
+            "a string",
+            value -> value.stringValue(null),
+            Optional.of(""));
     static final Type<Integer> NUMBER =
         new Type<>(
             Integer.class,
             SimpleType.INTEGER,
             "a whole number",
-            field -> field.isInt() ? field.intValue() : null,
+            field -> field.isInt() ? field.intValue(0) : null,
             Optional.empty());
     static final Type<Boolean> FLAG =
         new Type<>(
             Boolean.class,
             SimpleType.BOOLEAN,
             "true or false",
-            field -> field.isBoolean() ? field.booleanValue() : null,
+            field -> field.isBoolean() ? field.booleanValue(false) : null,
             Optional.of(false));
   }
 

@@ -1,7 +1,5 @@
 package io.novakms.admin;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.audit.AuditEvent.Target;
 import io.novakms.config.KmsConfig;
 import io.novakms.journal.BackupReport;
@@ -14,6 +12,8 @@ import jakarta.enterprise.context.Dependent;
 import jakarta.inject.Inject;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Offers the attributes and operations of the JMX bean as JSON, for operators who cannot reach JMX.

@@ -118,7 +118,7 @@ final class NitroPayload {
       return Optional.ofNullable(
               StrictJson.object(new ByteArrayInputStream(userData.get()))
                   .path("eth_addr")
-                  .textValue())
+                  .stringValue(null))
           .map(Wallet::parse);
     } catch (KmsException | IllegalArgumentException | IOException e) {
       // Other software than the Capsule API writes there what it likes.

@@ -1,8 +1,5 @@
 package io.novakms.attestation;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.crypto.Eip191;
 import io.novakms.crypto.MasterSecret;
 import io.novakms.model.Hex;
@@ -13,6 +10,9 @@ import io.novakms.model.Wallet;
 import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * The public evidence of which enclave image generated one generation of a master secret (protocol,
@@ -47,13 +47,15 @@ public record OriginRecord(OriginStatement statement, String signature, String d
       OriginStatement statement =
           new OriginStatement(
               json.get("chain_id").bigIntegerValue(),
-              Wallet.parse(json.path("kms_registry").asText()),
-              new SecretHash(json.path("master_secret_hash").asText()),
-              json.get("generation").intValue(),
-              Optional.ofNullable(previous.textValue()).map(SecretHash::new));
+              Wallet.parse(json.path("kms_registry").asString("")),
+              new SecretHash(json.path("master_secret_hash").asString("")),
+              json.get("generation").intValue(0),
+              Optional.ofNullable(previous.stringValue(null)).map(SecretHash::new));
       return Optional.of(
           new OriginRecord(
-              statement, json.path("signature").asText(), json.path("attestation").asText()));
+              statement,
+              json.path("signature").asString(""),
+              json.path("attestation").asString("")));
     } catch (IllegalArgumentException e) {
       return Optional.empty();
     }

@@ -1,11 +1,11 @@
 package io.novakms.audit;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.auth.CallerKind;
 import io.novakms.model.AppId;
 import io.novakms.model.Wallet;
 import java.util.Locale;
 import java.util.Optional;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Who did something, as far as it is proven.

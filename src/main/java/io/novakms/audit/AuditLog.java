@@ -1,12 +1,7 @@
 package io.novakms.audit;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.core.json.JsonWriteFeature;
-import com.fasterxml.jackson.databind.ObjectWriter;
-import com.fasterxml.jackson.databind.json.JsonMapper;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.config.KmsConfig;
+import io.novakms.crypto.JsonMappers;
 import io.novakms.crypto.Sha256;
 import io.novakms.diagnostics.LogOutput;
 import io.novakms.model.Ticker;
@@ -28,6 +23,10 @@ import java.util.logging.Level;
 import java.util.logging.Logger;
 import java.util.logging.SimpleFormatter;
 import java.util.logging.StreamHandler;
+import tools.jackson.core.json.JsonWriteFeature;
+import tools.jackson.databind.ObjectWriter;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Writes the audit log: each event as one line of JSON, which its {@link AuditRun} numbers.
@@ -50,7 +49,7 @@ public final class AuditLog {
   static final int MOST_CHARS = 256;
 
   private static final ObjectWriter ASCII =
-      JsonMapper.builder().enable(JsonWriteFeature.ESCAPE_NON_ASCII).build().writer();
+      JsonMappers.DEFAULT.writer().with(JsonWriteFeature.ESCAPE_NON_ASCII);
 
   private final AuditRun run;
   private final AuditOutput output;
@@ -263,11 +262,7 @@ public final class AuditLog {
    * caller can begin another line or move a terminal's cursor.
    */
   public static String text(ObjectNode line) {
-    try {
-      // Jackson escapes every control character but DEL.
-      return ASCII.writeValueAsString(line).replace("\177", "\\u007F");
-    } catch (JsonProcessingException e) {
-      throw new IllegalStateException("an object of texts and numbers is always JSON", e);
-    }
+    // Jackson escapes every control character but DEL.
+    return ASCII.writeValueAsString(line).replace("\177", "\\u007F");
   }
 }

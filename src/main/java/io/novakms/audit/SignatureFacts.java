@@ -1,7 +1,7 @@
 package io.novakms.audit;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.Optional;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * What ties a released signature to a transaction on a chain. Each of these reveals the signing

@@ -1,8 +1,5 @@
 package io.novakms.auth;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.novakms.config.TextFile;
 import io.novakms.config.TypedAddress;
 import io.novakms.crypto.StrictJson;
@@ -13,6 +10,9 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.JsonNodeFactory;
 
 /** The value in which an app names its admins: a JSON array of addresses. */
 public final class AdminList {
@@ -39,7 +39,7 @@ public final class AdminList {
       if (!list.isArray()) {
         return Optional.empty();
       }
-      list.forEach(entry -> admins.add(TypedAddress.parse(entry.asText())));
+      list.forEach(entry -> admins.add(TypedAddress.parse(entry.asString(""))));
       return Optional.of(admins);
     } catch (KmsException | IllegalArgumentException e) {
       return Optional.empty();

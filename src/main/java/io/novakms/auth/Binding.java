@@ -1,13 +1,13 @@
 package io.novakms.auth;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.crypto.Sha256;
 import io.novakms.model.KmsException;
 import io.novakms.model.KmsException.Kind;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * What the sealed content of an envelope belongs to: one request, and where it is an answer its
@@ -80,7 +80,7 @@ public record Binding(String method, String route, String request) {
 
   /** Returns whether {@code bound} is of a response to a request with this query. */
   public boolean hasQueryOf(JsonNode bound) {
-    return query(route).equals(query(bound.path(ROUTE).asText()));
+    return query(route).equals(query(bound.path(ROUTE).asString("")));
   }
 
   private static String query(String route) {
@@ -91,10 +91,10 @@ public record Binding(String method, String route, String request) {
   /** Whether {@code bound} is of an answer with {@code status} to this request of a peer. */
   public boolean isOfAnswerToPeer(JsonNode bound, int status) {
     JsonNode reported = bound.path(STATUS);
-    return method.equals(bound.path(METHOD).textValue())
-        && request.equals(bound.path(REQUEST).textValue())
+    return method.equals(bound.path(METHOD).stringValue(null))
+        && request.equals(bound.path(REQUEST).stringValue(null))
         && reported.isInt()
-        && reported.intValue() == status;
+        && reported.intValue(0) == status;
   }
 
   /**
@@ -124,7 +124,7 @@ public record Binding(String method, String route, String request) {
     }
     // The distance of two longs may exceed a long.
     long most = within.toMillis();
-    if (at.longValue() < nowMs - most || at.longValue() > nowMs + most) {
+    if (at.longValue(0) < nowMs - most || at.longValue(0) > nowMs + most) {
       throw new KmsException(
           Kind.UNAUTHORIZED,
           "'bound.at_ms' is over "
@@ -139,10 +139,10 @@ public record Binding(String method, String route, String request) {
     if (reported.isMissingNode()) {
       return;
     }
-    if (!reported.isTextual()) {
+    if (!reported.isString()) {
       throw malformed("must have '" + name + "' as a string");
     }
-    if (!reported.textValue().equals(expected)) {
+    if (!reported.stringValue(null).equals(expected)) {
       throw new KmsException(
           Kind.UNAUTHORIZED, "the envelope was sealed for another request: 'bound." + name + "'");
     }

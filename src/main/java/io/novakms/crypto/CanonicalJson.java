@@ -1,11 +1,11 @@
 package io.novakms.crypto;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.model.KmsException;
 import java.io.ByteArrayOutputStream;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
+import tools.jackson.databind.JsonNode;
 
 /**
  * The one text of a JSON value that both ends of a signature agree on (protocol, section 7): object
@@ -37,16 +37,15 @@ public final class CanonicalJson {
     switch (json.getNodeType()) {
       case OBJECT -> writeObject(json, to);
       case ARRAY -> writeArray(json, to);
-      case STRING -> to.quoted(json.textValue());
-      case BOOLEAN, NULL -> to.ascii(json.asText());
+      case STRING -> to.quoted(json.stringValue(null));
+      case BOOLEAN, NULL -> to.ascii(json.asString("null"));
       case NUMBER -> writeNumber(json, to);
       default -> throw refused("a value is not of a JSON type");
     }
   }
 
   private static void writeObject(JsonNode object, CanonicalWriter to) {
-    List<String> names = new ArrayList<>(object.size());
-    object.fieldNames().forEachRemaining(names::add);
+    List<String> names = new ArrayList<>(object.propertyNames());
     names.sort(CanonicalJson::compareByCodePoint);
     String separator = "{";
     for (String name : names) {
@@ -61,7 +60,7 @@ public final class CanonicalJson {
 
   private static void writeArray(JsonNode array, CanonicalWriter to) {
     String separator = "[";
-    for (Iterator<JsonNode> i = array.elements(); i.hasNext(); separator = ",") {
+    for (Iterator<JsonNode> i = array.iterator(); i.hasNext(); separator = ",") {
       to.ascii(separator);
       write(i.next(), to);
     }
@@ -72,7 +71,7 @@ public final class CanonicalJson {
     if (!number.isIntegralNumber()) {
       throw refused("numbers in a signed body must be whole");
     }
-    to.ascii(number.asText());
+    to.ascii(number.asString(""));
   }
 
   /** Code points above U+FFFF sort last, though their UTF-16 units are below U+E000. */

@@ -1,11 +1,11 @@
 package io.novakms.crypto;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.model.Base64Url;
 import io.novakms.model.HybridPublicKey;
 import io.novakms.model.TeePublicKey;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * A master secret or a share that {@link Hpke} has sealed (protocol, section 21).
@@ -34,8 +34,8 @@ public record HybridBox(byte[] enc, byte[] ciphertext) implements Sealed {
    */
   public static HybridBox parse(JsonNode json) {
     return new HybridBox(
-        Base64Url.decode(json.path(ENC).textValue()),
-        Base64Url.decode(json.path(CIPHERTEXT).textValue()));
+        Base64Url.decode(json.path(ENC).stringValue(null)),
+        Base64Url.decode(json.path(CIPHERTEXT).stringValue(null)));
   }
 
   @Override

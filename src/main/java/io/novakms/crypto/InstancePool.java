@@ -28,7 +28,7 @@ final class InstancePool<T> {
 
   /** Lets {@code use} have an instance to itself. One that fails is as good as before. */
   <R> R with(Function<T, R> use) {
-    int slot = (int) (Thread.currentThread().getId() & (SLOTS - 1)) * APART;
+    int slot = (int) (Thread.currentThread().threadId() & (SLOTS - 1)) * APART;
     T pooled = slots.getAndSet(slot, null);
     T instance = pooled != null ? pooled : factory.get();
     try {

@@ -1,7 +1,7 @@
 package io.novakms.crypto;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.model.TeePublicKey;
+import tools.jackson.databind.node.ObjectNode;
 
 /** A master secret or a share that only one receiver can open, in the hybrid or the former form. */
 public sealed interface Sealed permits HybridBox, SealedSecret {

@@ -1,10 +1,10 @@
 package io.novakms.crypto;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.model.Hex;
 import io.novakms.model.TeePublicKey;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * A master secret on its way to one peer, the {@code sealed} object of protocol section 7; or a
@@ -39,9 +39,9 @@ public record SealedSecret(TeePublicKey ephemeralPublicKey, byte[] nonce, byte[]
   public static SealedSecret parse(JsonNode json) {
     JsonNode data = json.has(DATA) ? json.path(DATA) : json.path(DATA_ALIAS);
     return new SealedSecret(
-        TeePublicKey.parse(json.path(KEY).textValue()),
-        Hex.decode(json.path(NONCE).textValue()),
-        Hex.decode(data.textValue()));
+        TeePublicKey.parse(json.path(KEY).stringValue(null)),
+        Hex.decode(json.path(NONCE).stringValue(null)),
+        Hex.decode(data.stringValue(null)));
   }
 
   @Override

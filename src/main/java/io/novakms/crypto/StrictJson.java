@@ -1,25 +1,20 @@
 package io.novakms.crypto;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.core.StreamReadConstraints;
-import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectReader;
-import com.fasterxml.jackson.databind.cfg.JsonNodeFeature;
-import com.fasterxml.jackson.databind.json.JsonMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.model.KmsException;
 import io.novakms.model.KmsException.Kind;
-import java.io.CharConversionException;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.InputStreamReader;
 import java.io.Reader;
 import java.io.StringReader;
 import java.nio.charset.CharacterCodingException;
-import java.nio.charset.CodingErrorAction;
-import java.nio.charset.StandardCharsets;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.StreamReadConstraints;
+import tools.jackson.core.exc.JacksonIOException;
+import tools.jackson.databind.DeserializationFeature;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectReader;
+import tools.jackson.databind.cfg.JsonNodeFeature;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Reads JSON of which there is only one reading (RFC 8259): valid UTF-8, no key twice in an object,
@@ -34,11 +29,8 @@ public final class StrictJson {
   private static final int MAX_NAME_CHARS = 4096;
 
   private static final ObjectReader READER =
-      JsonMapper.builder(
-              JsonFactory.builder()
-                  // Names come from outside; the JVM's table of strings is not theirs to fill.
-                  .disable(JsonFactory.Feature.INTERN_FIELD_NAMES)
-                  .disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES)
+      JsonMappers.builder(
+              JsonMappers.factory()
                   .streamReadConstraints(
                       StreamReadConstraints.builder()
                           .maxNestingDepth(MAX_DEPTH)
@@ -46,8 +38,7 @@ public final class StrictJson {
                           .maxNameLength(MAX_NAME_CHARS)
                           // The caller has bounded the text already.
                           .maxStringLength(Integer.MAX_VALUE)
-                          .build())
-                  .build())
+                          .build()))
           .enable(DeserializationFeature.FAIL_ON_READING_DUP_TREE_KEY)
           .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
           .enable(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS)
@@ -86,14 +77,7 @@ public final class StrictJson {
    * @throws IOException where {@code in} fails
    */
   public static ObjectNode object(InputStream in) throws IOException {
-    return objectIn(
-        value(
-            new InputStreamReader(
-                in,
-                StandardCharsets.UTF_8
-                    .newDecoder()
-                    .onMalformedInput(CodingErrorAction.REPORT)
-                    .onUnmappableCharacter(CodingErrorAction.REPORT))));
+    return objectIn(value(JsonMappers.strictUtf8(in)));
   }
 
   private static ObjectNode objectIn(JsonNode read) {
@@ -110,9 +94,12 @@ public final class StrictJson {
         throw refused("it is empty");
       }
       return read;
-    } catch (CharacterCodingException | CharConversionException e) {
-      throw refused("it is not valid UTF-8");
-    } catch (JsonProcessingException | NumberFormatException e) {
+    } catch (JacksonIOException e) {
+      if (e.getCause() instanceof CharacterCodingException) {
+        throw refused("it is not valid UTF-8");
+      }
+      throw e.getCause();
+    } catch (JacksonException | NumberFormatException e) {
       // Jackson throws the latter for an exponent that no number type holds.
       throw refused(
           "it has to be JSON, with no key twice in an object, at most "

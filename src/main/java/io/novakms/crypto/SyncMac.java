@@ -1,10 +1,10 @@
 package io.novakms.crypto;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.model.Hex;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import javax.crypto.SecretKey;
+import tools.jackson.databind.JsonNode;
 
 /**
  * The signature of {@code /sync}: HMAC-SHA256 over the canonical JSON of the envelope, under a key

@@ -1,15 +1,15 @@
 package io.novakms.debt;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.novakms.crypto.JsonMappers;
 import io.novakms.message.MembershipJson;
 import io.novakms.model.SecretHash;
 import io.novakms.model.Wallet;
 import io.novakms.quorum.MembershipLog;
-import java.io.IOException;
 import java.util.Optional;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * The content of the file {@code KEYSTORE.trust}. It supplements the {@link JournalNote}, whose
@@ -34,19 +34,21 @@ record TrustNote(
   /** Parses {@link #text}; returns empty for any other text. */
   static Optional<TrustNote> parse(String text) {
     try {
-      JsonNode json = new ObjectMapper().readTree(text);
-      if (json.path("format").asInt() != FORMAT) {
+      JsonNode json = JsonMappers.DEFAULT.readTree(text);
+      if (json.path("format").asInt(0) != FORMAT) {
         return Optional.empty();
       }
       return Optional.of(
           new TrustNote(
-              new SecretHash(json.path("secret").asText()),
-              Wallet.parse(json.path("wallet").asText()),
+              new SecretHash(json.path("secret").asString("")),
+              Wallet.parse(json.path("wallet").asString("")),
               MembershipJson.log(json).orElse(MembershipLog.EMPTY),
               Optional.ofNullable(json.get("debt"))
                   .map(
-                      debt -> new Limit(debt.path("note").asText(), debt.path("limit").asLong()))));
-    } catch (IOException | IllegalArgumentException e) {
+                      debt ->
+                          new Limit(
+                              debt.path("note").asString(""), debt.path("limit").asLong(0)))));
+    } catch (JacksonException | IllegalArgumentException e) {
       return Optional.empty();
     }
   }

@@ -1,6 +1,5 @@
 package io.novakms.handover;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.config.KmsConfig;
 import io.novakms.crypto.Sha256;
 import io.novakms.model.Hex;
@@ -12,6 +11,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
 
 /** Says in one line who can obtain the master secret under a node's settings. */
 public record SecretAccess(KmsConfig.PeerAttestation policy, KmsConfig.Custody custody) {
@@ -25,7 +25,7 @@ public record SecretAccess(KmsConfig.PeerAttestation policy, KmsConfig.Custody c
    */
   public static boolean isRestrictedAt(JsonNode node) {
     JsonNode attestation = node.path("attestation");
-    return attestation.path("policy").asText().equals("require")
+    return attestation.path("policy").asString("").equals("require")
         && !attestation.path("legacy_handover").asBoolean(true);
   }
 

@@ -1,13 +1,9 @@
 package io.novakms.keys;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.novakms.crypto.JsonMappers;
 import io.novakms.keys.Lock.Disabled;
 import io.novakms.keys.Lock.Minimum;
 import io.novakms.model.Wallet;
-import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -18,13 +14,18 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** All locks of one app, in the order in which they were set. Immutable. */
 public final class AppLocks {
   /** The locks of an app without a record. */
   public static final AppLocks NONE = new AppLocks(0, List.of(), LockHistory.NONE);
 
-  private static final ObjectMapper JSON = new ObjectMapper();
+  private static final ObjectMapper JSON = JsonMappers.DEFAULT;
   private static final String LOCKS = "locks";
   private static final String REVISION = "revision";
   private static final String NAME = "name";
@@ -65,20 +66,20 @@ public final class AppLocks {
       throw new IllegalArgumentException("the locks or their revision are missing");
     }
     return new AppLocks(
-        json.path(REVISION).longValue(),
+        json.path(REVISION).longValue(0),
         json.path(LOCKS).valueStream().map(AppLocks::lock).toList(),
         LockHistory.of(json));
   }
 
   private static Lock lock(JsonNode json) {
-    Wallet by = Wallet.parse(json.path(BY).asText());
-    Instant at = Instant.ofEpochMilli(json.path(AT_MS).asLong());
-    long revision = json.path(REVISION).asLong();
-    if (json.path(NAME).isTextual()) {
-      return new Disabled(json.path(NAME).textValue(), by, at, revision);
+    Wallet by = Wallet.parse(json.path(BY).asString(""));
+    Instant at = Instant.ofEpochMilli(json.path(AT_MS).asLong(0));
+    long revision = json.path(REVISION).asLong(0);
+    if (json.path(NAME).isString()) {
+      return new Disabled(json.path(NAME).stringValue(null), by, at, revision);
     }
     if (json.path(MIN_GENERATION).isInt()) {
-      return new Minimum(json.path(MIN_GENERATION).intValue(), by, at, revision);
+      return new Minimum(json.path(MIN_GENERATION).intValue(0), by, at, revision);
     }
     throw new IllegalArgumentException("a lock must have a name or a minimum generation");
   }
@@ -87,7 +88,7 @@ public final class AppLocks {
   static AppLocks decode(byte[] value) {
     try {
       return of(JSON.readTree(value));
-    } catch (IOException e) {
+    } catch (JacksonException e) {
       throw new IllegalArgumentException("the locks are not JSON", e);
     }
   }

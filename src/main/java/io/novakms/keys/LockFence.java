@@ -1,7 +1,5 @@
 package io.novakms.keys;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.diagnostics.LogContext;
 import io.novakms.message.DeltaRequest;
 import io.novakms.message.MasterSecretRequest;
@@ -29,6 +27,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Keeps the master secret and all data from members that can't enforce locks, while any app has
@@ -144,6 +144,6 @@ public final class LockFence extends AmendingTransport {
   }
 
   private static String type(JsonNode request) {
-    return request.path("type").asText();
+    return request.path("type").asString("");
   }
 }

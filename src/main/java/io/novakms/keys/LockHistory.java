@@ -1,10 +1,10 @@
 package io.novakms.keys;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.time.Instant;
 import java.util.Map;
 import java.util.TreeMap;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * The changes that a record of locks has seen. It tells a lock that was lifted from one that was
@@ -23,8 +23,8 @@ record LockHistory(long begunMs, Map<Long, Long> recovered) {
   static LockHistory of(JsonNode json) {
     Map<Long, Long> recovered = new TreeMap<>();
     json.path(RECOVERED)
-        .forEachEntry((begun, revision) -> recovered.put(Long.valueOf(begun), revision.asLong()));
-    return new LockHistory(json.path(BEGUN_MS).asLong(), recovered);
+        .forEachEntry((begun, revision) -> recovered.put(Long.valueOf(begun), revision.asLong(0)));
+    return new LockHistory(json.path(BEGUN_MS).asLong(0), recovered);
   }
 
   ObjectNode addTo(ObjectNode json) {

@@ -1,7 +1,5 @@
 package io.novakms.message;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.model.KmsException;
 import io.novakms.model.KmsException.Kind;
 import io.novakms.model.Wallet;
@@ -9,6 +7,8 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * The request {@code callers} and its response: one page of the app instances that called recently.
@@ -54,23 +54,24 @@ public record CallerList(Map<Wallet, Duration> idleTimes, int page, Optional<Boo
     Map<Wallet, Duration> idleTimes = new LinkedHashMap<>();
     for (Map.Entry<String, JsonNode> entry : list.properties()) {
       JsonNode idle = entry.getValue();
-      if (!idle.isIntegralNumber() || !idle.canConvertToLong() || idle.longValue() < 0) {
+      if (!idle.isIntegralNumber() || !idle.canConvertToLong() || idle.longValue(0) < 0) {
         throw malformed();
       }
       try {
-        idleTimes.put(Wallet.parse(entry.getKey()), Duration.ofMillis(idle.longValue()));
+        idleTimes.put(Wallet.parse(entry.getKey()), Duration.ofMillis(idle.longValue(0)));
       } catch (IllegalArgumentException e) {
         throw malformed();
       }
     }
     JsonNode page = message.path(PAGE);
     if (!page.isMissingNode()
-        && !(page.isInt() && page.intValue() >= 0 && page.intValue() < MAX_PAGES)) {
+        && !(page.isInt() && page.intValue(0) >= 0 && page.intValue(0) < MAX_PAGES)) {
       throw new KmsException(
           Kind.BAD_REQUEST, "'page' must be a whole number from 0 to " + (MAX_PAGES - 1));
     }
     Optional<JsonNode> more = Optional.of(message.path(MORE)).filter(JsonNode::isBoolean);
-    return new CallerList(idleTimes, page.intValue(), more.map(JsonNode::booleanValue));
+    return new CallerList(
+        idleTimes, page.intValue(0), more.map(value -> value.booleanValue(false)));
   }
 
   /** Returns the list as a request. */

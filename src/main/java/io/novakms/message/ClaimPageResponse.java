@@ -1,12 +1,12 @@
 package io.novakms.message;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.model.KmsException;
 import io.novakms.model.Wallet;
 import io.novakms.quorum.MemoryState;
 import java.util.List;
 import java.util.Optional;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * What a member keeps for claims: the answer to a {@link ClaimPageRequest}.
@@ -56,8 +56,8 @@ public record ClaimPageResponse(
       return new ClaimPageResponse(
           IncarnationViewJson.memory(answer, peer),
           answer.path(CLAIMS).valueStream().map(ClaimPageResponse::claim).toList(),
-          answer.path(MORE).asBoolean(),
-          answer.path(SINCE).asLong());
+          answer.path(MORE).asBoolean(false),
+          answer.path(SINCE).asLong(0));
     } catch (IllegalArgumentException | KmsException e) {
       throw new NotAcknowledgedException("its claims are malformed");
     }
@@ -66,7 +66,7 @@ public record ClaimPageResponse(
   private static KeyClaim claim(JsonNode json) {
     return new KeyClaim(
         RecordKey.of(json),
-        json.path(PROMISED).asLong(),
+        json.path(PROMISED).asLong(0),
         Optional.of(json.path(RECORD)).filter(JsonNode::isObject),
         Optional.of(json.path(ACCEPTED)).filter(JsonNode::isObject).map(ProposalData::of),
         KeyIds.of(json));

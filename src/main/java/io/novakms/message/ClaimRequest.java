@@ -1,13 +1,13 @@
 package io.novakms.message;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.model.KmsException;
 import io.novakms.model.KmsException.Kind;
 import io.novakms.model.Wallet;
 import io.novakms.quorum.IncarnationView;
 import java.util.List;
 import java.util.Optional;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Asks a member what it has under a key, and for its promise to take nothing earlier than a ballot
@@ -60,7 +60,7 @@ public record ClaimRequest(
     return new ClaimRequest(
         view,
         RecordKey.of(body),
-        Optional.ofNullable(body.path(PROMISE).textValue()).map(Ballot::parse),
+        Optional.ofNullable(body.path(PROMISE).stringValue(null)).map(Ballot::parse),
         List.of(ACCEPT, LEDGER_ACCEPT).contains(SyncJson.type(body))
             ? Optional.of(ProposalData.of(body))
             : Optional.empty(),

@@ -1,11 +1,11 @@
 package io.novakms.message;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.model.Wallet;
 import io.novakms.quorum.IncarnationView;
 import java.util.Optional;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * What a member says to a {@link ClaimRequest}.
@@ -65,8 +65,8 @@ public record ClaimResponse(
   static ClaimResponse read(JsonNode answer, IncarnationView view) {
     return new ClaimResponse(
         view,
-        Verdict.valueOf(answer.path(VERDICT).asText()),
-        answer.path(LATEST).asLong(),
+        Verdict.valueOf(answer.path(VERDICT).asString("")),
+        answer.path(LATEST).asLong(0),
         Optional.of(answer.path(RECORD)).filter(JsonNode::isObject),
         Optional.of(answer.path(ACCEPTED)).filter(JsonNode::isObject).map(ProposalData::of),
         WriteTrace.of(answer));

@@ -1,7 +1,5 @@
 package io.novakms.message;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.model.Wallet;
 import io.novakms.quorum.IncarnationView;
 import java.util.Collections;
@@ -10,6 +8,8 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * The acknowledgement of a {@link DeltaRequest}: what became of its records.
@@ -59,7 +59,7 @@ public record DeltaResponse(
   public static DeltaResponse of(JsonNode answer, int sent, Wallet peer) {
     SyncJson.requireOk(answer, "its answer does not say that the batch was processed");
     JsonNode total = answer.path(TOTAL);
-    if (!total.isMissingNode() && (!total.isIntegralNumber() || total.asLong() != sent)) {
+    if (!total.isMissingNode() && (!total.isIntegralNumber() || total.asLong(0) != sent)) {
       throw new NotAcknowledgedException("its response reports a different number of records");
     }
     return new DeltaResponse(
@@ -68,7 +68,7 @@ public record DeltaResponse(
         count(answer, SKIPPED, sent),
         count(answer, REJECTED, sent),
         reasons(answer.path(SKIP_REASONS)),
-        Optional.ofNullable(answer.path(SyncJson.EPOCH).textValue())
+        Optional.ofNullable(answer.path(SyncJson.EPOCH).stringValue(null))
             .filter(EPOCH_TEXT.asMatchPredicate()),
         IncarnationViewJson.read(answer, peer)
             .or(() -> Optional.of(IncarnationView.ofLegacyMember(peer))),
@@ -84,7 +84,7 @@ public record DeltaResponse(
         .limit(MAX_REASONS)
         .filter(reason -> WORD.matcher(reason.getKey()).matches())
         .filter(reason -> reason.getValue().isIntegralNumber())
-        .collect(Collectors.toMap(Map.Entry::getKey, reason -> reason.getValue().asLong()));
+        .collect(Collectors.toMap(Map.Entry::getKey, reason -> reason.getValue().asLong(0)));
   }
 
   /** The reasons with their counts, for a log. */

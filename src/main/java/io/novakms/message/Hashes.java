@@ -1,11 +1,11 @@
 package io.novakms.message;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.model.Hex;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Hashes of 64 bits, as messages have them: 16 hex digits each, without anything between them.
@@ -39,7 +39,7 @@ public record Hashes(List<Long> all) {
    * @throws IllegalArgumentException where {@code json} has another form
    */
   static Hashes read(JsonNode json) {
-    byte[] bytes = Hex.decode(json.textValue());
+    byte[] bytes = Hex.decode(json.stringValue(null));
     if (bytes.length % Long.BYTES != 0) {
       throw new IllegalArgumentException("a hash must have 16 hex digits");
     }

@@ -1,8 +1,8 @@
 package io.novakms.message;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.Optional;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * A member's summary of its store, which it adds to an {@link OutageReport} if the request asks for
@@ -26,13 +26,13 @@ public record HeldRecords(String digest, boolean isCaughtUp) {
 
   /** Returns whether {@code request} asks for the summary. */
   public static boolean isAskedIn(JsonNode request) {
-    return request.path(WANTED).booleanValue();
+    return request.path(WANTED).booleanValue(false);
   }
 
   /** Returns the summary in {@code response}, if there is one. */
   public static Optional<HeldRecords> of(JsonNode response) {
-    return Optional.ofNullable(response.path(DIGEST).textValue())
-        .map(digest -> new HeldRecords(digest, response.path(CAUGHT_UP).booleanValue()));
+    return Optional.ofNullable(response.path(DIGEST).stringValue(null))
+        .map(digest -> new HeldRecords(digest, response.path(CAUGHT_UP).booleanValue(false)));
   }
 
   /** Adds the summary to {@code response}. */

@@ -1,8 +1,5 @@
 package io.novakms.message;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.model.AppId;
 import io.novakms.model.Wallet;
 import java.util.Collections;
@@ -13,6 +10,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.StreamSupport;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * What a member reports about hybrid sealing before a rotation. Nodes before 1.11.0 report nothing.
@@ -38,15 +38,16 @@ public record HybridStanding(boolean isRequired, Map<AppId, List<Wallet>> envelo
   static Optional<HybridStanding> in(JsonNode response) {
     Map<AppId, List<Wallet>> apps = new HashMap<>();
     for (JsonNode id : response.path(APPS)) {
-      JsonNode wallets = response.path(WALLETS).path(id.asText());
+      JsonNode wallets = response.path(WALLETS).path(id.asString(""));
       apps.put(
-          AppId.parse(id.asText()),
+          AppId.parse(id.asString("")),
           StreamSupport.stream(wallets.spliterator(), false)
-              .map(wallet -> Wallet.parse(wallet.asText()))
+              .map(wallet -> Wallet.parse(wallet.asString("")))
               .toList());
     }
     return response.hasNonNull(MODE)
-        ? Optional.of(new HybridStanding(REQUIRE.equals(response.path(MODE).textValue()), apps))
+        ? Optional.of(
+            new HybridStanding(REQUIRE.equals(response.path(MODE).stringValue(null)), apps))
         : Optional.empty();
   }
 

@@ -1,7 +1,5 @@
 package io.novakms.message;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.model.Wallet;
 import io.novakms.quorum.IncarnationView;
 import io.novakms.quorum.Incarnations;
@@ -9,6 +7,8 @@ import io.novakms.quorum.MemoryState;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * The incarnation of a sender and the incarnations that it knows of, as fields of a request or an
@@ -61,8 +61,9 @@ final class IncarnationViewJson {
   static boolean isInDebt(JsonNode body) {
     JsonNode process = body.path("process");
     boolean hasLoss =
-        process.path("loss").asLong() != 0 && !process.path("accepted").booleanValue();
-    return !body.path(CAUGHT_UP).asBoolean(false) && (body.path(IN_DEBT).booleanValue() || hasLoss);
+        process.path("loss").asLong(0) != 0 && !process.path("accepted").booleanValue(false);
+    return !body.path(CAUGHT_UP).asBoolean(false)
+        && (body.path(IN_DEBT).booleanValue(false) || hasLoss);
   }
 
   /** What {@code body} says of the memory of {@code member}, unknown where that is nothing. */
@@ -84,9 +85,9 @@ final class IncarnationViewJson {
     body.path(INCARNATIONS).properties().stream()
         .limit(MAX_INCARNATIONS)
         .filter(entry -> isIncarnation(entry.getValue()))
-        .forEach(entry -> add(known, entry.getKey(), entry.getValue().longValue()));
+        .forEach(entry -> add(known, entry.getKey(), entry.getValue().longValue(0)));
     return Optional.of(
-        new IncarnationView(member, body.path(INCARNATION).longValue(), new Incarnations(known)));
+        new IncarnationView(member, body.path(INCARNATION).longValue(0), new Incarnations(known)));
   }
 
   private static void add(Map<Wallet, Long> known, String wallet, long incarnation) {
@@ -100,7 +101,7 @@ final class IncarnationViewJson {
   private static boolean isIncarnation(JsonNode incarnation) {
     return incarnation.isIntegralNumber()
         && incarnation.canConvertToLong()
-        && incarnation.longValue() >= 1
-        && incarnation.longValue() <= MAX_INCARNATION;
+        && incarnation.longValue(0) >= 1
+        && incarnation.longValue(0) <= MAX_INCARNATION;
   }
 }

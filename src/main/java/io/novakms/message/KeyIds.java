@@ -1,10 +1,10 @@
 package io.novakms.message;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * The request ids under which a key was claimed, as members hand them to a member without memory.
@@ -26,8 +26,8 @@ public record KeyIds(long sinceMs, Map<Long, Long> firstClaims) {
 
   static KeyIds of(JsonNode claim) {
     Map<Long, Long> ids = new LinkedHashMap<>();
-    claim.path(IDS).forEach(pair -> ids.put(pair.path(0).asLong(), pair.path(1).asLong()));
-    return new KeyIds(claim.path(SINCE).asLong(), ids);
+    claim.path(IDS).forEach(pair -> ids.put(pair.path(0).asLong(0), pair.path(1).asLong(0)));
+    return new KeyIds(claim.path(SINCE).asLong(0), ids);
   }
 
   void writeTo(ObjectNode claim) {

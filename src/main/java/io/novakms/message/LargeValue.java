@@ -1,7 +1,5 @@
 package io.novakms.message;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.crypto.Aes256Gcm;
 import io.novakms.peer.Transfers;
 import io.novakms.store.DataRecord;
@@ -10,6 +8,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * A record's large value within a message, either in full or as a reference. A reference gives only
@@ -52,19 +52,19 @@ public final class LargeValue {
   }
 
   private static void addClaim(List<LargeValue> values, JsonNode claim, JsonNode key) {
-    String app = key.path(RecordKey.APP_ID).asText();
+    String app = key.path(RecordKey.APP_ID).asString("");
     add(values, app, claim.path(ClaimResponse.RECORD));
     add(values, app, claim.path(ClaimResponse.ACCEPTED).path(ClaimResponse.RECORD));
   }
 
   private static void add(List<LargeValue> values, String app, JsonNode record) {
     JsonNode value = record.path(StoredRecord.VALUE);
-    String hex = value.asText();
+    String hex = value.asString("");
     String version =
         hex.length() > 2 * Transfers.BULK_BYTES
             ? hex.substring(hex.length() - VERSION_CHARS)
-            : value.path(VERSION).asText();
-    String key = record.path(StoredRecord.KEY).asText();
+            : value.path(VERSION).asString("");
+    String key = record.path(StoredRecord.KEY).asString("");
     if (version.length() == VERSION_CHARS && key.length() <= DataRecord.MAX_KEY_BYTES) {
       RecordData.app(app)
           // A ledger changes with every payment, so a reference would often cost a round trip.
@@ -81,7 +81,7 @@ public final class LargeValue {
 
   /** Returns the stored value in hex; empty if the message has a reference. */
   public Optional<String> hex() {
-    return Optional.ofNullable(record.get(StoredRecord.VALUE).textValue());
+    return Optional.ofNullable(record.get(StoredRecord.VALUE).stringValue(null));
   }
 
   /** Replaces the value in its message with a reference. */

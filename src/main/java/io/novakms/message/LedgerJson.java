@@ -1,9 +1,9 @@
 package io.novakms.message;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.model.KmsException;
 import io.novakms.model.KmsException.Kind;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * The fields of snapshots, comparisons and pages of claims that concern the records of app 0.
@@ -31,7 +31,7 @@ public final class LedgerJson {
 
   /** Returns whether a response to a comparison covers key records. */
   public static boolean hasKeyRecords(JsonNode response) {
-    return response.path(WITH_KEY_RECORDS).booleanValue();
+    return response.path(WITH_KEY_RECORDS).booleanValue(false);
   }
 
   /** Adds the sum of the key records to the first request of a comparison, unless it is 0. */

@@ -1,10 +1,10 @@
 package io.novakms.message;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.model.KmsException;
 import io.novakms.model.Wallet;
 import io.novakms.quorum.MemoryState;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * What a member holds: the answer to a {@link LookupRequest}.
@@ -28,7 +28,7 @@ public record LookupResponse(MemoryState memory, int whole, RecordData data) {
 
   /** Whether {@code answer} says so. */
   public static boolean isClaimed(JsonNode answer) {
-    return answer.path(CLAIMED).asBoolean();
+    return answer.path(CLAIMED).asBoolean(false);
   }
 
   /**

@@ -1,7 +1,5 @@
 package io.novakms.message;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.handover.HandoverProof;
 import io.novakms.handover.HybridOffer;
 import io.novakms.model.HybridPublicKey;
@@ -11,6 +9,8 @@ import io.novakms.model.SecretHash;
 import io.novakms.model.TeePublicKey;
 import io.novakms.model.Wallet;
 import java.util.Optional;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Asks for the master secret ({@code master_secret_request}): the one request that needs no {@code
@@ -83,7 +83,9 @@ public record MasterSecretRequest(
   }
 
   static Optional<String> text(JsonNode message, String name) {
-    return message.hasNonNull(name) ? Optional.of(message.get(name).asText()) : Optional.empty();
+    return message.hasNonNull(name)
+        ? Optional.of(message.get(name).asString(""))
+        : Optional.empty();
   }
 
   /** The request as it goes into the envelope. */

@@ -1,12 +1,12 @@
 package io.novakms.message;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.crypto.HybridBox;
 import io.novakms.crypto.Sealed;
 import io.novakms.crypto.SealedSecret;
 import io.novakms.handover.HandoverProof;
 import java.util.Optional;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * The master secret, sealed: the answer to a {@link MasterSecretRequest}.

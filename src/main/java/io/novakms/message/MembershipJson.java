@@ -1,9 +1,5 @@
 package io.novakms.message;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.crypto.Sha256;
 import io.novakms.model.Wallet;
 import io.novakms.quorum.ChainPosition;
@@ -13,6 +9,10 @@ import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * The fields that nodes of ours add to the messages of {@code /sync}. A request carries a digest of
@@ -46,7 +46,7 @@ public final class MembershipJson {
 
   /** Returns the digest in a message; empty if its sender is native. */
   public static Optional<String> digest(JsonNode message) {
-    return Optional.ofNullable(message.path(DIGEST).textValue());
+    return Optional.ofNullable(message.path(DIGEST).stringValue(null));
   }
 
   /** Returns a shallow copy of {@code message} with {@code digest}. */
@@ -124,7 +124,7 @@ public final class MembershipJson {
     if (!json.isIntegralNumber() || !json.canConvertToLong()) {
       throw new IllegalArgumentException("a block's time and number must be integers");
     }
-    return json.longValue();
+    return json.longValue(0);
   }
 
   private static ArrayNode wallets(Set<Wallet> wallets) {
@@ -136,7 +136,7 @@ public final class MembershipJson {
   private static Set<Wallet> wallets(JsonNode json) {
     return list(json, MAX_MEMBERS)
         .valueStream()
-        .map(wallet -> Wallet.parse(wallet.asText()))
+        .map(wallet -> Wallet.parse(wallet.asString("")))
         .collect(Collectors.toUnmodifiableSet());
   }
 

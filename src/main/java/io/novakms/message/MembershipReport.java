@@ -1,7 +1,5 @@
 package io.novakms.message;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.model.KmsException;
 import io.novakms.model.KmsException.Kind;
 import io.novakms.model.Wallet;
@@ -9,6 +7,8 @@ import io.novakms.quorum.MembershipLog;
 import io.novakms.quorum.MemoryState;
 import io.novakms.quorum.Roster;
 import java.util.Optional;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * A node's progress in a membership change. Both the request of type {@value #TYPE} and its

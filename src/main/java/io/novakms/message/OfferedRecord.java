@@ -1,9 +1,9 @@
 package io.novakms.message;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.store.StoreDigest;
 import java.util.List;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * What the sender of a record for repair says of it.
@@ -32,7 +32,7 @@ public record OfferedRecord(int bucket, long hash, long updatedAtMs) {
                 new OfferedRecord(
                     RepairRequest.number(entry.path(BUCKET), StoreDigest.BUCKETS),
                     Hashes.read(entry.path(HASH), 1).first(),
-                    entry.path(UPDATED_AT_MS).longValue()))
+                    entry.path(UPDATED_AT_MS).longValue(0)))
         .toList();
   }
 

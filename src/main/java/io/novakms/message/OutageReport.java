@@ -1,9 +1,9 @@
 package io.novakms.message;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.time.Duration;
 import java.util.Optional;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * A member's response to the request {@code outage}, which asks whether it can read the chain.
@@ -51,16 +51,18 @@ public record OutageReport(boolean readsFail, Duration readAge, Findings finding
   public static OutageReport of(JsonNode response, String challenge) {
     SyncJson.requireOk(response, "the member did not say whether it reads the chain");
     if (!response.path(READS_FAIL).isBoolean()
-        || !challenge.equals(response.path(CHALLENGE).textValue())) {
+        || !challenge.equals(response.path(CHALLENGE).stringValue(null))) {
       throw malformed();
     }
     return new OutageReport(
-        response.path(READS_FAIL).booleanValue(), age(response.path(READ_AGE)), findings(response));
+        response.path(READS_FAIL).booleanValue(false),
+        age(response.path(READ_AGE)),
+        findings(response));
   }
 
   private static Findings findings(JsonNode response) {
-    String registry = response.path(REGISTRY).textValue();
-    String permissions = response.path(PERMISSIONS).textValue();
+    String registry = response.path(REGISTRY).stringValue(null);
+    String permissions = response.path(PERMISSIONS).stringValue(null);
     Optional<Duration> withdrawalAge =
         Optional.ofNullable(response.get(WITHDRAWAL_AGE)).map(OutageReport::age);
     if (registry == null || permissions == null) {
@@ -70,10 +72,10 @@ public record OutageReport(boolean readsFail, Duration readAge, Findings finding
   }
 
   private static Duration age(JsonNode ms) {
-    if (!ms.isIntegralNumber() || !ms.canConvertToLong() || ms.longValue() < 0) {
+    if (!ms.isIntegralNumber() || !ms.canConvertToLong() || ms.longValue(0) < 0) {
       throw malformed();
     }
-    return Duration.ofMillis(Math.min(ms.longValue(), MAX_AGE_MS));
+    return Duration.ofMillis(Math.min(ms.longValue(0), MAX_AGE_MS));
   }
 
   private static NotAcknowledgedException malformed() {

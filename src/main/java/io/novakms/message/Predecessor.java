@@ -1,11 +1,11 @@
 package io.novakms.message;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.store.DataRecord;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * The record that a member held under a key just before it merged a {@code delta}. It tells the
@@ -70,9 +70,9 @@ public record Predecessor(long atMs, long mark, long shownMs, List<RecordStamp> 
 
   private static Predecessor of(JsonNode json) {
     return new Predecessor(
-        json.path(AT).asLong(),
-        json.path(MARK).asLong(),
-        json.path(LISTED_AFTER).asLong(json.path(SHOWN).asLong()),
+        json.path(AT).asLong(0),
+        json.path(MARK).asLong(0),
+        json.path(LISTED_AFTER).asLong(json.path(SHOWN).asLong(0)),
         json.path(LISTED).valueStream().map(RecordStamp::read).toList());
   }
 }

@@ -1,9 +1,9 @@
 package io.novakms.message;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.store.DataRecord;
 import java.util.Optional;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * A proposal for a key, as members exchange it.
@@ -29,7 +29,7 @@ public record ProposalData(Ballot ballot, Optional<JsonNode> record, RecentWrite
    */
   static ProposalData of(JsonNode json) {
     return new ProposalData(
-        Ballot.parse(json.path(BALLOT).asText()),
+        Ballot.parse(json.path(BALLOT).asString("")),
         Optional.of(json.path(RECORD)).filter(JsonNode::isObject),
         RecentWrites.of(json));
   }

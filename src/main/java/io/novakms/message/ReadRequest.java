@@ -1,7 +1,5 @@
 package io.novakms.message;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.model.AppId;
 import io.novakms.model.KmsException;
 import io.novakms.model.KmsException.Kind;
@@ -9,6 +7,8 @@ import io.novakms.model.Wallet;
 import io.novakms.quorum.IncarnationView;
 import java.util.List;
 import java.util.Optional;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Asks a member to confirm the sender's copy of some keys and lists (protocol, "Fresh reads").
@@ -109,14 +109,16 @@ public record ReadRequest(IncarnationView view, List<Question> questions, Record
   private static Question question(JsonNode json) {
     if (!json.has(PREFIX)) {
       return new OfKey(
-          RecordKey.of(json), RecordStamp.read(json.path(STAMP)), json.path(FETCH).booleanValue());
+          RecordKey.of(json),
+          RecordStamp.read(json.path(STAMP)),
+          json.path(FETCH).booleanValue(false));
     }
     return new OfList(
-        AppId.parse(json.path(RecordKey.APP_ID).asText()),
-        json.path(PREFIX).asText(),
-        Optional.ofNullable(json.path(AFTER).textValue()),
-        json.path(LIMIT).intValue(),
-        Optional.ofNullable(json.path(DIGEST).textValue()));
+        AppId.parse(json.path(RecordKey.APP_ID).asString("")),
+        json.path(PREFIX).asString(""),
+        Optional.ofNullable(json.path(AFTER).stringValue(null)),
+        json.path(LIMIT).intValue(0),
+        Optional.ofNullable(json.path(DIGEST).stringValue(null)));
   }
 
   /** Returns the request as it goes into the envelope. */

@@ -1,8 +1,5 @@
 package io.novakms.message;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.model.KmsException;
 import io.novakms.model.Wallet;
 import io.novakms.quorum.IncarnationView;
@@ -10,6 +7,9 @@ import io.novakms.quorum.MemoryState;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * The response to a {@link ReadRequest}.
@@ -105,7 +105,7 @@ public record ReadResponse(
       }
       return new ReadResponse(
           IncarnationViewJson.memory(json, peer),
-          json.path(HAS_CLAIMS).booleanValue(),
+          json.path(HAS_CLAIMS).booleanValue(false),
           answers,
           new RecordData(json.path(SyncJson.DATA)));
     } catch (IllegalArgumentException | KmsException e) {
@@ -121,11 +121,11 @@ public record ReadResponse(
           stored,
           flag(json, CONFIRMS) ? Optional.of(confirmed) : Optional.empty(),
           RecordStamp.read(json.path(ACCEPTED)),
-          json.path(COPIED).booleanValue(),
+          json.path(COPIED).booleanValue(false),
           RecordStamp.read(json.path(SETTLED)),
-          json.path(BYTES).intValue(),
-          json.path(PROMISED).booleanValue(),
-          json.path(BUSY).booleanValue());
+          json.path(BYTES).intValue(0),
+          json.path(PROMISED).booleanValue(false),
+          json.path(BUSY).booleanValue(false));
     }
     return list.digest().isPresent()
         ? new Comparison(flag(json, SAME))
@@ -137,11 +137,11 @@ public record ReadResponse(
     if (!json.path(name).isBoolean()) {
       throw new IllegalArgumentException("an answer is missing");
     }
-    return json.path(name).booleanValue();
+    return json.path(name).booleanValue(false);
   }
 
   private static List<String> texts(JsonNode array) {
-    return array.valueStream().map(JsonNode::asText).toList();
+    return array.valueStream().map(value -> value.asString("")).toList();
   }
 
   /** Returns the member's incarnation. */

@@ -1,13 +1,13 @@
 package io.novakms.message;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * The latest writes of a key that took effect, so that a node, or a client that asks again, finds
@@ -95,9 +95,9 @@ public record RecentWrites(long sinceMs, Map<String, Effect> writes) {
       writes.put(
           write.getKey(),
           new Effect(
-              effect.path(0).asLong(), effect.path(1).asText(""), effect.path(2).asText("")));
+              effect.path(0).asLong(0), effect.path(1).asString(""), effect.path(2).asString("")));
     }
-    return new RecentWrites(json.path(SINCE).asLong(), writes);
+    return new RecentWrites(json.path(SINCE).asLong(0), writes);
   }
 
   void writeTo(ObjectNode json) {

@@ -1,8 +1,5 @@
 package io.novakms.message;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.model.AppId;
 import io.novakms.model.KmsException;
 import io.novakms.model.KmsException.Kind;
@@ -14,6 +11,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiConsumer;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * The field {@code data} of a message: the records of each app, under its id in decimal. The
@@ -64,7 +64,8 @@ public record RecordData(JsonNode json) {
     Map<RecordKey, Long> times = new LinkedHashMap<>();
     forEach(
         message.path(SyncJson.DATA),
-        (key, json) -> times.merge(key, json.path(StoredRecord.UPDATED_AT_MS).asLong(), Math::max));
+        (key, json) ->
+            times.merge(key, json.path(StoredRecord.UPDATED_AT_MS).asLong(0), Math::max));
     return times;
   }
 
@@ -77,7 +78,7 @@ public record RecordData(JsonNode json) {
     for (Map.Entry<String, JsonNode> records : data.properties()) {
       Optional<AppId> app = app(records.getKey());
       for (JsonNode record : app.isEmpty() ? List.<JsonNode>of() : records.getValue()) {
-        action.accept(new RecordKey(app.get(), record.path(StoredRecord.KEY).asText()), record);
+        action.accept(new RecordKey(app.get(), record.path(StoredRecord.KEY).asString("")), record);
       }
     }
   }

@@ -1,10 +1,10 @@
 package io.novakms.message;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.model.AppId;
 import io.novakms.store.LedgerKeys;
 import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * The key of a record: an app, and a key of it.
@@ -34,7 +34,7 @@ public record RecordKey(AppId app, String key) {
                 request.path(LookupRequest.KEYS).valueStream(),
                 request.path(ClaimBatch.CLAIMS).valueStream())
             .flatMap(entries -> entries)
-            .flatMap(entry -> named(entry.path(APP_ID).asText(), entry));
+            .flatMap(entry -> named(entry.path(APP_ID).asString(""), entry));
     Stream<RecordKey> pushed =
         request
             .path(SyncJson.DATA)
@@ -44,7 +44,7 @@ public record RecordKey(AppId app, String key) {
   }
 
   private static Stream<RecordKey> named(String app, JsonNode entry) {
-    return RecordData.app(app).map(id -> new RecordKey(id, entry.path(KEY).asText())).stream();
+    return RecordData.app(app).map(id -> new RecordKey(id, entry.path(KEY).asString(""))).stream();
   }
 
   /**
@@ -54,10 +54,11 @@ public record RecordKey(AppId app, String key) {
    */
   static RecordKey of(JsonNode json) {
 
-    if (!json.path(APP_ID).isTextual() || !json.path(KEY).isTextual()) {
+    if (!json.path(APP_ID).isString() || !json.path(KEY).isString()) {
       throw new IllegalArgumentException("a key must consist of two strings");
     }
-    return new RecordKey(AppId.parse(json.path(APP_ID).textValue()), json.path(KEY).textValue());
+    return new RecordKey(
+        AppId.parse(json.path(APP_ID).stringValue(null)), json.path(KEY).stringValue(null));
   }
 
   void writeTo(ObjectNode json) {

@@ -1,6 +1,5 @@
 package io.novakms.message;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.model.Hex;
 import io.novakms.model.Wallet;
 import io.novakms.store.DataRecord;
@@ -8,6 +7,7 @@ import io.novakms.store.KeyText;
 import io.novakms.store.VectorClock;
 import java.util.HashMap;
 import java.util.Map;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Reads records as peers send them (protocol, section 7). Hex may be in either case, with or
@@ -99,17 +99,17 @@ public final class RecordReader {
   }
 
   private static String text(JsonNode json) {
-    if (!json.isTextual()) {
+    if (!json.isString()) {
       throw new IllegalArgumentException("a string is needed");
     }
-    return json.textValue();
+    return json.stringValue(null);
   }
 
   /** A whole number from 0 on; a fraction or a number in quotes is none. */
   private static long number(JsonNode json) {
-    if (!json.isIntegralNumber() || !json.canConvertToLong() || json.longValue() < 0) {
+    if (!json.isIntegralNumber() || !json.canConvertToLong() || json.longValue(0) < 0) {
       throw new IllegalArgumentException("a whole number is needed, 0 or more");
     }
-    return json.longValue();
+    return json.longValue(0);
   }
 }

@@ -1,10 +1,10 @@
 package io.novakms.message;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.novakms.store.DataRecord;
 import java.util.Optional;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.JsonNodeFactory;
 
 /**
  * Identifies one record of a key without its value. In JSON it is an array of the two numbers.
@@ -38,7 +38,7 @@ public record RecordStamp(long atMs, long mark) implements Comparable<RecordStam
     if (!json.path(0).canConvertToLong() || !json.path(1).canConvertToLong()) {
       throw new IllegalArgumentException("a stamp must be an array of two numbers");
     }
-    return new RecordStamp(json.get(0).longValue(), json.get(1).longValue());
+    return new RecordStamp(json.get(0).longValue(0), json.get(1).longValue(0));
   }
 
   /** Returns whether this names a record. */

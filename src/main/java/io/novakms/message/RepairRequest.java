@@ -1,7 +1,5 @@
 package io.novakms.message;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.model.KmsException;
 import io.novakms.model.KmsException.Kind;
 import io.novakms.model.Wallet;
@@ -9,6 +7,8 @@ import io.novakms.quorum.IncarnationView;
 import io.novakms.store.StoreDigest;
 import java.util.List;
 import java.util.Optional;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Compares what two nodes store, or exchanges what differs ({@code repair}): only towards a node
@@ -143,7 +143,7 @@ public record RepairRequest(
     if (!json.isIntegralNumber() || !json.canConvertToInt()) {
       throw new IllegalArgumentException("a whole number is needed");
     }
-    int number = json.intValue();
+    int number = json.intValue(0);
     if (number < 0 || number >= end) {
       throw new IllegalArgumentException("a number from 0 to " + (end - 1) + " is needed");
     }

@@ -1,7 +1,5 @@
 package io.novakms.message;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.model.KmsException;
 import io.novakms.model.Wallet;
 import io.novakms.quorum.MemoryState;
@@ -9,6 +7,8 @@ import io.novakms.store.StoreDigest;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * The answer to a {@link RepairRequest}: to a digest, a {@link Comparison}; to ranges, the sums of
@@ -90,7 +90,7 @@ public record RepairResponse(
           buckets(answer, request),
           request.buckets().isEmpty() ? Optional.empty() : Optional.of(exchange(answer, request)),
           request.data().isPresent()
-              ? OptionalLong.of(required(answer, REJECTED).asLong())
+              ? OptionalLong.of(required(answer, REJECTED).asLong(0))
               : OptionalLong.empty());
     } catch (IllegalArgumentException | KmsException e) {
       throw new NotAcknowledgedException("its answer to a comparison is malformed");

@@ -1,6 +1,6 @@
 package io.novakms.message;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import tools.jackson.databind.JsonNode;
 
 /**
  * The process that sent a sealed response, as it stated in that response.
@@ -12,6 +12,6 @@ public record Responder(String process, long loss) {
   /** Reads the field {@code process} of a response. */
   public static Responder of(JsonNode response) {
     JsonNode field = response.path("process");
-    return new Responder(field.path("id").asText(), field.path("loss").asLong());
+    return new Responder(field.path("id").asString(""), field.path("loss").asLong(0));
   }
 }

@@ -1,8 +1,5 @@
 package io.novakms.message;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.model.KmsException;
 import io.novakms.model.KmsException.Kind;
 import io.novakms.model.SecretHash;
@@ -11,6 +8,9 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.StreamSupport;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * One step of a rotation of the master secret (extensions, section 14). The request never contains
@@ -69,7 +69,7 @@ public record RotationRequest(
           Action.valueOf(SyncJson.text(body, ACTION).toUpperCase(Locale.ROOT)),
           candidate(body),
           StreamSupport.stream(body.path(RECIPIENTS).spliterator(), false)
-              .map(wallet -> Wallet.parse(wallet.asText()))
+              .map(wallet -> Wallet.parse(wallet.asString("")))
               .toList());
     } catch (IllegalArgumentException e) {
       throw new KmsException(
@@ -84,7 +84,8 @@ public record RotationRequest(
   /** Reads the optional field {@code candidate} of any message. */
   static Optional<SecretHash> candidate(JsonNode message) {
     try {
-      return Optional.ofNullable(message.get(CANDIDATE)).map(hash -> new SecretHash(hash.asText()));
+      return Optional.ofNullable(message.get(CANDIDATE))
+          .map(hash -> new SecretHash(hash.asString("")));
     } catch (IllegalArgumentException e) {
       throw new KmsException(Kind.BAD_REQUEST, "'candidate' must be a hash of 32 bytes in hex");
     }

@@ -1,10 +1,10 @@
 package io.novakms.message;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.model.SecretHash;
 import java.util.Locale;
 import java.util.Optional;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * A member's state after a {@link RotationRequest}.
@@ -65,7 +65,7 @@ public record RotationResponse(
 
   private static Optional<String> constant(JsonNode answer, String field) {
     return Optional.ofNullable(answer.get(field))
-        .map(word -> word.asText().toUpperCase(Locale.ROOT));
+        .map(word -> word.asString("").toUpperCase(Locale.ROOT));
   }
 
   /** Returns the response as it goes into the envelope. */

@@ -1,12 +1,12 @@
 package io.novakms.message;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.model.KmsException;
 import io.novakms.model.KmsException.Kind;
 import io.novakms.model.Wallet;
 import io.novakms.quorum.IncarnationView;
 import java.util.Optional;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Asks for a page of all records ({@code snapshot_page}): only towards a node that names {@code
@@ -37,7 +37,7 @@ public record SnapshotPageRequest(
   public static SnapshotPageRequest of(JsonNode body, Wallet caller) {
     return new SnapshotPageRequest(
         SyncJson.sender(body),
-        body.hasNonNull(CURSOR) ? Optional.of(body.path(CURSOR).asText()) : Optional.empty(),
+        body.hasNonNull(CURSOR) ? Optional.of(body.path(CURSOR).asString("")) : Optional.empty(),
         limit(body.path(LIMIT)),
         IncarnationViewJson.read(body, caller));
   }
@@ -46,10 +46,10 @@ public record SnapshotPageRequest(
     if (limit.isMissingNode() || limit.isNull()) {
       return Optional.empty();
     }
-    if (!limit.isIntegralNumber() || !limit.canConvertToInt() || limit.intValue() < 1) {
+    if (!limit.isIntegralNumber() || !limit.canConvertToInt() || limit.intValue(0) < 1) {
       throw new KmsException(Kind.BAD_REQUEST, "'limit' has to be a whole number, 1 or more");
     }
-    return Optional.of(limit.intValue());
+    return Optional.of(limit.intValue(0));
   }
 
   /** The request as it goes into the envelope. */

@@ -1,10 +1,10 @@
 package io.novakms.message;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.model.Wallet;
 import io.novakms.quorum.MemoryState;
 import java.util.Optional;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * A page of all records: the answer to a {@link SnapshotPageRequest}.
@@ -28,13 +28,13 @@ public record SnapshotPageResponse(
   public static SnapshotPageResponse of(JsonNode answer, Wallet peer) {
     RecordData data = RecordData.ofSnapshot(answer);
     JsonNode next = answer.path(NEXT_CURSOR);
-    if (!next.isTextual() && !next.isNull()) {
+    if (!next.isString() && !next.isNull()) {
       throw new NotAcknowledgedException("a page of its snapshot has no cursor for the next page");
     }
     return new SnapshotPageResponse(
         data,
-        Optional.ofNullable(next.textValue()),
-        Optional.ofNullable(answer.path(SyncJson.EPOCH).textValue()),
+        Optional.ofNullable(next.stringValue(null)),
+        Optional.ofNullable(answer.path(SyncJson.EPOCH).stringValue(null)),
         Optional.of(IncarnationViewJson.memory(answer, peer)));
   }
 

@@ -1,8 +1,8 @@
 package io.novakms.message;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.model.Wallet;
 import java.util.Optional;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Asks for all records at once ({@code snapshot_request}); {@link SnapshotResponse} answers it. */
 public record SnapshotRequest(Optional<Wallet> senderWallet) {

@@ -1,7 +1,7 @@
 package io.novakms.message;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** All records: the answer to a {@link SnapshotRequest}. */
 public record SnapshotResponse(RecordData data) {

@@ -1,9 +1,9 @@
 package io.novakms.message;
 
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.model.Hex;
 import io.novakms.store.DataRecord;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /** A record, as nodes exchange it (protocol, section 7). {@link RecordReader} reads it. */
 public final class StoredRecord {

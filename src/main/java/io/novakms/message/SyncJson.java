@@ -1,12 +1,12 @@
 package io.novakms.message;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.model.KmsException;
 import io.novakms.model.KmsException.Kind;
 import io.novakms.model.Wallet;
 import java.util.Optional;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /** What all messages of {@code /sync} have in common: {@code type}, sender and {@code status}. */
 public final class SyncJson {
@@ -42,7 +42,7 @@ public final class SyncJson {
       return Optional.empty();
     }
     try {
-      return Optional.of(Wallet.parse(claimed.isTextual() ? claimed.textValue() : ""));
+      return Optional.of(Wallet.parse(claimed.isString() ? claimed.stringValue(null) : ""));
     } catch (IllegalArgumentException e) {
       throw new KmsException(Kind.FORBIDDEN, "sender_wallet is not the authenticated wallet");
     }
@@ -55,10 +55,10 @@ public final class SyncJson {
    */
   static String text(JsonNode body, String name) {
     JsonNode value = body.path(name);
-    if (!value.isTextual()) {
+    if (!value.isString()) {
       throw new KmsException(Kind.BAD_REQUEST, "'" + name + "' has to be a string");
     }
-    return value.textValue();
+    return value.stringValue(null);
   }
 
   /** The beginning of a request. */
@@ -79,7 +79,7 @@ public final class SyncJson {
    * @throws NotAcknowledgedException for the reason {@code otherwise} where it was not
    */
   static void requireOk(JsonNode answer, String otherwise) {
-    if (!SyncJson.OK.equals(answer.path(STATUS).textValue())) {
+    if (!SyncJson.OK.equals(answer.path(STATUS).stringValue(null))) {
       throw new NotAcknowledgedException(otherwise);
     }
   }

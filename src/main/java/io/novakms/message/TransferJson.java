@@ -1,9 +1,9 @@
 package io.novakms.message;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.model.KmsException;
 import io.novakms.store.BatchLimit;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** The optional fields that pace snapshots and comparisons. */
 public final class TransferJson {
@@ -28,11 +28,11 @@ public final class TransferJson {
       return own;
     }
     JsonNode bytes = request.get(MAX_BYTES);
-    if (!bytes.isIntegralNumber() || !bytes.canConvertToLong() || bytes.longValue() < 1) {
+    if (!bytes.isIntegralNumber() || !bytes.canConvertToLong() || bytes.longValue(0) < 1) {
       throw new KmsException(
           KmsException.Kind.BAD_REQUEST, "'max_bytes' must be a whole number, 1 or more");
     }
-    return new BatchLimit(own.records(), Math.min(own.weight(), bytes.longValue()), own.weigher());
+    return new BatchLimit(own.records(), Math.min(own.weight(), bytes.longValue(0)), own.weigher());
   }
 
   /** Marks a request for a page, or its response, as being only about the source's state. */
@@ -42,7 +42,7 @@ public final class TransferJson {
 
   /** Returns whether {@code message} has the mark of {@link #markWithoutRecords}. */
   public static boolean isWithoutRecords(JsonNode message) {
-    return message.path(NO_RECORDS).booleanValue();
+    return message.path(NO_RECORDS).booleanValue(false);
   }
 
   /** Tells the requester that this node is receiving its missing records in another transfer. */
@@ -52,6 +52,6 @@ public final class TransferJson {
 
   /** Returns whether {@code response} has the mark of {@link #markBusy}. */
   public static boolean isBusy(JsonNode response) {
-    return response.path(BUSY).booleanValue();
+    return response.path(BUSY).booleanValue(false);
   }
 }

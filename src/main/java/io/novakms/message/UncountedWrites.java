@@ -1,11 +1,11 @@
 package io.novakms.message;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.stream.Collectors;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Which writes a member that stored the records of a {@code delta} does not count as held by it: it
@@ -45,7 +45,7 @@ public record UncountedWrites(
               .path(CLAIMED)
               .valueStream()
               .collect(
-                  Collectors.toMap(RecordKey::of, one -> one.path(PROMISED).asLong(), Math::max)),
+                  Collectors.toMap(RecordKey::of, one -> one.path(PROMISED).asLong(0), Math::max)),
           Predecessor.allOf(answer));
     } catch (IllegalArgumentException e) {
       throw new NotAcknowledgedException("it does not say which records it counts");

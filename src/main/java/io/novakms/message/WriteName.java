@@ -1,9 +1,9 @@
 package io.novakms.message;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.crypto.MasterSecret;
 import java.util.List;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Names the write that a claim is for, so that members can tell what they know of earlier attempts
@@ -32,9 +32,9 @@ public record WriteName(long id, long mark, List<Long> earlierMarks) {
         json.path(EARLIER_MARKS)
             .valueStream()
             .limit(MasterSecret.MAX_GENERATION)
-            .map(JsonNode::asLong)
+            .map(value -> value.asLong(0))
             .toList();
-    return new WriteName(json.path("id").asLong(), json.path("mark").asLong(), earlier);
+    return new WriteName(json.path("id").asLong(0), json.path("mark").asLong(0), earlier);
   }
 
   void writeTo(ObjectNode request) {

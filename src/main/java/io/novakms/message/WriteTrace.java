@@ -1,7 +1,7 @@
 package io.novakms.message;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * What members know of earlier attempts of the write that a claim {@linkplain WriteName names}. All
@@ -53,12 +53,12 @@ public record WriteTrace(
     JsonNode json = response.path(FIELD);
     return new WriteTrace(
         json.path(CLAIMED).asLong(NEVER),
-        json.path(IDS_SINCE).asLong(),
-        json.path(MEMORY_SINCE).asLong(),
-        json.path(HELD).asLong(),
+        json.path(IDS_SINCE).asLong(0),
+        json.path(MEMORY_SINCE).asLong(0),
+        json.path(HELD).asLong(0),
         json.has(HELD),
-        json.path(HELD_SINCE).asLong(),
-        json.path(EARLIER_MARK).asLong());
+        json.path(HELD_SINCE).asLong(0),
+        json.path(EARLIER_MARK).asLong(0));
   }
 
   void writeTo(ObjectNode response) {

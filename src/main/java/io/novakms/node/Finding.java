@@ -1,10 +1,10 @@
 package io.novakms.node;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.Comparator;
 import java.util.Locale;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Something that needs an operator's attention, as the node's page and {@code nova-kms cluster
@@ -41,11 +41,11 @@ public record Finding(
   /** Reads the result of {@link #json}. An unknown severity counts as critical. */
   public static Finding parse(JsonNode json) {
     return new Finding(
-        json.path("code").asText(),
-        json.path("severity").asText().equals("warning") ? Severity.WARNING : Severity.CRITICAL,
-        json.path("summary").asText(),
-        json.path("consequence").asText(),
-        json.path("next_step").asText());
+        json.path("code").asString(""),
+        json.path("severity").asString("").equals("warning") ? Severity.WARNING : Severity.CRITICAL,
+        json.path("summary").asString(""),
+        json.path("consequence").asString(""),
+        json.path("next_step").asString(""));
   }
 
   /** Returns the finding as {@code /status} has it. */

@@ -1,6 +1,5 @@
 package io.novakms.node;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.config.LiveSettings;
 import io.novakms.debt.StoreTrust;
 import io.novakms.disk.DiskStatus;
@@ -25,6 +24,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.function.Supplier;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Takes snapshots of this node. A snapshot is read from memory: no peer, chain or TEE is asked. It

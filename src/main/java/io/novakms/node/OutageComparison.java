@@ -1,6 +1,5 @@
 package io.novakms.node;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.message.HeldRecords;
 import io.novakms.message.NotAcknowledgedException;
 import io.novakms.message.OutageReport;
@@ -17,6 +16,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Checks without the chain whether this node holds every acknowledged write. In an outage members

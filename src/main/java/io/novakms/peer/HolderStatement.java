@@ -1,11 +1,11 @@
 package io.novakms.peer;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.crypto.SyncMac;
 import io.novakms.model.Wallet;
 import java.util.Optional;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * The field {@code holder} in a sealed response of {@code /sync}: the responder's proof that it
@@ -45,7 +45,7 @@ public final class HolderStatement {
     JsonNode journal = response.path(FIELD).path(JOURNAL);
     JsonNode vouches = response.path(FIELD).path(VOUCHES);
     return journal.isBoolean() && vouches.isBoolean()
-        ? Optional.of(new State(journal.booleanValue(), vouches.booleanValue()))
+        ? Optional.of(new State(journal.booleanValue(false), vouches.booleanValue(false)))
         : Optional.empty();
   }
 
@@ -66,7 +66,7 @@ public final class HolderStatement {
 
   /** Returns whether {@code response} has a valid proof of {@code responder} for the request. */
   static boolean isProven(JsonNode response, SyncMac mac, Wallet responder, String signature) {
-    String given = response.path(FIELD).path(MAC).textValue();
+    String given = response.path(FIELD).path(MAC).stringValue(null);
     return given != null && mac.verifyStatement(text(responder, signature), given);
   }
 

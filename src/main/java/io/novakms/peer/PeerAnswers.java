@@ -1,6 +1,5 @@
 package io.novakms.peer;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.auth.Binding;
 import io.novakms.model.KmsException;
 import io.novakms.peer.PeerException.Fault;
@@ -8,6 +7,7 @@ import io.novakms.peer.PeerProof.Signed;
 import io.novakms.tee.Envelopes;
 import io.novakms.tee.TeeException;
 import java.util.Set;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Reads answers of {@code /sync}. What it returns, the peer's registered key sealed for this node;

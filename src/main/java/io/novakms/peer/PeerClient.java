@@ -1,8 +1,5 @@
 package io.novakms.peer;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.auth.Binding;
 import io.novakms.auth.ProofOfPossession;
 import io.novakms.config.KmsConfig;
@@ -24,6 +21,9 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * The {@link PeerTransport} of a node: signed, sealed HTTP (protocol, sections 4, 5 and 7). Does
@@ -158,7 +158,7 @@ public final class PeerClient implements PeerTransport {
         PeerHttp.Request.get(url(peer, "/identity?nonce=" + nonce + "&after_block=" + block));
     return new AsyncDeadline<JsonNode>(scheduler)
         .step(() -> http.send(request, limits.requestTime(), head -> MAX_STATUS_BYTES))
-        .thenApply(answer -> PeerJson.object(answer.okBody()).path("signature").asText())
+        .thenApply(answer -> PeerJson.object(answer.okBody()).path("signature").asString(""))
         .thenApply(signature -> proof.isBy(peer.wallet(), statement, signature));
   }
 
@@ -362,7 +362,7 @@ public final class PeerClient implements PeerTransport {
   }
 
   private static String nonce(PeerHttp.Answer answer) {
-    String nonce = PeerJson.object(answer.okBody()).path("nonce").asText();
+    String nonce = PeerJson.object(answer.okBody()).path("nonce").asString("");
     if (!NextNonces.isNonce(nonce)) {
       throw new PeerException(Fault.GARBLED, "its nonce is not Base64 of 16 bytes");
     }

@@ -1,6 +1,5 @@
 package io.novakms.peer;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.auth.Binding;
 import io.novakms.model.Ticker;
 import io.novakms.model.Wallet;
@@ -14,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import tools.jackson.databind.JsonNode;
 
 /**
  * What the peers' clocks say, by the {@code Date} header of their answers (RFC 9110, section
@@ -63,11 +63,11 @@ public final class PeerClocks {
    */
   void noteBound(Wallet peer, JsonNode response, long asked) {
     JsonNode at = response.path(Binding.FIELD).path("at_ms");
-    if (at.isIntegralNumber() && at.canConvertToLong() && at.longValue() > 0) {
-      cluster.note(peer, at.longValue(), asked);
+    if (at.isIntegralNumber() && at.canConvertToLong() && at.longValue(0) > 0) {
+      cluster.note(peer, at.longValue(0), asked);
       long now = ticker.nanos();
       if (now - asked <= SLOW.toNanos()) {
-        proven.put(peer, new ReportedTime(at.longValue(), asked + (now - asked) / 2));
+        proven.put(peer, new ReportedTime(at.longValue(0), asked + (now - asked) / 2));
       }
     }
   }

@@ -1,6 +1,5 @@
 package io.novakms.peer;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.handover.SecretAccess;
 import io.novakms.model.Measurement;
 import io.novakms.model.Wallet;
@@ -10,6 +9,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.StreamSupport;
+import tools.jackson.databind.JsonNode;
 
 /**
  * The informational part of a peer's {@code GET /status}, for operators. Three decisions depend on
@@ -86,13 +86,15 @@ public record PeerDetails(
         PeerStatus.word(node.path("version")),
         number(status.path("chain").path("block")),
         seen.isArray() ? Optional.of(wallets(seen)) : Optional.empty(),
-        Optional.of(node.path("vouches")).filter(JsonNode::isBoolean).map(JsonNode::booleanValue),
+        Optional.of(node.path("vouches"))
+            .filter(JsonNode::isBoolean)
+            .map(value -> value.booleanValue(false)),
         number(status.path("data_store").path("total_keys")),
         node.path("takes_writes").asBoolean(false),
         image(node.path("attestation").path("measurement")),
         SecretAccess.isRestrictedAt(node),
         number(node.path("backup_age_ms")),
-        node.path("data_problem").isTextual(),
+        node.path("data_problem").isString(),
         node.path("starting").asBoolean(false),
         hasDiskFault(node),
         node.path("grace_left_ms").isNumber(),
@@ -100,16 +102,17 @@ public record PeerDetails(
   }
 
   private static boolean hasDiskFault(JsonNode node) {
-    List<String> findings = node.path("findings").findValuesAsText("code");
+    List<String> findings = node.path("findings").findValuesAsString("code");
     return findings.contains("journal_not_writing")
-        || findings.contains("disk_stalled") && !node.path("journal_state").asText().equals("off");
+        || findings.contains("disk_stalled")
+            && !node.path("journal_state").asString("").equals("off");
   }
 
   private static Optional<Measurement> image(JsonNode text) {
     try {
       return Optional.of(text)
-          .filter(JsonNode::isTextual)
-          .map(JsonNode::textValue)
+          .filter(JsonNode::isString)
+          .map(value -> value.stringValue(null))
           .map(Measurement::parse);
     } catch (IllegalArgumentException e) {
       return Optional.empty();
@@ -117,15 +120,15 @@ public record PeerDetails(
   }
 
   private static OptionalLong number(JsonNode json) {
-    return json.canConvertToLong() && json.isIntegralNumber() && json.longValue() >= 0
-        ? OptionalLong.of(json.longValue())
+    return json.canConvertToLong() && json.isIntegralNumber() && json.longValue(0) >= 0
+        ? OptionalLong.of(json.longValue(0))
         : OptionalLong.empty();
   }
 
   private static Set<Wallet> wallets(JsonNode list) {
     return StreamSupport.stream(list.spliterator(), false)
         .limit(MAX_SEEN)
-        .flatMap(entry -> PeerStatus.wallet(entry.asText()).stream())
+        .flatMap(entry -> PeerStatus.wallet(entry.asString("")).stream())
         .collect(Collectors.toUnmodifiableSet());
   }
 }

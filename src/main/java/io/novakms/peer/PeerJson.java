@@ -1,7 +1,5 @@
 package io.novakms.peer;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.MissingNode;
 import io.novakms.crypto.StrictJson;
 import io.novakms.handover.Handovers;
 import io.novakms.model.KmsException;
@@ -10,6 +8,8 @@ import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.MissingNode;
 
 /** JSON from a peer. */
 final class PeerJson {
@@ -49,11 +49,11 @@ final class PeerJson {
    * what this node runs is demanded, with what was wrong with it.
    */
   static String code(JsonNode error) {
-    String code = error.path("code").asText();
+    String code = error.path("code").asString("");
     if (!CODE.matcher(code).matches()) {
       return "";
     }
-    Matcher verdict = VERDICT.matcher(error.path("message").asText());
+    Matcher verdict = VERDICT.matcher(error.path("message").asString(""));
     return code.equals(Handovers.REQUIRED) && verdict.lookingAt()
         ? code + " (" + verdict.group() + ")"
         : code;

@@ -1,6 +1,5 @@
 package io.novakms.peer;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import io.novakms.auth.Binding;
@@ -8,6 +7,7 @@ import io.novakms.model.Wallet;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
+import tools.jackson.databind.JsonNode;
 
 /**
  * The kind and protocol number of each {@link Registration}. Nobody signs a {@code /status}, so

@@ -1,6 +1,5 @@
 package io.novakms.peer;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.model.Reason;
 import io.novakms.model.SecretHolding;
 import io.novakms.model.Wallet;
@@ -11,6 +10,7 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
+import tools.jackson.databind.JsonNode;
 
 /**
  * A peer's answer to {@code GET /status} (protocol, section 6). It is not signed: a hint for the
@@ -79,16 +79,16 @@ public record PeerStatus(
     if (!node.isObject()) {
       throw new IllegalArgumentException("a status must have an object 'node'");
     }
-    SecretState secret = state(node.path("master_secret").path("state").asText());
+    SecretState secret = state(node.path("master_secret").path("state").asString(""));
     boolean initialized = node.path("master_secret_initialized").asBoolean(false);
     boolean holds = secret != SecretState.UNINITIALIZED && secret != SecretState.UNKNOWN;
     boolean available = node.path("service_available").asBoolean(false);
     boolean servesPeers =
         available
-            || Reason.DRAINED.code().equals(node.path("reason").asText())
-                && !node.path("data_problem").isTextual();
+            || Reason.DRAINED.code().equals(node.path("reason").asString(""))
+                && !node.path("data_problem").isString();
     return new PeerStatus(
-        wallet(node.path("tee_wallet").asText()),
+        wallet(node.path("tee_wallet").asString("")),
         available,
         servesPeers,
         secret,
@@ -137,16 +137,16 @@ public record PeerStatus(
   private static SecretHolding held(JsonNode node, SecretState secret, boolean servesPeers) {
     JsonNode said = node.at(HOLDING);
     boolean isVerified =
-        said.isTextual()
-            ? SecretHolding.of(said.asText()) == SecretHolding.VERIFIED
+        said.isString()
+            ? SecretHolding.of(said.asString("")) == SecretHolding.VERIFIED
             : secret == SecretState.SYNCED || secret == SecretState.RECOVERED;
     return isVerified || servesPeers ? SecretHolding.VERIFIED : SecretHolding.UNVERIFIED;
   }
 
   /** A status that does not mention a secret does not say that there is none. */
   private static SecretHolding notHeld(JsonNode node, SecretState secret) {
-    if (node.at(HOLDING).isTextual()) {
-      return SecretHolding.of(node.at(HOLDING).asText());
+    if (node.at(HOLDING).isString()) {
+      return SecretHolding.of(node.at(HOLDING).asString(""));
     }
     return secret == SecretState.UNINITIALIZED || node.path("master_secret_initialized").isBoolean()
         ? SecretHolding.NONE
@@ -171,8 +171,8 @@ public record PeerStatus(
   /** A short word or number of a plain alphabet: untrusted input that is copied into answers. */
   static Optional<String> word(JsonNode node) {
     return Optional.of(node)
-        .filter(value -> value.isTextual() || value.isIntegralNumber())
-        .map(JsonNode::asText)
+        .filter(value -> value.isString() || value.isIntegralNumber())
+        .map(value -> value.asString(""))
         .filter(text -> WORD.matcher(text).matches());
   }
 }

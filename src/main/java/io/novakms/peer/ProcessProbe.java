@@ -1,8 +1,5 @@
 package io.novakms.peer;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.crypto.SyncMac;
 import io.novakms.model.Hex;
 import io.novakms.model.Wallet;
@@ -13,6 +10,9 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.random.RandomGenerator;
 import java.util.regex.Pattern;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Finds out which process answers at a member's URL. A node adds {@code process} to its status if
@@ -106,14 +106,14 @@ public final class ProcessProbe {
           Optional.empty(), !isBusy, "/status there has HTTP status " + answer.status());
     }
     JsonNode status = PeerJson.error(answer.body());
-    String id = status.path(FIELD).path("id").asText();
+    String id = status.path(FIELD).path("id").asString("");
     if (TOKEN.matcher(id).matches()
         && mac.verifyStatement(
-            text(wallet, id, challenge), status.path(FIELD).path("mac").asText())) {
+            text(wallet, id, challenge), status.path(FIELD).path("mac").asString(""))) {
       return new Sighting(Optional.of(id), true, "");
     }
     String detail =
-        PeerStatus.wallet(status.at("/node/tee_wallet").asText())
+        PeerStatus.wallet(status.at("/node/tee_wallet").asString(""))
             .map(
                 named ->
                     named.equals(wallet)

@@ -1,8 +1,8 @@
 package io.novakms.peer;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.auth.Binding;
 import java.util.List;
+import tools.jackson.databind.JsonNode;
 
 /**
  * The number of the protocol between nodes of this project. A release raises it if it adds a
@@ -57,6 +57,6 @@ public final class ProtocolNumber {
   /** Returns the number in the field {@link #FIELD} of {@code object}, or {@link #NONE}. */
   static int in(JsonNode object) {
     JsonNode number = object.path(FIELD);
-    return number.isInt() ? Math.max(NONE, number.intValue()) : NONE;
+    return number.isInt() ? Math.max(NONE, number.intValue(0)) : NONE;
   }
 }

@@ -1,12 +1,12 @@
 package io.novakms.peer;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.model.Reason;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * What apps get from a node now: {@code node.verdict} of {@code GET /status}. It is for operators,
@@ -54,16 +54,17 @@ public record ServiceVerdict(
             refusal(json.path("keys")),
             refusal(json.path("reads")),
             refusal(json.path("writes")),
-            Optional.ofNullable(json.path("caution").textValue())));
+            Optional.ofNullable(json.path("caution").stringValue(null))));
   }
 
   private static boolean isOutcome(JsonNode json) {
-    return json.path("served").booleanValue() || PeerStatus.word(json.path("code")).isPresent();
+    return json.path("served").booleanValue(false)
+        || PeerStatus.word(json.path("code")).isPresent();
   }
 
   private static Optional<Refusal> refusal(JsonNode json) {
     return PeerStatus.word(json.path("code"))
-        .map(code -> new Refusal(code, json.path("why").asText("")));
+        .map(code -> new Refusal(code, json.path("why").asString("")));
   }
 
   /** Returns the first refusal in the order keys, reads, writes; empty if apps get everything. */

@@ -2,7 +2,6 @@ package io.novakms.policy;
 
 import static io.novakms.signing.StrictFields.refused;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.model.Hex;
 import io.novakms.model.Wallet;
 import io.novakms.policy.ValueType.Atom;
@@ -13,6 +12,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Collectors;
+import tools.jackson.databind.JsonNode;
 
 /** A value in a {@code one_of} constraint. */
 public sealed interface AbiValue {
@@ -34,13 +34,13 @@ public sealed interface AbiValue {
     String allowed =
         listed.stream()
             .limit(shown)
-            .map(one -> one.json().asText())
+            .map(one -> one.json().asString(""))
             .collect(Collectors.joining(" or ", "", listed.size() > shown ? " or others" : ""));
     AbiValue first = listed.get(0);
     if (first instanceof Content) {
       return "it has " + value.content().length + " bytes";
     }
-    String example = first instanceof Self ? Wallet.NOBODY.address() : first.json().asText();
+    String example = first instanceof Self ? Wallet.NOBODY.address() : first.json().asString("");
     String given = value.word().toString();
     if (example.startsWith("0x")) {
       boolean isAddress = example.length() == Wallet.NOBODY.address().length();
@@ -60,7 +60,7 @@ public sealed interface AbiValue {
           int padding = PolicyValues.WORD_BYTES - atom.bytes();
           return ofHex(PolicyValues.hex(path, value, atom.bytes()), padding);
         case ADDRESS:
-          return "self".equals(value.textValue())
+          return "self".equals(value.stringValue(null))
               ? new Self(value)
               : ofHex(PolicyValues.address(path, value).address(), 0);
         case BOOL:
@@ -83,7 +83,7 @@ public sealed interface AbiValue {
     if (!value.isBoolean()) {
       throw refused(path, "must be true or false");
     }
-    return new Word(value, value.booleanValue() ? BigInteger.ONE : BigInteger.ZERO);
+    return new Word(value, value.booleanValue(false) ? BigInteger.ONE : BigInteger.ZERO);
   }
 
   private static AbiValue ofHex(String hex, int rightPaddingBytes) {

@@ -2,11 +2,11 @@ package io.novakms.policy;
 
 import static io.novakms.signing.StrictFields.refused;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.signing.StrictFields;
 import java.util.List;
 import java.util.regex.Pattern;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * The images that may use a key, according to an AWS Nitro attestation document. An image must be

@@ -2,14 +2,14 @@ package io.novakms.policy;
 
 import static io.novakms.signing.StrictFields.refused;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.signing.StrictFields;
 import java.math.BigInteger;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.regex.Pattern;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * A limit on the total that a key signs for in a sliding window.
@@ -53,7 +53,10 @@ public record Budget(String name, BigInteger max, Duration window) {
   static List<String> parseCharge(StrictFields fields) {
     return fields.has(CHARGE)
         ? PolicyValues.set(
-            fields, CHARGE, (at, name) -> requireName(at, name.textValue()), PolicyValues::asText)
+            fields,
+            CHARGE,
+            (at, name) -> requireName(at, name.stringValue(null)),
+            PolicyValues::asText)
         : List.of();
   }
 

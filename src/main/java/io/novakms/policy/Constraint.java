@@ -1,12 +1,12 @@
 package io.novakms.policy;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.signing.SignedValue;
 import java.math.BigInteger;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * A restriction on an argument of a call, on a member of typed data, or on a part of either. A

@@ -2,7 +2,6 @@ package io.novakms.policy;
 
 import static io.novakms.signing.StrictFields.refused;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.policy.Constraint.Fields;
 import io.novakms.policy.ValueType.Array;
 import io.novakms.policy.ValueType.Atom;
@@ -18,6 +17,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Parses constraints against the types of their values. In every method, {@code depth} is that of
@@ -110,7 +110,7 @@ final class ConstraintParser {
           "must have one member; only 'min', 'max', 'charge', 'max_seconds_ahead' and"
               + " 'min_ratio' can be combined");
     }
-    String member = json.fieldNames().next();
+    String member = json.propertyNames().iterator().next();
     if (member.equals("one_of")) {
       return new Constraint.OneOf(
           PolicyValues.set(

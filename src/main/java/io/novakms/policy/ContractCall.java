@@ -2,10 +2,10 @@ package io.novakms.policy;
 
 import static io.novakms.signing.StrictFields.refused;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.signing.StrictFields;
 import java.util.List;
 import java.util.Optional;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * The call data that a {@link TransactionRule} or a {@link Constraint.Call} allows.

@@ -1,6 +1,5 @@
 package io.novakms.policy;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.signing.Signable;
 import io.novakms.signing.StrictFields;
 import java.nio.charset.StandardCharsets;
@@ -8,6 +7,7 @@ import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Allows messages (EIP-191) whose bytes start with the UTF-8 bytes of {@code prefix}. */
 public record MessageRule(String path, String prefix) implements Rule {

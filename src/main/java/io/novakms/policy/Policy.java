@@ -2,8 +2,6 @@ package io.novakms.policy;
 
 import static io.novakms.signing.StrictFields.refused;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.crypto.CanonicalJson;
 import io.novakms.crypto.Keccak;
 import io.novakms.model.AppVersion;
@@ -21,6 +19,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** The restrictions on a key: which app versions may use it, and what it may sign. Immutable. */
 public final class Policy {

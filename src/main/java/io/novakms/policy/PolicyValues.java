@@ -2,10 +2,6 @@ package io.novakms.policy;
 
 import static io.novakms.signing.StrictFields.refused;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.config.Eip55;
 import io.novakms.crypto.CanonicalJson;
 import io.novakms.model.KmsException;
@@ -22,6 +18,10 @@ import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Reads and normalizes the values of a policy. Every reader throws a {@link KmsException} of kind
@@ -73,7 +73,7 @@ final class PolicyValues {
           ? null
           : value.bigIntegerValue();
     }
-    String text = value.isTextual() ? value.textValue() : "";
+    String text = value.isString() ? value.stringValue(null) : "";
     Matcher hex = HEX_NUMBER.matcher(text);
     if (hex.matches()) {
       return new BigInteger("0" + hex.group(1), 16);
@@ -84,7 +84,7 @@ final class PolicyValues {
 
   /** Reads exactly {@code bytes} bytes, and returns them in lower case with {@code 0x}. */
   static String hex(String path, JsonNode value, int bytes) {
-    String text = value.isTextual() ? value.textValue() : "";
+    String text = value.isString() ? value.stringValue(null) : "";
     if (text.length() != 2 + 2 * bytes || !HEX.matcher(text).matches()) {
       throw refused(path, "must be 0x followed by " + 2 * bytes + " hex digits");
     }
@@ -93,7 +93,7 @@ final class PolicyValues {
 
   /** Reads any number of bytes, and returns them in lower case with {@code 0x}. */
   static String hex(String path, JsonNode value) {
-    String text = value.isTextual() ? value.textValue() : "";
+    String text = value.isString() ? value.stringValue(null) : "";
     if (text.length() % 2 != 0 || !HEX.matcher(text).matches()) {
       throw refused(path, "must be 0x followed by an even number of hex digits");
     }
@@ -109,7 +109,7 @@ final class PolicyValues {
 
   static Wallet address(String path, JsonNode value) {
     Wallet address = new Wallet(hex(path, value, Wallet.BYTES));
-    if (Eip55.isWrong(value.textValue())) {
+    if (Eip55.isWrong(value.stringValue(null))) {
       throw refused(path, "has a wrong checksum (EIP-55): check the address for a typing error");
     }
     return address;
@@ -125,7 +125,7 @@ final class PolicyValues {
 
   /** Reads a text, which may be empty. */
   static String text(String path, JsonNode value) {
-    String text = value.textValue();
+    String text = value.stringValue(null);
     if (text != null && text.length() > Policy.MAX_BYTES) {
       throw tooLarge();
     }
@@ -172,7 +172,7 @@ final class PolicyValues {
 
   /** Returns the JSON text of an integer, an address or normalized hex. */
   static JsonNode asText(Object value) {
-    return JsonNodeFactory.instance.textNode(value.toString());
+    return JsonNodeFactory.instance.stringNode(value.toString());
   }
 
   static <T> ArrayNode array(List<T> elements, Function<T, JsonNode> normalForm) {

@@ -2,13 +2,13 @@ package io.novakms.policy;
 
 import static io.novakms.signing.StrictFields.refused;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.signing.Signable;
 import io.novakms.signing.StrictFields;
 import java.time.Instant;
 import java.util.List;
 import java.util.Set;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** One entry of a policy's {@code allow}: something that the key may sign. */
 public sealed interface Rule permits TransactionRule, TypedDataRule, MessageRule {
@@ -34,7 +34,7 @@ public sealed interface Rule permits TransactionRule, TypedDataRule, MessageRule
     if (json.size() != 1) {
       throw refused(path, "must have exactly one of 'transaction', 'typed_data' and 'message'");
     }
-    String kind = json.fieldNames().next();
+    String kind = json.propertyNames().iterator().next();
     StrictFields body = new StrictFields(fields.path(kind), json.get(kind));
     return switch (kind) {
       case "transaction" -> TransactionRule.parse(fields.path(kind), body);

@@ -2,7 +2,6 @@ package io.novakms.policy;
 
 import static io.novakms.signing.StrictFields.refused;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.model.Wallet;
 import io.novakms.signing.EthereumTransaction;
 import io.novakms.signing.Signable;
@@ -15,6 +14,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Allows transactions of types 0 to 2.
@@ -81,7 +81,7 @@ public record TransactionRule(
   }
 
   private static boolean isAny(StrictFields rule, String name) {
-    return ANY.equals(rule.get(name).textValue());
+    return ANY.equals(rule.get(name).stringValue(null));
   }
 
   /** Returns whether {@code chain_id} is {@code "any"}. */

@@ -1,6 +1,5 @@
 package io.novakms.policy;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.model.Wallet;
 import io.novakms.signing.EncodedType;
 import io.novakms.signing.Signable;
@@ -12,6 +11,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Allows typed data (EIP-712) of one type, for one contract on one chain.

@@ -1,8 +1,5 @@
 package io.novakms.proof;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.crypto.SigningAlgorithm;
 import io.novakms.crypto.StrictJson;
 import io.novakms.model.AppId;
@@ -11,6 +8,9 @@ import io.novakms.model.Wallet;
 import io.novakms.signing.TypedData;
 import java.math.BigInteger;
 import java.util.Optional;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * The statement that the cluster key signs to prove that a public key belongs to an app.

@@ -75,7 +75,7 @@ final class CallerRenewal {
   /** Returns the empty text for a failure, which no admitted wallet has among its answers. */
   private static String hash(CallResults answers, ContractRead read) {
     return answers.byRead().get(read) instanceof RpcResponse.Result result
-        ? UnorderedDigest.of(Stream.of(List.of(result.value().asText())))
+        ? UnorderedDigest.of(Stream.of(List.of(result.value().asString(""))))
         : "";
   }
 }

@@ -36,7 +36,7 @@ public final class ChainProbe {
   /** Returns whether the provider says that {@code address} has no code. */
   public boolean lacksCodeAt(Wallet address) {
     return ask("eth_getCode", address.address()) instanceof RpcResponse.Result code
-        && code.value().asText().equals("0x");
+        && code.value().asString("").equals("0x");
   }
 
   private RpcResponse ask(String method, Object subject) {

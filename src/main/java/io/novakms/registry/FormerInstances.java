@@ -1,6 +1,5 @@
 package io.novakms.registry;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.model.AppId;
 import io.novakms.model.Wallet;
 import io.novakms.registry.rpc.ChainException;
@@ -15,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.web3j.crypto.Hash;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Finds out when instances stopped being active. A registry keeps only the time of an instance's

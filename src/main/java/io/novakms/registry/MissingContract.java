@@ -38,7 +38,7 @@ final class MissingContract {
     RpcCall code = RpcCall.of("eth_getCode", read.contract().address(), "latest");
     try {
       List<RpcResponse> answers = rpc.call(List.of(code, RpcCall.of("eth_chainId"))).answers();
-      if (!rpc.result(answers.get(0)).asText().equals("0x")) {
+      if (!rpc.result(answers.get(0)).asString("").equals("0x")) {
         return Optional.empty();
       }
       return Optional.of(

@@ -78,7 +78,7 @@ public final class OwnedContracts {
   /** Returns whether {@code address} is a contract, and not a wallet that has a key. */
   public boolean isContract(Wallet address) {
     RpcResponse answer = rpc.read(RpcCall.of("eth_getCode", address.address(), "latest"));
-    String code = rpc.provider().result(answer).asText();
+    String code = rpc.provider().result(answer).asString("");
     // A wallet that delegates to a contract keeps its key (EIP-7702).
     return !code.equals("0x") && !code.startsWith("0xef0100");
   }
@@ -297,7 +297,7 @@ public final class OwnedContracts {
           : another(read, null);
     }
     try {
-      return decode.apply(rpc.provider().result(answer).asText());
+      return decode.apply(rpc.provider().result(answer).asString(""));
     } catch (UnreadableException e) {
       throw another(read, e);
     }

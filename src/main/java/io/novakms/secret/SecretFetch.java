@@ -1,6 +1,5 @@
 package io.novakms.secret;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.crypto.DecryptionException;
 import io.novakms.crypto.MasterSecret;
 import io.novakms.crypto.SecretSealing;
@@ -31,6 +30,7 @@ import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Asks peers for the master secret (protocol, section 7, {@code master_secret_request}). Several

@@ -1,7 +1,5 @@
 package io.novakms.secret;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.attestation.OriginRecord;
 import io.novakms.crypto.DecryptionException;
 import io.novakms.crypto.HybridBox;
@@ -29,6 +27,8 @@ import io.novakms.registry.rpc.ChainException;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * One request to one peer for the master secret, under keys of its own. In an enclave it proves

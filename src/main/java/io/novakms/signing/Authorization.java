@@ -2,9 +2,6 @@ package io.novakms.signing;
 
 import static io.novakms.signing.StrictFields.refused;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.crypto.Keccak;
 import io.novakms.model.KmsException;
 import io.novakms.model.Wallet;
@@ -13,6 +10,9 @@ import java.util.List;
 import org.web3j.rlp.RlpEncoder;
 import org.web3j.rlp.RlpList;
 import org.web3j.rlp.RlpString;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * An EIP-7702 authorization, which makes the signer's account run the code of a contract.

@@ -2,16 +2,16 @@ package io.novakms.signing;
 
 import static io.novakms.signing.StrictFields.refused;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.model.KmsException;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * A canonical {@code encodeType} string of EIP-712: the primary struct, followed by the structs
@@ -37,7 +37,7 @@ public record EncodedType(String text, String name, Map<String, Map<String, Memb
     if (declared.isEmpty()) {
       throw notCanonical(path);
     }
-    String name = declared.fieldNames().next();
+    String name = declared.propertyNames().iterator().next();
     StructTypes types;
     try {
       types = StructTypes.parse(path, declared, declared.objectNode());

@@ -2,7 +2,6 @@ package io.novakms.signing;
 
 import static io.novakms.signing.StrictFields.refused;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.crypto.Keccak;
 import io.novakms.model.KmsException;
 import io.novakms.model.Wallet;
@@ -16,6 +15,7 @@ import org.web3j.rlp.RlpEncoder;
 import org.web3j.rlp.RlpList;
 import org.web3j.rlp.RlpString;
 import org.web3j.rlp.RlpType;
+import tools.jackson.databind.JsonNode;
 
 /** A transaction to sign, of one of the {@link TransactionType types}. Immutable. */
 public final class EthereumTransaction implements Signable {
@@ -101,7 +101,7 @@ public final class EthereumTransaction implements Signable {
    */
   public static EthereumTransaction parse(JsonNode json) {
     RpcFields fields = new RpcFields(PATH, json, KNOWN);
-    if (fields.has("kind") && !STRUCTURED.equals(fields.get("kind").textValue())) {
+    if (fields.has("kind") && !STRUCTURED.equals(fields.get("kind").stringValue(null))) {
       throw refused(fields.path("kind"), "has to be '" + STRUCTURED + "', or left out");
     }
     // Encoding a list takes quadratic time, so a list that can't fit is refused first.
@@ -185,7 +185,7 @@ public final class EthereumTransaction implements Signable {
   }
 
   private Optional<Wallet> recipient(RpcFields fields) {
-    if (fields.has("to") && !(fields.get("to").isTextual() && isNoRecipient(fields.get("to")))) {
+    if (fields.has("to") && !(fields.get("to").isString() && isNoRecipient(fields.get("to")))) {
       return Optional.of(fields.address("to"));
     }
     if (data.length == 0 || type == TransactionType.EIP7702) {
@@ -196,7 +196,7 @@ public final class EthereumTransaction implements Signable {
   }
 
   private static boolean isNoRecipient(JsonNode to) {
-    return NO_RECIPIENT.contains(to.textValue());
+    return NO_RECIPIENT.contains(to.stringValue(null));
   }
 
   /** Returns the signed fields in the order of EIP-155, EIP-2930, EIP-1559 or EIP-7702. */

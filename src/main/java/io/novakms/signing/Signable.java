@@ -1,6 +1,5 @@
 package io.novakms.signing;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.crypto.Eip191;
 import io.novakms.crypto.MessageDigests;
 import io.novakms.crypto.Sha256;
@@ -8,6 +7,7 @@ import io.novakms.crypto.SigningAlgorithm;
 import io.novakms.crypto.SigningKey;
 import io.novakms.model.KmsException;
 import java.util.Locale;
+import tools.jackson.databind.JsonNode;
 
 /**
  * A parsed request that is ready to be signed. Each implementation exposes exactly the values from

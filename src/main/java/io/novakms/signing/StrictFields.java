@@ -1,12 +1,11 @@
 package io.novakms.signing;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.model.KmsException;
 import io.novakms.model.KmsException.Kind;
 import java.util.Collection;
-import java.util.Iterator;
 import java.util.Map;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * The fields of a JSON object in which nothing is ignored. Every method throws a {@link
@@ -47,8 +46,7 @@ public final class StrictFields {
 
   /** Checks that there are no fields but {@code known}. */
   public StrictFields only(Collection<String> known) {
-    for (Iterator<String> names = object.fieldNames(); names.hasNext(); ) {
-      String name = names.next();
+    for (String name : object.propertyNames()) {
       if (!known.contains(name)) {
         throw refused(path(name), "is not a known field; allowed: " + String.join(", ", known));
       }
@@ -71,7 +69,7 @@ public final class StrictFields {
 
   /** The text {@code name}, which has to be there. */
   public String text(String name) {
-    String text = get(name).textValue();
+    String text = get(name).stringValue(null);
     if (text == null) {
       throw refused(path(name), "has to be a string");
     }

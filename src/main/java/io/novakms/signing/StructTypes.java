@@ -2,7 +2,6 @@ package io.novakms.signing;
 
 import static io.novakms.signing.StrictFields.refused;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.crypto.Keccak;
 import io.novakms.model.KmsException;
 import java.nio.charset.StandardCharsets;
@@ -13,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
+import tools.jackson.databind.JsonNode;
 
 /**
  * The struct types of typed data (EIP-712), each of whose members has a type that exists. Not

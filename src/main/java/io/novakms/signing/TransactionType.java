@@ -2,10 +2,10 @@ package io.novakms.signing;
 
 import static io.novakms.signing.StrictFields.refused;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.math.BigInteger;
 import java.util.List;
 import java.util.Locale;
+import tools.jackson.databind.JsonNode;
 
 /** The transaction types (EIP-2718) that a node signs. */
 public enum TransactionType {
@@ -52,7 +52,7 @@ public enum TransactionType {
     BigInteger number = Values.numberOrNull(given);
     for (TransactionType type : values()) {
       if (BigInteger.valueOf(type.number).equals(number)
-          || type.name().toLowerCase(Locale.ROOT).equals(given.textValue())) {
+          || type.name().toLowerCase(Locale.ROOT).equals(given.stringValue(null))) {
         return type;
       }
     }

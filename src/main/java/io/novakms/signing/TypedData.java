@@ -2,7 +2,6 @@ package io.novakms.signing;
 
 import static io.novakms.signing.StrictFields.refused;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.crypto.Keccak;
 import io.novakms.model.KmsException;
 import io.novakms.signing.StructTypes.Member;
@@ -11,6 +10,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Typed data of EIP-712, as {@code eth_signTypedData_v4} takes it. web3j's encoder is not used: it
@@ -137,7 +137,8 @@ public final class TypedData implements Signable {
         if (!value.isBoolean()) {
           throw refused(path, "has to be true or false");
         }
-        return TypedValue.ofWord(number(value.booleanValue() ? BigInteger.ONE : BigInteger.ZERO));
+        return TypedValue.ofWord(
+            number(value.booleanValue(false) ? BigInteger.ONE : BigInteger.ZERO));
       default:
         return TypedValue.ofWord(sized(path, type, value));
     }

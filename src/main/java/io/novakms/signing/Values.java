@@ -2,7 +2,6 @@ package io.novakms.signing;
 
 import static io.novakms.signing.StrictFields.refused;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.config.Eip55;
 import io.novakms.model.Hex;
 import io.novakms.model.KmsException;
@@ -10,6 +9,7 @@ import io.novakms.model.Wallet;
 import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
 import java.util.regex.Pattern;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Reads single values, each in one way only. Every method throws a {@link KmsException} of kind
@@ -49,7 +49,7 @@ final class Values {
       BigInteger number = value.bigIntegerValue();
       return number.abs().compareTo(DOUBTFUL) < 0 ? number : null;
     }
-    String text = value.isTextual() ? value.textValue() : "";
+    String text = value.isString() ? value.stringValue(null) : "";
     if (HEX_NUMBER.matcher(text).matches()) {
       return new BigInteger(text.substring(2), HEX);
     }
@@ -59,7 +59,7 @@ final class Values {
   /** Bytes in hex, with or without {@code 0x}. */
   static byte[] bytes(String path, JsonNode value) {
     try {
-      return Hex.decode(value.textValue());
+      return Hex.decode(value.stringValue(null));
     } catch (IllegalArgumentException e) {
       throw refused(path, "has to be bytes in hex");
     }
@@ -79,7 +79,7 @@ final class Values {
    * text as UTF-8 or refuse it, so reading it as hex would sign a digest that nobody expects.
    */
   static JsonNode prefixed(String path, JsonNode value) {
-    String text = value.isTextual() ? value.textValue() : "";
+    String text = value.isString() ? value.stringValue(null) : "";
     if (!text.isEmpty() && !text.startsWith("0x") && !text.startsWith("0X")) {
       throw refused(path, "must be hex that starts with 0x");
     }
@@ -89,7 +89,7 @@ final class Values {
   /** An address. Where it is in mixed case, its checksum has to be right (EIP-55). */
   static Wallet address(String path, JsonNode value) {
     Wallet address = Wallet.of(bytes(path, value, Wallet.BYTES));
-    if (Eip55.isWrong(value.textValue())) {
+    if (Eip55.isWrong(value.stringValue(null))) {
       throw refused(path, "has a wrong checksum (EIP-55): check the address for a mistyped digit");
     }
     return address;
@@ -97,12 +97,12 @@ final class Values {
 
   /** A text, in UTF-8. */
   static byte[] text(String path, JsonNode value) {
-    if (!value.isTextual()) {
+    if (!value.isString()) {
       throw refused(path, "has to be a string");
     }
-    if (!StandardCharsets.UTF_8.newEncoder().canEncode(value.textValue())) {
+    if (!StandardCharsets.UTF_8.newEncoder().canEncode(value.stringValue(null))) {
       throw refused(path, "contains an unpaired surrogate, which is not valid Unicode");
     }
-    return value.textValue().getBytes(StandardCharsets.UTF_8);
+    return value.stringValue(null).getBytes(StandardCharsets.UTF_8);
   }
 }

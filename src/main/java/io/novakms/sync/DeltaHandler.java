@@ -1,7 +1,5 @@
 package io.novakms.sync;
 
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.message.DeltaRequest;
 import io.novakms.model.KmsException;
 import io.novakms.model.KmsException.Kind;
@@ -10,6 +8,8 @@ import io.novakms.quorum.KnownIncarnations;
 import io.novakms.store.DataStore;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Merges the changes that a peer pushes (protocol, section 7, {@code delta}). Every record that the
@@ -53,7 +53,7 @@ public final class DeltaHandler implements SyncHandler {
 
   @Override
   public ObjectNode answer(SyncRequest request) {
-    if (request.inner().path(REPORTS_ONLY).booleanValue()) {
+    if (request.inner().path(REPORTS_ONLY).booleanValue(false)) {
       return JsonNodeFactory.instance.objectNode();
     }
     // Read before the merge: where the store is emptied meanwhile, the sender gets the old epoch.

@@ -1,6 +1,5 @@
 package io.novakms.sync;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import io.novakms.auth.Binding;
@@ -22,6 +21,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Gives and collects the proofs that members hold the master secret. A member proves it by the HMAC
@@ -83,7 +83,7 @@ public final class HolderProofs {
 
   /** The registry may have given the member another key since its request was admitted. */
   private static boolean isSealedBy(Peer peer, SyncRequest request) {
-    String sender = request.envelope().path(Envelope.SENDER).asText();
+    String sender = request.envelope().path(Envelope.SENDER).asString("");
     return peer.key().filter(key -> key.equals(TeePublicKey.parse(sender, key))).isPresent();
   }
 

@@ -1,6 +1,5 @@
 package io.novakms.sync;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.attestation.OriginRecord;
 import io.novakms.crypto.MasterSecret;
 import io.novakms.crypto.Sealed;
@@ -19,6 +18,7 @@ import io.novakms.model.SecretHash;
 import io.novakms.model.Wallet;
 import java.util.Optional;
 import java.util.function.BiFunction;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Gives the master secret to another member, sealed for a key that the member made for this one

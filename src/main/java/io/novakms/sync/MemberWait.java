@@ -1,11 +1,11 @@
 package io.novakms.sync;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.message.RecordKey;
 import io.novakms.peer.Transfers;
 import java.time.Duration;
 import java.util.Set;
 import java.util.function.LongSupplier;
+import tools.jackson.databind.JsonNode;
 
 /**
  * The time for which one request waits for other members. Its time-out counts from the last moment

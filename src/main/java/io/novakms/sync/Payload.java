@@ -1,10 +1,10 @@
 package io.novakms.sync;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.peer.Transfers;
 import io.novakms.store.BatchLimit;
 import io.novakms.store.DataRecord;
 import java.util.Map;
+import tools.jackson.databind.JsonNode;
 
 /**
  * The lengths of {@code /sync} bodies. Legacy nodes have the same limit, so what is sent stays
@@ -97,7 +97,8 @@ public final class Payload {
   /** Returns an upper bound of the bytes that {@code json} takes in a body. */
   public static long jsonBytes(JsonNode json) {
     if (json.isValueNode()) {
-      return PUNCTUATION_BYTES + (json.isTextual() ? quotedBytes(json.textValue()) : LONG_DIGITS);
+      return PUNCTUATION_BYTES
+          + (json.isString() ? quotedBytes(json.stringValue(null)) : LONG_DIGITS);
     }
     long bytes = PUNCTUATION_BYTES;
     for (Map.Entry<String, JsonNode> field : json.properties()) {

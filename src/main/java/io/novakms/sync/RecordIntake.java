@@ -1,6 +1,5 @@
 package io.novakms.sync;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.config.KmsConfig;
 import io.novakms.crypto.DataKey;
 import io.novakms.crypto.DecryptionException;
@@ -33,6 +32,7 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import tools.jackson.databind.JsonNode;
 
 /**
  * The only entry for peers' records into the store: each is checked by itself, merged or refused,
@@ -118,7 +118,7 @@ public final class RecordIntake {
   public MergeStats take(VerifiedSecret secret, RecordData data, Wallet from) {
     Batch batch = new Batch(secret.keys(), store.under(secret.hash()), from);
     Set<AppId> named = new HashSet<>();
-    data.json().fieldNames().forEachRemaining(name -> RecordData.app(name).ifPresent(named::add));
+    data.json().propertyNames().forEach(name -> RecordData.app(name).ifPresent(named::add));
     named.remove(LedgerKeys.NAMESPACE);
     Map<AppId, Standing> standings = apps.of(named, from);
     try {
@@ -270,11 +270,11 @@ public final class RecordIntake {
 
     private MergeOutcome merge(AppId app, RecordReader reader, DataKey key, JsonNode json)
         throws RejectedException {
-      if (LedgerKeys.isNamespace(app) && !LedgerKeys.isValid(json.path("key").asText())) {
+      if (LedgerKeys.isNamespace(app) && !LedgerKeys.isValid(json.path("key").asString(""))) {
         throw new RejectedException(Rejection.BAD_APP_ID);
       }
       // A node whose clock is behind must not open without a lock that it was sent.
-      boolean isKeyRecord = KeyRecordName.isKeyRecord(app, json.path("key").asText());
+      boolean isKeyRecord = KeyRecordName.isKeyRecord(app, json.path("key").asString(""));
       DataRecord record = checked(reader, key, json, isKeyRecord ? Long.MAX_VALUE : latest);
       try {
         return isLogged ? stored.merge(app, record, from) : stored.mergeUnlogged(app, record, from);

@@ -1,6 +1,6 @@
 package io.novakms.sync;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Answers one type of request (protocol, section 7). */
 @FunctionalInterface

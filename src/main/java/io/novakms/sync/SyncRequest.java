@@ -1,12 +1,12 @@
 package io.novakms.sync;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.model.KmsException;
 import io.novakms.model.Wallet;
 import io.novakms.peer.ProtocolNumber;
 import io.novakms.secret.VerifiedSecret;
 import java.util.Optional;
 import java.util.function.LongConsumer;
+import tools.jackson.databind.JsonNode;
 
 /**
  * An authenticated request of a peer, on a node with a verified secret.

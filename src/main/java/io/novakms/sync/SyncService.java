@@ -1,6 +1,5 @@
 package io.novakms.sync;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.diagnostics.Counts;
 import io.novakms.message.MasterSecretRequest;
 import io.novakms.message.SyncJson;
@@ -9,6 +8,7 @@ import io.novakms.model.KmsException.Kind;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Answers peers' requests at {@code POST /sync} (protocol, section 7). The caller has authenticated
@@ -49,7 +49,7 @@ public final class SyncService {
    *     another's; BAD_REQUEST where the type is missing or unknown, or the body is malformed
    */
   public ObjectNode answer(SyncRequest request) {
-    String reported = request.inner().path("type").textValue();
+    String reported = request.inner().path("type").stringValue(null);
     String type = reported != null && handlers.containsKey(reported) ? reported : UNKNOWN;
     boolean done = false;
     try {

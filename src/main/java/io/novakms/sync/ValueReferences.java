@@ -1,8 +1,5 @@
 package io.novakms.sync;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.message.ClaimBatch;
 import io.novakms.message.ClaimPageRequest;
 import io.novakms.message.ClaimRequest;
@@ -30,6 +27,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Sends a large value to a member only once, whether pushes, claims, lookups or comparisons carry
@@ -96,7 +96,7 @@ public final class ValueReferences extends AmendingTransport {
       }
       ObjectNode response = handler.answer(request);
       if (body.has(REFER)) {
-        boolean refersToAll = ALL.equals(body.get(REFER).textValue());
+        boolean refersToAll = ALL.equals(body.get(REFER).stringValue(null));
         LargeValue.in(response, body).stream()
             .filter(value -> refersToAll || copies.isArrivingAt(request.caller(), value.name()))
             .forEach(LargeValue::refer);
@@ -232,7 +232,7 @@ public final class ValueReferences extends AmendingTransport {
     }
 
     private CompletableFuture<JsonNode> next(JsonNode response, List<Name> lacking) {
-      if (MISSING.equals(response.path("status").textValue()) && !sendsInFull) {
+      if (MISSING.equals(response.path("status").stringValue(null)) && !sendsInFull) {
         return afterMissingValues();
       }
       if (lacking.isEmpty()) {

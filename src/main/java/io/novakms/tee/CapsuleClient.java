@@ -2,7 +2,6 @@ package io.novakms.tee;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.fasterxml.jackson.core.io.JsonStringEncoder;
 import io.novakms.model.KmsException;
 import java.io.IOException;
 import java.io.InterruptedIOException;
@@ -11,6 +10,7 @@ import java.net.URI;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Supplier;
+import tools.jackson.core.io.JsonStringEncoder;
 
 /**
  * JSON over plain HTTP to the Capsule API. Each call ends within the time-out, whatever the other
@@ -89,7 +89,7 @@ final class CapsuleClient {
 
   /** {@code text} as a string of JSON, for a body. */
   static String quoted(String text) {
-    return '"' + new String(JsonStringEncoder.getInstance().quoteAsString(text)) + '"';
+    return '"' + new String(JsonStringEncoder.getInstance().quoteAsCharArray(text)) + '"';
   }
 
   private byte[] content(String path, CapsuleTransport.Pending sent) {

@@ -1,15 +1,16 @@
 package io.novakms.tee;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonToken;
-import com.fasterxml.jackson.core.StreamReadConstraints;
-import com.fasterxml.jackson.core.StreamReadFeature;
-import java.io.IOException;
+import io.novakms.crypto.JsonMappers;
+import java.io.ByteArrayInputStream;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
+import tools.jackson.core.StreamReadFeature;
+import tools.jackson.databind.ObjectReader;
 
 /**
  * An answer of the Capsule API; each field is validated when it is read.
@@ -19,12 +20,8 @@ import java.util.function.Predicate;
  */
 record CapsuleResponse(String path, Map<String, String> texts) {
   // The client has bounded the answer already.
-  private static final JsonFactory JSON =
-      JsonFactory.builder()
-          .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
-          .streamReadConstraints(
-              StreamReadConstraints.builder().maxStringLength(Integer.MAX_VALUE).build())
-          .build();
+  private static final ObjectReader JSON =
+      JsonMappers.DEFAULT.reader().with(StreamReadFeature.STRICT_DUPLICATE_DETECTION);
 
   /**
    * Reads the strings among the members of an object; no answer has anything else that counts.
@@ -33,18 +30,19 @@ record CapsuleResponse(String path, Map<String, String> texts) {
    */
   static CapsuleResponse parse(String path, byte[] json) {
     Map<String, String> texts = new HashMap<>();
-    try (JsonParser in = JSON.createParser(json)) {
+    try (JsonParser in =
+        JSON.createParser(JsonMappers.strictUtf8(new ByteArrayInputStream(json)))) {
       JsonToken first = in.nextToken();
-      while (first == JsonToken.START_OBJECT && in.nextToken() == JsonToken.FIELD_NAME) {
+      while (first == JsonToken.START_OBJECT && in.nextToken() == JsonToken.PROPERTY_NAME) {
         if (in.nextToken() == JsonToken.VALUE_STRING) {
-          texts.put(in.currentName(), in.getText());
+          texts.put(in.currentName(), in.getString());
         }
         in.skipChildren();
       }
       if (first == null || in.skipChildren().nextToken() != null) {
         throw notJson(path);
       }
-    } catch (IOException e) {
+    } catch (JacksonException e) {
       // Not as the cause: it quotes the answer, which may be a plaintext.
       throw notJson(path);
     }

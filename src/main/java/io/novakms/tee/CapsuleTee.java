@@ -1,7 +1,5 @@
 package io.novakms.tee;
 
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.config.Pem;
 import io.novakms.crypto.CryptoProviders;
 import io.novakms.crypto.Eip191;
@@ -19,6 +17,8 @@ import java.util.Base64;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * The TEE of a real enclave, behind the Capsule API on this machine (protocol, section 9). It holds

@@ -1,12 +1,12 @@
 package io.novakms.tee;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.model.Hex;
 import io.novakms.model.KmsException;
 import io.novakms.model.TeePublicKey;
 import java.util.function.Function;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * An encrypted body with its sender (protocol, section 4). The sender is authenticated only when
@@ -70,9 +70,10 @@ public record Envelope(TeePublicKey sender, EncryptedPayload sealed, String fiel
     String field = field(json);
     try {
       return new Envelope(
-          key.apply(json.path(SENDER).textValue()),
+          key.apply(json.path(SENDER).stringValue(null)),
           new EncryptedPayload(
-              Hex.decode(json.path(NONCE).textValue()), Hex.decode(json.path(field).textValue())),
+              Hex.decode(json.path(NONCE).stringValue(null)),
+              Hex.decode(json.path(field).stringValue(null))),
           field);
     } catch (IllegalArgumentException e) {
       throw new KmsException(

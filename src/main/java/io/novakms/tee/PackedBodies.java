@@ -1,8 +1,5 @@
 package io.novakms.tee;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.crypto.Aes256Gcm;
 import io.novakms.crypto.CryptoProviders;
 import io.novakms.crypto.DecryptionException;
@@ -18,6 +15,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 import javax.crypto.SecretKey;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * The form of a message between members in which values take a third more than their size, instead
@@ -58,7 +58,7 @@ public final class PackedBodies {
   ObjectNode pack(JsonNode body, Function<JsonNode, ObjectNode> seal) {
     long chars = 0;
     for (JsonNode value : body.findValues(VALUE)) {
-      chars += RECORD_CHARS + value.asText().length();
+      chars += RECORD_CHARS + value.asString("").length();
     }
     Optional<byte[]> plaintext = chars < MIN_CHARS ? Optional.empty() : encode(body);
     if (plaintext.isEmpty()) {
@@ -82,8 +82,8 @@ public final class PackedBodies {
       return opened;
     }
     try {
-      SecretKey key = Aes256Gcm.key(Hex.decode(opened.path(KEY).asText()));
-      byte[] sealed = Base64.getDecoder().decode(envelope.path(PACKED).asText());
+      SecretKey key = Aes256Gcm.key(Hex.decode(opened.path(KEY).asString("")));
+      byte[] sealed = Base64.getDecoder().decode(envelope.path(PACKED).asString(""));
       return decode(ByteBuffer.wrap(cipher.open(key, nonce(), sealed)));
     } catch (IllegalArgumentException | DecryptionException e) {
       throw new KmsException(
@@ -100,8 +100,8 @@ public final class PackedBodies {
     JsonNode rest = body.deepCopy();
     List<byte[]> values = new ArrayList<>();
     for (JsonNode parent : rest.findParents(VALUE)) {
-      if (parent instanceof ObjectNode record && record.get(VALUE).isTextual()) {
-        byte[] value = Hex.decode(record.remove(VALUE).textValue());
+      if (parent instanceof ObjectNode record && record.get(VALUE).isString()) {
+        byte[] value = Hex.decode(record.remove(VALUE).stringValue(null));
         record.put(VALUE_BYTES, value.length);
         values.add(value);
       }
@@ -126,7 +126,7 @@ public final class PackedBodies {
     for (JsonNode parent : body.findParents(VALUE_BYTES)) {
       ObjectNode record = (ObjectNode) parent;
       JsonNode length = record.remove(VALUE_BYTES);
-      record.put(VALUE, Hex.encode(take(all, length.isInt() ? length.intValue() : -1)));
+      record.put(VALUE, Hex.encode(take(all, length.isInt() ? length.intValue(0) : -1)));
     }
     if (all.hasRemaining()) {
       throw new IllegalArgumentException("bytes follow the last value");

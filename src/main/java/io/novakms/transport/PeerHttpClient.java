@@ -89,7 +89,6 @@ public final class PeerHttpClient implements PeerHttp {
     Dispatcher dispatcher = new Dispatcher(requestThreads());
     dispatcher.setMaxRequests(atOnce);
     dispatcher.setMaxRequestsPerHost(atOnce);
-    NextAddress addresses = new NextAddress(lookup::addresses);
     OkHttpClient client =
         HttpClients.builder(
                 settings.connectTimeout(),
@@ -103,8 +102,7 @@ public final class PeerHttpClient implements PeerHttp {
             .retryOnConnectionFailure(false)
             .dispatcher(dispatcher)
             .addNetworkInterceptor(RoundTrip::measure)
-            .dns(addresses)
-            .addInterceptor(addresses)
+            .dns(lookup::addresses)
             .sslSocketFactory(outbound.tls().sockets(), outbound.tls().trust())
             .build();
     return new PeerHttpClient(

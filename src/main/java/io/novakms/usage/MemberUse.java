@@ -1,14 +1,14 @@
 package io.novakms.usage;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.model.AppId;
 import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Everything that one member knows about the use of keys: its response to {@link UsePoll#TYPE}.
@@ -28,7 +28,8 @@ record MemberUse(
   static MemberUse of(JsonNode json) {
     if (!json.path("marked").isArray()
         || !json.path("apps").isObject()
-        || !json.path("lacks_room").isBoolean()) {
+        || !json.path("lacks_room").isBoolean()
+        || json.has("since_ms") && !json.has("complete_since_ms")) {
       throw new IllegalArgumentException("the response lacks a field");
     }
     Map<AppId, AppUse> apps = new LinkedHashMap<>();
@@ -36,18 +37,18 @@ record MemberUse(
         .forEachEntry(
             (app, use) ->
                 apps.put(
-                    AppId.parse(app), UseCodec.decode(Base64.getDecoder().decode(use.asText()))));
+                    AppId.parse(app),
+                    UseCodec.decode(Base64.getDecoder().decode(use.asString("")))));
     return new MemberUse(
-        Run.parse(json.path("run").asText()),
-        json.get("marked").valueStream().map(run -> Run.parse(run.asText())).toList(),
+        Run.parse(json.path("run").asString("")),
+        json.get("marked").valueStream().map(run -> Run.parse(run.asString(""))).toList(),
         json.has("since_ms")
             ? Optional.of(
                 new Coverage(
-                    json.required("since_ms").asLong(),
-                    json.required("complete_since_ms").asLong()))
+                    json.get("since_ms").asLong(0), json.get("complete_since_ms").asLong(0)))
             : Optional.empty(),
         apps,
-        json.get("lacks_room").booleanValue());
+        json.get("lacks_room").booleanValue(false));
   }
 
   ObjectNode toJson() {

@@ -1,7 +1,5 @@
 package io.novakms.usage;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.keys.KeyRecords;
 import io.novakms.model.AppId;
 import io.novakms.model.KmsException;
@@ -14,6 +12,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Tells this node and its peers what this node knows about the use of keys. Thread-safe. */
 public final class OwnUse implements SyncHandler {
@@ -75,7 +75,7 @@ public final class OwnUse implements SyncHandler {
 
   private static AppId app(JsonNode id) {
     try {
-      return AppId.parse(id.asText());
+      return AppId.parse(id.asString(""));
     } catch (IllegalArgumentException e) {
       throw new KmsException(Kind.BAD_REQUEST, "'app_id' must be a decimal number", e);
     }

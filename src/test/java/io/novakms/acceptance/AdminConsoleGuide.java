@@ -144,11 +144,11 @@ abstract class AdminConsoleGuide {
   }
 
   private Wallet wallet() {
-    return Wallet.parse(node.json("/status").at("/node/tee_wallet").asText());
+    return Wallet.parse(node.json("/status").at("/node/tee_wallet").asString());
   }
 
   private TeePublicKey publicKey() {
-    return TeePublicKey.parse(node.json("/status").at("/node/tee_pubkey").asText());
+    return TeePublicKey.parse(node.json("/status").at("/node/tee_pubkey").asString());
   }
 
   private void register() {
@@ -189,7 +189,7 @@ abstract class AdminConsoleGuide {
   }
 
   private void replaceWhileDrained() {
-    String epoch = node.json("/status").at("/node/boot_epoch").asText();
+    String epoch = node.json("/status").at("/node/boot_epoch").asString();
     Supplier<String> logged = node.server().logFromNow();
 
     Polling.during(
@@ -198,7 +198,7 @@ abstract class AdminConsoleGuide {
           replace(plan.war());
           soon(
               () ->
-                  assertThat(node.json("/status").at("/node/boot_epoch").asText())
+                  assertThat(node.json("/status").at("/node/boot_epoch").asString())
                       .isNotEqualTo(epoch));
         });
 

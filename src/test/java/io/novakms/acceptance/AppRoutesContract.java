@@ -11,8 +11,6 @@ import static io.novakms.testing.TestApp.value;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.devnet.DevChain;
 import io.novakms.model.Wallet;
 import io.novakms.testing.RawHttp.Answer;
@@ -25,6 +23,8 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** What apps ask. */
 interface AppRoutesContract extends NodeContract {
@@ -41,7 +41,7 @@ interface AppRoutesContract extends NodeContract {
   default void transactionThatTheNodeSignsIsMined() {
     DevChain chain = node().chain();
     JsonNode key = app().call("POST", PUBLIC_KEY, object().put("key", "treasury"));
-    Wallet treasury = Wallet.parse(key.path("address").textValue());
+    Wallet treasury = Wallet.parse(key.path("address").stringValue(null));
     chain.fund(treasury, DevChain.ONE_ETHER);
     ObjectNode asked = object().put("key", "treasury");
     asked
@@ -49,7 +49,7 @@ interface AppRoutesContract extends NodeContract {
         .put("chain_id", chain.chainId())
         .put(
             "nonce",
-            chain.rpc().call("eth_getTransactionCount", treasury.address(), "latest").textValue())
+            chain.rpc().call("eth_getTransactionCount", treasury.address(), "latest").stringValue())
         .put("max_fee_per_gas", "20000000000")
         .put("max_priority_fee_per_gas", "1000000000")
         .put("gas_limit", 21_000)
@@ -62,17 +62,17 @@ interface AppRoutesContract extends NodeContract {
     String hash =
         chain
             .rpc()
-            .call("eth_sendRawTransaction", signed.path("raw_transaction").textValue())
-            .textValue();
-    assertThat(hash).isEqualTo(signed.path("transaction_hash").textValue());
+            .call("eth_sendRawTransaction", signed.path("raw_transaction").stringValue(null))
+            .stringValue();
+    assertThat(hash).isEqualTo(signed.path("transaction_hash").stringValue(null));
     JsonNode receipt =
         await()
             .atMost(SingleNode.SOON)
             .until(
                 () -> chain.rpc().call("eth_getTransactionReceipt", hash),
                 mined -> !mined.isNull());
-    assertThat(receipt.path("status").textValue()).isEqualTo("0x1");
-    assertThat(receipt.path("from").textValue()).isEqualTo(treasury.address());
+    assertThat(receipt.path("status").stringValue(null)).isEqualTo("0x1");
+    assertThat(receipt.path("from").stringValue(null)).isEqualTo(treasury.address());
   }
 
   @Test
@@ -145,6 +145,6 @@ interface AppRoutesContract extends NodeContract {
 
   private static byte[] derive(TestApp app, String path) {
     JsonNode answer = app.call("POST", DERIVE, object().put("path", path));
-    return Base64.getDecoder().decode(answer.path("key").asText());
+    return Base64.getDecoder().decode(answer.path("key").asString());
   }
 }

@@ -7,7 +7,6 @@ import static io.novakms.testing.TestApp.value;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.cli.TestShell;
 import io.novakms.crypto.StrictJson;
 import java.io.IOException;
@@ -17,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.node.ObjectNode;
 
 /** The audit log, through the server's logging. */
 interface AuditContract extends NodeContract {
@@ -76,8 +76,10 @@ interface AuditContract extends NodeContract {
   private List<String> eventsOfTheApp() {
     return node().server().auditLines().stream()
         .map(StrictJson::object)
-        .filter(line -> line.path("wallet").asText().equals(app().wallet().address()))
-        .map((ObjectNode line) -> line.get("event").asText() + " " + line.get("outcome").asText())
+        .filter(line -> line.path("wallet").asString().equals(app().wallet().address()))
+        .map(
+            (ObjectNode line) ->
+                line.get("event").asString() + " " + line.get("outcome").asString())
         .toList();
   }
 }

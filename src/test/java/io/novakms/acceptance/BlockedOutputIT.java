@@ -5,12 +5,12 @@ import static io.novakms.testing.TestApp.object;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.testing.TestApp;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
 
 /** A node on Payara Micro whose output is a pipe that nobody reads, or that has been closed. */
 @Tag("ci")
@@ -38,13 +38,13 @@ class BlockedOutputIT {
     for (int i = 0; i < REQUESTS; i++) {
       assertThat(derive("stalled/" + i)).isEqualTo(200);
     }
-    assertThat(auditStatus().path("failing").booleanValue()).isTrue();
+    assertThat(auditStatus().path("failing").booleanValue(false)).isTrue();
     assertThat(node.health("ready")).isEqualTo(200);
     assertThat(derivationsLogged()).isLessThan(REQUESTS);
 
     collector.resume();
     await().atMost(SingleNode.SOON).until(() -> derivationsLogged() == REQUESTS);
-    await().atMost(SingleNode.SOON).until(() -> !auditStatus().path("failing").booleanValue());
+    await().atMost(SingleNode.SOON).until(() -> !auditStatus().path("failing").booleanValue(false));
     assertThat(auditStatus().path("lost_lines").asLong(-1)).isZero();
 
     collector.leave();

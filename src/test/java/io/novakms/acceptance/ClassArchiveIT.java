@@ -50,7 +50,7 @@ class ClassArchiveIT {
       cluster
           .description()
           .path("env")
-          .forEachEntry((name, text) -> launcher.with(name, text.asText()));
+          .forEachEntry((name, text) -> launcher.with(name, text.asString()));
       launcher.with("JAVA_HOME", Jdks.ofThisTest());
       launcher.run("printf value | nova-kms kv put key").ok();
       launcher

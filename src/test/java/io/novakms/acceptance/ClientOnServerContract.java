@@ -3,9 +3,6 @@ package io.novakms.acceptance;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import com.fasterxml.jackson.core.type.TypeReference;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.novakms.cli.TestShell;
 import io.novakms.dev.DevCluster;
 import io.novakms.dev.DevSetup;
@@ -38,6 +35,9 @@ import org.jboss.shrinkwrap.api.spec.WebArchive;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.core.type.TypeReference;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /**
  * An app with the client library starts while the cluster is away, says so, and has its values as
@@ -106,8 +106,8 @@ interface ClientOnServerContract {
       Map<String, String> settings = new HashMap<>();
       TestShell shell = new TestShell();
       for (Map.Entry<String, JsonNode> variable : dev.description().get("env").properties()) {
-        settings.put(variable.getKey(), variable.getValue().asText());
-        shell.with(variable.getKey(), variable.getValue().asText());
+        settings.put(variable.getKey(), variable.getValue().asString());
+        shell.with(variable.getKey(), variable.getValue().asString());
       }
       shell.piping("stored").run("kv", "put", "settings").ok();
       String pem =
@@ -233,7 +233,7 @@ interface ClientOnServerContract {
             "/v1/kms/kv/get",
             exchange -> {
               String key =
-                  new ObjectMapper().readTree(exchange.getRequestBody()).path("key").asText();
+                  new ObjectMapper().readTree(exchange.getRequestBody()).path("key").asString();
               byte[] value = stored.get(key).getBytes(StandardCharsets.UTF_8);
               LocalServer.send(
                   exchange,

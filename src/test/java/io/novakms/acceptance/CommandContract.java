@@ -2,7 +2,6 @@ package io.novakms.acceptance;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.cli.TestShell;
 import io.novakms.devnet.DevChain;
 import io.novakms.model.AppId;
@@ -11,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
 
 /** The {@code nova-kms} command against each server: its JMX connector and its signed routes. */
 interface CommandContract extends NodeContract {
@@ -50,6 +50,6 @@ interface CommandContract extends NodeContract {
     owner.piping("sk-example").run("secret", "set", "api.key", "--app", app).ok();
 
     JsonNode list = owner.run("secret", "list", "--app", app, "--json").ok().json();
-    assertThat(list.findValuesAsText("name")).containsExactly("api.key");
+    assertThat(list.findValuesAsString("name")).containsExactly("api.key");
   }
 }

@@ -2,10 +2,10 @@ package io.novakms.acceptance;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.testing.RawHttp.Answer;
 import java.net.http.HttpResponse;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
 
 /** The console's page: alike on every server, although each has its own way with files. */
 interface ConsoleContract extends NodeContract {
@@ -69,7 +69,7 @@ interface ConsoleContract extends NodeContract {
     JsonNode state = node().json("/console/state");
 
     assertThat(state.at("/gate/open").asBoolean()).isTrue();
-    assertThat(state.at("/node/tee_wallet").asText()).isEqualTo(node().wallet().address());
+    assertThat(state.at("/node/tee_wallet").asString()).isEqualTo(node().wallet().address());
     assertThat(state.at("/ticks/last/steps")).hasSize(5);
     assertThat(state.at("/cluster/members")).hasSize(1);
     assertThat(node().get("/console/state").headers().allValues("Cache-Control"))

@@ -66,7 +66,7 @@ class DescriptorShortageIT {
   private void assertRecovers() throws IOException {
     TestApp app = node.newApp("app");
     app.call("PUT", DATA, value("before", "kept"));
-    String epoch = node.json("/status").at("/node/boot_epoch").asText();
+    String epoch = node.json("/status").at("/node/boot_epoch").asString();
     Supplier<String> logged = node.server().logFromNow();
 
     passShortage(logged);
@@ -76,7 +76,7 @@ class DescriptorShortageIT {
     assertThat(text(app.read(DATA + "/before"))).isEqualTo("kept");
     assertThat(text(app.read(DATA + "/after"))).isEqualTo("taken");
     assertThat(PAGES).allSatisfy(page -> assertThat(node.get(page).statusCode()).isEqualTo(200));
-    assertThat(node.json("/status").at("/node/boot_epoch").asText()).isEqualTo(epoch);
+    assertThat(node.json("/status").at("/node/boot_epoch").asString()).isEqualTo(epoch);
     assertThat(node.health("ready")).isEqualTo(200);
     assertThat(logged.get()).doesNotContain("NoClassDefFoundError");
   }

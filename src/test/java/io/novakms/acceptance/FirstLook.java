@@ -1,7 +1,7 @@
 package io.novakms.acceptance;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.crypto.StrictJson;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * A node as it was before it was registered.

@@ -62,8 +62,8 @@ class LauncherIT {
         .path("env")
         .forEachEntry(
             (name, value) -> {
-              launcher.with(name, value.asText());
-              reference.with(name, value.asText());
+              launcher.with(name, value.asString());
+              reference.with(name, value.asString());
             });
   }
 
@@ -175,7 +175,7 @@ class LauncherIT {
     // This backup fits into a pipe's buffer, so no write of it has to wait for the reader.
     try (DevCluster small = new DevSetup().start()) {
       DevApps.app(small, 0).put("key", new byte[3_000], 0);
-      launcher.with("NOVA_KMS_KEY_FILE", small.description().at("/owner/key_file").asText());
+      launcher.with("NOVA_KMS_KEY_FILE", small.description().at("/owner/key_file").asString());
       String backup =
           "set +e; { nova-kms node backup --download - --unregistered --node "
               + small.url()

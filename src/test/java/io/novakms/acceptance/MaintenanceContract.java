@@ -7,8 +7,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.acceptance.JmxAddress.Login;
 import io.novakms.admin.OpenJson;
 import io.novakms.crypto.StrictJson;
@@ -26,6 +24,8 @@ import javax.management.openmbean.CompositeData;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** What an operator sees and does from elsewhere: by JMX, through what each server has for it. */
 interface MaintenanceContract extends NodeContract {
@@ -64,7 +64,7 @@ interface MaintenanceContract extends NodeContract {
     try (JmxNode jmx = asOperator()) {
       JsonNode report = OpenJson.ofResult(jmx.invoke("checkSafety"));
 
-      assertThat(report.findValuesAsText("code"))
+      assertThat(report.findValuesAsString("code"))
           .doesNotContain("server_not_set_up", "other_application");
       assertThat(report.path("not_checked").toString()).doesNotContain("other applications");
       assertThat(report.path("not_checked").toString())
@@ -221,10 +221,10 @@ interface MaintenanceContract extends NodeContract {
     String user = address().tellsUser() ? address().operator().user() : "";
     return node().server().auditLines().stream()
         .map(StrictJson::object)
-        .filter(line -> line.path("user").asText().equals(user))
-        .filter(line -> line.path("by").asText().equals("operator"))
-        .filter(line -> line.path("outcome").asText().equals("ok"))
-        .map((ObjectNode line) -> line.get("event").asText())
+        .filter(line -> line.path("user").asString().equals(user))
+        .filter(line -> line.path("by").asString().equals("operator"))
+        .filter(line -> line.path("outcome").asString().equals("ok"))
+        .map((ObjectNode line) -> line.get("event").asString())
         .toList();
   }
 }

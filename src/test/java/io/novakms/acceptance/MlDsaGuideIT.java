@@ -39,7 +39,7 @@ class MlDsaGuideIT {
           .description()
           .get("env")
           .properties()
-          .forEach(variable -> shell.with(variable.getKey(), variable.getValue().asText()));
+          .forEach(variable -> shell.with(variable.getKey(), variable.getValue().asString()));
       assertThat(shell.run(PATH + "head -c 20000000 /dev/urandom > release.tar\n" + recipe).ok())
           .isEqualTo("Signature Verified Successfully");
     }

@@ -59,7 +59,7 @@ class NewestJavaIT {
       node.awaitServing();
 
       TestApp app = node.newApp("caller");
-      assertThat(app.call("POST", DERIVE, object().put("path", "wallet/0")).path("key").asText())
+      assertThat(app.call("POST", DERIVE, object().put("path", "wallet/0")).path("key").asString())
           .isNotEmpty();
       app.call("PUT", DATA, value("greeting", "hello"));
       assertThat(text(app.read(DATA + "/greeting"))).isEqualTo("hello");

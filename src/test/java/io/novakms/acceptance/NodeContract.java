@@ -1,8 +1,8 @@
 package io.novakms.acceptance;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.testing.RawHttp;
 import io.novakms.testing.TestApp;
+import tools.jackson.databind.JsonNode;
 
 /** What every contract needs: a node that serves, and callers of it. */
 interface NodeContract {

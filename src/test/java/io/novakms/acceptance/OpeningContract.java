@@ -2,11 +2,11 @@ package io.novakms.acceptance;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
 
 /** How a node opens, and how MicroProfile Health follows. */
 interface OpeningContract extends NodeContract {
@@ -15,7 +15,7 @@ interface OpeningContract extends NodeContract {
     assertThat(firstLook().health()).isEqualTo(503);
     assertThat(firstLook().refusal().toString()).contains("not_registered");
     assertThat(firstLook().derive()).isEqualTo(503);
-    assertThat(firstLook().status().at("/node/reason").asText()).isEqualTo("not_registered");
+    assertThat(firstLook().status().at("/node/reason").asString()).isEqualTo("not_registered");
     assertThat(firstLook().status().at("/node/service_available").asBoolean()).isFalse();
   }
 
@@ -32,7 +32,7 @@ interface OpeningContract extends NodeContract {
 
     assertThat(status.at("/node/service_available").asBoolean()).isTrue();
     assertThat(status.at("/node/is_operator").asBoolean()).isTrue();
-    assertThat(status.at("/node/master_secret/state").asText()).isEqualTo("generated");
+    assertThat(status.at("/node/master_secret/state").asString()).isEqualTo("generated");
     assertThat(node().chain().masterSecretHash()).isPresent();
   }
 

@@ -42,6 +42,6 @@ interface OperationContract extends NodeContract {
   }
 
   private String bootEpoch() {
-    return node().json("/status").at("/node/boot_epoch").asText();
+    return node().json("/status").at("/node/boot_epoch").asString();
   }
 }

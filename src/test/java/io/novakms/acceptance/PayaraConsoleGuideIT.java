@@ -2,7 +2,6 @@ package io.novakms.acceptance;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.crypto.StrictJson;
 import java.net.URI;
 import java.nio.file.Path;
@@ -12,6 +11,7 @@ import java.util.Map;
 import java.util.function.Supplier;
 import org.openqa.selenium.By;
 import org.openqa.selenium.Rectangle;
+import tools.jackson.databind.JsonNode;
 
 /** Performs the steps of {@code docs/guide/payara-console.md}. */
 class PayaraConsoleGuideIT extends AdminConsoleGuide {
@@ -88,7 +88,7 @@ class PayaraConsoleGuideIT extends AdminConsoleGuide {
   String gateCheck() {
     browser.open(server.healthUrl("ready"));
     for (JsonNode check : StrictJson.object(browser.text("pre")).path("checks")) {
-      if (check.path("name").asText().equals("gate")) {
+      if (check.path("name").asString().equals("gate")) {
         return check.toString();
       }
     }

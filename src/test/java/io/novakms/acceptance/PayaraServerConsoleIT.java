@@ -3,8 +3,6 @@ package io.novakms.acceptance;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
@@ -30,6 +28,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** What the administrator's console and tools of Payara Server do to a node that runs there. */
 @Tag("long")
@@ -131,7 +131,7 @@ class PayaraServerConsoleIT {
     // What is not set is not sent.
     entity.properties().stream()
         .filter(one -> !one.getValue().isNull())
-        .forEach(one -> page.put(one.getKey(), one.getValue().asText()));
+        .forEach(one -> page.put(one.getKey(), one.getValue().asString()));
     return page;
   }
 

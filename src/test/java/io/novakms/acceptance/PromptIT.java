@@ -46,7 +46,7 @@ class PromptIT {
     CLUSTER
         .description()
         .path("env")
-        .forEachEntry((name, text) -> launcher.with(name, text.asText()));
+        .forEachEntry((name, text) -> launcher.with(name, text.asString()));
   }
 
   @Test

@@ -3,7 +3,6 @@ package io.novakms.acceptance;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.http.ServersOwnAnswers;
 import io.novakms.testing.BuiltWar;
 import io.novakms.testing.RawHttp.Answer;
@@ -21,6 +20,7 @@ import javax.net.SocketFactory;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
 
 /** What anyone may ask. */
 interface PublicRoutesContract extends NodeContract {
@@ -33,10 +33,10 @@ interface PublicRoutesContract extends NodeContract {
   default void statusIsTheNodesOwn() {
     JsonNode status = node().json("/status");
 
-    assertThat(status.at("/node/tee_wallet").asText()).isEqualTo(node().wallet().address());
-    assertThat(status.at("/node/tee_pubkey").asText())
+    assertThat(status.at("/node/tee_wallet").asString()).isEqualTo(node().wallet().address());
+    assertThat(status.at("/node/tee_pubkey").asString())
         .isEqualTo(node().capsule().identity().teePubkey());
-    assertThat(status.at("/node/node_url").asText()).isEqualTo(node().server().url().toString());
+    assertThat(status.at("/node/node_url").asString()).isEqualTo(node().server().url().toString());
     assertThat(status.at("/cluster/kms_app_id").bigIntegerValue())
         .isEqualTo(node().chain().kmsAppId().value());
     assertThat(status.at("/cluster/total_instances").asInt()).isEqualTo(1);
@@ -47,8 +47,8 @@ interface PublicRoutesContract extends NodeContract {
     JsonNode nodes = node().json("/nodes");
 
     assertThat(nodes.path("count").asInt()).isEqualTo(1);
-    assertThat(nodes.at("/operators/0/operator").asText()).isEqualTo(node().wallet().address());
-    assertThat(nodes.at("/operators/0/instance/instance_url").asText())
+    assertThat(nodes.at("/operators/0/operator").asString()).isEqualTo(node().wallet().address());
+    assertThat(nodes.at("/operators/0/instance/instance_url").asString())
         .isEqualTo(node().server().url().toString());
   }
 
@@ -87,10 +87,10 @@ interface PublicRoutesContract extends NodeContract {
 
   @Test
   default void everyNonceIsAnother() {
-    String nonce = node().json("/nonce").path("nonce").asText();
+    String nonce = node().json("/nonce").path("nonce").asString();
 
     assertThat(Base64.getDecoder().decode(nonce)).hasSize(16);
-    assertThat(node().json("/nonce").path("nonce").asText()).isNotEqualTo(nonce);
+    assertThat(node().json("/nonce").path("nonce").asString()).isNotEqualTo(nonce);
   }
 
   @Test

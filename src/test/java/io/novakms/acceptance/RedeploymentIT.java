@@ -57,7 +57,7 @@ class RedeploymentIT {
 
   private void assertSecondCopyLeavesTheFirstAsItWas(PayaraServer server)
       throws IOException, JMException {
-    String epoch = node.json("/status").at("/node/boot_epoch").asText();
+    String epoch = node.json("/status").at("/node/boot_epoch").asString();
 
     server.manage("deploy", "--name", "copy", "--contextroot", "/copy", BuiltWar.path().toString());
     server.manage("undeploy", "copy");

@@ -4,8 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.novakms.devnet.Directories;
 import io.novakms.testing.TestApp;
 import java.io.IOException;
@@ -24,6 +22,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** What {@code mvn -Prelease package} makes of this checkout. */
 @Tag("long")
@@ -111,7 +111,7 @@ class ReleaseIT {
   @Test
   void billOfMaterialsNamesTheServerAndItsLibraries() throws IOException {
     assertThat(listed("server")).singleElement().asString().startsWith("payara-micro-");
-    assertThat(bill().findValuesAsText("purl"))
+    assertThat(bill().findValuesAsString("purl"))
         .anyMatch(purl -> purl.startsWith("pkg:maven/org.glassfish.grizzly/"));
   }
 
@@ -123,8 +123,8 @@ class ReleaseIT {
     return bill()
         .path("components")
         .valueStream()
-        .filter(one -> one.path("properties").findValuesAsText("value").contains(part))
-        .map(one -> one.path("name").asText() + "-" + one.path("version").asText())
+        .filter(one -> one.path("properties").findValuesAsString("value").contains(part))
+        .map(one -> one.path("name").asString() + "-" + one.path("version").asString())
         .toList();
   }
 

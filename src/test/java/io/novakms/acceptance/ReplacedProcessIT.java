@@ -78,7 +78,7 @@ class ReplacedProcessIT {
     CLUSTER
         .description()
         .path("env")
-        .forEachEntry((name, text) -> launcher.with(name, text.asText()));
+        .forEachEntry((name, text) -> launcher.with(name, text.asString()));
   }
 
   @ParameterizedTest

@@ -68,7 +68,7 @@ class RunCommandIT {
     CLUSTER
         .description()
         .path("env")
-        .forEachEntry((name, text) -> launcher.with(name, text.asText()));
+        .forEachEntry((name, text) -> launcher.with(name, text.asString()));
     Files.writeString(directory.resolve("report"), REPORT_SIGNALS);
   }
 

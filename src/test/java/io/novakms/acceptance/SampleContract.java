@@ -4,8 +4,6 @@ import static io.novakms.acceptance.SampleApp.DEADLINE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.io.Writer;
 import java.lang.ProcessBuilder.Redirect;
@@ -20,6 +18,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** The sample does what docs/guide/jakarta-ee.md says, with a real server, node and database. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -57,7 +57,7 @@ abstract class SampleContract {
   void responseHasOnlyThePlaintextAndTheDatabaseOnlyTheCiphertext() throws IOException {
     assertThat(runGuide("curl")).contains("\"iban\":\"DE89370400440532013000\"");
 
-    assertThat(page().get(0).fieldNames()).toIterable().containsExactly("iban", "id", "name");
+    assertThat(page().get(0).propertyNames()).containsExactly("iban", "id", "name");
     assertThat(app.sql("SELECT encode(iban, 'escape') FROM customer"))
         .startsWith("NKE")
         .doesNotContain("DE8937");
@@ -74,7 +74,7 @@ abstract class SampleContract {
         .untilAsserted(
             () -> {
               long before = app.requestsToNode();
-              assertThat(page().findValuesAsText("iban")).isEqualTo(ibans.subList(0, 100));
+              assertThat(page().findValuesAsString("iban")).isEqualTo(ibans.subList(0, 100));
               assertThat(app.requestsToNode()).isEqualTo(before + 2);
             });
     assertThat(app.get(CUSTOMERS + "?offset=100").join().body()).contains("Zürich 200");
@@ -88,7 +88,7 @@ abstract class SampleContract {
     app.sql("UPDATE customer SET iban = (SELECT iban FROM customer WHERE name = 'a')");
 
     assertThat(page())
-        .extracting(row -> row.path("iban").asText("none"))
+        .extracting(row -> row.path("iban").asString("none"))
         .containsExactly("first", "none");
   }
 
@@ -97,7 +97,7 @@ abstract class SampleContract {
     add("a", "first");
     add("b", "second");
     app.sql("CREATE TABLE backup AS SELECT * FROM customer WHERE name = 'a'");
-    String id = page().get(0).path("id").asText();
+    String id = page().get(0).path("id").asString();
     String erase = "curl -s -w '%{http_code}' -o /dev/null -X DELETE $SHOP/customers/" + id;
 
     assertThat(app.shell(erase).run(DEADLINE)).contains("204");
@@ -105,7 +105,7 @@ abstract class SampleContract {
     app.sql("INSERT INTO customer SELECT * FROM backup; DROP TABLE backup");
 
     assertThat(page())
-        .extracting(row -> row.path("iban").asText("none"))
+        .extracting(row -> row.path("iban").asString("none"))
         .containsExactly("none", "second");
   }
 

@@ -2,7 +2,6 @@ package io.novakms.acceptance;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.dev.capsule.CapsuleIdentity;
 import io.novakms.devnet.Capsules;
 import io.novakms.devnet.CertificateAuthority;
@@ -29,6 +28,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
+import tools.jackson.databind.JsonNode;
 
 /**
  * What each server does in its own way: it deploys the application, reads paths, headers and

@@ -6,7 +6,6 @@ import static io.novakms.testing.TestApp.value;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.testing.TestApp;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -24,6 +23,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
+import tools.jackson.databind.JsonNode;
 
 /** What a node does while its machine's wall clock is wrong. A subclass names the server. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -178,11 +178,11 @@ abstract class ShiftedClockContract {
   }
 
   private String reason() {
-    return status().at("/node/reason").asText();
+    return status().at("/node/reason").asString();
   }
 
   private String detail() {
-    return status().at("/node/reason_detail").asText();
+    return status().at("/node/reason_detail").asString();
   }
 
   private double offset() {

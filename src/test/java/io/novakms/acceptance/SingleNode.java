@@ -3,7 +3,6 @@ package io.novakms.acceptance;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.auth.CallerKind;
 import io.novakms.crypto.CryptoProviders;
 import io.novakms.crypto.StrictJson;
@@ -48,6 +47,7 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * A cluster of one node: a chain with the contracts, the node's TEE, and the server under test with
@@ -376,8 +376,8 @@ public final class SingleNode implements AutoCloseable {
         .pollInterval(POLL)
         .untilAsserted(
             () ->
-                assertThat(json("/status").at("/node/reason").asText())
-                    .as(json("/status").at("/node/reason_detail").asText())
+                assertThat(json("/status").at("/node/reason").asString())
+                    .as(json("/status").at("/node/reason_detail").asString())
                     .isEqualTo(reason));
   }
 

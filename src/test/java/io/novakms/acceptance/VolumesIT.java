@@ -35,7 +35,7 @@ class VolumesIT {
     CLUSTER
         .description()
         .path("env")
-        .forEachEntry((name, text) -> launcher.with(name, text.asText()));
+        .forEachEntry((name, text) -> launcher.with(name, text.asString()));
   }
 
   @Test

@@ -4,8 +4,6 @@ import static io.novakms.testing.TestApp.DERIVE;
 import static io.novakms.testing.TestApp.object;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.crypto.CryptoProviders;
 import io.novakms.model.HybridPublicKey;
 import io.novakms.secret.custody.CustodyFile;
@@ -22,6 +20,8 @@ import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** The WAR on WildFly in full, with custodians of its secret. */
 @Tag("ci")
@@ -57,14 +57,14 @@ class WildFlyAcceptanceIT extends AcceptanceContract implements WildFlyContract 
     assertThat(node().json("/status").at("/node/service_available").asBoolean()).isFalse();
     assertThat(give(3, file).status()).isEqualTo(200);
     node().awaitServing();
-    assertThat(node().json("/status").at("/node/master_secret/state").asText())
+    assertThat(node().json("/status").at("/node/master_secret/state").asString())
         .isEqualTo("recovered");
     app().forgetNonce();
     assertThat(derived()).isEqualTo(key);
   }
 
   private String derived() {
-    return app().call("POST", DERIVE, object().put("path", "wallet/0")).path("key").asText();
+    return app().call("POST", DERIVE, object().put("path", "wallet/0")).path("key").asString();
   }
 
   private Answer give(int custodian, CustodyFile file) {
@@ -72,8 +72,8 @@ class WildFlyAcceptanceIT extends AcceptanceContract implements WildFlyContract 
     ShareReceiver receiver =
         new ShareReceiver(
             node().wallet(),
-            HybridPublicKey.parse(key.path("hybrid_pubkey").asText()),
-            key.path("signature").asText());
+            HybridPublicKey.parse(key.path("hybrid_pubkey").asString()),
+            key.path("signature").asString());
     ObjectNode offer =
         custodians.sent(
             custodians.offer(custodian, Purpose.RECOVER, file, Instant.now()), receiver);

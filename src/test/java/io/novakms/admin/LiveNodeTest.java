@@ -91,8 +91,8 @@ class LiveNodeTest {
         .isThrownBy(() -> node.limits().apps().check(APP, 1, 1));
     assertThat(check().settings()).containsEntry("KMS_APP_STORAGE_EXCEPTIONS", "7=20971520");
     assertThat(audit.events())
-        .filteredOn(event -> event.path("event").asText().equals("settings.change"))
-        .extracting(event -> event.path("detail").asText())
+        .filteredOn(event -> event.path("event").asString().equals("settings.change"))
+        .extracting(event -> event.path("detail").asString())
         .containsExactly(
             "KMS_APP_STORAGE_EXCEPTIONS changed from none to 7=20971520",
             "KMS_APP_RATE_EXCEPTIONS changed from none to 7=1");

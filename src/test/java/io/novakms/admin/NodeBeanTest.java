@@ -167,7 +167,7 @@ class NodeBeanTest {
 
     assertThat(events("outcome"))
         .containsExactly("admin.tick ok", "admin.drain ok", "admin.resume ok", "admin.push ok");
-    assertThat(audit.events()).allMatch(e -> e.path("by").textValue().equals("operator"));
+    assertThat(audit.events()).allMatch(e -> e.path("by").stringValue(null).equals("operator"));
   }
 
   @Test
@@ -186,7 +186,7 @@ class NodeBeanTest {
     assertThat(events("outcome"))
         .containsExactly(
             "admin.drain refused", "admin.pull_snapshot refused", "admin.pull_snapshot refused");
-    assertThat(audit.events().get(1).path("peer").textValue()).isEqualTo("0x12");
+    assertThat(audit.events().get(1).path("peer").stringValue(null)).isEqualTo("0x12");
   }
 
   @Test
@@ -197,8 +197,8 @@ class NodeBeanTest {
         .isExactlyInstanceOf(IllegalStateException.class)
         .hasMessage("KMS_DATA_DIR is none, so there is no place for backups");
     assertThat(refusal("restore", "../../etc/passwd")).hasMessageContaining("without a directory");
-    assertThat(audit.last().path("event").textValue()).isEqualTo("admin.restore");
-    assertThat(audit.last().path("outcome").textValue()).isEqualTo("refused");
+    assertThat(audit.last().path("event").stringValue(null)).isEqualTo("admin.restore");
+    assertThat(audit.last().path("outcome").stringValue(null)).isEqualTo("refused");
   }
 
   @Test
@@ -258,8 +258,8 @@ class NodeBeanTest {
     assertThat(pulled.get("detail")).isEqualTo("the peer did not report its status");
     assertThat(List.of("records", "merged", "rejected"))
         .allMatch(count -> pulled.get(count).equals(0L));
-    assertThat(audit.last().path("outcome").textValue()).isEqualTo("ok");
-    assertThat(audit.last().path("peer").textValue()).isEqualTo(peer.wallet().address());
+    assertThat(audit.last().path("outcome").stringValue(null)).isEqualTo("ok");
+    assertThat(audit.last().path("peer").stringValue(null)).isEqualTo(peer.wallet().address());
   }
 
   @Test
@@ -298,8 +298,8 @@ class NodeBeanTest {
         .hasNoCause();
 
     assertThat(audit.lines()).hasSize(1);
-    assertThat(audit.last().path("outcome").textValue()).isEqualTo("failed");
-    assertThat(audit.last().path("detail").textValue()).isEqualTo("internal_error");
+    assertThat(audit.last().path("outcome").stringValue(null)).isEqualTo("failed");
+    assertThat(audit.last().path("detail").stringValue(null)).isEqualTo("internal_error");
   }
 
   @Test
@@ -407,7 +407,7 @@ class NodeBeanTest {
   /** The name of each audit event, and its {@code field}. */
   private Stream<String> events(String field) {
     return audit.events().stream()
-        .map(e -> e.path("event").textValue() + " " + e.path(field).textValue());
+        .map(e -> e.path("event").stringValue(null) + " " + e.path(field).stringValue(null));
   }
 
   /** What an operation throws, which has no cause that a console could lack the class of. */

@@ -29,12 +29,12 @@ class NodeCommandOverJmxTest {
     as("ops", "drain", "--seconds", 1).ok();
     assertThat(as("ops", "status").out()).contains("closed: drained");
     assertThat(as("ops", "resume").ok().out()).contains("serves again");
-    assertThat(node.event("admin.drain").path("user").textValue()).isEqualTo("ops");
+    assertThat(node.event("admin.drain").path("user").stringValue(null)).isEqualTo("ops");
   }
 
   @Test
   void readOnlyUserSeesTheNodeButCannotDrainIt() {
-    assertThat(as("watcher", "status", "--json").json().path("wallet").asText()).startsWith("0x");
+    assertThat(as("watcher", "status", "--json").json().path("wallet").asString()).startsWith("0x");
     assertThat(as("watcher", "drain").err()).contains("may only read");
   }
 

@@ -60,7 +60,7 @@ class NodeControlTest {
     assertThat(as("ops", "resume")).isEqualTo(new Run(0, "the gate is open"));
     assertThat(as("ops", "tick")).isEqualTo(new Run(0, "a tick was started"));
     assertThat(as("ops", "push").exit()).isZero();
-    assertThat(node.event("admin.drain").path("user").textValue()).isEqualTo("ops");
+    assertThat(node.event("admin.drain").path("user").stringValue(null)).isEqualTo("ops");
   }
 
   @Test

@@ -3,7 +3,6 @@ package io.novakms.admin;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -17,6 +16,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Who may see and steer a node through the JDK's own JMX connector, in a process of its own. */
 @Tag("ci")
@@ -43,8 +43,8 @@ class RemoteJmxTest {
     }
 
     ObjectNode event = node.event("admin.drain");
-    assertThat(event.path("user").textValue()).isEqualTo("ops");
-    assertThat(event.path("address").textValue()).isEqualTo("127.0.0.1");
+    assertThat(event.path("user").stringValue(null)).isEqualTo("ops");
+    assertThat(event.path("address").stringValue(null)).isEqualTo("127.0.0.1");
     assertThat(node.printed()).doesNotContain(RemoteProcess.PASSWORD);
   }
 

@@ -3,7 +3,6 @@ package io.novakms.admin;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.crypto.StrictJson;
 import io.novakms.devnet.FreePorts;
 import io.novakms.devnet.OrphanGuard;
@@ -22,6 +21,7 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import javax.management.MBeanServerBuilder;
 import javax.management.remote.JMXServiceURL;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * A {@link RemoteNode} with the JDK's own JMX connector before it, as an operator opens it: {@code

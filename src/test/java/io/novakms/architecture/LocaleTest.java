@@ -19,7 +19,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 class LocaleTest {
   private static final List<String> SOURCES =
-      List.of("src/main/java", "src/devnet/java", "clients");
+      List.of("src/main/java", "src/command/java", "src/devnet/java", "clients");
 
   /** {@code %s} and {@code %x} are the same in every locale. {@code "%0" + n} is half a number. */
   private static final Pattern NUMBER_CONVERSION =

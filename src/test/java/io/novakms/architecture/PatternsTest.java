@@ -16,6 +16,7 @@ import org.junit.jupiter.api.Test;
  */
 class PatternsTest {
   private static final Path SOURCES = Path.of("src/main/java/io/novakms");
+  private static final Path COMMAND = Path.of("src/command/java");
 
   /** Read what the operator or the build wrote, and no text of strangers. */
   private static final List<String> OF_THE_OPERATOR = List.of("config");
@@ -28,7 +29,7 @@ class PatternsTest {
 
   @Test
   void noTextOfAStrangerDecidesHowDeepAnExpressionCallsItself() throws IOException {
-    try (Stream<Path> files = Files.walk(SOURCES)) {
+    try (Stream<Path> files = Stream.concat(Files.walk(SOURCES), Files.walk(COMMAND))) {
       assertThat(
               files
                   .filter(file -> file.toString().endsWith(".java"))

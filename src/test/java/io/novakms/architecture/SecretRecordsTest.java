@@ -2,8 +2,6 @@ package io.novakms.architecture;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.TextNode;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.RecordComponent;
 import java.net.URI;
@@ -13,6 +11,8 @@ import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.StringNode;
 
 /** A record prints all its components, unless it says otherwise: those that hold a secret do. */
 class SecretRecordsTest {
@@ -65,7 +65,7 @@ class SecretRecordsTest {
             Object.class,
             text,
             JsonNode.class,
-            TextNode.valueOf(text),
+            StringNode.valueOf(text),
             Map.class,
             Map.of(text, text),
             List.class,

@@ -2,12 +2,12 @@ package io.novakms.audit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.novakms.crypto.StrictJson;
 import net.jqwik.api.Example;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.constraints.CharRange;
+import tools.jackson.databind.node.JsonNodeFactory;
 
 class AuditLineTest {
   @Property(tries = 300)
@@ -16,7 +16,7 @@ class AuditLineTest {
     String line = AuditLog.text(JsonNodeFactory.instance.objectNode().put("key", text));
 
     assertThat(line).matches("[ -~]*");
-    assertThat(StrictJson.value(line).path("key").textValue()).isEqualTo(text);
+    assertThat(StrictJson.value(line).path("key").stringValue(null)).isEqualTo(text);
   }
 
   @Example

@@ -68,8 +68,7 @@ class AuditLogTest {
   void whatIsNotKnownIsLeftOut() {
     log.write(event("derive", UNREGISTERED));
 
-    assertThat(written.last().fieldNames())
-        .toIterable()
+    assertThat(written.last().propertyNames())
         .containsExactly("time", "seq", "node", "run", "event", "outcome", "by", "address");
   }
 
@@ -77,8 +76,8 @@ class AuditLogTest {
   void operatorHasANameWhereTheServerTellsIt() {
     log.write(event("admin.drain", Actor.operator(Optional.of("ops"), Optional.empty())));
 
-    assertThat(written.last().path("by").textValue()).isEqualTo("operator");
-    assertThat(written.last().path("user").textValue()).isEqualTo("ops");
+    assertThat(written.last().path("by").stringValue(null)).isEqualTo("operator");
+    assertThat(written.last().path("user").stringValue(null)).isEqualTo("ops");
   }
 
   @Test
@@ -86,7 +85,7 @@ class AuditLogTest {
     TestParts.auditLog(false, time, time).write(about(Target.key("abc")));
 
     // The first known answer of FIPS 180-2.
-    assertThat(written.last().path("key_sha256").textValue())
+    assertThat(written.last().path("key_sha256").stringValue(null))
         .isEqualTo("ba7816bf8f01cfea414140de5dae2223b00361a396177a9cb410ff61f20015ad");
     assertThat(written.lines().get(0)).doesNotContain("\"abc\"");
   }
@@ -95,14 +94,14 @@ class AuditLogTest {
   void peersAreNamedInAnyCase() {
     TestParts.auditLog(false, time, time).write(about(Target.peer("0x01")));
 
-    assertThat(written.last().path("peer").textValue()).isEqualTo("0x01");
+    assertThat(written.last().path("peer").stringValue(null)).isEqualTo("0x01");
   }
 
   @Test
   void longNamesAreCut() {
     log.write(about(Target.key("k".repeat(2048))));
 
-    assertThat(written.last().path("key").textValue())
+    assertThat(written.last().path("key").stringValue(null))
         .isEqualTo("k".repeat(AuditLog.MOST_CHARS) + "...");
   }
 
@@ -112,7 +111,7 @@ class AuditLogTest {
 
     assertThat(written.lines()).hasSize(1);
     assertThat(written.lines().get(0)).matches("[ -~]*");
-    assertThat(written.last().path("event").textValue()).isEqualTo("data.read");
+    assertThat(written.last().path("event").stringValue(null)).isEqualTo("data.read");
   }
 
   @Test
@@ -144,7 +143,7 @@ class AuditLogTest {
 
     log.write(event("derive", UNREGISTERED.proven(Members.wallet(4))));
 
-    assertThat(written.last().path("wallet").asText()).isEqualTo(Members.wallet(4).address());
+    assertThat(written.last().path("wallet").asString()).isEqualTo(Members.wallet(4).address());
   }
 
   @Test
@@ -200,7 +199,7 @@ class AuditLogTest {
     log.write(event("derive", UNREGISTERED));
 
     assertThat(written.events())
-        .extracting(line -> line.path("event").asText())
+        .extracting(line -> line.path("event").asString())
         .containsExactly("node.start", "node.stop", "derive", "node.stop");
   }
 
@@ -220,7 +219,7 @@ class AuditLogTest {
 
     assertThat(written.events())
         .extracting(
-            line -> line.get("run").asText() + line.get("event") + line.path("node").asText())
+            line -> line.get("run").asString() + line.get("event") + line.path("node").asString())
         .containsExactly("2e\"derive\"", "2e\"node.start\"" + Members.wallet(3));
   }
 

@@ -4,7 +4,6 @@ import static io.novakms.testing.Refusals.assertRefusedAs;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.Vectors;
 import io.novakms.crypto.Eip191;
 import io.novakms.crypto.Flip;
@@ -23,6 +22,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import tools.jackson.databind.JsonNode;
 
 class ProofVectorsTest {
   private static final Pattern RESPONSE = Pattern.compile("NovaKMS:Response:([^:]*):([^:]*)");
@@ -38,14 +38,14 @@ class ProofVectorsTest {
 
   @Test
   void vectorsHoldBothKindsOfCallerAndOfAnswer() {
-    assertThat(Vectors.cases("proof_of_possession").map(v -> v.get("kind").asText()))
+    assertThat(Vectors.cases("proof_of_possession").map(v -> v.get("kind").asString()))
         .contains("app", "peer", "response_to_app", "response_to_peer");
   }
 
   @ParameterizedTest
   @MethodSource("requests")
   void messageIsThatOfTheVector(JsonNode vector) {
-    assertThat(message(vector)).isEqualTo(vector.get("message").asText());
+    assertThat(message(vector)).isEqualTo(vector.get("message").asString());
   }
 
   @ParameterizedTest
@@ -53,15 +53,15 @@ class ProofVectorsTest {
   void proofIsAccepted(JsonNode vector) {
     Proof proof = node(vector).proofs.verify(kind(vector), credentials(vector));
 
-    assertThat(proof.wallet()).isEqualTo(Wallet.parse(vector.get("wallet").asText()));
-    assertThat(proof.signature()).isEqualTo(vector.get("signature").asText());
+    assertThat(proof.wallet()).isEqualTo(Wallet.parse(vector.get("wallet").asString()));
+    assertThat(proof.signature()).isEqualTo(vector.get("signature").asString());
     assertThat(proof.kind()).isEqualTo(kind(vector));
   }
 
   @ParameterizedTest
   @MethodSource("requests")
   void proofIsAcceptedInEveryFormOfTheSignature(JsonNode vector) {
-    byte[] signature = Hex.decode(vector.get("signature").asText());
+    byte[] signature = Hex.decode(vector.get("signature").asString());
     byte[] ethereum = signature.clone();
     ethereum[64] += 27;
     Stream.of(
@@ -80,7 +80,7 @@ class ProofVectorsTest {
   @MethodSource("requests")
   void everyFlippedBitOfTheSignatureIsRefusedAndUsesNothingUp(JsonNode vector) {
     TestNode node = node(vector);
-    byte[] signature = Hex.decode(vector.get("signature").asText());
+    byte[] signature = Hex.decode(vector.get("signature").asString());
     for (int bit = 0; bit < 8 * signature.length; bit++) {
       assertRefused(
           node, vector, withSignature(vector, Hex.encodePrefixed(Flip.oneBitOf(signature, bit))));
@@ -92,14 +92,14 @@ class ProofVectorsTest {
   @ParameterizedTest
   @MethodSource("requests")
   void signatureWithAFlippedBitNeverSpeaksForTheCaller(JsonNode vector) {
-    Wallet caller = Wallet.parse(vector.get("wallet").asText());
-    byte[] signature = Hex.decode(vector.get("signature").asText());
+    Wallet caller = Wallet.parse(vector.get("wallet").asString());
+    byte[] signature = Hex.decode(vector.get("signature").asString());
     for (int bit = 0; bit < 8 * signature.length; bit++) {
       Credentials flipped =
           new Credentials(
               Hex.encodePrefixed(Flip.oneBitOf(signature, bit)),
-              vector.get("nonce").asText(),
-              vector.get("timestamp").asText(),
+              vector.get("nonce").asString(),
+              vector.get("timestamp").asString(),
               Optional.empty());
       try {
         assertThat(node(vector).proofs.verify(kind(vector), flipped).wallet()).isNotEqualTo(caller);
@@ -150,18 +150,18 @@ class ProofVectorsTest {
   @ParameterizedTest
   @MethodSource("responses")
   void responseSignatureIsThatOfTheVector(JsonNode vector) {
-    Matcher message = RESPONSE.matcher(vector.get("message").asText());
+    Matcher message = RESPONSE.matcher(vector.get("message").asString());
     assertThat(message.matches()).isTrue();
-    WalletKey key = TestNode.key(vector.get("private_key").asText());
+    WalletKey key = TestNode.key(vector.get("private_key").asString());
 
     String signature =
         new ResponseSigner(signing(key))
             .begin(new Proof(CallerKind.APP, key.wallet(), message.group(1)))
             .get();
 
-    assertThat(signature).isEqualTo(vector.get("signature").asText());
-    assertThat(SIGNATURES.recover(vector.get("message").asText(), signature))
-        .isEqualTo(Wallet.parse(vector.get("wallet").asText()));
+    assertThat(signature).isEqualTo(vector.get("signature").asString());
+    assertThat(SIGNATURES.recover(vector.get("message").asString(), signature))
+        .isEqualTo(Wallet.parse(vector.get("wallet").asString()));
   }
 
   private static Tee signing(WalletKey key) {
@@ -176,34 +176,34 @@ class ProofVectorsTest {
   private static TestNode node(JsonNode vector) {
     TestNode node =
         new TestNode(
-            Wallet.parse(vector.get("recipient_wallet").asText()),
+            Wallet.parse(vector.get("recipient_wallet").asString()),
             Instant.ofEpochSecond(vector.get("timestamp").asLong()));
-    node.nonce(vector.get("nonce").asText());
+    node.nonce(vector.get("nonce").asString());
     return node;
   }
 
   private static CallerKind kind(JsonNode vector) {
-    return vector.get("kind").asText().equals("app") ? CallerKind.APP : CallerKind.PEER;
+    return vector.get("kind").asString().equals("app") ? CallerKind.APP : CallerKind.PEER;
   }
 
   private static String message(JsonNode vector) {
     return ProofOfPossession.message(
         kind(vector),
-        vector.get("nonce").asText(),
-        Wallet.parse(vector.get("recipient_wallet").asText()),
-        vector.get("timestamp").asText());
+        vector.get("nonce").asString(),
+        Wallet.parse(vector.get("recipient_wallet").asString()),
+        vector.get("timestamp").asString());
   }
 
   private static Credentials credentials(JsonNode vector) {
-    return withSignature(vector, vector.get("signature").asText());
+    return withSignature(vector, vector.get("signature").asString());
   }
 
   private static Credentials withSignature(JsonNode vector, String signature) {
     return new Credentials(
         signature,
-        vector.get("nonce").asText(),
-        vector.get("timestamp").asText(),
-        Optional.of(vector.get("wallet").asText()));
+        vector.get("nonce").asString(),
+        vector.get("timestamp").asString(),
+        Optional.of(vector.get("wallet").asString()));
   }
 
   private static void assertRefused(TestNode node, JsonNode vector, Credentials credentials) {

@@ -9,7 +9,6 @@ import static io.novakms.testing.Refusals.assertRefusedAs;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.crypto.SigningAlgorithm;
 import io.novakms.message.ClaimRequest;
 import io.novakms.message.DeltaRequest;
@@ -42,6 +41,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Charges and sweeps ledgers in a cluster of three, with wrong clocks and lost messages. */
 class BudgetSafeguardsTest {

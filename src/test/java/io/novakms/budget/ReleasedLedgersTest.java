@@ -78,7 +78,7 @@ class ReleasedLedgersTest {
   void ledgerOfEachReleaseHasTheChargesFromBothSidesOfARotation(FrozenCluster frozen)
       throws IOException {
     MasterSecret secret = frozen.secret(1);
-    String key = LedgerKeys.of(AppId.of(2), Wallet.parse(frozen.expected("payer").asText()));
+    String key = LedgerKeys.of(AppId.of(2), Wallet.parse(frozen.expected("payer").asString()));
 
     for (List<Change> records :
         List.of(

@@ -4,8 +4,6 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.cli.ExitCode;
 import io.novakms.cli.TestShell;
 import io.novakms.cli.TestShell.Result;
@@ -42,6 +40,8 @@ import org.junit.jupiter.params.Parameter;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Behind a seeded hostile front, each command returns its own result or an error that is true. */
 @Tag("ci")
@@ -223,7 +223,7 @@ class CommandBehindHostileFrontTest {
   private static TestShell shell() {
     TestShell shell = new TestShell().piping("value");
     JsonNode environment = CLUSTER.description().path("env");
-    environment.properties().forEach(one -> shell.with(one.getKey(), one.getValue().asText()));
+    environment.properties().forEach(one -> shell.with(one.getKey(), one.getValue().asString()));
     return shell;
   }
 

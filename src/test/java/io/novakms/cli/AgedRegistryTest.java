@@ -2,7 +2,6 @@ package io.novakms.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.cli.TestShell.Result;
 import io.novakms.devnet.Anvil;
 import io.novakms.devnet.AnvilExtension;
@@ -28,6 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import tools.jackson.databind.JsonNode;
 
 /** The registry commands with 100 apps, 100 versions of the KMS and 1,000 stopped nodes. */
 @Tag("ci")
@@ -116,7 +116,7 @@ class AgedRegistryTest {
   }
 
   private static boolean isBundle(JsonNode call) {
-    return call.path("method").asText().equals("eth_call") && !call.at("/params/0").has("to");
+    return call.path("method").asString().equals("eth_call") && !call.at("/params/0").has("to");
   }
 
   private Result run(String line) {

@@ -2,7 +2,6 @@ package io.novakms.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.cli.TestShell.Result;
 import io.novakms.crypto.StrictJson;
 import io.novakms.dev.DevCluster;
@@ -22,6 +21,7 @@ import org.web3j.crypto.Sign;
 import org.web3j.crypto.SignedRawTransaction;
 import org.web3j.crypto.TransactionDecoder;
 import org.web3j.utils.Numeric;
+import tools.jackson.databind.JsonNode;
 
 /** {@code kv}, {@code derive} and {@code sign}, in the environment that {@code dev} prints. */
 class AppCommandsTest {
@@ -32,7 +32,7 @@ class AppCommandsTest {
 
   AppCommandsTest() {
     JsonNode environment = cluster.description().path("env");
-    environment.properties().forEach(one -> shell.with(one.getKey(), one.getValue().asText()));
+    environment.properties().forEach(one -> shell.with(one.getKey(), one.getValue().asString()));
   }
 
   @BeforeAll
@@ -85,15 +85,18 @@ class AppCommandsTest {
     JsonNode first = shell.piping("1").run("kv", "put", "lock", "--if-absent", "--json").json();
 
     assertThat(shell.piping("2").run("kv", "put", "lock", "--if-absent").status()).isEqualTo(1);
-    shell.piping("3").run("kv", "put", "lock", "--if-version", first.get("version").asText()).ok();
+    shell
+        .piping("3")
+        .run("kv", "put", "lock", "--if-version", first.get("version").asString())
+        .ok();
     assertThat(shell.run("kv", "get", "lock").out()).isEqualTo("3");
   }
 
   @Test
   void onlyTheHoldersVersionReleasesALock() {
     String former =
-        shell.piping("1").run("kv", "put", "job", "--json").json().path("version").asText();
-    String held = shell.run("kv", "put", "job", "--json").json().path("version").asText();
+        shell.piping("1").run("kv", "put", "job", "--json").json().path("version").asString();
+    String held = shell.run("kv", "put", "job", "--json").json().path("version").asString();
 
     assertError(shell.run("kv", "put", "job", "--if-absent", "--json"), 1, "conflict");
     assertError(shell.run("kv", "delete", "job", "--if-version", former, "--json"), 1, "conflict");
@@ -126,15 +129,15 @@ class AppCommandsTest {
 
   private static void assertError(Result result, int status, String code) {
     String last = result.err().lines().reduce((earlier, later) -> later).orElseThrow();
-    assertThat(StrictJson.value(last).path("code").asText()).as(last).isEqualTo(code);
+    assertThat(StrictJson.value(last).path("code").asString()).as(last).isEqualTo(code);
     assertThat(result.status()).isEqualTo(status);
     assertThat(result.out()).isEmpty();
   }
 
   @Test
   void keyForAttestedCallersSignsOnlyWithTheProofOfTheListedImage() throws IOException {
-    String image = cluster.description().at("/apps/0/attested_measurement").asText();
-    String signer = cluster.description().at("/apps/0/attested_signer").asText();
+    String image = cluster.description().at("/apps/0/attested_measurement").asString();
+    String signer = cluster.description().at("/apps/0/attested_signer").asString();
     TestShell noRuntime =
         new TestShell()
             .with("NOVA_KMS_SETTINGS", DevSetup.settingsFile(cluster))
@@ -167,12 +170,12 @@ class AppCommandsTest {
   void web3jRecoversThePrintedAddressFromASignedMessage() throws SignatureException {
     JsonNode signed = shell.run("sign", "treasury", "--message", "@hello", "--json").json();
 
-    byte[] rsv = Numeric.hexStringToByteArray(signed.get("signature").asText());
+    byte[] rsv = Numeric.hexStringToByteArray(signed.get("signature").asString());
     Sign.SignatureData signature =
         new Sign.SignatureData(rsv[64], Arrays.copyOf(rsv, 32), Arrays.copyOfRange(rsv, 32, 64));
     byte[] message = "@hello".getBytes(StandardCharsets.UTF_8);
     assertThat("0x" + Keys.getAddress(Sign.signedPrefixedMessageToKey(message, signature)))
-        .isEqualToIgnoringCase(signed.get("address").asText());
+        .isEqualToIgnoringCase(signed.get("address").asString());
   }
 
   @Test
@@ -187,9 +190,9 @@ class AppCommandsTest {
     JsonNode signed = shell.run("sign", "treasury", "--transaction", file, "--json").json();
 
     SignedRawTransaction decoded =
-        (SignedRawTransaction) TransactionDecoder.decode(signed.get("raw_transaction").asText());
+        (SignedRawTransaction) TransactionDecoder.decode(signed.get("raw_transaction").asString());
     assertThat(decoded.getNonce()).isEqualTo(7);
-    assertThat(decoded.getFrom()).isEqualToIgnoringCase(signed.get("address").asText());
+    assertThat(decoded.getFrom()).isEqualToIgnoringCase(signed.get("address").asString());
   }
 
   @Test

@@ -2,7 +2,6 @@ package io.novakms.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.cli.TestShell.Result;
 import io.novakms.crypto.StrictJson;
 import io.novakms.dev.DevCluster;
@@ -24,6 +23,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /** The command while its provider refuses everything, and the node still serves. */
 class CommandsWithoutChainTest {
@@ -54,7 +54,7 @@ class CommandsWithoutChainTest {
   @BeforeEach
   void useOnceAndLoseTheChain() {
     JsonNode environment = cluster.description().path("env");
-    environment.properties().forEach(one -> shell.with(one.getKey(), one.getValue().asText()));
+    environment.properties().forEach(one -> shell.with(one.getKey(), one.getValue().asString()));
     shell.with("HOME", home).piping("kept");
     run("kv", "put", "key").ok();
     provider.reply(403, "");
@@ -94,7 +94,7 @@ class CommandsWithoutChainTest {
         .containsPattern(cluster.url() + " +serving")
         .contains("1 of 1 last known members serve. The present members are unknown.");
     assertThat(json.path("majority").isNull()).isTrue();
-    assertThat(json.path("members_as_of").isTextual()).isTrue();
+    assertThat(json.path("members_as_of").isString()).isTrue();
   }
 
   @Test
@@ -107,7 +107,12 @@ class CommandsWithoutChainTest {
   @Test
   void secretIsNotSentToANodeThatMayHaveBeenRemoved() {
     Result set =
-        run("secret", "set", "TOKEN", "--app", cluster.description().at("/apps/0/app_id").asText());
+        run(
+            "secret",
+            "set",
+            "TOKEN",
+            "--app",
+            cluster.description().at("/apps/0/app_id").asString());
 
     assertThat(set.status()).as(set.err()).isEqualTo(UNAVAILABLE);
   }

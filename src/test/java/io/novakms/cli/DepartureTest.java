@@ -4,7 +4,6 @@ import static io.novakms.dev.ClusterOnAnvil.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.cli.TestShell.Result;
 import io.novakms.cli.setup.IdentityFile;
 import io.novakms.crypto.StrictJson;
@@ -25,6 +24,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /** Follows the runbook for a person who held every kind of key, with three nodes on a real EVM. */
 @Tag("ci")
@@ -156,7 +156,8 @@ class DepartureTest {
               Result check = book.run("nova-kms registry transfer $owner --key owner.key --json");
               assertThat(check.status()).isEqualTo(1);
               assertThat(check.err()).contains("the nodes accept");
-              assertThat(StrictJson.value(check.out()).findValuesAsText("id")).containsExactly(ids);
+              assertThat(StrictJson.value(check.out()).findValuesAsString("id"))
+                  .containsExactly(ids);
             });
   }
 

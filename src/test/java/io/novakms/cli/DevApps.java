@@ -25,7 +25,7 @@ public final class DevApps {
   public static TestShell ownerShell(DevCluster cluster) {
     return new TestShell()
         .with("NOVA_KMS_SETTINGS", DevSetup.settingsFile(cluster))
-        .with("NOVA_KMS_KEY_FILE", cluster.description().at("/owner/key_file").asText());
+        .with("NOVA_KMS_KEY_FILE", cluster.description().at("/owner/key_file").asString());
   }
 
   /** Returns the instance of the app with the given index. */

@@ -3,7 +3,6 @@ package io.novakms.cli;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.crypto.Aes256Gcm;
 import io.novakms.crypto.CryptoProviders;
 import io.novakms.crypto.DecryptionException;
@@ -20,6 +19,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Records traffic and public files, and later opens every envelope in them. One end of each
@@ -77,8 +77,8 @@ final class Eavesdropper {
   }
 
   private static String unpack(JsonNode envelope, JsonNode plaintext) {
-    byte[] key = Hex.decode(plaintext.path("packed_key").asText());
-    byte[] packed = Base64.getDecoder().decode(envelope.path("packed").asText());
+    byte[] key = Hex.decode(plaintext.path("packed_key").asString());
+    byte[] packed = Base64.getDecoder().decode(envelope.path("packed").asString());
     byte[] nonce = new byte[Aes256Gcm.NONCE_BYTES];
     return new String(new Aes256Gcm(CRYPTO).open(Aes256Gcm.key(key), nonce, packed), ISO_8859_1);
   }

@@ -3,7 +3,6 @@ package io.novakms.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.cli.TestShell.Result;
 import io.novakms.crypto.StrictJson;
 import io.novakms.dev.NodeOnAnvil;
@@ -26,6 +25,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /** The command and a node's page while three real nodes lose members or the chain. */
 @Tag("ci")

@@ -87,7 +87,7 @@ class GoingLiveTest {
                 .run("cluster", "check", "--json", waivers)
                 .json()
                 .path("waived")
-                .findValuesAsText("code"))
+                .findValuesAsString("code"))
         .contains("owner_key_public", "few_members");
   }
 
@@ -180,6 +180,6 @@ class GoingLiveTest {
 
   private static List<String> codes(Result failed) {
     assertThat(failed.status()).as(failed.err()).isOne();
-    return StrictJson.value(failed.out()).path("findings").findValuesAsText("code");
+    return StrictJson.value(failed.out()).path("findings").findValuesAsString("code");
   }
 }

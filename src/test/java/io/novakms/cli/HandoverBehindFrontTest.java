@@ -38,7 +38,7 @@ class HandoverBehindFrontTest extends WithAppOnAnvil {
               refusals.add(node.ask(asked));
               return refusals.get(refusals.size() - 1);
             });
-    assertThat(honest.json().path("outcome").asText()).isEqualTo("finished");
+    assertThat(honest.json().path("outcome").asString()).isEqualTo("finished");
     TlsEnd.Told earlier = refusals.get(0);
 
     Map<String, TlsEnd.Mischief> fronts =

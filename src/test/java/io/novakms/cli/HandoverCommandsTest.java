@@ -3,7 +3,6 @@ package io.novakms.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.cli.TestShell.Result;
 import io.novakms.crypto.StrictJson;
 import io.novakms.devnet.DevChain;
@@ -14,6 +13,7 @@ import java.time.Duration;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.node.ObjectNode;
 
 /** {@code registry transfer} and {@code accept}, on a real EVM without nodes. */
 @Tag("ci")
@@ -72,11 +72,11 @@ class HandoverCommandsTest extends WithAppOnAnvil {
     assertThat(change("transfer", OTHER).ok().err()).contains("can't sign", "secret admins");
     shell.with("NOVA_KMS_KEY_FILE", "");
 
-    assertThat(change("accept", "--json").json().path("outcome").asText()).isEqualTo("pending");
+    assertThat(change("accept", "--json").json().path("outcome").asString()).isEqualTo("pending");
     send(OTHER, change("accept").ok().out().lines());
 
-    assertThat(change("accept", "--json").json().path("outcome").asText()).isEqualTo("finished");
-    assertThat(app(2).path("owner").asText()).isEqualTo(OTHER);
+    assertThat(change("accept", "--json").json().path("outcome").asString()).isEqualTo("finished");
+    assertThat(app(2).path("owner").asString()).isEqualTo(OTHER);
   }
 
   @Test
@@ -85,8 +85,8 @@ class HandoverCommandsTest extends WithAppOnAnvil {
     change("transfer", NEXT).ok();
     change("accept", nextKey()).ok();
 
-    assertThat(app(1).path("owner").asText()).isEqualTo(NEXT);
-    assertThat(app(2).path("owner").asText()).isEqualTo(OTHER);
+    assertThat(app(1).path("owner").asString()).isEqualTo(NEXT);
+    assertThat(app(2).path("owner").asString()).isEqualTo(OTHER);
   }
 
   @Test
@@ -109,7 +109,7 @@ class HandoverCommandsTest extends WithAppOnAnvil {
       String hash =
           chain
               .call("eth_sendTransaction", unsigned.retain("to", "data").put("from", sender))
-              .asText();
+              .asString();
       await()
           .atMost(Duration.ofSeconds(30))
           .until(() -> !chain.call("eth_getTransactionReceipt", hash).isNull());

@@ -2,9 +2,6 @@ package io.novakms.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.cli.TestShell.Result;
 import io.novakms.registry.RealReply;
 import io.novakms.testing.LocalServer;
@@ -17,6 +14,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** The registry commands with providers that behave as public ones do. */
 @Tag("ci")
@@ -36,7 +36,7 @@ class ImperfectProviderTest extends OnAnvil {
     Queue<String> limited = new ConcurrentLinkedQueue<>(List.of("eth_getBalance", SEND));
     provider.follow(
         batch -> {
-          String method = batch.at("/0/method").asText();
+          String method = batch.at("/0/method").asString();
           String name = method.equals(SEND) ? "Infura" : "proxyd";
           return limited.remove(method)
               ? limits.stream()
@@ -113,11 +113,11 @@ class ImperfectProviderTest extends OnAnvil {
         (exchange, batch) -> {
           JsonNode call = batch.get(batch.size() - 1);
           boolean lags = is(method, call) && isBehind.getAndSet(false);
-          boolean namesABlock = call.at("/params/1").asText().startsWith("0x");
+          boolean namesABlock = call.at("/params/1").asString().startsWith("0x");
           JsonNode answers;
           if (lags && (namesABlock || is(SEND, call))) {
             ArrayNode others = (ArrayNode) batch.deepCopy();
-            others.set(batch.size() - 1, call.<ObjectNode>deepCopy().put("method", "none"));
+            others.set(batch.size() - 1, call.asObject().deepCopy().put("method", "none"));
             answers = provider.properAnswer(others);
             ((ObjectNode) answers.get(batch.size() - 1))
                 .putObject("error")
@@ -228,10 +228,10 @@ class ImperfectProviderTest extends OnAnvil {
   }
 
   private String previousBlock() {
-    return "0x" + Long.toHexString(Long.decode(chain.call("eth_blockNumber").asText()) - 1);
+    return "0x" + Long.toHexString(Long.decode(chain.call("eth_blockNumber").asString()) - 1);
   }
 
   private static boolean is(String method, JsonNode call) {
-    return call.path("method").asText().equals(method);
+    return call.path("method").asString().equals(method);
   }
 }

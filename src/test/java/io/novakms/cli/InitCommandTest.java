@@ -3,7 +3,6 @@ package io.novakms.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.cli.TestShell.Result;
 import io.novakms.config.Pem;
 import io.novakms.crypto.CryptoProviders;
@@ -33,6 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
+import tools.jackson.databind.JsonNode;
 
 /** The directories that {@code nova-kms init} writes. {@code CommandIT} runs a node from one. */
 class InitCommandTest {
@@ -73,10 +73,10 @@ class InitCommandTest {
             second.resolve("keys.p12"),
             settings.get("KMS_KEYSTORE_PASSWORD"),
             CryptoProviders.available());
-    assertThat(nodes.at("/1/url").asText()).isEqualTo("https://localhost:9442");
-    assertThat(nodes.at("/1/wallet").asText())
+    assertThat(nodes.at("/1/url").asString()).isEqualTo("https://localhost:9442");
+    assertThat(nodes.at("/1/wallet").asString())
         .isEqualTo(keys.loadOrCreate().walletKey().wallet().address())
-        .isNotEqualTo(nodes.at("/0/wallet").asText());
+        .isNotEqualTo(nodes.at("/0/wallet").asString());
     try (Stream<Path> files = Stream.concat(Files.walk(second), Files.walk(ca))) {
       for (Path file : files.toList()) {
         assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file)))
@@ -124,7 +124,7 @@ class InitCommandTest {
     TestShell.Result result =
         shell.run("init", node, "--dev-ca", ca, "--set=KMS_DEV_IDENTITY=true", "--json");
 
-    assertThat(result.json().path("findings").findValuesAsText("code"))
+    assertThat(result.json().path("findings").findValuesAsString("code"))
         .containsExactly("dev_identity", "no_custodians", "private_peers");
     assertThat(result.err()).contains("Warning (dev_identity)", "can fetch the master secret");
   }

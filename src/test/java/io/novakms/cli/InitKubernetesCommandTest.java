@@ -2,8 +2,6 @@ package io.novakms.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 import io.novakms.cli.TestShell.Result;
 import io.novakms.registry.MemoryRegistry;
 import io.novakms.registry.ScriptedProvider;
@@ -21,6 +19,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.dataformat.yaml.YAMLMapper;
 
 /** What {@code init-kubernetes} writes. {@code KubernetesDocIT} runs a cluster from it. */
 class InitKubernetesCommandTest {
@@ -55,18 +55,18 @@ class InitKubernetesCommandTest {
 
     JsonNode result = init("example.com:5000/kms/", "KMS_METRICS_TOKEN=" + TOKEN).ok().json();
 
-    assertThat(result.get("findings").findValuesAsText("code")).containsExactly("few_providers");
+    assertThat(result.get("findings").findValuesAsString("code")).containsExactly("few_providers");
     String text = Files.readString(kms.resolve("permanent/secrets.yaml"));
     List<JsonNode> secrets =
         new YAMLMapper().readerFor(JsonNode.class).<JsonNode>readValues(text).readAll();
-    assertThat(secrets.get(0).at("/stringData/NODE_URL").asText()).isEqualTo(PODS_PROVIDER);
-    assertThat(secrets.get(1).at("/stringData/key").asText())
-        .contains(result.get("backup_operators").asText().substring(2));
+    assertThat(secrets.get(0).at("/stringData/NODE_URL").asString()).isEqualTo(PODS_PROVIDER);
+    assertThat(secrets.get(1).at("/stringData/key").asString())
+        .contains(result.get("backup_operators").asString().substring(2));
     assertThat(text)
-        .doesNotContain("the operator's password", result.get("operators").asText().substring(2));
+        .doesNotContain("the operator's password", result.get("operators").asString().substring(2));
     assertThat(SettingsFile.read(kms.resolve("settings.env")))
         .containsEntry("KMS_CUSTODIANS", custodians)
-        .containsEntry("KMS_OPERATORS", result.get("operators").asText());
+        .containsEntry("KMS_OPERATORS", result.get("operators").asString());
     assertThat(kms.resolve("kustomization.yaml"))
         .content()
         .contains("example.com:5000/kms/nova-kms-command", "port: 8545")

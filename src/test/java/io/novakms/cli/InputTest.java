@@ -90,7 +90,7 @@ class InputTest {
           .description()
           .path("env")
           .properties()
-          .forEach(variable -> shell.with(variable.getKey(), variable.getValue().asText()));
+          .forEach(variable -> shell.with(variable.getKey(), variable.getValue().asString()));
       shell.piping("{\"policy\": 1, \"callers\": {\"min_version\": 1}}");
 
       TestShell.Result result =

@@ -2,9 +2,9 @@ package io.novakms.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.time.Instant;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.node.ObjectNode;
 
 /** The words for the use of generations, which runbooks take as a proof. */
 class KeyUseTextTest {

@@ -6,7 +6,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.cli.TestShell.Result;
 import io.novakms.dev.ClusterOnAnvil;
 import io.novakms.dev.ClusterOnAnvil.Node;
@@ -34,6 +33,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /** The promise {@code lasting}: a recording of a cluster's whole life, read without any curve. */
 @Tag("ci")
@@ -131,7 +131,7 @@ class LastingTest {
 
     Optional<JsonNode> request =
         Optional.of(Output.object().put("path", "key").put("generation", generation));
-    String key = patiently(() -> app.call("POST", "/kms/derive", request)).path("key").asText();
+    String key = patiently(() -> app.call("POST", "/kms/derive", request)).path("key").asString();
     secrets.add(Base64.getDecoder().decode(key));
     return Base64.getDecoder().decode(key);
   }

@@ -4,8 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.TextNode;
 import io.novakms.cli.setup.IdentityFile;
 import io.novakms.crypto.StrictJson;
 import io.novakms.dev.ClusterOnAnvil;
@@ -34,6 +32,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.StringNode;
 
 /**
  * Follows the runbook for a leaked app key with {@code nova-kms server} on a real EVM. The app, the
@@ -280,10 +280,10 @@ class LeakedAppKeyIT {
 
   /** Sends the name of a step or an example's code. Each of its calls has a deadline. */
   private List<String> ask(String request) throws IOException {
-    python.outputWriter(UTF_8).append(TextNode.valueOf(request) + "\n").flush();
+    python.outputWriter(UTF_8).append(StringNode.valueOf(request) + "\n").flush();
     String line = python.inputReader(UTF_8).readLine();
     assertThat(line).as("%s", Files.readString(directory.resolve("python.log"))).isNotNull();
-    return StrictJson.value(line).valueStream().map(JsonNode::asText).toList();
+    return StrictJson.value(line).valueStream().map(JsonNode::asString).toList();
   }
 
   private void eventually(String command) {

@@ -72,8 +72,9 @@ class MainTest {
     String script = shell.run("completion").ok().out();
 
     assertThat(script).contains("complete -F", "--json");
-    assertThat(shell.run("--json", "completion").json().path("script").asText()).isEqualTo(script);
-    assertThat(shell.run("completion", "\u2014json").json().path("script").asText())
+    assertThat(shell.run("--json", "completion").json().path("script").asString())
+        .isEqualTo(script);
+    assertThat(shell.run("completion", "\u2014json").json().path("script").asString())
         .isEqualTo(script);
   }
 }

@@ -30,7 +30,7 @@ abstract class OnAnvil {
   @BeforeEach
   void prepare(Anvil anvil) throws IOException {
     chain = new RpcClient(anvil.url());
-    snapshot = chain.call("evm_snapshot").asText();
+    snapshot = chain.call("evm_snapshot").asString();
     provider = ScriptedProvider.inFrontOf(anvil.url());
     settings = directory.resolve("cluster.env");
     Path key = Files.writeString(directory.resolve("owner.key"), DevChain.OWNER_PRIVATE_KEY);
@@ -58,6 +58,6 @@ abstract class OnAnvil {
   /** Returns how many transactions the user's account has had mined. */
   long transactions() {
     String owner = DevChain.OWNER.address();
-    return Long.decode(chain.call("eth_getTransactionCount", owner, "latest").asText());
+    return Long.decode(chain.call("eth_getTransactionCount", owner, "latest").asString());
   }
 }

@@ -2,7 +2,6 @@ package io.novakms.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.cli.TestShell.Result;
 import io.novakms.dev.DevCluster;
 import io.novakms.dev.DevSetup;
@@ -15,6 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
 
 /** An operator's settings file can add a pin, but can't remove or replace the user's. */
 class PinSettingTest {
@@ -24,7 +24,7 @@ class PinSettingTest {
   @AutoClose private static final DevCluster CLUSTER = new DevSetup().start();
   private static final JsonNode PROOF =
       DevApps.ownerShell(CLUSTER).run("key", "show", "k", "--app", 2, "--json").json();
-  private static final String SIGNER = PROOF.at("/proof/signer").asText();
+  private static final String SIGNER = PROOF.at("/proof/signer").asString();
 
   @TempDir private Path directory;
 

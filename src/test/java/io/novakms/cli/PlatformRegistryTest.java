@@ -22,7 +22,7 @@ class PlatformRegistryTest extends OnAnvil {
 
   @BeforeEach
   void deployThePlatformWithSomebodyElsesApp() {
-    platform = Wallet.parse(chain.call("eth_accounts").get(1).asText());
+    platform = Wallet.parse(chain.call("eth_accounts").get(1).asString());
     registry = Contract.deploy(chain, platform, "PlatformAppRegistry");
     registry.send(
         platform, "createApp", Bytes32.DEFAULT, Address.DEFAULT, new Utf8String("somebody else's"));
@@ -126,7 +126,7 @@ class PlatformRegistryTest extends OnAnvil {
   @Test
   void handoverMovesOnlyKmsRegistryAndListsTheAppsOfTheFormerOwner() {
     Contract kms = createKmsApp(DevChain.OWNER);
-    Wallet next = Wallet.parse(chain.call("eth_accounts").get(2).asText());
+    Wallet next = Wallet.parse(chain.call("eth_accounts").get(2).asString());
 
     assertThat(change("transfer", next, "--json").json().path("transactions")).hasSize(1);
     kms.send(next, "acceptOwnership");
@@ -143,7 +143,7 @@ class PlatformRegistryTest extends OnAnvil {
   }
 
   private Contract createKmsApp(Wallet owner) {
-    String kms = deployBeside("--json").json().path("kms_registry").asText();
+    String kms = deployBeside("--json").json().path("kms_registry").asString();
     registry.send(owner, "createApp", Bytes32.DEFAULT, new Address(kms), new Utf8String("our KMS"));
     registry.send(platform, "addInstance", new Uint256(2), new Address(OTHER));
     return new Contract(chain, Wallet.parse(kms));

@@ -3,7 +3,6 @@ package io.novakms.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.cli.TestShell.Result;
 import io.novakms.crypto.StrictJson;
 import java.io.IOException;
@@ -12,6 +11,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
 
 /** The owner's commands without its key. {@code registry-owner.js} gives them to a real Safe. */
 @Tag("ci")
@@ -27,8 +27,8 @@ class PrintedChangesTest extends WithAppOnAnvil {
       await().atMost(Duration.ofSeconds(30)).until(() -> transactions() == before + 2);
     }
 
-    assertThat(app(3).findValuesAsText("name")).containsExactly("a", "a");
-    assertThat(app(4).findValuesAsText("name")).containsExactly("b", "b");
+    assertThat(app(3).findValuesAsString("name")).containsExactly("a", "a");
+    assertThat(app(4).findValuesAsString("name")).containsExactly("b", "b");
   }
 
   @Test
@@ -45,7 +45,7 @@ class PrintedChangesTest extends WithAppOnAnvil {
 
   @Test
   void newAppIsNeverTheKmsItself() {
-    JsonNode added = change("enroll", app(1).path("name").asText(), "--new-app", "--json").json();
+    JsonNode added = change("enroll", app(1).path("name").asString(), "--new-app", "--json").json();
 
     assertThat(added.path("app_id").asInt()).isEqualTo(3);
   }

@@ -2,12 +2,12 @@ package io.novakms.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
 
 /** {@code registry register} with several identities, on a real EVM. */
 @Tag("ci")
@@ -21,7 +21,7 @@ class RegisterSeveralTest extends WithAppOnAnvil {
     JsonNode result =
         shell.typing("yes").run("registry", "register", "--identity", a, b, "--json").json();
 
-    assertThat(result.findValuesAsText("url"))
+    assertThat(result.findValuesAsString("url"))
         .containsExactly("https://a.example", "https://b.example");
     change("enroll", "1.1").ok();
     assertThat(change("register", "--identity", a, b, "--version=2").err())
@@ -38,9 +38,9 @@ class RegisterSeveralTest extends WithAppOnAnvil {
         change("register", "--app=2", "--identity", keys, added, "--version=2", "--json").json();
 
     assertThat(first.path("transactions")).hasSize(1);
-    assertThat(first.findValuesAsText("version_id")).containsExactly("1", "2");
+    assertThat(first.findValuesAsString("version_id")).containsExactly("1", "2");
     assertThat(second.path("transactions")).hasSize(2);
-    assertThat(second.findValuesAsText("version_id")).containsExactly("2", "2");
+    assertThat(second.findValuesAsString("version_id")).containsExactly("2", "2");
   }
 
   @Test

@@ -3,11 +3,11 @@ package io.novakms.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.cli.TestShell.Result;
 import java.time.Duration;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
 
 /** {@code registry register --version}, on a real EVM. */
 @Tag("ci")
@@ -25,10 +25,10 @@ class RegisterVersionTest extends WithAppOnAnvil {
     assertThat(moved.out()).contains("2 ACTIVE, version 2, " + wallet + " https://shop.example");
     assertThat(transactions()).isEqualTo(before + 2);
     JsonNode versions = app(2).path("versions");
-    assertThat(versions.at("/0/instances/0/status").asText()).isEqualTo("STOPPED");
-    assertThat(versions.findValuesAsText("tee_pubkey"))
+    assertThat(versions.at("/0/instances/0/status").asString()).isEqualTo("STOPPED");
+    assertThat(versions.findValuesAsString("tee_pubkey"))
         .hasSize(2)
-        .containsOnly(versions.at("/0/instances/0/tee_pubkey").asText());
+        .containsOnly(versions.at("/0/instances/0/tee_pubkey").asString());
   }
 
   @Test
@@ -79,7 +79,7 @@ class RegisterVersionTest extends WithAppOnAnvil {
 
     await()
         .atMost(Duration.ofSeconds(30))
-        .until(() -> app(2).at("/versions/1/instances/0/wallet").asText(), wallet::equals);
+        .until(() -> app(2).at("/versions/1/instances/0/wallet").asString(), wallet::equals);
   }
 
   private Result moveTo(String version) {

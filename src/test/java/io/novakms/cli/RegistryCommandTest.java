@@ -2,7 +2,6 @@ package io.novakms.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.caller.NodeAddress;
 import io.novakms.cli.TestShell.Result;
 import io.novakms.crypto.CryptoProviders;
@@ -27,6 +26,7 @@ import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.web3j.crypto.Hash;
+import tools.jackson.databind.JsonNode;
 
 /** {@code nova-kms registry} on this project's own contracts. */
 class RegistryCommandTest extends OnAnvil {
@@ -53,7 +53,7 @@ class RegistryCommandTest extends OnAnvil {
       JsonNode result = change("enroll", "1.1.0", "--measurement", form, "--json").json();
 
       JsonNode receipt = chain.call("eth_getTransactionReceipt", result.at("/transactions/0"));
-      assertThat(receipt.at("/logs/0/data").asText()).isEqualTo(hash);
+      assertThat(receipt.at("/logs/0/data").asString()).isEqualTo(hash);
     }
     assertThat(change("enroll", "1.1.0", "--measurement", PCR0).err()).contains("PCR 0, 1 and 2");
   }
@@ -138,7 +138,7 @@ class RegistryCommandTest extends OnAnvil {
         .isEqualTo("{\"nodes\":[],\"instances\":[]}");
     shell.with("NOVA_KMS_KEY_FILE", "");
 
-    assertThat(change("fund", OTHER, "1wei", "--json").json().at("/unsigned/0/value").asText())
+    assertThat(change("fund", OTHER, "1wei", "--json").json().at("/unsigned/0/value").asString())
         .isEqualTo("0x1");
     assertThat(change("enroll", "1.1.0", "--app", 7).err()).contains("AppNotFound");
   }
@@ -147,7 +147,8 @@ class RegistryCommandTest extends OnAnvil {
   void newKeyOpensWithAPasswordFromStandardInput() {
     Path file = directory.resolve("new.json");
     shell.typing("correct horse battery", "correct horse battery");
-    String wallet = shell.run("registry", "new-key", file, "--json").json().get("wallet").asText();
+    String wallet =
+        shell.run("registry", "new-key", file, "--json").json().get("wallet").asString();
     change("fund", wallet, "1").ok();
     shell.piping("correct horse battery\r\n");
 

@@ -2,9 +2,6 @@ package io.novakms.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.cli.TestShell.Result;
 import io.novakms.devnet.DevChain;
 import io.novakms.model.Hex;
@@ -23,6 +20,9 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** {@code nova-kms registry import} on a real EVM. */
 @Tag("ci")
@@ -54,8 +54,8 @@ class RegistryImportTest extends OnAnvil {
     JsonNode listed = shell.run("registry", "apps", "--json").json();
     assertThat(listed.path("kms_app_id").asInt()).isOne();
     ArrayNode apps = listed.withArray("/apps");
-    assertThat(apps.remove(2).path("status").asText()).isEqualTo("REVOKED");
-    assertThat(apps.get(3).withArrayProperty("versions").remove(0).path("status").asText())
+    assertThat(apps.remove(2).path("status").asString()).isEqualTo("REVOKED");
+    assertThat(apps.get(3).withArrayProperty("versions").remove(0).path("status").asString())
         .isEqualTo("REVOKED");
     listed.withObject("/apps/0").put("dapp_contract", Wallet.NOBODY.address());
     assertThat(apps).hasToString(export.get("apps").toString());
@@ -70,7 +70,7 @@ class RegistryImportTest extends OnAnvil {
     AtomicInteger estimates = new AtomicInteger();
     provider.changeEach(
         (call, answer) ->
-            call.path("method").asText().equals("eth_estimateGas")
+            call.path("method").asString().equals("eth_estimateGas")
                     && estimates.incrementAndGet() > 1
                 ? ScriptedProvider.error(-32000, "insufficient funds", "")
                 : answer);
@@ -108,8 +108,8 @@ class RegistryImportTest extends OnAnvil {
     String shown = Hex.encode("shoe".getBytes(StandardCharsets.UTF_8));
     provider.changeEach(
         (call, answer) ->
-            answer.path("result").asText().contains(written)
-                ? answer.put("result", answer.path("result").asText().replace(written, shown))
+            answer.path("result").asString().contains(written)
+                ? answer.put("result", answer.path("result").asString().replace(written, shown))
                 : answer);
 
     assertThat(importing().err()).contains("differs from the file after the import", "'shoe'");

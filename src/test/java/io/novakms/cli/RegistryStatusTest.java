@@ -3,11 +3,11 @@ package io.novakms.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.cli.TestShell.Result;
 import java.time.Duration;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
 
 /** {@code registry revoke}, {@code deprecate}, {@code reinstate} and {@code apps}. */
 @Tag("ci")
@@ -28,26 +28,26 @@ class RegistryStatusTest extends WithAppOnAnvil {
     assertThat(change("revoke", "--app=2", "--version=1").ok().out()).contains("REVOKED already");
     assertThat(change("deprecate", "--app=2", "--version=1").err()).contains("lift the revocation");
     assertThat(transactions()).isEqualTo(before + 1);
-    assertThat(app(2).at("/versions/0/status").asText()).isEqualTo("REVOKED");
-    assertThat(app(2).at("/versions/1/status").asText()).isEqualTo("ENROLLED");
+    assertThat(app(2).at("/versions/0/status").asString()).isEqualTo("REVOKED");
+    assertThat(app(2).at("/versions/1/status").asString()).isEqualTo("ENROLLED");
 
     JsonNode undone = change("reinstate", "--app=2", "--version=1", "--json").json();
-    assertThat(undone.path("gain_access").findValuesAsText("wallet")).containsExactly(wallet);
-    assertThat(app(2).at("/versions/0/status").asText()).isEqualTo("ENROLLED");
+    assertThat(undone.path("gain_access").findValuesAsString("wallet")).containsExactly(wallet);
+    assertThat(app(2).at("/versions/0/status").asString()).isEqualTo("ENROLLED");
   }
 
   @Test
   void deprecatedVersionKeepsItsAccessAndADeprecatedAppLosesIt() {
     assertThat(change("deprecate", "--app=2", "--version=v1").ok().out())
         .contains("no instance loses");
-    assertThat(app(2).at("/versions/0/status").asText()).isEqualTo("DEPRECATED");
+    assertThat(app(2).at("/versions/0/status").asString()).isEqualTo("DEPRECATED");
 
     JsonNode off = change("deprecate", "--app=2", "--json").json();
-    assertThat(off.path("lose_access").findValuesAsText("wallet")).containsExactly(wallet);
-    assertThat(app(2).path("status").asText()).isEqualTo("INACTIVE");
+    assertThat(off.path("lose_access").findValuesAsString("wallet")).containsExactly(wallet);
+    assertThat(app(2).path("status").asString()).isEqualTo("INACTIVE");
 
     change("revoke", "--app=2").ok();
-    assertThat(app(2).path("status").asText()).isEqualTo("REVOKED");
+    assertThat(app(2).path("status").asString()).isEqualTo("REVOKED");
     assertThat(change("reinstate", "--app=2").ok().out()).contains("admits", wallet, "is ACTIVE");
   }
 
@@ -72,7 +72,7 @@ class RegistryStatusTest extends WithAppOnAnvil {
     assertThat(transactions()).isEqualTo(before);
 
     change("revoke", "--version=new", "--force").ok();
-    assertThat(app(1).at("/versions/1/status").asText()).isEqualTo("REVOKED");
+    assertThat(app(1).at("/versions/1/status").asString()).isEqualTo("REVOKED");
   }
 
   @Test
@@ -82,11 +82,11 @@ class RegistryStatusTest extends WithAppOnAnvil {
     Result printed = change("revoke", "--app=2").ok();
 
     assertThat(printed.err()).contains("locks out", wallet);
-    assertThat(app(2).path("status").asText()).isEqualTo("ACTIVE");
+    assertThat(app(2).path("status").asString()).isEqualTo("ACTIVE");
     sendPrinted(printed.out());
     await()
         .atMost(Duration.ofSeconds(30))
-        .until(() -> app(2).path("status").asText(), "REVOKED"::equals);
+        .until(() -> app(2).path("status").asString(), "REVOKED"::equals);
   }
 
   @Test

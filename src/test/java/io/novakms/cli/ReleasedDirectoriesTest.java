@@ -2,7 +2,6 @@ package io.novakms.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.cli.setup.IdentityFile;
 import io.novakms.crypto.CryptoProviders;
 import io.novakms.crypto.StrictJson;
@@ -35,6 +34,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
 
 /** Opens the files and directories that {@code nova-kms} of earlier releases wrote. */
 class ReleasedDirectoriesTest {
@@ -58,7 +58,7 @@ class ReleasedDirectoriesTest {
             .loadOrCreate();
 
     JsonNode identity = StrictJson.value(Files.readString(directory.resolve("identity.json")));
-    assertThat(identity.valueStream().map(JsonNode::asText))
+    assertThat(identity.valueStream().map(JsonNode::asString))
         .contains(keys.walletKey().wallet().address(), keys.envelopeKeys().publicKey().hex());
     Map<String, String> tls = SettingsFile.read(directory.resolve("tls.properties"));
     char[] password = tls.get("javax.net.ssl.keyStorePassword").toCharArray();

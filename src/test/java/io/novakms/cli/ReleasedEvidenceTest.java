@@ -41,7 +41,7 @@ class ReleasedEvidenceTest {
     if (frozen.isAtLeast("1.9.0")) {
       assertThat(all.err()).contains("up to date according to " + node.resolve("keys.p12.run"));
     }
-    assertThat(StrictJson.value(secret.out()).path("event").asText()).isEqualTo("secret.set");
+    assertThat(StrictJson.value(secret.out()).path("event").asString()).isEqualTo("secret.set");
   }
 
   @ParameterizedTest
@@ -59,14 +59,14 @@ class ReleasedEvidenceTest {
   @MethodSource("withProofs")
   void proofVerifies(FrozenCluster frozen) throws IOException {
     Path proof = frozen.unpack("proof.json", directory);
-    String signer = frozen.json("proof.json").at("/proof/signer").asText();
+    String signer = frozen.json("proof.json").at("/proof/signer").asString();
 
     Result result =
         new TestShell()
             .run("key", "verify", proof, "--app=2", "--cluster-key", signer, "--min-generation=0");
 
     assertThat(result.ok().out())
-        .containsIgnoringCase(frozen.expected("addresses").get(0).asText());
+        .containsIgnoringCase(frozen.expected("addresses").get(0).asString());
   }
 
   private static List<String> events(String name, Path a, Path b) {
@@ -75,7 +75,7 @@ class ReleasedEvidenceTest {
         .ok()
         .out()
         .lines()
-        .map(line -> StrictJson.value(line).path("event").asText())
+        .map(line -> StrictJson.value(line).path("event").asString())
         .toList();
   }
 }

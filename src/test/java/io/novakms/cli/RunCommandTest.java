@@ -34,7 +34,10 @@ class RunCommandTest {
   @TempDir private Path directory;
 
   RunCommandTest() {
-    CLUSTER.description().path("env").forEachEntry((name, text) -> shell.with(name, text.asText()));
+    CLUSTER
+        .description()
+        .path("env")
+        .forEachEntry((name, text) -> shell.with(name, text.asString()));
   }
 
   @BeforeAll
@@ -220,7 +223,7 @@ class RunCommandTest {
   }
 
   private static String ofApp(String field) {
-    return CLUSTER.description().at("/apps/0/" + field).asText();
+    return CLUSTER.description().at("/apps/0/" + field).asString();
   }
 
   private static void set(String name, String value) {

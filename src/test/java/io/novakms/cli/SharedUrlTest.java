@@ -2,7 +2,6 @@ package io.novakms.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.caller.NodeAddress;
 import io.novakms.cli.TestShell.Result;
 import io.novakms.crypto.StrictJson;
@@ -17,6 +16,7 @@ import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.node.ObjectNode;
 
 /** A node that is registered at the URL of a member, on a real EVM. */
 @Tag("ci")
@@ -30,7 +30,7 @@ class SharedUrlTest extends OnAnvil {
   void registerTheFormerNode() throws IOException {
     deploy().ok();
     change("enroll", "1.0").ok();
-    former = register("former", url, "--json").json().at("/instances/0/wallet").asText();
+    former = register("former", url, "--json").json().at("/instances/0/wallet").asString();
     removal = "nova-kms registry remove " + former;
   }
 
@@ -89,7 +89,7 @@ class SharedUrlTest extends OnAnvil {
         change("register", "--identity", mistake, "--force", "--json")
             .json()
             .at("/instances/0/wallet")
-            .asText();
+            .asString();
     ObjectNode status = Output.object();
     status.putObject("node").put("tee_wallet", former);
     status.putObject("cluster").putArray("unreachable_members").addObject().put("wallet", newer);

@@ -2,7 +2,6 @@ package io.novakms.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.cli.prompt.Prompt;
 import io.novakms.crypto.StrictJson;
 import java.io.ByteArrayInputStream;
@@ -17,6 +16,7 @@ import java.util.Optional;
 import java.util.Queue;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
 
 /** Runs {@code nova-kms} in the test's process, with a scripted environment and user. */
 public final class TestShell {

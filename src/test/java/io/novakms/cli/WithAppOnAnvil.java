@@ -1,11 +1,11 @@
 package io.novakms.cli;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.crypto.StrictJson;
 import io.novakms.devnet.DevChain;
 import java.nio.file.Path;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
+import tools.jackson.databind.JsonNode;
 
 /** Deployed contracts, and app 2 with the versions v1 and v2 and one instance of v1. */
 abstract class WithAppOnAnvil extends OnAnvil {
@@ -17,7 +17,7 @@ abstract class WithAppOnAnvil extends OnAnvil {
     deploy().ok();
     change("enroll", "v1", "--new-app").ok();
     keys = directory.resolve("shop");
-    wallet = shell.run("init-app", keys, "--json").json().path("wallet").asText();
+    wallet = shell.run("init-app", keys, "--json").json().path("wallet").asString();
     change("register", "--app=2", "--identity", keys, "--url=https://shop.example").ok();
     change("enroll", "v2", "--app=2").ok();
   }
@@ -25,7 +25,7 @@ abstract class WithAppOnAnvil extends OnAnvil {
   /** Registers an instance with new keys, and returns its wallet. */
   String register(String name, int app, Object version) {
     Path more = directory.resolve(name);
-    String added = shell.run("init-app", more, "--json").json().path("wallet").asText();
+    String added = shell.run("init-app", more, "--json").json().path("wallet").asString();
     change("register", "--app", app, "--identity", more, "--version", version).ok();
     return added;
   }
@@ -46,8 +46,8 @@ abstract class WithAppOnAnvil extends OnAnvil {
                     "eth_sendTransaction",
                     Map.of(
                         "from", DevChain.OWNER.address(),
-                        "to", unsigned.path("to").asText(),
-                        "data", unsigned.path("data").asText(),
+                        "to", unsigned.path("to").asString(),
+                        "data", unsigned.path("data").asString(),
                         "gas", "0x200000")));
   }
 }

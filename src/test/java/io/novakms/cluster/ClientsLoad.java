@@ -4,9 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.conformance.ClientProcess;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -21,6 +18,9 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicInteger;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Real clients of one app at work, each in a process that is never restarted. They store encrypted
@@ -109,9 +109,9 @@ final class ClientsLoad implements AutoCloseable {
     assertThat(client.value(cipher("decrypt", other, stored))).isEqualTo(base64(other));
 
     ObjectNode derive = call("derive").put("path", "wallet").put("context", "").put("length", 32);
-    keys.add(client.ask(derive).required("key").asText());
+    keys.add(client.ask(derive).required("key").asString());
     ObjectNode sign = call("sign").put("key", "k").put("algorithm", "p256").put("message", "m");
-    signatures.add(client.ask(sign).required("signature").asText());
+    signatures.add(client.ask(sign).required("signature").asString());
   }
 
   private record Caller(String name, ClientProcess process) {
@@ -122,7 +122,7 @@ final class ClientsLoad implements AutoCloseable {
     }
 
     String value(ObjectNode request) {
-      return ask(request).required("value").asText();
+      return ask(request).required("value").asString();
     }
   }
 

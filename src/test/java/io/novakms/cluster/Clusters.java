@@ -3,7 +3,6 @@ package io.novakms.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.devnet.AppClient;
 import io.novakms.devnet.AppHttp;
 import io.novakms.devnet.AppKeys;
@@ -19,6 +18,7 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import tools.jackson.databind.JsonNode;
 
 /** What tests of whole clusters share: where they run, and how they wait. */
 final class Clusters {

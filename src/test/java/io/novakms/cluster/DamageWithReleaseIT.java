@@ -76,7 +76,7 @@ class DamageWithReleaseIT {
 
   private static void awaitDamage(OperatedNode node) {
     eventually(
-        () -> assertThat(node.status().at("/node/reason").asText()).isEqualTo("journal_damaged"));
+        () -> assertThat(node.status().at("/node/reason").asString()).isEqualTo("journal_damaged"));
   }
 
   private void consentAt(OperatedNode node) {

@@ -221,7 +221,7 @@ class FailingDisksIT {
 
   private static byte[] readOwnCopy(DevnetNode node, String name) {
     String path = "/kms/data?consistent=false&key=" + name;
-    String value = client(node).call("GET", path, Optional.empty()).required("value").asText();
+    String value = client(node).call("GET", path, Optional.empty()).required("value").asString();
     return Base64.getDecoder().decode(value);
   }
 
@@ -243,13 +243,14 @@ class FailingDisksIT {
     await()
         .atMost(Clusters.DEADLINE)
         .ignoreExceptions()
-        .until(() -> Clusters.status(node).at("/node/reason").asText(), "journal_damaged"::equals);
+        .until(
+            () -> Clusters.status(node).at("/node/reason").asString(), "journal_damaged"::equals);
   }
 
   private static void awaitFinding(DevnetNode node, String code) {
     eventually(
         () ->
-            assertThat(Clusters.status(node).at("/node/findings").findValuesAsText("code"))
+            assertThat(Clusters.status(node).at("/node/findings").findValuesAsString("code"))
                 .contains(code));
   }
 

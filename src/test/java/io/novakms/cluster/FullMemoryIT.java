@@ -3,7 +3,6 @@ package io.novakms.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.auth.CallerKind;
 import io.novakms.devnet.AppCallException;
 import io.novakms.devnet.AppClient;
@@ -34,6 +33,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
 
 /**
  * A node in a heap of 256 MB, with the limits that it sets itself for that, and with the collector
@@ -72,8 +72,8 @@ class FullMemoryIT {
     contact =
         new NodeContact(
             node.url(),
-            Wallet.parse(self.path("tee_wallet").asText()),
-            TeePublicKey.parse(self.path("tee_pubkey").asText()));
+            Wallet.parse(self.path("tee_wallet").asString()),
+            TeePublicKey.parse(self.path("tee_pubkey").asString()));
     devnet.chain().fund(contact.wallet(), DevChain.ONE_ETHER);
     register(devnet.chain().kmsAppId(), contact.wallet(), contact.publicKey());
     Clusters.awaitServing(node);

@@ -37,7 +37,7 @@ class JoinLegacyClusterIT {
           .atMost(Clusters.DEADLINE)
           .untilAsserted(
               () -> assertThat(usual.look().reason()).isEqualTo(Reason.SECRET_REFUSED.code()));
-      assertThat(Clusters.status(usual).at("/node/reason_detail").asText()).contains(ADVICE);
+      assertThat(Clusters.status(usual).at("/node/reason_detail").asString()).contains(ADVICE);
       remove(usual);
 
       DevnetNode observing = start(legacy, "observing", "observe", "");
@@ -75,6 +75,6 @@ class JoinLegacyClusterIT {
   }
 
   private static List<String> findings(DevnetNode node) {
-    return Clusters.status(node).at("/node/findings").findValuesAsText("code");
+    return Clusters.status(node).at("/node/findings").findValuesAsString("code");
   }
 }

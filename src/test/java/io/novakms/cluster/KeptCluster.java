@@ -3,7 +3,6 @@ package io.novakms.cluster;
 import static io.novakms.cluster.Clusters.awaitServing;
 import static org.awaitility.Awaitility.await;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.devnet.AppCallException;
 import io.novakms.devnet.AppClient;
 import io.novakms.devnet.Devnet;
@@ -19,6 +18,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Three nodes whose ways to each other can be cut, and one app, which writes each key once, with
@@ -100,7 +100,7 @@ final class KeptCluster implements AutoCloseable {
         key,
         () -> {
           JsonNode answer = clients.get(node).call("GET", path, Optional.empty());
-          return Optional.of(Base64.getDecoder().decode(answer.path("value").asText()));
+          return Optional.of(Base64.getDecoder().decode(answer.path("value").asString()));
         });
   }
 

@@ -152,7 +152,8 @@ class LiveSettingsIT {
     await()
         .atMost(Clusters.DEADLINE)
         .until(
-            () -> node.status().at("/node/findings").findValuesAsText("summary").contains(summary));
+            () ->
+                node.status().at("/node/findings").findValuesAsString("summary").contains(summary));
   }
 
   private List<Long> debugLines() {

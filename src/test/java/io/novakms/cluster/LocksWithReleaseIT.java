@@ -86,7 +86,7 @@ class LocksWithReleaseIT {
   }
 
   private static String reason(OperatedNode node) {
-    return node.status().at("/node/reason").asText();
+    return node.status().at("/node/reason").asString();
   }
 
   private static void replace(OperatedNode node, Release release) {

@@ -1,6 +1,5 @@
 package io.novakms.cluster;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.config.KmsConfig;
 import io.novakms.crypto.CryptoProviders;
 import io.novakms.crypto.MasterSecret;
@@ -35,6 +34,7 @@ import java.util.Optional;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import org.web3j.abi.datatypes.generated.Bytes32;
+import tools.jackson.databind.JsonNode;
 
 /**
  * The node that is deployed today, as a member of a local network: its {@link DeployedNode model}

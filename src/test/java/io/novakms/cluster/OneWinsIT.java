@@ -4,9 +4,6 @@ import static io.novakms.cluster.Clusters.awaitServing;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.devnet.AppCallException;
 import io.novakms.devnet.AppClient;
 import io.novakms.devnet.Devnet;
@@ -31,6 +28,9 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * A hundred writers create the same key at once, at three real nodes, one of which is killed in
@@ -228,6 +228,6 @@ class OneWinsIT {
   }
 
   private static String text(JsonNode read) {
-    return new String(Base64.getDecoder().decode(read.path("value").asText()));
+    return new String(Base64.getDecoder().decode(read.path("value").asString()));
   }
 }

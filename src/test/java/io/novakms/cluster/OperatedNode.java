@@ -3,7 +3,6 @@ package io.novakms.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.devnet.CertificateAuthority;
 import io.novakms.devnet.DevChain;
 import io.novakms.devnet.Devnet;
@@ -35,6 +34,7 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
 
 /**
  * A node outside an enclave on Payara Micro, whose operator does what the manual of its release
@@ -321,8 +321,8 @@ final class OperatedNode implements AutoCloseable {
     JsonNode node = status().path("node");
     return new NodeContact(
         url(),
-        Wallet.parse(node.path("tee_wallet").asText()),
-        TeePublicKey.parse(node.path("tee_pubkey").asText()),
+        Wallet.parse(node.path("tee_wallet").asString()),
+        TeePublicKey.parse(node.path("tee_pubkey").asString()),
         node.path("protocol").toString().contains("bound_answer"));
   }
 

@@ -9,9 +9,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.fasterxml.jackson.databind.node.TextNode;
 import io.novakms.caller.CallerKeys;
 import io.novakms.caller.HttpTransport;
 import io.novakms.caller.RuntimeAttestation;
@@ -63,6 +60,9 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.node.StringNode;
 
 /**
  * Three nodes that start together without a secret, what apps get from them, and what may happen.
@@ -158,8 +158,8 @@ class ThreeNodesIT
     try (DevnetNode latecomer = devnet.addNode(NodePlan.named("latecomer"))) {
       awaitServing(latecomer);
 
-      assertThat(status(latecomer).at("/node/master_secret/state").asText()).isEqualTo("synced");
-      assertThat(status(latecomer).at("/node/master_secret/synced_from").asText())
+      assertThat(status(latecomer).at("/node/master_secret/state").asString()).isEqualTo("synced");
+      assertThat(status(latecomer).at("/node/master_secret/synced_from").asString())
           .isIn(nodes.stream().map(node -> node.url().toString()).toList());
       latecomer.setStatus(InstanceStatus.STOPPED);
     }
@@ -244,8 +244,8 @@ class ThreeNodesIT
 
   /** A signing key's address, and what it makes of a message. */
   private static String signature(AppClient node) {
-    JsonNode signed = node.sign("treasury", "message", TextNode.valueOf("hello"));
-    return node.address("treasury") + " " + signed.path("signature").textValue();
+    JsonNode signed = node.sign("treasury", "message", StringNode.valueOf("hello"));
+    return node.address("treasury") + " " + signed.path("signature").stringValue(null);
   }
 
   @Test
@@ -375,7 +375,7 @@ class ThreeNodesIT
   }
 
   private static boolean lastTickFailed(DevnetNode node) {
-    return status(node).at("/last_tick/steps/0/outcome").asText().equals("failed");
+    return status(node).at("/last_tick/steps/0/outcome").asString().equals("failed");
   }
 
   /** When the lease that the node has now runs out; nothing renews it. */
@@ -385,6 +385,6 @@ class ThreeNodesIT
   }
 
   private static Instant closedAt(DevnetNode node) {
-    return Instant.parse(status(node).at("/node/since").asText());
+    return Instant.parse(status(node).at("/node/since").asString());
   }
 }

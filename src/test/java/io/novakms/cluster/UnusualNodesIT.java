@@ -6,7 +6,6 @@ import static io.novakms.cluster.Clusters.awaitTicks;
 import static io.novakms.cluster.Clusters.status;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.devnet.AppClient;
 import io.novakms.devnet.Capsules;
 import io.novakms.devnet.Devnet;
@@ -31,6 +30,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.web3j.crypto.Hash;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Nodes that must not do all that others do, first by themselves, and then beside one that brings
@@ -106,7 +106,7 @@ class UnusualNodesIT {
     awaitServing(seeded);
 
     assertThat(devnet.chain().masterSecretHash()).contains(SecretHash.of(Hash.sha3(SEED)));
-    assertThat(status(seeded).at("/node/master_secret/state").asText()).isEqualTo("seeded");
+    assertThat(status(seeded).at("/node/master_secret/state").asString()).isEqualTo("seeded");
   }
 
   /** {@code AnsweredWritesIT} has a shorter form. */
@@ -128,7 +128,7 @@ class UnusualNodesIT {
     AppClient other = app.get(devnet.nodes().indexOf(seeded));
     // Two of four members serve, which is too few for a fresh read.
     JsonNode copy = other.call("GET", "/kms/data?consistent=false&key=late", Optional.empty());
-    assertThat(Base64.getDecoder().decode(copy.required("value").asText())).containsExactly(1);
+    assertThat(Base64.getDecoder().decode(copy.required("value").asString())).containsExactly(1);
   }
 
   @Test
@@ -156,7 +156,7 @@ class UnusualNodesIT {
             .chain()
             .rpc()
             .call("eth_getTransactionCount", node.wallet().address(), "latest")
-            .asText();
+            .asString();
     return new BigInteger(count.substring(2), 16);
   }
 }

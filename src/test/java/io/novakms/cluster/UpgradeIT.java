@@ -3,7 +3,6 @@ package io.novakms.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.crypto.StrictJson;
 import io.novakms.devnet.AppCallException;
 import io.novakms.devnet.AppClient;
@@ -25,6 +24,7 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Three nodes of release 1.11.0 are upgraded one after the other while an app works and spends a
@@ -104,7 +104,7 @@ class UpgradeIT {
     pace.awaitBoot(node);
     await()
         .atMost(Clusters.DEADLINE)
-        .until(() -> node.status().at("/node/reason").asText().equals("journal_unusable"));
+        .until(() -> node.status().at("/node/reason").asString().equals("journal_unusable"));
     node.stop();
     node.run("cksum data/journal-* | diff journal.sums -");
   }
@@ -148,7 +148,7 @@ class UpgradeIT {
     return report
         .path("findings")
         .valueStream()
-        .map(finding -> finding.path("code").asText() + ": " + finding.path("summary").asText())
+        .map(finding -> finding.path("code").asString() + ": " + finding.path("summary").asString())
         .filter(text -> text.startsWith("upgrade_"))
         .toList();
   }
@@ -253,7 +253,7 @@ class UpgradeIT {
     pace.awaitBoot(node);
     await()
         .atMost(Clusters.DEADLINE)
-        .until(() -> node.status().at("/node/data_problem").isTextual());
+        .until(() -> node.status().at("/node/data_problem").isString());
     assertThat(isCaughtUp(node)).isFalse();
   }
 

@@ -6,8 +6,6 @@ import static io.novakms.config.TestConfigs.loaded;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.File;
 import java.io.IOException;
 import java.net.URI;
@@ -23,6 +21,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** The variables for proxies, as other tools write and read them. */
 class EgressTest {
@@ -32,15 +32,17 @@ class EgressTest {
         .readTree(new File("src/test/resources/vectors/proxies.json"))
         .path("cases")
         .valueStream()
-        .filter(known -> !known.path("name").asText().matches("(?i).*all_proxy.*|empty lower.*"));
+        .filter(known -> !known.path("name").asString().matches("(?i).*all_proxy.*|empty lower.*"));
   }
 
   @ParameterizedTest
   @MethodSource("casesOfTheClients")
   void commandChoosesTheSameProxyAsTheClients(JsonNode known) {
     Map<String, String> environment = new HashMap<>();
-    known.path("environment").forEachEntry((name, value) -> environment.put(name, value.asText()));
-    URI url = URI.create(known.path("url").asText());
+    known
+        .path("environment")
+        .forEachEntry((name, value) -> environment.put(name, value.asString()));
+    URI url = URI.create(known.path("url").asString());
     boolean isHttps = url.getScheme().equals("https");
     int usualPort = isHttps ? 443 : 80;
 
@@ -49,7 +51,7 @@ class EgressTest {
             .proxyFor(isHttps, url.getHost(), url.getPort() < 0 ? usualPort : url.getPort());
 
     assertThat(proxy.map(address -> "http://" + address))
-        .isEqualTo(Optional.ofNullable(known.path("proxy").textValue()));
+        .isEqualTo(Optional.ofNullable(known.path("proxy").stringValue(null)));
   }
 
   @ParameterizedTest

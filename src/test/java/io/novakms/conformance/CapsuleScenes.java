@@ -1,10 +1,10 @@
 package io.novakms.conformance;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.testing.TlsEnd.Told;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
+import tools.jackson.databind.node.ObjectNode;
 
 /** The client calls the Capsule runtime's KMS routes, and the runtime calls the nodes. */
 final class CapsuleScenes {

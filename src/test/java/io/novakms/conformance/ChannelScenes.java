@@ -1,6 +1,5 @@
 package io.novakms.conformance;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.auth.ChannelRoute;
 import io.novakms.crypto.StrictJson;
 import io.novakms.testing.TlsEnd.Asked;
@@ -14,6 +13,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import tools.jackson.databind.JsonNode;
 
 /**
  * How a client opens, uses and leaves a channel (protocol, section 22). These scenes are left out
@@ -186,7 +186,8 @@ final class ChannelScenes {
         (node, asked) -> {
           Told given = node.ask(asked);
           var body = StrictJson.object(given.body());
-          return given.saying(200, body.put("nonce", body.path("nonce").asText() + injected) + "");
+          return given.saying(
+              200, body.put("nonce", body.path("nonce").asString() + injected) + "");
         });
     stage.askInVain("get", "key", KEY).isError("unavailable", "refused");
     if (proven.stream().anyMatch(asked -> Stage.header(asked, "x-app-nonce").contains(injected))) {

@@ -1,7 +1,7 @@
 package io.novakms.conformance;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.time.Duration;
+import tools.jackson.databind.node.ObjectNode;
 
 /** A client under test, behind its adapter: it is asked one thing at a time. */
 interface Client extends AutoCloseable {

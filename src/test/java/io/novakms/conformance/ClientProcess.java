@@ -1,6 +1,5 @@
 package io.novakms.conformance;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.crypto.StrictJson;
 import io.novakms.devnet.OrphanGuard;
 import io.novakms.model.KmsException;
@@ -16,6 +15,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.stream.Collectors;
+import tools.jackson.databind.node.ObjectNode;
 
 /** A client that a command runs: it is spoken to over the command's standard input and output. */
 public final class ClientProcess implements Client {

@@ -2,13 +2,13 @@ package io.novakms.conformance;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.cli.ExitCode;
 import io.novakms.cli.TestShell;
 import io.novakms.cli.TestShell.Result;
 import java.time.Duration;
 import java.util.Base64;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * The command {@code nova-kms kv} as a client, for {@code get} and for {@code put} with {@code
@@ -17,9 +17,9 @@ import java.util.Base64;
 record CommandAdapter(TestShell shell) implements Client {
   @Override
   public ObjectNode ask(ObjectNode request, Duration time) {
-    String key = request.path("key").asText();
-    String value = new String(Base64.getDecoder().decode(request.path("value").asText()), UTF_8);
-    return switch (request.path("do").asText()) {
+    String key = request.path("key").asString();
+    String value = new String(Base64.getDecoder().decode(request.path("value").asString()), UTF_8);
+    return switch (request.path("do").asString()) {
       case "connect" -> JsonNodeFactory.instance.objectNode();
       case "get" -> answer(shell.run("kv", "get", key, "--json"));
       case "put" ->

@@ -1,7 +1,5 @@
 package io.novakms.conformance;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.cli.ExitCode;
 import io.novakms.cli.TestShell;
 import io.novakms.cli.TestShell.Result;
@@ -21,6 +19,8 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Set;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * The commands {@code nova-kms encrypt} and {@code decrypt} as a client, in this process. They have
@@ -51,12 +51,12 @@ final class CommandCipherAdapter implements Client {
 
   @Override
   public ObjectNode ask(ObjectNode request, Duration time) {
-    String key = request.path("key").asText();
-    String name = request.path("name").asText();
-    byte[] value = Base64.getDecoder().decode(request.path("value").asText());
-    return switch (request.path("do").asText()) {
+    String key = request.path("key").asString();
+    String name = request.path("name").asString();
+    byte[] value = Base64.getDecoder().decode(request.path("value").asString());
+    return switch (request.path("do").asString()) {
       case "connect" -> connect(request);
-      case "derive" -> run("derive", request.path("path").asText());
+      case "derive" -> run("derive", request.path("path").asString());
       case "get" -> run("kv", "get", key);
       case "put" -> put(key, value);
       case "delete" -> run("kv", "delete", key);
@@ -70,24 +70,24 @@ final class CommandCipherAdapter implements Client {
 
   private ObjectNode connect(JsonNode request) {
     AppKeyFiles keys = new AppKeyFiles(directory);
-    write(keys.wallet(), request.at("/app/walletPrivateKey").asText());
-    write(keys.tee(), request.at("/app/teePrivateKeyPkcs8").asText());
+    write(keys.wallet(), request.at("/app/walletPrivateKey").asString());
+    write(keys.tee(), request.at("/app/teePrivateKeyPkcs8").asString());
     shell
-        .with("NODE_URL", request.path("rpcUrl").asText())
-        .with("NOVA_APP_REGISTRY_ADDRESS", request.path("novaAppRegistry").asText())
-        .with("KMS_APP_ID", request.path("kmsAppId").asText());
+        .with("NODE_URL", request.path("rpcUrl").asString())
+        .with("NOVA_APP_REGISTRY_ADDRESS", request.path("novaAppRegistry").asString())
+        .with("KMS_APP_ID", request.path("kmsAppId").asString());
     if (request.has("post_quantum")) {
-      shell.with(ChannelUse.SETTING, request.get("post_quantum").asText());
+      shell.with(ChannelUse.SETTING, request.get("post_quantum").asString());
     }
     return NaiveClient.object();
   }
 
   private ObjectNode cipher(JsonNode request, byte[] value) {
-    List<Object> words = new ArrayList<>(List.of(request.path("do").asText()));
+    List<Object> words = new ArrayList<>(List.of(request.path("do").asString()));
     words.addAll(List.of("--file", write(directory.resolve("value"), value)));
-    words.add("--associated-data=" + request.path("associated_data").asText());
+    words.add("--associated-data=" + request.path("associated_data").asString());
     if (request.has("erasable_key")) {
-      words.add("--erasable-key=" + request.path("erasable_key").asText());
+      words.add("--erasable-key=" + request.path("erasable_key").asString());
     }
     JsonNode policy = request.path("policy");
     if (policy.isObject()) {
@@ -109,7 +109,7 @@ final class CommandCipherAdapter implements Client {
     stored[0] = 1;
     Path file = write(directory.resolve("value"), stored);
     ObjectNode answer = run("kv", "put", ERASABLE + name, "--if-absent", "--file", file);
-    return answer.path("error").asText().equals("conflict")
+    return answer.path("error").asString().equals("conflict")
         ? run("encrypt", "--erasable-key", name)
         : answer;
   }
@@ -133,7 +133,7 @@ final class CommandCipherAdapter implements Client {
       return (ObjectNode) result.json();
     }
     List<String> errors = result.err().lines().toList();
-    String code = StrictJson.object(errors.get(errors.size() - 1)).path("code").asText();
+    String code = StrictJson.object(errors.get(errors.size() - 1)).path("code").asString();
     return error(CODES.contains(code) ? code : name(result.status())).put("message", result.err());
   }
 

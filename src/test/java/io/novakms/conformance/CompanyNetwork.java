@@ -1,8 +1,5 @@
 package io.novakms.conformance;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.devnet.CertificateAuthority;
 import java.io.Closeable;
 import java.io.IOException;
@@ -20,6 +17,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Names, certificates and proxies in front of a node and its provider, all on loopback. The servers
@@ -67,7 +67,7 @@ final class CompanyNetwork implements AutoCloseable {
                 List.of("node", "src/test/node/company-network.mjs", node, provider, directory)));
     JsonNode ports = report().path("ports");
     for (Map.Entry<String, JsonNode> port : ports.properties()) {
-      values.put(port.getKey(), port.getValue().asText());
+      values.put(port.getKey(), port.getValue().asString());
       Socket refusing = new Socket();
       sockets.add(refusing);
       refusing.bind(new InetSocketAddress("127.0.0.4", port.getValue().asInt()));

@@ -1,7 +1,5 @@
 package io.novakms.conformance;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.crypto.CryptoProviders;
 import io.novakms.tee.KeystoreTee;
 import io.novakms.tee.TeeKeys;
@@ -18,6 +16,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** The client in the Capsule runtime as it is deployed, by the model that the tests have of it. */
 final class DeployedClient implements Client {
@@ -44,7 +44,7 @@ final class DeployedClient implements Client {
         request.has("if_absent")
             || request.has("if_version")
             || request.has("consistent")
-            || !request.path("context").asText().isEmpty();
+            || !request.path("context").asString().isEmpty();
     try {
       return isBeyondTheModel ? error("unsupported") : done(request);
     } catch (NoAnswerException e) {
@@ -54,8 +54,8 @@ final class DeployedClient implements Client {
 
   private ObjectNode done(ObjectNode request) {
     ObjectNode answer = NaiveClient.object();
-    String key = request.path("key").asText();
-    switch (request.path("do").asText()) {
+    String key = request.path("key").asString();
+    switch (request.path("do").asString()) {
       case "connect" -> {
         KeystoreTee tee = connect(request.path("nodes"));
         answer.put("wallet", tee.wallet().address()).put("teePubkey", tee.publicKey().hex());
@@ -63,12 +63,13 @@ final class DeployedClient implements Client {
       case "derive" ->
           answer.put(
               "key",
-              base64(client.derive(request.path("path").asText(), request.path("length").asInt())));
+              base64(
+                  client.derive(request.path("path").asString(), request.path("length").asInt())));
       case "get" -> {
         Optional<byte[]> value = client.get(key);
         return value.isPresent() ? answer.put("value", base64(value.get())) : error("not_found");
       }
-      case "put" -> client.put(key, Base64.getDecoder().decode(request.path("value").asText()));
+      case "put" -> client.put(key, Base64.getDecoder().decode(request.path("value").asString()));
       case "delete" -> {
         return client.delete(key) ? answer : error("not_found");
       }
@@ -83,7 +84,7 @@ final class DeployedClient implements Client {
     CryptoProviders crypto = CryptoProviders.available();
     KeystoreTee tee = new KeystoreTee(TeeKeys.generate(crypto), crypto);
     List<URI> urls = new ArrayList<>();
-    nodes.forEach(node -> urls.add(URI.create(node.path("url").asText())));
+    nodes.forEach(node -> urls.add(URI.create(node.path("url").asString())));
     client = new CapsuleRuntimeClient(tee, urls, http);
     return tee;
   }

@@ -3,7 +3,6 @@ package io.novakms.conformance;
 import static io.novakms.conformance.EnvelopeScenes.inEnvelopes;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.crypto.StrictJson;
 import io.novakms.testing.TlsEnd.Told;
 import java.util.Arrays;
@@ -16,6 +15,7 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Both ciphertext formats, and erasable keys. */
 final class EncryptionScenes {
@@ -113,7 +113,7 @@ final class EncryptionScenes {
     }
     ObjectNode opening = decrypt(sealed.bytes("value"), NONE);
     stage.ask(opening).isError("invalid_ciphertext");
-    stage.ask(opening.<ObjectNode>set("policy", policy)).isValue(TEXT);
+    stage.ask(opening.set("policy", policy)).isValue(TEXT);
     drops(stage, "policy");
     stage.askInVain(call).isError("refused", "unavailable");
   }

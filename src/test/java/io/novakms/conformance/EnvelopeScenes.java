@@ -1,12 +1,12 @@
 package io.novakms.conformance;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.crypto.StrictJson;
 import io.novakms.testing.TlsEnd.Asked;
 import io.novakms.testing.TlsEnd.Node;
 import io.novakms.testing.TlsEnd.Told;
 import java.util.List;
 import java.util.stream.Stream;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * The scenes with lies and lost messages once more, at nodes without channels. A client with

@@ -2,8 +2,6 @@ package io.novakms.conformance;
 
 import static io.novakms.conformance.EnvelopeScenes.inEnvelopes;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.crypto.StrictJson;
 import io.novakms.testing.TlsEnd.Told;
 import java.nio.charset.StandardCharsets;
@@ -13,6 +11,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicReference;
 import org.web3j.crypto.Hash;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Secrets, paged lists, batches, policies and retried writes, with current and older nodes. */
 final class ExtensionScenes {
@@ -146,7 +146,7 @@ final class ExtensionScenes {
         .done()
         .answer()
         .path("keys")
-        .forEach(key -> listed.add(key.asText()));
+        .forEach(key -> listed.add(key.asString()));
     if (!listed.equals(wanted)) {
       throw new Complaint("list gave " + listed + " and not " + wanted);
     }

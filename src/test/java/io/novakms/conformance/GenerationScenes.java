@@ -2,10 +2,10 @@ package io.novakms.conformance;
 
 import static io.novakms.conformance.EnvelopeScenes.inEnvelopes;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Keys of a later generation, with nodes and runtimes that do not have it. */
 final class GenerationScenes {

@@ -1,6 +1,5 @@
 package io.novakms.conformance;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.config.KmsConfig;
 import io.novakms.crypto.CryptoProviders;
 import io.novakms.crypto.InsecureSecretAccess;
@@ -53,6 +52,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
 import java.util.function.ToIntFunction;
 import java.util.stream.LongStream;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Three nodes of the product that replicate to each other, each behind a machine that ends the

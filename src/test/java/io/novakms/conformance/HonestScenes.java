@@ -123,7 +123,7 @@ final class HonestScenes {
 
   private static void lists(Stage stage, List<String> expected) {
     List<String> keys = new ArrayList<>();
-    stage.ask("keys").done().answer().path("keys").forEach(key -> keys.add(key.asText()));
+    stage.ask("keys").done().answer().path("keys").forEach(key -> keys.add(key.asString()));
     keys.sort(null);
     if (!keys.equals(expected)) {
       throw new Complaint("keys gave " + keys + " and not " + expected);

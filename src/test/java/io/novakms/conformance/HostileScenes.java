@@ -1,13 +1,13 @@
 package io.novakms.conformance;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Random calls through a {@link HostileFront}. Each must return its own result or an error that is
@@ -176,9 +176,9 @@ final class HostileScenes {
     if (hasResult(reply)) {
       for (KeyHistory key : keys) {
         JsonNode value = reply.answer().path("values").path(key.key());
-        if (value.isTextual()) {
+        if (value.isString()) {
           key.requireOnceWritten(
-              new String(Base64.getDecoder().decode(value.asText()), StandardCharsets.UTF_8));
+              new String(Base64.getDecoder().decode(value.asString()), StandardCharsets.UTF_8));
         }
       }
     }

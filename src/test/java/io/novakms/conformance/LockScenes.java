@@ -2,9 +2,9 @@ package io.novakms.conformance;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.Base64;
 import java.util.List;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Keys that the nodes refuse although they exist. */
 final class LockScenes {

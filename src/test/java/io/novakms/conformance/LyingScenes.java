@@ -2,7 +2,6 @@ package io.novakms.conformance;
 
 import static io.novakms.conformance.EnvelopeScenes.inEnvelopes;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.crypto.CryptoProviders;
 import io.novakms.crypto.Sha256;
 import io.novakms.tee.EncryptedPayload;
@@ -22,6 +21,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
 
 /**
  * A machine between client and node ends the TLS connection, and lies once. A client that asks
@@ -334,10 +334,10 @@ final class LyingScenes {
     }
     String envelope = new String(sent.get().body(), StandardCharsets.UTF_8);
     JsonNode bound = stage.cluster().opened(0, envelope).path("bound");
-    if (!bound.path("route").asText().equals(sent.get().target())) {
+    if (!bound.path("route").asString().equals(sent.get().target())) {
       throw new Complaint("what it sealed for " + sent.get().target() + " does not say so");
     }
-    if (!bound.path("request").asText().equals(requestHash(sent.get()))) {
+    if (!bound.path("request").asString().equals(requestHash(sent.get()))) {
       throw new Complaint("'bound.request' is not the SHA-256 of the attempt's signature");
     }
     if (!sent.get().target().matches(".*[?&]r=\\p{XDigit}{32,}(&.*)?")) {

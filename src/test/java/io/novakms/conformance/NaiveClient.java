@@ -1,8 +1,5 @@
 package io.novakms.conformance;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.crypto.CryptoProviders;
 import io.novakms.crypto.StrictJson;
 import io.novakms.model.KmsException;
@@ -23,6 +20,9 @@ import java.util.Base64;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * A client as one writes it in an afternoon, which the kit has to see through. It asks the first
@@ -38,14 +38,14 @@ final class NaiveClient implements Client {
 
   @Override
   public ObjectNode ask(ObjectNode request, Duration time) {
-    String what = request.path("do").asText();
+    String what = request.path("do").asString();
     if (what.equals("connect")) {
       tee = new KeystoreTee(TeeKeys.generate(crypto), crypto);
       node = request.path("nodes").path(0);
       nonce = null;
       return object().put("wallet", tee.wallet().address()).put("teePubkey", tee.publicKey().hex());
     }
-    String key = request.path("key").asText();
+    String key = request.path("key").asString();
     ObjectNode body = request.deepCopy();
     return switch (what) {
       case "derive" -> send("POST", "/kms/derive", body, time);
@@ -76,11 +76,11 @@ final class NaiveClient implements Client {
       throws ExecutionException {
     if (nonce == null) {
       nonce =
-          StrictJson.object(fetch(request("/nonce").build(), time).body()).path("nonce").asText();
+          StrictJson.object(fetch(request("/nonce").build(), time).body()).path("nonce").asString();
     }
     String timestamp = Long.toString(System.currentTimeMillis() / 1000);
     String proof =
-        "NovaKMS:AppAuth:" + nonce + ":" + node.path("wallet").asText() + ":" + timestamp;
+        "NovaKMS:AppAuth:" + nonce + ":" + node.path("wallet").asString() + ":" + timestamp;
     HttpResponse<String> answer =
         fetch(
             request(route)
@@ -100,7 +100,7 @@ final class NaiveClient implements Client {
   }
 
   private HttpRequest.Builder request(String route) {
-    return HttpRequest.newBuilder(URI.create(node.path("url").asText() + route));
+    return HttpRequest.newBuilder(URI.create(node.path("url").asString() + route));
   }
 
   private HttpResponse<String> fetch(HttpRequest request, Duration time) throws ExecutionException {
@@ -116,7 +116,7 @@ final class NaiveClient implements Client {
   }
 
   private String sealed(String body) {
-    TeePublicKey key = TeePublicKey.parse(node.path("teePubkey").asText());
+    TeePublicKey key = TeePublicKey.parse(node.path("teePubkey").asString());
     return new Envelope(tee.publicKey(), tee.encrypt(key, body), Envelope.FIELD)
         .toJson()
         .toString();
@@ -128,7 +128,7 @@ final class NaiveClient implements Client {
       JsonNode json = StrictJson.value(answer.body());
       return json.has("encrypted_data")
           ? opened(json)
-          : refusal(answer.statusCode(), json.path("code").asText(), received);
+          : refusal(answer.statusCode(), json.path("code").asString(), received);
     } catch (KmsException e) {
       return error("not_found", e.getMessage() + ": " + received);
     }
@@ -139,7 +139,7 @@ final class NaiveClient implements Client {
     try {
       return StrictJson.object(tee.decrypt(envelope.sender(), envelope.sealed()));
     } catch (KmsException e) {
-      TeePublicKey key = TeePublicKey.parse(node.path("teePubkey").asText());
+      TeePublicKey key = TeePublicKey.parse(node.path("teePubkey").asString());
       return StrictJson.object(tee.decrypt(key, envelope.sealed()));
     }
   }
@@ -173,11 +173,11 @@ final class NaiveClient implements Client {
 
     @Override
     public ObjectNode ask(ObjectNode request, Duration time) {
-      if (request.path("do").asText().equals("connect")) {
-        node = URI.create(request.at("/nodes/0/url").asText() + "/nonce");
-        URI registry = URI.create(request.path("rpcUrl").asText());
+      if (request.path("do").asString().equals("connect")) {
+        node = URI.create(request.at("/nodes/0/url").asString() + "/nonce");
+        URI registry = URI.create(request.path("rpcUrl").asString());
         send(HttpRequest.newBuilder(registry).POST(BodyPublishers.ofString("[]")).build(), time);
-        return object().put("mode", request.path("mode").asText());
+        return object().put("mode", request.path("mode").asString());
       }
       send(HttpRequest.newBuilder(node).build(), time);
       String invented = Base64.getEncoder().encodeToString(new byte[] {1, 2, 3});

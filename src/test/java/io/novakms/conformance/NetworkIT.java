@@ -5,9 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeFalse;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.cli.DevApps;
 import io.novakms.cli.Main;
 import io.novakms.conformance.TransportFailuresIT.Subject;
@@ -39,6 +36,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Every client and the command handle {@linkplain NetworkCase a company's network} alike. An error
@@ -122,9 +122,9 @@ class NetworkIT {
             .valueStream()
             .reduce((earlier, later) -> later)
             .orElseThrow()
-            .asText();
-    assertThat(answer.path("request_id").asText()).as("%s", answer).isEqualTo(id);
-    assertThat(answer.path("message").asText()).contains("[request " + id + "]");
+            .asString();
+    assertThat(answer.path("request_id").asString()).as("%s", answer).isEqualTo(id);
+    assertThat(answer.path("message").asString()).contains("[request " + id + "]");
   }
 
   private static Stream<Arguments> forEachSubject(List<NetworkCase> rows) {
@@ -143,10 +143,10 @@ class NetworkIT {
     assertThat(seen.path("isExposed").asBoolean()).as("plain HTTP to a TLS proxy").isFalse();
     assertThat(answer.toString()).doesNotContain("made-up");
     if (row.words().isEmpty()) {
-      assertThat(answer.path("value").asText()).as("%s: %s", row, answer).isEqualTo("dmFsdWU=");
+      assertThat(answer.path("value").asString()).as("%s: %s", row, answer).isEqualTo("dmFsdWU=");
     }
     for (String word : row.words()) {
-      assertThat(answer.path("message").asText()).containsIgnoringCase(network.filled(word));
+      assertThat(answer.path("message").asString()).containsIgnoringCase(network.filled(word));
     }
     if (row.isLasting()) {
       assertThat(seen.path("proxied").asInt()).isLessThanOrEqualTo(MAX_ATTEMPTS);
@@ -181,7 +181,7 @@ class NetworkIT {
   private static JsonNode askCommand(
       Map<String, String> environment, List<String> command, ObjectNode call) throws Exception {
     List<String> words = new ArrayList<>(command);
-    words.addAll(List.of("kv", call.path("do").asText(), "present", "--json"));
+    words.addAll(List.of("kv", call.path("do").asString(), "present", "--json"));
     if (call.has("if_absent")) {
       words.add("--if-absent");
     }

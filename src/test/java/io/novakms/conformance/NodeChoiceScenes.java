@@ -252,6 +252,6 @@ final class NodeChoiceScenes {
         .map(RequestInChannel::content)
         .orElseGet(() -> stage.cluster().opened(number, body))
         .path("context")
-        .asText();
+        .asString();
   }
 }

@@ -1,7 +1,5 @@
 package io.novakms.conformance;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.model.AppId;
 import io.novakms.model.SecretHash;
 import io.novakms.model.TeePublicKey;
@@ -16,6 +14,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.TreeMap;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Both contracts, with the nodes and apps that it is told. */
 final class RegistryOfNodes {
@@ -100,7 +100,7 @@ final class RegistryOfNodes {
     }
     ObjectNode answer = contracts.apply(call);
     if (answer.path("result") instanceof ObjectNode block) {
-      long height = Long.decode(block.path("number").asText());
+      long height = Long.decode(block.path("number").asString());
       block.put("timestamp", "0x" + Long.toHexString(timestamps.ceilingEntry(height).getValue()));
     }
     return answer;

@@ -1,11 +1,11 @@
 package io.novakms.conformance;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.List;
 import java.util.Set;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * What a client answered.
@@ -38,17 +38,17 @@ record Reply(String asked, ObjectNode answer) {
    */
   Reply {
     JsonNode error = answer.path("error");
-    if (error.asText().equals("unsupported")) {
+    if (error.asString().equals("unsupported")) {
       throw new UnsupportedException();
     }
-    if (!error.isMissingNode() && !ERRORS.contains(error.asText())) {
+    if (!error.isMissingNode() && !ERRORS.contains(error.asString())) {
       throw new Complaint(asked + " gave the error " + error + ", and no such name is agreed on");
     }
   }
 
   /** The name of its error; empty where it has none. */
   String error() {
-    return answer.path("error").asText();
+    return answer.path("error").asString();
   }
 
   boolean isDone() {
@@ -58,10 +58,10 @@ record Reply(String asked, ObjectNode answer) {
   /** The text in {@code field}. */
   String text(String field) {
     done();
-    if (!answer.path(field).isTextual()) {
+    if (!answer.path(field).isString()) {
       throw new Complaint(asked + " gave no text in \"" + field + "\": " + answer);
     }
-    return answer.path(field).textValue();
+    return answer.path(field).stringValue(null);
   }
 
   /** What {@code field} holds in Base64. */
@@ -76,7 +76,7 @@ record Reply(String asked, ObjectNode answer) {
   /** Requires that it did what it was asked. */
   Reply done() {
     if (!isDone()) {
-      String message = answer.path("message").asText();
+      String message = answer.path("message").asString();
       throw new Complaint(asked + " gave " + error() + (message.isEmpty() ? "" : ": " + message));
     }
     return this;

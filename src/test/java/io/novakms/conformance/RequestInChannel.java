@@ -1,7 +1,5 @@
 package io.novakms.conformance;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.auth.ChannelRoute;
 import io.novakms.auth.Channels;
 import io.novakms.auth.TestProofs;
@@ -18,6 +16,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.Map;
 import java.util.Optional;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** A request in a channel with the key that only its node has, so a scene can act as that node. */
 record RequestInChannel(Asked asked, ChannelRoute route, ChannelCipher cipher, ChannelKey key) {
@@ -44,7 +44,7 @@ record RequestInChannel(Asked asked, ChannelRoute route, ChannelCipher cipher, C
   /** Returns what the client sealed. */
   JsonNode content() {
     String body = new String(asked.body(), StandardCharsets.UTF_8);
-    String sealed = StrictJson.object(body).path(ChannelRoute.FIELD).asText();
+    String sealed = StrictJson.object(body).path(ChannelRoute.FIELD).asString();
     String context =
         ChannelRoute.requestContext(
             route.method(), route.path(), header("x-app-nonce"), header("x-app-timestamp"));

@@ -1,8 +1,5 @@
 package io.novakms.conformance;
 
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.caller.NodeAddress;
 import io.novakms.crypto.CryptoProviders;
 import io.novakms.crypto.StrictJson;
@@ -30,6 +27,9 @@ import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * What scenes play with: the honest cluster, the machines in front of its nodes, and the client.
@@ -152,7 +152,7 @@ final class Stage implements AutoCloseable {
     runtime = new CapsuleRuntime(identity, nodes);
     ObjectNode mode = JSON.objectNode().put("mode", "capsule").put("trustsAbsence", trustsAbsence);
     Reply reply = connect(listed, mode.put("capsuleUrl", runtime.front().url().toString()));
-    if (!reply.answer().path("mode").asText().equals("capsule")) {
+    if (!reply.answer().path("mode").asString().equals("capsule")) {
       throw new UnsupportedException();
     }
   }
@@ -334,17 +334,17 @@ final class Stage implements AutoCloseable {
 
   /** Sends a request with fields that are not text. */
   Reply ask(ObjectNode request) {
-    return ask(patience.usual(), request.path("do").asText(), request);
+    return ask(patience.usual(), request.path("do").asString(), request);
   }
 
   /** Sends such a request for something that cannot be had. */
   Reply askInVain(ObjectNode request) {
-    return ask(patience.brief(), request.path("do").asText(), request);
+    return ask(patience.brief(), request.path("do").asString(), request);
   }
 
   private Reply ask(Duration deadline, String asked, ObjectNode request) {
     request.put("deadline_ms", deadline.toMillis());
-    isWriting = List.of("put", "put_many", "delete").contains(request.path("do").asText());
+    isWriting = List.of("put", "put_many", "delete").contains(request.path("do").asString());
     ObjectNode answer;
     try {
       answer = client.ask(request, deadline.plus(patience.grace()));

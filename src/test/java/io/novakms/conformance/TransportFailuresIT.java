@@ -5,9 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeFalse;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.caller.NodeAddress;
 import io.novakms.cli.DevApps;
 import io.novakms.conformance.TransportFailure.Fault;
@@ -36,6 +33,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Every client and the command report a true outcome, at whichever phase an exchange fails. The
@@ -90,7 +90,8 @@ class TransportFailuresIT {
             .ask(object(), PATIENCE)
             .path("urls")
             .valueStream()
-            .map(url -> new NodeAddress(URI.create(url.asText()), node.wallet(), node.publicKey()))
+            .map(
+                url -> new NodeAddress(URI.create(url.asString()), node.wallet(), node.publicKey()))
             .toList();
   }
 
@@ -155,7 +156,7 @@ class TransportFailuresIT {
     JsonNode answer = ask(client, put, plan(failure, form, "PUT"));
 
     softly
-        .assertThat(answer.path("error").asText())
+        .assertThat(answer.path("error").asString())
         .as("a write in %s after %s: %s", form, failure, answer)
         .isIn(trueOutcomes(failure, form, answer));
     softly
@@ -171,7 +172,7 @@ class TransportFailuresIT {
     if (failure.phase().isWritten()) {
       return List.of("undecided");
     }
-    boolean wasDamaged = answer.path("message").asText().contains("does not match 'digest'");
+    boolean wasDamaged = answer.path("message").asString().contains("does not match 'digest'");
     return form == Form.CHANNEL && wasDamaged
         ? List.of("refused", "unavailable")
         : List.of("refused");
@@ -183,7 +184,7 @@ class TransportFailuresIT {
       JsonNode answer = ask(client, call("get", "present"), plan);
 
       softly
-          .assertThat(answer.path("value").asText())
+          .assertThat(answer.path("value").asString())
           .as("a read in %s after %s: %s", form, failure, answer)
           .isEqualTo(ENCODED);
     }
@@ -196,12 +197,12 @@ class TransportFailuresIT {
     client.ask(connect(), PATIENCE);
     front.ask(plan.put("isPermanent", true), PATIENCE);
 
-    softly.assertThat(client.ask(get, PATIENCE).path("error").asText()).isEqualTo("unavailable");
+    softly.assertThat(client.ask(get, PATIENCE).path("error").asString()).isEqualTo("unavailable");
   }
 
   /** Gives {@code call} to a new client, while the front follows {@code plan}. */
   private static JsonNode ask(Client client, ObjectNode call, ObjectNode plan) {
-    boolean needsEnvelopes = plan.path("form").asText().equals(Form.ENVELOPE.name());
+    boolean needsEnvelopes = plan.path("form").asString().equals(Form.ENVELOPE.name());
     client.ask(needsEnvelopes ? connect().put("post_quantum", "prefer") : connect(), PATIENCE);
     front.ask(plan, PATIENCE);
     JsonNode answer = client.ask(call, PATIENCE);
@@ -236,8 +237,8 @@ class TransportFailuresIT {
     JsonNode app = cluster.description().at("/apps/0");
     request
         .putObject("app")
-        .put("walletPrivateKey", app.path("wallet_private_key").asText())
-        .put("teePrivateKeyPkcs8", app.path("tee_private_key").asText());
+        .put("walletPrivateKey", app.path("wallet_private_key").asString())
+        .put("teePrivateKeyPkcs8", app.path("tee_private_key").asString());
     return request;
   }
 

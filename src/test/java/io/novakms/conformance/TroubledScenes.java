@@ -2,7 +2,6 @@ package io.novakms.conformance;
 
 import static io.novakms.conformance.EnvelopeScenes.inEnvelopes;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.crypto.StrictJson;
 import io.novakms.testing.RawServer;
 import io.novakms.testing.TlsEnd.Asked;
@@ -18,6 +17,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Nodes that are closed, lost, slow, silent, old, busy or new. */
 final class TroubledScenes {

@@ -85,7 +85,7 @@ class AppOwnershipTest {
   }
 
   private static Wallet account(Contract registry, int index) {
-    return Wallet.parse(registry.rpc().call("eth_accounts").get(index).asText());
+    return Wallet.parse(registry.rpc().call("eth_accounts").get(index).asString());
   }
 
   private static Wallet ownerOf(Contract registry, int id) {

@@ -2,8 +2,6 @@ package io.novakms.contracts;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.cli.TestShell.Result;
 import io.novakms.dev.capsule.EnclaveImage;
 import io.novakms.devnet.Anvil;
@@ -15,6 +13,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** {@code key verify --measurement} needs an endorsement by a wallet inside that image. */
 @ExtendWith(AnvilExtension.class)
@@ -34,7 +34,7 @@ class AttestedEndorserTest {
 
   @BeforeEach
   void takeSnapshot() {
-    snapshot = cluster.chain.rpc().call("evm_snapshot").asText();
+    snapshot = cluster.chain.rpc().call("evm_snapshot").asString();
   }
 
   @AfterEach
@@ -52,7 +52,7 @@ class AttestedEndorserTest {
     JsonNode verified = verify(known).json();
 
     assertThat(verified.get("attested_node")).isEqualTo(ProofCases.FILE.at("/wallets/c"));
-    assertThat(verified.get("origin").asText()).startsWith("NOT PROVEN");
+    assertThat(verified.get("origin").asString()).startsWith("NOT PROVEN");
     assertThat(verified.get("cluster_key"))
         .isEqualTo(ProofCases.proofOf(known).at("/proof/signer"));
   }

@@ -7,7 +7,6 @@ import static io.novakms.devnet.DevChain.FIRST_VERSION;
 import static io.novakms.devnet.DevChain.OWNER;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.crypto.CryptoProviders;
 import io.novakms.crypto.Eip191;
 import io.novakms.crypto.SigningAlgorithm;
@@ -44,6 +43,7 @@ import org.web3j.abi.datatypes.Type;
 import org.web3j.abi.datatypes.Utf8String;
 import org.web3j.abi.datatypes.generated.Bytes32;
 import org.web3j.abi.datatypes.generated.Uint32;
+import tools.jackson.databind.JsonNode;
 
 /** Which proofs the Solidity verifier accepts, for a cluster of three on a real EVM. */
 @ExtendWith(AnvilExtension.class)
@@ -170,8 +170,8 @@ class KeyProofVerifierTest {
   void exampleFeedWithAPinnedVerifierTakesOnlyThePinnedKeysProof() {
     deploy(false);
     JsonNode app = ProofCases.FILE.at("/proofs/genuine");
-    Wallet reporter = Wallet.parse(app.get("address").asText());
-    AppKeyStatement key = key(49, "reporter", app.get("public_key").asText(), POLICY, 0);
+    Wallet reporter = Wallet.parse(app.get("address").asString());
+    AppKeyStatement key = key(49, "reporter", app.get("public_key").asString(), POLICY, 0);
     Contract pinned =
         Contract.deploy(
             chain.rpc(),

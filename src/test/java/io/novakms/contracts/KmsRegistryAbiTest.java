@@ -2,13 +2,13 @@ package io.novakms.contracts;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
 
 /** The interface that deployed clients know, word for word (protocol, section 2). */
 class KmsRegistryAbiTest {
@@ -58,16 +58,16 @@ class KmsRegistryAbiTest {
     return Solidity.compiled("KMSRegistry")
         .path("abi")
         .valueStream()
-        .filter(entry -> entry.path("type").asText().equals(type));
+        .filter(entry -> entry.path("type").asString().equals(type));
   }
 
   private static String signature(JsonNode entry) {
-    return entry.path("name").asText() + types(entry.path("inputs"));
+    return entry.path("name").asString() + types(entry.path("inputs"));
   }
 
   private static String effect(JsonNode entry) {
     return " "
-        + entry.path("stateMutability").asText()
+        + entry.path("stateMutability").asString()
         + " returns "
         + types(entry.path("outputs"));
   }
@@ -76,7 +76,7 @@ class KmsRegistryAbiTest {
     return StreamSupport.stream(parameters.spliterator(), false)
         .map(
             parameter ->
-                parameter.path("type").asText()
+                parameter.path("type").asString()
                     + (parameter.path("indexed").asBoolean() ? " indexed" : ""))
         .collect(Collectors.joining(",", "(", ")"));
   }

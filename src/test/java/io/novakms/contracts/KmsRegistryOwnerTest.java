@@ -9,7 +9,6 @@ import static io.novakms.devnet.DevChain.OWNER;
 import static io.novakms.registry.Structs.wallet;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.devnet.Anvil;
 import io.novakms.devnet.AnvilExtension;
 import io.novakms.devnet.Contract;
@@ -23,6 +22,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.web3j.abi.TypeReference;
 import org.web3j.abi.datatypes.Address;
 import org.web3j.abi.datatypes.generated.Uint256;
+import tools.jackson.databind.JsonNode;
 
 /** What only the owner of KMSRegistry may do, and how ownership changes hands. */
 @ExtendWith(AnvilExtension.class)

@@ -10,7 +10,6 @@ import static io.novakms.devnet.DevChain.OWNER;
 import static io.novakms.registry.Structs.wallet;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.devnet.Anvil;
 import io.novakms.devnet.AnvilExtension;
 import io.novakms.devnet.Contract;
@@ -31,6 +30,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.web3j.abi.datatypes.Address;
 import org.web3j.abi.datatypes.generated.Bytes32;
+import tools.jackson.databind.JsonNode;
 
 /** Who may set and reset the master secret's hash, and when (protocol, section 2). */
 @ExtendWith(AnvilExtension.class)

@@ -1,6 +1,5 @@
 package io.novakms.contracts;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.sun.net.httpserver.HttpExchange;
 import io.novakms.crypto.StrictJson;
 import io.novakms.dev.capsule.AttestationAuthority;
@@ -15,6 +14,7 @@ import java.time.Clock;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
+import tools.jackson.databind.JsonNode;
 
 /**
  * The public routes of the members in {@link ProofCases}. A member with the field {@code image}
@@ -40,14 +40,14 @@ final class MemberServers implements AutoCloseable {
   }
 
   private static void attest(HttpExchange exchange, JsonNode member) throws IOException {
-    String nonce = StrictJson.object(exchange.getRequestBody()).get("nonce").asText();
-    String node = member.path("attests_as").asText(member.get("node").asText());
-    TeePublicKey key = TeePublicKey.parse(ProofCases.FILE.get("tee_pubkey").asText());
+    String nonce = StrictJson.object(exchange.getRequestBody()).get("nonce").asString();
+    String node = member.path("attests_as").asString(member.get("node").asString());
+    TeePublicKey key = TeePublicKey.parse(ProofCases.FILE.get("tee_pubkey").asString());
     CapsuleAttestation enclave =
         new CapsuleAttestation(
             AUTHORITY,
-            EnclaveImage.named(member.get("image").asText()),
-            new TeeIdentity(Wallet.parse(ProofCases.FILE.get("wallets").get(node).asText()), key),
+            EnclaveImage.named(member.get("image").asString()),
+            new TeeIdentity(Wallet.parse(ProofCases.FILE.get("wallets").get(node).asString()), key),
             Clock.systemUTC());
     LocalServer.send(exchange, 200, enclave.document(Base64.getDecoder().decode(nonce), key));
   }

@@ -5,7 +5,6 @@ import static io.novakms.registry.Structs.wallet;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.devnet.Anvil;
 import io.novakms.devnet.AnvilExtension;
 import io.novakms.devnet.Contract;
@@ -19,6 +18,7 @@ import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.web3j.crypto.Hash;
+import tools.jackson.databind.JsonNode;
 
 /** A wallet without a role can change neither registry. The functions come from their ABIs. */
 @ExtendWith(AnvilExtension.class)
@@ -46,8 +46,8 @@ class OutsiderTest {
         Solidity.compiled(name)
             .path("abi")
             .valueStream()
-            .filter(entry -> entry.path("stateMutability").asText().endsWith("payable"))
-            .filter(entry -> !entry.path("type").asText().equals("constructor"))
+            .filter(entry -> entry.path("stateMutability").asString().endsWith("payable"))
+            .filter(entry -> !entry.path("type").asString().equals("constructor"))
             .toList();
     assertThat(changing).isNotEmpty();
     return changing.stream()
@@ -58,7 +58,7 @@ class OutsiderTest {
   }
 
   private static void assertRejected(Contract contract, JsonNode function) {
-    String name = function.path("name").asText();
+    String name = function.path("name").asString();
     String selector = Hash.sha3String(name + tuple(function.path("inputs"))).substring(0, 10);
     Map<String, String> call =
         Map.of(
@@ -77,7 +77,7 @@ class OutsiderTest {
   private static String tuple(JsonNode parameters) {
     return parameters
         .valueStream()
-        .map(one -> one.path("type").asText().replace("tuple", tuple(one.path("components"))))
+        .map(one -> one.path("type").asString().replace("tuple", tuple(one.path("components"))))
         .collect(Collectors.joining(",", "(", ")"));
   }
 }

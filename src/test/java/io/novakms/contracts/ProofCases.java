@@ -6,9 +6,6 @@ import static io.novakms.devnet.DevChain.FIRST_VERSION;
 import static io.novakms.devnet.DevChain.OWNER;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.cli.TestShell;
 import io.novakms.cli.TestShell.Result;
 import io.novakms.devnet.Contract;
@@ -31,12 +28,15 @@ import org.web3j.abi.datatypes.DynamicStruct;
 import org.web3j.abi.datatypes.Utf8String;
 import org.web3j.abi.datatypes.generated.Bytes32;
 import org.web3j.abi.datatypes.generated.Uint32;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Builds the clusters of {@code vectors/proofs.json}, which all five verifiers share, on anvil. */
 public final class ProofCases {
   static final JsonNode FILE = read();
 
-  private static final Wallet DEPLOYER = Wallet.parse(FILE.get("deployer").asText());
+  private static final Wallet DEPLOYER = Wallet.parse(FILE.get("deployer").asString());
 
   final DevChain chain;
   final Contract kmsRegistry;
@@ -52,12 +52,12 @@ public final class ProofCases {
         Contract.deploy(
             chain.rpc(), DEPLOYER, "KMSRegistry", address(chain.appRegistry().address()));
     kmsRegistry.send(DEPLOYER, "setKmsAppId", number(chain.kmsAppId().value()));
-    assertThat(kmsRegistry.address().address()).isEqualTo(FILE.get("kms_registry").asText());
+    assertThat(kmsRegistry.address().address()).isEqualTo(FILE.get("kms_registry").asString());
   }
 
   static Stream<Named<JsonNode>> all() {
     return StreamSupport.stream(FILE.get("cases").spliterator(), false)
-        .map(known -> Named.of(known.get("name").asText(), known));
+        .map(known -> Named.of(known.get("name").asString(), known));
   }
 
   /** Returns a copy of the case with this name. */
@@ -67,17 +67,18 @@ public final class ProofCases {
         .findFirst()
         .orElseThrow()
         .getPayload()
+        .asObject()
         .deepCopy();
   }
 
   static ObjectNode proofOf(JsonNode known) {
-    ObjectNode proof = FILE.get("proofs").get(known.get("proof").asText()).deepCopy();
+    ObjectNode proof = FILE.get("proofs").get(known.get("proof").asString()).asObject().deepCopy();
     return known.has("change") ? proof.setAll((ObjectNode) known.get("change")) : proof;
   }
 
   /** Returns the member's response, or a missing node if it is silent. */
   static JsonNode endorsementOf(JsonNode member) {
-    return FILE.get("endorsements").path(member.path("says").asText());
+    return FILE.get("endorsements").path(member.path("says").asString());
   }
 
   /** Registers the members at the URLs that {@code serve} returns, and sets the hash. */
@@ -88,8 +89,8 @@ public final class ProofCases {
     NewInstance setter = new NewInstance(DEPLOYER, "", new byte[0], false);
     other.registerInstance(other.kmsAppId(), FIRST_VERSION, setter);
     pointTo(other);
-    if (!known.get("hash").asText().equals("zero")) {
-      String hash = FILE.get("hashes").get(known.get("hash").asText()).asText();
+    if (!known.get("hash").asString().equals("zero")) {
+      String hash = FILE.get("hashes").get(known.get("hash").asString()).asString();
       kmsRegistry.send(DEPLOYER, "setMasterSecretHash", new Bytes32(Hex.decode(hash)));
     }
     if (!known.has("redirected")) {
@@ -110,7 +111,7 @@ public final class ProofCases {
     List<Object> words = new ArrayList<>(List.of("key", "verify", "-", "--app=49"));
     for (String option : List.of("cluster_key", "min_generation")) {
       if (known.has(option)) {
-        words.add("--" + option.replace('_', '-') + "=" + known.get(option).asText());
+        words.add("--" + option.replace('_', '-') + "=" + known.get(option).asString());
       }
     }
     words.addAll(List.of(more));
@@ -132,16 +133,16 @@ public final class ProofCases {
   public static DynamicStruct struct(JsonNode proof) {
     return new DynamicStruct(
         number(proof.get("app_id").asLong()),
-        new Utf8String(proof.get("key").asText()),
-        new Utf8String(proof.get("algorithm").asText()),
+        new Utf8String(proof.get("key").asString()),
+        new Utf8String(proof.get("algorithm").asString()),
         bytes(proof.get("public_key")),
-        new Bytes32(Hex.decode(proof.path("policy_hash").asText("00".repeat(32)))),
+        new Bytes32(Hex.decode(proof.path("policy_hash").asString("00".repeat(32)))),
         new Uint32(proof.get("generation").asLong()));
   }
 
   /** Returns a hex string as an argument of a contract. */
   public static DynamicBytes bytes(JsonNode hex) {
-    return new DynamicBytes(Hex.decode(hex.asText()));
+    return new DynamicBytes(Hex.decode(hex.asString()));
   }
 
   private void pointTo(DevChain registry) {
@@ -152,9 +153,9 @@ public final class ProofCases {
     for (JsonNode member : members) {
       NewInstance instance =
           new NewInstance(
-              Wallet.parse(FILE.get("wallets").get(member.get("node").asText()).asText()),
-              member.has("url") ? member.get("url").asText() : serve.apply(member),
-              Hex.decode(member.path("tee_pubkey").asText(FILE.get("tee_pubkey").asText())),
+              Wallet.parse(FILE.get("wallets").get(member.get("node").asString()).asString()),
+              member.has("url") ? member.get("url").asString() : serve.apply(member),
+              Hex.decode(member.path("tee_pubkey").asString(FILE.get("tee_pubkey").asString())),
               member.path("verified").asBoolean(true));
       on.registerInstance(on.kmsAppId(), FIRST_VERSION, instance);
     }

@@ -7,7 +7,6 @@ import static io.novakms.contracts.Solidity.assertReverts;
 import static io.novakms.devnet.DevChain.OWNER;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.cli.TestShell.Result;
 import io.novakms.devnet.Anvil;
 import io.novakms.devnet.AnvilExtension;
@@ -31,6 +30,7 @@ import org.web3j.abi.datatypes.DynamicArray;
 import org.web3j.abi.datatypes.DynamicBytes;
 import org.web3j.abi.datatypes.DynamicStruct;
 import org.web3j.abi.datatypes.generated.Uint32;
+import tools.jackson.databind.JsonNode;
 
 /** The command and the contracts decide the shared cases as the three clients do. */
 @ExtendWith(AnvilExtension.class)
@@ -55,7 +55,7 @@ class ProofCasesTest {
 
   @BeforeEach
   void takeSnapshot() {
-    snapshot = cluster.chain.rpc().call("evm_snapshot").asText();
+    snapshot = cluster.chain.rpc().call("evm_snapshot").asString();
   }
 
   @AfterEach
@@ -71,7 +71,7 @@ class ProofCasesTest {
   @ParameterizedTest
   @MethodSource("cases")
   void commandAndContractsDecideAsExpected(JsonNode known) {
-    String expected = known.get("expect").asText();
+    String expected = known.get("expect").asString();
     cluster.arrange(known, servers::serve);
 
     Result result = cluster.command(known);
@@ -85,11 +85,11 @@ class ProofCasesTest {
   @Test
   void bothContractsGiveTheSameAddress() {
     JsonNode genuine = ProofCases.FILE.at("/proofs/genuine");
-    Contract pinned = cluster.pinned(genuine.at("/proof/signer").asText(), 0);
+    Contract pinned = cluster.pinned(genuine.at("/proof/signer").asString(), 0);
 
     assertThat(pinned.callRaw("addressOf", struct(genuine)))
         .isEqualTo(verifier.callRaw("addressOf", struct(genuine)))
-        .endsWith(genuine.get("address").asText().substring(2));
+        .endsWith(genuine.get("address").asString().substring(2));
   }
 
   @Test
@@ -121,7 +121,7 @@ class ProofCasesTest {
     if (known.has("cluster_key")
         && !isTrue(
             cluster
-                .pinned(known.get("cluster_key").asText(), minimum)
+                .pinned(known.get("cluster_key").asString(), minimum)
                 .callRaw("verify", key, signature))) {
       return false;
     }
@@ -145,7 +145,7 @@ class ProofCasesTest {
       verifier.send(
           OWNER,
           "endorse",
-          new Address(said.get("signer").asText()),
+          new Address(said.get("signer").asString()),
           new Uint32(said.get("latest_generation").asLong()),
           new DynamicArray<>(DynamicBytes.class, List.of(bytes(said.get("signature")))));
     } catch (RpcFault refused) {

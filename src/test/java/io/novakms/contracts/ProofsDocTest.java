@@ -7,7 +7,6 @@ import static io.novakms.devnet.DevChain.FIRST_VERSION;
 import static io.novakms.devnet.DevChain.OWNER;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.devnet.Anvil;
 import io.novakms.devnet.AnvilExtension;
 import io.novakms.devnet.Contract;
@@ -33,6 +32,7 @@ import org.web3j.abi.datatypes.Address;
 import org.web3j.abi.datatypes.DynamicArray;
 import org.web3j.abi.datatypes.DynamicBytes;
 import org.web3j.abi.datatypes.generated.Uint32;
+import tools.jackson.databind.JsonNode;
 
 /** The page on proofs shows the real example contract, and the gas that anvil measures. */
 @ExtendWith(AnvilExtension.class)
@@ -53,7 +53,7 @@ class ProofsDocTest {
 
   @BeforeEach
   void takeSnapshot() {
-    snapshot = rpc.call("evm_snapshot").asText();
+    snapshot = rpc.call("evm_snapshot").asString();
   }
 
   @AfterEach
@@ -87,7 +87,7 @@ class ProofsDocTest {
     ProofCases cluster = new ProofCases(chain);
     cluster.arrange(ProofCases.named("all members endorse"), member -> URL);
     Contract verifier = endorsedVerifier(cluster);
-    Contract pinned = cluster.pinned(PROOF.at("/proof/signer").asText(), 0);
+    Contract pinned = cluster.pinned(PROOF.at("/proof/signer").asString(), 0);
     String fresh = gas(verifier);
     String freshPinned = gas(pinned);
 
@@ -110,7 +110,7 @@ class ProofsDocTest {
     verifier.send(
         OWNER,
         "endorse",
-        new Address(PROOF.at("/proof/signer").asText()),
+        new Address(PROOF.at("/proof/signer").asString()),
         new Uint32(0),
         new DynamicArray<>(DynamicBytes.class, signatures));
     return verifier;
@@ -118,7 +118,7 @@ class ProofsDocTest {
 
   /** Each restart of an enclave leaves such a record. The three members have the ids 1 to 3. */
   private static void addStoppedInstances(DevChain chain) {
-    byte[] key = Hex.decode(ProofCases.FILE.get("tee_pubkey").asText());
+    byte[] key = Hex.decode(ProofCases.FILE.get("tee_pubkey").asString());
     chain.registerInstances(
         chain.kmsAppId(),
         FIRST_VERSION,

@@ -3,8 +3,6 @@ package io.novakms.contracts;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.novakms.devnet.Contract;
 import io.novakms.devnet.RpcFault;
 import io.novakms.model.Hex;
@@ -23,6 +21,8 @@ import org.web3j.abi.datatypes.Type;
 import org.web3j.abi.datatypes.generated.Bytes32;
 import org.web3j.abi.datatypes.generated.Uint256;
 import org.web3j.crypto.Hash;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** Short words for what the contract tests say again and again. */
 public final class Solidity {
@@ -85,7 +85,7 @@ public final class Solidity {
       JsonNode receipt, Contract contract, String event, List<Type<?>> indexed, Type<?>... data) {
     List<JsonNode> logs =
         StreamSupport.stream(receipt.path("logs").spliterator(), false)
-            .filter(log -> log.path("address").asText().equals(contract.address().address()))
+            .filter(log -> log.path("address").asString().equals(contract.address().address()))
             .toList();
     assertThat(logs).hasSize(1);
     List<String> topics = new ArrayList<>();
@@ -93,8 +93,10 @@ public final class Solidity {
     for (Type<?> topic : indexed) {
       topics.add("0x" + FunctionEncoder.encodeConstructor(List.of(topic)));
     }
-    assertThat(logs.get(0).path("topics")).map(JsonNode::asText).containsExactlyElementsOf(topics);
-    assertThat(logs.get(0).path("data").asText())
+    assertThat(logs.get(0).path("topics"))
+        .map(JsonNode::asString)
+        .containsExactlyElementsOf(topics);
+    assertThat(logs.get(0).path("data").asString())
         .isEqualTo("0x" + FunctionEncoder.encodeConstructor(List.of(data)));
   }
 

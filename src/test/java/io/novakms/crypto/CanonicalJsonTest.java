@@ -4,10 +4,6 @@ import static io.novakms.testing.Refusals.assertRefusedAs;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.model.KmsException;
 import java.io.IOException;
 import java.math.BigInteger;
@@ -20,6 +16,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 class CanonicalJsonTest {
   private static final ObjectMapper MAPPER = new ObjectMapper();
@@ -48,7 +48,7 @@ class CanonicalJsonTest {
     String text =
         "\u0000\u0001\b\t\n\u000b\f\r\u001f \"\\/\u007f\u0080é\u07ff\u0800\u2028\uffff\uD83D\uDD11";
 
-    assertThat(canonical(JsonNodeFactory.instance.textNode(text)))
+    assertThat(canonical(JsonNodeFactory.instance.stringNode(text)))
         .isEqualTo(
             "\"\\u0000\\u0001\\b\\t\\n\\u000b\\f\\r\\u001f \\\"\\\\/\u007f\u0080é\u07ff\u0800\u2028\uffff\uD83D\uDD11\"");
   }
@@ -65,7 +65,7 @@ class CanonicalJsonTest {
   void textLongerThanTheBufferIsWhole() {
     String text = "é".repeat(100_000) + "x".repeat(100_000);
 
-    assertThat(canonical(JsonNodeFactory.instance.textNode(text))).isEqualTo("\"" + text + "\"");
+    assertThat(canonical(JsonNodeFactory.instance.stringNode(text))).isEqualTo("\"" + text + "\"");
   }
 
   @ParameterizedTest
@@ -79,7 +79,7 @@ class CanonicalJsonTest {
   void halfASurrogatePairIsRefused(String text) {
     JsonNodeFactory json = JsonNodeFactory.instance;
 
-    assertThatThrownBy(() -> canonical(json.textNode(text))).isInstanceOf(KmsException.class);
+    assertThatThrownBy(() -> canonical(json.stringNode(text))).isInstanceOf(KmsException.class);
     assertThatThrownBy(() -> canonical(json.objectNode().put(text, 1)))
         .isInstanceOf(KmsException.class);
   }

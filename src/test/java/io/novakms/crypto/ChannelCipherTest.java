@@ -4,8 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.novakms.auth.ChannelRoute;
 import io.novakms.model.Hex;
 import io.novakms.model.TeePublicKey;
@@ -17,6 +15,8 @@ import java.util.Base64;
 import java.util.Optional;
 import org.bouncycastle.crypto.prng.FixedSecureRandom;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** The cryptography of channels, against known answers that another library computed. */
 class ChannelCipherTest {
@@ -30,11 +30,11 @@ class ChannelCipherTest {
   private final MlKem1024 kem = new MlKem1024(new FixedSecureRandom(bytes(opening, "kem_seed")));
   private final ChannelExchange exchange =
       new ChannelExchange(
-          Wallet.parse(opening.get("caller_wallet").asText()),
+          Wallet.parse(opening.get("caller_wallet").asString()),
           TeePublicKey.of(bytes(opening, "caller_point")),
-          Wallet.parse(opening.get("node_wallet").asText()),
+          Wallet.parse(opening.get("node_wallet").asString()),
           TeePublicKey.of(bytes(opening, "node_point")),
-          opening.get("digest").asText());
+          opening.get("digest").asString());
 
   ChannelCipherTest() throws IOException {}
 
@@ -62,25 +62,25 @@ class ChannelCipherTest {
   void messagesAndProofsAreTheKnownOnes() {
     assertThat(vectors.get("exchanges")).hasSize(2);
     for (JsonNode known : vectors.get("exchanges")) {
-      String method = known.get("method").asText();
-      String path = known.get("path").asText();
-      String nonce = known.get("nonce").asText();
-      String time = known.get("timestamp").asText();
-      byte[] body = known.at("/request/body").asText().getBytes(UTF_8);
+      String method = known.get("method").asString();
+      String path = known.get("path").asString();
+      String nonce = known.get("nonce").asString();
+      String time = known.get("timestamp").asString();
+      byte[] body = known.at("/request/body").asString().getBytes(UTF_8);
       ChannelRoute route =
-          ChannelRoute.of(method, path, body, Optional.of(known.get("ticket").asText()));
+          ChannelRoute.of(method, path, body, Optional.of(known.get("ticket").asString()));
 
       assertThat(route.proofText(nonce, exchange.node(), time))
-          .isEqualTo(known.get("proof_text").asText());
+          .isEqualTo(known.get("proof_text").asString());
       assertKnown(known.get("request"), ChannelRoute.requestContext(method, path, nonce, time));
       assertKnown(known.get("response"), route.responseContext(known.get("status").asInt()));
     }
   }
 
   private void assertKnown(JsonNode message, String context) {
-    byte[] plaintext = message.get("plaintext").asText().getBytes(UTF_8);
-    JsonNode body = StrictJson.value(message.get("body").asText());
-    byte[] sealed = Base64.getDecoder().decode(body.required(ChannelRoute.FIELD).asText());
+    byte[] plaintext = message.get("plaintext").asString().getBytes(UTF_8);
+    JsonNode body = StrictJson.value(message.get("body").asString());
+    byte[] sealed = Base64.getDecoder().decode(body.required(ChannelRoute.FIELD).asString());
 
     assertThat(repeating(bytes(message, "random")).seal(key, context, plaintext)).isEqualTo(sealed);
     assertThat(cipher.open(key, context, sealed)).isEqualTo(plaintext);
@@ -131,6 +131,6 @@ class ChannelCipherTest {
   }
 
   private static byte[] bytes(JsonNode object, String field) {
-    return Hex.decode(object.get(field).asText());
+    return Hex.decode(object.get(field).asString());
   }
 }

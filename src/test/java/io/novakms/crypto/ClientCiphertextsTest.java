@@ -3,7 +3,6 @@ package io.novakms.crypto;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.model.Hex;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -11,6 +10,7 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
 
 /** A node's ciphertexts are those of the clients. */
 class ClientCiphertextsTest {
@@ -35,12 +35,12 @@ class ClientCiphertextsTest {
   }
 
   private void assertFormat2(JsonNode vector) {
-    String seed = vector.path("stored_value").asText("01").substring(2);
-    byte[] key = Hex.decode(vector.path("derived_key").asText() + seed);
-    String name = vector.path("erasable_key").asText();
+    String seed = vector.path("stored_value").asString("01").substring(2);
+    byte[] key = Hex.decode(vector.path("derived_key").asString() + seed);
+    String name = vector.path("erasable_key").asString();
     CiphertextHeader header = CiphertextHeader.of(bytes(vector, "ciphertext")).orElseThrow();
     byte[] data = bytes(vector, "associated_data");
-    assertThat(header.path()).isEqualTo(vector.path("path").asText());
+    assertThat(header.path()).isEqualTo(vector.path("path").asString());
     assertThat(ciphertexts.encrypt(key, name, header, bytes(vector, "plaintext"), data))
         .isEqualTo(bytes(vector, "ciphertext"));
     assertThat(CiphertextHeader.isSecretWithPolicy(bytes(vector, "ciphertext")))
@@ -89,6 +89,6 @@ class ClientCiphertextsTest {
   }
 
   private static byte[] bytes(JsonNode vector, String name) {
-    return Hex.decode(vector.required(name).asText());
+    return Hex.decode(vector.required(name).asString());
   }
 }

@@ -4,8 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.novakms.model.AppId;
 import io.novakms.model.Hex;
 import java.io.IOException;
@@ -14,6 +12,8 @@ import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 class GenerationsTest {
   private static final AppId APP = AppId.parse("49");
@@ -27,14 +27,14 @@ class GenerationsTest {
 
     assertThat(vectors.path("generations")).hasSize(3);
     for (JsonNode vector : vectors.path("generations")) {
-      MasterSecret secret = MasterSecret.of(Hex.decode(vector.path("master_secret").asText()));
+      MasterSecret secret = MasterSecret.of(Hex.decode(vector.path("master_secret").asString()));
       KeyDerivation keys = secret.keys(vector.path("generation").asInt());
 
-      assertThat(secret.hash()).hasToString(vector.path("master_secret_hash").asText());
-      assertThat(Hex.encode(keys.derive(APP, vector.path("path").asText(), "", 32)))
-          .isEqualTo(vector.path("derived_key").asText());
+      assertThat(secret.hash()).hasToString(vector.path("master_secret_hash").asString());
+      assertThat(Hex.encode(keys.derive(APP, vector.path("path").asString(), "", 32)))
+          .isEqualTo(vector.path("derived_key").asString());
       assertThat(Hex.encode(secret.keys().derive(AppId.CLUSTER, "sync_hmac_key", "", 32)))
-          .isEqualTo(vector.path("sync_key").asText());
+          .isEqualTo(vector.path("sync_key").asString());
     }
   }
 

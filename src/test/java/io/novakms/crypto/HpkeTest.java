@@ -3,8 +3,6 @@ package io.novakms.crypto;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.novakms.model.Hex;
 import io.novakms.model.HybridPublicKey;
 import java.io.IOException;
@@ -14,6 +12,8 @@ import java.util.Arrays;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 class HpkeTest {
   private static final CryptoProviders CRYPTO = CryptoProviders.available();
@@ -128,6 +128,6 @@ class HpkeTest {
   }
 
   private byte[] bytes(String pointer) {
-    return Hex.decode(vectors.at(pointer).textValue());
+    return Hex.decode(vectors.at(pointer).stringValue(null));
   }
 }

@@ -3,7 +3,6 @@ package io.novakms.crypto;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.model.Base64Url;
 import io.novakms.model.TeePublicKey;
 import io.novakms.testing.Members;
@@ -11,6 +10,7 @@ import java.util.Arrays;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.node.ObjectNode;
 
 /** The checks of the lengths, points and keys in a hybrid exchange. */
 class HybridSafeguardsTest {

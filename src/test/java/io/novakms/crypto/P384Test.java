@@ -58,7 +58,7 @@ class P384Test {
 
   @Test
   void publicHalfIsComputedWhereTheEncodingHasNoneOrAnothers() {
-    String honest = Vectors.section("envelope").get(0).get("sender_private_pkcs8").textValue();
+    String honest = Vectors.section("envelope").get(0).get("sender_private_pkcs8").stringValue();
     TeePublicKey publicKey = p384.importPkcs8(Hex.decode(honest)).publicKey();
     String point = Hex.encode(publicKey.sec1());
     String others = Hex.encode(p384.generate().publicKey().sec1());

@@ -2,13 +2,13 @@ package io.novakms.crypto;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.Vectors;
 import io.novakms.model.AppId;
 import io.novakms.model.Hex;
 import io.novakms.model.TeePublicKey;
 import java.nio.charset.StandardCharsets;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
 
 /** The protocol's known answers, from both sets of libraries. */
 @WithBothProviders
@@ -145,6 +145,6 @@ class ProtocolVectorsTest {
   }
 
   private static String text(JsonNode vector, String field) {
-    return vector.get(field).textValue();
+    return vector.get(field).stringValue();
   }
 }

@@ -3,11 +3,11 @@ package io.novakms.crypto;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.model.Hex;
 import java.util.Locale;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 @WithBothProviders
 class SecretSealingTest {
@@ -51,7 +51,7 @@ class SecretSealingTest {
   @Test
   void anyFlippedBitOfAnyFieldIsRefused() {
     for (String field : new String[] {"ephemeral_pubkey", "nonce", "encrypted_data"}) {
-      assertThat(Flip.eachBitOf(Hex.decode(sealed.get(field).textValue())))
+      assertThat(Flip.eachBitOf(Hex.decode(sealed.get(field).stringValue())))
           .allSatisfy(
               altered ->
                   assertRefused(requester, sealed.deepCopy().put(field, Hex.encode(altered))));
@@ -60,7 +60,7 @@ class SecretSealingTest {
 
   @Test
   void otherFormsThatTheProtocolAllowsOpen() {
-    String data = sealed.remove("encrypted_data").textValue();
+    String data = sealed.remove("encrypted_data").stringValue();
     sealed.put("ciphertext", "0x" + data.toUpperCase(Locale.ROOT));
 
     assertThat(sealing.open(requester, SealedSecret.parse(sealed))).isEqualTo(secret);
@@ -74,11 +74,12 @@ class SecretSealingTest {
       assertRefused(requester, sealed.deepCopy().put(field, 5));
       assertRefused(requester, sealed.deepCopy().put(field, ""));
       assertRefused(requester, sealed.deepCopy().put(field, "zz"));
-      assertRefused(requester, sealed.deepCopy().put(field, sealed.get(field).textValue() + "00"));
+      assertRefused(
+          requester, sealed.deepCopy().put(field, sealed.get(field).stringValue() + "00"));
     }
     assertRefused(requester, sealed.arrayNode());
     assertRefused(requester, sealed.nullNode());
-    assertRefused(requester, sealed.textNode("sealed"));
+    assertRefused(requester, sealed.stringNode("sealed"));
   }
 
   @Test

@@ -4,8 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.novakms.model.Hex;
 import io.novakms.model.KmsException;
 import java.io.IOException;
@@ -16,6 +14,8 @@ import java.util.Collections;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /**
  * Secret sharing against known answers of {@code src/test/python/secret_sharing.py}, and against
@@ -36,11 +36,11 @@ class SecretSharingTest {
       for (JsonNode share : known.path("shares")) {
         shares.add(
             SecretShare.of(
-                share.path("index").intValue(), Hex.decode(share.path("share").textValue())));
+                share.path("index").intValue(), Hex.decode(share.path("share").stringValue(null))));
       }
       for (List<SecretShare> some : subsets(shares, known.path("threshold").intValue())) {
         assertThat(Hex.encode(sharing.combine(some).copy()))
-            .isEqualTo(known.path("secret").textValue());
+            .isEqualTo(known.path("secret").stringValue(null));
       }
     }
   }
@@ -58,10 +58,11 @@ class SecretSharingTest {
       for (JsonNode share : known.path("shares")) {
         SecretShare made =
             SecretShare.of(
-                share.path("index").intValue(), Hex.decode(share.path("share").textValue()));
+                share.path("index").intValue(), Hex.decode(share.path("share").stringValue(null)));
 
-        assertThat(Hex.encode(made.commitment())).isEqualTo(share.path("commitment").textValue());
-        assertThat(made.matches(Hex.decode(share.path("commitment").textValue()))).isTrue();
+        assertThat(Hex.encode(made.commitment()))
+            .isEqualTo(share.path("commitment").stringValue(null));
+        assertThat(made.matches(Hex.decode(share.path("commitment").stringValue(null)))).isTrue();
       }
     }
   }

@@ -4,7 +4,6 @@ import static io.novakms.testing.Refusals.assertRefusedAs;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.Vectors;
 import io.novakms.model.AppId;
 import io.novakms.model.Hex;
@@ -18,6 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
+import tools.jackson.databind.JsonNode;
 
 /** Keys that sign and are never given out, from both sets of libraries. */
 @WithBothProviders
@@ -50,7 +50,7 @@ class SigningKeyTest {
       assertThat(algorithm.scheme(providers).publicKey(Hex.decode(text(vector, "private_key"))))
           .isEqualTo(key.publicKey());
       assertThat(key.address().map(Object::toString).orElse(null))
-          .isEqualTo(vector.path("address").textValue());
+          .isEqualTo(vector.path("address").stringValue(null));
       if (vector.has("message_signature")) {
         byte[] message = text(vector, "message").getBytes(StandardCharsets.UTF_8);
         byte[] input =
@@ -260,6 +260,6 @@ class SigningKeyTest {
   }
 
   private static String text(JsonNode vector, String field) {
-    return vector.get(field).textValue();
+    return vector.get(field).stringValue();
   }
 }

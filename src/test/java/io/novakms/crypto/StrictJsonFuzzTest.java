@@ -3,11 +3,11 @@ package io.novakms.crypto;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.code_intelligence.jazzer.junit.FuzzTest;
-import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.model.KmsException;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import tools.jackson.databind.JsonNode;
 
 /** Any bytes as JSON: refused, or read in one way, which the canonical form keeps. */
 class StrictJsonFuzzTest {

@@ -96,7 +96,8 @@ class StrictJsonTest {
   @Test
   void readsStringsAsLongAsTheBodyMayBe() {
     String text = "a".repeat(30_000_000);
-    assertThat(StrictJson.object("{\"a\":\"" + text + "\"}").get("a").textValue()).isEqualTo(text);
+    assertThat(StrictJson.object("{\"a\":\"" + text + "\"}").get("a").stringValue())
+        .isEqualTo(text);
   }
 
   @Test
@@ -111,8 +112,7 @@ class StrictJsonTest {
     }
     assertThat(
             StrictJson.object(stream("{\"é\":\"😀\"}".getBytes(StandardCharsets.UTF_8)))
-                .fieldNames())
-        .toIterable()
+                .propertyNames())
         .containsExactly("é");
   }
 

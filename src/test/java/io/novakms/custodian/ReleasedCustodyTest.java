@@ -81,7 +81,7 @@ class ReleasedCustodyTest {
   void originRecordsProveTheImageOfBothGenerations(FrozenCluster frozen)
       throws AttestationException {
     byte[] copy = frozen.bytes("enclave/custody.json");
-    AttestationVerifier verifier = new AttestationVerifier(frozen.expected("root").asText());
+    AttestationVerifier verifier = new AttestationVerifier(frozen.expected("root").asString());
 
     List<OriginRecord> records = CustodyOrigins.in(copy);
 

@@ -3,7 +3,6 @@ package io.novakms.debt;
 import static io.novakms.testing.Members.wallet;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.crypto.SyncMac;
 import io.novakms.journal.FoundJournals;
 import io.novakms.journal.JournalPosition;
@@ -27,6 +26,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Which snapshots end the debt of a node that has started empty. */
 class TrustDutiesSafeguardsTest {

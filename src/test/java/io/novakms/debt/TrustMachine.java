@@ -1,7 +1,5 @@
 package io.novakms.debt;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.disk.Disk;
 import io.novakms.disk.FileDisk;
 import io.novakms.disk.HangingFiles;
@@ -32,6 +30,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.node.ObjectNode;
 
 /** A {@link StoreTrust} with real files, which a test can restart and tell what journals exist. */
 final class TrustMachine {

@@ -2,7 +2,6 @@ package io.novakms.deploy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.dev.ClusterOnAnvil;
 import io.novakms.devnet.Anvil;
 import io.novakms.devnet.AnvilExtension;
@@ -21,6 +20,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.web3j.crypto.Credentials;
 import org.web3j.crypto.WalletUtils;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Runs the scripts of the shipped backup jobs against a node, with a wallet that has geth's
@@ -66,13 +66,13 @@ class BackupJobsIT {
         Overlay.objects("components/backup/cron-job.yaml").get(0).findPath("containers").get(0);
     String script =
         job.at("/command/2")
-            .asText()
+            .asString()
             .replace("https://$pod.$NODE_DOMAIN", "$KMS_BACKUP_NODES")
             .replace("/backups", "\"$STATE_DIRECTORY\"")
             .replace("/etc/nova-kms-backup", "\"$CREDENTIALS_DIRECTORY\"");
 
     assertBacksUpAndLimitsTheAge(
-        script, job.at("/resources/limits/memory").asText().replace("i", ""));
+        script, job.at("/resources/limits/memory").asString().replace("i", ""));
   }
 
   @Test

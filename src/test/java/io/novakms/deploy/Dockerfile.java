@@ -1,11 +1,11 @@
 package io.novakms.deploy;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.util.List;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /**
  * A Dockerfile as a parser reads it.
@@ -36,8 +36,8 @@ record Dockerfile(JsonNode parsed) {
   /** The arguments of each instruction of a kind, in their order. */
   List<String> all(String keyword) {
     return StreamSupport.stream(parsed.get("instructions").spliterator(), false)
-        .filter(one -> one.get("keyword").asText().equals(keyword))
-        .map(one -> one.get("arguments").asText())
+        .filter(one -> one.get("keyword").asString().equals(keyword))
+        .map(one -> one.get("arguments").asString())
         .toList();
   }
 

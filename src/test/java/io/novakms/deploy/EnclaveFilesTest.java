@@ -2,9 +2,6 @@ package io.novakms.deploy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.dataformat.yaml.YAMLFactory;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
@@ -19,6 +16,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.dataformat.yaml.YAMLFactory;
 
 /** The image and the manifest of an enclave: that they agree with each other and with the node. */
 class EnclaveFilesTest {
@@ -69,8 +69,8 @@ class EnclaveFilesTest {
     Map<String, String> image = variables();
     JsonNode manifest = manifest();
 
-    assertThat(manifest.at("/ingress").findValuesAsText("listen_port"))
-        .contains(image.get("HTTP_PORT"), manifest.at("/aux_api/listen_port").asText());
+    assertThat(manifest.at("/ingress").findValuesAsString("listen_port"))
+        .contains(image.get("HTTP_PORT"), manifest.at("/aux_api/listen_port").asString());
     assertThat(port(image.get("CAPSULE_API_URL")))
         .isEqualTo(manifest.at("/api/listen_port").asInt());
   }
@@ -80,7 +80,7 @@ class EnclaveFilesTest {
     JsonNode mount = manifest().at("/storage/mounts/0");
 
     assertThat(ServerConfig.read("enclave/Dockerfile"))
-        .contains(mount.get("mount_path").asText() + " where capsule.yaml has that mount");
+        .contains(mount.get("mount_path").asString() + " where capsule.yaml has that mount");
     assertThat(mount.get("required").asBoolean()).isTrue();
   }
 

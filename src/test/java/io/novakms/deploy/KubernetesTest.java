@@ -3,8 +3,6 @@ package io.novakms.deploy;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonParser;
 import io.kubernetes.client.openapi.models.V1CronJob;
@@ -27,6 +25,8 @@ import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** The manifests, by the models of Kubernetes, and whether they agree with the rest. */
 class KubernetesTest {
@@ -78,7 +78,7 @@ class KubernetesTest {
     }
 
     JsonNode labels = objects.get(0).at("/spec/jobTemplate/spec/template/metadata/labels");
-    assertThat(labels.path("app.kubernetes.io/name").asText()).isEqualTo("nova-kms-backup");
+    assertThat(labels.path("app.kubernetes.io/name").asString()).isEqualTo("nova-kms-backup");
   }
 
   @ParameterizedTest
@@ -89,10 +89,10 @@ class KubernetesTest {
 
     check(object);
     assertThat(notes.has("config.kubernetes.io/local-config")).isFalse();
-    assertThat(notes.path("nova-kms/keep").textValue()).isEqualTo("true");
-    assertThat(notes.path("argocd.argoproj.io/sync-options").asText())
+    assertThat(notes.path("nova-kms/keep").stringValue(null)).isEqualTo("true");
+    assertThat(notes.path("argocd.argoproj.io/sync-options").asString())
         .contains("Prune=false", "Delete=false");
-    assertThat(notes.path("kustomize.toolkit.fluxcd.io/prune").asText()).isEqualTo("disabled");
+    assertThat(notes.path("kustomize.toolkit.fluxcd.io/prune").asString()).isEqualTo("disabled");
   }
 
   @Test
@@ -100,8 +100,8 @@ class KubernetesTest {
     JsonNode notes =
         Overlay.objects("components/backup/volume-claim.yaml").get(0).at("/metadata/annotations");
 
-    assertThat(notes.path("kustomize.toolkit.fluxcd.io/ssa").asText()).isEqualTo("IfNotPresent");
-    assertThat(notes.path("argocd.argoproj.io/sync-options").asText()).contains("Replace=false");
+    assertThat(notes.path("kustomize.toolkit.fluxcd.io/ssa").asString()).isEqualTo("IfNotPresent");
+    assertThat(notes.path("argocd.argoproj.io/sync-options").asString()).contains("Replace=false");
   }
 
   @Test
@@ -113,7 +113,7 @@ class KubernetesTest {
             "../../docs/examples/app-pod.yaml")) {
       JsonNode object = Overlay.objects(file).get(0);
 
-      assertThat(object.findPath("nodeSelector").path("kubernetes.io/arch").asText())
+      assertThat(object.findPath("nodeSelector").path("kubernetes.io/arch").asString())
           .as(file)
           .isEqualTo("amd64");
       // A member's full name has four dots. Its short name has two, and needs the search domains.
@@ -147,7 +147,7 @@ class KubernetesTest {
     Overlay.objects(BASE + "kustomization.yaml")
         .get(0)
         .get("resources")
-        .forEach(resource -> listed.add(resource.asText()));
+        .forEach(resource -> listed.add(resource.asString()));
 
     assertThat(ServerConfig.files("kubernetes/base", ".*\\.yaml"))
         .extracting(file -> file.getFileName().toString())
@@ -166,9 +166,9 @@ class KubernetesTest {
         .forEach(
             (probe, check) -> {
               JsonNode get = node.get(probe + "Probe").get("httpGet");
-              assertThat(get.get("path").asText()).isEqualTo("/health/" + check);
-              assertThat(get.get("port").asText()).isEqualTo(port);
-              assertThat(get.get("scheme").asText()).isEqualTo(scheme);
+              assertThat(get.get("path").asString()).isEqualTo("/health/" + check);
+              assertThat(get.get("port").asString()).isEqualTo(port);
+              assertThat(get.get("scheme").asString()).isEqualTo(scheme);
             });
     assertThat(ports(node)).contains("https 8443");
     if (server.equals("wildfly")) {
@@ -182,13 +182,13 @@ class KubernetesTest {
     int replicas = Overlay.statefulSet().at("/spec/replicas").asInt();
     List<JsonNode> own =
         Overlay.objects(BASE + "services.yaml").stream()
-            .filter(service -> service.at("/metadata/name").asText().matches("nova-kms-\\d+"))
+            .filter(service -> service.at("/metadata/name").asString().matches("nova-kms-\\d+"))
             .toList();
 
     assertThat(own).hasSize(replicas);
     for (JsonNode service : own) {
       JsonNode pod = service.at("/spec/selector").path("statefulset.kubernetes.io/pod-name");
-      assertThat(pod.asText()).isEqualTo(service.at("/metadata/name").asText());
+      assertThat(pod.asString()).isEqualTo(service.at("/metadata/name").asString());
       assertThat(service.at("/spec/publishNotReadyAddresses").asBoolean()).isTrue();
     }
   }
@@ -199,8 +199,8 @@ class KubernetesTest {
     ObjectNode set = Overlay.statefulSet();
 
     assertThat(budget.at("/spec/maxUnavailable").asInt()).isEqualTo(1);
-    assertThat(set.at("/spec/updateStrategy/type").asText()).isEqualTo("OnDelete");
-    assertThat(set.at("/spec/podManagementPolicy").asText()).isEqualTo("Parallel");
+    assertThat(set.at("/spec/updateStrategy/type").asString()).isEqualTo("OnDelete");
+    assertThat(set.at("/spec/podManagementPolicy").asString()).isEqualTo("Parallel");
     assertThat(set.at("/spec/template/spec/terminationGracePeriodSeconds").asInt())
         .isGreaterThanOrEqualTo(node(set).at("/lifecycle/preStop/exec/command/1").asInt() + 40);
   }
@@ -210,7 +210,7 @@ class KubernetesTest {
     JsonNode preStop = node(Overlay.statefulSet()).at("/lifecycle/preStop");
 
     assertThat(preStop.has("sleep")).isFalse();
-    assertThat(preStop.at("/exec/command")).extracting(JsonNode::asText).contains("sleep", "10");
+    assertThat(preStop.at("/exec/command")).extracting(JsonNode::asString).contains("sleep", "10");
   }
 
   @Test
@@ -219,7 +219,7 @@ class KubernetesTest {
     JsonNode apart =
         pod.at("/spec/affinity/podAntiAffinity/requiredDuringSchedulingIgnoredDuringExecution/0");
 
-    assertThat(apart.path("topologyKey").asText()).isEqualTo("kubernetes.io/hostname");
+    assertThat(apart.path("topologyKey").asString()).isEqualTo("kubernetes.io/hostname");
     assertThat(apart.at("/labelSelector/matchLabels"))
         .isNotEmpty()
         .isEqualTo(pod.at("/metadata/labels"));
@@ -240,12 +240,12 @@ class KubernetesTest {
     JsonNode rules = Overlay.objects(BASE + "network-policy.yaml").get(0).at("/spec/egress");
 
     assertThat(rules)
-        .filteredOn(rule -> rule.findValuesAsText("port").contains("5353"))
+        .filteredOn(rule -> rule.findValuesAsString("port").contains("5353"))
         .singleElement()
         .satisfies(
             rule -> {
-              assertThat(rule.findValuesAsText("protocol")).containsExactly("UDP", "TCP");
-              assertThat(rule.findValuesAsText("kubernetes.io/metadata.name"))
+              assertThat(rule.findValuesAsString("protocol")).containsExactly("UDP", "TCP");
+              assertThat(rule.findValuesAsString("kubernetes.io/metadata.name"))
                   .containsExactly("openshift-dns");
             });
   }
@@ -257,12 +257,13 @@ class KubernetesTest {
     JsonNode container = node(set).get("securityContext");
 
     assertThat(pod.at("/securityContext/runAsNonRoot").asBoolean()).isTrue();
-    assertThat(pod.at("/securityContext/seccompProfile/type").asText()).isEqualTo("RuntimeDefault");
+    assertThat(pod.at("/securityContext/seccompProfile/type").asString())
+        .isEqualTo("RuntimeDefault");
     assertThat(pod.get("automountServiceAccountToken").asBoolean()).isFalse();
     assertThat(container.get("allowPrivilegeEscalation").asBoolean()).isFalse();
     assertThat(container.get("readOnlyRootFilesystem").asBoolean()).isTrue();
-    assertThat(container.at("/capabilities/drop/0").asText()).isEqualTo("ALL");
-    assertThat(pod.at("/securityContext/runAsUser").asText()).isEqualTo("10001");
+    assertThat(container.at("/capabilities/drop/0").asString()).isEqualTo("ALL");
+    assertThat(pod.at("/securityContext/runAsUser").asString()).isEqualTo("10001");
   }
 
   @Test
@@ -272,7 +273,7 @@ class KubernetesTest {
     for (String server : ServerConfig.SERVERS) {
       node(Overlay.statefulSet("overlays/" + server, "components/plain-server"))
           .get("env")
-          .forEach(variable -> names.add(variable.get("name").asText()));
+          .forEach(variable -> names.add(variable.get("name").asString()));
     }
 
     assertThat(ServerConfig.knownNames()).containsAll(names);
@@ -284,7 +285,7 @@ class KubernetesTest {
 
   private static JsonNode named(JsonNode list, String name) {
     return list.valueStream()
-        .filter(item -> item.path("name").asText().equals(name))
+        .filter(item -> item.path("name").asString().equals(name))
         .findFirst()
         .orElseThrow();
   }
@@ -293,20 +294,21 @@ class KubernetesTest {
     return set.at("/spec/volumeClaimTemplates")
         .valueStream()
         .map(
-            claim -> claim.at("/metadata/name").asText() + " " + claim.findPath("storage").asText())
+            claim ->
+                claim.at("/metadata/name").asString() + " " + claim.findPath("storage").asString())
         .toList();
   }
 
   private static List<String> ports(JsonNode node) {
     return node.get("ports")
         .valueStream()
-        .map(port -> port.get("name").asText() + " " + port.get("containerPort").asInt())
+        .map(port -> port.get("name").asString() + " " + port.get("containerPort").asInt())
         .toList();
   }
 
   private static void check(JsonNode object) throws IOException {
     JsonElement json = JsonParser.parseString(object.toString());
-    switch (object.get("kind").asText()) {
+    switch (object.get("kind").asString()) {
       case "CronJob" -> V1CronJob.validateJsonElement(json);
       case "PersistentVolumeClaim" -> V1PersistentVolumeClaim.validateJsonElement(json);
       case "Namespace" -> V1Namespace.validateJsonElement(json);

@@ -1,14 +1,12 @@
 package io.novakms.deploy;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.fasterxml.jackson.dataformat.yaml.YAMLFactory;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Map;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
+import tools.jackson.dataformat.yaml.YAMLFactory;
 
 /** What becomes of the stateful set of the base on one server: a small part of kustomize. */
 final class Overlay {
@@ -23,8 +21,6 @@ final class Overlay {
         YAML.readerFor(JsonNode.class)
             .<JsonNode>readValues(ServerConfig.read("kubernetes/" + file))) {
       return values.readAll();
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
     }
   }
 

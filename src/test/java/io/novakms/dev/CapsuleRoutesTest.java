@@ -6,7 +6,6 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.crypto.CryptoProviders;
 import io.novakms.crypto.Eip191;
 import io.novakms.model.Hex;
@@ -31,6 +30,7 @@ import org.web3j.crypto.SignedRawTransaction;
 import org.web3j.crypto.TransactionDecoder;
 import org.web3j.crypto.TransactionEncoder;
 import org.web3j.crypto.transaction.type.Transaction1559;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Drives every route of an app's Capsule API with the requests of the platform's Python SDK ({@code
@@ -64,8 +64,8 @@ class CapsuleRoutesTest {
   /** {@code handle_eth_address} and {@code handle_random}. */
   @Test
   void reportsTheWalletAndRandomBytes() {
-    assertThat(ok(get(capsule, "/v1/eth/address")).path("address").asText()).isEqualTo(instance);
-    assertThat(ok(get(capsule, "/v1/random")).path("random_bytes").asText())
+    assertThat(ok(get(capsule, "/v1/eth/address")).path("address").asString()).isEqualTo(instance);
+    assertThat(ok(get(capsule, "/v1/random")).path("random_bytes").asString())
         .matches("0x[0-9a-f]{64}");
   }
 
@@ -78,9 +78,11 @@ class CapsuleRoutesTest {
     JsonNode sealed = call("/v1/encryption/encrypt", "{'plaintext':'hi'," + client + "}");
     String envelope =
         "{'nonce':'0x%s','encrypted_data':'0x%s',%s}"
-            .formatted(sealed.get("nonce").asText(), sealed.get("encrypted_data").asText(), client);
+            .formatted(
+                sealed.get("nonce").asString(), sealed.get("encrypted_data").asString(), client);
 
-    assertThat(call("/v1/encryption/decrypt", envelope).path("plaintext").asText()).isEqualTo("hi");
+    assertThat(call("/v1/encryption/decrypt", envelope).path("plaintext").asString())
+        .isEqualTo("hi");
     String request = "{'nonce':'','public_key':" + key.get("public_key_pem") + "}";
     assertThat(post(capsule, "/v1/attestation", request).body()).contains(instance);
   }
@@ -93,7 +95,7 @@ class CapsuleRoutesTest {
 
     assertThat(signer("hi", plain)).isEqualTo(instance);
     assertThat(plain.get("attestation").isNull()).isTrue();
-    String point = ok(get(capsule, "/v1/eth/address")).get("public_key").asText().substring(2);
+    String point = ok(get(capsule, "/v1/eth/address")).get("public_key").asString().substring(2);
     assertThat(Hex.encode(document(attested)))
         .contains(Hex.encode(Sign.getEthereumMessageHash("hi".getBytes(UTF_8))))
         .contains("2b8104000a034200" + point);
@@ -106,13 +108,13 @@ class CapsuleRoutesTest {
     JsonNode response =
         call("/v1/eth/sign-tx", "{'include_attestation':true,'payload':{" + TRANSFER + "}}");
 
-    String raw = response.get("raw_transaction").asText();
+    String raw = response.get("raw_transaction").asString();
     Credentials key =
-        Credentials.create(cluster.description().at("/apps/0/wallet_private_key").asText());
+        Credentials.create(cluster.description().at("/apps/0/wallet_private_key").asString());
     assertThat(decoded(response).getFrom()).isEqualTo(instance);
     assertThat(decoded(response).getValue()).isEqualTo(5);
     assertThat(Hex.decode(raw)).isEqualTo(TransactionEncoder.signMessage(decoded(response), key));
-    assertThat(response.get("transaction_hash").asText()).isEqualTo(Hash.sha3(raw));
+    assertThat(response.get("transaction_hash").asString()).isEqualTo(Hash.sha3(raw));
     assertThat(Hex.encode(document(response))).contains(Hash.sha3(raw).substring(2));
   }
 
@@ -194,8 +196,8 @@ class CapsuleRoutesTest {
     JsonNode derived = call("/v1/kms/derive", "{'path':'p','context':'','length':16}");
     call("/v1/kms/kv/put", "{'key':'k','value':'aGk=','ttl_ms':0}");
 
-    assertThat(Base64.getDecoder().decode(derived.get("key").asText())).hasSize(16);
-    assertThat(call("/v1/kms/kv/get", "{'key':'k'}").path("value").asText()).isEqualTo("aGk=");
+    assertThat(Base64.getDecoder().decode(derived.get("key").asString())).hasSize(16);
+    assertThat(call("/v1/kms/kv/get", "{'key':'k'}").path("value").asString()).isEqualTo("aGk=");
     assertThat(call("/v1/kms/kv/delete", "{'key':'k'}").path("success").asBoolean()).isTrue();
   }
 
@@ -203,9 +205,9 @@ class CapsuleRoutesTest {
   @Test
   void appWalletIsStoredAtTheNodeAndSigns() throws SignatureException {
     JsonNode wallet = ok(get(capsule, "/v1/app-wallet/address"));
-    String address = wallet.get("address").asText();
+    String address = wallet.get("address").asString();
 
-    assertThat(wallet.get("instance_wallet").asText()).isEqualTo(instance).isNotEqualTo(address);
+    assertThat(wallet.get("instance_wallet").asString()).isEqualTo(instance).isNotEqualTo(address);
     assertThat(wallet.get("app_id").intValue()).isZero();
     assertThat(stored("address")).asString(UTF_8).isEqualTo(address);
     assertThat(Credentials.create(Hex.encode(stored("private_key"))).getAddress())
@@ -233,7 +235,8 @@ class CapsuleRoutesTest {
     ok(post(other, "/v1/kms/kv/delete", "{'key':'wallet/eth/app/main/address'}"));
     store(other, "private_key", key);
     store(other, "address", address);
-    assertThat(ok(get(other, "/v1/app-wallet/address")).get("address").asText()).isEqualTo(address);
+    assertThat(ok(get(other, "/v1/app-wallet/address")).get("address").asString())
+        .isEqualTo(address);
   }
 
   /** {@code handle_get}, {@code handle_put} and {@code handle_delete} in {@code s3.rs}. */
@@ -303,22 +306,22 @@ class CapsuleRoutesTest {
 
   private static SignedRawTransaction decoded(JsonNode response) {
     return (SignedRawTransaction)
-        TransactionDecoder.decode(response.get("raw_transaction").asText());
+        TransactionDecoder.decode(response.get("raw_transaction").asString());
   }
 
   private static byte[] document(JsonNode response) {
-    return Base64.getDecoder().decode(response.get("attestation").asText());
+    return Base64.getDecoder().decode(response.get("attestation").asString());
   }
 
   private static String signer(String message, JsonNode response) {
     return new Eip191(CryptoProviders.available())
-        .recover(message, response.get("signature").asText())
+        .recover(message, response.get("signature").asString())
         .address();
   }
 
   private static byte[] stored(String part) {
     JsonNode found = call("/v1/kms/kv/get", "{'key':'wallet/eth/app/main/" + part + "'}");
-    return Base64.getDecoder().decode(found.get("value").asText());
+    return Base64.getDecoder().decode(found.get("value").asString());
   }
 
   private static void store(URI app, String part, String text) {

@@ -2,7 +2,6 @@ package io.novakms.dev;
 
 import static org.awaitility.Awaitility.await;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.caller.NodeAddress;
 import io.novakms.cli.TestShell;
 import io.novakms.crypto.CryptoProviders;
@@ -36,6 +35,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
+import tools.jackson.databind.JsonNode;
 
 /** Real nodes with journals in this process, and one app, on a real EVM. */
 public final class ClusterOnAnvil implements AutoCloseable {
@@ -182,7 +182,7 @@ public final class ClusterOnAnvil implements AutoCloseable {
     public Node awaitGate(String reason) {
       await()
           .atMost(PATIENCE)
-          .until(() -> status().at("/node/reason").asText("open"), reason::equals);
+          .until(() -> status().at("/node/reason").asString("open"), reason::equals);
       return this;
     }
 

@@ -125,7 +125,7 @@ class DevClusterTest {
   void seedGivesTheSameKeysInEveryRelease() {
     assertThat(DevSetup.owner(cluster).wallet().address())
         .isEqualTo("0x8e8d6af84536dbd43e25bc956be0b67b7e574570");
-    assertThat(cluster.description().path("master_secret_hash").asText())
+    assertThat(cluster.description().path("master_secret_hash").asString())
         .isEqualTo("0xaaf14a58c24d56e2b1147343b0460f5ccad5d7d82d56b74bab7267082253b8ac");
   }
 
@@ -144,7 +144,7 @@ class DevClusterTest {
 
     try (DevCluster second = options.start()) {
       URI url = second.apps().get(0).capsuleUrl();
-      assertThat(json(post(url, "/v1/kms/kv/get", "{'key':'kept'}")).path("value").asText())
+      assertThat(json(post(url, "/v1/kms/kv/get", "{'key':'kept'}")).path("value").asString())
           .isEqualTo("aGk=");
       assertThat(derived(url)).isEqualTo(key).isNotEqualTo(derived(capsule));
     }
@@ -198,7 +198,7 @@ class DevClusterTest {
   }
 
   private static String derived(URI url) {
-    return json(post(url, "/v1/kms/derive", "{'path':'wallet'}")).get("key").asText();
+    return json(post(url, "/v1/kms/derive", "{'path':'wallet'}")).get("key").asString();
   }
 
   private static CapsuleRuntimeClient client(TeeKeys keys) {

@@ -23,12 +23,12 @@ public record DevSetup(
 
   /** Returns the cluster's file for {@code --settings}. */
   public static Path settingsFile(DevCluster cluster) {
-    return Path.of(cluster.description().required("settings_file").asText());
+    return Path.of(cluster.description().required("settings_file").asString());
   }
 
   /** Returns the wallet that owns all apps and operates the node. */
   public static WalletKey owner(DevCluster cluster) {
-    String key = cluster.description().requiredAt("/owner/private_key").asText();
+    String key = cluster.description().requiredAt("/owner/private_key").asString();
     return WalletKey.of(Hex.decode(key), CryptoProviders.available());
   }
 

@@ -61,7 +61,7 @@ final class Geth implements AutoCloseable {
     await()
         .atMost(ClusterOnAnvil.PATIENCE)
         .ignoreException(UncheckedIOException.class)
-        .until(() -> !process.isAlive() || rpc.call("eth_chainId").isTextual());
+        .until(() -> !process.isAlive() || rpc.call("eth_chainId").isString());
     assertThat(process.isAlive()).as(Files.readString(log)).isTrue();
   }
 

@@ -147,7 +147,7 @@ class OwnChainTest {
     addNode(false);
     RpcClient rpc = new RpcClient(anvil.url());
     audit = new AuditLines();
-    String copy = rpc.call("evm_snapshot").asText();
+    String copy = rpc.call("evm_snapshot").asString();
     registry("enroll", "shop", "--new-app");
     addInstance(2, "shop");
     String key = asApp(0, "shop", "derive", "database");
@@ -179,7 +179,7 @@ class OwnChainTest {
     assertThat(shell.run("cluster", "status").out()).doesNotContain("another app");
     assertThat(shell.run(accept).ok().out()).contains("needs no consent");
     assertThat(audit.events())
-        .map(event -> event.path("event").asText() + " " + event.path("detail").asText())
+        .map(event -> event.path("event").asString() + " " + event.path("detail").asString())
         .anyMatch(event -> event.startsWith("app.recorded app 2,"))
         .anyMatch(event -> event.matches("admin.accept_app app 2, .* replaces the one .*"));
   }
@@ -286,7 +286,7 @@ class OwnChainTest {
     return registry("register", "--app", app, "--identity", file(name), "--json")
         .json()
         .at("/instances/0/wallet")
-        .asText();
+        .asString();
   }
 
   private Result registry(Object... words) {

@@ -3,7 +3,6 @@ package io.novakms.dev;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.cli.TestShell;
 import io.novakms.crypto.CryptoProviders;
 import io.novakms.crypto.StrictJson;
@@ -39,6 +38,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.web3j.abi.datatypes.generated.Bytes32;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Starts real nodes from the files of earlier releases, on a chain with the same contracts and
@@ -62,7 +62,7 @@ class ReleasedClustersTest {
 
   @BeforeEach
   void deploy(Anvil anvil) throws IOException {
-    emptyChain = new RpcClient(anvil.url()).call("evm_snapshot").asText();
+    emptyChain = new RpcClient(anvil.url()).call("evm_snapshot").asString();
     chain = DevChain.deploy(anvil.url());
     chain.mine(BLOCKS);
     settings.put("NODE_URL", anvil.url().toString());
@@ -216,17 +216,18 @@ class ReleasedClustersTest {
     JsonNode values = frozen.values(newest);
     assertThat(values.properties())
         .isNotEmpty()
-        .allSatisfy(value -> assertThat(read(value.getKey())).isEqualTo(value.getValue().asText()));
+        .allSatisfy(
+            value -> assertThat(read(value.getKey())).isEqualTo(value.getValue().asString()));
     assertThat(shell.run("kv", "get", "deleted", "--json").err()).contains("not_found");
     for (int generation = 0; generation <= newest; generation++) {
       assertThat(shell.run("derive", "database", "--generation", generation).ok().out().strip())
-          .isEqualTo(frozen.expected("keys").get(generation).asText());
+          .isEqualTo(frozen.expected("keys").get(generation).asString());
       JsonNode signed =
           shell
               .run("sign", "treasury", "--message=hi", "--generation", generation, "--json")
               .json();
-      assertThat(signed.path("address").asText())
-          .isEqualToIgnoringCase(frozen.expected("addresses").get(generation).asText());
+      assertThat(signed.path("address").asString())
+          .isEqualToIgnoringCase(frozen.expected("addresses").get(generation).asString());
     }
   }
 
@@ -324,7 +325,7 @@ class ReleasedClustersTest {
         .untilAsserted(
             () -> {
               JsonNode now = status(node).path("node");
-              assertThat(now.path("reason").asText("open")).as("%s", now).isEqualTo(reason);
+              assertThat(now.path("reason").asString("open")).as("%s", now).isEqualTo(reason);
             });
   }
 

@@ -2,9 +2,6 @@ package io.novakms.devnet;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.crypto.CryptoProviders;
 import io.novakms.crypto.InsecureSecretAccess;
 import io.novakms.crypto.P384;
@@ -30,6 +27,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.node.ObjectNode;
 
 /** What the emulator has beyond what the node uses; the rest is in the contract of the TEE. */
 class CapsuleEmulatorTest {
@@ -67,18 +67,18 @@ class CapsuleEmulatorTest {
   void addressComesWithItsPublicKey() throws Exception {
     JsonNode answer = json(get("/v1/eth/address"));
 
-    assertThat(answer.get("address").textValue()).isEqualTo(capsule.identity().address());
-    assertThat(Hex.decode(answer.get("public_key").textValue())).hasSize(65).startsWith(4);
+    assertThat(answer.get("address").stringValue()).isEqualTo(capsule.identity().address());
+    assertThat(Hex.decode(answer.get("public_key").stringValue())).hasSize(65).startsWith(4);
   }
 
   @Test
   void publicKeyComesAsPemToo() throws Exception {
     JsonNode answer = json(get("/v1/encryption/public_key"));
-    String pem = answer.get("public_key_pem").textValue();
+    String pem = answer.get("public_key_pem").stringValue();
 
     assertThat(pem).startsWith("-----BEGIN PUBLIC KEY-----\n");
     assertThat(Base64.getMimeDecoder().decode(pem.replaceAll("-----[^-]*-----", "")))
-        .isEqualTo(Hex.decode(answer.get("public_key_der").textValue()));
+        .isEqualTo(Hex.decode(answer.get("public_key_der").stringValue()));
   }
 
   @Test
@@ -205,7 +205,7 @@ class CapsuleEmulatorTest {
   void signatureHasVZeroOrOne() throws Exception {
     for (int i = 0; i < 10; i++) {
       JsonNode answer = json(post("/v1/eth/sign", "{\"message\": \"" + i + "\"}"));
-      byte[] signature = Hex.decode(answer.get("signature").textValue());
+      byte[] signature = Hex.decode(answer.get("signature").stringValue());
 
       assertThat(signature).hasSize(65);
       assertThat(signature[64]).isIn((byte) 0, (byte) 1);
@@ -237,8 +237,8 @@ class CapsuleEmulatorTest {
   void envelopeIsDecryptedOnce() throws Exception {
     String key = capsule.identity().teePubkey();
     JsonNode sealed = json(encrypt(key));
-    String nonce = sealed.get("nonce").textValue();
-    String ciphertext = sealed.get("encrypted_data").textValue();
+    String nonce = sealed.get("nonce").stringValue();
+    String ciphertext = sealed.get("encrypted_data").stringValue();
 
     assertThat(decrypt(key, "0x" + nonce, ciphertext.toUpperCase(Locale.ROOT))).isEqualTo(200);
     assertThat(decrypt(key, nonce, ciphertext)).isEqualTo(400);
@@ -250,7 +250,8 @@ class CapsuleEmulatorTest {
     JsonNode sealed = json(encrypt(capsule.identity().teePubkey()));
 
     assertThat(encrypt(point).statusCode()).isEqualTo(400);
-    assertThat(decrypt(point, sealed.get("nonce").asText(), sealed.get("encrypted_data").asText()))
+    assertThat(
+            decrypt(point, sealed.get("nonce").asString(), sealed.get("encrypted_data").asString()))
         .isEqualTo(400);
   }
 
@@ -258,8 +259,8 @@ class CapsuleEmulatorTest {
   void decryptUsesTheFirstTwelveBytesOfALegacyNonce() throws Exception {
     String key = capsule.identity().teePubkey();
     JsonNode sealed = json(encrypt(key));
-    String nonce = sealed.get("nonce").asText();
-    String ciphertext = sealed.get("encrypted_data").asText();
+    String nonce = sealed.get("nonce").asString();
+    String ciphertext = sealed.get("encrypted_data").asString();
 
     assertThat(decrypt(key, nonce + "ab".repeat(20), ciphertext)).isEqualTo(200);
     assertThat(decrypt(key, nonce, ciphertext)).isEqualTo(400);

@@ -3,8 +3,6 @@ package io.novakms.devnet;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.novakms.model.Ticker;
 import io.novakms.testing.Jvm;
 import java.io.ByteArrayOutputStream;
@@ -21,6 +19,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** The command that a developer runs. */
 @Tag("ci")
@@ -182,7 +182,7 @@ class DevnetMainIT {
 
   private static List<String> fieldsOf(JsonNode object) {
     List<String> names = new ArrayList<>();
-    object.fieldNames().forEachRemaining(names::add);
+    object.propertyNames().forEach(names::add);
     return names;
   }
 }

@@ -113,7 +113,7 @@ class EnclaveProvidersIT {
             .json(node.url(), "/.well-known/cluster-key")
             .orElseThrow()
             .path("signer")
-            .asText();
+            .asString();
     Map<String, String> settings = new HashMap<>(sources);
     settings.put("NOVA_KMS_CLIENT_VIA", "nodes");
     settings.put("NOVA_KMS_CLIENT_REGISTRY", chain.appRegistry().address().address());

@@ -65,7 +65,7 @@ class EnclaveUpgradeIT {
     }
 
     for (DevnetNode node : members) {
-      assertThat(node.status().orElseThrow().at("/node/attestation/policy").asText())
+      assertThat(node.status().orElseThrow().at("/node/attestation/policy").asString())
           .isEqualTo("require");
     }
     assertThat(cluster.operator().checkCluster().printed())

@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.cluster.Release;
 import io.novakms.dev.capsule.EnclaveImage;
 import io.novakms.devnet.EnclaveCluster.Image;
@@ -18,6 +17,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
 
 /** The promise {@code contained} in an enclave whose host answers no operation on the mount. */
 @Tag("long")
@@ -87,7 +87,7 @@ class HangingMountIT {
   }
 
   private static List<String> findings(DevnetNode node) {
-    return status(node).at("/node/findings").findValuesAsText("code");
+    return status(node).at("/node/findings").findValuesAsString("code");
   }
 
   private static JsonNode status(DevnetNode node) {

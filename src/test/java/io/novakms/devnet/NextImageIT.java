@@ -88,7 +88,7 @@ class NextImageIT {
   }
 
   private static String giverOf(DevnetNode node) {
-    return node.status().orElseThrow().at("/node/master_secret/synced_from_wallet").asText();
+    return node.status().orElseThrow().at("/node/master_secret/synced_from_wallet").asString();
   }
 
   private static void awaitServing(DevnetNode node) {

@@ -2,16 +2,16 @@ package io.novakms.devnet;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import java.net.URI;
 import org.junit.jupiter.api.Test;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.ObjectMapper;
 
 class NodeViewTest {
   private static final URI URL = URI.create("https://localhost:20001");
 
   @Test
-  void servingNodeHasNoReason() throws JsonProcessingException {
+  void servingNodeHasNoReason() throws JacksonException {
     NodeView view =
         view(
             """
@@ -25,7 +25,7 @@ class NodeViewTest {
   }
 
   @Test
-  void closedNodeSaysWhy() throws JsonProcessingException {
+  void closedNodeSaysWhy() throws JacksonException {
     NodeView view =
         view(
             """
@@ -56,7 +56,7 @@ class NodeViewTest {
     assertThat(after.essence()).isEqualTo(before.essence());
   }
 
-  private static NodeView view(String status) throws JsonProcessingException {
+  private static NodeView view(String status) throws JacksonException {
     return NodeView.of("node-1", URL, new ObjectMapper().readTree(status));
   }
 }

@@ -163,7 +163,7 @@ class StrictOriginIT {
                     nodes
                         .get(1)
                         .status()
-                        .map(status -> status.at("/node/attestation/problem").asText())
+                        .map(status -> status.at("/node/attestation/problem").asString())
                         .orElse(""))
                 .contains("does not come from an AWS Nitro enclave"));
   }

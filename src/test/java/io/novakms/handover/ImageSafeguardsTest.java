@@ -76,7 +76,7 @@ class ImageSafeguardsTest {
     }
 
     assertThat(audit.events())
-        .extracting(event -> event.path("outcome").asText())
+        .extracting(event -> event.path("outcome").asString())
         .containsExactly("ok", "refused");
   }
 

@@ -2,8 +2,6 @@ package io.novakms.handover;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.attestation.AttestationVerifier;
 import io.novakms.attestation.OriginRecord;
 import io.novakms.attestation.OriginStatement;
@@ -31,6 +29,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Which origin records a node takes from peers and custodians, and how many it keeps. */
 class OriginSafeguardsTest {

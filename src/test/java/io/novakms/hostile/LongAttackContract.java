@@ -4,7 +4,6 @@ import static io.novakms.testing.TestApp.object;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.testing.JvmProcess;
 import io.novakms.testing.TestApp;
 import java.time.Duration;
@@ -18,6 +17,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestFactory;
+import tools.jackson.databind.JsonNode;
 
 /**
  * However long an attack goes on, an app is answered as soon as before, ticks go on, peers

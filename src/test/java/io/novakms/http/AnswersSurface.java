@@ -1,6 +1,5 @@
 package io.novakms.http;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.auth.CallerKind;
 import io.novakms.crypto.StrictJson;
 import io.novakms.diagnostics.BuildVersion;
@@ -16,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
 
 /**
  * What the routes for everyone answer about a node whose past is known. A schema says that a field

@@ -6,8 +6,6 @@ import static io.novakms.testing.TestApp.DATA;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.entry;
 
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.crypto.StrictJson;
 import io.novakms.metrics.RecentRequests.Totals;
 import io.novakms.model.AppId;
@@ -17,6 +15,8 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** The limits and the load of whole apps. Time stands still unless a test moves it. */
 class AppLimitsRouteTest extends ServedApp {

@@ -8,7 +8,6 @@ import static io.novakms.testing.TestApp.DERIVE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.auth.CallerKind;
 import io.novakms.model.AppId;
 import io.novakms.node.GateState;
@@ -29,6 +28,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
 
 /** Whom the registry lets in, and how soon its word counts. */
 class AppPermissionTest extends ServedApp {

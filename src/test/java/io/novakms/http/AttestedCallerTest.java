@@ -4,8 +4,6 @@ import static io.novakms.testing.TestApp.object;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.crypto.CryptoProviders;
 import io.novakms.crypto.Keccak;
 import io.novakms.crypto.Sha256;
@@ -34,6 +32,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Keys with {@code callers.attested}, with proofs that are built from the specification. */
 class AttestedCallerTest extends ServedApp {
@@ -119,9 +119,9 @@ class AttestedCallerTest extends ServedApp {
     JsonNode without = app.call("POST", "/kms/batch", batch).get("results");
     JsonNode with = app.call("POST", "/kms/batch", batch.set("attestation", proof(IMAGE)));
 
-    assertThat(without.findValuesAsText("status")).containsExactly("200", "403");
-    assertThat(without.at("/1/code").asText()).isEqualTo(REQUIRED);
-    assertThat(with.get("results").findValuesAsText("status")).containsExactly("200", "200");
+    assertThat(without.findValuesAsString("status")).containsExactly("200", "403");
+    assertThat(without.at("/1/code").asString()).isEqualTo(REQUIRED);
+    assertThat(with.get("results").findValuesAsString("status")).containsExactly("200", "200");
   }
 
   @Test

@@ -8,7 +8,6 @@ import static io.novakms.testing.TestApp.object;
 import static io.novakms.testing.TestApp.value;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.attestation.EnclaveKey;
 import io.novakms.crypto.CryptoProviders;
 import io.novakms.crypto.Hpke;
@@ -32,6 +31,7 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
 
 /** What the audit log says of requests: each once, and nothing secret. */
 class AuditEventsTest extends ServedApp {
@@ -111,7 +111,7 @@ class AuditEventsTest extends ServedApp {
   void eventHasTheIdThatTheCallerGot() {
     Answer answer = app.get(DATA).answer();
 
-    assertThat(log.last().path("request").textValue())
+    assertThat(log.last().path("request").stringValue(null))
         .isEqualTo(answer.header(RequestId.HEADER))
         .isNotEmpty();
   }
@@ -281,7 +281,7 @@ class AuditEventsTest extends ServedApp {
     write(key, VALUE);
 
     assertThat(log.lines()).singleElement().asString().matches("[ -~]*");
-    assertThat(log.last().path("key").textValue()).isEqualTo(key);
+    assertThat(log.last().path("key").stringValue(null)).isEqualTo(key);
   }
 
   @Test
@@ -301,7 +301,7 @@ class AuditEventsTest extends ServedApp {
     delete("k");
 
     String base64 = Base64.getEncoder().encodeToString(VALUE.getBytes(StandardCharsets.UTF_8));
-    String key = derived.path("key").textValue();
+    String key = derived.path("key").stringValue(null);
     assertThat(log.lines())
         .hasSize(5)
         .allSatisfy(line -> assertThat(line).doesNotContain(VALUE, "c0ntext", base64, key));
@@ -318,7 +318,7 @@ class AuditEventsTest extends ServedApp {
 
   private static String words(JsonNode event, String... names) {
     return Arrays.stream(names)
-        .map(name -> event.path(name).asText())
+        .map(name -> event.path(name).asString())
         .filter(word -> !word.isEmpty())
         .collect(Collectors.joining(" "));
   }

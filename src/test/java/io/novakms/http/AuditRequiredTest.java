@@ -8,7 +8,6 @@ import static io.novakms.testing.TestApp.object;
 import static io.novakms.testing.TestApp.value;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.audit.AuditLog;
 import io.novakms.health.AuditCheck;
 import io.novakms.testing.AuditLines;
@@ -29,6 +28,7 @@ import org.awaitility.Awaitility;
 import org.eclipse.microprofile.health.HealthCheckResponse;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
 
 /** What apps and operators see while the audit log cannot be written. */
 class AuditRequiredTest extends ServedApp {
@@ -121,8 +121,8 @@ class AuditRequiredTest extends ServedApp {
     return get("/status")
         .at("/node/findings")
         .valueStream()
-        .filter(finding -> finding.path("code").asText().equals("audit_not_written"))
-        .map(finding -> finding.path("severity").asText())
+        .filter(finding -> finding.path("code").asString().equals("audit_not_written"))
+        .map(finding -> finding.path("severity").asString())
         .toList();
   }
 

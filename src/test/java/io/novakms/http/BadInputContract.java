@@ -131,8 +131,7 @@ public interface BadInputContract {
     Answer status = http().send("GET", "/status");
 
     assertThat(status.header("Content-Type")).isEqualTo("application/json");
-    assertThat(StrictJson.object(status.body()).fieldNames())
-        .toIterable()
+    assertThat(StrictJson.object(status.body()).propertyNames())
         .containsExactly("node", "cluster", "chain", "last_tick", "data_store", "log");
     assertThat(status.body()).contains("\"synced_from\":null", "\"kms_app_id\":1,");
   }
@@ -175,7 +174,7 @@ public interface BadInputContract {
     Answer answer = http().send("POST", "/sync", List.of("Content-Type: " + type), "{}".getBytes());
 
     assertThat(answer.status()).isIn(400, 403, 415);
-    String code = StrictJson.object(answer.body()).get("code").textValue();
+    String code = StrictJson.object(answer.body()).get("code").stringValue();
     assertRefused(answer, answer.status(), code);
     assertNothingChanged();
   }

@@ -8,8 +8,6 @@ import static io.novakms.testing.TestApp.object;
 import static io.novakms.testing.TestApp.value;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.crypto.StrictJson;
 import io.novakms.model.AppId;
 import io.novakms.quorum.Members;
@@ -25,6 +23,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** {@code POST /kms/batch} at one node. */
 class BatchRouteTest extends ServedApp {
@@ -70,13 +70,13 @@ class BatchRouteTest extends ServedApp {
     assertThat(results.get(5).path("version"))
         .isEqualTo(app.read(DATA + "/written").path("version"));
     assertThat(read("written")).isEqualTo("new");
-    assertThat(results.get(6).path("deleted").booleanValue()).isTrue();
+    assertThat(results.get(6).path("deleted").booleanValue(false)).isTrue();
     assertRefused(app.get(DATA + "/deleted"), 404, "not_found");
   }
 
   @Test
   void operationsFailIndependentlyAndAreAuditedAndCountedEachAsWhatItWas() {
-    String version = write("taken", "first").path("version").asText();
+    String version = write("taken", "first").path("version").asString();
     int before = audit.lines().size();
 
     List<JsonNode> results =
@@ -90,16 +90,16 @@ class BatchRouteTest extends ServedApp {
                 op("put", value("fine", "v"))));
 
     assertThat(statuses(results)).containsExactly(404, 409, 400, 404, 200, 200);
-    assertThat(results.get(1).path("version").asText()).isEqualTo(version);
+    assertThat(results.get(1).path("version").asString()).isEqualTo(version);
     List<ObjectNode> events = audit.events().subList(before, audit.lines().size());
     assertThat(events)
         .map(
             event ->
                 String.join(
                     " ",
-                    event.path("event").asText(),
-                    event.path("key").asText(),
-                    event.path("detail").asText(event.path("outcome").asText())))
+                    event.path("event").asString(),
+                    event.path("key").asString(),
+                    event.path("detail").asString(event.path("outcome").asString())))
         .containsExactly(
             "data.read missing not_found",
             "data.write taken conflict",
@@ -133,7 +133,7 @@ class BatchRouteTest extends ServedApp {
     assertRefused(app.send("POST", BATCH, body), 400, "bad_request", "operations[1]");
     assertThat(recordsOf(node.store).keys(APP)).isEmpty();
     assertThat(audit.events())
-        .map(event -> event.path("event").asText() + " " + event.path("outcome").asText())
+        .map(event -> event.path("event").asString() + " " + event.path("outcome").asString())
         .containsExactly("batch refused");
   }
 
@@ -173,7 +173,7 @@ class BatchRouteTest extends ServedApp {
         batch(List.of(op("get", "a"), op("get", "b"), op("put", value("c", "v"))));
 
     assertThat(statuses(results)).containsExactly(200, 413, 200);
-    assertThat(audit.events().get(3).path("detail").asText()).isEqualTo("too_large");
+    assertThat(audit.events().get(3).path("detail").asString()).isEqualTo("too_large");
     assertThat(TestApp.text(batch(List.of(op("get", "b"))).get(0))).isEqualTo("b".repeat(300_000));
   }
 
@@ -235,7 +235,7 @@ class BatchRouteTest extends ServedApp {
                 op("derive", object().put("path", "p"))));
 
     assertThat(results)
-        .map(result -> result.path("code").asText())
+        .map(result -> result.path("code").asString())
         .containsExactly("undecided", "undecided", "not_replicated", "");
     assertThat(metrics().value("nova_kms_app_requests_failed_total", "status", "503")).isEqualTo(1);
   }

@@ -8,8 +8,6 @@ import static io.novakms.testing.TestApp.object;
 import static io.novakms.testing.TestApp.value;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.auth.Binding;
 import io.novakms.crypto.StrictJson;
 import io.novakms.testing.TestApp;
@@ -21,6 +19,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** What a request says that it is for, and what its answer says that it answers. */
 class BoundRequestTest extends ServedApp {
@@ -103,7 +103,7 @@ class BoundRequestTest extends ServedApp {
     assertNotTaken("PUT", DATA, bound(value("k", "1"), "PUT", route));
     app.call("PUT", route, bound(value("k", "1"), "PUT", route));
     String read = DATA + "?key=k&r=" + "ef".repeat(16);
-    assertThat(app.caller().open(app.get(read).answer().body()).at("/bound/route").asText())
+    assertThat(app.caller().open(app.get(read).answer().body()).at("/bound/route").asString())
         .isEqualTo(read);
   }
 

@@ -1,7 +1,7 @@
 package io.novakms.http;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.model.Hex;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Ways to break an envelope, which apps and peers are refused for alike. */
 enum BrokenEnvelope {
@@ -20,7 +20,7 @@ enum BrokenEnvelope {
   }
 
   private static ObjectNode flipped(ObjectNode envelope, String field) {
-    byte[] bytes = Hex.decode(envelope.get(field).textValue());
+    byte[] bytes = Hex.decode(envelope.get(field).stringValue());
     bytes[bytes.length / 2] ^= 1;
     return envelope.put(field, Hex.encode(bytes));
   }

@@ -8,9 +8,6 @@ import static io.novakms.testing.TestApp.SIGN;
 import static io.novakms.testing.TestApp.object;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.budget.Ledgers;
 import io.novakms.crypto.StrictJson;
 import io.novakms.model.AppId;
@@ -27,6 +24,9 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Keys with budgets, through the routes of apps on one node. */
 class BudgetRouteTest extends ServedApp {
@@ -45,7 +45,7 @@ class BudgetRouteTest extends ServedApp {
 
     assertThat(signed.get("charged")).isEqualTo(object().put("ether", "60"));
     assertThat(signed.has("raw_transaction")).isTrue();
-    assertThat(log.last().path("detail").asText()).isEqualTo("charged ether=60");
+    assertThat(log.last().path("detail").asString()).isEqualTo("charged ether=60");
     assertThat(app.call("POST", PUBLIC_KEY, AGENT.usage()).at("/budgets/ether"))
         .isEqualTo(object().put("max", "100").put("used", "60").put("remaining", "40"));
     assertThat(get("/status").at("/node/protocol").toString()).contains("\"budgets\"");
@@ -55,7 +55,7 @@ class BudgetRouteTest extends ServedApp {
   void sameNonceOnAnotherChainIsChargedAgain() {
     ObjectNode payment = AGENT.pay(1, 60);
     ArrayNode rules = (ArrayNode) payment.at("/policy/allow");
-    ObjectNode onBase = rules.get(0).deepCopy();
+    ObjectNode onBase = rules.get(0).asObject().deepCopy();
     onBase.withObjectProperty("transaction").put("chain_id", 8453);
     rules.add(onBase);
     app.call("POST", SIGN, payment);
@@ -73,7 +73,7 @@ class BudgetRouteTest extends ServedApp {
     for (JsonNode vector : PolicyVectors.AGENTS.get("policies")) {
       for (JsonNode known : vector.path("requests")) {
         if (!known.path("charges").isEmpty()) {
-          ObjectNode request = known.get("request").<ObjectNode>deepCopy().put("key", "agent");
+          ObjectNode request = known.get("request").asObject().deepCopy().put("key", "agent");
           request.set("policy", vector.get("policy"));
           restartAsIn(PolicyVectors.AGENTS);
           mineBlock();
@@ -95,11 +95,11 @@ class BudgetRouteTest extends ServedApp {
 
     JsonNode error = StrictJson.object(refused.answer().body());
     assertThat(refused.answer().status()).isEqualTo(403);
-    assertThat(error.path("code").asText()).isEqualTo("budget_exceeded");
-    assertThat(error.path("budget").textValue()).isEqualTo("ether");
-    assertThat(error.path("remaining").textValue()).isEqualTo("40");
+    assertThat(error.path("code").asString()).isEqualTo("budget_exceeded");
+    assertThat(error.path("budget").stringValue(null)).isEqualTo("ether");
+    assertThat(error.path("remaining").stringValue(null)).isEqualTo("40");
     assertThat(error.path("retry_after_seconds").longValue()).isBetween(3_600L, 3_769L);
-    assertThat(log.last().path("detail").asText()).isEqualTo("budget_exceeded");
+    assertThat(log.last().path("detail").asString()).isEqualTo("budget_exceeded");
     assertThat(metrics().value("nova_kms_budget_exceeded_total")).isEqualTo(1);
     later(Duration.ofSeconds(error.path("retry_after_seconds").longValue()));
     assertThat(app.send("POST", SIGN, AGENT.pay(2, 41)).answer().status()).isEqualTo(403);
@@ -111,7 +111,7 @@ class BudgetRouteTest extends ServedApp {
   void amountThatCanNeverFitGetsNoTimeToWait() {
     JsonNode error = StrictJson.object(app.send("POST", SIGN, AGENT.pay(1, 101)).answer().body());
 
-    assertThat(error.path("remaining").textValue()).isEqualTo("100");
+    assertThat(error.path("remaining").stringValue(null)).isEqualTo("100");
     assertThat(error.has("retry_after_seconds")).isFalse();
   }
 
@@ -159,12 +159,12 @@ class BudgetRouteTest extends ServedApp {
                 AGENT.pay(3, 40),
                 AGENT.pay(1, 60)));
 
-    assertThat(results.findValuesAsText("status"))
+    assertThat(results.findValuesAsString("status"))
         .containsExactly("200", "400", "200", "403", "200", "200", "200");
     assertThat(results.findValues("charged"))
         .map(json -> json.path("ether").asInt())
         .containsExactly(60, 70, 40, 0);
-    assertThat(results.get(3).path("remaining").textValue()).isEqualTo("40");
+    assertThat(results.get(3).path("remaining").stringValue(null)).isEqualTo("40");
     assertThat(results.get(3).has("signature")).isFalse();
   }
 
@@ -195,7 +195,7 @@ class BudgetRouteTest extends ServedApp {
 
     JsonNode results = signAll(IntStream.range(0, 100).mapToObj(i -> AGENT.pay(i, 1)).toList());
 
-    assertThat(results.findValuesAsText("status")).hasSize(100).containsOnly("200");
+    assertThat(results.findValuesAsString("status")).hasSize(100).containsOnly("200");
     write("k", "w".repeat(650));
   }
 
@@ -209,7 +209,7 @@ class BudgetRouteTest extends ServedApp {
           IntStream.range(first, first + 100)
               .mapToObj(i -> new Payments("k" + i, 100, 60).pay(1, 1))
               .toList();
-      assertThat(signAll(payments).findValuesAsText("status")).containsOnly("200");
+      assertThat(signAll(payments).findValuesAsString("status")).containsOnly("200");
     }
 
     assertRefused(app.send("POST", SIGN, AGENT.pay(1, 1)), 507, "storage_full", "1000 keys");

@@ -8,7 +8,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.auth.ChannelRoute;
 import io.novakms.caller.CallException;
 import io.novakms.caller.NodeCaller;
@@ -31,6 +30,7 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
 
 /** What a node does with requests in channels, including those that a front has altered. */
 class ChannelRouteTest extends ServedChannel {
@@ -58,13 +58,13 @@ class ChannelRouteTest extends ServedChannel {
 
   @Test
   void frontSeesNoNameAndNoVersionEvenInErrors() {
-    String version = send(caller, "PUT", DATA, value("payroll", "1")).get("version").asText();
+    String version = send(caller, "PUT", DATA, value("payroll", "1")).get("version").asString();
     CallException conflict =
         failure(() -> send(caller, "PUT", DATA, value("payroll", "2").put("if_absent", true)));
     CallException missing = failure(() -> fetch(caller, DATA + "?key=payroll-2"));
 
-    assertThat(conflict.sealed().get("version").asText()).isEqualTo(version);
-    assertThat(missing.sealed().get("code").asText()).isEqualTo("not_found");
+    assertThat(conflict.sealed().get("version").asString()).isEqualTo(version);
+    assertThat(missing.sealed().get("code").asString()).isEqualTo("not_found");
     assertThat(
             Stream.concat(
                 requests.stream().map(ServedChannel::target),
@@ -205,7 +205,7 @@ class ChannelRouteTest extends ServedChannel {
 
     CallException refused = failure(() -> send(caller, "PUT", DATA, value("k", "v")));
 
-    assertThat(refused.sealed().path("code").asText()).isEqualTo("unauthorized");
+    assertThat(refused.sealed().path("code").asString()).isEqualTo("unauthorized");
     assertThat(refused).hasMessageContaining("'digest'");
     assertThat(app.read(DATA).get("keys")).isEmpty();
   }
@@ -269,7 +269,7 @@ class ChannelRouteTest extends ServedChannel {
     fetch(caller, DATA);
 
     assertThat(log.events())
-        .extracting(event -> event.get("event").asText() + " " + event.path("key").asText())
+        .extracting(event -> event.get("event").asString() + " " + event.path("key").asString())
         .containsExactly("data.write k", "data.read k", "data.list ");
     String requestCount = "nova_kms_http_request_duration_seconds_count";
     assertThat(metrics().sum(requestCount, "method", "GET", "route", DATA + "/{key}")).isOne();
@@ -285,7 +285,7 @@ class ChannelRouteTest extends ServedChannel {
     IntStream.range(0, 3).forEach(process -> fetch(caller(keys, ChannelUse.REQUIRE), DATA));
     CallException refused = failure(() -> fetch(caller(keys, ChannelUse.REQUIRE), DATA));
 
-    assertThat(refused.sealed().path("code").asText()).isEqualTo("rate_limited");
+    assertThat(refused.sealed().path("code").asString()).isEqualTo("rate_limited");
   }
 
   @Test

@@ -7,8 +7,6 @@ import static io.novakms.testing.TestApp.text;
 import static io.novakms.testing.TestApp.value;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.crypto.StrictJson;
 import io.novakms.testing.TestApp.Exchange;
 import java.time.Duration;
@@ -16,6 +14,8 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Writes and deletions that start from what is there, as an app sees them. */
 class ConditionalRouteTest extends ServedApp {
@@ -153,13 +153,13 @@ class ConditionalRouteTest extends ServedApp {
     assertRefused(refused, 409, "conflict");
     JsonNode body = StrictJson.object(refused.answer().body());
     for (JsonNode reported : List.of(body, app.caller().open(body.path("sealed").toString()))) {
-      assertThat(reported.path("code").textValue()).isEqualTo("conflict");
+      assertThat(reported.path("code").stringValue(null)).isEqualTo("conflict");
       assertThat(reported.get("version")).isEqualTo(there.get("version"));
       assertThat(reported.get("updated_at_ms")).isEqualTo(there.get("updated_at_ms"));
     }
   }
 
   private static String version(JsonNode answer) {
-    return answer.path("version").textValue();
+    return answer.path("version").stringValue(null);
   }
 }

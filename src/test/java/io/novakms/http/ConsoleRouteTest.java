@@ -4,7 +4,6 @@ import static io.novakms.http.ErrorShape.assertOk;
 import static io.novakms.http.ErrorShape.assertRefused;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.auth.CallerKind;
 import io.novakms.crypto.StrictJson;
 import io.novakms.http.console.ConsoleCluster;
@@ -36,6 +35,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
 
 /** {@code /console/} without a browser: what is served, how, and what the state tells. */
 class ConsoleRouteTest extends ServedNode {
@@ -207,8 +207,7 @@ class ConsoleRouteTest extends ServedNode {
   void stateBeforeTheFirstTickHasEveryFieldAndNoneOfTheFacts() {
     JsonNode state = state();
 
-    assertThat(state.fieldNames())
-        .toIterable()
+    assertThat(state.propertyNames())
         .containsExactly(
             "now",
             "node",
@@ -227,14 +226,14 @@ class ConsoleRouteTest extends ServedNode {
             "findings",
             "problems",
             "vitals");
-    assertThat(state.at("/gate/open").booleanValue()).isFalse();
-    assertThat(state.at("/gate/reason").textValue()).isEqualTo("starting");
+    assertThat(state.at("/gate/open").booleanValue(false)).isFalse();
+    assertThat(state.at("/gate/reason").stringValue(null)).isEqualTo("starting");
     assertThat(state.at("/gate/lease_left_ms").isNull()).isTrue();
     assertThat(state.at("/ticks/last").isNull()).isTrue();
     assertThat(state.at("/ticks/history")).isEmpty();
     assertThat(state.at("/chain/block").isNull()).isTrue();
     assertThat(state.at("/cluster/members")).hasSize(1);
-    assertThat(state.at("/cluster/members/0/state").textValue()).isEqualTo("closed");
+    assertThat(state.at("/cluster/members/0/state").stringValue(null)).isEqualTo("closed");
   }
 
   @Test
@@ -247,14 +246,14 @@ class ConsoleRouteTest extends ServedNode {
     assertThat(vitals.at("/requests/failed").longValue()).isOne();
     assertThat(vitals.at("/backup/completed_at").isNull()).isTrue();
     assertThat(vitals.at("/balance_wei").isNull()).isTrue();
-    assertThat(vitals.at("/development").booleanValue()).isFalse();
+    assertThat(vitals.at("/development").booleanValue(false)).isFalse();
   }
 
   @Test
   void nodeThatLetsAppsInWithoutASignatureIsADevelopmentNode() {
     serve(Map.of("KMS_DEV_IDENTITY", "true"));
 
-    assertThat(state().at("/vitals/development").booleanValue()).isTrue();
+    assertThat(state().at("/vitals/development").booleanValue(false)).isTrue();
   }
 
   @Test
@@ -271,12 +270,12 @@ class ConsoleRouteTest extends ServedNode {
   @Test
   void stateFollowsTheGateAndTheTicks() {
     node.heart.close();
-    assertThat(state().at("/gate/reason").textValue()).isEqualTo("not_registered");
+    assertThat(state().at("/gate/reason").stringValue(null)).isEqualTo("not_registered");
     node.heart.open();
     time.advance(node.config.tick().interval());
     JsonNode state = state();
 
-    assertThat(state.at("/gate/open").booleanValue()).isTrue();
+    assertThat(state.at("/gate/open").booleanValue(false)).isTrue();
     assertThat(state.at("/gate/reason").isNull()).isTrue();
     assertThat(state.at("/gate/lease_left_ms").longValue())
         .isEqualTo(node.config.tick().lease().minus(node.config.tick().interval()).toMillis());
@@ -286,7 +285,7 @@ class ConsoleRouteTest extends ServedNode {
         .isEqualTo(
             "{\"number\":1,\"started_at\":\"2026-01-01T00:00:00Z\",\"duration_ms\":12,"
                 + "\"step\":\"discover\",\"outcome\":\"stopped\",\"detail\":\"scripted\"}");
-    assertThat(state.at("/ticks/history/1/outcome").textValue()).isEqualTo("ok");
+    assertThat(state.at("/ticks/history/1/outcome").stringValue(null)).isEqualTo("ok");
     assertThat(state.at("/ticks/history/1/detail").isNull()).isTrue();
     assertThat(state.at("/ticks/last/number").longValue()).isEqualTo(2);
   }
@@ -334,24 +333,26 @@ class ConsoleRouteTest extends ServedNode {
     node.push.push(node.secret, node.peers.current());
     JsonNode members = state().at("/cluster/members");
 
-    assertThat(state().at("/vitals/backup/completed_at").textValue())
+    assertThat(state().at("/vitals/backup/completed_at").stringValue(null))
         .isEqualTo(time.instant().minusSeconds(60).toString());
-    assertThat(state().at("/vitals/backup/member").textValue()).isEqualTo(peer.wallet().address());
+    assertThat(state().at("/vitals/backup/member").stringValue(null))
+        .isEqualTo(peer.wallet().address());
     assertThat(members).hasSize(3);
-    int place = members.get(1).path("wallet").textValue().equals(peer.wallet().address()) ? 1 : 2;
+    int place =
+        members.get(1).path("wallet").stringValue(null).equals(peer.wallet().address()) ? 1 : 2;
     JsonNode reported = members.get(place);
-    assertThat(reported.path("state").textValue()).isEqualTo("closed");
-    assertThat(reported.path("reason").textValue()).isEqualTo("awaiting_snapshot");
-    assertThat(reported.path("secret").textValue()).isEqualTo("synced");
-    assertThat(reported.path("version").textValue()).isEqualTo("1.2.3");
+    assertThat(reported.path("state").stringValue(null)).isEqualTo("closed");
+    assertThat(reported.path("reason").stringValue(null)).isEqualTo("awaiting_snapshot");
+    assertThat(reported.path("secret").stringValue(null)).isEqualTo("synced");
+    assertThat(reported.path("version").stringValue(null)).isEqualTo("1.2.3");
     assertThat(reported.path("block").longValue()).isEqualTo(7);
-    assertThat(reported.path("vouches").booleanValue()).isTrue();
+    assertThat(reported.path("vouches").booleanValue(false)).isTrue();
     assertThat(reported.path("sees").toString()).isEqualTo("[0," + (3 - place) + "]");
     assertThat(reported.at("/probe/http_code").intValue()).isEqualTo(200);
     assertThat(reported.at("/push/lag").longValue()).isZero();
     assertThat(members.get(0).path("sees").toString()).isEqualTo("[" + place + "]");
     JsonNode other = members.get(3 - place);
-    assertThat(other.path("state").textValue()).isEqualTo("unknown");
+    assertThat(other.path("state").stringValue(null)).isEqualTo("unknown");
     assertThat(other.path("sees").isNull()).isTrue();
     assertThat(other.path("probe").isNull()).isTrue();
   }
@@ -362,12 +363,12 @@ class ConsoleRouteTest extends ServedNode {
     PeerStatus open = PeerStatus.of(StrictJson.object("{\"node\": {\"service_available\": true}}"));
     node.world.statuses = asked -> CompletableFuture.completedFuture(open);
     node.health.refresh(node.peers.current());
-    assertThat(state().at("/cluster/members/1/state").textValue()).isEqualTo("open");
+    assertThat(state().at("/cluster/members/1/state").stringValue(null)).isEqualTo("open");
     node.world.statuses = asked -> new CompletableFuture<>();
 
     time.advance(node.config.peers().cacheTtl().plus(node.config.tick().lease()));
 
-    assertThat(state().at("/cluster/members/1/state").textValue()).isEqualTo("unknown");
+    assertThat(state().at("/cluster/members/1/state").stringValue(null)).isEqualTo("unknown");
   }
 
   @Test
@@ -378,11 +379,11 @@ class ConsoleRouteTest extends ServedNode {
     node.health.refresh(node.peers.current());
     PeerStatus closed = PeerStatus.of(StrictJson.object("{\"node\": {}}"));
     node.world.statuses = asked -> CompletableFuture.completedFuture(closed);
-    assertThat(state().at("/cluster/members/1/state").textValue()).isEqualTo("open");
+    assertThat(state().at("/cluster/members/1/state").stringValue(null)).isEqualTo("open");
 
     time.advance(Duration.ofSeconds(6));
 
-    assertThat(state().at("/cluster/members/1/state").textValue()).isEqualTo("closed");
+    assertThat(state().at("/cluster/members/1/state").stringValue(null)).isEqualTo("closed");
   }
 
   @Test
@@ -406,7 +407,7 @@ class ConsoleRouteTest extends ServedNode {
     assertThat(state().at("/cluster/members")).hasSize(3);
     assertThat(state().at("/cluster/total_rejected").intValue()).isZero();
     assertThat(state().at("/cluster/total_unusable").intValue()).isEqualTo(1);
-    assertThat(state().at("/cluster/unusable/0/why").textValue())
+    assertThat(state().at("/cluster/unusable/0/why").stringValue(null))
         .contains("its URL in the registry can't be used");
   }
 

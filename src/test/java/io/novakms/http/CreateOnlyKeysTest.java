@@ -6,7 +6,6 @@ import static io.novakms.testing.TestApp.text;
 import static io.novakms.testing.TestApp.value;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.model.Hex;
 import io.novakms.peer.PeerKind;
 import io.novakms.quorum.Members;
@@ -18,6 +17,7 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
 
 /** Keys under which a plain write creates, and the wallets that the Capsule runtime keeps there. */
 class CreateOnlyKeysTest extends ServedApp {

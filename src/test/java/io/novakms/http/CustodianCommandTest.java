@@ -2,7 +2,6 @@ package io.novakms.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.attestation.OriginRecord;
 import io.novakms.attestation.OriginStatement;
 import io.novakms.caller.HostileFront;
@@ -78,6 +77,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
 
 /** {@code nova-kms custodian}, against a node over HTTP and a chain over JSON-RPC. */
 @Tag("ci")
@@ -187,8 +187,8 @@ class CustodianCommandTest extends ServedNode {
     JsonNode first = shell.run((Object[]) (line + keyOf("anna")).split(" ")).json();
     JsonNode second = shell.run((Object[]) (line + keyOf("ben")).split(" ")).json();
 
-    assertThat(first.path("result").asText()).contains("1 of 2 shares");
-    assertThat(second.path("result").asText()).startsWith("the shares make the master secret");
+    assertThat(first.path("result").asString()).contains("1 of 2 shares");
+    assertThat(second.path("result").asString()).startsWith("the shares make the master secret");
     assertThat(shell.run("custodian", "look", file).ok().out()).contains("threshold  2 of 2");
     assertThat(shell.run("custodian", "attest", "--node", http.base()).status()).isEqualTo(1);
   }

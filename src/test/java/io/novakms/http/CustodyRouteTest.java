@@ -4,7 +4,6 @@ import static io.novakms.http.ErrorShape.assertOk;
 import static io.novakms.http.ErrorShape.assertRefused;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.crypto.CryptoProviders;
 import io.novakms.crypto.MasterSecret;
 import io.novakms.crypto.P384;
@@ -28,6 +27,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.node.ObjectNode;
 
 /** {@code GET /custody} and {@code POST /custody/shares}. */
 class CustodyRouteTest extends ServedNode {
@@ -99,10 +99,10 @@ class CustodyRouteTest extends ServedNode {
     ObjectNode first = give(1, rehearsal(1));
     ObjectNode second = give(2, rehearsal(2));
 
-    assertThat(first.remove("bound").path("route").asText()).isEqualTo("/custody/shares");
+    assertThat(first.remove("bound").path("route").asString()).isEqualTo("/custody/shares");
     assertThat(first.toString())
         .isEqualTo("{\"result\":\"counted\",\"custodian\":\"anna\",\"given\":1,\"needed\":2}");
-    assertThat(second.path("result").textValue()).isEqualTo("rehearsed");
+    assertThat(second.path("result").stringValue(null)).isEqualTo("rehearsed");
     assertThat(node.custody.rehearsedAt()).contains(time.instant());
   }
 
@@ -116,7 +116,7 @@ class CustodyRouteTest extends ServedNode {
         .extracting(
             line ->
                 Stream.of("event", "outcome", "by", "user", "detail")
-                    .map(name -> line.path(name).textValue())
+                    .map(name -> line.path(name).stringValue(null))
                     .collect(Collectors.joining(" ")))
         .containsExactly(
             "custody.share ok custodian anna null",
@@ -129,19 +129,19 @@ class CustodyRouteTest extends ServedNode {
     CustodyFile lie = Lies.fileOfAnotherSecret(CUSTODIANS, node.secret.hash());
     give(1, offer(1, Purpose.REHEARSE, lie));
 
-    assertThat(give(2, offer(2, Purpose.REHEARSE, lie)).path("result").textValue())
+    assertThat(give(2, offer(2, Purpose.REHEARSE, lie)).path("result").stringValue(null))
         .isEqualTo("of_another_secret");
-    assertThat(lines.last().path("event").textValue()).isEqualTo("custody.rehearse");
-    assertThat(lines.last().path("outcome").textValue()).isEqualTo("refused");
-    assertThat(lines.last().path("detail").textValue()).isEqualTo("of_another_secret");
+    assertThat(lines.last().path("event").stringValue(null)).isEqualTo("custody.rehearse");
+    assertThat(lines.last().path("outcome").stringValue(null)).isEqualTo("refused");
+    assertThat(lines.last().path("detail").stringValue(null)).isEqualTo("of_another_secret");
   }
 
   @Test
   void shareThatWasTakenIsAuditedAsSuchThoughTheAnswerCanNotBeSealed() {
     node.tee.failsToEncrypt = true;
     assertRefused(post(sealedBy(1, rehearsal(1))), 503, "service_unavailable");
-    assertThat(lines.last().path("outcome").textValue()).isEqualTo("failed");
-    assertThat(lines.last().path("detail").textValue()).isEqualTo("answer_not_sent");
+    assertThat(lines.last().path("outcome").stringValue(null)).isEqualTo("failed");
+    assertThat(lines.last().path("detail").stringValue(null)).isEqualTo("answer_not_sent");
     assertThat(node.custody.shares(Purpose.REHEARSE)).isEqualTo(1);
   }
 

@@ -8,7 +8,6 @@ import static io.novakms.testing.TestApp.text;
 import static io.novakms.testing.TestApp.value;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.Vectors;
 import io.novakms.crypto.KeyDerivation;
 import io.novakms.model.AppId;
@@ -33,6 +32,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
 
 /** What an app writes, reads, lists and deletes, and what is refused. */
 class DataRouteTest extends ServedApp {
@@ -56,7 +56,7 @@ class DataRouteTest extends ServedApp {
     JsonNode list = app.read(DATA);
     JsonNode deleted = delete("k");
 
-    String version = ",\"version\":\"" + written.path("version").textValue() + "\"}";
+    String version = ",\"version\":\"" + written.path("version").stringValue(null) + "\"}";
     assertThat(written.toString())
         .isEqualTo(
             "{\"app_id\":49,\"key\":\"k\",\"updated_at_ms\":" + now + ",\"replicas\":1" + version);
@@ -86,8 +86,8 @@ class DataRouteTest extends ServedApp {
 
   @Test
   void versionIsAlikeAtAllMembersAndAnotherOneForEachWrite() {
-    String first = write("k", "same").path("version").textValue();
-    String second = write("k", "same").path("version").textValue();
+    String first = write("k", "same").path("version").stringValue(null);
+    String second = write("k", "same").path("version").stringValue(null);
 
     TestNode other = TestNode.serving(node.secret);
     TestApp there = new TestApp(other, server.serve(other), APP);
@@ -95,7 +95,7 @@ class DataRouteTest extends ServedApp {
         .merge(APP, recordsOf(node.store).get(APP, "k").orElseThrow(), node.tee.wallet());
 
     assertThat(second).isNotEqualTo(first).isNotEmpty();
-    assertThat(there.read(DATA + "/k").path("version").textValue()).isEqualTo(second);
+    assertThat(there.read(DATA + "/k").path("version").stringValue(null)).isEqualTo(second);
   }
 
   static Stream<JsonNode> knownStoredValues() {
@@ -106,11 +106,12 @@ class DataRouteTest extends ServedApp {
   @MethodSource("knownStoredValues")
   void knownStoredValueIsReadByItsApp(JsonNode vector) {
     AppId id = restartAsIn(vector);
-    TestStores.put(node.store, id, "k", Hex.decode(vector.path("stored").textValue()), 0);
+    TestStores.put(node.store, id, "k", Hex.decode(vector.path("stored").stringValue(null)), 0);
 
-    byte[] value = Base64.getDecoder().decode(app.read(DATA + "/k").path("value").textValue());
+    byte[] value =
+        Base64.getDecoder().decode(app.read(DATA + "/k").path("value").stringValue(null));
 
-    assertThat(Hex.encode(value)).isEqualTo(vector.path("plaintext").textValue());
+    assertThat(Hex.encode(value)).isEqualTo(vector.path("plaintext").stringValue(null));
   }
 
   @Test
@@ -130,7 +131,7 @@ class DataRouteTest extends ServedApp {
   void emptyValueIsAValue() {
     write("k", "");
 
-    assertThat(app.read(DATA + "/k").path("value").textValue()).isEmpty();
+    assertThat(app.read(DATA + "/k").path("value").stringValue(null)).isEmpty();
     assertThat(app.read(DATA).path("count").intValue()).isEqualTo(1);
   }
 
@@ -171,7 +172,7 @@ class DataRouteTest extends ServedApp {
     JsonNode list = app.read(DATA);
 
     assertThat(list.path("count").intValue()).isEqualTo(10_000);
-    assertThat(list.path("keys").valueStream().map(JsonNode::textValue))
+    assertThat(list.path("keys").valueStream().map(JsonNode::stringValue))
         .containsExactlyElementsOf(keys);
   }
 
@@ -199,7 +200,7 @@ class DataRouteTest extends ServedApp {
     assertRefused(put(value("5", "")), 507, "storage_full");
     assertRefused(put(value("0", new byte[each + 1])), 507, "storage_full");
     assertThat(app.read(DATA).path("count").intValue()).isEqualTo(5);
-    assertThat(app.read(DATA + "/0").path("value").textValue())
+    assertThat(app.read(DATA + "/0").path("value").stringValue(null))
         .isEqualTo(Base64.getEncoder().encodeToString(new byte[each]));
     assertThat(node.store.feed().head()).isEqualTo(position);
     assertThat(StoreStats.of(node.store, APP).bytes()).isEqualTo(MAX_STORAGE);
@@ -364,7 +365,7 @@ class DataRouteTest extends ServedApp {
 
     assertThat(read(encoded)).isEqualTo("1");
     assertThat(text(app.read(DATA + "?key=" + encoded))).isEqualTo("1");
-    assertThat(app.read(DATA).path("keys").get(0).textValue()).isEqualTo(longest);
+    assertThat(app.read(DATA).path("keys").get(0).stringValue()).isEqualTo(longest);
     delete(longest);
     String tooLong = longest + "x";
     String most = Integer.toString(DataRecord.MAX_KEY_BYTES);

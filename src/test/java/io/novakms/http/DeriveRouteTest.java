@@ -5,8 +5,6 @@ import static io.novakms.testing.TestApp.DERIVE;
 import static io.novakms.testing.TestApp.object;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.Vectors;
 import io.novakms.http.api.DeriveRequest;
 import io.novakms.model.AppId;
@@ -19,34 +17,35 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Which keys an app gets, and which it can't have. */
 class DeriveRouteTest extends ServedApp {
   static Stream<JsonNode> knownKeys() {
     return Vectors.cases("key_derivation")
-        .filter(vector -> !vector.path("app_id").asText().equals("0"))
-        .filter(vector -> !vector.path("path").asText().equals("data_key"));
+        .filter(vector -> !vector.path("app_id").asString().equals("0"))
+        .filter(vector -> !vector.path("path").asString().equals("data_key"));
   }
 
   @ParameterizedTest
   @MethodSource("knownKeys")
   void keysAreTheKnownOnes(JsonNode vector) {
     AppId id = restartAsIn(vector);
-    String path = vector.path("path").textValue();
+    String path = vector.path("path").stringValue(null);
 
     ObjectNode asked = object().put("path", path);
     asked.set("context", vector.path("context"));
     asked.set("length", vector.path("length"));
     JsonNode answer = app.call("POST", DERIVE, asked);
 
-    assertThat(answer.fieldNames())
-        .toIterable()
+    assertThat(answer.propertyNames())
         .containsExactly("app_id", "path", "key", "length", "generation", "latest_generation");
     assertThat(answer.path("app_id").isIntegralNumber()).isTrue();
     assertThat(answer.path("app_id").bigIntegerValue()).isEqualTo(id.value());
-    assertThat(answer.path("path").textValue()).isEqualTo(path);
+    assertThat(answer.path("path").stringValue(null)).isEqualTo(path);
     assertThat(answer.path("length")).isEqualTo(vector.path("length"));
-    assertThat(Hex.encode(key(answer))).isEqualTo(vector.path("key").textValue());
+    assertThat(Hex.encode(key(answer))).isEqualTo(vector.path("key").stringValue(null));
   }
 
   @Test
@@ -208,6 +207,6 @@ class DeriveRouteTest extends ServedApp {
   }
 
   private static byte[] key(JsonNode answer) {
-    return Base64.getDecoder().decode(answer.path("key").textValue());
+    return Base64.getDecoder().decode(answer.path("key").stringValue(null));
   }
 }

@@ -75,7 +75,7 @@ class DirectRoutesTest extends ServedApp implements DirectRoutesContract {
     org.apache.coyote.Request head = new org.apache.coyote.Request();
     head.requestURI().setString("/kms/derive");
     Request request =
-        new Request(new Connector()) {
+        new Request(new Connector(), head) {
           @Override
           public String getMethod() {
             return "POST";
@@ -86,7 +86,6 @@ class DirectRoutesTest extends ServedApp implements DirectRoutesContract {
             return root;
           }
         };
-    request.setCoyoteRequest(head);
 
     assertThat(server.routes().of(request).isPresent()).isEqualTo(isDirect);
   }

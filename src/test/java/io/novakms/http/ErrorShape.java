@@ -2,11 +2,11 @@ package io.novakms.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.crypto.StrictJson;
 import io.novakms.testing.RawHttp.Answer;
 import io.novakms.testing.TestApp.Exchange;
 import java.util.List;
+import tools.jackson.databind.node.ObjectNode;
 
 /** What every refusal has in common. */
 public final class ErrorShape {
@@ -33,11 +33,11 @@ public final class ErrorShape {
     assertThat(answer.header("Content-Type")).startsWith("application/json");
     assertSafeHeaders(answer);
     ObjectNode body = StrictJson.object(answer.body());
-    assertThat(body.fieldNames()).toIterable().startsWith("code", "message");
+    assertThat(body.propertyNames()).startsWith("code", "message");
     assertThat(List.of("code", "message", "version", "updated_at_ms", "sealed"))
-        .containsAll(body::fieldNames);
-    assertThat(body.get("code").textValue()).isEqualTo(code);
-    assertThat(body.get("message").textValue())
+        .containsAll(body.propertyNames());
+    assertThat(body.get("code").stringValue()).isEqualTo(code);
+    assertThat(body.get("message").stringValue())
         .isNotBlank()
         .doesNotContain("Exception", "java.", "io.novakms", "\tat ");
     List.of(words).forEach(word -> assertThat(answer.body()).contains(word));

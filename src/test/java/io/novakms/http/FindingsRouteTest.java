@@ -2,7 +2,6 @@ package io.novakms.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.node.CertificateStatus;
 import io.novakms.testing.TestCustodians;
 import java.time.Duration;
@@ -12,13 +11,14 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import tools.jackson.databind.JsonNode;
 
 /** A node's findings about itself, which {@code /status} and its page must both have. */
 class FindingsRouteTest extends ServedNode {
   @Test
   void nodeWithoutCustodiansWarnsThatBackupsWillBeUnreadable() {
-    assertThat(findings().findValuesAsText("code")).containsExactly("no_custodians");
-    assertThat(findings().at("/0/consequence").asText())
+    assertThat(findings().findValuesAsString("code")).containsExactly("no_custodians");
+    assertThat(findings().at("/0/consequence").asString())
         .startsWith("Once the nodes are lost, backups can't be read");
   }
 
@@ -33,7 +33,7 @@ class FindingsRouteTest extends ServedNode {
   void developmentIdentityIsAFindingAndHidesNoOther() {
     serve(Map.of("KMS_DEV_IDENTITY", "true"));
 
-    assertThat(findings().findValuesAsText("code"))
+    assertThat(findings().findValuesAsString("code"))
         .containsExactly("dev_identity", "no_custodians");
   }
 
@@ -50,7 +50,7 @@ class FindingsRouteTest extends ServedNode {
             "KMS_TRUSTED_PROXIES",
             "0.0.0.0/0"));
 
-    assertThat(get("/status").at("/node/findings").findValuesAsText("code"))
+    assertThat(get("/status").at("/node/findings").findValuesAsString("code"))
         .containsExactly("no_custodians");
   }
 
@@ -74,8 +74,8 @@ class FindingsRouteTest extends ServedNode {
             reloadFailed,
             false));
 
-    assertThat(findings().at("/0/code").asText()).isEqualTo(first);
-    assertThat(findings().at("/0/severity").asText()).isEqualTo(severity);
+    assertThat(findings().at("/0/code").asString()).isEqualTo(first);
+    assertThat(findings().at("/0/severity").asString()).isEqualTo(severity);
   }
 
   @Test
@@ -83,7 +83,7 @@ class FindingsRouteTest extends ServedNode {
     node.observer.setCertificates(
         CertificateStatus.NONE.and(CertificateStatus.unknown(false, true)));
 
-    assertThat(findings().at("/0/code").asText()).isEqualTo("certificate_not_monitored");
+    assertThat(findings().at("/0/code").asString()).isEqualTo("certificate_not_monitored");
   }
 
   private JsonNode findings() {

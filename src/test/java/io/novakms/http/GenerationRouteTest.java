@@ -9,8 +9,6 @@ import static io.novakms.testing.TestApp.SIGN;
 import static io.novakms.testing.TestApp.object;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.crypto.CryptoProviders;
 import io.novakms.crypto.Eip191;
 import io.novakms.crypto.MasterSecret;
@@ -24,6 +22,8 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** The key routes of a node whose master secret was rotated twice. */
 class GenerationRouteTest extends ServedApp {
@@ -45,9 +45,9 @@ class GenerationRouteTest extends ServedApp {
     JsonNode publicKey = app.call("POST", PUBLIC_KEY, request(generation));
     JsonNode signed = app.call("POST", SIGN, request(generation));
 
-    assertThat(key(derived)).isEqualTo(vector.get("derived_key").asText());
+    assertThat(key(derived)).isEqualTo(vector.get("derived_key").asString());
     assertThat(publicKey.get("address")).isEqualTo(vector.get("address"));
-    assertThat(signer("hello", signed)).isEqualTo(vector.get("address").asText());
+    assertThat(signer("hello", signed)).isEqualTo(vector.get("address").asString());
     assertThat(Arrays.asList(derived, publicKey, signed))
         .allSatisfy(
             response -> {
@@ -60,7 +60,7 @@ class GenerationRouteTest extends ServedApp {
   void requestWithoutAGenerationKeepsItsKeyAfterRotations() {
     JsonNode derived = app.call("POST", DERIVE, request(0).without("generation"));
 
-    assertThat(key(derived)).isEqualTo(VECTORS.at("/0/derived_key").asText());
+    assertThat(key(derived)).isEqualTo(VECTORS.at("/0/derived_key").asString());
   }
 
   @ParameterizedTest
@@ -90,10 +90,10 @@ class GenerationRouteTest extends ServedApp {
 
     JsonNode results = app.call("POST", "/kms/batch", batch).get("results");
 
-    assertThat(key(results.get(0))).isEqualTo(VECTORS.at("/2/derived_key").asText());
+    assertThat(key(results.get(0))).isEqualTo(VECTORS.at("/2/derived_key").asString());
     assertThat(results.at("/1/address")).isEqualTo(VECTORS.at("/1/address"));
-    assertThat(results.at("/2/code").asText()).isEqualTo("unknown_generation");
-    assertThat(key(results.get(3))).isEqualTo(VECTORS.at("/0/derived_key").asText());
+    assertThat(results.at("/2/code").asString()).isEqualTo("unknown_generation");
+    assertThat(key(results.get(3))).isEqualTo(VECTORS.at("/0/derived_key").asString());
   }
 
   @Test
@@ -101,12 +101,12 @@ class GenerationRouteTest extends ServedApp {
     ObjectNode first = request(0).set("policy", GREETINGS);
     ObjectNode second = request(1).set("policy", GREETINGS);
 
-    String address = app.call("POST", PUBLIC_KEY, second).get("address").asText();
+    String address = app.call("POST", PUBLIC_KEY, second).get("address").asString();
 
     assertThat(signer("hello", app.call("POST", SIGN, second)))
         .isEqualTo(address)
         .isNotEqualTo(signer("hello", app.call("POST", SIGN, first)))
-        .isNotEqualTo(VECTORS.at("/1/address").asText());
+        .isNotEqualTo(VECTORS.at("/1/address").asString());
     assertRefused(app.send("POST", SIGN, second.put("message", "pay")), 403, "policy_denied");
     assertThat(log.last().get("generation").intValue()).isEqualTo(1);
   }
@@ -126,9 +126,9 @@ class GenerationRouteTest extends ServedApp {
   void proofOfEveryGenerationIsSignedByTheNewestClusterKey(int generation) {
     JsonNode response = app.call("POST", PUBLIC_KEY, request(generation).put("proof", true));
 
-    assertThat(response.at("/proof/signer").asText())
+    assertThat(response.at("/proof/signer").asString())
         .isEqualTo(newestClusterKey())
-        .isNotEqualTo(RELEASED.get("cluster_key").asText());
+        .isNotEqualTo(RELEASED.get("cluster_key").asString());
   }
 
   @Test
@@ -138,9 +138,9 @@ class GenerationRouteTest extends ServedApp {
         String.join(
             ":",
             "NovaKMS:ClusterKey",
-            endorsement.get("chain_id").asText(),
-            endorsement.get("kms_registry").asText(),
-            VECTORS.at("/0/master_secret_hash").asText(),
+            endorsement.get("chain_id").asString(),
+            endorsement.get("kms_registry").asString(),
+            VECTORS.at("/0/master_secret_hash").asString(),
             newestClusterKey(),
             "2");
 
@@ -149,7 +149,7 @@ class GenerationRouteTest extends ServedApp {
   }
 
   private static String newestClusterKey() {
-    byte[] secret = Hex.decode(VECTORS.at("/0/master_secret").asText());
+    byte[] secret = Hex.decode(VECTORS.at("/0/master_secret").asString());
     try (SigningKey key = MasterSecret.of(Arrays.copyOfRange(secret, 64, 96)).keys().clusterKey()) {
       return key.address().orElseThrow().address();
     }
@@ -164,12 +164,12 @@ class GenerationRouteTest extends ServedApp {
   }
 
   private static String key(JsonNode derived) {
-    return Hex.encode(Base64.getDecoder().decode(derived.get("key").asText()));
+    return Hex.encode(Base64.getDecoder().decode(derived.get("key").asString()));
   }
 
   private static String signer(String text, JsonNode signed) {
     return new Eip191(CryptoProviders.available())
-        .recover(text, signed.get("signature").asText())
+        .recover(text, signed.get("signature").asString())
         .address();
   }
 }

@@ -4,8 +4,6 @@ import static io.novakms.testing.TestApp.object;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.config.KmsConfig;
 import io.novakms.crypto.CryptoProviders;
 import io.novakms.peer.Peer;
@@ -44,6 +42,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** What a machine that ends TLS in front of a node can make another node believe: nothing. */
 class HostileTlsEndOfPeerTest extends ServedNode {
@@ -82,7 +82,7 @@ class HostileTlsEndOfPeerTest extends ServedNode {
 
   @Test
   void honestEndChangesNothing() throws Exception {
-    assertThat(ask(echo("1")).path("text").textValue()).isEqualTo("1");
+    assertThat(ask(echo("1")).path("text").stringValue(null)).isEqualTo("1");
     assertThat(node.answered).singleElement().matches(request -> request.inner().has("bound"));
 
     PeerException refusal = fails(object().put("type", "no such"));

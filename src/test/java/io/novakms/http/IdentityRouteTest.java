@@ -3,7 +3,6 @@ package io.novakms.http;
 import static io.novakms.http.ErrorShape.assertRefused;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.crypto.CryptoProviders;
 import io.novakms.crypto.Eip191;
 import io.novakms.testing.Members;
@@ -11,6 +10,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
 
 /** How a node proves who it is to whoever registers it. */
 class IdentityRouteTest extends ServedNode {
@@ -20,10 +20,10 @@ class IdentityRouteTest extends ServedNode {
   void walletSignsTheNonceAndTheTeePubkey() {
     JsonNode reported = get("/identity?nonce=" + NONCE);
 
-    assertThat(reported.path("tee_wallet").asText()).isEqualTo(node.tee.wallet().address());
-    assertThat(reported.path("tee_pubkey").asText()).isEqualTo(node.tee.publicKey().hex());
+    assertThat(reported.path("tee_wallet").asString()).isEqualTo(node.tee.wallet().address());
+    assertThat(reported.path("tee_pubkey").asString()).isEqualTo(node.tee.publicKey().hex());
     String signed = "NovaKMS:Identity:" + NONCE + ":" + node.tee.publicKey().hex();
-    String signature = reported.path("signature").asText();
+    String signature = reported.path("signature").asString();
     assertThat(new Eip191(CryptoProviders.available()).recover(signed, signature))
         .isEqualTo(node.tee.wallet());
   }
@@ -34,7 +34,7 @@ class IdentityRouteTest extends ServedNode {
     assertRefused(http.send("GET", route + 0), 403, "forbidden");
     node.peers.refresh(Members.snapshot(42, Optional.of(node.secret.hash())));
 
-    String signature = get(route + 41).path("signature").asText();
+    String signature = get(route + 41).path("signature").asString();
 
     assertThat(
             new Eip191(CryptoProviders.available())

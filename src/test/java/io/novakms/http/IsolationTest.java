@@ -11,8 +11,6 @@ import static io.novakms.testing.TestApp.value;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.auth.CallerKind;
 import io.novakms.crypto.DecryptionException;
 import io.novakms.crypto.KeyDerivation;
@@ -38,6 +36,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * What one app can't do to another, whatever it sends, and which check stops it. After each attempt
@@ -139,7 +139,7 @@ class IsolationTest extends ServedNode {
     JsonNode answer = attacker.open(attacker.send("POST", DERIVE, body));
 
     assertThat(answer.path("app_id").intValue()).isEqualTo(50);
-    assertThat(Base64.getDecoder().decode(answer.path("key").textValue()))
+    assertThat(Base64.getDecoder().decode(answer.path("key").stringValue(null)))
         .isNotEqualTo(keys.derive(VICTIM, "p", "", 32))
         .isNotEqualTo(keys.derive(VICTIM, "data_key", "", 32))
         .isNotEqualTo(keys.derive(ATTACKER, "data_key", "", 32))

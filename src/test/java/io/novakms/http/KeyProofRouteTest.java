@@ -7,8 +7,6 @@ import static io.novakms.testing.TestApp.PUBLIC_KEY;
 import static io.novakms.testing.TestApp.object;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.crypto.CryptoProviders;
 import io.novakms.crypto.Eip191;
 import io.novakms.crypto.Sha256;
@@ -18,6 +16,8 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Proofs of apps' keys, and a node's endorsement of the key that signs them. */
 class KeyProofRouteTest extends ServedApp {
@@ -38,9 +38,7 @@ class KeyProofRouteTest extends ServedApp {
     assertThat(response.get("public_key")).isEqualTo(vector.get("public_key"));
     assertThat(response.get("proof"))
         .isEqualTo(
-            vector
-                .<ObjectNode>deepCopy()
-                .retain("chain_id", "kms_registry", "signer", "signature"));
+            vector.asObject().deepCopy().retain("chain_id", "kms_registry", "signer", "signature"));
   }
 
   @Test
@@ -55,23 +53,23 @@ class KeyProofRouteTest extends ServedApp {
   @Test
   void nodeEndorsesTheClusterKeyWithTheKnownText() {
     restartAsIn(RELEASED);
-    String text = SPECIFIED.at("/cluster_keys/0/text").textValue();
+    String text = SPECIFIED.at("/cluster_keys/0/text").stringValue(null);
 
     JsonNode endorsement = get(CLUSTER_KEY);
 
     assertThat(endorsement.get("signer")).isEqualTo(RELEASED.get("cluster_key"));
-    assertThat(endorsement.get("node").textValue()).isEqualTo(node.tee.wallet().address());
+    assertThat(endorsement.get("node").stringValue()).isEqualTo(node.tee.wallet().address());
     assertThat(
             new Eip191(CryptoProviders.available())
-                .recover(text, endorsement.get("signature").textValue()))
+                .recover(text, endorsement.get("signature").stringValue()))
         .isEqualTo(node.tee.wallet());
     assertThat(text.split(":"))
         .endsWith(
-            endorsement.get("chain_id").asText(),
-            endorsement.get("kms_registry").asText(),
-            endorsement.get("master_secret_hash").asText(),
-            endorsement.get("signer").asText(),
-            endorsement.get("latest_generation").asText());
+            endorsement.get("chain_id").asString(),
+            endorsement.get("kms_registry").asString(),
+            endorsement.get("master_secret_hash").asString(),
+            endorsement.get("signer").asString(),
+            endorsement.get("latest_generation").asString());
   }
 
   @Test
@@ -88,13 +86,13 @@ class KeyProofRouteTest extends ServedApp {
     Eip191 eip191 = new Eip191(CryptoProviders.available());
     get(CLUSTER_KEY)
         .get("certificates")
-        .forEach(signature -> signers.add(eip191.recover(text, signature.asText()).address()));
+        .forEach(signature -> signers.add(eip191.recover(text, signature.asString()).address()));
 
     assertThat(signers)
         .hasSize(3)
         .doesNotHaveDuplicates()
-        .startsWith(SPECIFIED.at("/key_proofs/0/signer").asText())
-        .endsWith(vector.get("signer").asText());
+        .startsWith(SPECIFIED.at("/key_proofs/0/signer").asString())
+        .endsWith(vector.get("signer").asString());
   }
 
   @Test
@@ -115,7 +113,7 @@ class KeyProofRouteTest extends ServedApp {
   @Test
   void statusNamesTheExtensions() {
     assertThat(get("/status").at("/node/protocol"))
-        .map(JsonNode::textValue)
+        .map(JsonNode::stringValue)
         .contains("key_policies", "key_proofs", "pinned_clusters");
   }
 }

@@ -1,8 +1,5 @@
 package io.novakms.http;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.MissingNode;
 import io.novakms.crypto.StrictJson;
 import io.novakms.testing.OpenApiDocument;
 import io.novakms.testing.RawHttp.Answer;
@@ -11,6 +8,9 @@ import java.nio.charset.StandardCharsets;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.MissingNode;
 
 /**
  * Holds every answer of a node against {@code /openapi.json}: its status, its headers, its body,
@@ -91,7 +91,7 @@ public final class LiveAnswers implements Witness {
     }
     JsonNode body = StrictJson.object(answer.body());
     strict.check(document.at("/components/schemas/ErrorBody"), body, what);
-    if (!code.equals(body.path("code").asText())) {
+    if (!code.equals(body.path("code").asString())) {
       throw new AssertionError(what + " has another code than " + code);
     }
   }
@@ -101,11 +101,11 @@ public final class LiveAnswers implements Witness {
       String value = answer.header(header.getKey());
       JsonNode schema = header.getValue().path("schema");
       if (value != null) {
-        boolean number = schema.path("type").asText().equals("integer");
+        boolean number = schema.path("type").asString().equals("integer");
         JsonNode json =
             number
                 ? JsonNodeFactory.instance.numberNode(Long.parseLong(value))
-                : JsonNodeFactory.instance.textNode(value);
+                : JsonNodeFactory.instance.stringNode(value);
         strict.check(schema, json, header.getKey() + " of " + what);
       } else if (header.getValue().path("required").asBoolean()) {
         throw new AssertionError(what + " lacks the header " + header.getKey());
@@ -136,7 +136,7 @@ public final class LiveAnswers implements Witness {
     JsonNode body =
         type.equals("application/json")
             ? StrictJson.value(answer.body())
-            : JsonNodeFactory.instance.textNode(answer.body());
+            : JsonNodeFactory.instance.stringNode(answer.body());
     strict.check(media.path("schema"), body, what);
   }
 

@@ -3,7 +3,6 @@ package io.novakms.http;
 import static io.novakms.testing.TestApp.object;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.auth.Binding;
 import io.novakms.testing.RawHttp.Answer;
 import java.util.Map;
@@ -13,6 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.node.ObjectNode;
 
 /** That an answer which is not as {@code /openapi.json} says does not pass for one. */
 class LiveAnswersTest {

@@ -6,7 +6,6 @@ import static io.novakms.testing.TestApp.object;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.http.exchange.MemoryBudget;
 import io.novakms.model.AddressBlock;
 import io.novakms.store.TestStores;
@@ -22,6 +21,7 @@ import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Whole snapshots on their way take no more of the memory than is allowed. */
 @Tag("ci")

@@ -6,7 +6,6 @@ import static io.novakms.testing.TestApp.text;
 import static io.novakms.testing.TestApp.value;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.store.DataRecord;
 import io.novakms.testing.TestApp;
 import java.util.ArrayList;
@@ -20,6 +19,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
 
 /** Several instances of an app that write one key at the same time. */
 class ManyWritersTest extends ServedApp {

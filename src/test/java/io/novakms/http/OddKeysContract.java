@@ -7,7 +7,6 @@ import static io.novakms.testing.TestApp.text;
 import static io.novakms.testing.TestApp.value;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.testing.RawHttp.Answer;
 import io.novakms.testing.TestApp;
 import io.novakms.testing.TestApp.Exchange;
@@ -17,6 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Keys that servers are tempted to change, whichever server it is. A class that implements it
@@ -135,13 +135,13 @@ public interface OddKeysContract {
   }
 
   private static void assertIs(JsonNode read, String target, String key) {
-    assertThat(read.path("key").textValue()).as(target).isEqualTo(key);
+    assertThat(read.path("key").stringValue(null)).as(target).isEqualTo(key);
     assertThat(text(read)).as(target).isEqualTo("value of " + key);
   }
 
   private void writeAll(List<OddKey> keys) {
     keys.forEach(key -> app().call("PUT", DATA, value(key.key(), "value of " + key.key())));
-    assertThat(app().read(DATA).path("keys").valueStream().map(JsonNode::textValue))
+    assertThat(app().read(DATA).path("keys").valueStream().map(JsonNode::stringValue))
         .containsAll(keys.stream().map(OddKey::key).toList());
   }
 

@@ -3,10 +3,6 @@ package io.novakms.http;
 import static io.novakms.http.ErrorShape.assertRefused;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.networknt.schema.Schema;
 import com.networknt.schema.SchemaRegistry;
 import com.networknt.schema.SpecificationVersion;
@@ -33,6 +29,10 @@ import java.util.stream.Stream;
 import org.glassfish.jersey.server.model.Resource;
 import org.glassfish.jersey.server.model.ResourceMethod;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * {@code GET /openapi.json}: a document of its kind, of every route, and served as it should be.
@@ -59,17 +59,17 @@ class OpenApiTest extends ServedNode {
   @Test
   void isAnOpenApiDocument() throws IOException {
     assertThat(openApiSchema().validate(document)).isEmpty();
-    assertThat(document.path("openapi").textValue()).startsWith("3.1.");
-    assertThat(document.at("/info/version").textValue()).isEqualTo(BuildVersion.VERSION);
+    assertThat(document.path("openapi").stringValue(null)).startsWith("3.1.");
+    assertThat(document.at("/info/version").stringValue(null)).isEqualTo(BuildVersion.VERSION);
   }
 
   @Test
   void brokenDocumentsAreNoOpenApiDocuments() throws IOException {
-    ObjectNode noTitle = document.deepCopy();
+    ObjectNode noTitle = document.asObject().deepCopy();
     ((ObjectNode) noTitle.path("info")).remove("title");
-    ObjectNode badSchema = document.deepCopy();
+    ObjectNode badSchema = document.asObject().deepCopy();
     ((ObjectNode) badSchema.at("/components/schemas/NonceResponse")).put("type", "text");
-    ObjectNode badParameter = document.deepCopy();
+    ObjectNode badParameter = document.asObject().deepCopy();
     ((ObjectNode) badParameter.at("/paths/~1kms~1data/get/parameters/0")).remove("in");
 
     Schema schema = openApiSchema();
@@ -96,8 +96,9 @@ class OpenApiTest extends ServedNode {
     JsonNode overview = get("/");
     Set<String> named = new TreeSet<>();
     for (JsonNode route : overview.path("endpoints")) {
-      String path = route.path("path").textValue().replaceAll("\\?.*|(?<=.)/$", "");
-      named.add(route.path("method").textValue() + " " + path.replace('<', '{').replace('>', '}'));
+      String path = route.path("path").stringValue(null).replaceAll("\\?.*|(?<=.)/$", "");
+      named.add(
+          route.path("method").stringValue(null) + " " + path.replace('<', '{').replace('>', '}'));
     }
     Set<String> described = described();
     // The console's own, and nothing to call.
@@ -110,7 +111,7 @@ class OpenApiTest extends ServedNode {
   void everyRouteSaysWhatItDoesAndForWhom() {
     for (JsonNode path : document.path("paths")) {
       for (JsonNode operation : path) {
-        assertThat(operation.path("summary").asText()).isNotBlank();
+        assertThat(operation.path("summary").asString()).isNotBlank();
         assertThat(operation.path("tags").size()).isEqualTo(1);
         assertThat(operation.path("responses").has("200")).isTrue();
       }
@@ -120,9 +121,9 @@ class OpenApiTest extends ServedNode {
   @Test
   void everyFieldOfEveryMessageIsDescribed() {
     for (var schema : document.at("/components/schemas").properties()) {
-      assertThat(schema.getValue().path("description").asText()).as(schema.getKey()).isNotBlank();
+      assertThat(schema.getValue().path("description").asString()).as(schema.getKey()).isNotBlank();
       for (var field : schema.getValue().path("properties").properties()) {
-        assertThat(field.getValue().path("description").asText())
+        assertThat(field.getValue().path("description").asString())
             .as(schema.getKey() + "." + field.getKey())
             .isNotBlank();
       }
@@ -132,15 +133,14 @@ class OpenApiTest extends ServedNode {
   @Test
   void everyReferenceLeadsToAComponentAndEveryComponentIsReferredTo() {
     Set<String> references = new TreeSet<>();
-    document.findValuesAsText("$ref").forEach(references::add);
+    document.findValuesAsString("$ref").forEach(references::add);
 
     assertThat(references).allSatisfy(reference -> assertThat(at(reference)).isNotEmpty());
     for (String kind : List.of("schemas", "responses", "headers", "parameters")) {
       document
           .at("/components/" + kind)
-          .fieldNames()
-          .forEachRemaining(
-              name -> assertThat(references).contains("#/components/" + kind + "/" + name));
+          .propertyNames()
+          .forEach(name -> assertThat(references).contains("#/components/" + kind + "/" + name));
     }
   }
 
@@ -177,7 +177,7 @@ class OpenApiTest extends ServedNode {
 
   @Test
   void namesEveryHeaderOfAProof() {
-    List<String> names = document.at("/components/securitySchemes").findValuesAsText("name");
+    List<String> names = document.at("/components/securitySchemes").findValuesAsString("name");
 
     assertThat(names)
         .containsExactlyInAnyOrder(
@@ -191,7 +191,7 @@ class OpenApiTest extends ServedNode {
             "x-wallet-nonce",
             "x-wallet-timestamp",
             "x-tee-wallet");
-    assertThat(at("#/components/securitySchemes/operatorToken/scheme").textValue())
+    assertThat(at("#/components/securitySchemes/operatorToken/scheme").stringValue())
         .isEqualTo("bearer");
   }
 
@@ -279,7 +279,7 @@ class OpenApiTest extends ServedNode {
 
   private static Schema openApiSchema() throws IOException {
     String official = Files.readString(OFFICIAL);
-    String id = StrictJson.object(official).path("$id").textValue();
+    String id = StrictJson.object(official).path("$id").stringValue(null);
     return SchemaRegistry.withDefaultDialect(
             SpecificationVersion.DRAFT_2020_12, registry -> registry.schemas(Map.of(id, official)))
         .getSchema(DIALECT.formatted(id));

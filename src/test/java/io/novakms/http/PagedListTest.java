@@ -4,7 +4,6 @@ import static io.novakms.http.ErrorShape.assertRefused;
 import static io.novakms.testing.TestApp.DATA;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.crypto.StrictJson;
 import io.novakms.model.AppId;
 import io.novakms.store.TestStores;
@@ -22,6 +21,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
 
 /** {@code GET /kms/data} with {@code prefix}, {@code after} and {@code limit}. */
 class PagedListTest extends ServedApp {
@@ -62,8 +62,8 @@ class PagedListTest extends ServedApp {
     JsonNode page = app.read(DATA + "?prefix=&after=&limit=");
 
     assertThat(page.path("count").intValue()).isEqualTo(1_000);
-    assertThat(page.path("prefix").textValue()).isEmpty();
-    assertThat(page.path("next").textValue()).isEqualTo("000999");
+    assertThat(page.path("prefix").stringValue(null)).isEmpty();
+    assertThat(page.path("next").stringValue(null)).isEqualTo("000999");
   }
 
   @Test
@@ -107,9 +107,10 @@ class PagedListTest extends ServedApp {
 
       assertRefused(refused, 413, "too_large", "limit=1000");
       JsonNode sealed = StrictJson.object(refused.answer().body()).path("sealed");
-      assertThat(app.caller().open(sealed.toString()).path("code").asText()).isEqualTo("too_large");
-      assertThat(audit.last().path("outcome").asText()).isEqualTo("refused");
-      assertThat(audit.last().path("detail").asText()).isEqualTo("too_large");
+      assertThat(app.caller().open(sealed.toString()).path("code").asString())
+          .isEqualTo("too_large");
+      assertThat(audit.last().path("outcome").asString()).isEqualTo("refused");
+      assertThat(audit.last().path("detail").asString()).isEqualTo("too_large");
     } finally {
       audit.close();
     }
@@ -119,7 +120,7 @@ class PagedListTest extends ServedApp {
 
   @Test
   void statusNamesTheExtensions() {
-    assertThat(get("/status").at("/node/protocol").valueStream().map(JsonNode::asText))
+    assertThat(get("/status").at("/node/protocol").valueStream().map(JsonNode::asString))
         .contains("paged_list", "batch", "lookup");
   }
 
@@ -134,7 +135,7 @@ class PagedListTest extends ServedApp {
   }
 
   private List<String> keys(String query) {
-    return app.read(DATA + query).path("keys").valueStream().map(JsonNode::asText).toList();
+    return app.read(DATA + query).path("keys").valueStream().map(JsonNode::asString).toList();
   }
 
   private List<String> allPages(int limit) {
@@ -143,8 +144,8 @@ class PagedListTest extends ServedApp {
     while (after != null) {
       String cursor = URLEncoder.encode(after, StandardCharsets.UTF_8);
       JsonNode page = app.read(TestApp.DATA + "?limit=" + limit + "&after=" + cursor);
-      page.path("keys").forEach(key -> keys.add(key.asText()));
-      after = page.path("next").textValue();
+      page.path("keys").forEach(key -> keys.add(key.asString()));
+      after = page.path("next").stringValue(null);
     }
     return keys;
   }

@@ -3,7 +3,6 @@ package io.novakms.http;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.auth.CallerKind;
 import io.novakms.crypto.StrictJson;
 import io.novakms.hostile.Attack;
@@ -61,6 +60,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import tools.jackson.databind.JsonNode;
 
 /**
  * The WAR as it was built, on Payara Micro, with a test node in the place of its own: the timer,
@@ -129,7 +129,7 @@ class PayaraMicroIT
 
   @Test
   void nativeLibrariesLoadInsideTheWar() {
-    assertThat(control("").path("crypto").textValue()).contains("Corretto", "libsecp256k1");
+    assertThat(control("").path("crypto").stringValue(null)).contains("Corretto", "libsecp256k1");
   }
 
   @Test
@@ -150,7 +150,7 @@ class PayaraMicroIT
 
   @Test
   void readinessFollowsTheGate() {
-    assertThat(get("/health/ready").path("status").textValue()).isEqualTo("UP");
+    assertThat(get("/health/ready").path("status").stringValue(null)).isEqualTo("UP");
     assertThat(status("/health")).isEqualTo(200);
 
     control("gate=closed");
@@ -181,8 +181,8 @@ class PayaraMicroIT
       TestCaller caller =
           new TestCaller(
               CallerKind.APP,
-              Wallet.parse(node.path("tee_wallet").textValue()),
-              TeePublicKey.parse(node.path("tee_pubkey").textValue()),
+              Wallet.parse(node.path("tee_wallet").stringValue(null)),
+              TeePublicKey.parse(node.path("tee_pubkey").stringValue(null)),
               Clock.systemUTC());
       control("app=49," + caller.wallet() + "," + caller.publicKey());
       app = new TestApp(caller, http);
@@ -227,7 +227,7 @@ class PayaraMicroIT
     assertThat(seen.path("answered").intValue()).isZero();
     assertThat(seen.path("nonces").intValue()).isZero();
     assertThat(seen.path("namespaces").intValue()).isZero();
-    assertThat(seen.path("serving").booleanValue()).isTrue();
+    assertThat(seen.path("serving").booleanValue(false)).isTrue();
   }
 
   private JsonNode control(String what) {

@@ -14,8 +14,6 @@ import static io.novakms.testing.TestApp.SIGN;
 import static io.novakms.testing.TestApp.object;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.crypto.CryptoProviders;
 import io.novakms.crypto.Eip191;
 import io.novakms.crypto.StrictJson;
@@ -38,6 +36,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Keys with policies, through the routes of apps. */
 class PolicyRouteTest extends ServedApp {
@@ -75,7 +75,8 @@ class PolicyRouteTest extends ServedApp {
             .toList()) {
       JsonNode key = app.call("POST", PUBLIC_KEY, with(vector.get("policy")).put("key", "agent"));
       assertThat(key.get("address")).isEqualTo(vector.get("address"));
-      assertThat(key.get("policy")).isEqualTo(StrictJson.value(vector.get("normal_form").asText()));
+      assertThat(key.get("policy"))
+          .isEqualTo(StrictJson.value(vector.get("normal_form").asString()));
     }
     assertThat(get("/status").at("/node/protocol").toString())
         .contains("nested_policies", "bounded_policies");
@@ -101,7 +102,7 @@ class PolicyRouteTest extends ServedApp {
       outer.putObject("call").put("function", "f(bytes)").putArray("arguments").add(constraint);
       constraint = outer;
     }
-    ObjectNode policy = AGENTS.at("/policies/8/policy").deepCopy();
+    ObjectNode policy = AGENTS.at("/policies/8/policy").asObject().deepCopy();
     policy.withArray("/allow/0/transaction/arguments").set(1, constraint);
     ObjectNode batch = object();
     batch.putArray("operations").add(with(policy).put("op", "public_key"));
@@ -128,14 +129,14 @@ class PolicyRouteTest extends ServedApp {
     JsonNode key = app.call("POST", PUBLIC_KEY, with(vector.get("policy")).put("key", "treasury"));
     assertThat(key.get("address")).isEqualTo(vector.get("address"));
     assertThat(key.get("policy_hash")).isEqualTo(vector.get("policy_hash"));
-    assertThat(key.get("policy")).isEqualTo(StrictJson.value(vector.get("normal_form").asText()));
+    assertThat(key.get("policy")).isEqualTo(StrictJson.value(vector.get("normal_form").asString()));
     if (vector.has("derived_key")) {
-      String measurement = vector.at("/policy/callers/measurements/0").asText("0x");
+      String measurement = vector.at("/policy/callers/measurements/0").asString("0x");
       JsonNode derived =
           instanceOf(new AppVersion(BigInteger.TEN, measurement, BigInteger.ONE))
               .call("POST", DERIVE, with(vector.get("policy")));
-      assertThat(Hex.encode(Base64.getDecoder().decode(derived.get("key").textValue())))
-          .isEqualTo(vector.get("derived_key").textValue());
+      assertThat(Hex.encode(Base64.getDecoder().decode(derived.get("key").stringValue())))
+          .isEqualTo(vector.get("derived_key").stringValue());
       assertThat(derived.get("policy_hash")).isEqualTo(vector.get("policy_hash"));
     }
   }
@@ -152,7 +153,7 @@ class PolicyRouteTest extends ServedApp {
     if (example.get("allowed").booleanValue()) {
       assertOk(exchange);
     } else {
-      assertRefused(exchange, 403, "policy_denied", example.get("field").textValue());
+      assertRefused(exchange, 403, "policy_denied", example.get("field").stringValue());
     }
   }
 
@@ -163,9 +164,9 @@ class PolicyRouteTest extends ServedApp {
     JsonNode restricted = app.call("POST", SIGN, with(GREETINGS).put("message", "hello"));
     JsonNode free = app.call("POST", SIGN, object().put("key", "k").put("message", "hello"));
 
-    assertThat(signerOfHello(restricted)).isEqualTo(key.get("address").textValue());
+    assertThat(signerOfHello(restricted)).isEqualTo(key.get("address").stringValue());
     assertThat(restricted.get("policy_hash")).isEqualTo(key.get("policy_hash"));
-    assertThat(signerOfHello(free)).isNotEqualTo(key.get("address").textValue());
+    assertThat(signerOfHello(free)).isNotEqualTo(key.get("address").stringValue());
     assertThat(free.has("policy_hash")).isFalse();
   }
 
@@ -181,7 +182,7 @@ class PolicyRouteTest extends ServedApp {
 
     Exchange denied = app.send("POST", SIGN, request);
 
-    assertThat(StrictJson.object(denied.answer().body()).get("message").textValue())
+    assertThat(StrictJson.object(denied.answer().body()).get("message").stringValue())
         .isEqualTo(
             "the key's policy does not allow this; the closest rule, policy.allow[1].transaction,"
                 + " fails at 'arguments[1]': the value is higher");
@@ -201,10 +202,10 @@ class PolicyRouteTest extends ServedApp {
 
     JsonNode denied = StrictJson.object(app.send("POST", SIGN, request).answer().body());
 
-    assertThat(denied.get("message").textValue()).endsWith("the value is higher");
-    assertThat(app.caller().open(denied.get("sealed").toString()).get("message").textValue())
+    assertThat(denied.get("message").stringValue()).endsWith("the value is higher");
+    assertThat(app.caller().open(denied.get("sealed").toString()).get("message").stringValue())
         .endsWith(ending);
-    assertThat(app.call("POST", "/kms/batch", batch).at("/results/0/message").textValue())
+    assertThat(app.call("POST", "/kms/batch", batch).at("/results/0/message").stringValue(null))
         .endsWith(ending);
   }
 
@@ -228,7 +229,7 @@ class PolicyRouteTest extends ServedApp {
   }
 
   private static ObjectNode expiringPayment() {
-    ObjectNode policy = BOUNDED.at("/policies/0/policy").deepCopy();
+    ObjectNode policy = BOUNDED.at("/policies/0/policy").asObject().deepCopy();
     policy.withArray("/allow").remove(1);
     return policy;
   }
@@ -314,7 +315,7 @@ class PolicyRouteTest extends ServedApp {
     JsonNode results = app.call("POST", "/kms/batch", batch).get("results");
 
     assertThat(results.get(0).has("policy_hash")).isTrue();
-    assertThat(results.at("/1/code").textValue()).isEqualTo("policy_denied");
+    assertThat(results.at("/1/code").stringValue(null)).isEqualTo("policy_denied");
   }
 
   @Test
@@ -326,7 +327,7 @@ class PolicyRouteTest extends ServedApp {
     app.send("POST", DERIVE, with(TIME_LOCK));
 
     assertThat(log.events())
-        .extracting(e -> e.path("event").asText() + " " + e.path("detail").asText())
+        .extracting(e -> e.path("event").asString() + " " + e.path("detail").asString())
         .containsExactly(
             "sign.message policy_denied", "sign.digest policy_denied", "derive policy_denied");
     assertThat(metrics().value("nova_kms_policy_denied_total", "part", "allow")).isEqualTo(2);
@@ -357,7 +358,7 @@ class PolicyRouteTest extends ServedApp {
 
   private static String signerOfHello(JsonNode response) {
     return new Eip191(CryptoProviders.available())
-        .recover("hello", response.get("signature").textValue())
+        .recover("hello", response.get("signature").stringValue())
         .address();
   }
 }

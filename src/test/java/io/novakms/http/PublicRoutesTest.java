@@ -4,7 +4,6 @@ import static io.novakms.http.ErrorShape.assertOk;
 import static io.novakms.http.ErrorShape.assertRefused;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.model.AppId;
 import io.novakms.peer.PeerDetails;
 import io.novakms.store.TestStores;
@@ -23,6 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
 
 /** What the routes that are for everyone tell. */
 class PublicRoutesTest extends ServedNode {
@@ -41,9 +41,9 @@ class PublicRoutesTest extends ServedNode {
   void overviewNamesEveryRouteAndTheHeaders() {
     JsonNode overview = get("/");
 
-    assertThat(overview.path("service").textValue()).isEqualTo("nova-kms");
-    assertThat(overview.path("version").textValue()).matches("[0-9]+\\.[0-9]+.*");
-    assertThat(overview.path("endpoints").findValuesAsText("path"))
+    assertThat(overview.path("service").stringValue(null)).isEqualTo("nova-kms");
+    assertThat(overview.path("version").stringValue(null)).matches("[0-9]+\\.[0-9]+.*");
+    assertThat(overview.path("endpoints").findValuesAsString("path"))
         .contains("/", "/health", "/status", "/nonce", "/nodes", "/sync");
     assertThat(overview.path("auth_headers").path("peer").toString())
         .isEqualTo("[\"x-kms-signature\",\"x-kms-nonce\",\"x-kms-timestamp\",\"x-kms-wallet\"]");
@@ -56,7 +56,7 @@ class PublicRoutesTest extends ServedNode {
     assertRefused(http.send("GET", "/health"), 503, "service_unavailable", "starting");
 
     node.heart.open();
-    assertThat(get("/health").path("status").textValue()).isEqualTo("UP");
+    assertThat(get("/health").path("status").stringValue(null)).isEqualTo("UP");
 
     time.advance(node.config.tick().lease());
     assertRefused(http.send("GET", "/health"), 503, "service_unavailable", "lease_expired");
@@ -65,7 +65,7 @@ class PublicRoutesTest extends ServedNode {
   @Test
   void healthIsDownOnAServerThatLacksAMethod() {
     node.heart.open();
-    assertThat(get("/health").path("status").textValue()).isEqualTo("UP");
+    assertThat(get("/health").path("status").stringValue(null)).isEqualTo("UP");
 
     server.support().reportMissing("Request.getExchange");
 
@@ -77,13 +77,13 @@ class PublicRoutesTest extends ServedNode {
     serve(Map.of("KMS_DATA_DIR", directory.toString()));
     joinPeer();
     node.heart.open();
-    assertThat(get("/health").path("status").textValue()).isEqualTo("UP");
+    assertThat(get("/health").path("status").stringValue(null)).isEqualTo("UP");
 
     node.peersSay("{\"node\": {\"takes_writes\": true}}");
 
     assertRefused(http.send("GET", "/health"), 503, "service_unavailable");
-    assertThat(get("/status").at("/node/service_available").booleanValue()).isTrue();
-    assertThat(get("/status").at("/node/takes_writes").booleanValue()).isFalse();
+    assertThat(get("/status").at("/node/service_available").booleanValue(false)).isTrue();
+    assertThat(get("/status").at("/node/takes_writes").booleanValue(false)).isFalse();
   }
 
   @Test
@@ -91,11 +91,11 @@ class PublicRoutesTest extends ServedNode {
     JsonNode status = get("/status");
 
     JsonNode self = status.path("node");
-    assertThat(self.path("tee_wallet").textValue()).isEqualTo(node.tee.wallet().address());
-    assertThat(self.path("tee_pubkey").textValue()).isEqualTo(node.tee.publicKey().hex());
-    assertThat(self.path("service_available").booleanValue()).isFalse();
-    assertThat(self.path("reason").textValue()).isEqualTo("starting");
-    assertThat(self.path("is_operator").booleanValue()).isFalse();
+    assertThat(self.path("tee_wallet").stringValue(null)).isEqualTo(node.tee.wallet().address());
+    assertThat(self.path("tee_pubkey").stringValue(null)).isEqualTo(node.tee.publicKey().hex());
+    assertThat(self.path("service_available").booleanValue(false)).isFalse();
+    assertThat(self.path("reason").stringValue(null)).isEqualTo("starting");
+    assertThat(self.path("is_operator").booleanValue(false)).isFalse();
     assertThat(self.path("node_url").isNull()).isTrue();
     assertThat(self.path("lease_left_ms").isNull()).isTrue();
     assertThat(status.path("cluster").path("total_instances").intValue()).isZero();
@@ -111,24 +111,25 @@ class PublicRoutesTest extends ServedNode {
     JsonNode status = get("/status");
 
     JsonNode self = status.path("node");
-    assertThat(self.path("node_url").textValue()).isEqualTo(TestNode.URL);
-    assertThat(self.path("is_operator").booleanValue()).isTrue();
-    assertThat(self.path("service_available").booleanValue()).isTrue();
-    assertThat(self.path("takes_writes").booleanValue()).isTrue();
+    assertThat(self.path("node_url").stringValue(null)).isEqualTo(TestNode.URL);
+    assertThat(self.path("is_operator").booleanValue(false)).isTrue();
+    assertThat(self.path("service_available").booleanValue(false)).isTrue();
+    assertThat(self.path("takes_writes").booleanValue(false)).isTrue();
     assertThat(self.path("reason").isNull()).isTrue();
     assertThat(self.path("master_secret").toString())
         .startsWith("{\"state\":\"seeded\",\"synced_from\":null,\"synced_from_wallet\":null");
-    assertThat(self.path("master_secret_initialized").booleanValue()).isTrue();
+    assertThat(self.path("master_secret_initialized").booleanValue(false)).isTrue();
     assertThat(self.path("lease_left_ms").longValue())
         .isEqualTo(node.config.tick().lease().minusSeconds(2).toMillis());
     assertThat(self.path("protocol").isArray()).isTrue();
-    assertThat(self.path("boot_epoch").textValue()).isEqualTo(node.store.feed().epoch().toString());
+    assertThat(self.path("boot_epoch").stringValue(null))
+        .isEqualTo(node.store.feed().epoch().toString());
     JsonNode cluster = status.path("cluster");
     assertThat(cluster.path("kms_app_id").isIntegralNumber()).isTrue();
     assertThat(cluster.path("kms_app_id").intValue()).isEqualTo(1);
-    assertThat(cluster.path("registry_address").textValue())
+    assertThat(cluster.path("registry_address").stringValue(null))
         .isEqualTo(node.config.chain().kmsRegistry().address());
-    assertThat(cluster.path("app_registry_address").textValue())
+    assertThat(cluster.path("app_registry_address").stringValue(null))
         .isEqualTo(node.config.chain().appRegistry().address());
     assertThat(cluster.path("total_instances").intValue()).isEqualTo(2);
     assertThat(status.path("chain").path("block").longValue()).isEqualTo(42);
@@ -175,9 +176,11 @@ class PublicRoutesTest extends ServedNode {
     node.heart.close();
     JsonNode status = get("/status");
 
-    assertThat(status.path("node").path("reason").textValue()).isEqualTo("not_registered");
-    assertThat(status.path("node").path("reason_detail").textValue()).isEqualTo("the test says so");
-    assertThat(status.path("node").path("since").textValue()).isEqualTo(time.instant().toString());
+    assertThat(status.path("node").path("reason").stringValue(null)).isEqualTo("not_registered");
+    assertThat(status.path("node").path("reason_detail").stringValue(null))
+        .isEqualTo("the test says so");
+    assertThat(status.path("node").path("since").stringValue(null))
+        .isEqualTo(time.instant().toString());
     assertThat(status.path("last_tick").toString())
         .isEqualTo(
             "{\"number\":1,\"started_at\":\"2026-01-01T00:00:00Z\",\"duration_ms\":12,"
@@ -202,11 +205,10 @@ class PublicRoutesTest extends ServedNode {
 
     assertThat(nodes.path("count").intValue()).isEqualTo(2);
     JsonNode self = nodes.path("operators").get(0);
-    assertThat(self.path("operator").textValue()).isEqualTo(node.tee.wallet().address());
+    assertThat(self.path("operator").stringValue(null)).isEqualTo(node.tee.wallet().address());
     JsonNode other = nodes.path("operators").get(1);
-    assertThat(other.path("operator").textValue()).isEqualTo(peer.wallet().address());
-    assertThat(other.path("instance").fieldNames())
-        .toIterable()
+    assertThat(other.path("operator").stringValue(null)).isEqualTo(peer.wallet().address());
+    assertThat(other.path("instance").propertyNames())
         .containsExactly(
             "instance_id",
             "app_id",
@@ -231,7 +233,7 @@ class PublicRoutesTest extends ServedNode {
   void noncesAreFreshWhetherOrNotTheGateIsOpen() {
     Set<String> nonces = new HashSet<>();
     for (int i = 0; i < NONCES_PER_MINUTE; i++) {
-      String nonce = get("/nonce").path("nonce").textValue();
+      String nonce = get("/nonce").path("nonce").stringValue(null);
       assertThat(Base64.getDecoder().decode(nonce)).hasSize(16);
       nonces.add(nonce);
     }

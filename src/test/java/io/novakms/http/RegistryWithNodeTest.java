@@ -3,7 +3,6 @@ package io.novakms.http;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.cli.TestShell;
 import io.novakms.crypto.CryptoProviders;
 import io.novakms.crypto.StrictJson;
@@ -35,6 +34,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import tools.jackson.databind.JsonNode;
 
 /** {@code nova-kms registry}, with a real chain and a node that answers. */
 @ExtendWith(AnvilExtension.class)
@@ -68,7 +68,7 @@ class RegistryWithNodeTest extends ServedNode {
 
   @BeforeEach
   void rememberTheChain() {
-    deployed = chain.call("evm_snapshot").asText();
+    deployed = chain.call("evm_snapshot").asString();
   }
 
   @AfterEach
@@ -91,8 +91,8 @@ class RegistryWithNodeTest extends ServedNode {
             .json()
             .path("nodes");
     assertThat(members).hasSize(1);
-    assertThat(members.get(0).path("wallet").asText()).isEqualTo(node.tee.wallet().address());
-    assertThat(members.get(0).path("teePubkey").asText()).isEqualTo(node.tee.publicKey().hex());
+    assertThat(members.get(0).path("wallet").asString()).isEqualTo(node.tee.wallet().address());
+    assertThat(members.get(0).path("teePubkey").asString()).isEqualTo(node.tee.publicKey().hex());
     assertThat(run(2, "register", "--node", url)).contains("is instance 1 already: update");
   }
 
@@ -108,7 +108,7 @@ class RegistryWithNodeTest extends ServedNode {
     assertThat(run(0, "fund", "all", "0.05"))
         .contains("send 0.05 ether to " + wallet)
         .endsWith(wallet + " 0.05 ether");
-    assertThat(chain.call("eth_getBalance", wallet, "latest").asText())
+    assertThat(chain.call("eth_getBalance", wallet, "latest").asString())
         .isEqualTo("0xb1a2bc2ec50000");
     assertThat(run(0, "remove", wallet)).contains("instance   1 STOPPED");
     assertThat(show(0, "list")).contains("instance   1 STOPPED", "KMSRegistry ", "none yet");
@@ -138,11 +138,11 @@ class RegistryWithNodeTest extends ServedNode {
 
   @Test
   void nothingIsSentThatIsNotAgreedTo() {
-    String block = chain.call("eth_blockNumber").asText();
+    String block = chain.call("eth_blockNumber").asString();
     answer = "no";
 
     assertThat(run(2, "enroll", "1.0.0")).endsWith("not confirmed: nothing was sent");
-    assertThat(chain.call("eth_blockNumber").asText()).isEqualTo(block);
+    assertThat(chain.call("eth_blockNumber").asString()).isEqualTo(block);
   }
 
   @Test
@@ -151,8 +151,8 @@ class RegistryWithNodeTest extends ServedNode {
     JsonNode unsigned = StrictJson.object(text.substring(text.indexOf('{')));
 
     assertThat(text).startsWith("The owner's key was not given, so nothing is sent.");
-    String to = unsigned.path("to").asText();
-    String data = unsigned.path("data").asText();
+    String to = unsigned.path("to").asString();
+    String data = unsigned.path("data").asString();
     Map<String, String> transaction =
         Map.of("from", DevChain.OWNER.address(), "to", to, "data", data);
     JsonNode hash = chain.call("eth_sendTransaction", transaction);
@@ -262,11 +262,11 @@ class RegistryWithNodeTest extends ServedNode {
             .map(line -> line.substring(line.indexOf('=') + 1))
             .findFirst()
             .orElseThrow();
-    String block = chain.call("eth_blockNumber").asText();
+    String block = chain.call("eth_blockNumber").asString();
 
     assertThat(deployBeside(2, apps, "7")).contains("AppNotFound");
     assertThat(deployBeside(2, OTHER, "1")).contains("there is no such contract at");
-    assertThat(chain.call("eth_blockNumber").asText()).isEqualTo(block);
+    assertThat(chain.call("eth_blockNumber").asString()).isEqualTo(block);
     assertThat(deployBeside(0, apps, "1"))
         .contains("will       put KMSRegistry")
         .doesNotContain("put NovaAppRegistry");

@@ -7,7 +7,6 @@ import static io.novakms.testing.TestApp.DATA;
 import static io.novakms.testing.TestApp.DERIVE;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.crypto.StrictJson;
 import io.novakms.testing.RawHttp;
 import io.novakms.testing.RawHttp.Answer;
@@ -23,6 +22,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.node.ObjectNode;
 
 /** How every route of apps answers, and what it asks of a request before it looks at it. */
 class RequestGuardTest extends ServedApp {
@@ -36,8 +36,7 @@ class RequestGuardTest extends ServedApp {
 
     assertOk(exchange);
     assertSafeHeaders(exchange.answer());
-    assertThat(StrictJson.object(exchange.answer().body()).fieldNames())
-        .toIterable()
+    assertThat(StrictJson.object(exchange.answer().body()).propertyNames())
         .containsExactlyInAnyOrder("sender_tee_pubkey", "nonce", "encrypted_data");
     assertThat(app.open(exchange).path("app_id").intValue()).isEqualTo(49);
     assertSigned(exchange);
@@ -88,7 +87,7 @@ class RequestGuardTest extends ServedApp {
     Exchange exchange = app.send("POST", DERIVE, app.proof(), envelope.toString());
 
     assertThat(StrictJson.object(exchange.answer().body()).has("ciphertext")).isTrue();
-    assertThat(app.open(exchange).path("path").textValue()).isEqualTo("p");
+    assertThat(app.open(exchange).path("path").stringValue(null)).isEqualTo("p");
   }
 
   @Test

@@ -1,7 +1,5 @@
 package io.novakms.http;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.crypto.StrictJson;
 import io.novakms.http.api.Facts;
 import io.novakms.node.ClusterFindings;
@@ -20,6 +18,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** The console's files as they are, under its headers, with a state that the test makes up. */
 final class ScriptedConsole implements AutoCloseable {

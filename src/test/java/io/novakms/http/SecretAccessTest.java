@@ -41,7 +41,7 @@ class SecretAccessTest extends ServedNode {
         .isEqualTo(
             "the running image, 1 listed image, images signed with a1a1a1a1a1a1 except 1"
                 + " older");
-    assertThat(get("/status").at("/node/attestation/predecessors/0").asText()).isEqualTo(OLD);
+    assertThat(get("/status").at("/node/attestation/predecessors/0").asString()).isEqualTo(OLD);
   }
 
   @Test
@@ -84,6 +84,6 @@ class SecretAccessTest extends ServedNode {
   }
 
   private String access() {
-    return get("/status").at("/node/attestation/secret_access").asText();
+    return get("/status").at("/node/attestation/secret_access").asString();
   }
 }

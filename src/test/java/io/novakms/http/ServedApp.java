@@ -4,7 +4,6 @@ import static io.novakms.http.ErrorShape.assertRefused;
 import static io.novakms.testing.TestApp.DATA;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.crypto.MasterSecret;
 import io.novakms.model.AppId;
 import io.novakms.model.Hex;
@@ -15,6 +14,7 @@ import io.novakms.testing.TestApp.Exchange;
 import io.novakms.testing.TestNode;
 import java.time.Duration;
 import java.util.Map;
+import tools.jackson.databind.JsonNode;
 
 /** For tests of the routes of apps: the node's gate is open, and an instance of an app calls it. */
 abstract class ServedApp extends ServedNode {
@@ -37,8 +37,8 @@ abstract class ServedApp extends ServedNode {
 
   /** Goes on with the master secret and the app of a known answer; returns the app. */
   final AppId restartAsIn(JsonNode vector) {
-    byte[] secret = Hex.decode(vector.path("master_secret").textValue());
-    AppId id = AppId.parse(vector.path("app_id").asText());
+    byte[] secret = Hex.decode(vector.path("master_secret").stringValue(null));
+    AppId id = AppId.parse(vector.path("app_id").asString());
     serve(TestNode.serving(TestSecrets.verified(MasterSecret.of(secret))));
     app = new TestApp(node, http, id);
     return id;

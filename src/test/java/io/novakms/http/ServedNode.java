@@ -4,8 +4,6 @@ import static io.novakms.http.ErrorShape.assertOk;
 import static io.novakms.http.ErrorShape.assertSafeHeaders;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.auth.CallerKind;
 import io.novakms.crypto.StrictJson;
 import io.novakms.dev.capsule.AttestationAuthority;
@@ -39,6 +37,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** For tests of routes: each has a node of its own behind a server, at a time that it moves. */
 abstract class ServedNode {
@@ -148,7 +148,7 @@ abstract class ServedNode {
   }
 
   final String nonce() {
-    return get("/nonce").get("nonce").textValue();
+    return get("/nonce").get("nonce").stringValue();
   }
 
   /** The headers with which a peer that has the master secret sends {@code envelope}. */

@@ -10,8 +10,6 @@ import static io.novakms.testing.TestApp.object;
 import static io.novakms.testing.TestApp.value;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.Vectors;
 import io.novakms.crypto.CryptoProviders;
 import io.novakms.crypto.Eip191;
@@ -41,6 +39,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** What apps have signed, with keys that no request gets. */
 class SignRouteTest extends ServedApp {
@@ -103,7 +103,7 @@ class SignRouteTest extends ServedApp {
   @MethodSource("keysOfOutsideLibraries")
   void messageAndItsDigestGetTheSignatureThatOutsideLibrariesCompute(JsonNode vector) {
     restartAsIn(vector);
-    ObjectNode asked = vector.<ObjectNode>deepCopy().retain("key", "algorithm");
+    ObjectNode asked = vector.asObject().deepCopy().retain("key", "algorithm");
 
     JsonNode key = app.call("POST", PUBLIC_KEY, asked);
     JsonNode ofMessage =
@@ -117,7 +117,7 @@ class SignRouteTest extends ServedApp {
     assertThat(ofDigest.get("signature")).isEqualTo(vector.get("signature"));
     assertThat(ofDigest.get("digest")).isEqualTo(vector.get("digest"));
     assertThat(ofMessage.get("digest"))
-        .isEqualTo(vector.get("algorithm").asText().equals("p384") ? vector.get("digest") : null);
+        .isEqualTo(vector.get("algorithm").asString().equals("p384") ? vector.get("digest") : null);
   }
 
   @ParameterizedTest
@@ -179,7 +179,7 @@ class SignRouteTest extends ServedApp {
     JsonNode answer =
         sign("authorization", "{\"chainId\": 0, \"address\": \"" + contract + "\", \"nonce\": 16}");
 
-    byte[] signature = Hex.decode(answer.path("signature").textValue());
+    byte[] signature = Hex.decode(answer.path("signature").stringValue(null));
     assertThat(signer(answer)).isEqualTo(address("k"));
     assertThat(answer.get("authorization"))
         .isEqualTo(
@@ -217,7 +217,7 @@ class SignRouteTest extends ServedApp {
     JsonNode answer = sign(kind, content);
 
     assertThat(signer(answer)).isEqualTo(address("k"));
-    assertThat(answer.path("signature").textValue()).matches("0x[0-9a-f]{128}1[bc]");
+    assertThat(answer.path("signature").stringValue(null)).matches("0x[0-9a-f]{128}1[bc]");
     assertThat(answer.has("raw_transaction")).isEqualTo(kind.equals("transaction"));
   }
 
@@ -225,9 +225,9 @@ class SignRouteTest extends ServedApp {
   void transactionComesReadyToBeSentWithItsHash() {
     JsonNode answer = sign("transaction", "{transaction}");
 
-    String raw = answer.path("raw_transaction").textValue();
+    String raw = answer.path("raw_transaction").stringValue(null);
     assertThat(raw).startsWith("0x02");
-    assertThat(answer.path("transaction_hash").textValue())
+    assertThat(answer.path("transaction_hash").stringValue(null))
         .isEqualTo(Hex.encodePrefixed(Keccak.hash(Hex.decode(raw))));
   }
 
@@ -247,7 +247,7 @@ class SignRouteTest extends ServedApp {
 
     JsonNode key = other.call("POST", PUBLIC_KEY, object().put("key", "k").put("app_id", 49));
 
-    assertThat(key.path("address").textValue()).isNotEqualTo(address("k"));
+    assertThat(key.path("address").stringValue(null)).isNotEqualTo(address("k"));
     assertThat(address("k")).isNotEqualTo(address("K"));
   }
 
@@ -272,7 +272,8 @@ class SignRouteTest extends ServedApp {
     for (AppId id : List.of(APP, AppId.of(4), AppId.of(50))) {
       TestApp caller = new TestApp(node, http, id);
       byte[] material =
-          Base64.getDecoder().decode(caller.call("POST", DERIVE, asked).path("key").textValue());
+          Base64.getDecoder()
+              .decode(caller.call("POST", DERIVE, asked).path("key").stringValue(null));
       assertThat(addressOf(new BigInteger(1, material).mod(MOST).add(BigInteger.ONE)))
           .isNotEqualTo(signing);
       assertThat(addressOf(new BigInteger(1, material, 0, 32).mod(MOST))).isNotEqualTo(signing);
@@ -315,7 +316,7 @@ class SignRouteTest extends ServedApp {
     TestApp.Exchange refused = app.send("POST", SIGN, body);
 
     assertRefused(refused, 400, "bad_request");
-    assertThat(StrictJson.object(refused.answer().body()).path("message").textValue())
+    assertThat(StrictJson.object(refused.answer().body()).path("message").stringValue(null))
         .contains(words);
   }
 
@@ -344,7 +345,7 @@ class SignRouteTest extends ServedApp {
 
     assertRefused(app.send("POST", SIGN, asked), 413, "too_large");
     large.put("data", "0x" + "11".repeat(127 * 1024));
-    assertThat(app.call("POST", SIGN, asked).path("raw_transaction").textValue())
+    assertThat(app.call("POST", SIGN, asked).path("raw_transaction").stringValue(null))
         .hasSizeGreaterThan(2 * 127 * 1024);
   }
 
@@ -363,13 +364,13 @@ class SignRouteTest extends ServedApp {
   @Test
   void auditNamesTheKeyAndWhatWasSignedAndNeverTheContent() {
     address("k");
-    String signature = sign("message", "\"recognisable\"").required("signature").asText();
+    String signature = sign("message", "\"recognisable\"").required("signature").asString();
     sign("typed_data", "{typed_data}");
     app.send("POST", SIGN, "{\"key\": \"k\", \"transaction\": {}}");
     app.send("POST", SIGN, "{\"key\": \"k\"}");
 
     assertThat(log.events())
-        .extracting(e -> e.path("event").asText() + " " + e.path("outcome").asText())
+        .extracting(e -> e.path("event").asString() + " " + e.path("outcome").asString())
         .containsExactly(
             "public_key ok",
             "sign.message ok",
@@ -377,7 +378,7 @@ class SignRouteTest extends ServedApp {
             "sign.transaction refused",
             "sign refused");
     assertThat(log.events())
-        .allSatisfy(e -> assertThat(e.path("key").textValue()).isEqualTo("k"))
+        .allSatisfy(e -> assertThat(e.path("key").stringValue(null)).isEqualTo("k"))
         .allSatisfy(e -> assertThat(e.toString()).doesNotContain("recognisable"))
         .allSatisfy(e -> assertThat(e.toString()).doesNotContain(signature.substring(2, 66)));
   }
@@ -419,7 +420,7 @@ class SignRouteTest extends ServedApp {
   }
 
   private String address(String key) {
-    return app.call("POST", PUBLIC_KEY, object().put("key", key)).path("address").textValue();
+    return app.call("POST", PUBLIC_KEY, object().put("key", key)).path("address").stringValue(null);
   }
 
   private static String addressOf(BigInteger privateKey) {
@@ -430,8 +431,8 @@ class SignRouteTest extends ServedApp {
   private static String signer(JsonNode answer) {
     return new Eip191(CryptoProviders.available())
         .recover(
-            Hex.decode(answer.path("digest").textValue()),
-            WalletSignature.parse(answer.path("signature").textValue()))
+            Hex.decode(answer.path("digest").stringValue(null)),
+            WalletSignature.parse(answer.path("signature").stringValue(null)))
         .address();
   }
 }

@@ -3,8 +3,6 @@ package io.novakms.http;
 import static io.novakms.testing.TestApp.object;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.crypto.StrictJson;
 import io.novakms.model.AppId;
 import io.novakms.testing.AuditLines;
@@ -16,6 +14,8 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** What the audit event of a signature says about it. */
 class SignatureAuditTest extends ServedNode {
@@ -55,7 +55,7 @@ class SignatureAuditTest extends ServedNode {
     app(Map.of("IN_ENCLAVE", "false")).call("POST", "/kms/batch", StrictJson.object(batch));
 
     assertThat(audit.events())
-        .map(event -> event.path("digest").asText("none"))
+        .map(event -> event.path("digest").asString("none"))
         .containsExactly("11".repeat(32), "none", "22".repeat(32));
   }
 
@@ -72,7 +72,7 @@ class SignatureAuditTest extends ServedNode {
     app(Map.of("IN_ENCLAVE", inEnclave, setting, value))
         .call("POST", "/kms/sign", PAYMENTS.recover(0, 1));
 
-    assertThat(audit.last().path("event").asText()).isEqualTo("sign.transaction");
+    assertThat(audit.last().path("event").asString()).isEqualTo("sign.transaction");
     assertThat(FACTS).map(audit.last()::has).containsOnly(isShown);
   }
 

@@ -3,8 +3,6 @@ package io.novakms.http;
 import static io.novakms.testing.TestApp.object;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.auth.CallerKind;
 import io.novakms.crypto.CryptoProviders;
 import io.novakms.crypto.P384;
@@ -33,6 +31,8 @@ import io.novakms.testing.TestSettings;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** What peers ask and are told, by the handlers themselves, is as {@code /openapi.json} says. */
 class SyncMessagesTest {
@@ -93,10 +93,10 @@ class SyncMessagesTest {
     store("a");
     store("b");
     JsonNode first = ask(request("snapshot_page").putNull("cursor").put("limit", 1));
-    assertThat(first.path("next_cursor").isTextual()).isTrue();
+    assertThat(first.path("next_cursor").isString()).isTrue();
 
     JsonNode last =
-        ask(request("snapshot_page").put("cursor", first.path("next_cursor").textValue()));
+        ask(request("snapshot_page").put("cursor", first.path("next_cursor").stringValue(null)));
     assertThat(last.path("next_cursor").isNull()).isTrue();
   }
 
@@ -106,7 +106,7 @@ class SyncMessagesTest {
     JsonNode data = ask(request("snapshot_request")).path("data");
     ObjectNode delta = request("delta").put("tell_epoch", true).put("life", 7);
     delta.putObject("lives").put(peer.wallet().address(), 7);
-    ObjectNode forged = data.path("49").get(0).deepCopy();
+    ObjectNode forged = data.path("49").get(0).asObject().deepCopy();
     forged.put("key", "forged").put("value", "00".repeat(40));
     delta.set("data", data);
     delta.withObjectProperty("data").withArrayProperty("49").add(forged);
@@ -115,7 +115,7 @@ class SyncMessagesTest {
 
     assertThat(acknowledged.path("skipped").longValue()).isEqualTo(1);
     assertThat(acknowledged.path("rejected").longValue()).isEqualTo(1);
-    assertThat(acknowledged.path("epoch").isTextual()).isTrue();
+    assertThat(acknowledged.path("epoch").isString()).isTrue();
     assertThat(acknowledged.path("lives").path(peer.wallet().address()).longValue()).isEqualTo(7);
   }
 

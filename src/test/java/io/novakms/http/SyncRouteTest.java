@@ -6,8 +6,6 @@ import static io.novakms.http.ErrorShape.assertSafeHeaders;
 import static io.novakms.testing.TestApp.object;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.auth.CallerKind;
 import io.novakms.crypto.StrictJson;
 import io.novakms.node.GateState;
@@ -31,6 +29,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Who is let in at {@code POST /sync}, and what is answered to the others. */
 class SyncRouteTest extends ServedNode {
@@ -54,12 +54,11 @@ class SyncRouteTest extends ServedNode {
     assertOk(answer);
     assertSafeHeaders(answer);
     JsonNode body = StrictJson.object(answer.body());
-    assertThat(body.fieldNames())
-        .toIterable()
+    assertThat(body.propertyNames())
         .containsExactlyInAnyOrder("sender_tee_pubkey", "nonce", "encrypted_data");
     JsonNode inner = peer.open(answer.body());
-    assertThat(inner.path("status").textValue()).isEqualTo("ok");
-    assertThat(inner.path("text").textValue()).isEqualTo("hello");
+    assertThat(inner.path("status").stringValue(null)).isEqualTo("ok");
+    assertThat(inner.path("text").stringValue(null)).isEqualTo("hello");
     assertThat(peer.signerOfAnswer(proof, answer)).isEqualTo(node.tee.wallet());
     assertThat(node.answered).hasSize(1);
     SyncRequest handled = node.answered.get(0);
@@ -77,7 +76,7 @@ class SyncRouteTest extends ServedNode {
     assertOk(answer);
     assertThat(StrictJson.object(answer.body()).has("ciphertext")).isTrue();
     assertThat(StrictJson.object(answer.body()).has("encrypted_data")).isFalse();
-    assertThat(peer.open(answer.body()).path("text").textValue()).isEqualTo("hello");
+    assertThat(peer.open(answer.body()).path("text").stringValue(null)).isEqualTo("hello");
   }
 
   @Test

@@ -38,7 +38,7 @@ class UndecidedRouteTest extends ServedApp {
     write("k", "v");
 
     assertThat(read("k")).isEqualTo("v");
-    assertThat(app.read(DATA).path("complete").booleanValue()).isFalse();
+    assertThat(app.read(DATA).path("complete").booleanValue(false)).isFalse();
   }
 
   private static void assertUndecided(Answer answer) {

@@ -5,7 +5,6 @@ import static io.novakms.http.ErrorShape.assertRefused;
 import static io.novakms.testing.TestApp.DATA;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.auth.ClientAddress;
 import io.novakms.crypto.StrictJson;
 import io.novakms.model.AddressBlock;
@@ -16,6 +15,7 @@ import java.util.Map;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.node.ObjectNode;
 
 /** The default rate limits of registered wallets. Time stands still unless a test moves it. */
 class WalletRateTest extends ServedApp {

@@ -5,8 +5,6 @@ import static io.novakms.testing.TestApp.object;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.admin.AdminOperation;
 import io.novakms.auth.CallerKind;
 import io.novakms.auth.ClientAddress;
@@ -42,6 +40,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Requests that people sign with their wallets, built by hand from the specification. */
 class WalletRoutesTest extends ServedApp {
@@ -71,28 +71,28 @@ class WalletRoutesTest extends ServedApp {
     String text =
         ProofOfPossession.message(
                 CallerKind.PERSON,
-                vector.path("nonce").asText(),
-                Wallet.parse(vector.path("node_wallet").asText()),
-                vector.path("timestamp").asText())
+                vector.path("nonce").asString(),
+                Wallet.parse(vector.path("node_wallet").asString()),
+                vector.path("timestamp").asString())
             + ProofOfPossession.coveredRequest(
-                vector.path("path").asText(), vector.path("body").asText().getBytes(UTF_8));
+                vector.path("path").asString(), vector.path("body").asString().getBytes(UTF_8));
 
-    assertThat(text).isEqualTo(vector.path("text").asText());
+    assertThat(text).isEqualTo(vector.path("text").asString());
     assertThat(
             new Eip191(CryptoProviders.available())
-                .recover(text, vector.path("signature").asText()))
-        .hasToString(vector.path("signer").asText());
+                .recover(text, vector.path("signature").asString()))
+        .hasToString(vector.path("signer").asString());
   }
 
   @Test
   void ownerSetsASecretThatTheAppReadsAndTheAuditLogNamesTheWallet() {
     JsonNode response = open(owner, send(owner, SET, secret("api.key")));
 
-    assertThat(response.path("name").asText()).isEqualTo("api.key");
+    assertThat(response.path("name").asString()).isEqualTo("api.key");
     assertThat(response.has("key")).isFalse();
-    assertThat(response.at("/bound/route").asText()).isEqualTo(SET);
+    assertThat(response.at("/bound/route").asString()).isEqualTo(SET);
     assertEvent("secret.set", "ok", owner);
-    assertThat(audit.last().path("by").asText()).isEqualTo("app_admin");
+    assertThat(audit.last().path("by").asString()).isEqualTo("app_admin");
     assertThat(read("nova-kms/secrets/api.key")).isEqualTo("hi");
     assertThat(metrics().value("nova_kms_secret_operations_total", "operation", "set")).isOne();
   }
@@ -138,7 +138,7 @@ class WalletRoutesTest extends ServedApp {
     JsonNode first = open(owner, send(owner, SET, request));
     JsonNode retry = open(owner, send(owner, SET, request));
 
-    assertThat(first.path("policy_hash").asText())
+    assertThat(first.path("policy_hash").asString())
         .isEqualTo(Policy.parse(request.get("policy")).hash().toString());
     assertThat(retry.path("version")).isEqualTo(first.path("version"));
     assertEvent("secret.set", "ok", owner);
@@ -228,8 +228,8 @@ class WalletRoutesTest extends ServedApp {
     JsonNode first = open(owner, send(owner, LIST, object().put("limit", 2)));
     JsonNode second = open(owner, send(owner, LIST, object().set("after", first.get("next"))));
 
-    assertThat(first.findValuesAsText("name")).containsExactly("a", "b");
-    assertThat(second.findValuesAsText("name")).containsExactly("c");
+    assertThat(first.findValuesAsString("name")).containsExactly("a", "b");
+    assertThat(second.findValuesAsString("name")).containsExactly("c");
     assertThat(second.has("next")).isFalse();
     assertThat(first.findValues("value")).isEmpty();
   }
@@ -493,7 +493,7 @@ class WalletRoutesTest extends ServedApp {
   void downloadThatIsToBeConfirmedCountsOnlyOnceAllOfItIsSaved() {
     JsonNode chunk =
         open(OPERATOR, send(OPERATOR, "/admin/download", object().put("confirms", true)));
-    int length = Base64.getDecoder().decode(chunk.get("data").asText()).length;
+    int length = Base64.getDecoder().decode(chunk.get("data").asString()).length;
     ObjectNode saved = object().put("saved", true).set("transfer", chunk.get("transfer"));
 
     assertThat(send(OPERATOR, "/admin/download", saved.put("offset", length - 1)).status())
@@ -584,13 +584,14 @@ class WalletRoutesTest extends ServedApp {
 
   private void assertRefusedAndAudited(Answer response, String event) {
     assertThat(response.status()).as(response.body()).isEqualTo(403);
-    assertThat(audit.last().path("event").asText()).isEqualTo(event);
-    assertThat(audit.last().path("outcome").asText()).isEqualTo("refused");
+    assertThat(audit.last().path("event").asString()).isEqualTo(event);
+    assertThat(audit.last().path("outcome").asString()).isEqualTo("refused");
   }
 
   private void assertEvent(String event, String outcome, Tee person) {
     JsonNode last = audit.last();
-    assertThat(List.of("event", "outcome", "wallet").stream().map(name -> last.path(name).asText()))
+    assertThat(
+            List.of("event", "outcome", "wallet").stream().map(name -> last.path(name).asString()))
         .containsExactly(event, outcome, person.wallet().address());
   }
 }

@@ -152,6 +152,6 @@ class KeyLocksTest {
   }
 
   private static List<String> names(Changed changed) {
-    return changed.locks().toJson().findValuesAsText("name");
+    return changed.locks().toJson().findValuesAsString("name");
   }
 }

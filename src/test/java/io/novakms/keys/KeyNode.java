@@ -2,7 +2,6 @@ package io.novakms.keys;
 
 import static io.novakms.sync.Replica.SECRET;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.crypto.StrictJson;
 import io.novakms.model.Wallet;
 import io.novakms.peer.HolderStatement;
@@ -14,6 +13,7 @@ import io.novakms.sync.SyncContext;
 import io.novakms.sync.claim.ClaimCluster;
 import io.novakms.sync.claim.ClaimNode;
 import java.util.List;
+import tools.jackson.databind.node.ObjectNode;
 
 /** A node of a {@link ClaimCluster} with key records. It takes all members for this release. */
 public final class KeyNode {

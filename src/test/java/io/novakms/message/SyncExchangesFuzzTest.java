@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.code_intelligence.jazzer.junit.FuzzTest;
-import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.crypto.StrictJson;
 import io.novakms.model.KmsException;
 import io.novakms.model.Wallet;
@@ -16,6 +15,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.provider.MethodSource;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Any request of a member, and any response to it, is read or is refused with a reason. The seeds
@@ -98,7 +98,7 @@ class SyncExchangesFuzzTest {
           List.of(RotationRequest.of(request), RotationResponse.of(response));
       case CallerList.TYPE -> List.of(CallerList.of(request), CallerList.of(response));
       case OutageReport.TYPE ->
-          List.of(OutageReport.of(response, request.path("challenge").asText()));
+          List.of(OutageReport.of(response, request.path("challenge").asString()));
       default -> List.of(ClaimRequest.of(request, PEER), ClaimResponse.of(response, PEER));
     };
   }

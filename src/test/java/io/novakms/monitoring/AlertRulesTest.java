@@ -2,7 +2,6 @@ package io.novakms.monitoring;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.metrics.ScrapeFormat;
 import io.novakms.testing.Exposition;
 import io.novakms.testing.TestNode;
@@ -18,6 +17,7 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
 
 /** What the alert rules have to say to the operator who is woken by them. */
 class AlertRulesTest {
@@ -32,9 +32,9 @@ class AlertRulesTest {
         .isNotEmpty()
         .allSatisfy(
             rule -> {
-              assertThat(rule.json().at("/labels/severity").asText()).isIn(SEVERITIES);
-              assertThat(rule.json().at("/annotations/summary").asText()).isNotBlank();
-              assertThat(rule.json().at("/annotations/description").asText()).isNotBlank();
+              assertThat(rule.json().at("/labels/severity").asString()).isIn(SEVERITIES);
+              assertThat(rule.json().at("/annotations/summary").asString()).isNotBlank();
+              assertThat(rule.json().at("/annotations/description").asString()).isNotBlank();
             });
     assertThat(Rule.all().stream().map(Rule::name)).doesNotHaveDuplicates();
   }
@@ -44,7 +44,7 @@ class AlertRulesTest {
     assertThat(Rule.alerts())
         .allSatisfy(
             rule -> {
-              String[] link = rule.json().at("/annotations/runbook").asText().split("#", 2);
+              String[] link = rule.json().at("/annotations/runbook").asString().split("#", 2);
               Path file = Path.of(link[0]);
               assertThat(file).isRegularFile();
               if (link.length == 2) {
@@ -93,10 +93,10 @@ class AlertRulesTest {
   @Test
   void scrapeConfigurationReadsTheseRulesUnderTheNameThatTheyLookFor() {
     JsonNode configuration = MonitoringFiles.yaml(MonitoringFiles.PROMETHEUS);
-    String rules = configuration.at("/rule_files/0").asText();
+    String rules = configuration.at("/rule_files/0").asString();
 
     assertThat(MonitoringFiles.DIRECTORY.resolve(rules)).matches(Files::isRegularFile);
-    assertThat(configuration.at("/scrape_configs/0/job_name").asText()).isEqualTo("nova-kms");
+    assertThat(configuration.at("/scrape_configs/0/job_name").asString()).isEqualTo("nova-kms");
     assertThat(MonitoringFiles.text(MonitoringFiles.ALERTS)).contains("up{job=\"nova-kms\"}");
   }
 }

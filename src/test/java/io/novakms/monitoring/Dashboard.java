@@ -1,9 +1,9 @@
 package io.novakms.monitoring;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
+import tools.jackson.databind.JsonNode;
 
 /** The dashboard, as Grafana would read it. */
 final class Dashboard {
@@ -43,15 +43,16 @@ final class Dashboard {
       panel
           .path("targets")
           .forEach(
-              target -> all.add(new Expression(title(panel), plain(target.path("expr").asText()))));
+              target ->
+                  all.add(new Expression(title(panel), plain(target.path("expr").asString()))));
     }
     for (JsonNode variable : variables()) {
-      var query = LABEL_VALUES.matcher(variable.at("/query/query").asText());
+      var query = LABEL_VALUES.matcher(variable.at("/query/query").asString());
       if (query.matches()) {
         // With its label as something that is grouped by, so that it is looked for, too.
         all.add(
             new Expression(
-                "the variable " + variable.path("name").asText(),
+                "the variable " + variable.path("name").asString(),
                 plain("count by (" + query.group(2) + ") (" + query.group(1) + ")")));
       }
     }
@@ -59,11 +60,11 @@ final class Dashboard {
   }
 
   static String title(JsonNode panel) {
-    return panel.path("title").asText();
+    return panel.path("title").asString();
   }
 
   static String type(JsonNode panel) {
-    return panel.path("type").asText();
+    return panel.path("type").asString();
   }
 
   /** As Grafana sends it to Prometheus, with every variable on "All". */

@@ -3,7 +3,6 @@ package io.novakms.monitoring;
 import static io.novakms.monitoring.Dashboard.title;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.model.Reason;
 import java.util.HashSet;
 import java.util.List;
@@ -13,6 +12,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
 
 /** The dashboard's structure; its queries are held against a real node elsewhere. */
 class DashboardTest {
@@ -68,8 +68,8 @@ class DashboardTest {
         .allSatisfy(
             panel -> {
               assertThat(title(panel)).isNotBlank();
-              assertThat(panel.path("description").asText()).as(title(panel)).isNotBlank();
-              assertThat(panel.at("/fieldConfig/defaults/unit").asText()).isNotBlank();
+              assertThat(panel.path("description").asString()).as(title(panel)).isNotBlank();
+              assertThat(panel.at("/fieldConfig/defaults/unit").asString()).isNotBlank();
               assertThat(panel.path("targets")).as(title(panel)).isNotEmpty();
             });
   }
@@ -77,12 +77,12 @@ class DashboardTest {
   @Test
   void everythingAsksThePrometheusThatIsChosenAboutTheNodesThatAre() {
     for (JsonNode panel : dashboard.charts()) {
-      assertThat(panel.at("/datasource/uid").asText()).isEqualTo("${datasource}");
+      assertThat(panel.at("/datasource/uid").asString()).isEqualTo("${datasource}");
       for (JsonNode target : panel.path("targets")) {
-        assertThat(target.at("/datasource/uid").asText()).isEqualTo("${datasource}");
-        assertThat(target.path("expr").asText()).as(title(panel)).contains("$cluster");
+        assertThat(target.at("/datasource/uid").asString()).isEqualTo("${datasource}");
+        assertThat(target.path("expr").asString()).as(title(panel)).contains("$cluster");
       }
-      assertThat(panel.path("targets").valueStream().map(target -> target.path("refId").asText()))
+      assertThat(panel.path("targets").valueStream().map(target -> target.path("refId").asString()))
           .doesNotHaveDuplicates();
     }
   }
@@ -92,10 +92,10 @@ class DashboardTest {
     Pattern label = Pattern.compile("\\{\\{([^}]+)}}");
     for (JsonNode panel : dashboard.charts()) {
       for (JsonNode target : panel.path("targets")) {
-        String expression = target.path("expr").asText();
+        String expression = target.path("expr").asString();
         if (expression.contains(" by (")) {
           label
-              .matcher(target.path("legendFormat").asText())
+              .matcher(target.path("legendFormat").asString())
               .results()
               .forEach(
                   found ->
@@ -111,7 +111,7 @@ class DashboardTest {
     List<String> coloured =
         dashboard.charts().stream()
             .flatMap(panel -> panel.at("/fieldConfig/overrides").valueStream())
-            .map(one -> one.at("/matcher/options").asText())
+            .map(one -> one.at("/matcher/options").asString())
             .toList();
 
     assertThat(coloured)
@@ -122,7 +122,7 @@ class DashboardTest {
   void everyVariableIsDeclaredAndUsed() {
     Set<String> declared =
         dashboard.variables().stream()
-            .map(variable -> variable.path("name").asText())
+            .map(variable -> variable.path("name").asString())
             .collect(Collectors.toSet());
     Set<String> used =
         Stream.concat(dashboard.charts().stream(), dashboard.variables().stream())

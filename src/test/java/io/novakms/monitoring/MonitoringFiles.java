@@ -1,12 +1,12 @@
 package io.novakms.monitoring;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.dataformat.yaml.YAMLMapper;
 
 /** Where the files are that operators take for their Prometheus and Grafana. */
 final class MonitoringFiles {
@@ -29,11 +29,7 @@ final class MonitoringFiles {
   }
 
   private static JsonNode read(ObjectMapper mapper, Path file) {
-    try {
-      return mapper.readTree(file.toFile());
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    return mapper.readTree(file.toFile());
   }
 
   static String text(Path file) {

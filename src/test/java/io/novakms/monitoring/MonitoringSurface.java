@@ -1,6 +1,5 @@
 package io.novakms.monitoring;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.metrics.ScrapeFormat;
 import io.novakms.testing.Exposition;
 import io.novakms.testing.Exposition.Sample;
@@ -12,6 +11,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
 
 /** What dashboards, alerts and those who are woken by them rely on. */
 public final class MonitoringSurface {
@@ -48,6 +48,6 @@ public final class MonitoringSurface {
 
   private static String severity(JsonNode rule) {
     JsonNode severity = rule.at("/labels/severity");
-    return severity.isMissingNode() ? "" : " " + severity.textValue();
+    return severity.isMissingNode() ? "" : " " + severity.stringValue();
   }
 }

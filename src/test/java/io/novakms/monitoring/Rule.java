@@ -1,7 +1,7 @@
 package io.novakms.monitoring;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.util.List;
+import tools.jackson.databind.JsonNode;
 
 /**
  * An entry of {@code alerts.yml}.
@@ -30,9 +30,9 @@ record Rule(String name, boolean isAlert, String expression, JsonNode json) {
   private static Rule of(JsonNode json) {
     boolean isAlert = json.has("alert");
     return new Rule(
-        json.path(isAlert ? "alert" : "record").textValue(),
+        json.path(isAlert ? "alert" : "record").stringValue(null),
         isAlert,
-        json.path("expr").textValue(),
+        json.path("expr").stringValue(null),
         json);
   }
 }

@@ -4,7 +4,6 @@ import static io.novakms.sync.Replica.SECRET;
 import static io.novakms.testing.Members.wallet;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.config.KmsConfig;
 import io.novakms.message.CallerList;
 import io.novakms.model.AppId;
@@ -33,6 +32,7 @@ import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
 
 /** Which pages of recent callers a node exchanges with one scripted member, and when. */
 class CallerExchangeTest {

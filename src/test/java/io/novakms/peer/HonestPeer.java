@@ -1,8 +1,5 @@
 package io.novakms.peer;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.auth.CallerAuthentication;
 import io.novakms.auth.CallerKind;
 import io.novakms.auth.ClientAddress;
@@ -33,6 +30,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.UnaryOperator;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /** The server's side of the protocol between peers (sections 4 to 7), without HTTP. */
 final class HonestPeer {
@@ -59,12 +59,12 @@ final class HonestPeer {
   /** A request that was found to be in order. */
   record Asked(Proof proof, TeePublicKey callerKey, String field, ObjectNode body) {
     String type() {
-      return body.path("type").asText();
+      return body.path("type").asString();
     }
 
     /** Of a {@code master_secret_request}. */
     TeePublicKey ecdhPublicKey() {
-      return TeePublicKey.parse(body.path("ecdh_pubkey").asText());
+      return TeePublicKey.parse(body.path("ecdh_pubkey").asString());
     }
   }
 

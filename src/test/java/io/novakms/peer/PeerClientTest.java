@@ -4,8 +4,6 @@ import static io.novakms.peer.PeerFaults.fails;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.config.KmsConfig;
 import io.novakms.crypto.CryptoProviders;
 import io.novakms.crypto.MasterSecret;
@@ -46,6 +44,8 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 class PeerClientTest {
   private static final Duration PLENTY = Duration.ofSeconds(30);
@@ -130,7 +130,7 @@ class PeerClientTest {
 
   /** Returns a request without {@code bound}, which it must have for every peer. */
   private static JsonNode unbound(JsonNode request) {
-    assertThat(request.at("/bound/query").asText()).matches("r=[0-9a-f]{32}");
+    assertThat(request.at("/bound/query").asString()).matches("r=[0-9a-f]{32}");
     return ((ObjectNode) request).deepCopy().without("bound");
   }
 

@@ -2,13 +2,13 @@ package io.novakms.peer;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.crypto.StrictJson;
 import io.novakms.testing.Members;
 import io.novakms.testing.RegisteredAnew;
 import java.math.BigInteger;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.node.ObjectNode;
 
 /** What a node learns about its peers from their sealed responses. */
 class PeerKindsTest {

@@ -1,8 +1,5 @@
 package io.novakms.peer;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.sun.net.httpserver.Headers;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpHandler;
@@ -37,6 +34,9 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import javax.net.ssl.SSLContext;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * A peer on loopback, with a TEE of its own, that speaks the whole protocol between peers over real
@@ -308,7 +308,7 @@ public final class PeerServer implements AutoCloseable {
     }
     ObjectNode envelope = peer.envelope(request, inner);
     if (is(Lie.FLIPPED_BIT)) {
-      byte[] ciphertext = Hex.decode(envelope.path(request.field()).asText());
+      byte[] ciphertext = Hex.decode(envelope.path(request.field()).asString());
       ciphertext[ciphertext.length / 2] ^= 1;
       envelope.put(request.field(), Hex.encode(ciphertext));
     }

@@ -3,8 +3,6 @@ package io.novakms.peer;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.novakms.peer.PeerStatus.SecretState;
 import io.novakms.testing.Members;
 import java.util.stream.Collectors;
@@ -13,6 +11,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.ObjectMapper;
 
 class PeerStatusTest {
   @Test
@@ -123,7 +123,7 @@ class PeerStatusTest {
   static PeerStatus read(String json) {
     try {
       return PeerStatus.of(new ObjectMapper().readTree(json.replace('\'', '"')));
-    } catch (JsonProcessingException e) {
+    } catch (JacksonException e) {
       throw new AssertionError(e);
     }
   }

@@ -6,8 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.policy.PolicyDeniedException.Part;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -17,6 +15,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** The specification's decisions and charges, which an independent evaluator computed. */
 class AgentVectorsTest {
@@ -29,7 +29,7 @@ class AgentVectorsTest {
         .flatMap(
             vector ->
                 StreamSupport.stream(vector.getPayload().get("requests").spliterator(), false)
-                    .map(one -> Arguments.of(vector, Named.of(one.get("name").asText(), one))));
+                    .map(one -> Arguments.of(vector, Named.of(one.get("name").asString(), one))));
   }
 
   @ParameterizedTest
@@ -53,8 +53,8 @@ class AgentVectorsTest {
 
   @Test
   void ruleWithoutAChargeWinsOverAnEarlierChargedOne() {
-    ObjectNode vector = AGENTS.at("/policies/10").deepCopy();
-    ObjectNode free = vector.at("/policy/allow/0").deepCopy();
+    ObjectNode vector = AGENTS.at("/policies/10").asObject().deepCopy();
+    ObjectNode free = vector.at("/policy/allow/0").asObject().deepCopy();
     free.withObject("/transaction").remove("arguments");
     vector.withArray("/policy/allow").add(free);
 

@@ -2,15 +2,15 @@ package io.novakms.policy;
 
 import static io.novakms.testing.TestApp.object;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import org.web3j.crypto.StructuredData;
 import org.web3j.crypto.StructuredDataEncoder;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** A random rule for {@link WithinPolicyTest}, with its meaning in terms of web3j's objects. */
 interface ModelRule {

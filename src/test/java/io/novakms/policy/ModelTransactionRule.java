@@ -5,9 +5,6 @@ import static io.novakms.policy.ModelRule.mostly;
 import static io.novakms.policy.ModelRule.pick;
 import static io.novakms.testing.TestApp.object;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,6 +25,9 @@ import org.web3j.abi.datatypes.generated.Uint256;
 import org.web3j.crypto.SignedRawTransaction;
 import org.web3j.crypto.transaction.type.Transaction1559;
 import org.web3j.crypto.transaction.type.Transaction2930;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * A random transaction rule. web3j encodes and decodes its calls.

@@ -10,9 +10,6 @@ import static io.novakms.testing.Refusals.assertRefusedAs;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.crypto.CanonicalJson;
 import io.novakms.crypto.StrictJson;
 import io.novakms.model.KmsException.Kind;
@@ -21,6 +18,9 @@ import org.junit.jupiter.api.Named;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Which policies are accepted, and their normal forms and hashes. */
 class NormalFormTest {
@@ -44,22 +44,22 @@ class NormalFormTest {
     Policy policy = Policy.parse(vector.get("policy"));
 
     assertThat(new String(CanonicalJson.encode(policy.json()), UTF_8))
-        .isEqualTo(vector.get("normal_form").textValue());
-    assertThat(policy.hash()).hasToString(vector.get("policy_hash").textValue());
+        .isEqualTo(vector.get("normal_form").stringValue());
+    assertThat(policy.hash()).hasToString(vector.get("policy_hash").stringValue());
   }
 
   @ParameterizedTest
   @MethodSource("valid")
   void normalFormIsAPolicyWithTheSameHash(JsonNode vector) {
-    Policy policy = Policy.parse(StrictJson.value(vector.get("normal_form").textValue()));
+    Policy policy = Policy.parse(StrictJson.value(vector.get("normal_form").stringValue()));
 
-    assertThat(policy.hash()).hasToString(vector.get("policy_hash").textValue());
+    assertThat(policy.hash()).hasToString(vector.get("policy_hash").stringValue());
   }
 
   @ParameterizedTest
   @MethodSource("refused")
   void rejectsMalformedPolicy(JsonNode vector) {
-    String text = vector.get("policy_json").textValue();
+    String text = vector.get("policy_json").stringValue();
 
     assertRefusedAs(Kind.BAD_REQUEST, () -> Policy.parse(StrictJson.value(text)));
   }
@@ -76,7 +76,7 @@ class NormalFormTest {
 
   @Test
   void errorNamesTheMemberAsTheCallerWroteIt() {
-    ObjectNode policy = SPECIFIED.at("/policies/0/policy").deepCopy();
+    ObjectNode policy = SPECIFIED.at("/policies/0/policy").asObject().deepCopy();
     policy.withObject("/allow/0/transaction/arguments/1").put("max", "50 USDC");
 
     assertRefusedAs(Kind.BAD_REQUEST, () -> Policy.parse(policy))
@@ -86,7 +86,7 @@ class NormalFormTest {
 
   @Test
   void stopsReadingASetAtTheSizeLimit() {
-    ObjectNode policy = SPECIFIED.at("/policies/0/policy").deepCopy();
+    ObjectNode policy = SPECIFIED.at("/policies/0/policy").asObject().deepCopy();
     ArrayNode to = policy.withArray("/allow/0/transaction/to");
     for (int i = 0; i < 200; i++) {
       to.add("0x%040x".formatted(i));

@@ -2,7 +2,6 @@ package io.novakms.policy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.cli.TestShell;
 import io.novakms.crypto.StrictJson;
 import java.io.IOException;
@@ -12,6 +11,7 @@ import java.util.List;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
 
 /** The manual's recipes say what the product does. */
 class PoliciesDocTest {

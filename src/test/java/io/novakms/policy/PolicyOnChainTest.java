@@ -10,9 +10,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.awaitility.Awaitility.await;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.caller.CallException;
 import io.novakms.caller.NodeCaller;
 import io.novakms.cli.TestShell;
@@ -55,6 +52,9 @@ import org.web3j.abi.datatypes.generated.Bytes32;
 import org.web3j.abi.datatypes.generated.Uint256;
 import org.web3j.abi.datatypes.generated.Uint32;
 import org.web3j.crypto.Hash;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Nonce limits, callers and proofs, with a real node, real registries and OpenZeppelin's ERC-20.
@@ -98,7 +98,7 @@ class PolicyOnChainTest {
     Contract token = deployToken();
     JsonNode policy = budget(token.address());
     Wallet agent =
-        Wallet.parse(call(app, PUBLIC_KEY, key("agent", policy)).get("address").asText());
+        Wallet.parse(call(app, PUBLIC_KEY, key("agent", policy)).get("address").asString());
     chain.fund(agent, DevChain.ONE_ETHER);
     token.send(OWNER, "transfer", new Address(agent.address()), new Uint256(10 * FIFTY_TOKENS));
     Uint256 fifty = new Uint256(FIFTY_TOKENS);
@@ -181,7 +181,7 @@ class PolicyOnChainTest {
     JsonNode endorsement =
         StrictJson.object(new RawHttp(node.url()).send("GET", "/.well-known/cluster-key").body());
     Contract verifier = Contract.deploy(rpc, OWNER, "KeyProofVerifier", at(chain.kmsRegistry()));
-    Bytes32 policyHash = new Bytes32(Hex.decode(published.get("policy_hash").asText()));
+    Bytes32 policyHash = new Bytes32(Hex.decode(published.get("policy_hash").asString()));
     Contract feed =
         Contract.deploy(
             rpc, OWNER, "ExamplePriceFeed", at(verifier), new Uint256(appId.value()), policyHash);
@@ -194,10 +194,10 @@ class PolicyOnChainTest {
     verifier.send(
         OWNER,
         "endorse",
-        new Address(endorsement.get("signer").asText()),
+        new Address(endorsement.get("signer").asString()),
         new Uint32(endorsement.get("latest_generation").longValue()),
         new DynamicArray<>(DynamicBytes.class, bytes(endorsement.get("signature"))));
-    chain.fund(Wallet.parse(published.get("address").asText()), DevChain.ONE_ETHER);
+    chain.fund(Wallet.parse(published.get("address").asString()), DevChain.ONE_ETHER);
 
     mine(sign("reporter", TIME_LOCK, transaction(feed, 0, "report", report)));
 
@@ -205,7 +205,7 @@ class PolicyOnChainTest {
     assertNotTheAppsKey(feed, OWNER, report);
     Contract ofAnotherApp =
         Contract.deploy(rpc, OWNER, "ExamplePriceFeed", at(verifier), new Uint256(99), policyHash);
-    Wallet reporter = Wallet.parse(published.get("address").asText());
+    Wallet reporter = Wallet.parse(published.get("address").asString());
     chain.impersonate(reporter);
     assertNotTheAppsKey(ofAnotherApp, reporter, report);
   }
@@ -258,7 +258,7 @@ class PolicyOnChainTest {
             System.getProperty("kms.npm", "target/npm"),
             "node_modules/@openzeppelin/contracts/build/contracts/ERC20PresetFixedSupply.json");
     String code =
-        new ObjectMapper().readTree(artifact.toFile()).get("bytecode").asText()
+        new ObjectMapper().readTree(artifact.toFile()).get("bytecode").asString()
             + FunctionEncoder.encodeConstructor(
                 List.of(
                     new Utf8String("Dollar"),
@@ -266,7 +266,7 @@ class PolicyOnChainTest {
                     new Uint256(100 * FIFTY_TOKENS),
                     new Address(OWNER.address())));
     JsonNode hash = rpc.call("eth_sendTransaction", Map.of("from", OWNER.address(), "data", code));
-    return new Contract(rpc, Wallet.parse(receipt(hash).get("contractAddress").asText()));
+    return new Contract(rpc, Wallet.parse(receipt(hash).get("contractAddress").asString()));
   }
 
   private static ObjectNode transaction(
@@ -329,8 +329,8 @@ class PolicyOnChainTest {
   }
 
   private static void mine(JsonNode signed) {
-    JsonNode hash = rpc.call("eth_sendRawTransaction", signed.get("raw_transaction").asText());
-    assertThat(receipt(hash).get("status").asText()).isEqualTo("0x1");
+    JsonNode hash = rpc.call("eth_sendRawTransaction", signed.get("raw_transaction").asString());
+    assertThat(receipt(hash).get("status").asString()).isEqualTo("0x1");
   }
 
   private static JsonNode receipt(JsonNode hash) {
@@ -348,6 +348,6 @@ class PolicyOnChainTest {
   }
 
   private static DynamicBytes bytes(JsonNode hex) {
-    return new DynamicBytes(Hex.decode(hex.asText()));
+    return new DynamicBytes(Hex.decode(hex.asString()));
   }
 }

@@ -1,13 +1,11 @@
 package io.novakms.policy;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.novakms.model.AppVersion;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 import org.junit.jupiter.api.Named;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** The known answers for policies and proofs. The clients' tests read the same files. */
 public final class PolicyVectors {
@@ -31,7 +29,7 @@ public final class PolicyVectors {
   /** Returns the cases of a section, named for the test report. */
   public static Stream<Named<JsonNode>> cases(JsonNode file, String section) {
     return StreamSupport.stream(file.required(section).spliterator(), false)
-        .map(one -> Named.of(one.path("name").asText(section), one));
+        .map(one -> Named.of(one.path("name").asString(section), one));
   }
 
   /** Returns the calling version of an evaluation case. */
@@ -39,15 +37,11 @@ public final class PolicyVectors {
     JsonNode caller = evaluation.get("caller");
     return new AppVersion(
         caller.get("version_id").bigIntegerValue(),
-        caller.get("measurement").textValue(),
+        caller.get("measurement").stringValue(),
         caller.get("enrolled_at").bigIntegerValue());
   }
 
   private static JsonNode load(String resource) {
-    try {
-      return new ObjectMapper().readTree(PolicyVectors.class.getResourceAsStream(resource));
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    return new ObjectMapper().readTree(PolicyVectors.class.getResourceAsStream(resource));
   }
 }

@@ -3,7 +3,6 @@ package io.novakms.policy;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.crypto.KeyDerivation;
 import io.novakms.crypto.SigningAlgorithm;
 import io.novakms.crypto.SigningKey;
@@ -19,6 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
 
 /** Policies keep the hashes, addresses and decisions that were recorded from releases. */
 class ReleasedDecisionsTest {
@@ -32,8 +32,8 @@ class ReleasedDecisionsTest {
       Policy policy = policy(line);
       try (SigningKey key =
           keys.signingKey(AppId.of(49), policy.hash(), SigningAlgorithm.SECP256K1, "k")) {
-        assertThat(policy.hash()).hasToString(line.get("policy_hash").textValue());
-        assertThat(key.address().orElseThrow()).hasToString(line.get("address").textValue());
+        assertThat(policy.hash()).hasToString(line.get("policy_hash").stringValue());
+        assertThat(key.address().orElseThrow()).hasToString(line.get("address").stringValue());
       }
     }
   }
@@ -45,7 +45,7 @@ class ReleasedDecisionsTest {
       for (JsonNode example : line.path("requests")) {
         assertThat(decision(line, example))
             .as("%s under %s", example, line.get("policy_json"))
-            .isEqualTo(example.get("decision").textValue());
+            .isEqualTo(example.get("decision").stringValue());
         requests++;
       }
     }
@@ -58,8 +58,8 @@ class ReleasedDecisionsTest {
     int images = 0;
     for (JsonNode line : recorded()) {
       for (JsonNode image : line.path("images")) {
-        String measurement = image.get("measurement").textValue();
-        String signer = image.get("signer").textValue();
+        String measurement = image.get("measurement").stringValue();
+        String signer = image.get("signer").stringValue();
         Throwable denial = catchThrowable(() -> policy(line).checkAttested(measurement, signer));
 
         assertThat(denial == null).as("%s", image).isEqualTo(image.get("allowed").booleanValue());
@@ -76,7 +76,7 @@ class ReleasedDecisionsTest {
       return policy(line)
           .checkSignable(
               SharedEvaluations.signable(example.get("request")),
-              () -> Wallet.parse(line.path("self").asText(Wallet.NOBODY.address())),
+              () -> Wallet.parse(line.path("self").asString(Wallet.NOBODY.address())),
               Instant.ofEpochSecond(example.get("block_time").longValue()))
           .stream()
           .map(charge -> " " + charge.budget().name() + "=" + charge.amount())
@@ -87,7 +87,7 @@ class ReleasedDecisionsTest {
   }
 
   private static Policy policy(JsonNode line) {
-    return Policy.parse(StrictJson.value(line.get("policy_json").textValue()));
+    return Policy.parse(StrictJson.value(line.get("policy_json").stringValue()));
   }
 
   private static List<JsonNode> recorded() throws IOException {

@@ -1,7 +1,5 @@
 package io.novakms.policy;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.crypto.SigningAlgorithm;
 import io.novakms.model.Wallet;
 import io.novakms.signing.Signable;
@@ -12,6 +10,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Supplier;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Runs the shared evaluation cases against the evaluator that its class loader provides. */
 public final class SharedEvaluations implements Supplier<List<String>> {
@@ -29,7 +29,7 @@ public final class SharedEvaluations implements Supplier<List<String>> {
       for (JsonNode example : vector.get("requests")) {
         if (!amounts(vector, example).equals(Optional.ofNullable(example.get("charges")))
             || isUndecided(vector, example) != example.has("undecided")) {
-          wrong.add(example.get("name").textValue());
+          wrong.add(example.get("name").stringValue());
         }
       }
     }
@@ -41,7 +41,7 @@ public final class SharedEvaluations implements Supplier<List<String>> {
    * PolicyVectors#BOUNDED}.
    */
   static List<Charge> charges(JsonNode vector, JsonNode example) {
-    Wallet self = Wallet.parse(vector.get("address").textValue());
+    Wallet self = Wallet.parse(vector.get("address").stringValue());
     long block = example.path("block_time").asLong();
     PolicyTime time =
         new PolicyTime(
@@ -76,11 +76,11 @@ public final class SharedEvaluations implements Supplier<List<String>> {
 
   /** Parses a request whose only member is the thing to sign. */
   static Signable signable(JsonNode request) {
-    String kind = request.fieldNames().next();
+    String kind = request.propertyNames().iterator().next();
     JsonNode content = request.get(kind);
     return kind.equals("message")
         ? Signable.message(
-            SigningAlgorithm.SECP256K1, content.textValue().getBytes(StandardCharsets.UTF_8))
+            SigningAlgorithm.SECP256K1, content.stringValue().getBytes(StandardCharsets.UTF_8))
         : Signable.parse(
             SigningAlgorithm.SECP256K1,
             Signable.Kind.valueOf(kind.toUpperCase(Locale.ROOT)),

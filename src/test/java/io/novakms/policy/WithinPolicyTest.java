@@ -3,9 +3,6 @@ package io.novakms.policy;
 import static io.novakms.testing.TestApp.object;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.crypto.SigningAlgorithm;
 import io.novakms.crypto.SigningKey;
 import io.novakms.model.AppId;
@@ -28,6 +25,9 @@ import org.web3j.crypto.Sign;
 import org.web3j.crypto.SignedRawTransaction;
 import org.web3j.crypto.StructuredDataEncoder;
 import org.web3j.crypto.TransactionDecoder;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * The promise {@code within-policy}, for random policies and requests. What is signed is decoded by
@@ -104,7 +104,7 @@ class WithinPolicyTest {
       return data;
     }
     if (request.has("message")) {
-      String text = request.get("message").textValue();
+      String text = request.get("message").stringValue();
       assertThat(signable.input())
           .isEqualTo(Sign.getEthereumMessageHash(text.getBytes(StandardCharsets.UTF_8)));
       return text;

@@ -14,6 +14,6 @@ class ContractsTest {
   void codeIsWhatTheBuildCompiles(Contracts contract) throws IOException {
     assertThat(contract.code())
         .as("copy the bytecode of %s.json to src/main/resources", contract.contract())
-        .isEqualTo(Solidity.compiled(contract.contract()).path("bytecode").asText());
+        .isEqualTo(Solidity.compiled(contract.contract()).path("bytecode").asString());
   }
 }

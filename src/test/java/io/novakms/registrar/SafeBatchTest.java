@@ -2,12 +2,12 @@ package io.novakms.registrar;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.model.Wallet;
 import java.math.BigInteger;
 import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
 
 class SafeBatchTest {
   /**
@@ -25,9 +25,10 @@ class SafeBatchTest {
     JsonNode batch =
         SafeBatch.of(BigInteger.valueOf(8453), changes, Instant.ofEpochMilli(1_700_000_000_000L));
 
-    assertThat(batch.at("/transactions/1/to").textValue()).isEqualTo(address);
-    assertThat(batch.at("/transactions/1/value").textValue()).isEqualTo("1000000000000000000");
-    assertThat(batch.at("/meta/checksum").textValue())
+    assertThat(batch.at("/transactions/1/to").stringValue(null)).isEqualTo(address);
+    assertThat(batch.at("/transactions/1/value").stringValue(null))
+        .isEqualTo("1000000000000000000");
+    assertThat(batch.at("/meta/checksum").stringValue(null))
         .isEqualTo("0xc28049f6799e9afa8c69b2e2cf5b356a6bf1ed78c2c093fd23377a5838d3aa0c");
   }
 }

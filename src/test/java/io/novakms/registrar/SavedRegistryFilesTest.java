@@ -2,7 +2,6 @@ package io.novakms.registrar;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.novakms.crypto.CryptoProviders;
 import io.novakms.crypto.InsecureSecretAccess;
 import io.novakms.crypto.WalletKey;
@@ -29,6 +28,7 @@ import net.jqwik.api.Property;
 import net.jqwik.api.lifecycle.AfterContainer;
 import net.jqwik.api.lifecycle.BeforeContainer;
 import org.web3j.crypto.ECKeyPair;
+import tools.jackson.databind.ObjectMapper;
 
 /**
  * The files of the registry's tool as people and editors save them again: read alike, or refused by

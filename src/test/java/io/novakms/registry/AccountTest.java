@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.crypto.CryptoProviders;
 import io.novakms.crypto.WalletKey;
 import io.novakms.registry.rpc.JsonRpc;
@@ -23,6 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.web3j.crypto.TransactionDecoder;
+import tools.jackson.databind.node.ObjectNode;
 
 /** What the contracts' tool says where the owner's transaction does not go through. */
 class AccountTest {
@@ -101,7 +101,7 @@ class AccountTest {
 
     send();
 
-    String raw = node.calls(SEND).get(0).at("/params/0").asText();
+    String raw = node.calls(SEND).get(0).at("/params/0").asString();
     assertThat(TransactionDecoder.decode(raw).getGasLimit()).isEqualTo(limit);
   }
 

@@ -184,7 +184,7 @@ class AppDirectoryAnvilTest {
   void nodeThatGivesAnErrorIsNoRefusal() {
     node.changeEach(
         (call, proper) ->
-            proper.path("result").isTextual()
+            proper.path("result").isString()
                 ? ScriptedProvider.error(-32000, "header not found", "")
                 : proper);
 

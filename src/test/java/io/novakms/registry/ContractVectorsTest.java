@@ -2,7 +2,6 @@ package io.novakms.registry;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.Vectors;
 import io.novakms.model.AppId;
 import io.novakms.model.SecretHash;
@@ -14,6 +13,7 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import tools.jackson.databind.JsonNode;
 
 /** Call data, by the protocol's vectors (section 2). */
 class ContractVectorsTest {
@@ -49,16 +49,16 @@ class ContractVectorsTest {
   @ParameterizedTest
   @MethodSource("hashes")
   void callDataThatSetsTheHashIsTheVectors(JsonNode vector) {
-    SecretHash hash = new SecretHash(vector.path("keccak256").asText());
+    SecretHash hash = new SecretHash(vector.path("keccak256").asString());
 
     assertThat(KMS.setMasterSecretHash(hash))
-        .isEqualTo(vector.path("set_master_secret_hash_calldata").asText());
+        .isEqualTo(vector.path("set_master_secret_hash_calldata").asString());
   }
 
   @ParameterizedTest
   @MethodSource("calls")
   void functionSelectorIsTheVectors(Map.Entry<String, String> call) {
-    String selector = Vectors.section("function_selectors").path(call.getKey()).asText();
+    String selector = Vectors.section("function_selectors").path(call.getKey()).asString();
 
     assertThat(selector).as("the vector of " + call.getKey()).hasSize(10);
     assertThat(call.getValue()).startsWith(selector);

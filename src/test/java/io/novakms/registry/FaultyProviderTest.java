@@ -71,7 +71,7 @@ class FaultyProviderTest {
     String list = registry.apps.getActiveInstances(MemoryRegistry.KMS).data();
     provider.changeEach(
         (call, answer) ->
-            call.at("/params/0/data").asText().equals(list) && lags.getAndSet(false)
+            call.at("/params/0/data").asString().equals(list) && lags.getAndSet(false)
                 ? answer.put("result", Structs.wallets(Structs.firstWallets(0)))
                 : answer);
     assertThat(chain.read().unknown()).hasSize(3);

@@ -24,7 +24,7 @@ class HashConfirmationTest extends OnMemoryRegistry {
     registry.minesOnDemand = true;
     node.changeEach(
         (call, proper) -> {
-          String method = call.path("method").asText();
+          String method = call.path("method").asString();
           boolean isUnknown = method.endsWith("_getAutomine") && !method.equals(automine);
           return isUnknown ? ScriptedProvider.error(-32601, "no such method", "") : proper;
         });
@@ -147,7 +147,7 @@ class HashConfirmationTest extends OnMemoryRegistry {
     node.changeEach(
         (call, proper) -> {
           String early = Quantity.of(registry.head - PinnedReads.DEPTH);
-          return call.at("/params/1").asText().equals(early)
+          return call.at("/params/1").asString().equals(early)
               ? ScriptedProvider.result("0x")
               : proper;
         });

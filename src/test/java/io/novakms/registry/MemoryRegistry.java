@@ -2,8 +2,6 @@ package io.novakms.registry;
 
 import static io.novakms.registry.Structs.wallet;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.model.AppId;
 import io.novakms.model.Wallet;
 import io.novakms.registry.rpc.AppRegistryContract;
@@ -19,6 +17,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Function;
 import java.util.stream.IntStream;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Both contracts in memory, at whatever block is asked for: what a test put there, and a revert for
@@ -115,7 +115,7 @@ public final class MemoryRegistry implements Function<JsonNode, ObjectNode> {
 
   @Override
   public ObjectNode apply(JsonNode call) {
-    String method = call.path("method").asText();
+    String method = call.path("method").asString();
     ObjectNode fixed = methods.get(method);
     if (fixed != null) {
       return fixed.deepCopy();
@@ -138,7 +138,7 @@ public final class MemoryRegistry implements Function<JsonNode, ObjectNode> {
     if (block < 0 || block > head) {
       return ScriptedProvider.error(-32000, "header not found", "");
     }
-    String data = params.path(0).path("data").asText();
+    String data = params.path(0).path("data").asString();
     return bundles && Bundles.isOne(data)
         ? Bundles.answer(data, read -> answer(read, block))
         : answer(data, block);
@@ -154,11 +154,13 @@ public final class MemoryRegistry implements Function<JsonNode, ObjectNode> {
   /** The height of a block by its tag, its height or its hash; below 0 where it is not known. */
   private long number(JsonNode block) {
     if (block.isObject()) {
-      String hash = block.path("blockHash").asText();
+      String hash = block.path("blockHash").asString();
       long number = Long.parseLong(hash.substring(hash.length() - 16), 16);
       return hash.equals(hash(number)) ? number : -1;
     }
-    return block.asText().equals("latest") ? head : Long.parseLong(block.asText().substring(2), 16);
+    return block.asString().equals("latest")
+        ? head
+        : Long.parseLong(block.asString().substring(2), 16);
   }
 
   private String hash(long number) {

@@ -3,7 +3,6 @@ package io.novakms.registry;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.model.Wallet;
 import io.novakms.registry.rpc.ChainException;
 import io.novakms.testing.LocalServer;
@@ -15,6 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
 
 /** How often a node asks a provider that fails. */
 class ProviderBackOffTest extends OnMemoryRegistry {

@@ -52,7 +52,7 @@ class ProviderErrorsTest {
   void hashMeansAcceptedAndNothingMeansNothing() {
     assertThat(
             SubmitOutcome.of(
-                new RpcResponse.Result(ScriptedProvider.JSON.getNodeFactory().textNode("0x1"))))
+                new RpcResponse.Result(ScriptedProvider.JSON.getNodeFactory().stringNode("0x1"))))
         .isEqualTo(SubmitOutcome.ACCEPTED);
     assertThat(SubmitOutcome.of(new RpcResponse.Result(ScriptedProvider.JSON.nullNode())))
         .isEqualTo(SubmitOutcome.UNKNOWN);

@@ -4,8 +4,6 @@ import static io.novakms.registry.ScriptedProvider.error;
 import static io.novakms.registry.ScriptedProvider.result;
 import static io.novakms.registry.Structs.wallet;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.model.Wallet;
 import io.novakms.registry.rpc.AppRegistryContract;
 import java.math.BigInteger;
@@ -14,6 +12,8 @@ import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** A named script of a provider in front of a registry with three nodes and one app instance. */
 record ProviderFault(String name, Behaviour behaviour) {
@@ -88,7 +88,7 @@ record ProviderFault(String name, Behaviour behaviour) {
     answers.put("null", proper -> ScriptedProvider.nullResult());
     answers.put("0x", proper -> result("0x"));
     answers.put("text", proper -> result("please upgrade your plan"));
-    answers.put("half", proper -> half(proper.path("result").asText()));
+    answers.put("half", proper -> half(proper.path("result").asString()));
     answers.put("no header", proper -> error(-32000, "header not found", ""));
     return reads.keySet().stream()
         .flatMap(
@@ -108,8 +108,8 @@ record ProviderFault(String name, Behaviour behaviour) {
   }
 
   private static boolean reads(JsonNode call, String data) {
-    return call.path("method").asText().equals("eth_call")
-        && call.at("/params/0/data").asText().startsWith(data);
+    return call.path("method").asString().equals("eth_call")
+        && call.at("/params/0/data").asString().startsWith(data);
   }
 
   private static ObjectNode half(String text) {

@@ -2,8 +2,6 @@ package io.novakms.registry;
 
 import static io.novakms.registry.ScriptedProvider.error;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.registry.ScriptedProvider.Script;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -12,6 +10,8 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * The limits that a provider sets for one client.
@@ -138,7 +138,7 @@ public record ProviderLimits(
           return error(-32000, "header not found", "");
         }
         boolean isBundle =
-            call.path("method").asText().equals("eth_call") && !call.at("/params/0").has("to");
+            call.path("method").asString().equals("eth_call") && !call.at("/params/0").has("to");
         return isBundle && !bundles ? error(-32602, "Missing \"to\" field", "") : chain.apply(call);
       }
     };

@@ -5,8 +5,6 @@ import static io.novakms.registry.ScriptedProvider.result;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.crypto.CryptoProviders;
 import io.novakms.crypto.WalletKey;
 import io.novakms.model.Scheduler;
@@ -35,6 +33,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.web3j.crypto.TransactionDecoder;
 import org.web3j.crypto.transaction.type.Transaction1559;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** A node and the command's account against the replies of real providers, in virtual time. */
 class RealRepliesTest {
@@ -322,7 +322,7 @@ class RealRepliesTest {
   private List<String> sent() {
     return provider.calls(SEND).stream()
         .map(call -> call.at("/params/0"))
-        .map(JsonNode::asText)
+        .map(JsonNode::asString)
         .toList();
   }
 

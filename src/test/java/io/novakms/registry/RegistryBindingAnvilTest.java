@@ -128,7 +128,7 @@ class RegistryBindingAnvilTest {
   private void dropCalls() {
     provider.changeEach(
         (call, answer) ->
-            call.path("method").asText().equals("eth_call")
+            call.path("method").asString().equals("eth_call")
                 ? ScriptedProvider.error(-32603, "internal error", "")
                 : answer);
   }

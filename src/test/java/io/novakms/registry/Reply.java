@@ -1,12 +1,12 @@
 package io.novakms.registry;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.util.RawValue;
 import io.novakms.registry.rpc.RpcTransport.RefusedException;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.util.RawValue;
 
 /** An HTTP response of a {@link ScriptedProvider}. */
 public record Reply(int status, Map<String, String> headers, JsonNode body) {

@@ -2,10 +2,6 @@ package io.novakms.registry;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.sun.net.httpserver.HttpExchange;
 import io.novakms.registry.rpc.RpcTransport;
 import io.novakms.testing.LocalServer;
@@ -26,6 +22,10 @@ import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.stream.StreamSupport;
 import javax.net.ssl.SSLContext;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * The tests' JSON-RPC provider. It stands in front of anvil or a {@link MemoryRegistry}, records
@@ -137,7 +137,7 @@ public final class ScriptedProvider implements AutoCloseable {
   public List<JsonNode> calls(String method) {
     return batches.stream()
         .flatMap(batch -> StreamSupport.stream(batch.spliterator(), false))
-        .filter(call -> call.path("method").asText().equals(method))
+        .filter(call -> call.path("method").asString().equals(method))
         .toList();
   }
 

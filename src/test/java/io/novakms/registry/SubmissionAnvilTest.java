@@ -8,9 +8,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.awaitility.Awaitility.await;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.crypto.CryptoProviders;
 import io.novakms.devnet.Anvil;
 import io.novakms.devnet.Contract;
@@ -42,6 +39,9 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.web3j.utils.Numeric;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** The transaction that sets the hash, on a real EVM, through good and bad times. */
 @Tag("ci")
@@ -116,7 +116,7 @@ class SubmissionAnvilTest {
 
   private List<String> sentTransactions() {
     return node.calls("eth_sendRawTransaction").stream()
-        .map(call -> call.path("params").path(0).asText())
+        .map(call -> call.path("params").path(0).asString())
         .toList();
   }
 
@@ -152,9 +152,9 @@ class SubmissionAnvilTest {
     assertThat(contracts.masterSecretHash()).contains(HASH);
     assertThat(chain.read().masterSecretHash()).contains(HASH);
     JsonNode transaction = transaction(mined.transactionHash());
-    assertThat(transaction.path("from").asText()).isEqualTo(tee.wallet().address());
-    assertThat(transaction.path("type").asText()).isEqualTo("0x2");
-    assertThat(transaction.path("value").asText()).isEqualTo("0x0");
+    assertThat(transaction.path("from").asString()).isEqualTo(tee.wallet().address());
+    assertThat(transaction.path("type").asString()).isEqualTo("0x2");
+    assertThat(transaction.path("value").asString()).isEqualTo("0x0");
   }
 
   @Test
@@ -198,7 +198,7 @@ class SubmissionAnvilTest {
     assertThat(second.transactionHash()).isNotEqualTo(first.transactionHash());
     JsonNode replacement = transaction(second.transactionHash());
     assertThat(transaction(first.transactionHash()).isNull()).as("the pool has one").isTrue();
-    assertThat(replacement.path("nonce").asText()).isEqualTo("0x0");
+    assertThat(replacement.path("nonce").asString()).isEqualTo("0x0");
     assertThat(assertSubmitted(State.PENDING))
         .extracting(Submission::transactionHash)
         .isEqualTo(second.transactionHash());
@@ -383,7 +383,7 @@ class SubmissionAnvilTest {
     Map<String, ObjectNode> before = new ConcurrentHashMap<>();
     node.changeEach(
         (call, answer) -> {
-          if (methods.contains(call.path("method").asText())) {
+          if (methods.contains(call.path("method").asString())) {
             before.put(question(call), answer);
           }
           return answer;
@@ -395,7 +395,7 @@ class SubmissionAnvilTest {
   }
 
   private static String question(JsonNode call) {
-    return call.path("method").asText() + call.path("params");
+    return call.path("method").asString() + call.path("params");
   }
 
   @Test

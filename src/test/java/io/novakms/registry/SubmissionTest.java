@@ -4,9 +4,6 @@ import static io.novakms.registry.ChainSettings.RESUBMIT_AFTER;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.crypto.CryptoProviders;
 import io.novakms.model.SecretHash;
 import io.novakms.registry.rpc.ChainException;
@@ -32,6 +29,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.web3j.crypto.TransactionDecoder;
 import org.web3j.crypto.transaction.type.Transaction1559;
 import org.web3j.utils.Numeric;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** The transaction that sets the hash, on chains that anvil does not play. */
 class SubmissionTest {
@@ -61,7 +61,7 @@ class SubmissionTest {
 
   /** What Helios answers: it has no fee history, and no block that is pending. */
   private ObjectNode answer(JsonNode call) {
-    if (call.path("params").path(1).asText().equals("pending")) {
+    if (call.path("params").path(1).asString().equals("pending")) {
       return ScriptedProvider.error(-32602, "could not parse block tag", "");
     }
     return registry.apply(call);
@@ -82,7 +82,7 @@ class SubmissionTest {
 
   private List<Transaction1559> sent() {
     return node.calls("eth_sendRawTransaction").stream()
-        .map(call -> TransactionDecoder.decode(call.path("params").path(0).asText()))
+        .map(call -> TransactionDecoder.decode(call.path("params").path(0).asString()))
         .map(transaction -> (Transaction1559) transaction.getTransaction())
         .toList();
   }
@@ -189,7 +189,7 @@ class SubmissionTest {
         "{\"baseFeePerGas\":[\"-0x1\"],\"reward\":[[\"-0x1\"]]}",
         "{\"baseFeePerGas\":[\"a lot\"]}",
       })
-  void historyThatSaysNothingIsDoneWithout(String history) throws JsonProcessingException {
+  void historyThatSaysNothingIsDoneWithout(String history) throws JacksonException {
     answers.put("eth_feeHistory", ScriptedProvider.result(ScriptedProvider.JSON.readTree(history)));
 
     assertPending();
@@ -198,7 +198,7 @@ class SubmissionTest {
   }
 
   @Test
-  void rewardThatSaysNothingLeavesTheOthers() throws JsonProcessingException {
+  void rewardThatSaysNothingLeavesTheOthers() throws JacksonException {
     answers.put("eth_maxPriorityFeePerGas", ScriptedProvider.result(Numeric.encodeQuantity(GWEI)));
     answers.put(
         "eth_feeHistory",
@@ -314,7 +314,7 @@ class SubmissionTest {
     try (ScriptedProvider second =
             ScriptedProvider.answering(
                 call ->
-                    call.path("method").asText().equals("eth_getTransactionReceipt")
+                    call.path("method").asString().equals("eth_getTransactionReceipt")
                         ? ScriptedProvider.result(receipt)
                         : answer(call));
         Web3Chain both =

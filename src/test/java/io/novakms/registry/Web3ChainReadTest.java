@@ -8,8 +8,6 @@ import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.model.AppId;
 import io.novakms.model.SecretHash;
 import io.novakms.registry.Structs.InstanceFields;
@@ -37,6 +35,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Readings of a newer registry: how many requests they take, and what spoils what. */
 class Web3ChainReadTest extends OnMemoryRegistry {
@@ -45,10 +45,10 @@ class Web3ChainReadTest extends OnMemoryRegistry {
     return StreamSupport.stream(batch.spliterator(), false)
         .map(
             call ->
-                call.path("method").asText().equals("eth_call")
+                call.path("method").asString().equals("eth_call")
                     ? call.path("params").path(1)
                     : call.path("params").path(0))
-        .map(block -> block.isObject() ? block.path("blockHash").asText() : block.asText())
+        .map(block -> block.isObject() ? block.path("blockHash").asString() : block.asString())
         .collect(Collectors.toSet());
   }
 
@@ -439,7 +439,9 @@ class Web3ChainReadTest extends OnMemoryRegistry {
   void withoutTheBlockThereIsNoSnapshot(String missing) {
     node.changeEach(
         (call, proper) ->
-            call.at("/params/0").asText().equals(missing) ? ScriptedProvider.nullResult() : proper);
+            call.at("/params/0").asString().equals(missing)
+                ? ScriptedProvider.nullResult()
+                : proper);
 
     assertReadFails("block");
   }

@@ -1,7 +1,5 @@
 package io.novakms.released;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.novakms.testing.OpenApiDocument;
 import java.io.IOException;
 import java.io.InputStream;
@@ -13,6 +11,8 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /**
  * What programs rely on that call a node, from {@code /openapi.json}: each route, what it takes,
@@ -61,7 +61,7 @@ final class RoutesSurface {
   private void route(String route, JsonNode operation) {
     lines.add(route);
     for (JsonNode parameter : operation.path("parameters")) {
-      String name = parameter.path("in").asText() + " " + parameter.path("name").asText();
+      String name = parameter.path("in").asString() + " " + parameter.path("name").asString();
       // In words that change when a caller has to send more than before.
       if (parameter.path("required").asBoolean()) {
         lines.add(route + " needs " + name);
@@ -76,8 +76,8 @@ final class RoutesSurface {
         response
             .getValue()
             .path("headers")
-            .fieldNames()
-            .forEachRemaining(header -> lines.add(answer + " header " + header));
+            .propertyNames()
+            .forEach(header -> lines.add(answer + " header " + header));
         contents(answer, response.getValue(), true);
       } else {
         codes(response.getValue()).forEach(code -> lines.add(answer + " code " + code));
@@ -89,7 +89,7 @@ final class RoutesSurface {
   private static Set<String> codes(JsonNode response) {
     return response.findValues("enum").stream()
         .flatMap(JsonNode::valueStream)
-        .map(JsonNode::asText)
+        .map(JsonNode::asString)
         .collect(Collectors.toCollection(TreeSet::new));
   }
 
@@ -119,9 +119,9 @@ final class RoutesSurface {
     values(schema).forEach(value -> lines.add(path + " may be " + value));
     RULES.stream()
         .filter(schema::has)
-        .forEach(rule -> lines.add(path + " " + rule + " " + schema.path(rule).asText()));
+        .forEach(rule -> lines.add(path + " " + rule + " " + schema.path(rule).asString()));
     Set<String> required = new TreeSet<>();
-    schema.path("required").forEach(field -> required.add(field.asText()));
+    schema.path("required").forEach(field -> required.add(field.asString()));
     if (!isAnswer && schema.has("properties")) {
       lines.add(path + " needs " + required);
     }
@@ -143,7 +143,7 @@ final class RoutesSurface {
   private List<JsonNode> alternatives(JsonNode schema) {
     Stream<JsonNode> named =
         schema.has("$ref")
-            ? Stream.of(document.at(schema.path("$ref").asText().substring(1)))
+            ? Stream.of(document.at(schema.path("$ref").asString().substring(1)))
             : Stream.of();
     return Stream.concat(
             named,
@@ -153,7 +153,7 @@ final class RoutesSurface {
 
   private Set<String> types(JsonNode schema) {
     return Stream.concat(
-            all(schema.path("type")).map(JsonNode::asText),
+            all(schema.path("type")).map(JsonNode::asString),
             alternatives(schema).stream().flatMap(one -> types(one).stream()))
         .collect(Collectors.toCollection(TreeSet::new));
   }

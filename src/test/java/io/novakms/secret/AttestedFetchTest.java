@@ -3,9 +3,6 @@ package io.novakms.secret;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.crypto.CryptoProviders;
 import io.novakms.crypto.Eip191;
 import io.novakms.crypto.MasterSecret;
@@ -54,6 +51,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /** From whom a node takes the master secret, by what the giver proves of its program. */
 class AttestedFetchTest {
@@ -209,18 +209,12 @@ class AttestedFetchTest {
     Handovers taker = TestHandovers.of("observe", AUTHORITY, tee);
 
     assertThat(fetch(wire, taker).fetched()).isPresent();
-    assertThat(wire.answered.fieldNames())
-        .toIterable()
-        .contains("sealed_hybrid")
-        .doesNotContain("sealed");
-    String firstKey = wire.asked.path("hybrid_pubkey").textValue();
+    assertThat(wire.answered.propertyNames()).contains("sealed_hybrid").doesNotContain("sealed");
+    String firstKey = wire.asked.path("hybrid_pubkey").stringValue(null);
 
     assertThat(candidate(wire, taker)).isEqualTo(TestSecrets.secret(4));
-    assertThat(wire.answered.fieldNames())
-        .toIterable()
-        .contains("sealed_hybrid")
-        .doesNotContain("sealed");
-    assertThat(wire.asked.path("hybrid_pubkey").textValue()).isNotEqualTo(firstKey);
+    assertThat(wire.answered.propertyNames()).contains("sealed_hybrid").doesNotContain("sealed");
+    assertThat(wire.asked.path("hybrid_pubkey").stringValue(null)).isNotEqualTo(firstKey);
   }
 
   @Test
@@ -233,12 +227,13 @@ class AttestedFetchTest {
             ":",
             "NovaKMS:HybridHandoverKey",
             Sha256.hexOf(("0x" + "0".repeat(129) + "1").getBytes(StandardCharsets.US_ASCII)),
-            Sha256.hexOf(Hex.decode(wire.asked.path("ecdh_pubkey").asText())),
-            Sha256.hexOf(Base64.getUrlDecoder().decode(wire.asked.path("hybrid_pubkey").asText())));
+            Sha256.hexOf(Hex.decode(wire.asked.path("ecdh_pubkey").asString())),
+            Sha256.hexOf(
+                Base64.getUrlDecoder().decode(wire.asked.path("hybrid_pubkey").asString())));
 
     assertThat(
             new Eip191(CryptoProviders.available())
-                .recover(text, wire.asked.path("hybrid_signature").asText()))
+                .recover(text, wire.asked.path("hybrid_signature").asString()))
         .isEqualTo(tee.wallet());
   }
 
@@ -332,7 +327,7 @@ class AttestedFetchTest {
     Handovers taker = TestHandovers.of("require", AUTHORITY, tee);
     wire.response =
         answer -> {
-          HybridPublicKey key = HybridPublicKey.parse(wire.asked.path("hybrid_pubkey").asText());
+          HybridPublicKey key = HybridPublicKey.parse(wire.asked.path("hybrid_pubkey").asString());
           answer.set(
               "sealed_hybrid",
               taker.hybrid().seal(SEALING, key, TestSecrets.secret(5), false).toJson());

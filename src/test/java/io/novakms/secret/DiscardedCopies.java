@@ -2,7 +2,6 @@ package io.novakms.secret;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.sun.management.HotSpotDiagnosticMXBean;
 import io.novakms.crypto.CryptoProviders;
 import io.novakms.crypto.InsecureSecretAccess;
@@ -49,6 +48,7 @@ import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import javax.crypto.spec.SecretKeySpec;
+import tools.jackson.databind.JsonNode;
 
 /**
  * The program of {@link DiscardedCopiesTest}. It uses and discards a new secret in each scenario,

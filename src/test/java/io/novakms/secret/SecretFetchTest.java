@@ -4,9 +4,6 @@ import static io.novakms.testing.Members.KEY;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.model.SecretHash;
 import io.novakms.model.Wallet;
 import io.novakms.peer.Peer;
@@ -27,6 +24,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /** How a secret is looked for among peers that fail, lie, or say nothing. */
 class SecretFetchTest {
@@ -206,9 +206,9 @@ class SecretFetchTest {
   private PeerTransport ask(Behaviour behaviour) {
     return ScriptedPeers.answering(
         (peer, request, mac, time) -> {
-          assertThat(request.path("type").textValue()).isEqualTo("master_secret_request");
+          assertThat(request.path("type").stringValue(null)).isEqualTo("master_secret_request");
           asked.add(peer.wallet());
-          keysSeen.add(request.path("ecdh_pubkey").textValue());
+          keysSeen.add(request.path("ecdh_pubkey").stringValue(null));
           int number = Integer.parseInt(peer.wallet().address().substring(34), 16);
           return behaviour.answer(number, request);
         });
@@ -233,7 +233,7 @@ class SecretFetchTest {
   private static JsonNode shortSecret(ObjectNode request) {
     ObjectNode answer = (ObjectNode) sealed(request, 1);
     ObjectNode sealed = (ObjectNode) answer.path("sealed");
-    sealed.put("encrypted_data", sealed.path("encrypted_data").textValue().substring(2));
+    sealed.put("encrypted_data", sealed.path("encrypted_data").stringValue(null).substring(2));
     return answer;
   }
 

@@ -2,9 +2,6 @@ package io.novakms.secret;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.config.KmsConfig;
 import io.novakms.crypto.CryptoProviders;
 import io.novakms.crypto.MasterSecret;
@@ -53,6 +50,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /** The parts of a node that keep and rotate the master secret, wired as in a server. */
 public final class SecretNode {
@@ -240,7 +240,7 @@ public final class SecretNode {
   }
 
   private JsonNode handle(Wallet caller, ObjectNode body) {
-    if (body.path("type").asText().equals(RotationRequest.TYPE)) {
+    if (body.path("type").asString().equals(RotationRequest.TYPE)) {
       ObjectNode response = member.answer(served(), caller, RotationRequest.of(body)).toJson();
       return hybrid.isPresent() ? response : response.without("post_quantum");
     }

@@ -1,6 +1,5 @@
 package io.novakms.secret;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.crypto.CryptoProviders;
 import io.novakms.crypto.MasterSecret;
 import io.novakms.crypto.SecretSealing;
@@ -16,6 +15,7 @@ import io.novakms.testing.TestSettings;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.Optional;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Secrets for tests of other rooms, which can't verify one themselves. */
 public final class TestSecrets {
@@ -76,7 +76,7 @@ public final class TestSecrets {
 
   /** How a peer that holds {@code secret} answers {@code request}. */
   public static ObjectNode sealedAnswer(ObjectNode request, MasterSecret secret) {
-    TeePublicKey receiver = TeePublicKey.parse(request.path("ecdh_pubkey").textValue());
+    TeePublicKey receiver = TeePublicKey.parse(request.path("ecdh_pubkey").stringValue(null));
     return request.objectNode().set("sealed", sealing().seal(receiver, secret).toJson());
   }
 

@@ -7,8 +7,6 @@ import static io.novakms.testing.TestApp.object;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.attestation.EnclaveKey;
 import io.novakms.caller.CallException;
 import io.novakms.caller.CallerKeys;
@@ -52,6 +50,8 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * The owner of both registries, who also controls the chain provider, against a cluster in emulated
@@ -303,7 +303,7 @@ class HostileOwnerTest {
   @Test
   void ownClusterDeceivesOnlyClientsAndVerifiersWithoutAPin() throws IOException {
     Node genuine = cluster(Map.of());
-    String pin = genuine.json("/.well-known/cluster-key").path("signer").asText();
+    String pin = genuine.json("/.well-known/cluster-key").path("signer").asString();
     Path keys = Files.createDirectory(platform.directory.resolve("app"));
     TeeKeys app = TeeKeys.generate(CRYPTO);
     new AppKeyFiles(keys).create(app);
@@ -453,7 +453,9 @@ class HostileOwnerTest {
     request.putObject("policy").put("policy", 1).set("callers", callers);
     request.set("attestation", attestation);
     try {
-      return node.call("POST", "/kms/derive", Optional.of(request), PATIENCE).path("key").asText();
+      return node.call("POST", "/kms/derive", Optional.of(request), PATIENCE)
+          .path("key")
+          .asString();
     } catch (CallException e) {
       return e.code();
     }

@@ -3,8 +3,6 @@ package io.novakms.security;
 import static io.novakms.testing.TestApp.object;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.auth.Binding;
 import io.novakms.auth.CallerKind;
 import io.novakms.crypto.CryptoProviders;
@@ -32,6 +30,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * A party outside any enclave, whose own P-384 key the registry lists with a genuine enclave's
@@ -70,7 +70,7 @@ final class Impostor {
   /** Answers a person's tool as {@code genuine} would, but with its own key. */
   Reply poseAs(Node genuine, Call call) {
     if (call.target().equals("/.well-known/attestation")) {
-      byte[] nonce = Base64.getDecoder().decode(json(call.body()).path("nonce").asText());
+      byte[] nonce = Base64.getDecoder().decode(json(call.body()).path("nonce").asString());
       Map<String, String> headers =
           copiesSignature ? call.forwardTo(genuine.plain()).headers() : Map.of();
       return new Reply(200, headers, document(genuine.capsule(), nonce, key()));

@@ -5,7 +5,6 @@ import static io.novakms.security.Platform.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.cli.TestShell.Result;
 import io.novakms.crypto.CryptoProviders;
 import io.novakms.dev.AppKeyFiles;
@@ -34,6 +33,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /**
  * The manual's move of a rotated cluster to a shorter chain with another id and other contracts.

@@ -108,7 +108,7 @@ class PinnedLibrariesIT {
     platform = new Platform(anvil.url(), directory);
     Map<String, String> generating = Map.of("KMS_BOOTSTRAP", "generate");
     Node genuine = platform.node(EnclaveImage.named("genuine"), generating).serving();
-    pin = genuine.json("/.well-known/cluster-key").path("signer").asText();
+    pin = genuine.json("/.well-known/cluster-key").path("signer").asString();
     CapsuleEmulator app = platform.enclave(EnclaveImage.named("app"));
     TeeIdentity instance = app.identity().identity();
     platform.register(platform.app, instance.wallet(), app.url(), instance.publicKey());

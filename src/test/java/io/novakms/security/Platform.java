@@ -2,7 +2,6 @@ package io.novakms.security;
 
 import static org.awaitility.Awaitility.await;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.caller.NodeAddress;
 import io.novakms.cli.TestShell;
 import io.novakms.crypto.StrictJson;
@@ -37,6 +36,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
+import tools.jackson.databind.JsonNode;
 
 /** Emulated enclaves on a real EVM, whose two registries belong to the test. */
 final class Platform {
@@ -170,7 +170,7 @@ final class Platform {
       return await()
           .atMost(PATIENCE)
           .until(
-              () -> json("/status").at("/node/reason").asText("open"),
+              () -> json("/status").at("/node/reason").asString("open"),
               now -> now.equals("open") || now.equals(reason))
           .equals("open");
     }

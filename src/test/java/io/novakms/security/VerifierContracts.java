@@ -4,7 +4,6 @@ import static io.novakms.contracts.ProofCases.bytes;
 import static io.novakms.contracts.ProofCases.struct;
 import static io.novakms.devnet.DevChain.OWNER;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.crypto.StrictJson;
 import io.novakms.devnet.Contract;
 import io.novakms.devnet.DevChain;
@@ -17,6 +16,7 @@ import org.web3j.abi.datatypes.DynamicArray;
 import org.web3j.abi.datatypes.DynamicBytes;
 import org.web3j.abi.datatypes.generated.Uint256;
 import org.web3j.abi.datatypes.generated.Uint32;
+import tools.jackson.databind.JsonNode;
 
 /** The two Solidity verifiers of one cluster: one that asks the members, and one with a pin. */
 record VerifierContracts(Contract byMembers, Contract pinned) {
@@ -40,7 +40,7 @@ record VerifierContracts(Contract byMembers, Contract pinned) {
     byMembers.send(
         OWNER,
         "endorse",
-        new Address(said.get("signer").asText()),
+        new Address(said.get("signer").asString()),
         new Uint32(said.get("latest_generation").asLong()),
         new DynamicArray<>(DynamicBytes.class, List.of(bytes(said.get("signature")))));
   }

@@ -4,7 +4,6 @@ import static io.novakms.testing.Refusals.assertRefusedAs;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.crypto.CryptoProviders;
 import io.novakms.crypto.Keccak;
 import io.novakms.crypto.StrictJson;
@@ -23,6 +22,7 @@ import org.web3j.crypto.SignedRawTransaction;
 import org.web3j.crypto.TransactionDecoder;
 import org.web3j.crypto.transaction.type.Transaction1559;
 import org.web3j.crypto.transaction.type.Transaction2930;
+import tools.jackson.databind.node.ObjectNode;
 
 /** What becomes of the fields of a transaction, and which are refused. */
 class EthereumTransactionTest {
@@ -133,7 +133,7 @@ class EthereumTransactionTest {
       SignedRawTransaction read =
           (SignedRawTransaction) TransactionDecoder.decode("0x" + signed(transaction, key));
 
-      assertThat(read.getNonce()).isEqualTo(new BigInteger(fields.get("nonce").textValue()));
+      assertThat(read.getNonce()).isEqualTo(new BigInteger(fields.get("nonce").stringValue()));
       assertThat(read.getValue()).isEqualTo(value);
       assertThat(read.getTo()).isEqualTo(TO);
       assertThat(Hex.decode(read.getData())).isEqualTo(data);

@@ -3,8 +3,6 @@ package io.novakms.signing;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.crypto.SigningAlgorithm;
 import io.novakms.crypto.SigningKey;
 import io.novakms.crypto.StrictJson;
@@ -21,6 +19,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** What a real EVM says of signatures by keys that nobody has. */
 @ExtendWith(AnvilExtension.class)
@@ -47,10 +47,10 @@ class SignedOnChainAnvilTest {
     chain.call("anvil_setBalance", sender.address(), "0xde0b6b3a7640000");
     ObjectNode fields =
         StrictJson.object("{}")
-            .put("chain_id", chain.call("eth_chainId").textValue())
+            .put("chain_id", chain.call("eth_chainId").stringValue())
             .put(
                 "nonce",
-                chain.call("eth_getTransactionCount", sender.address(), "latest").textValue())
+                chain.call("eth_getTransactionCount", sender.address(), "latest").stringValue())
             .put("gas_limit", 100_000)
             .put("to", TO)
             .put("value", 1234)
@@ -67,15 +67,15 @@ class SignedOnChainAnvilTest {
     EthereumTransaction transaction = EthereumTransaction.parse(fields);
     byte[] raw = transaction.signed(key.sign(transaction.signingHash()));
 
-    String hash = chain.call("eth_sendRawTransaction", Hex.encodePrefixed(raw)).textValue();
+    String hash = chain.call("eth_sendRawTransaction", Hex.encodePrefixed(raw)).stringValue();
 
     JsonNode receipt =
         await()
             .until(() -> chain.call("eth_getTransactionReceipt", hash), mined -> !mined.isNull());
-    assertThat(receipt.path("status").textValue()).isEqualTo("0x1");
-    assertThat(receipt.path("from").textValue()).isEqualTo(sender.address());
-    assertThat(receipt.path("type").textValue()).isEqualTo(type);
-    assertThat(chain.call("eth_getTransactionByHash", hash).path("value").textValue())
+    assertThat(receipt.path("status").stringValue(null)).isEqualTo("0x1");
+    assertThat(receipt.path("from").stringValue(null)).isEqualTo(sender.address());
+    assertThat(receipt.path("type").stringValue(null)).isEqualTo(type);
+    assertThat(chain.call("eth_getTransactionByHash", hash).path("value").stringValue(null))
         .isEqualTo("0x4d2");
   }
 
@@ -83,7 +83,7 @@ class SignedOnChainAnvilTest {
   void type4TransactionDelegatesTheAccountThatSignedItsAuthorization() {
     SigningKey authority =
         TestSecrets.secret(0x5a).keys().signingKey(AppId.of(49), SigningAlgorithm.SECP256K1, "eoa");
-    String chainId = chain.call("eth_chainId").textValue();
+    String chainId = chain.call("eth_chainId").stringValue();
     Authorization authorization =
         Authorization.parse(
             StrictJson.object("{}").put("chainId", chainId).put("address", TO).put("nonce", 0));
@@ -102,12 +102,12 @@ class SignedOnChainAnvilTest {
     EthereumTransaction transaction = EthereumTransaction.parse(fields);
     byte[] raw = transaction.signed(key.sign(transaction.signingHash()));
 
-    String hash = chain.call("eth_sendRawTransaction", Hex.encodePrefixed(raw)).textValue();
+    String hash = chain.call("eth_sendRawTransaction", Hex.encodePrefixed(raw)).stringValue();
 
     JsonNode receipt =
         await()
             .until(() -> chain.call("eth_getTransactionReceipt", hash), mined -> !mined.isNull());
-    assertThat(receipt.path("type").textValue()).isEqualTo("0x4");
+    assertThat(receipt.path("type").stringValue(null)).isEqualTo("0x4");
     assertThat(chain.call("eth_getCode", authority.address().orElseThrow().address(), "latest"))
         .hasToString("\"0xef0100" + TO.substring(2) + "\"");
   }
@@ -122,6 +122,6 @@ class SignedOnChainAnvilTest {
 
     JsonNode found = chain.call("eth_call", Map.of("to", ECRECOVER, "data", data), "latest");
 
-    assertThat(found.textValue()).endsWith(sender.address().substring(2));
+    assertThat(found.stringValue()).endsWith(sender.address().substring(2));
   }
 }

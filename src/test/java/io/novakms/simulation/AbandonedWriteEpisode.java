@@ -1,10 +1,10 @@
 package io.novakms.simulation;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.simulation.AppClient.Reply;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * One caller writes a key several times, as the Capsule runtime does: it sends no {@code once},

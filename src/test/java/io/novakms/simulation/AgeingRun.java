@@ -5,10 +5,6 @@ import static io.novakms.simulation.DataCalls.ok;
 import static io.novakms.simulation.DataCalls.value;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.peer.PeerHttp;
 import io.novakms.testing.Payments;
 import java.lang.management.ManagementFactory;
@@ -18,6 +14,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.ToLongFunction;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Ages three nodes with journals under a constant mix of sessions, locks, rewrites and payments.
@@ -116,7 +116,7 @@ final class AgeingRun implements AutoCloseable {
         .filteredOn(result -> result.path("status").asInt() != 200)
         .isEmpty();
 
-    String version = lock(node, "locks/released").path("version").asText();
+    String version = lock(node, "locks/released").path("version").asString();
     ok(calls.call(node, calls.once(key("locks/released").put("if_version", version))));
     lock(node, "locks/abandoned/" + round);
     return post(node, "/kms/sign", PAYMENTS.pay(round++, 1));

@@ -1,7 +1,5 @@
 package io.novakms.simulation;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.auth.CallerKind;
 import io.novakms.auth.ProofOfPossession;
 import io.novakms.caller.CallerKeys;
@@ -29,6 +27,8 @@ import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** An instance of an app, which speaks the protocol as deployed clients do. */
 final class AppClient {
@@ -212,10 +212,10 @@ final class AppClient {
       answer.head().header("X-KMS-Next-Nonce").ifPresent(next -> nonces.put(node, next));
     }
     JsonNode body = StrictJson.object(new String(answer.body(), StandardCharsets.UTF_8));
-    String code = body.path("code").asText("");
+    String code = body.path("code").asString("");
     return answer.status() == PeerHttp.Head.OK
         ? new Reply(answer.status(), envelopes.open(key, body).body(), code, proven, false, "")
-        : new Reply(answer.status(), body, code, proven, false, body.path("message").asText(""));
+        : new Reply(answer.status(), body, code, proven, false, body.path("message").asString(""));
   }
 
   private boolean isBy(Wallet wallet, String request, String answer) {
@@ -257,7 +257,7 @@ final class AppClient {
             answer ->
                 StrictJson.object(new String(answer.body(), StandardCharsets.UTF_8))
                     .path("nonce")
-                    .asText());
+                    .asString());
   }
 
   private Optional<PeerHttp.Answer> send(PeerHttp.Request request) {

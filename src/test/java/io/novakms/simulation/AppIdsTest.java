@@ -3,9 +3,6 @@ package io.novakms.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.admin.AdminOperation;
 import io.novakms.admin.RemoteAdmin;
 import io.novakms.model.AppId;
@@ -18,6 +15,9 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /** A chain that shows another app under an id, in a simulated cluster. */
 @Tag("ci")
@@ -67,7 +67,7 @@ class AppIdsTest {
       assertThat(findings(node)).contains(REASSIGNED);
     }
     JsonNode found = operate(AdminOperation.CHECK_APP, consent(0));
-    assertThat(found.findValuesAsText("name")).containsExactlyInAnyOrder("shop", "blog");
+    assertThat(found.findValuesAsString("name")).containsExactlyInAnyOrder("shop", "blog");
     assertThatThrownBy(() -> operate(AdminOperation.ACCEPT_APP, consent(100)))
         .hasMessageContaining("another time");
     assertThat(derive(first).code()).isEqualTo(REASSIGNED);
@@ -227,7 +227,7 @@ class AppIdsTest {
   }
 
   private String key(Machine node) {
-    return DataCalls.ok(derive(node)).path("key").asText();
+    return DataCalls.ok(derive(node)).path("key").asString();
   }
 
   private Reply derive(Machine node) {
@@ -243,7 +243,7 @@ class AppIdsTest {
   }
 
   private List<String> findings(Machine node) {
-    return cluster.status(node).at("/node/findings").findValuesAsText("code");
+    return cluster.status(node).at("/node/findings").findValuesAsString("code");
   }
 
   private JsonNode operate(AdminOperation operation, ObjectNode request) {

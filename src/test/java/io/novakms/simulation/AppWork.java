@@ -1,9 +1,5 @@
 package io.novakms.simulation;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.peer.PeerHttp;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -15,6 +11,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.IntSupplier;
 import java.util.function.ToIntFunction;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /** What one app does, request after request, and what it may be answered. */
 final class AppWork {
@@ -187,10 +187,10 @@ final class AppWork {
     return new AppClient.Reply(
         result.path("status").asInt(),
         result,
-        result.path("code").asText(),
+        result.path("code").asString(),
         batch.proven(),
         batch.again(),
-        result.path("message").asText());
+        result.path("message").asString());
   }
 
   /** Writes a value that no other write has; returns the status. */
@@ -272,7 +272,7 @@ final class AppWork {
     History.Key key = history.key(client.app(), name);
     String value = null;
     if (reply.isOk()) {
-      byte[] bytes = Base64.getDecoder().decode(reply.body().path("value").textValue());
+      byte[] bytes = Base64.getDecoder().decode(reply.body().path("value").stringValue(null));
       value = new String(bytes, StandardCharsets.UTF_8);
       Optional<Write> write = key.of(value);
       if (write.isEmpty()) {
@@ -327,8 +327,8 @@ final class AppWork {
     AppClient.Reply reply = client.get(node, isWhole ? DATA : DATA + "?limit=5&after=d");
     if (reply.isOk()) {
       for (JsonNode key : reply.body().path("keys")) {
-        if (history.key(client.app(), key.asText()).writes.isEmpty()) {
-          cluster.broken("isolated", client.name() + " was listed " + key.asText());
+        if (history.key(client.app(), key.asString()).writes.isEmpty()) {
+          cluster.broken("isolated", client.name() + " was listed " + key.asString());
         }
       }
     }
@@ -339,11 +339,11 @@ final class AppWork {
   }
 
   private void checkFreshList(Machine node, long begun, JsonNode list, String after) {
-    List<String> listed = list.path("keys").valueStream().map(JsonNode::asText).toList();
+    List<String> listed = list.path("keys").valueStream().map(JsonNode::asString).toList();
     for (String name : history.names(client.app())) {
       History.Key key = history.key(client.app(), name);
       boolean isInPage =
-          name.compareTo(after) > 0 && name.compareTo(list.path("next").asText(name)) <= 0;
+          name.compareTo(after) > 0 && name.compareTo(list.path("next").asString(name)) <= 0;
       if (listed.contains(name) && key.isSurelyDeleted(begun)) {
         stale(node, "listed the deleted key " + name);
       } else if (!listed.contains(name) && isInPage) {
@@ -360,7 +360,7 @@ final class AppWork {
     String path = "path-" + chance.below(3);
     AppClient.Reply reply = client.call(node, "POST", "/kms/derive", object().put("path", path));
     if (reply.isOk()) {
-      String key = reply.body().path("key").asText();
+      String key = reply.body().path("key").asString();
       cluster.derived(client.app(), key);
       Optional<String> former = Optional.ofNullable(derived.putIfAbsent(path, key));
       if (former.filter(other -> !other.equals(key)).isPresent()) {

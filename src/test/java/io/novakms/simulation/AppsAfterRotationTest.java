@@ -2,8 +2,6 @@ package io.novakms.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.model.AppId;
 import io.novakms.simulation.AppClient.Reply;
 import java.time.Duration;
@@ -12,6 +10,8 @@ import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Which apps get keys of generation 0 without naming it, and what an upgrade records. */
 @Tag("ci")
@@ -52,7 +52,7 @@ class AppsAfterRotationTest {
     }
     ObjectNode batch = JsonNodeFactory.instance.objectNode();
     batch.withArray("operations").add(unnamed().put("op", "derive"));
-    assertThat(call(later, first, "/kms/batch", batch).body().at("/results/0/code").asText())
+    assertThat(call(later, first, "/kms/batch", batch).body().at("/results/0/code").asString())
         .isEqualTo(REQUIRED);
     assertThat(call(later, first, DERIVE, unnamed().put("path", "nova-kms/version")).isOk())
         .isTrue();
@@ -75,7 +75,7 @@ class AppsAfterRotationTest {
     cluster.pass(NOTICE);
     cluster.isolate(List.of(first));
 
-    assertThat(call(cluster.app(), first, DERIVE, unnamed()).body().path("key").asText())
+    assertThat(call(cluster.app(), first, DERIVE, unnamed()).body().path("key").asString())
         .isEqualTo(key);
     assertThat(call(idle, first, DERIVE, unnamed()).isOk()).isTrue();
     assertThat(call(between, first, DERIVE, unnamed()).code()).isEqualTo(REQUIRED);

@@ -2,7 +2,6 @@ package io.novakms.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.message.ClaimBatch;
 import io.novakms.message.ClaimPageRequest;
 import io.novakms.message.ClaimRequest;
@@ -28,6 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.node.ObjectNode;
 
 /** When a backup counts as complete, with whole nodes in virtual time. */
 @Tag("ci")

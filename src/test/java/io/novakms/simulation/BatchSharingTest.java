@@ -4,9 +4,6 @@ import static io.novakms.testing.TestApp.object;
 import static io.novakms.testing.TestApp.value;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.metrics.ScrapeFormat;
 import io.novakms.testing.Exposition;
 import java.nio.charset.StandardCharsets;
@@ -20,6 +17,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** What the operations of a batch share, in a cluster of three whole nodes with journals. */
 @Tag("ci")
@@ -178,7 +178,7 @@ class BatchSharingTest {
                     .put("if_absent", i % 3 == 1));
 
     assertThat(results.subList(0, 3))
-        .map(result -> result.path("code").asText())
+        .map(result -> result.path("code").asString())
         .containsExactly("undecided", "service_unavailable", "not_replicated");
     assertThat(results).map(result -> result.path("status").asInt()).containsOnly(503);
   }
@@ -195,7 +195,7 @@ class BatchSharingTest {
   }
 
   private static List<String> versions(List<JsonNode> results) {
-    return results.stream().map(result -> result.required("version").textValue()).toList();
+    return results.stream().map(result -> result.required("version").stringValue()).toList();
   }
 
   private long nowMs() {

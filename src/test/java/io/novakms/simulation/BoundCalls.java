@@ -1,8 +1,5 @@
 package io.novakms.simulation;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.caller.CallException;
 import io.novakms.caller.CallerKeys;
 import io.novakms.caller.Change;
@@ -26,6 +23,9 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * An app that calls nodes with the product's own {@link NodeCaller}, and checks that every result
@@ -119,7 +119,7 @@ final class BoundCalls {
     String path = "path-" + ++serial;
     ObjectNode body = JsonNodeFactory.instance.objectNode().put("path", path);
     JsonNode result = callers.get(node).call("POST", "/kms/derive", Optional.of(body), LIMIT);
-    require(result.path("path").asText().equals(path), "isolated: another key for " + path);
+    require(result.path("path").asString().equals(path), "isolated: another key for " + path);
   }
 
   private void pay(Machine node) {
@@ -134,7 +134,7 @@ final class BoundCalls {
       int replicas = change(node, "PUT", "/kms/data", body).path("replicas").asInt();
       long held = holding(key);
       require(held >= replicas, "kept: " + key + " has " + held + " of " + replicas + " replicas");
-      acknowledged.put(key, body.path("value").asText());
+      acknowledged.put(key, body.path("value").asString());
     } catch (CallException e) {
       if (!e.mayHaveActed()) {
         refused.add(key);
@@ -146,7 +146,7 @@ final class BoundCalls {
   private void compete(Machine node, String key, boolean hasCondition) {
     ObjectNode body = DataCalls.value(key, "by " + ++serial);
     change(node, "PUT", "/kms/data", hasCondition ? body.put("if_absent", true) : body);
-    String earlier = acknowledged.put(key, body.path("value").asText());
+    String earlier = acknowledged.put(key, body.path("value").asString());
     require(earlier == null, "one-wins: " + key + " was created twice");
   }
 
@@ -161,7 +161,7 @@ final class BoundCalls {
     try {
       JsonNode result = callers.get(node).call("GET", route, Optional.empty(), LIMIT);
       require(
-          result.path("value").asText().equals(acknowledged.get(key)),
+          result.path("value").asString().equals(acknowledged.get(key)),
           "isolated: another value for " + key);
     } catch (CallException e) {
       require(!e.isRefusal() || e.status() != 404, "absent: 404 for " + key);

@@ -1,6 +1,5 @@
 package io.novakms.simulation;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.crypto.CryptoProviders;
 import io.novakms.crypto.Eip191;
 import io.novakms.crypto.WalletSignature;
@@ -12,6 +11,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Pays with a key that has a budget, at several nodes at once, and checks {@code within-budget}:
@@ -81,7 +81,7 @@ final class BudgetWork {
     signed.forEach((address, payments) -> before.put(address, List.copyOf(payments)));
     AppClient.Reply reply = app.client().call(node, "POST", "/kms/public-key", KEY.usage());
     if (reply.isOk()) {
-      Wallet address = Wallet.parse(reply.body().path("address").asText());
+      Wallet address = Wallet.parse(reply.body().path("address").asString());
       check(
           address,
           before.getOrDefault(address, List.of()),
@@ -93,8 +93,8 @@ final class BudgetWork {
   /** Each master secret gives the key another address, and thereby another budget. */
   private Wallet signer(JsonNode response) {
     return signatures.recover(
-        Hex.decode(response.path("digest").asText()),
-        WalletSignature.parse(response.path("signature").asText()));
+        Hex.decode(response.path("digest").asString()),
+        WalletSignature.parse(response.path("signature").asString()));
   }
 
   private void check(Wallet address, List<Asked> payments, long limit, String what) {

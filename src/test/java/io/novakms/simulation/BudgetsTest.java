@@ -3,7 +3,6 @@ package io.novakms.simulation;
 import static io.novakms.simulation.DataCalls.ok;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.simulation.AppClient.Reply;
 import io.novakms.store.Change;
 import io.novakms.store.LedgerKeys;
@@ -21,6 +20,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Budgets in clusters of whole nodes, in virtual time. */
 @Tag("ci")
@@ -207,7 +207,7 @@ class BudgetsTest {
       node(i).kill();
     }
 
-    assertThat(sign(node(5), DAILY.pay(3, 30)).body().path("remaining").asText()).isEqualTo("10");
+    assertThat(sign(node(5), DAILY.pay(3, 30)).body().path("remaining").asString()).isEqualTo("10");
   }
 
   @Test
@@ -247,7 +247,7 @@ class BudgetsTest {
 
     Reply refused = sign(node(1), SHORT.pay(2, 100));
     assertThat(refused.status()).isEqualTo(503);
-    assertThat(refused.body().path("reason").asText()).isEqualTo("stale_block");
+    assertThat(refused.body().path("reason").asString()).isEqualTo("stale_block");
     ok(sign(node(0), SHORT.pay(2, 100)));
   }
 

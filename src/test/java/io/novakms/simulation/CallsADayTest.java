@@ -2,7 +2,6 @@ package io.novakms.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.novakms.cli.setup.ChainTiming;
 import io.novakms.model.AppId;
 import io.novakms.testing.ImageSettings;
@@ -18,6 +17,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.node.JsonNodeFactory;
 
 /** Three nodes in virtual time, with the settings that {@code init} writes for a public chain. */
 @Tag("ci")

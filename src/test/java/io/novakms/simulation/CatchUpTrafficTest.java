@@ -2,7 +2,6 @@ package io.novakms.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.crypto.CryptoProviders;
 import io.novakms.crypto.StoredValues;
 import io.novakms.model.AppId;
@@ -16,6 +15,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import tools.jackson.databind.JsonNode;
 
 /** What a starting member costs on slow links: the bytes between all nodes, and the time. */
 @Tag("ci")
@@ -92,7 +92,7 @@ class CatchUpTrafficTest {
 
     JsonNode status = nodes.within(calls.app.process(), () -> calls.app.status(empty));
     assertThat(status.at("/node/findings"))
-        .filteredOn(one -> one.path("code").asText().equals(finding))
+        .filteredOn(one -> one.path("code").asString().equals(finding))
         .singleElement()
         .asString()
         .containsPattern(

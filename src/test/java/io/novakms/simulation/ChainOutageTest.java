@@ -3,9 +3,6 @@ package io.novakms.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.admin.AdminOperation;
 import io.novakms.admin.RemoteAdmin;
 import io.novakms.crypto.StrictJson;
@@ -30,6 +27,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Whole nodes in virtual time, while the chain answers some of them or none. */
 @Tag("ci")
@@ -164,8 +164,8 @@ class ChainOutageTest {
 
     JsonNode results = DataCalls.ok(call(() -> cluster.app().call(a, "POST", "/kms/batch", batch)));
 
-    assertThat(results.path("results").findValuesAsText("status")).containsExactly("200", "503");
-    assertThat(results.at("/results/1/reason").asText()).isEqualTo("chain_unreachable");
+    assertThat(results.path("results").findValuesAsString("status")).containsExactly("200", "503");
+    assertThat(results.at("/results/1/reason").asString()).isEqualTo("chain_unreachable");
   }
 
   @ParameterizedTest
@@ -379,7 +379,7 @@ class ChainOutageTest {
 
     assertThat(inGrace.certificates()).hasSize(1);
     assertThat(inGrace).isEqualTo(cluster.nodes().within(a.process(), route::clusterKey));
-    assertThat(status.path("tee_wallet").asText()).isEqualTo(a.wallet().address());
+    assertThat(status.path("tee_wallet").asString()).isEqualTo(a.wallet().address());
     assertThat(status.toString()).contains(a.keys().envelopeKeys().publicKey().hex());
   }
 
@@ -508,7 +508,7 @@ class ChainOutageTest {
               Reply reply = request.get();
               assertThat(reply.status()).as(reply.toString()).isEqualTo(503);
               assertThat(reply.message()).contains("chain_unreachable");
-              assertThat(reply.body().path("reason").asText()).isEqualTo("chain_unreachable");
+              assertThat(reply.body().path("reason").asString()).isEqualTo("chain_unreachable");
               assertThat(Duration.ofNanos(now() - sent)).isLessThan(SECOND);
               return reply;
             });

@@ -1,8 +1,5 @@
 package io.novakms.simulation;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.caller.CallException;
 import io.novakms.caller.CallerKeys;
 import io.novakms.caller.NodeAddress;
@@ -18,6 +15,9 @@ import java.util.IdentityHashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Sends the calls of an {@link AppClient} in channels, with the product's own caller. */
 final class ChannelCalls {

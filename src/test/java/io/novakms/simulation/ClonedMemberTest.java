@@ -37,7 +37,7 @@ class ClonedMemberTest {
     cluster.nodes().becomes(() -> clone.isClosedFor(Reason.DUPLICATE_NODE));
 
     assertThat(cluster.put(clone, "wallet", "a", false).status()).isEqualTo(503);
-    assertThat(cluster.status(clone).at("/node/reason_detail").asText())
+    assertThat(cluster.status(clone).at("/node/reason_detail").asString())
         .contains("another process", original.url());
     assertThat(cluster.put(original, "wallet", "b", false).status()).isEqualTo(200);
     assertThat(original.node().catchUp().incarnation()).isEqualTo(incarnation);
@@ -60,7 +60,8 @@ class ClonedMemberTest {
 
     clone.start();
     cluster.pass(MINUTE);
-    assertThat(cluster.status(clone).at("/node/url_problem").asText()).contains("another process");
+    assertThat(cluster.status(clone).at("/node/url_problem").asString())
+        .contains("another process");
 
     second.start();
     cluster.nodes().becomes(() -> clone.isClosedFor(Reason.DUPLICATE_NODE));
@@ -141,7 +142,7 @@ class ClonedMemberTest {
     cluster.nodes().chain().retype(original.wallet(), first.url());
     cluster.pass(MINUTE.multipliedBy(3));
 
-    assertThat(cluster.status(original).at("/node/url_problem").asText())
+    assertThat(cluster.status(original).at("/node/url_problem").asString())
         .contains(first.url() + " does not lead to this node", first.wallet().toString());
     assertThat(cluster.put(original, "wallet", "a", false).status()).isEqualTo(200);
 

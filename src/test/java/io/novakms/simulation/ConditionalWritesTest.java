@@ -2,9 +2,6 @@ package io.novakms.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.time.Duration;
 import java.util.Base64;
 import java.util.List;
@@ -15,6 +12,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Writes that start from what is there, at whatever node of a cluster they are asked for. */
 @Tag("ci")
@@ -184,6 +184,6 @@ class ConditionalWritesTest {
   }
 
   private static String text(JsonNode read) {
-    return new String(Base64.getDecoder().decode(read.path("value").textValue()));
+    return new String(Base64.getDecoder().decode(read.path("value").stringValue(null)));
   }
 }

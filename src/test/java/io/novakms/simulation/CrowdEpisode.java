@@ -1,7 +1,5 @@
 package io.novakms.simulation;
 
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.model.AppId;
 import io.novakms.simulation.AppClient.Reply;
 import io.novakms.testing.Payments;
@@ -11,6 +9,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Many apps keep making calls that need a majority at a node that has none. Derivations, plain

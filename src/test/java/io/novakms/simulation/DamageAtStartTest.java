@@ -447,6 +447,6 @@ class DamageAtStartTest extends EightValues {
   }
 
   private List<String> findings(Machine node) {
-    return cluster.status(node).at("/node/findings").findValuesAsText("code");
+    return cluster.status(node).at("/node/findings").findValuesAsString("code");
   }
 }

@@ -2,15 +2,15 @@ package io.novakms.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.simulation.AppClient.Reply;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Base64;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /** A serving cluster in virtual time, and an app that calls {@code /kms/data} at its nodes. */
 final class DataCalls implements AutoCloseable {
@@ -60,7 +60,7 @@ final class DataCalls implements AutoCloseable {
   }
 
   static String text(Reply read) {
-    byte[] bytes = Base64.getDecoder().decode(ok(read).path("value").textValue());
+    byte[] bytes = Base64.getDecoder().decode(ok(read).path("value").stringValue(null));
     return new String(bytes, StandardCharsets.UTF_8);
   }
 
@@ -108,10 +108,10 @@ final class DataCalls implements AutoCloseable {
     return new Reply(
         result.path("status").asInt(),
         result,
-        result.path("code").asText(),
+        result.path("code").asString(),
         reply.proven(),
         reply.again(),
-        result.path("message").asText());
+        result.path("message").asString());
   }
 
   /** Sends a write or a deletion after {@code delay}, without letting time pass. */

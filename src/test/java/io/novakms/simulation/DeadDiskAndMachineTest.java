@@ -2,7 +2,6 @@ package io.novakms.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.http.console.ConsoleResource;
 import io.novakms.journal.SimulatedDisk;
 import io.novakms.node.Finding;
@@ -14,6 +13,7 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Of three members, one has lost its disk and one its machine. Only those two held the keys {@code
@@ -72,7 +72,7 @@ class DeadDiskAndMachineTest {
 
     JsonNode page = healthy.node().bean(ConsoleResource.class).stateOf(false);
 
-    assertThat(page.at("/gate/detail").asText()).startsWith("the drain is complete");
+    assertThat(page.at("/gate/detail").asString()).startsWith("the drain is complete");
   }
 
   @Test

@@ -1,12 +1,12 @@
 package io.novakms.simulation;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.model.AppId;
 import io.novakms.model.Wallet;
 import io.novakms.secret.VerifiedSecret;
 import io.novakms.testing.DeployedNode;
 import java.time.Duration;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Does as the node that is deployed today: it writes, pushes, forgets and restarts. */
 final class DeployedConduct implements LegacyMember.Conduct {

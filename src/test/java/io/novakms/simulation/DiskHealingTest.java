@@ -2,8 +2,6 @@ package io.novakms.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.debt.StoreTrust;
 import io.novakms.journal.JournalPosition;
 import io.novakms.journal.SimulatedDisk;
@@ -17,6 +15,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /** The promise {@code contained} for a journal that fails or rots while its node runs. */
 @Tag("ci")
@@ -265,13 +265,13 @@ class DiskHealingTest extends EightValues {
 
     cluster.pass(TWO_TICKS);
     DataCalls.ok(cluster.put(first, "during", "a", false));
-    assertThat(cluster.status(first).at("/node/findings").findValuesAsText("code"))
+    assertThat(cluster.status(first).at("/node/findings").findValuesAsString("code"))
         .contains("disk_damaged");
 
     first.disk().setFull(false);
     cluster.pass(HEALING);
     assertThat(first.disk().files()).doesNotContain(damaged);
-    assertThat(cluster.status(first).at("/node/findings").findValuesAsText("code"))
+    assertThat(cluster.status(first).at("/node/findings").findValuesAsString("code"))
         .doesNotContain("disk_damaged");
   }
 

@@ -2,7 +2,6 @@ package io.novakms.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.crypto.MasterSecret;
 import io.novakms.journal.Forgery;
 import io.novakms.journal.JournalPosition;
@@ -16,6 +15,7 @@ import java.util.Map;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import tools.jackson.databind.node.ObjectNode;
 
 /** A cluster whose journals have eight values, and the faults that tests inflict on them. */
 abstract class EightValues {

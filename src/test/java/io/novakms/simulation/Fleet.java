@@ -1,7 +1,5 @@
 package io.novakms.simulation;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.novakms.cli.setup.ChainTiming;
 import io.novakms.crypto.RepeatableCrypto;
 import io.novakms.model.AppId;
@@ -22,6 +20,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.JsonNodeFactory;
 
 /**
  * Many app instances at one address, five for each app, and a cluster with the settings of {@code

@@ -133,7 +133,7 @@ class FleetTest {
   }
 
   private List<String> findings(Machine node) {
-    return fleet.cluster().status(node).at("/node/findings").findValuesAsText("code");
+    return fleet.cluster().status(node).at("/node/findings").findValuesAsString("code");
   }
 
   private void assertArrive(List<Instance> instances, Duration within) {

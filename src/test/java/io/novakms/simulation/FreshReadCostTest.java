@@ -4,8 +4,6 @@ import static io.novakms.simulation.DataCalls.ok;
 import static java.time.Duration.ZERO;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.message.ReadRequest;
 import io.novakms.simulation.Regions.Distance;
 import java.time.Duration;
@@ -18,6 +16,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /** The round trips and messages of fresh reads. All times are simulated. */
 @Tag("ci")
@@ -139,7 +139,7 @@ class FreshReadCostTest {
       batch.withArrayProperty("operations").add(entry.put("op", operation));
     }
     AppClient.Reply reply = calls.app.call(calls.node(0), "POST", "/kms/batch", batch);
-    assertThat(ok(reply).findValuesAsText("status")).containsOnly("200");
+    assertThat(ok(reply).findValuesAsString("status")).containsOnly("200");
     return reply;
   }
 

@@ -4,9 +4,6 @@ import static io.novakms.simulation.DataCalls.ok;
 import static io.novakms.simulation.DataCalls.text;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.journal.SimulatedDisk;
 import io.novakms.simulation.AppClient.Reply;
 import java.time.Duration;
@@ -20,6 +17,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /** The promise {@code fresh}: a default read or list shows every acknowledged write, or fails. */
 @Tag("ci")
@@ -77,7 +77,7 @@ class FreshReadsTest {
 
     JsonNode results = ok(call(c, "POST", "/kms/batch", batch)).path("results");
 
-    assertThat(results.findValuesAsText("status")).containsExactly("503", "200");
+    assertThat(results.findValuesAsString("status")).containsExactly("503", "200");
   }
 
   @Test
@@ -95,7 +95,7 @@ class FreshReadsTest {
     cutOnly(a, c);
 
     JsonNode first = ok(get(c, "prefix=p/&limit=5"));
-    JsonNode second = ok(get(c, "prefix=p/&limit=5&after=" + first.path("next").asText()));
+    JsonNode second = ok(get(c, "prefix=p/&limit=5&after=" + first.path("next").asString()));
 
     assertThat(keys(first)).containsExactly("p/4", "p/4x", "p/5", "p/5x", "p/6");
     assertThat(keys(second)).containsExactly("p/6x", "p/7", "p/7x", "p/8");
@@ -389,6 +389,6 @@ class FreshReadsTest {
   }
 
   private static List<String> keys(JsonNode list) {
-    return list.path("keys").valueStream().map(JsonNode::asText).toList();
+    return list.path("keys").valueStream().map(JsonNode::asString).toList();
   }
 }

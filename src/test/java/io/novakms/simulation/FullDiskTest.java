@@ -2,15 +2,15 @@ package io.novakms.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.simulation.AppClient.Reply;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Writes and consistent reads at a node whose journal has no room. */
 class FullDiskTest {
@@ -51,7 +51,7 @@ class FullDiskTest {
     Reply reply = put(FULL, write);
 
     JsonNode stored = read(HEALTHY);
-    assertThat(stored.path("value").asText()).isEqualTo("Mw==");
+    assertThat(stored.path("value").asString()).isEqualTo("Mw==");
     assertThat(reply.code()).isEqualTo("undecided");
     assertThat(ok(put(HEALTHY, write)).path("version")).isEqualTo(stored.path("version"));
   }

@@ -2,7 +2,6 @@ package io.novakms.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.node.Finding;
 import io.novakms.registry.ScriptedProvider;
 import java.time.Duration;
@@ -12,6 +11,7 @@ import java.util.Map;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
 
 /** What a node says about its grace period, and about a change of the members beside it. */
 @Tag("ci")
@@ -30,7 +30,7 @@ class GraceMessagesTest {
 
     for (int i = 0; i < 30; i++) {
       JsonNode status = cluster.status(node);
-      assertThat(status.at("/node/grace_cause").asText()).contains(OUT_OF_SYNC);
+      assertThat(status.at("/node/grace_cause").asString()).contains(OUT_OF_SYNC);
       assertThat(status.toString()).doesNotContain("hidden-");
       cluster.pass(Duration.ofSeconds(7));
     }

@@ -2,8 +2,6 @@ package io.novakms.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.crypto.StrictJson;
 import io.novakms.http.message.Json;
 import io.novakms.model.Reason;
@@ -26,6 +24,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Only members that prove the master secret count, and an unsigned status turns no check off. */
 @Tag("ci")
@@ -104,7 +104,7 @@ class HoldersTest {
     a.start();
 
     cluster.pass(MINUTE);
-    assertThat(cluster.status(a).at("/node/reason").asText()).isEqualTo(Reason.CLOCK_SKEW.code());
+    assertThat(cluster.status(a).at("/node/reason").asString()).isEqualTo(Reason.CLOCK_SKEW.code());
 
     front(b, (request, body) -> {});
     cluster.awaitServing(a);

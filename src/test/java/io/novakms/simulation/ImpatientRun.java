@@ -1,6 +1,5 @@
 package io.novakms.simulation;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.simulation.AppClient.Reply;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -8,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Callers that give up on a node while it keeps waiting for the other members. Each episode cuts

@@ -4,7 +4,6 @@ import static io.novakms.simulation.DataCalls.ok;
 import static io.novakms.simulation.LockCalls.object;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.model.AppId;
 import java.util.List;
 import java.util.Map;
@@ -12,6 +11,7 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Every route of keys notes their use and requires a generation after a rotation, at one node. */
 class KeyOperationsGuardTest {
@@ -25,7 +25,7 @@ class KeyOperationsGuardTest {
     ok(owner.use(node, "/kms/derive", request("nova-kms/version")));
     ok(owner.use(node, route, request("agent")));
 
-    assertThat(ok(owner.send(node, "keys/list", object())).findValuesAsText("name"))
+    assertThat(ok(owner.send(node, "keys/list", object())).findValuesAsString("name"))
         .containsExactly("agent");
   }
 

@@ -4,7 +4,6 @@ import static io.novakms.simulation.DataCalls.ok;
 import static io.novakms.simulation.LockCalls.object;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.keys.KeyGuard;
 import io.novakms.keys.KeyUse;
 import io.novakms.model.AppId;
@@ -22,6 +21,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
 
 /** The bounds of the noted use, at a whole node in virtual time. */
 @Tag("ci")
@@ -57,9 +57,9 @@ class KeyUseLimitsTest {
     restart();
 
     JsonNode list = list();
-    assertThat(list.get("cut").fieldNames()).toIterable().containsExactly("derived");
+    assertThat(list.get("cut").propertyNames()).containsExactly("derived");
     assertThat(list.get("keys").size()).isBetween(1_000, 1_300);
-    assertThat(list.findValuesAsText("name")).doesNotContain("straggler");
+    assertThat(list.findValuesAsString("name")).doesNotContain("straggler");
     assertThat(list.get("generations"))
         .map(row -> row.hasNonNull("last_used_hour_ms"))
         .containsExactly(true, false, true);
@@ -74,7 +74,7 @@ class KeyUseLimitsTest {
     restart();
 
     JsonNode list = list();
-    assertThat(list.get("cut").fieldNames()).toIterable().containsExactly("derived");
+    assertThat(list.get("cut").propertyNames()).containsExactly("derived");
     assertThat(list.get("keys").size()).isBetween(30, 50);
     assertThat(list.get("unknown")).isEmpty();
   }

@@ -3,10 +3,6 @@ package io.novakms.simulation;
 import static io.novakms.simulation.DataCalls.ok;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.debt.StoreTrust;
 import io.novakms.model.AppId;
 import io.novakms.model.Reason;
@@ -25,6 +21,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /** The noted use of keys in clusters of whole nodes, in virtual time. */
 @Tag("ci")
@@ -52,7 +52,7 @@ class KeyUseTest {
     derive(node(1), "disk");
     JsonNode list = list(node(0));
 
-    assertThat(list.findValuesAsText("name")).containsExactly("disk");
+    assertThat(list.findValuesAsString("name")).containsExactly("disk");
     assertThat(nowMs() - list.at("/generations/0/" + LAST_USE).asLong()).isBetween(0L, 3_600_000L);
     assertThat(completeSince(list)).isEqualTo(since);
     assertThat(report(node(2)).apps()).containsOnlyKeys(APP);
@@ -87,7 +87,7 @@ class KeyUseTest {
     settle();
 
     JsonNode list = list(node(0));
-    assertThat(list.findValuesAsText("name"))
+    assertThat(list.findValuesAsString("name"))
         .containsExactlyElementsOf(cluster.machines().stream().map(Machine::name).toList());
     assertThat(list.get("since_ms").asLong()).isEqualTo(since);
   }
@@ -105,7 +105,7 @@ class KeyUseTest {
     }
 
     JsonNode list = list(node(0));
-    assertThat(list.findValuesAsText("name")).hasSize(3);
+    assertThat(list.findValuesAsString("name")).hasSize(3);
     assertThat(completeSince(list)).isEqualTo(since);
   }
 
@@ -124,7 +124,7 @@ class KeyUseTest {
     }
 
     JsonNode list = list(node(3));
-    assertThat(list.findValuesAsText("name")).hasSize(3);
+    assertThat(list.findValuesAsString("name")).hasSize(3);
     assertThat(completeSince(list)).isEqualTo(since);
   }
 
@@ -179,7 +179,7 @@ class KeyUseTest {
 
     JsonNode list = list(node(0));
     assertThat(list.get("keys"))
-        .map(key -> key.get("name").asText() + " " + key.get("generation"))
+        .map(key -> key.get("name").asString() + " " + key.get("generation"))
         .containsExactly("disk 1", "just before 0", "written 0");
     assertThat(list.get("generations")).hasSize(2).allMatch(row -> row.hasNonNull(LAST_USE));
     assertThat(completeSince(list)).isEqualTo(since);
@@ -199,7 +199,7 @@ class KeyUseTest {
     cluster.machines().forEach(Machine::start);
     settle();
     JsonNode list = list(node(0));
-    assertThat(list.findValuesAsText("name")).containsExactly("after", "before");
+    assertThat(list.findValuesAsString("name")).containsExactly("after", "before");
     assertThat(completeSince(list)).isEqualTo(since);
   }
 
@@ -219,7 +219,7 @@ class KeyUseTest {
     settle();
 
     JsonNode list = list(node(1));
-    assertThat(list.findValuesAsText("name")).containsExactly("before");
+    assertThat(list.findValuesAsString("name")).containsExactly("before");
     assertThat(completeSince(list)).isGreaterThan(lostAt);
   }
 
@@ -235,7 +235,7 @@ class KeyUseTest {
     cluster.reconnect();
     cluster.pass(Duration.ofMinutes(2));
     node(2).kill();
-    assertThat(list(node(0)).findValuesAsText("name")).containsExactly("hidden");
+    assertThat(list(node(0)).findValuesAsString("name")).containsExactly("hidden");
   }
 
   @ParameterizedTest
@@ -355,8 +355,8 @@ class KeyUseTest {
 
     JsonNode list = list(node(1));
 
-    assertThat(list.get("cut").fieldNames()).toIterable().containsExactly("derived");
-    assertThat(list.at("/keys/0/name").asText()).isEqualTo("wallet");
+    assertThat(list.get("cut").propertyNames()).containsExactly("derived");
+    assertThat(list.at("/keys/0/name").asString()).isEqualTo("wallet");
     assertThat(list.get("keys").size()).isBetween(1_000, 1_300);
     assertThat(node(2).allRecords())
         .allMatch(change -> change.record().ciphertextBytes() < 64 << 10);

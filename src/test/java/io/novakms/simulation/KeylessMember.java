@@ -1,8 +1,5 @@
 package io.novakms.simulation;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.auth.Binding;
 import io.novakms.auth.CallerKind;
 import io.novakms.auth.ProofOfPossession;
@@ -28,6 +25,9 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * A listed member that never had the master secret. It answers every request in a well-formed way:
@@ -106,7 +106,7 @@ final class KeylessMember implements Network.Host {
             StrictJson.object(new String(request.body().orElseThrow(), StandardCharsets.UTF_8)));
     JsonNode asked = StrictJson.object(tee.decrypt(envelope.sender(), envelope.sealed()));
     String signature = request.headers().get(CallerKind.PEER.signatureHeader());
-    askedTypes.add(asked.path("type").asText());
+    askedTypes.add(asked.path("type").asString());
     ObjectNode plain = agree(asked);
     if (disguise != Disguise.NATIVE) {
       String route = "/sync?" + request.url().getRawQuery();
@@ -128,7 +128,8 @@ final class KeylessMember implements Network.Host {
         .path("data")
         .forEachEntry(
             (app, records) ->
-                records.forEach(record -> heardOf.add(List.of(app, record.path("key").asText()))));
+                records.forEach(
+                    record -> heardOf.add(List.of(app, record.path("key").asString()))));
     ObjectNode plain = JSON.objectNode().put("status", "ok");
     plain.put("verdict", "DONE").put("latest_ms", 0).put("whole", asked.path("keys").size());
     plain.put("equal", true).put("rejected", 0).put("more", false).putNull("next_cursor");
@@ -145,10 +146,10 @@ final class KeylessMember implements Network.Host {
         .filter(place -> chance.once(0.5))
         .forEach(place -> data.withArrayProperty(place.get(0)).add(tombstone(place.get(1))));
     if (asked.has("key") && chance.once(0.7)) {
-      plain.set("record", tombstone(asked.path("key").asText()));
+      plain.set("record", tombstone(asked.path("key").asString()));
     }
-    if (asked.path("type").asText().equals(MasterSecretRequest.TYPE)) {
-      TeePublicKey receiver = TeePublicKey.parse(asked.path("ecdh_pubkey").asText());
+    if (asked.path("type").asString().equals(MasterSecretRequest.TYPE)) {
+      TeePublicKey receiver = TeePublicKey.parse(asked.path("ecdh_pubkey").asString());
       plain.set("sealed", new SecretSealing(crypto).seal(receiver, guess).toJson());
     }
     return plain;

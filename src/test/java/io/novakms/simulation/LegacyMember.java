@@ -1,8 +1,5 @@
 package io.novakms.simulation;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.auth.Binding;
 import io.novakms.auth.CallerKind;
 import io.novakms.auth.ProofOfPossession;
@@ -39,6 +36,9 @@ import java.util.TreeMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * A member of the cluster that runs another program: it proves itself as each member has to, and
@@ -224,7 +224,7 @@ final class LegacyMember implements Network.Host {
       String body = new String(request.body().orElseThrow(), StandardCharsets.UTF_8);
       JsonNode envelope = StrictJson.object(body);
       ObjectNode opened = (ObjectNode) envelopes.open(key, envelope).body();
-      if (opened.path("data").has("0") || opened.path("type").asText().equals("ledger_accept")) {
+      if (opened.path("data").has("0") || opened.path("type").asString().equals("ledger_accept")) {
         cluster.broken("isolated", from.name() + " sent a ledger to " + name);
       }
       ObjectNode plain = conduct.answer(from.wallet(), opened);
@@ -247,7 +247,7 @@ final class LegacyMember implements Network.Host {
         .status()
         .at("/node/protocol")
         .valueStream()
-        .anyMatch(name -> name.asText().equals("bound_answer"));
+        .anyMatch(name -> name.asString().equals("bound_answer"));
   }
 
   private static PeerHttp.Answer answered(int status, JsonNode body, Map<String, String> more) {

@@ -2,13 +2,13 @@ package io.novakms.simulation;
 
 import static io.novakms.simulation.DataCalls.ok;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.simulation.AppClient.Reply;
 import io.novakms.store.Change;
 import io.novakms.store.KeyRecordName;
 import java.util.List;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Requests about locks, which {@code person} signs for the app of a simulated cluster. */
 record LockCalls(ChangingCluster cluster, AppClient person) {
@@ -23,7 +23,7 @@ record LockCalls(ChangingCluster cluster, AppClient person) {
 
   /** Returns the members that had not confirmed a successful change. */
   static List<String> pending(Reply reply) {
-    return ok(reply).get("pending").valueStream().map(JsonNode::asText).toList();
+    return ok(reply).get("pending").valueStream().map(JsonNode::asString).toList();
   }
 
   /** Returns the keys of the key records that {@code node} holds. */

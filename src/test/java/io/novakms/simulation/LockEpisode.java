@@ -1,10 +1,10 @@
 package io.novakms.simulation;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Clients that retry compete for a lock with a TTL, which nobody gives back. */
 final class LockEpisode {

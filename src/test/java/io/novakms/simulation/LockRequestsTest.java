@@ -4,8 +4,6 @@ import static io.novakms.simulation.DataCalls.ok;
 import static io.novakms.simulation.LockCalls.object;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.crypto.StrictJson;
 import io.novakms.model.AppId;
 import io.novakms.simulation.AppClient.Reply;
@@ -18,6 +16,8 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** What the routes for locks refuse and audit, at one node. */
 class LockRequestsTest {
@@ -49,7 +49,7 @@ class LockRequestsTest {
 
     assertThat(reply.status()).isEqualTo(400);
     assertThat(reply.message()).contains(cause);
-    assertThat(list(object()).findValuesAsText("name")).containsExactly("key");
+    assertThat(list(object()).findValuesAsString("name")).containsExactly("key");
   }
 
   @Test
@@ -122,7 +122,7 @@ class LockRequestsTest {
   private String event(String route, ObjectNode fields) {
     ok(owner.send(node, "locks/" + route, fields.put("revision", 9)));
     return audit.events().stream()
-        .filter(event -> event.path("event").asText().startsWith("key."))
+        .filter(event -> event.path("event").asString().startsWith("key."))
         .reduce((earlier, later) -> later)
         .orElseThrow()
         .toString();

@@ -94,7 +94,7 @@ class LocksBesideOlderMembersTest {
     Machine older = addPrevious();
     cluster.pass(MINUTE.multipliedBy(2));
 
-    assertThat(cluster.status(older).at("/node/master_secret_initialized").asText())
+    assertThat(cluster.status(older).at("/node/master_secret_initialized").asString())
         .isEqualTo("false");
     assertThat(cluster.machines()).anyMatch(node -> findings(node).contains(FINDING));
     ok(owner.enable(node(0), "agent"));
@@ -141,7 +141,7 @@ class LocksBesideOlderMembersTest {
     cluster.pass(MINUTE.multipliedBy(2));
 
     assertThat(keyRecords(empty)).isEmpty();
-    assertThat(cluster.status(older).at("/node/master_secret_initialized").asText())
+    assertThat(cluster.status(older).at("/node/master_secret_initialized").asString())
         .isEqualTo("false");
   }
 

@@ -5,8 +5,6 @@ import static io.novakms.simulation.LockCalls.object;
 import static io.novakms.simulation.LockCalls.pending;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.model.AppId;
 import io.novakms.model.Reason;
 import io.novakms.simulation.AppClient.Reply;
@@ -25,6 +23,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Locks on keys, at whole nodes in virtual time. */
 @Tag("ci")
@@ -363,7 +363,7 @@ class LocksTest {
     JsonNode left = ok(operator.afterList(node, "lift", object().put("others", true)));
 
     assertThat(count).isEqualTo(12);
-    assertThat(left.get("locks").findValuesAsText("name")).containsExactly("agent");
+    assertThat(left.get("locks").findValuesAsString("name")).containsExactly("agent");
     assertThat(owner.derive(node, "treasury")).isEmpty();
     ok(owner.afterList(node, "enable", object().put("name", "agent").put("others", true)));
     assertThat(owner.derive(node, "agent")).isEmpty();
@@ -439,7 +439,7 @@ class LocksTest {
 
   private List<String> disabledAfterTicks() {
     cluster.pass(Duration.ofSeconds(20));
-    return ok(owner.send(node(0), "locks/list", object())).findValuesAsText("name");
+    return ok(owner.send(node(0), "locks/list", object())).findValuesAsString("name");
   }
 
   private Backup backUp() {

@@ -2,7 +2,6 @@ package io.novakms.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.model.SecretHash;
 import io.novakms.registry.ScriptedProvider;
 import java.time.Duration;
@@ -13,6 +12,7 @@ import java.util.function.Consumer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import tools.jackson.databind.node.ObjectNode;
 
 /** After a fault that lasts hundreds of ticks, a cluster opens without an operator. */
 @Tag("ci")

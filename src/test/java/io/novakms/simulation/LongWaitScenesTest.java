@@ -5,8 +5,6 @@ import static io.novakms.simulation.DataCalls.value;
 import static java.time.Duration.ZERO;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.crypto.SyncMac;
 import io.novakms.model.AppId;
 import io.novakms.simulation.AppClient.Reply;
@@ -20,6 +18,8 @@ import java.util.function.BiFunction;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Calls that wait for other members or a disk stop no other call, and do not act late. */
 @Tag("ci")

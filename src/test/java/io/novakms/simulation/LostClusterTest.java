@@ -3,7 +3,6 @@ package io.novakms.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.journal.SimulatedDisk;
 import io.novakms.model.Reason;
 import io.novakms.secret.custody.CustodyFile;
@@ -20,6 +19,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Clusters in which most or all members have lost their data, and the ways back. */
 @Tag("ci")

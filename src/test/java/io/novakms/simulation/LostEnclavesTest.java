@@ -2,8 +2,6 @@ package io.novakms.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.model.Reason;
 import io.novakms.model.Wallet;
 import io.novakms.secret.custody.CustodyFile;
@@ -18,6 +16,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Whole nodes whose TEE makes new keys at each start, as in an enclave. What outlives them is what
@@ -139,7 +139,7 @@ class LostEnclavesTest {
   private String read(Machine machine, String key) {
     AppClient.Reply reply = get(machine, key);
     assertThat(reply.status()).as(machine.name() + " " + key).isEqualTo(200);
-    return new String(Base64.getDecoder().decode(reply.body().path("value").asText()));
+    return new String(Base64.getDecoder().decode(reply.body().path("value").asString()));
   }
 
   private AppClient.Reply get(Machine machine, String key) {

@@ -57,7 +57,7 @@ class LostJournalTest {
     Machine node = withValue(1);
 
     restart(node, node.disk()::removeAll);
-    assertThat(cluster.status(node).at("/node/reason_detail").asText())
+    assertThat(cluster.status(node).at("/node/reason_detail").asString())
         .contains("has had a journal", "'The journal is lost'");
     restart(node, () -> {});
     assertThat(node.isClosedFor(Reason.JOURNAL_LOST)).isTrue();
@@ -90,7 +90,7 @@ class LostJournalTest {
 
     restart(node, () -> node.disk().overwriteWith(old));
 
-    assertThat(cluster.status(node).at("/node/reason_detail").asText()).contains("an old copy");
+    assertThat(cluster.status(node).at("/node/reason_detail").asString()).contains("an old copy");
   }
 
   @Test
@@ -105,7 +105,7 @@ class LostJournalTest {
     node.start();
     cluster.pass(MINUTE);
 
-    assertThat(cluster.status(node).at("/node/reason_detail").asText()).contains("an old copy");
+    assertThat(cluster.status(node).at("/node/reason_detail").asString()).contains("an old copy");
   }
 
   @Test
@@ -128,7 +128,7 @@ class LostJournalTest {
     assertThat(cluster.getOwn(node, "wallet").status()).isEqualTo(200);
     assertThat(read(node, "wallet")).isEqualTo(503);
     assertThat(read(node, "other")).isEqualTo(503);
-    assertThat(cluster.status(node).at("/node/data_problem").asText())
+    assertThat(cluster.status(node).at("/node/data_problem").asString())
         .contains("'The journal is lost'");
 
     consent(node);

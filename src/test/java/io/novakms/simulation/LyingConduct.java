@@ -1,7 +1,5 @@
 package io.novakms.simulation;
 
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.crypto.SecretSealing;
 import io.novakms.model.TeePublicKey;
 import io.novakms.model.Wallet;
@@ -9,6 +7,8 @@ import io.novakms.peer.ProtocolNumber;
 import io.novakms.secret.TestSecrets;
 import java.time.Duration;
 import java.util.UUID;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * A member that names all extensions and lies: it acknowledges what it does not keep, gives wrong
@@ -72,7 +72,7 @@ final class LyingConduct implements LegacyMember.Conduct {
       return answer.put("status", chance.once(0.5) ? "ok" : "no").put("total", "many");
     }
     answer.put("status", "ok");
-    switch (request.path("type").asText()) {
+    switch (request.path("type").asString()) {
       case "delta" -> {
         int total = 0;
         for (var app : request.path("data")) {
@@ -83,7 +83,7 @@ final class LyingConduct implements LegacyMember.Conduct {
         incarnations(answer);
       }
       case "master_secret_request" -> {
-        TeePublicKey receiver = TeePublicKey.parse(request.path("ecdh_pubkey").asText());
+        TeePublicKey receiver = TeePublicKey.parse(request.path("ecdh_pubkey").asString());
         answer.set("sealed", sealing.seal(receiver, TestSecrets.secret(77)).toJson());
       }
       case "snapshot_page" -> {

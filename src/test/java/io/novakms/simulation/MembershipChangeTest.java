@@ -2,7 +2,6 @@ package io.novakms.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.metrics.ScrapeFormat;
 import io.novakms.model.Reason;
 import io.novakms.testing.Exposition;
@@ -19,6 +18,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
 
 /** Whole nodes in virtual time, while members join, leave, never start or read old blocks. */
 @Tag("ci")
@@ -59,7 +59,7 @@ class MembershipChangeTest {
     cluster.pass(MINUTE);
 
     JsonNode status = cluster.status(a);
-    assertThat(status.at("/node/reason").asText()).isEqualTo("registry_behind");
+    assertThat(status.at("/node/reason").asString()).isEqualTo("registry_behind");
     assertThat(status.at("/cluster/membership/behind").asBoolean()).isTrue();
     assertThat(cluster.put(b, "lock", "mine", true).status()).isEqualTo(200);
 
@@ -100,7 +100,7 @@ class MembershipChangeTest {
     assertThat(status.at("/node/takes_writes").asBoolean()).isFalse();
     assertThat(status.at("/cluster/membership/settled").asBoolean()).isFalse();
     assertThat(metrics(c).value("nova_kms_membership_settled")).isZero();
-    assertThat(status.at("/cluster/membership/awaited").valueStream().map(JsonNode::asText))
+    assertThat(status.at("/cluster/membership/awaited").valueStream().map(JsonNode::asString))
         .containsExactlyInAnyOrder(a.wallet().address(), b.wallet().address());
 
     cluster.heal();
@@ -186,7 +186,7 @@ class MembershipChangeTest {
     assertThat(status.at("/node/takes_writes").asBoolean()).isFalse();
     assertThat(status.at("/cluster/majority"))
         .hasToString("{\"members\":6,\"needed\":4,\"reachable\":3,\"available\":false}");
-    assertThat(status.at("/cluster/unreachable_members").findValuesAsText("wallet"))
+    assertThat(status.at("/cluster/unreachable_members").findValuesAsString("wallet"))
         .containsExactlyInAnyOrderElementsOf(
             dead.stream().map(node -> node.wallet().address()).toList());
     assertThat(metrics(a).value("nova_kms_majority_available")).isZero();

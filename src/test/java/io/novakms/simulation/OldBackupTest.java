@@ -3,7 +3,6 @@ package io.novakms.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.admin.AppRestore;
 import io.novakms.admin.RemoteAdmin;
 import io.novakms.crypto.MasterSecret;
@@ -19,6 +18,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
 
 /** A backup brings back nothing that was deleted or erased, unless a loss justifies that. */
 @Tag("ci")

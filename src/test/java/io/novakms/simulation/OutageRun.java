@@ -1,6 +1,5 @@
 package io.novakms.simulation;
 
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.novakms.simulation.AppClient.Reply;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -11,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import tools.jackson.databind.node.JsonNodeFactory;
 
 /**
  * One outage of the chain, drawn from a seed. Providers stall, flap and return at single nodes,

@@ -1,6 +1,5 @@
 package io.novakms.simulation;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.auth.Binding;
 import io.novakms.message.ReadRequest;
 import io.novakms.peer.HolderStatement;
@@ -11,6 +10,7 @@ import io.novakms.wiring.Substitutes;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Lets members look like release 1.11.0 to their peers: they state no protocol number, and do not

@@ -3,7 +3,6 @@ package io.novakms.simulation;
 import static java.time.Duration.ZERO;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.simulation.AppClient.Reply;
 import io.novakms.simulation.Regions.Distance;
 import java.time.Duration;
@@ -16,6 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Readers of one key, 200 a second, beside writers that never pause. All times are simulated. */
 @Tag("ci")
@@ -71,7 +71,7 @@ class ReadersBesideWritersTest {
     try (Regions regions = new Regions(Distance.SLOWEST)) {
       DataCalls calls = regions.calls;
       String version =
-          DataCalls.ok(calls.send(0, DataCalls.value(KEY, "small"))).path("version").asText();
+          DataCalls.ok(calls.send(0, DataCalls.value(KEY, "small"))).path("version").asString();
       regions.nodes.pass(Duration.ofSeconds(15));
       ObjectNode body = Regions.write(KEY, Regions.LARGE_BYTES, false);
       CompletableFuture<Regions.Timed> write =
@@ -125,7 +125,8 @@ class ReadersBesideWritersTest {
     Load(DataCalls calls, Duration time) {
       this.calls = calls;
       long called = calls.nodes.now();
-      version = DataCalls.ok(calls.send(0, DataCalls.value(KEY, "first"))).path("version").asText();
+      version =
+          DataCalls.ok(calls.send(0, DataCalls.value(KEY, "first"))).path("version").asString();
       zones.add("first", called, calls.nodes.now());
       end = calls.nodes.now() + time.toNanos();
     }
@@ -142,7 +143,7 @@ class ReadersBesideWritersTest {
                       node, calls.once(isConditional ? body.put("if_version", version) : body));
               zones.add(value, called, reply.isOk() ? calls.nodes.now() : Long.MAX_VALUE);
               if (succeeded("write", reply)) {
-                version = reply.body().path("version").asText();
+                version = reply.body().path("version").asString();
                 writes++;
               }
             }

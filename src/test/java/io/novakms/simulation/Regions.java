@@ -2,12 +2,12 @@ package io.novakms.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.store.DataRecord;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Nodes with journals in separate regions, and an app that is beside the node that it calls. */
 final class Regions implements AutoCloseable {

@@ -5,8 +5,6 @@ import static io.novakms.simulation.Regions.write;
 import static java.time.Duration.ZERO;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.simulation.Regions.Distance;
 import io.novakms.simulation.Regions.Timed;
 import java.time.Duration;
@@ -21,6 +19,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /** The bytes and round trips of calls on links with a bandwidth. All times are simulated. */
 @Tag("ci")
@@ -99,7 +99,7 @@ class RegionsTest {
       }
 
       for (CompletableFuture<Timed> batch : batches) {
-        assertThat(DataCalls.ok(calls.await(batch).reply()).findValuesAsText("status"))
+        assertThat(DataCalls.ok(calls.await(batch).reply()).findValuesAsString("status"))
             .containsOnly("200");
       }
     }

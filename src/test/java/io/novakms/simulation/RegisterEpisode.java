@@ -1,6 +1,5 @@
 package io.novakms.simulation;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.message.RecentWrites;
 import io.novakms.simulation.AppClient.Reply;
 import io.novakms.simulation.RegisterHistory.Call;
@@ -11,6 +10,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Clients that retry write to one key and read it. All attempts of a call count as one operation,
@@ -147,7 +147,7 @@ final class RegisterEpisode {
 
   private void ended(Call call, Reply reply) {
     call.answered(RegisterHistory.DONE, calls.nodes.now());
-    String version = reply.body().path("version").asText();
+    String version = reply.body().path("version").asString();
     if (reply.isOk()) {
       if (bodies.get(call).has("id")) {
         repeatable.add(call);
@@ -175,7 +175,7 @@ final class RegisterEpisode {
               if (reply.isOk() || reply.status() == 404) {
                 int uid = reply.isOk() ? Integer.parseInt(DataCalls.text(reply)) : 0;
                 history.add(call).answered(uid, calls.nodes.now());
-                learn(reply.body().path("version").asText(), uid);
+                learn(reply.body().path("version").asString(), uid);
               }
             });
   }

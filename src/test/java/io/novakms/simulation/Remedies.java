@@ -1,10 +1,10 @@
 package io.novakms.simulation;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.admin.AdminOperation;
 import io.novakms.admin.RemoteAdmin;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /** The commands with which an operator recovers the nodes of a simulated cluster. */
 final class Remedies {

@@ -7,8 +7,6 @@ import static io.novakms.simulation.DataCalls.text;
 import static io.novakms.simulation.DataCalls.value;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.message.RecentWrites;
 import io.novakms.simulation.AppClient.Reply;
 import java.time.Duration;
@@ -16,6 +14,8 @@ import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** A request with an {@code id} counts once, or its outcome is reported as unknown. */
 @Tag("ci")
@@ -160,7 +160,7 @@ class RequestIdsTest {
   private JsonNode count(JsonNode from, int times) {
     JsonNode last = from;
     for (int i = 0; i < times; i++) {
-      String version = last.path("version").textValue();
+      String version = last.path("version").stringValue(null);
       last = ok(calls.send(1, value("k", "n").put("if_version", version).put("id", version)));
     }
     return last;

@@ -7,8 +7,6 @@ import static io.novakms.simulation.DataCalls.text;
 import static io.novakms.simulation.DataCalls.value;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.crypto.StrictJson;
 import io.novakms.simulation.AppClient.Reply;
 import java.time.Duration;
@@ -16,6 +14,8 @@ import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Unconditional writes with {@code once}, whose attempts arrive in any order. */
 @Tag("ci")

@@ -7,8 +7,6 @@ import static io.novakms.simulation.DataCalls.text;
 import static io.novakms.simulation.DataCalls.value;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -16,6 +14,8 @@ import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Attempts of one call on both sides of a rotation, which encrypt its value differently. */
 @Tag("ci")
@@ -35,7 +35,7 @@ class RetriesAcrossRotationTest {
     for (int rotation = 0; rotation < 2; rotation++) {
       for (ObjectNode attempt : attempts("generation-" + rotation)) {
         outcomes.put(attempt, ok(calls.send(0, attempt)));
-        ok(calls.send(1, value(attempt.path("key").asText(), "later")));
+        ok(calls.send(1, value(attempt.path("key").asString(), "later")));
       }
       rotate();
     }
@@ -46,7 +46,7 @@ class RetriesAcrossRotationTest {
             JsonNode again = ok(calls.send(node, retry(attempt)));
             assertThat(again.path("version")).as("%s", attempt).isEqualTo(first.path("version"));
           }
-          assertThat(text(calls.read(2, attempt.path("key").asText()))).isEqualTo("later");
+          assertThat(text(calls.read(2, attempt.path("key").asString()))).isEqualTo("later");
         });
   }
 
@@ -84,7 +84,7 @@ class RetriesAcrossRotationTest {
 
   @Test
   void versionsAndDeletionsKeepTheirMeaning() {
-    String version = ok(calls.send(0, value("k", "1"))).path("version").asText();
+    String version = ok(calls.send(0, value("k", "1"))).path("version").asString();
     ok(calls.send(0, value("gone", "1")));
     ObjectNode deletion = calls.once(key("gone"));
     ok(calls.send(0, deletion));

@@ -1,11 +1,11 @@
 package io.novakms.simulation;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.simulation.AppClient.Reply;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * One call of an impatient client. It sends a write to a node, and tries another node if no final

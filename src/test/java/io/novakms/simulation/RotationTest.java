@@ -144,7 +144,7 @@ class RotationTest {
     cluster.nodes().chain().setHash(old);
     allClose(Reason.SECRET_ROLLED_BACK);
 
-    assertThat(cluster.status(first).at("/node/reason_detail").asText())
+    assertThat(cluster.status(first).at("/node/reason_detail").asString())
         .contains("reset the hash again")
         .doesNotContain("remove the node");
     assertThat(rotator.reset()).isEqualTo(rotated);

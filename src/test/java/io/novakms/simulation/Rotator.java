@@ -2,8 +2,6 @@ package io.novakms.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.model.SecretHash;
 import io.novakms.node.GateState;
 import io.novakms.secret.VerifiedSecret;
@@ -16,6 +14,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
 import java.util.function.Function;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /** The operator and the owner of a simulated cluster, who rotate its master secret. */
 record Rotator(ChangingCluster cluster) {
@@ -85,7 +85,7 @@ record Rotator(ChangingCluster cluster) {
   String derive(Machine node, int generation) {
     AppClient.Reply reply = tryDerive(node, generation);
     assertThat(reply.isOk()).as(reply.message()).isTrue();
-    return reply.body().path("key").asText();
+    return reply.body().path("key").asString();
   }
 
   AppClient.Reply tryDerive(Machine node, int generation) {

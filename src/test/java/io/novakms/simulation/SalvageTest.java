@@ -3,7 +3,6 @@ package io.novakms.simulation;
 import static io.novakms.simulation.DataCalls.ok;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.crypto.InsecureSecretAccess;
 import io.novakms.crypto.MasterSecret;
 import io.novakms.journal.Forgery;
@@ -17,6 +16,7 @@ import java.util.Map;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.node.ObjectNode;
 
 /** What a node does with the intact records of a damaged journal. The retention is four minutes. */
 @Tag("ci")

@@ -160,7 +160,7 @@ class SameSecretTest {
     first.start();
     cluster.pass(LONG);
 
-    assertThat(cluster.status(first).at("/node/reason").asText()).isEqualTo("secret_unreadable");
+    assertThat(cluster.status(first).at("/node/reason").asString()).isEqualTo("secret_unreadable");
   }
 
   @Test
@@ -331,7 +331,7 @@ class SameSecretTest {
   }
 
   private String detail(Machine node) {
-    return cluster.status(node).at("/node/reason_detail").asText();
+    return cluster.status(node).at("/node/reason_detail").asString();
   }
 
   private void assertAllServeWithTheValue(SecretHash hash) {

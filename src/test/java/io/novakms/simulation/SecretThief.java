@@ -1,7 +1,5 @@
 package io.novakms.simulation;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.attestation.EnclaveKey;
 import io.novakms.crypto.CryptoProviders;
 import io.novakms.crypto.RepeatableCrypto;
@@ -29,6 +27,8 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * A wallet that the registry lists as a verified node, and that runs something else: it asks each

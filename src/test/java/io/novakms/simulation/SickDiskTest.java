@@ -3,9 +3,6 @@ package io.novakms.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.health.HeartbeatCheck;
 import io.novakms.metrics.ScrapeFormat;
 import io.novakms.model.Reason;
@@ -30,6 +27,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /** The promise {@code contained}: a disk that hangs or is slow stops only what needs it. */
 @Tag("ci")
@@ -84,7 +84,8 @@ class SickDiskTest {
     cluster.pass(Duration.ofSeconds(30));
 
     assertThat(findings(sick)).isEmpty();
-    assertThat(cluster.get(sick, "present", false).body().path("value").asText()).isEqualTo("Yg==");
+    assertThat(cluster.get(sick, "present", false).body().path("value").asString())
+        .isEqualTo("Yg==");
     assertThat(cluster.put(sick, "present", "c", false).status()).isEqualTo(200);
   }
 
@@ -99,7 +100,7 @@ class SickDiskTest {
 
     assertThat(status.at("/cluster/majority"))
         .hasToString("{\"members\":3,\"needed\":2,\"reachable\":3,\"available\":true}");
-    assertThat(status.at("/node/verdict/writes/code").asText()).isEqualTo("no_majority");
+    assertThat(status.at("/node/verdict/writes/code").asString()).isEqualTo("no_majority");
   }
 
   @Test
@@ -156,7 +157,8 @@ class SickDiskTest {
     stallJournal();
     assertThat(cluster.put(healthy, "present", "b", false).status()).isEqualTo(200);
 
-    assertThat(cluster.get(sick, "present", true).body().path("value").asText()).isEqualTo("Yg==");
+    assertThat(cluster.get(sick, "present", true).body().path("value").asString())
+        .isEqualTo("Yg==");
   }
 
   @Test

@@ -1,8 +1,5 @@
 package io.novakms.simulation;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.crypto.Keccak;
 import io.novakms.model.AppId;
 import io.novakms.model.Hex;
@@ -31,6 +28,9 @@ import java.util.TreeMap;
 import org.web3j.crypto.Hash;
 import org.web3j.crypto.SignedRawTransaction;
 import org.web3j.crypto.TransactionDecoder;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * The chain with both contracts: a block at each interval, and the state of each block. What
@@ -265,7 +265,7 @@ final class SimulatedChain {
   ObjectNode answer(JsonNode call, View view) {
     long head = Math.min(view.head(), view.base());
     JsonNode params = call.path("params");
-    return switch (call.path("method").asText()) {
+    return switch (call.path("method").asString()) {
       case "eth_chainId" -> ScriptedProvider.result("0x7a69");
       case "eth_getBlockByNumber" ->
           ScriptedProvider.result(block(number(params.path(0), view), view));
@@ -273,14 +273,14 @@ final class SimulatedChain {
       case "eth_estimateGas" -> canSet(head) ? ScriptedProvider.result("0xc350") : alreadySet();
       case "eth_getBalance" ->
           ScriptedProvider.result(
-              withoutEther.contains(Wallet.parse(params.path(0).asText()))
+              withoutEther.contains(Wallet.parse(params.path(0).asString()))
                   ? "0x0"
                   : "0xde0b6b3a7640000");
       case "eth_maxPriorityFeePerGas" -> ScriptedProvider.result("0x3b9aca00");
       case "eth_getTransactionCount" ->
-          quantity(nonce(Wallet.parse(params.path(0).asText()), params.path(1), head));
-      case "eth_getTransactionReceipt" -> receipt(params.path(0).asText(), head);
-      case "eth_sendRawTransaction" -> send(params.path(0).asText());
+          quantity(nonce(Wallet.parse(params.path(0).asString()), params.path(1), head));
+      case "eth_getTransactionReceipt" -> receipt(params.path(0).asString(), head);
+      case "eth_sendRawTransaction" -> send(params.path(0).asString());
       default -> ScriptedProvider.error(-32601, "no such method", "");
     };
   }
@@ -330,7 +330,7 @@ final class SimulatedChain {
       return ScriptedProvider.error(-32000, "header not found", "");
     }
     long known = Math.min(block, view.base());
-    String data = params.path(0).path("data").asText();
+    String data = params.path(0).path("data").asString();
     return Bundles.isOne(data)
         ? Bundles.answer(data, read -> read(read, known))
         : read(data, known);
@@ -358,7 +358,7 @@ final class SimulatedChain {
   }
 
   private long nonce(Wallet wallet, JsonNode tag, long head) {
-    long block = tag.asText().equals("pending") ? Long.MAX_VALUE : head;
+    long block = tag.asString().equals("pending") ? Long.MAX_VALUE : head;
     TreeMap<Long, Integer> used = nonces.getOrDefault(wallet, new TreeMap<>());
     return used.floorEntry(block) == null ? 0 : used.floorEntry(block).getValue();
   }
@@ -404,11 +404,11 @@ final class SimulatedChain {
 
   private static long number(JsonNode block, View view) {
     if (block.isObject()) {
-      String hash = block.path("blockHash").asText();
+      String hash = block.path("blockHash").asString();
       long number = Long.parseLong(hash.substring(hash.length() - 16), 16);
       return hash.equals(view.hash(number)) ? number : -1;
     }
-    String tag = block.asText();
+    String tag = block.asString();
     return tag.startsWith("0x") ? Long.parseLong(tag.substring(2), 16) : view.head();
   }
 

@@ -1,10 +1,5 @@
 package io.novakms.simulation;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.github.bucket4j.Bandwidth;
 import io.github.bucket4j.Bucket;
 import io.github.bucket4j.TimeMeter;
@@ -28,6 +23,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Predicate;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /** A provider of the chain, and the ways in which it fails. */
 final class SimulatedProvider {
@@ -167,7 +167,7 @@ final class SimulatedProvider {
   }
 
   private ObjectNode answerTo(JsonNode call) {
-    ObjectNode fixed = fixedAnswers.get(call.path("method").asText());
+    ObjectNode fixed = fixedAnswers.get(call.path("method").asString());
     return fixed == null ? chain.answer(call, view) : fixed.deepCopy();
   }
 
@@ -212,7 +212,7 @@ final class SimulatedProvider {
         if (!faults.strikes(Faults.Kind.PROVIDER_PARTIAL)) {
           answers.add(call);
         } else if (chance.once(0.5)) {
-          answers.add(chance.oneOf(wrong()).deepCopy().<ObjectNode>set("id", call.path("id")));
+          answers.add(chance.oneOf(wrong()).deepCopy().set("id", call.path("id")));
         }
       }
       answer.complete(answers.toString().getBytes(StandardCharsets.UTF_8));
@@ -233,7 +233,7 @@ final class SimulatedProvider {
   private static ArrayNode parsed(String json) {
     try {
       return (ArrayNode) ScriptedProvider.JSON.readTree(json);
-    } catch (JsonProcessingException e) {
+    } catch (JacksonException e) {
       throw new IllegalStateException(e);
     }
   }

@@ -3,8 +3,6 @@ package io.novakms.simulation;
 import static io.novakms.registry.Structs.wallet;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.journal.FoundJournals;
 import io.novakms.journal.JournalPosition;
 import io.novakms.message.MembershipJson;
@@ -26,6 +24,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.node.ObjectNode;
 
 /** What the ticks of a single node note beside its keystore, and recall after a restart. */
 class TrustDutiesTest {

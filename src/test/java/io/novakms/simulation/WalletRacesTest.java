@@ -2,8 +2,6 @@ package io.novakms.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.crypto.CryptoProviders;
 import io.novakms.crypto.RepeatableCrypto;
 import io.novakms.testing.RuntimeWalletSteps;
@@ -22,6 +20,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Instances of a deployed app start together, and want its wallet by the steps of the Capsule
@@ -160,7 +160,7 @@ class WalletRacesTest {
     @Override
     public Optional<byte[]> get(String key) {
       return ask(key, null)
-          .map(reply -> Base64.getDecoder().decode(reply.body().path("value").textValue()));
+          .map(reply -> Base64.getDecoder().decode(reply.body().path("value").stringValue(null)));
     }
 
     @Override

@@ -3,7 +3,6 @@ package io.novakms.store;
 import static io.novakms.store.TestStores.recordsOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.Vectors;
 import io.novakms.model.Hex;
 import io.novakms.model.Wallet;
@@ -14,6 +13,7 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import tools.jackson.databind.JsonNode;
 
 /** The {@code merge} section of the vectors. */
 class MergeVectorsTest {
@@ -30,7 +30,7 @@ class MergeVectorsTest {
             ? Merge.insert(incoming)
             : Merge.join(record(vector.get("existing")), incoming, 0);
 
-    assertThat(merge.outcome().code()).isEqualTo(vector.get("outcome").asText());
+    assertThat(merge.outcome().code()).isEqualTo(vector.get("outcome").asString());
     assertThat(merge.record()).isEqualTo(record(vector.get("result")));
   }
 
@@ -45,7 +45,7 @@ class MergeVectorsTest {
     MergeOutcome outcome =
         recordsOf(store).merge(Samples.APP, record(vector.get("incoming")), Samples.B);
 
-    assertThat(outcome.code()).isEqualTo(vector.get("outcome").asText());
+    assertThat(outcome.code()).isEqualTo(vector.get("outcome").asString());
     assertThat(Samples.contents(store))
         .containsOnly(Map.entry(Samples.APP + "/k", record(vector.get("result"))));
   }
@@ -57,8 +57,8 @@ class MergeVectorsTest {
         .forEach(e -> version.put(Wallet.parse(e.getKey()), e.getValue().longValue()));
     assertThat(json.get("tombstone").booleanValue()).isEqualTo(json.get("value").isNull());
     return new DataRecord(
-        json.get("key").asText(),
-        json.get("value").isNull() ? null : Hex.decode(json.get("value").asText()),
+        json.get("key").asString(),
+        json.get("value").isNull() ? null : Hex.decode(json.get("value").asString()),
         VectorClock.of(version),
         json.get("updated_at_ms").longValue(),
         json.get("ttl_ms").longValue());

@@ -7,10 +7,6 @@ import static io.novakms.testing.Refusals.assertRefusedAs;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.config.KmsConfig;
 import io.novakms.crypto.StrictJson;
 import io.novakms.message.DeltaResponse;
@@ -42,6 +38,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /** What becomes of the records that a peer pushes. */
 class DeltaHandlerTest {
@@ -248,7 +248,8 @@ class DeltaHandlerTest {
   void epochIsToldToThoseWhoAskOnly() {
     ObjectNode body = json("{'data': {}, 'tell_epoch': true}");
 
-    assertThat(answer(body).path("epoch").textValue()).isEqualTo(store.feed().epoch().toString());
+    assertThat(answer(body).path("epoch").stringValue(null))
+        .isEqualTo(store.feed().epoch().toString());
     assertThat(push(Map.of()).has("epoch")).isFalse();
   }
 

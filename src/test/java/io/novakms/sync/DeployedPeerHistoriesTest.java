@@ -5,7 +5,6 @@ import static io.novakms.sync.Replica.SECRET;
 import static io.novakms.sync.TestCluster.TICK;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.peer.PeerFaults;
 import io.novakms.store.TestStores;
 import io.novakms.sync.lookup.UndecidedException;
@@ -20,6 +19,7 @@ import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.ShrinkingMode;
 import net.jqwik.api.Tag;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Two current nodes beside a native one, which pushes a write once or never, and takes theirs or
@@ -50,7 +50,7 @@ class DeployedPeerHistoriesTest {
     }
 
     ObjectNode answer(ObjectNode body) {
-      if (refusal.isPresent() && body.path("type").textValue().equals("delta")) {
+      if (refusal.isPresent() && body.path("type").stringValue(null).equals("delta")) {
         throw PeerFaults.refused(refusal.getAsInt());
       }
       return deployed.answer(body);

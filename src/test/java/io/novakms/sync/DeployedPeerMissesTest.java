@@ -6,7 +6,6 @@ import static io.novakms.sync.TestCluster.TICK;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.peer.PeerFaults;
 import io.novakms.sync.FakeNetwork.Weather;
 import io.novakms.sync.lookup.UndecidedException;
@@ -17,6 +16,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import tools.jackson.databind.node.ObjectNode;
 
 /** What two current nodes say to be absent beside a native one. */
 class DeployedPeerMissesTest {

@@ -1,8 +1,5 @@
 package io.novakms.sync;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.crypto.StrictJson;
 import io.novakms.crypto.SyncMac;
 import io.novakms.model.KmsException;
@@ -28,6 +25,9 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * A network in memory between replicas, with the faults of a real one. Bodies travel as text, and
@@ -69,7 +69,7 @@ public final class FakeNetwork {
     }
 
     public String type() {
-      return body.path("type").textValue();
+      return body.path("type").stringValue(null);
     }
   }
 

@@ -3,7 +3,6 @@ package io.novakms.sync;
 import static io.novakms.testing.TestApp.object;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.message.StoredRecord;
 import io.novakms.model.AppId;
 import io.novakms.model.Wallet;
@@ -26,6 +25,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.node.ObjectNode;
 
 /** The limit on the registry look-ups that a member's pushes can cause. */
 class InventedAppsTest {

@@ -3,13 +3,13 @@ package io.novakms.sync;
 import static io.novakms.store.TestStores.recordsOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.message.LedgerJson;
 import io.novakms.peer.ProtocolNumber;
 import io.novakms.store.LedgerKeys;
 import io.novakms.testing.Members;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Ledgers reach the members that keep them, and no others. */
 class LedgerReplicationTest {
@@ -58,7 +58,7 @@ class LedgerReplicationTest {
 
     ObjectNode snapshot = ask(request("snapshot_request"));
 
-    assertThat(snapshot.get("data").fieldNames()).toIterable().containsExactly("7");
+    assertThat(snapshot.get("data").propertyNames()).containsExactly("7");
   }
 
   @Test
@@ -81,10 +81,10 @@ class LedgerReplicationTest {
     ObjectNode ofThisRelease = request("claim_page");
     ofThisRelease.putObject("bound").put(ProtocolNumber.FIELD, ProtocolNumber.CURRENT);
 
-    assertThat(ask(request("claim_page")).findValuesAsText("key"))
+    assertThat(ask(request("claim_page")).findValuesAsString("key"))
         .contains(key)
         .doesNotContain("locks/7");
-    assertThat(ask(ofThisRelease).findValuesAsText("key")).contains(key, "locks/7");
+    assertThat(ask(ofThisRelease).findValuesAsString("key")).contains(key, "locks/7");
   }
 
   private ObjectNode request(String type) {

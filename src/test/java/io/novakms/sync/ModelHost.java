@@ -1,6 +1,5 @@
 package io.novakms.sync;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.crypto.SyncMac;
 import io.novakms.model.KmsException;
 import io.novakms.model.Wallet;
@@ -9,6 +8,7 @@ import io.novakms.peer.PeerStatus;
 import io.novakms.testing.DeployedNode;
 import java.util.function.BiFunction;
 import java.util.function.Supplier;
+import tools.jackson.databind.node.ObjectNode;
 
 /** A model of a legacy node on the network. */
 final class ModelHost implements FakeNetwork.Host {

@@ -2,8 +2,6 @@ package io.novakms.sync;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.message.RecordData;
 import io.novakms.model.AppId;
 import io.novakms.model.Wallet;
@@ -25,6 +23,8 @@ import net.jqwik.api.Provide;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /** How long bodies become: what is reckoned for a record is never less than what it takes. */
 class PayloadTest {

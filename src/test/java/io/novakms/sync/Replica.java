@@ -2,8 +2,6 @@ package io.novakms.sync;
 
 import static io.novakms.store.TestStores.recordsOf;
 
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.config.KmsConfig;
 import io.novakms.crypto.CryptoProviders;
 import io.novakms.crypto.StoredValues;
@@ -59,6 +57,8 @@ import java.util.TreeMap;
 import java.util.concurrent.Executor;
 import java.util.function.LongConsumer;
 import java.util.stream.Collectors;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * A {@link NodeGraph} on a {@link FakeNetwork}. A test runs the replication of its ticks step by

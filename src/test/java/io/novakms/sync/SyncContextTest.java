@@ -2,7 +2,6 @@ package io.novakms.sync;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.novakms.peer.Peer;
 import io.novakms.peer.PeerTransport;
 import io.novakms.testing.ScriptedPeers;
@@ -12,6 +11,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import tools.jackson.databind.node.JsonNodeFactory;
 
 class SyncContextTest {
   @Test

@@ -4,8 +4,6 @@ import static io.novakms.testing.Refusals.assertRefusedAs;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.crypto.CryptoProviders;
 import io.novakms.crypto.P384KeyPair;
 import io.novakms.crypto.SealedSecret;
@@ -23,6 +21,8 @@ import io.novakms.testing.TestHandovers;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 class SyncServiceTest {
   private static final CryptoProviders PROVIDERS = CryptoProviders.available();
@@ -45,7 +45,7 @@ class SyncServiceTest {
     P384KeyPair fresh = SEALING.requestKeys();
     ObjectNode answer = answer(secretRequest(fresh), Optional.empty());
 
-    assertThat(answer.path("status").textValue()).isEqualTo("ok");
+    assertThat(answer.path("status").stringValue(null)).isEqualTo("ok");
     assertThat(SEALING.open(fresh, (SealedSecret) MasterSecretResponse.of(answer).sealed()))
         .isEqualTo(TestSecrets.secret(3));
   }
@@ -64,7 +64,7 @@ class SyncServiceTest {
     ObjectNode inner = object().put("type", "echo").put("say", "hello");
     String mac = secret.syncMac().sign(envelope);
 
-    assertThat(answer(inner, Optional.of(mac)).path("said").textValue()).isEqualTo("hello");
+    assertThat(answer(inner, Optional.of(mac)).path("said").stringValue(null)).isEqualTo("hello");
     assertRefusedAs(Kind.FORBIDDEN, () -> answer(inner, Optional.empty()));
     assertThatThrownBy(() -> answer(inner, Optional.of("00" + mac.substring(2))))
         .isInstanceOf(KmsException.class);
@@ -82,7 +82,7 @@ class SyncServiceTest {
     assertRefused(inner, Kind.FORBIDDEN);
     ObjectNode next =
         answer(inner.put("type", "echo"), Optional.of(secret.syncMac().sign(envelope)));
-    assertThat(next.path("status").textValue()).as("the next request").isEqualTo("ok");
+    assertThat(next.path("status").stringValue(null)).as("the next request").isEqualTo("ok");
   }
 
   @Test

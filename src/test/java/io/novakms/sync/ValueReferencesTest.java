@@ -3,9 +3,6 @@ package io.novakms.sync;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.message.DeltaRequest;
 import io.novakms.message.LargeValue;
 import io.novakms.message.RecordData;
@@ -42,6 +39,9 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Two members that exchange large values, over a link whose messages the test delivers. */
 class ValueReferencesTest {
@@ -142,7 +142,7 @@ class ValueReferencesTest {
   void memberThatAlwaysMissesAValueGetsItAtMostTwice() {
     receiver = request -> JsonNodeFactory.instance.objectNode().put("status", "missing_values");
 
-    assertThat(exchange(delta(record)).path("status").asText()).isEqualTo("missing_values");
+    assertThat(exchange(delta(record)).path("status").asString()).isEqualTo("missing_values");
     assertThat(copies).isEqualTo(2);
   }
 
@@ -278,7 +278,7 @@ class ValueReferencesTest {
   void lookupAllowsReferencesOnlyToArrivingValues() {
     exchange(lookup());
 
-    assertThat(handled.get(0).path("refer_to").asText()).isEqualTo("arriving");
+    assertThat(handled.get(0).path("refer_to").asString()).isEqualTo("arriving");
   }
 
   @Test
@@ -346,7 +346,7 @@ class ValueReferencesTest {
 
     ObjectNode response = sender.around(this::handle).answer(fromThePeer(reference));
 
-    assertThat(response.path("status").asText()).isEqualTo("missing_values");
+    assertThat(response.path("status").asString()).isEqualTo("missing_values");
   }
 
   private ObjectNode handleWithReferences(SyncRequest request) {

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.code_intelligence.jazzer.api.FuzzedDataProvider;
 import com.code_intelligence.jazzer.junit.FuzzTest;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.crypto.CryptoProviders;
 import io.novakms.crypto.StrictJson;
 import io.novakms.model.Hex;
@@ -13,6 +12,7 @@ import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Any bytes as an envelope, and a good envelope with any bytes changed: nothing false opens. */
 class EnvelopeFuzzTest {
@@ -35,8 +35,9 @@ class EnvelopeFuzzTest {
       Envelopes.Opened opened = envelopes.open(CALLER.publicKey(), json);
 
       assertThat(opened.body().toString()).isEqualTo("{\"a\":1}");
-      byte[] ciphertext = Hex.decode(json.path(opened.field()).textValue());
-      byte[] honest = Hex.decode(StrictJson.object(text(SEALED)).path(Envelope.FIELD).textValue());
+      byte[] ciphertext = Hex.decode(json.path(opened.field()).stringValue());
+      byte[] honest =
+          Hex.decode(StrictJson.object(text(SEALED)).path(Envelope.FIELD).stringValue(null));
       assertThat(ciphertext).isEqualTo(honest);
     } catch (KmsException e) {
       assertThat(e.kind())

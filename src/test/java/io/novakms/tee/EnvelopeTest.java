@@ -4,14 +4,14 @@ import static io.novakms.testing.Refusals.assertRefusedAs;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.Vectors;
 import io.novakms.model.Hex;
 import io.novakms.model.KmsException;
 import io.novakms.model.TeePublicKey;
 import java.util.Locale;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 class EnvelopeTest {
   private final ObjectNode json =
@@ -44,7 +44,7 @@ class EnvelopeTest {
     ObjectNode other = json.deepCopy();
     TeePublicKey sender = Envelope.parse(json).sender();
     for (String field : new String[] {"nonce", "encrypted_data"}) {
-      other.put(field, "0x" + json.get(field).textValue().toUpperCase(Locale.ROOT));
+      other.put(field, "0x" + json.get(field).stringValue().toUpperCase(Locale.ROOT));
     }
     other.put("sender_tee_pubkey", "0X" + Hex.encode(sender.sec1()));
 
@@ -63,16 +63,16 @@ class EnvelopeTest {
     assertRefused(json.arrayNode());
     assertRefused(json.nullNode());
     assertRefused(json.missingNode());
-    assertRefused(json.textNode("x"));
+    assertRefused(json.stringNode("x"));
     for (String field : new String[] {"sender_tee_pubkey", "nonce", "encrypted_data"}) {
       assertRefused(json.deepCopy().without(field));
       assertRefused(json.deepCopy().putNull(field));
       assertRefused(json.deepCopy().put(field, 5));
       assertRefused(json.deepCopy().put(field, ""));
       assertRefused(json.deepCopy().put(field, "zz"));
-      assertRefused(json.deepCopy().put(field, json.get(field).textValue() + "0"));
+      assertRefused(json.deepCopy().put(field, json.get(field).stringValue() + "0"));
     }
-    assertRefused(json.deepCopy().put("nonce", json.get("nonce").textValue() + "00"));
+    assertRefused(json.deepCopy().put("nonce", json.get("nonce").stringValue() + "00"));
     assertRefused(json.deepCopy().put("nonce", "00".repeat(11)));
     assertRefused(json.deepCopy().put("encrypted_data", "00".repeat(15)));
     assertRefused(json.deepCopy().put("sender_tee_pubkey", "04" + "00".repeat(96)));

@@ -4,9 +4,6 @@ import static io.novakms.testing.Refusals.assertRefusedAs;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.Vectors;
 import io.novakms.crypto.CryptoProviders;
 import io.novakms.crypto.EnvelopeCipher;
@@ -28,6 +25,9 @@ import java.util.concurrent.TimeoutException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 class EnvelopesTest {
   private static final CryptoProviders PROVIDERS = CryptoProviders.available();
@@ -48,10 +48,10 @@ class EnvelopesTest {
       TeeKeys receiver =
           new TeeKeys(
               WalletKey.generate(PROVIDERS),
-              p384.importPkcs8(Hex.decode(vector.get("receiver_private_pkcs8").textValue())));
+              p384.importPkcs8(Hex.decode(vector.get("receiver_private_pkcs8").stringValue())));
       JsonNode envelope = vector.get("envelope");
-      TeePublicKey sender = TeePublicKey.parse(envelope.get("sender_tee_pubkey").textValue());
-      String plaintext = vector.get("plaintext").textValue();
+      TeePublicKey sender = TeePublicKey.parse(envelope.get("sender_tee_pubkey").stringValue());
+      String plaintext = vector.get("plaintext").stringValue();
 
       if (plaintext.startsWith("{")) {
         assertThat(envelopes(receiver).open(sender, envelope).body())
@@ -109,7 +109,7 @@ class EnvelopesTest {
 
   @Test
   void forgeryUsesUpNoNonce() {
-    byte[] altered = Flip.oneBitOf(Hex.decode(sealed.get(Envelope.FIELD).textValue()), 3);
+    byte[] altered = Flip.oneBitOf(Hex.decode(sealed.get(Envelope.FIELD).stringValue()), 3);
     assertRefused(
         Kind.BAD_REQUEST, alice, sealed.deepCopy().put(Envelope.FIELD, Hex.encode(altered)));
 
@@ -119,7 +119,7 @@ class EnvelopesTest {
   @Test
   void anyFlippedBitOfAnyFieldIsRefused() {
     for (String field : new String[] {"sender_tee_pubkey", "nonce", "encrypted_data"}) {
-      byte[] bytes = Hex.decode(sealed.get(field).textValue());
+      byte[] bytes = Hex.decode(sealed.get(field).stringValue());
       for (int bit = 0; bit < 8 * bytes.length; bit++) {
         ObjectNode altered = sealed.deepCopy().put(field, Hex.encode(Flip.oneBitOf(bytes, bit)));
         assertThatThrownBy(() -> bobEnvelopes.open(alice, altered))

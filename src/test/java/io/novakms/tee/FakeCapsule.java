@@ -1,6 +1,5 @@
 package io.novakms.tee;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.sun.net.httpserver.HttpExchange;
 import io.novakms.testing.LocalServer;
 import java.io.IOException;
@@ -9,6 +8,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import tools.jackson.databind.JsonNode;
 
 /** A Capsule API that answers each call as a test tells it to, true or not. */
 final class FakeCapsule implements AutoCloseable {

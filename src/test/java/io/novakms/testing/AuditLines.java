@@ -1,6 +1,5 @@
 package io.novakms.testing;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.audit.AuditLog;
 import io.novakms.crypto.StrictJson;
 import java.util.List;
@@ -10,6 +9,7 @@ import java.util.logging.Level;
 import java.util.logging.LogRecord;
 import java.util.logging.Logger;
 import java.util.logging.SimpleFormatter;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * The lines of the audit log that are written while it is open. Nothing else of the process may

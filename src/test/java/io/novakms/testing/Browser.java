@@ -2,9 +2,6 @@ package io.novakms.testing;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -34,6 +31,8 @@ import org.openqa.selenium.chrome.ChromeOptions;
 import org.openqa.selenium.interactions.Actions;
 import org.openqa.selenium.logging.LogType;
 import org.openqa.selenium.logging.LoggingPreferences;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /**
  * A real Chromium without a window, with a profile of its own that goes when it is closed. It keeps
@@ -239,8 +238,8 @@ public final class Browser implements AutoCloseable {
                     + "axe.run(document).then("
                     + "r => done(JSON.stringify(r.violations)), e => done('[{\"id\":\"' + e + '\"}]'));");
     return StreamSupport.stream(json(found).spliterator(), false)
-        .filter(fault -> !List.of("minor", "moderate").contains(fault.path("impact").asText()))
-        .map(fault -> fault.path("id").asText() + ": " + fault.path("nodes"))
+        .filter(fault -> !List.of("minor", "moderate").contains(fault.path("impact").asString()))
+        .map(fault -> fault.path("id").asString() + ": " + fault.path("nodes"))
         .toList();
   }
 
@@ -256,8 +255,8 @@ public final class Browser implements AutoCloseable {
   public List<String> requests() {
     return driver.manage().logs().get(LogType.PERFORMANCE).getAll().stream()
         .map(entry -> json(entry.getMessage()).path("message"))
-        .filter(message -> message.path("method").asText().equals("Network.requestWillBeSent"))
-        .map(message -> message.at("/params/request/url").asText())
+        .filter(message -> message.path("method").asString().equals("Network.requestWillBeSent"))
+        .map(message -> message.at("/params/request/url").asString())
         .toList();
   }
 
@@ -298,10 +297,6 @@ public final class Browser implements AutoCloseable {
   }
 
   private static JsonNode json(String text) {
-    try {
-      return JSON.readTree(text);
-    } catch (JsonProcessingException e) {
-      throw new UncheckedIOException(e);
-    }
+    return JSON.readTree(text);
   }
 }

@@ -1,7 +1,5 @@
 package io.novakms.testing;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.auth.CallerKind;
 import io.novakms.auth.ProofOfPossession;
 import io.novakms.crypto.StrictJson;
@@ -28,6 +26,8 @@ import java.util.List;
 import java.util.Optional;
 import org.web3j.crypto.Keys;
 import org.web3j.crypto.Sign;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * A client that looks at nodes as the one that is built into the Capsule runtime does (protocol,
@@ -132,13 +132,13 @@ public final class CapsuleRuntimeClient {
     JsonNode node = json(url, "/status").path("node");
     return new Node(
         url,
-        Wallet.parse(node.path("tee_wallet").asText()),
-        TeePublicKey.parse(node.path("tee_pubkey").asText()));
+        Wallet.parse(node.path("tee_wallet").asString()),
+        TeePublicKey.parse(node.path("tee_pubkey").asString()));
   }
 
   private HttpRequest request(Node node, String method, String path, Optional<ObjectNode> body)
       throws IOException, InterruptedException {
-    String nonce = json(node.url(), "/nonce").path("nonce").asText();
+    String nonce = json(node.url(), "/nonce").path("nonce").asString();
     String timestamp = Long.toString(System.currentTimeMillis() / 1000);
     String message = ProofOfPossession.message(CallerKind.APP, nonce, node.wallet(), timestamp);
     HttpRequest.Builder request =
@@ -208,6 +208,6 @@ public final class CapsuleRuntimeClient {
   }
 
   private static byte[] bytes(JsonNode answer, String field) {
-    return Base64.getDecoder().decode(answer.path(field).textValue());
+    return Base64.getDecoder().decode(answer.path(field).stringValue(null));
   }
 }

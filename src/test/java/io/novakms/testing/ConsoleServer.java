@@ -1,6 +1,5 @@
 package io.novakms.testing;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.sun.net.httpserver.HttpExchange;
 import io.novakms.http.console.ConsoleFiles;
 import io.novakms.http.console.ConsoleResource;
@@ -12,6 +11,7 @@ import java.nio.file.Path;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntSupplier;
 import java.util.function.Supplier;
+import tools.jackson.databind.JsonNode;
 
 /** Serves the console's files as they are, under its headers, with a state that a test supplies. */
 public final class ConsoleServer implements AutoCloseable {

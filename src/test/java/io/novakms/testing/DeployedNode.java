@@ -1,9 +1,5 @@
 package io.novakms.testing;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.crypto.CryptoProviders;
 import io.novakms.crypto.SecretSealing;
 import io.novakms.crypto.StoredValues;
@@ -22,6 +18,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * A model of the node that is deployed today, as a peer of a current node: what it does better or
@@ -57,7 +57,7 @@ public final class DeployedNode {
   /** A record, and the number of the change that made it. */
   private record Held(AppId app, ObjectNode json, long change) {
     String key() {
-      return json.path("key").textValue();
+      return json.path("key").stringValue(null);
     }
 
     boolean isTombstone() {
@@ -133,7 +133,7 @@ public final class DeployedNode {
   public Optional<String> get(AppId app, String key) {
     return Optional.ofNullable(records.get(app + "/" + key))
         .filter(held -> held.isLive(clock.millis()))
-        .map(held -> Hex.decode(held.json().path("value").textValue()))
+        .map(held -> Hex.decode(held.json().path("value").stringValue(null)))
         .map(stored -> values.open(secret.keys().dataKey(app), stored))
         .map(plain -> new String(plain, StandardCharsets.UTF_8));
   }
@@ -187,11 +187,11 @@ public final class DeployedNode {
       throw new KmsException(Kind.UNAVAILABLE, "the service is not available");
     }
     ObjectNode answer = JSON.objectNode().put("status", "ok");
-    switch (request.path("type").asText()) {
+    switch (request.path("type").asString()) {
       case "delta" -> merge(request.path("data"), answer);
       case "snapshot_request" -> answer.set("data", data(held -> true));
       case "master_secret_request" -> {
-        TeePublicKey receiver = TeePublicKey.parse(request.path("ecdh_pubkey").asText());
+        TeePublicKey receiver = TeePublicKey.parse(request.path("ecdh_pubkey").asString());
         answer.set("sealed", sealing.seal(receiver, secret.secret()).toJson());
       }
       default -> throw new KmsException(Kind.BAD_REQUEST, "unknown type");
@@ -235,7 +235,7 @@ public final class DeployedNode {
 
   /** Merges as section 8 of the protocol says, but for keys that another had forgotten. */
   private boolean merge(AppId app, ObjectNode incoming) {
-    String place = app + "/" + incoming.path("key").textValue();
+    String place = app + "/" + incoming.path("key").stringValue(null);
     Held existing = records.get(place);
     if (existing == null) {
       keep(place, app, incoming);
@@ -273,7 +273,7 @@ public final class DeployedNode {
   }
 
   private static byte[] bytes(JsonNode json) {
-    String hex = json.path("value").textValue();
+    String hex = json.path("value").stringValue(null);
     return hex == null ? new byte[0] : Hex.decode(hex);
   }
 

@@ -1,14 +1,14 @@
 package io.novakms.testing;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.crypto.StrictJson;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Damaged copies of valid input, which every build tries. Jazzer runs only in its own profile. */
 public final class Edits {
@@ -32,8 +32,8 @@ public final class Edits {
     List<JsonNode> copies = new ArrayList<>();
     if (valid instanceof ObjectNode object) {
       object
-          .fieldNames()
-          .forEachRemaining(
+          .propertyNames()
+          .forEach(
               name -> {
                 copies.add(object.deepCopy().without(name));
                 replacements(object.get(name))

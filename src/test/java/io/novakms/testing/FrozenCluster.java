@@ -1,6 +1,5 @@
 package io.novakms.testing;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.crypto.MasterSecret;
 import io.novakms.crypto.StrictJson;
 import io.novakms.model.Hex;
@@ -17,6 +16,7 @@ import java.util.List;
 import java.util.stream.IntStream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
+import tools.jackson.databind.JsonNode;
 
 /**
  * The files that a cluster of one release wrote. {@code src/test/resources/released/README.md}
@@ -94,13 +94,13 @@ public record FrozenCluster(String release) {
 
   /** Returns the master secret as it was up to {@code generation}, which is 0 or 1. */
   public MasterSecret secret(int generation) {
-    byte[] all = Hex.decode(expected("master_secret").asText());
+    byte[] all = Hex.decode(expected("master_secret").asString());
     return MasterSecret.of(Arrays.copyOf(all, (generation + 1) * MasterSecret.BYTES));
   }
 
   /** Returns the wallet of the node or app in the directory {@code name}. */
   public Wallet wallet(String name) {
-    return Wallet.parse(json(name + "/identity.json").required("wallet").asText());
+    return Wallet.parse(json(name + "/identity.json").required("wallet").asString());
   }
 
   private ZipFile zip() throws IOException {

@@ -4,9 +4,6 @@ import static io.novakms.testing.TestApp.object;
 import static io.novakms.testing.TestApp.value;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.caller.CallerKeys;
 import io.novakms.caller.NodeAddress;
 import io.novakms.caller.NodeCaller;
@@ -18,6 +15,9 @@ import io.novakms.tool.ChannelUse;
 import java.net.URI;
 import java.time.Duration;
 import java.util.Optional;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** The largest requests and responses that the default limits allow, for tests of fronts. */
 public final class LargestCalls {
@@ -47,6 +47,8 @@ public final class LargestCalls {
     JsonNode written = app.call("POST", "/kms/batch", Optional.of(batch), LIMIT);
 
     assertThat(read.get("value")).isEqualTo(largest.get("value"));
-    assertThat(written.get("results").findValuesAsText("status")).hasSize(100).containsOnly("200");
+    assertThat(written.get("results").findValuesAsString("status"))
+        .hasSize(100)
+        .containsOnly("200");
   }
 }

@@ -98,7 +98,7 @@ public abstract class OfflineWorld implements World, Substitutes {
     ScriptedProvider provider = ScriptedProvider.answering(new MemoryRegistry());
     provider.follow(
         batch -> {
-          if (!batch.findValuesAsText("method").stream().allMatch("eth_chainId"::equals)) {
+          if (!batch.findValuesAsString("method").stream().allMatch("eth_chainId"::equals)) {
             throw new IOException("there is no chain in this test");
           }
           return provider.proper(batch);

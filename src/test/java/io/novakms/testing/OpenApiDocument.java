@@ -1,8 +1,8 @@
 package io.novakms.testing;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Reads OpenAPI documents. */
 public final class OpenApiDocument {
@@ -15,13 +15,13 @@ public final class OpenApiDocument {
    * since schemas may refer to themselves.
    */
   public static JsonNode resolved(JsonNode document) {
-    ObjectNode resolved = document.deepCopy();
+    ObjectNode resolved = document.asObject().deepCopy();
     resolved.set("paths", resolve(document.path("paths"), document));
     return resolved;
   }
 
   private static JsonNode resolve(JsonNode node, JsonNode document) {
-    String reference = node.path("$ref").asText(SCHEMAS);
+    String reference = node.path("$ref").asString(SCHEMAS);
     if (!reference.startsWith(SCHEMAS)) {
       return resolve(document.at(reference.substring(1)), document);
     }

@@ -1,10 +1,10 @@
 package io.novakms.testing;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.crypto.StrictJson;
 import java.util.Locale;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Builds the requests of a key that may pay ether to one payee within the budget {@value #BUDGET},
@@ -52,7 +52,7 @@ public record Payments(String key, long max, long seconds) {
 
   /** Returns the used amount in the response to {@link #usage}. */
   public static long used(JsonNode response) {
-    return Long.parseLong(response.path("budgets").path(BUDGET).path("used").textValue());
+    return Long.parseLong(response.path("budgets").path(BUDGET).path("used").stringValue(null));
   }
 
   /** Returns the amount that the response to {@link #pay} reports as charged. */

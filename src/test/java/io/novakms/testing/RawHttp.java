@@ -1,6 +1,5 @@
 package io.novakms.testing;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -15,6 +14,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import javax.net.SocketFactory;
 import javax.net.ssl.SSLContext;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Requests exactly as a test spells them, which no HTTP client would send: one connection each,

@@ -3,9 +3,6 @@ package io.novakms.testing;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.auth.Binding;
 import io.novakms.auth.CallerKind;
 import io.novakms.crypto.StrictJson;
@@ -18,6 +15,9 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /** An instance of an app that calls a node over HTTP as it should, or piece by piece. */
 public final class TestApp {
@@ -82,7 +82,7 @@ public final class TestApp {
 
   /** The text that a read of {@link #value} found. */
   public static String text(JsonNode read) {
-    byte[] value = Base64.getDecoder().decode(read.path("value").textValue());
+    byte[] value = Base64.getDecoder().decode(read.path("value").stringValue(null));
     return new String(value, StandardCharsets.UTF_8);
   }
 
@@ -94,7 +94,7 @@ public final class TestApp {
             .pollDelay(Duration.ZERO)
             .until(() -> http.send("GET", "/nonce"), given -> given.status() != 503);
     assertThat(answer.status()).as(answer.toString()).isEqualTo(200);
-    return StrictJson.object(answer.body()).get("nonce").textValue();
+    return StrictJson.object(answer.body()).get("nonce").stringValue();
   }
 
   /** A proof with the nonce that the last answer brought, else a fresh one. */
@@ -143,7 +143,7 @@ public final class TestApp {
     JsonNode bound = ((ObjectNode) opened).remove(Binding.FIELD);
     String signature = exchange.proof().getOrDefault("x-app-signature", "");
     Binding asked =
-        Binding.of(bound.path("method").asText(), bound.path("route").asText(), signature);
+        Binding.of(bound.path("method").asString(), bound.path("route").asString(), signature);
     if (!asked.isOfAnswerToPeer(bound, 200)) {
       throw new AssertionError("bound to another request: " + bound);
     }

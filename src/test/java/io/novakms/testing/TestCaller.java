@@ -1,7 +1,5 @@
 package io.novakms.testing;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.auth.CallerKind;
 import io.novakms.auth.ProofOfPossession;
 import io.novakms.crypto.CryptoProviders;
@@ -25,6 +23,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** A caller with keys of its own, as an app or as a peer. */
 public final class TestCaller {

@@ -1,7 +1,5 @@
 package io.novakms.testing;
 
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.crypto.CryptoProviders;
 import io.novakms.model.AppId;
 import io.novakms.model.TeePublicKey;
@@ -17,6 +15,8 @@ import java.io.IOException;
 import java.math.BigInteger;
 import java.time.Duration;
 import java.util.stream.Stream;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Lets a test outside the server say what the ticks of the test node do, and see what happened:

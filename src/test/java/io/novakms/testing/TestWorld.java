@@ -1,7 +1,5 @@
 package io.novakms.testing;
 
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.audit.AuditOutput;
 import io.novakms.audit.LoggerOutput;
 import io.novakms.config.KmsConfig;
@@ -46,6 +44,8 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * A world for tests of entries: the keys are real, and a test says what time it is, what the
@@ -162,7 +162,7 @@ public final class TestWorld extends OfflineWorld {
         "echo",
         request -> {
           answered.add(request);
-          return ok().put("text", request.inner().path("text").textValue());
+          return ok().put("text", request.inner().path("text").stringValue(null));
         },
         "hold",
         request -> {

@@ -4,9 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.fail;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.crypto.CryptoProviders;
 import io.novakms.crypto.InsecureSecretAccess;
 import io.novakms.crypto.WalletKey;
@@ -27,6 +24,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.web3j.crypto.ECKeyPair;
 import org.web3j.crypto.Wallet;
 import org.web3j.crypto.exception.CipherException;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.node.ObjectNode;
 
 /** An owner's key is stored only under a strong encryption, and no error shows it. */
 class OwnerKeyFileTest {
@@ -44,10 +44,10 @@ class OwnerKeyFileTest {
     WalletKey key = keyFile().create(PASSWORD.toCharArray());
 
     JsonNode stored = JSON.readTree(path().toFile());
-    assertThat("0x" + stored.path("address").asText()).isEqualTo(key.wallet().address());
+    assertThat("0x" + stored.path("address").asString()).isEqualTo(key.wallet().address());
     assertThat(stored.at("/crypto/kdfparams/n").intValue()).isGreaterThanOrEqualTo(1 << 17);
     assertThat(stored.at("/crypto/kdfparams/r").intValue()).isGreaterThanOrEqualTo(8);
-    assertThat(stored.at("/crypto/cipher").asText()).isEqualTo("aes-128-ctr");
+    assertThat(stored.at("/crypto/cipher").asString()).isEqualTo("aes-128-ctr");
     assertThat(stored.toString()).doesNotContain(Hex.encode(InsecureSecretAccess.bytes(key)));
     assertThat(Files.getPosixFilePermissions(path()))
         .isEqualTo(PosixFilePermissions.fromString("rw-------"));
@@ -106,8 +106,8 @@ class OwnerKeyFileTest {
       keyFile().create(PASSWORD.toCharArray());
 
       JsonNode stored = JSON.readTree(path().toFile()).path("crypto");
-      strength.assertFresh(Hex.decode(stored.at("/kdfparams/salt").asText()), 32);
-      strength.assertFresh(Hex.decode(stored.at("/cipherparams/iv").asText()), 16);
+      strength.assertFresh(Hex.decode(stored.at("/kdfparams/salt").asString()), 32);
+      strength.assertFresh(Hex.decode(stored.at("/cipherparams/iv").asString()), 16);
     }
   }
 

@@ -3,7 +3,6 @@ package io.novakms.wiring;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.acceptance.SingleNode;
 import io.novakms.crypto.StrictJson;
 import io.novakms.devnet.DevChain;
@@ -31,6 +30,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Deploys the WAR with a CDI alternative for the registry bean, on a real chain. The build runs
@@ -112,8 +112,8 @@ class RegistryAlternativeIT {
 
   private void register() {
     DevChain contracts = chain.contracts();
-    Wallet wallet = Wallet.parse(status().path("tee_wallet").textValue());
-    TeePublicKey key = TeePublicKey.parse(status().path("tee_pubkey").textValue());
+    Wallet wallet = Wallet.parse(status().path("tee_wallet").stringValue(null));
+    TeePublicKey key = TeePublicKey.parse(status().path("tee_pubkey").stringValue(null));
     contracts.fund(wallet, DevChain.ONE_ETHER);
     contracts.registerInstance(
         contracts.kmsAppId(),
@@ -132,7 +132,7 @@ class RegistryAlternativeIT {
     await()
         .atMost(SingleNode.SOON)
         .untilAsserted(
-            () -> assertThat(status().path("reason").asText()).isEqualTo("not_registered"));
+            () -> assertThat(status().path("reason").asString()).isEqualTo("not_registered"));
     assertThat(health()).isEqualTo(503);
   }
 

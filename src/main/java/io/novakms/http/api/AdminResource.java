@@ -1,6 +1,5 @@
 package io.novakms.http.api;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.admin.AdminOperation;
 import io.novakms.admin.RemoteAdmin;
 import io.novakms.http.guard.PersonGuard;
@@ -15,6 +14,7 @@ import jakarta.ws.rs.Path;
 import jakarta.ws.rs.PathParam;
 import jakarta.ws.rs.core.Context;
 import jakarta.ws.rs.core.Response;
+import tools.jackson.databind.JsonNode;
 
 /** {@code POST /admin/{operation}}: what JMX offers, for the wallets in {@code KMS_OPERATORS}. */
 @ApplicationScoped

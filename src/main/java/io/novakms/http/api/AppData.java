@@ -1,7 +1,5 @@
 package io.novakms.http.api;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.audit.AuditEvent.Target;
 import io.novakms.config.KmsConfig;
 import io.novakms.crypto.StoredValues;
@@ -39,6 +37,8 @@ import jakarta.inject.Inject;
 import java.math.BigInteger;
 import java.util.Optional;
 import java.util.function.Supplier;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Lists, reads, writes and deletes the values of an app (protocol, section 6). The app and the key

@@ -1,9 +1,5 @@
 package io.novakms.http.api;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.http.guard.AuthenticatedRequest;
 import io.novakms.http.guard.RequestAudit;
 import io.novakms.http.message.Errors;
@@ -22,6 +18,10 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Executes the operations of a batch with the handlers of the single requests. Each operation has
@@ -108,7 +108,7 @@ final class BatchOperations {
     int worst = 0;
     for (Single single : singles) {
       ObjectNode result = result(attempts.get(single.phase()).next(), single.request().audit());
-      int status = result.get(STATUS).intValue();
+      int status = result.get(STATUS).intValue(0);
       metrics.batches().countOperation(single.operation(), status);
       worst = Math.max(worst, status);
       results.add(result);

@@ -1,6 +1,5 @@
 package io.novakms.http.api;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.metrics.BatchOperation;
 import io.novakms.model.KmsException;
 import io.novakms.model.KmsException.Kind;
@@ -13,6 +12,7 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
 
 /**
  * The body of {@code POST /kms/batch}. Only the structure is checked here. Each operation checks
@@ -59,7 +59,7 @@ record BatchRequest(List<Entry> entries) {
     }
     List<Entry> entries = new ArrayList<>();
     for (JsonNode entry : operations) {
-      BatchOperation operation = BY_WORD.get(entry.path("op").asText());
+      BatchOperation operation = BY_WORD.get(entry.path("op").asString(""));
       if (operation == null) {
         throw refused(
             position(entries.size())
@@ -85,7 +85,7 @@ record BatchRequest(List<Entry> entries) {
     Map<String, Integer> firstUse = new HashMap<>();
     for (int i = 0; i < entries.size(); i++) {
       Entry entry = entries.get(i);
-      String key = entry.body().path("key").textValue();
+      String key = entry.body().path("key").stringValue(null);
       if (key != null && ON_STORED_KEYS.contains(entry.operation())) {
         Integer first = firstUse.putIfAbsent(key, i);
         if (first != null && !(isRead(entry) && isRead(entries.get(first)))) {

@@ -1,6 +1,5 @@
 package io.novakms.http.api;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.attestation.OriginRecord;
 import io.novakms.audit.Actor;
 import io.novakms.audit.AuditLog;
@@ -37,6 +36,7 @@ import jakarta.ws.rs.core.Context;
 import jakarta.ws.rs.core.MediaType;
 import jakarta.ws.rs.core.Request;
 import jakarta.ws.rs.core.Response;
+import tools.jackson.databind.node.ObjectNode;
 
 /** {@code /custody}: the custody file for everyone, and shares from custodians. */
 @ApplicationScoped

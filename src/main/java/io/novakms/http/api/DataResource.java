@@ -1,6 +1,5 @@
 package io.novakms.http.api;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.auth.ChannelRoute;
 import io.novakms.http.guard.AuthenticatedRequest;
 import io.novakms.http.guard.RequestGuard;
@@ -19,6 +18,7 @@ import jakarta.ws.rs.Path;
 import jakarta.ws.rs.core.Context;
 import jakarta.ws.rs.core.Response;
 import java.util.Optional;
+import tools.jackson.databind.JsonNode;
 
 /** {@code /kms/data}: an app's values (protocol, section 6). */
 @ApplicationScoped

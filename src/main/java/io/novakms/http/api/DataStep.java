@@ -1,6 +1,5 @@
 package io.novakms.http.api;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.message.RecordKey;
 import io.novakms.store.DataRecord;
 import io.novakms.sync.claim.ConditionalWrite;
@@ -11,6 +10,7 @@ import io.novakms.sync.read.FreshReads;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import tools.jackson.databind.JsonNode;
 
 /**
  * The next thing that an operation needs. An operation describes its waits instead of performing

@@ -1,6 +1,5 @@
 package io.novakms.http.api;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.http.guard.AuthenticatedRequest;
 import io.novakms.model.Attempt;
 import io.novakms.model.KmsException;
@@ -19,6 +18,7 @@ import java.util.List;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import tools.jackson.databind.JsonNode;
 
 /** Runs the {@linkplain DataStep steps} of operations to their end. Thread-safe. */
 final class DataSteps {

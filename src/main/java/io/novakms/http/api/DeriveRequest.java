@@ -1,11 +1,11 @@
 package io.novakms.http.api;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.crypto.KeyDerivation;
 import io.novakms.http.message.Fields;
 import io.novakms.model.KmsException;
 import io.novakms.model.KmsException.Kind;
 import java.nio.charset.StandardCharsets;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Which of its keys an app asks for (protocol, section 6). One that an app may not have can't be

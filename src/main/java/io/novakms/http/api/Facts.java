@@ -1,8 +1,5 @@
 package io.novakms.http.api;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.model.Wallet;
 import io.novakms.node.Finding;
 import io.novakms.peer.ServiceVerdict;
@@ -12,6 +9,9 @@ import java.time.Instant;
 import java.util.Collection;
 import java.util.Locale;
 import java.util.Optional;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /** A JSON object that shows a node, field by field, in the order in which they are added. */
 public final class Facts {
@@ -51,11 +51,11 @@ public final class Facts {
     } else if (value instanceof Collection<?> all) {
       return JSON.arrayNode().addAll(all.stream().map(Facts::toJson).toList());
     } else if (value instanceof String || value instanceof Instant) {
-      return JSON.textNode(value.toString());
+      return JSON.stringNode(value.toString());
     } else if (value instanceof Wallet wallet) {
-      return JSON.textNode(wallet.address());
+      return JSON.stringNode(wallet.address());
     } else if (value instanceof Enum<?> constant) {
-      return JSON.textNode(constant.name().toLowerCase(Locale.ROOT));
+      return JSON.stringNode(constant.name().toLowerCase(Locale.ROOT));
     } else if (value instanceof Boolean truth) {
       return JSON.booleanNode(truth);
     } else if (value instanceof Duration span) {

@@ -1,7 +1,5 @@
 package io.novakms.http.api;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.budget.BudgetExceededException;
 import io.novakms.budget.Ledgers;
 import io.novakms.budget.Spending;
@@ -19,6 +17,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Applies the budgets of key policies to requests: it releases signatures once they are charged,

@@ -1,9 +1,5 @@
 package io.novakms.http.api;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.http.guard.AuthenticatedRequest;
 import io.novakms.model.AppId;
 import io.novakms.model.KmsException;
@@ -19,6 +15,10 @@ import io.novakms.sync.repair.Repair;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Lists the keys of an app, all at once or in pages. Thread-safe. */
 final class KeyLists {

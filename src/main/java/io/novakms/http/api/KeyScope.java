@@ -1,7 +1,5 @@
 package io.novakms.http.api;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.audit.AuditEvent.Target;
 import io.novakms.crypto.KeyDerivation;
 import io.novakms.crypto.MasterSecret;
@@ -21,6 +19,8 @@ import io.novakms.registry.AppCaller;
 import io.novakms.secret.VerifiedSecret;
 import java.util.List;
 import java.util.Optional;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * The app, the policy and the generation of the master secret that a requested key is bound to. All
@@ -54,7 +54,7 @@ record KeyScope(
   private static KeyScope of(
       AuthenticatedRequest<AppCaller> request, Target key, RecentPolicies policies) {
     JsonNode body = request.body();
-    body.fieldNames().forEachRemaining(KeyScope::refuseOtherCase);
+    body.propertyNames().forEach(KeyScope::refuseOtherCase);
     VerifiedSecret secret = request.secret();
     int generation =
         (int) new Fields(body).numberOrDigits("generation", 0, 0, MasterSecret.MAX_GENERATION);

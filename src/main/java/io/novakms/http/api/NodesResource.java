@@ -1,6 +1,5 @@
 package io.novakms.http.api;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.http.guard.PubliclyLimited;
 import io.novakms.node.NodeObserver;
 import io.novakms.node.NodeSnapshot;
@@ -11,6 +10,7 @@ import jakarta.ws.rs.GET;
 import jakarta.ws.rs.Path;
 import jakarta.ws.rs.Produces;
 import jakarta.ws.rs.core.MediaType;
+import tools.jackson.databind.JsonNode;
 
 /**
  * {@code GET /nodes}: the members of the cluster, as last seen. It starts probes that are due and

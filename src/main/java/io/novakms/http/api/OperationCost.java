@@ -1,7 +1,7 @@
 package io.novakms.http.api;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.crypto.SigningAlgorithm;
+import tools.jackson.databind.JsonNode;
 
 /**
  * What operations count against a rate limit, in tenths of a request.
@@ -46,6 +46,7 @@ final class OperationCost {
 
   /** An operation with an invalid algorithm fails before it uses a key. */
   private static SigningAlgorithm algorithm(JsonNode body) {
-    return SigningAlgorithm.of(body.path("algorithm").asText()).orElse(SigningAlgorithm.SECP256K1);
+    return SigningAlgorithm.of(body.path("algorithm").asString(""))
+        .orElse(SigningAlgorithm.SECP256K1);
   }
 }

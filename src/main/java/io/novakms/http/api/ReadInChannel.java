@@ -1,10 +1,10 @@
 package io.novakms.http.api;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.http.message.Fields;
 import io.novakms.model.KmsException;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletRequestWrapper;
+import tools.jackson.databind.JsonNode;
 
 /** Presents the route in the plaintext of {@code POST /kms/data} as the route of a GET. */
 final class ReadInChannel extends HttpServletRequestWrapper {

@@ -1,10 +1,10 @@
 package io.novakms.http.api;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.model.AppId;
 import io.novakms.model.KmsException;
 import io.novakms.policy.Policy;
 import java.util.concurrent.atomic.AtomicReferenceArray;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Remembers a few parsed policies, because an app sends the same one with every request, and

@@ -2,7 +2,6 @@ package io.novakms.http.api;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.crypto.ClientCiphertexts;
 import io.novakms.http.message.Fields;
 import io.novakms.model.KmsException;
@@ -14,6 +13,7 @@ import io.novakms.secret.VerifiedSecret;
 import io.novakms.sync.claim.Once;
 import java.util.Arrays;
 import java.util.Base64;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * A request for a secret that only the callers of a policy can decrypt. It has {@code plaintext}

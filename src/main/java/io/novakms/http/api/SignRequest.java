@@ -1,6 +1,5 @@
 package io.novakms.http.api;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.crypto.SigningAlgorithm;
 import io.novakms.http.message.Fields;
 import io.novakms.model.KmsException;
@@ -8,6 +7,7 @@ import io.novakms.signing.Signable;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Something to sign: the body of {@code POST /kms/sign} (protocol, section 6).

@@ -1,7 +1,6 @@
 package io.novakms.http.api;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
-import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.audit.SignatureFacts;
 import io.novakms.crypto.Keccak;
 import io.novakms.model.AppId;
@@ -13,6 +12,7 @@ import io.novakms.signing.EthereumTransaction;
 import io.novakms.signing.Signable;
 import java.math.BigInteger;
 import java.util.Optional;
+import tools.jackson.databind.JsonNode;
 
 /** The answer to {@link SignRequest} (protocol, section 6). */
 @JsonInclude(JsonInclude.Include.NON_NULL)

@@ -1,7 +1,5 @@
 package io.novakms.http.api;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.audit.AuditLog;
 import io.novakms.audit.AuditStatus;
 import io.novakms.config.KmsConfig;
@@ -26,6 +24,8 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Optional;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** {@code GET /status}: what this node knows and does, for peers and for people. */
 @ApplicationScoped

@@ -1,6 +1,5 @@
 package io.novakms.http.api;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.auth.CallerKind;
 import io.novakms.crypto.SealedSecret;
 import io.novakms.http.guard.AuthenticatedRequest;
@@ -34,6 +33,7 @@ import jakarta.ws.rs.core.Context;
 import jakarta.ws.rs.core.MediaType;
 import jakarta.ws.rs.core.Response;
 import java.util.Set;
+import tools.jackson.databind.JsonNode;
 
 /** {@code POST /sync}: what the other nodes ask (protocol, section 7). */
 @ApplicationScoped
@@ -95,7 +95,7 @@ public class SyncResource {
   }
 
   private JsonNode answer(AuthenticatedRequest<Peer> request) {
-    String type = request.body().path("type").asText();
+    String type = request.body().path("type").asString("");
     audit(request.audit(), type);
     if (!IN_GRACE.contains(type)) {
       request.requireChain("every request of a member except reads and reports of the outage");

@@ -1,6 +1,5 @@
 package io.novakms.http.console;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.auth.ClientAddressResolver;
 import io.novakms.config.KmsConfig;
 import io.novakms.http.console.ConsoleFiles.ConsoleFile;
@@ -39,6 +38,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
 
 /**
  * {@code /console/}: a page that shows this node and its cluster to people. It only reads, and

@@ -1,6 +1,5 @@
 package io.novakms.http.guard;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.auth.Proof;
 import io.novakms.http.exchange.MemoryBudget;
 import io.novakms.node.GatePermit;
@@ -9,6 +8,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.function.IntConsumer;
 import java.util.function.LongConsumer;
+import tools.jackson.databind.JsonNode;
 
 /**
  * A request that the {@link RequestGuard} admitted. Only the guard makes one, so having one means:

@@ -1,7 +1,5 @@
 package io.novakms.http.guard;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.auth.Binding;
 import io.novakms.auth.CallerKind;
 import io.novakms.auth.ChannelRoute;
@@ -20,6 +18,8 @@ import jakarta.ws.rs.core.Response.ResponseBuilder;
 import java.lang.System.Logger.Level;
 import java.time.Clock;
 import java.time.Duration;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Binds envelopes to the request that they belong to (protocol, section 6, "Bound answers"): checks
@@ -70,11 +70,11 @@ public class Bindings {
   void checkSigned(Binding binding, JsonNode body, Proof proof) {
     JsonNode bound = body.path(Binding.FIELD);
     boolean isComplete =
-        bound.path("method").isTextual()
-            && bound.path("route").isTextual()
+        bound.path("method").isString()
+            && bound.path("route").isString()
             && bound.path("at_ms").isIntegralNumber()
             && bound.path("at_ms").canConvertToLong();
-    if (!isComplete || !proof.wallet().address().equals(bound.path("signer").textValue())) {
+    if (!isComplete || !proof.wallet().address().equals(bound.path("signer").stringValue(null))) {
       throw new KmsException(
           KmsException.Kind.UNAUTHORIZED,
           "the envelope must contain 'bound' with 'method', 'route', 'at_ms' and 'signer', and"

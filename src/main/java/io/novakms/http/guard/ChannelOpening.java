@@ -1,7 +1,5 @@
 package io.novakms.http.guard;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.novakms.auth.Channels;
 import io.novakms.auth.Proof;
 import io.novakms.crypto.ChannelCipher;
@@ -10,6 +8,8 @@ import io.novakms.http.message.Fields;
 import io.novakms.model.KmsException;
 import io.novakms.registry.AppCaller;
 import java.util.Base64;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.JsonNodeFactory;
 
 /** Handles the request by which an app or an admin opens a channel (protocol, section 22). */
 record ChannelOpening(Channels channels) implements RequestGuard.Handler<AppCaller> {

@@ -1,13 +1,13 @@
 package io.novakms.http.guard;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.auth.Binding;
 import io.novakms.auth.Proof;
 import io.novakms.model.TeePublicKey;
 import jakarta.servlet.http.HttpServletResponse;
 import jakarta.ws.rs.core.Response.ResponseBuilder;
 import java.util.function.Consumer;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * The form of one request: an envelope, no body, the opening of a channel, or a message in a

@@ -1,6 +1,5 @@
 package io.novakms.http.guard;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.audit.Actor;
 import io.novakms.auth.CallerKind;
 import io.novakms.auth.ChannelRoute;
@@ -17,6 +16,7 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
+import tools.jackson.databind.JsonNode;
 
 /**
  * The steps that {@link RequestGuard} and {@link PersonGuard} share, for one request. Each guard

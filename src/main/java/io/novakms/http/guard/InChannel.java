@@ -1,8 +1,5 @@
 package io.novakms.http.guard;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.auth.ChannelRoute;
 import io.novakms.auth.Channels;
 import io.novakms.auth.Proof;
@@ -20,6 +17,9 @@ import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.Optional;
 import java.util.function.Consumer;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * The form of a request in a channel, whose response is sealed in the channel and needs no
@@ -78,7 +78,7 @@ final class InChannel extends Form implements Sealer {
     String context =
         ChannelRoute.requestContext(route.method(), route.path(), proof.nonce(), proof.timestamp());
     try {
-      byte[] sealed = Base64.getDecoder().decode(body.json().path(ChannelRoute.FIELD).asText());
+      byte[] sealed = Base64.getDecoder().decode(body.json().path(ChannelRoute.FIELD).asString(""));
       // Otherwise a value could be stored that callers without a channel can't write again.
       if (sealed.length - ChannelCipher.OVERHEAD_BYTES > limit.bytes() / 2) {
         throw limit.tooLarge();

@@ -1,8 +1,5 @@
 package io.novakms.http.guard;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.MissingNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.auth.CallerKind;
 import io.novakms.auth.Proof;
 import io.novakms.model.TeePublicKey;
@@ -12,6 +9,9 @@ import io.novakms.tee.PackedBodies;
 import jakarta.ws.rs.core.Response.ResponseBuilder;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.MissingNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * The form of a request in an envelope, whose response is an envelope with a signature (protocol,
@@ -65,15 +65,15 @@ sealed class InEnvelope extends Form {
   private ObjectNode sealForPeer(SealedBody sealed, JsonNode body, JsonNode response) {
     String field = Envelope.field(sealed.json());
     ObjectNode envelope =
-        body.path(PackedBodies.ACCEPTED).booleanValue()
+        body.path(PackedBodies.ACCEPTED).booleanValue(false)
             ? parts.envelopes().sealPacked(sealed.key(), response, field)
             : parts.envelopes().seal(sealed.key(), response, field);
     // Handlers of apps have reserved this before they changed anything.
     request
         .memory()
         .addAnswer(
-            (long) envelope.path(field).asText().length()
-                + envelope.path(PackedBodies.PACKED).asText().length());
+            (long) envelope.path(field).asString("").length()
+                + envelope.path(PackedBodies.PACKED).asString("").length());
     return envelope;
   }
 

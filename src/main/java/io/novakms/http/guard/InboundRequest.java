@@ -1,6 +1,5 @@
 package io.novakms.http.guard;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.auth.Binding;
 import io.novakms.auth.ChannelRoute;
 import io.novakms.auth.ClientAddress;
@@ -19,6 +18,7 @@ import java.io.IOException;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import tools.jackson.databind.node.ObjectNode;
 
 /** A request as it was received, with nothing of it verified. Not thread-safe. */
 public final class InboundRequest {

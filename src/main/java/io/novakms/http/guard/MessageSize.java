@@ -1,6 +1,6 @@
 package io.novakms.http.guard;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import tools.jackson.databind.JsonNode;
 
 /**
  * The size of a request and its response, in the unit of rate limits. The node's work grows with
@@ -28,8 +28,8 @@ final class MessageSize {
   /** Adds the values and texts of the response's plaintext. */
   void addResponse(JsonNode plaintext) {
     values++;
-    if (plaintext.isTextual()) {
-      bytes += plaintext.textValue().length();
+    if (plaintext.isString()) {
+      bytes += plaintext.stringValue(null).length();
     }
     plaintext.forEach(this::addResponse);
   }

@@ -7,7 +7,6 @@ import static io.novakms.http.guard.GuardStep.PROOF;
 import static io.novakms.http.guard.GuardStep.RATE_LIMIT;
 import static io.novakms.http.guard.GuardStep.REGISTRY;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.audit.Actor;
 import io.novakms.audit.AuditLog;
 import io.novakms.auth.CallerAuthentication;
@@ -42,6 +41,7 @@ import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Admits requests that a person signed with a wallet: an app's admin, or an operator.

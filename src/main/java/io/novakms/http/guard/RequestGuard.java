@@ -7,7 +7,6 @@ import static io.novakms.http.guard.GuardStep.PROOF;
 import static io.novakms.http.guard.GuardStep.RATE_LIMIT;
 import static io.novakms.http.guard.GuardStep.REGISTRY;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.audit.Actor;
 import io.novakms.audit.AuditLog;
 import io.novakms.auth.CallerAuthentication;
@@ -37,6 +36,7 @@ import jakarta.ws.rs.core.Response;
 import jakarta.ws.rs.core.Response.ResponseBuilder;
 import java.util.Optional;
 import java.util.function.Consumer;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Admits requests of apps and peers. A route's handler runs only for a caller that is proven and

@@ -1,8 +1,8 @@
 package io.novakms.http.guard;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.MissingNode;
 import io.novakms.model.TeePublicKey;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.MissingNode;
 
 /**
  * The body of a request before it is opened.

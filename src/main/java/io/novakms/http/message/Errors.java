@@ -1,6 +1,5 @@
 package io.novakms.http.message;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.auth.BusyException;
 import io.novakms.auth.RateLimitedException;
 import io.novakms.budget.BudgetExceededException;
@@ -15,6 +14,7 @@ import jakarta.ws.rs.core.MediaType;
 import jakarta.ws.rs.core.Response;
 import jakarta.ws.rs.core.Response.ResponseBuilder;
 import java.lang.System.Logger.Level;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Turns what went wrong into an answer in the protocol's shape (section 6). */
 public final class Errors {

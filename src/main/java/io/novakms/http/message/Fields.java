@@ -1,6 +1,5 @@
 package io.novakms.http.message;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.model.KmsException;
 import io.novakms.model.KmsException.Kind;
 import io.novakms.model.WriteConcern;
@@ -9,6 +8,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.Optional;
 import java.util.regex.Pattern;
+import tools.jackson.databind.JsonNode;
 
 /**
  * What an app's request holds, field by field. A field that is there has the type that the protocol
@@ -38,7 +38,7 @@ public final class Fields {
 
   /** The text {@code name}, which has to be there. */
   public String text(String name) {
-    String text = body.path(name).textValue();
+    String text = body.path(name).stringValue(null);
     if (text == null) {
       throw refused("'" + name + "' has to be a string");
     }
@@ -78,7 +78,7 @@ public final class Fields {
     if (has(name) && !body.path(name).isBoolean()) {
       throw refused("'" + name + "' has to be true or false");
     }
-    return body.path(name).booleanValue();
+    return body.path(name).booleanValue(false);
   }
 
   /** The key {@code name} of a value. */
@@ -99,7 +99,7 @@ public final class Fields {
 
   /** As {@link #number}; or the same in decimal digits as text, as deployed clients send it. */
   public long numberOrDigits(String name, long otherwise, long least, long most) {
-    String digits = body.path(name).textValue();
+    String digits = body.path(name).stringValue(null);
     if (digits == null) {
       return number(name, otherwise, least, most);
     }
@@ -127,10 +127,10 @@ public final class Fields {
       return otherwise;
     }
     boolean isLong = number.isIntegralNumber() && number.canConvertToLong();
-    if (!isLong || number.longValue() < least || number.longValue() > most) {
+    if (!isLong || number.longValue(0) < least || number.longValue(0) > most) {
       throw outOfRange(name, least, most);
     }
-    return number.longValue();
+    return number.longValue(0);
   }
 
   private static KmsException outOfRange(String name, long least, long most) {

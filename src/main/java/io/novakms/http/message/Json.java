@@ -1,9 +1,9 @@
 package io.novakms.http.message;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.PropertyNamingStrategies;
-import com.fasterxml.jackson.databind.json.JsonMapper;
+import io.novakms.crypto.JsonMappers;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.PropertyNamingStrategies;
+import tools.jackson.databind.json.JsonMapper;
 
 /**
  * How answers are written: the components of a record become {@code snake_case} fields, an unknown
@@ -11,17 +11,15 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
  */
 public final class Json {
   private static final JsonMapper MAPPER =
-      JsonMapper.builder().propertyNamingStrategy(PropertyNamingStrategies.SNAKE_CASE).build();
+      JsonMappers.builder(JsonMappers.factory())
+          .propertyNamingStrategy(PropertyNamingStrategies.SNAKE_CASE)
+          .build();
 
   private Json() {}
 
   /** The UTF-8 bytes of {@code answer}. */
   public static byte[] bytes(Object answer) {
-    try {
-      return MAPPER.writeValueAsBytes(answer);
-    } catch (JsonProcessingException e) {
-      throw new IllegalStateException("an answer can't be written as JSON", e);
-    }
+    return MAPPER.writeValueAsBytes(answer);
   }
 
   /** {@code answer} as it goes into an envelope. */

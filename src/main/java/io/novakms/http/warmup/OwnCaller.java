@@ -1,6 +1,5 @@
 package io.novakms.http.warmup;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.auth.CallerKind;
 import io.novakms.auth.ProofOfPossession;
 import io.novakms.crypto.CryptoProviders;
@@ -21,6 +20,7 @@ import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.time.Clock;
 import java.util.Map;
+import tools.jackson.databind.JsonNode;
 
 /**
  * The caller as which a node sends itself requests before it opens: an instance of an app that

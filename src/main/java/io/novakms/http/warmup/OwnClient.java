@@ -1,7 +1,5 @@
 package io.novakms.http.warmup;
 
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.config.KmsConfig;
 import io.novakms.crypto.StrictJson;
 import io.novakms.http.guard.RequestGuard;
@@ -17,6 +15,8 @@ import java.time.Clock;
 import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Asks a node what apps ask, in the forms of their clients. For one thread. */
 final class OwnClient {
@@ -79,7 +79,7 @@ final class OwnClient {
 
   private void fetchNonce() throws IOException {
     try (InputStream in = open("GET", "/nonce").getInputStream()) {
-      nonce = StrictJson.object(in).path("nonce").asText();
+      nonce = StrictJson.object(in).path("nonce").asString("");
     }
   }
 

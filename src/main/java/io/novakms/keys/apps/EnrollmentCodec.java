@@ -1,19 +1,20 @@
 package io.novakms.keys.apps;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.novakms.crypto.JsonMappers;
 import io.novakms.registry.Enrollment;
 import io.novakms.registry.Enrollment.Label;
 import io.novakms.sync.lookup.UndecidedException;
-import java.io.IOException;
 import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.node.ObjectNode;
 
 /** The stored form of an {@link Enrollment}, which later releases must be able to read. */
 final class EnrollmentCodec {
-  private static final ObjectMapper JSON = new ObjectMapper();
+  private static final ObjectMapper JSON = JsonMappers.DEFAULT;
   private static final String CREATED_AT = "created_at";
   private static final String NAME = "name";
   private static final String VERSION = "first_version";
@@ -34,10 +35,10 @@ final class EnrollmentCodec {
     try {
       JsonNode json = JSON.readTree(value);
       return new Enrollment(
-          new BigInteger(json.required(CREATED_AT).asText()),
+          new BigInteger(json.required(CREATED_AT).asString("")),
           label(json.required(NAME)),
           Optional.ofNullable(json.get(VERSION)).map(EnrollmentCodec::label));
-    } catch (IOException | IllegalArgumentException e) {
+    } catch (JacksonException | IllegalArgumentException e) {
       throw new UndecidedException("this node cannot read its record of the app: try another node");
     }
   }
@@ -47,6 +48,6 @@ final class EnrollmentCodec {
   }
 
   private static Label label(JsonNode json) {
-    return new Label(json.required(START).asText(), json.required(DIGEST).asText());
+    return new Label(json.required(START).asString(""), json.required(DIGEST).asString(""));
   }
 }

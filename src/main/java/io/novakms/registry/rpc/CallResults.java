@@ -60,7 +60,7 @@ public record CallResults(Map<ContractRead, RpcResponse> byRead) {
   public boolean mayLackContract(ContractRead read) {
     RpcResponse answer = byRead.get(read);
     return answer instanceof RpcResponse.Unknown
-        || answer instanceof RpcResponse.Result result && result.value().asText().equals("0x");
+        || answer instanceof RpcResponse.Result result && result.value().asString("").equals("0x");
   }
 
   /**
@@ -76,7 +76,7 @@ public record CallResults(Map<ContractRead, RpcResponse> byRead) {
       throw UnreadableException.unanswered(doubt.get());
     }
     if (answer instanceof RpcResponse.Result result) {
-      return translator.apply(result.value().asText());
+      return translator.apply(result.value().asString(""));
     }
     throw UnreadableException.malformed("the registry refuses to answer");
   }

@@ -1,10 +1,10 @@
 package io.novakms.registry.rpc;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.math.BigInteger;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.regex.Pattern;
+import tools.jackson.databind.JsonNode;
 
 /**
  * A block that answers were read at.
@@ -25,7 +25,7 @@ public record ChainBlock(long number, String hash, Instant timestamp) {
     if (block.isNull()) {
       throw UnreadableException.unanswered("the node does not have it");
     }
-    String hash = block.path("hash").asText();
+    String hash = block.path("hash").asString("");
     if (!HASH.matcher(hash).matches()) {
       throw UnreadableException.malformed("its hash is not 32 bytes in hex");
     }

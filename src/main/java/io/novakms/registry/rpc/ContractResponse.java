@@ -1,11 +1,11 @@
 package io.novakms.registry.rpc;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.registry.rpc.RpcResponse.Failure;
 import io.novakms.registry.rpc.RpcResponse.Result;
 import java.util.HexFormat;
 import java.util.Locale;
 import java.util.Optional;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Tells a contract's answer from one that only the chain's node gave. A contract answers with
@@ -41,8 +41,8 @@ final class ContractResponse {
   }
 
   private static Optional<String> doubt(JsonNode value) {
-    String text = value.asText();
-    if (!value.isTextual() || text.equals(EMPTY)) {
+    String text = value.asString("");
+    if (!value.isString() || text.equals(EMPTY)) {
       return Optional.of("the answer is empty");
     }
     if (!isHex(text)) {
@@ -65,7 +65,7 @@ final class ContractResponse {
   /** Returns a text that is equal for two answers that count and mean the same. */
   static String sense(RpcResponse answer) {
     return answer instanceof RpcResponse.Result result
-        ? result.value().asText().toLowerCase(Locale.ROOT)
+        ? result.value().asString("").toLowerCase(Locale.ROOT)
         : "refused";
   }
 }

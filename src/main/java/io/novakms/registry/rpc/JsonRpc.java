@@ -1,6 +1,5 @@
 package io.novakms.registry.rpc;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.config.KmsConfig;
 import io.novakms.model.Scheduler;
 import io.novakms.model.Ticker;
@@ -20,6 +19,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeoutException;
 import java.util.stream.IntStream;
+import tools.jackson.databind.JsonNode;
 
 /**
  * JSON-RPC to the chain's node, in batches: one HTTP request for as many calls as the node takes at

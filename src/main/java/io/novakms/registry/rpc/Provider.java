@@ -1,6 +1,5 @@
 package io.novakms.registry.rpc;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.diagnostics.LogContext;
 import io.novakms.registry.rpc.BundledReads.Answered;
 import io.novakms.registry.rpc.RpcResponse.Failure;
@@ -15,6 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
+import tools.jackson.databind.JsonNode;
 
 /**
  * One provider of the chain. Behind its URL may be many nodes, of which each call may meet another:
@@ -182,7 +182,7 @@ public final class Provider implements ChainSource {
   }
 
   static boolean isTrue(RpcResponse answer) {
-    return answer instanceof Result reported && reported.value().asBoolean();
+    return answer instanceof Result reported && reported.value().asBoolean(false);
   }
 
   @Override

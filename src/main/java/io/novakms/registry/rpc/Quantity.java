@@ -1,9 +1,9 @@
 package io.novakms.registry.rpc;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.math.BigInteger;
 import java.util.Optional;
 import java.util.regex.Pattern;
+import tools.jackson.databind.JsonNode;
 
 /** Numbers as JSON-RPC writes them: {@code 0x} and hex digits without leading zeros. */
 public final class Quantity {
@@ -18,10 +18,10 @@ public final class Quantity {
    * @throws UnreadableException where {@code node} is none
    */
   public static BigInteger parse(JsonNode node) {
-    if (!FORM.matcher(node.asText()).matches()) {
+    if (!FORM.matcher(node.asString("")).matches()) {
       throw UnreadableException.malformed("a number is not in hex");
     }
-    return new BigInteger(node.asText().substring(2), HEX);
+    return new BigInteger(node.asString("").substring(2), HEX);
   }
 
   /** The number that {@code node} holds; empty where it is none. */

@@ -1,6 +1,5 @@
 package io.novakms.registry.rpc;
 
-import com.fasterxml.jackson.databind.node.TextNode;
 import io.novakms.model.Hex;
 import java.io.ByteArrayOutputStream;
 import java.nio.BufferUnderflowException;
@@ -9,6 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import tools.jackson.databind.node.StringNode;
 
 /**
  * Many reads of contracts in one {@code eth_call}: the creation code of {@code ReadBundle.sol} is
@@ -70,11 +70,11 @@ final class ReadBundle {
    * @return empty where {@code answer} is not that of a bundle of so many reads
    */
   static Optional<List<RpcResponse>> answers(RpcResponse answer, int count) {
-    if (!(answer instanceof RpcResponse.Result result) || !result.value().isTextual()) {
+    if (!(answer instanceof RpcResponse.Result result) || !result.value().isString()) {
       return Optional.empty();
     }
     try {
-      ByteBuffer bytes = ByteBuffer.wrap(Hex.decode(result.value().asText()));
+      ByteBuffer bytes = ByteBuffer.wrap(Hex.decode(result.value().asString("")));
       if (bytes.get() != MARK) {
         return Optional.empty();
       }
@@ -98,7 +98,7 @@ final class ReadBundle {
     bytes.get(data);
     String hex = Hex.encodePrefixed(data);
     return switch (outcome) {
-      case SUCCEEDED -> new RpcResponse.Result(TextNode.valueOf(hex));
+      case SUCCEEDED -> new RpcResponse.Result(StringNode.valueOf(hex));
       case REFUSED -> new RpcResponse.Failure(REVERTED, "execution reverted", hex);
       default -> RpcResponse.Failure.MISSING;
     };

@@ -2,10 +2,7 @@ package io.novakms.registry.rpc;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.json.JsonMapper;
-import com.fasterxml.jackson.databind.node.ArrayNode;
+import io.novakms.crypto.JsonMappers;
 import java.io.ByteArrayInputStream;
 import java.io.CharConversionException;
 import java.io.IOException;
@@ -14,13 +11,18 @@ import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.exc.JacksonIOException;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ArrayNode;
 
 /**
  * JSON-RPC 2.0 batches. Answers are matched by id: a node may give them in any order, and may leave
  * some out (JSON-RPC 2.0 specification, section 6).
  */
 final class RpcCodec {
-  private static final JsonMapper JSON = new JsonMapper();
+  private static final JsonMapper JSON = JsonMappers.DEFAULT;
 
   private RpcCodec() {}
 
@@ -50,7 +52,11 @@ final class RpcCodec {
     JsonNode batch;
     try {
       batch = JSON.readTree(in);
-    } catch (JsonProcessingException | CharConversionException | NumberFormatException e) {
+    } catch (JacksonException | NumberFormatException e) {
+      if (e instanceof JacksonIOException io
+          && !(io.getCause() instanceof CharConversionException)) {
+        throw io.getCause();
+      }
       // The last is an exponent that no number type holds. A message would repeat what the other
       // side sent.
       throw new MalformedException("something that is not JSON");
@@ -72,7 +78,7 @@ final class RpcCodec {
     RpcResponse[] answers = new RpcResponse[count];
     RpcResponse otherwise = RpcResponse.Failure.MISSING;
     for (JsonNode answer : batch) {
-      int place = answer.path("id").asInt() - 1;
+      int place = answer.path("id").asInt(0) - 1;
       if (place < 0 || place >= count) {
         otherwise = rateLimit(answer).map(RpcResponse.class::cast).orElse(otherwise);
       } else if (answers[place] == null) {
@@ -88,7 +94,7 @@ final class RpcCodec {
     try {
       JsonNode json = JSON.readTree(body);
       return rateLimit(json.isArray() ? json.path(0) : json);
-    } catch (JsonProcessingException | NumberFormatException e) {
+    } catch (JacksonException | NumberFormatException e) {
       return Optional.empty();
     }
   }
@@ -132,8 +138,9 @@ final class RpcCodec {
   private static RpcResponse.Failure failure(JsonNode error) {
     // Some nodes wrap the data of a revert once more.
     JsonNode data = error.path("data");
-    String hex = data.isObject() ? data.path("data").asText() : data.asText();
-    return new RpcResponse.Failure(error.path("code").asInt(), error.path("message").asText(), hex);
+    String hex = data.isObject() ? data.path("data").asString("") : data.asString("");
+    return new RpcResponse.Failure(
+        error.path("code").asInt(0), error.path("message").asString(""), hex);
   }
 
   /** One error for a batch as a whole. The message is safe to be passed on. */

@@ -1,8 +1,5 @@
 package io.novakms.registry.tx;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.crypto.Keccak;
 import io.novakms.crypto.WalletKey;
 import io.novakms.model.Hex;
@@ -25,6 +22,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * An account that a person has the key of: sends one transaction after the other, and waits for
@@ -55,7 +55,7 @@ public final class Account {
   public record Receipt(String hash, JsonNode json) {
     /** The contract that it created. */
     public Wallet contract() {
-      return Wallet.parse(json.path("contractAddress").asText());
+      return Wallet.parse(json.path("contractAddress").asString(""));
     }
 
     /**
@@ -63,7 +63,7 @@ public final class Account {
      */
     public BigInteger topic(Wallet contract, int index) {
       for (JsonNode log : json.path("logs")) {
-        if (log.path("address").asText().equalsIgnoreCase(contract.address())) {
+        if (log.path("address").asString("").equalsIgnoreCase(contract.address())) {
           return Quantity.parse(log.path("topics").path(index));
         }
       }
@@ -219,7 +219,7 @@ public final class Account {
   }
 
   private static boolean hasSucceeded(Receipt receipt) {
-    return receipt.json().path("status").asText().equals("0x1");
+    return receipt.json().path("status").asString("").equals("0x1");
   }
 
   private BigInteger nonce() {

@@ -1,11 +1,11 @@
 package io.novakms.registry.tx;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.registry.rpc.Quantity;
 import io.novakms.registry.rpc.RpcCall;
 import io.novakms.registry.rpc.UnreadableException;
 import java.math.BigInteger;
 import java.util.Optional;
+import tools.jackson.databind.JsonNode;
 
 /**
  * What a transaction offers for each unit of gas, in wei (EIP-1559).

@@ -65,7 +65,7 @@ public enum SubmitOutcome {
 
   public static SubmitOutcome of(RpcResponse answer) {
     if (!(answer instanceof RpcResponse.Failure failure)) {
-      boolean named = answer instanceof RpcResponse.Result result && result.value().isTextual();
+      boolean named = answer instanceof RpcResponse.Result result && result.value().isString();
       return named ? ACCEPTED : UNKNOWN;
     }
     if (failure.isNoAnswer()) {

@@ -1,6 +1,5 @@
 package io.novakms.registry.tx;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.model.Hex;
 import io.novakms.model.Wallet;
 import io.novakms.registry.rpc.BatchRetry;
@@ -19,6 +18,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import tools.jackson.databind.JsonNode;
 
 /**
  * The state of a wallet's transaction, read in one HTTP request: its simulation, its cost, and the
@@ -110,7 +110,7 @@ final class TransactionProbe {
       }
     }
     boolean simulated =
-        answers.get(SIMULATION) instanceof RpcResponse.Result done && done.value().isTextual();
+        answers.get(SIMULATION) instanceof RpcResponse.Result done && done.value().isString();
     if (!simulated && number(GAS).isEmpty() && !isUnpayable()) {
       rpc.quantity(answers.get(GAS));
     }

@@ -1,13 +1,13 @@
 package io.novakms.secret.custody;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.model.AppId;
 import io.novakms.model.SecretHash;
 import io.novakms.model.Wallet;
 import java.math.BigInteger;
 import java.util.Objects;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * The cluster and the master secret that a custody file belongs to. Each share is bound to all of
@@ -51,9 +51,9 @@ public record ClusterIdentity(
     return new ClusterIdentity(
         whole(json, CHAIN_ID),
         AppId.parse(whole(json, KMS_APP_ID).toString()),
-        Wallet.parse(json.path(APP_REGISTRY).asText()),
-        Wallet.parse(json.path(KMS_REGISTRY).asText()),
-        new SecretHash(json.path(SECRET_HASH).textValue()));
+        Wallet.parse(json.path(APP_REGISTRY).asString("")),
+        Wallet.parse(json.path(KMS_REGISTRY).asString("")),
+        new SecretHash(json.path(SECRET_HASH).stringValue(null)));
   }
 
   /** The JSON form. */

@@ -1,7 +1,5 @@
 package io.novakms.secret.custody;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.crypto.Aes256Gcm;
 import io.novakms.crypto.CryptoProviders;
 import io.novakms.crypto.DecryptionException;
@@ -23,6 +21,8 @@ import java.nio.charset.StandardCharsets;
 import java.security.SecureRandom;
 import java.util.Arrays;
 import java.util.Optional;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** A custodian's side of a custody file. Safe for use by many threads. */
 public final class CustodianKey {

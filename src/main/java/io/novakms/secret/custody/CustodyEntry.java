@@ -1,7 +1,5 @@
 package io.novakms.secret.custody;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.crypto.Aes256Gcm;
 import io.novakms.crypto.HybridBox;
 import io.novakms.crypto.Sealed;
@@ -13,6 +11,8 @@ import io.novakms.model.HybridPublicKey;
 import io.novakms.model.TeePublicKey;
 import java.util.Objects;
 import java.util.Optional;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * One custodian's part of a custody file.
@@ -62,13 +62,13 @@ public record CustodyEntry(Custodian custodian, int index, String commitment, Se
     boolean isHybrid = json.has(HYBRID_KEY);
     return new CustodyEntry(
         new Custodian(
-            json.path(NAME).textValue(),
-            TeePublicKey.parse(json.path(PUBLIC_KEY).textValue()),
+            json.path(NAME).stringValue(null),
+            TeePublicKey.parse(json.path(PUBLIC_KEY).stringValue(null)),
             isHybrid
-                ? Optional.of(HybridPublicKey.parse(json.path(HYBRID_KEY).textValue()))
+                ? Optional.of(HybridPublicKey.parse(json.path(HYBRID_KEY).stringValue(null)))
                 : Optional.empty()),
-        json.path(INDEX).isInt() ? json.path(INDEX).intValue() : 0,
-        json.path(COMMITMENT).textValue(),
+        json.path(INDEX).isInt() ? json.path(INDEX).intValue(0) : 0,
+        json.path(COMMITMENT).stringValue(null),
         isHybrid
             ? HybridBox.parse(json.path(HYBRID_SHARE))
             : SealedSecret.parse(json.path(SEALED)));

@@ -1,7 +1,5 @@
 package io.novakms.secret.custody;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.config.TextFile;
 import io.novakms.crypto.CanonicalJson;
 import io.novakms.crypto.CryptoProviders;
@@ -15,6 +13,8 @@ import java.util.Arrays;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.StreamSupport;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Reads custody files. It returns the file byte for byte as the signer made it: one of which the
@@ -85,7 +85,7 @@ public final class CustodyFileReader {
 
   static CustodyFile parse(JsonNode json) {
     JsonNode custodians = json.path(CustodyFile.CUSTODIANS);
-    String format = json.path(CustodyFile.FORMAT_FIELD).textValue();
+    String format = json.path(CustodyFile.FORMAT_FIELD).stringValue(null);
     boolean isHybrid = CustodyFile.FORMAT_HYBRID.equals(format);
     boolean isRotated =
         isHybrid
@@ -106,14 +106,14 @@ public final class CustodyFileReader {
     try {
       return new CustodyFile(
           ClusterIdentity.parse(json.path(CustodyFile.CLUSTER)),
-          json.path(CustodyFile.THRESHOLD).intValue(),
-          Instant.ofEpochMilli(json.path(CustodyFile.CREATED_AT).longValue()),
+          json.path(CustodyFile.THRESHOLD).intValue(0),
+          Instant.ofEpochMilli(json.path(CustodyFile.CREATED_AT).longValue(0)),
           StreamSupport.stream(custodians.spliterator(), false).map(CustodyEntry::parse).toList(),
           isRotated
-              ? Optional.of(json.path(CustodyFile.ENCRYPTED_SECRET).asText())
+              ? Optional.of(json.path(CustodyFile.ENCRYPTED_SECRET).asString(""))
               : Optional.empty(),
-          Wallet.parse(json.path(CustodyFile.SIGNER).asText()),
-          json.path(CustodyFile.SIGNATURE).textValue());
+          Wallet.parse(json.path(CustodyFile.SIGNER).asString("")),
+          json.path(CustodyFile.SIGNATURE).stringValue(null));
     } catch (IllegalArgumentException e) {
       throw bad("a value in it is missing or malformed");
     }

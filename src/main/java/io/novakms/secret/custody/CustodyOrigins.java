@@ -1,7 +1,5 @@
 package io.novakms.secret.custody;
 
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.novakms.attestation.OriginRecord;
 import io.novakms.config.TextFile;
 import io.novakms.crypto.CanonicalJson;
@@ -23,6 +21,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import java.util.zip.DeflaterOutputStream;
 import java.util.zip.InflaterInputStream;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.JsonNodeFactory;
 
 /**
  * The origin records in a saved copy of a custody file.

@@ -1,8 +1,5 @@
 package io.novakms.secret.custody;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.auth.Binding;
 import io.novakms.crypto.HybridBox;
 import io.novakms.crypto.SecretSealing;
@@ -14,6 +11,9 @@ import io.novakms.model.TeePublicKey;
 import io.novakms.tee.Envelope;
 import java.time.Instant;
 import java.util.Objects;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * What a custodian sends to a node, in an envelope for that node: its share, and the file that it
@@ -56,11 +56,11 @@ public record ShareOffer(Purpose purpose, CustodyFile file, SecretShare share, I
    *     with the code {@link CustodyFileReader#BAD_FILE} where it is the file
    */
   public static ShareOffer parse(JsonNode json, CustodyFileReader files, ShareKey key) {
-    if (!TYPE.equals(json.path(TYPE_FIELD).textValue())) {
+    if (!TYPE.equals(json.path(TYPE_FIELD).stringValue(null))) {
       throw malformed(TYPE_FIELD, TYPE);
     }
     Purpose purpose =
-        Purpose.of(json.path(PURPOSE).asText())
+        Purpose.of(json.path(PURPOSE).asString(""))
             .orElseThrow(() -> malformed(PURPOSE, "recover or rehearse"));
     if (!json.path(AT).isIntegralNumber() || !json.path(AT).canConvertToLong()) {
       throw malformed(AT, "the time in Unix milliseconds");
@@ -70,7 +70,7 @@ public record ShareOffer(Purpose purpose, CustodyFile file, SecretShare share, I
         purpose,
         file,
         share(json, key, file, purpose),
-        Instant.ofEpochMilli(json.path(AT).longValue()));
+        Instant.ofEpochMilli(json.path(AT).longValue(0)));
   }
 
   /**
@@ -91,7 +91,7 @@ public record ShareOffer(Purpose purpose, CustodyFile file, SecretShare share, I
   }
 
   private static SecretShare share(JsonNode json, ShareKey key, CustodyFile file, Purpose purpose) {
-    int index = json.path(INDEX).isInt() ? json.path(INDEX).intValue() : 0;
+    int index = json.path(INDEX).isInt() ? json.path(INDEX).intValue(0) : 0;
     if (index < 1 || index > MAX_INDEX) {
       throw malformed(INDEX, "1 to " + MAX_INDEX);
     }

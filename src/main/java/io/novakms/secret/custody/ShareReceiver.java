@@ -1,8 +1,5 @@
 package io.novakms.secret.custody;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.attestation.EnclaveKey;
 import io.novakms.crypto.Eip191;
 import io.novakms.model.HybridPublicKey;
@@ -10,6 +7,9 @@ import io.novakms.model.TeePublicKey;
 import io.novakms.model.Wallet;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * A node as custodians seal their shares for it (protocol, section 21).
@@ -28,8 +28,8 @@ public record ShareReceiver(Wallet wallet, HybridPublicKey key, String signature
   public static Optional<ShareReceiver> verified(
       JsonNode json, Wallet wallet, TeePublicKey teePubkey, Eip191 signatures) {
     try {
-      HybridPublicKey key = HybridPublicKey.parse(json.path(KEY).textValue());
-      String signature = json.path(SIGNATURE).asText();
+      HybridPublicKey key = HybridPublicKey.parse(json.path(KEY).stringValue(null));
+      String signature = json.path(SIGNATURE).asString("");
       return EnclaveKey.ofShares(teePubkey, key).isSignedBy(wallet, signature, signatures)
           ? Optional.of(new ShareReceiver(wallet, key, signature))
           : Optional.empty();

@@ -1,12 +1,12 @@
 package io.novakms.secret.custody;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.model.KmsException;
 import io.novakms.model.KmsException.Kind;
 import java.util.Arrays;
 import java.util.Locale;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * The outcome of a share's delivery to a node.
@@ -55,15 +55,15 @@ public record ShareVerdict(Result result, String custodian, int given, int neede
    */
   public static ShareVerdict parse(JsonNode json) {
     return Arrays.stream(Result.values())
-        .filter(result -> result.word().equals(json.path("result").textValue()))
+        .filter(result -> result.word().equals(json.path("result").stringValue(null)))
         .findFirst()
         .map(
             result ->
                 new ShareVerdict(
                     result,
-                    json.path("custodian").asText(),
-                    json.path("given").asInt(),
-                    json.path("needed").asInt()))
+                    json.path("custodian").asString(""),
+                    json.path("given").asInt(0),
+                    json.path("needed").asInt(0)))
         .orElseThrow(
             () -> new KmsException(Kind.UNAVAILABLE, "the node's answer can't be understood"));
   }

@@ -1,7 +1,5 @@
 package io.novakms.sync.claim;
 
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.message.ClaimBatch;
 import io.novakms.message.ClaimRequest;
 import io.novakms.message.ClaimResponse;
@@ -16,6 +14,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.BiFunction;
 import java.util.function.Supplier;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Answers a {@link ClaimBatch}. The response ends before the first result that does not fit, or

@@ -1,7 +1,5 @@
 package io.novakms.sync.claim;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.diagnostics.LogContext;
 import io.novakms.message.ClaimPageRequest;
 import io.novakms.message.ClaimPageResponse;
@@ -29,6 +27,8 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Takes over what the other members keep for claims, until this one has forgotten nothing. Safe for

@@ -1,8 +1,5 @@
 package io.novakms.sync.claim;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.message.Ballot;
 import io.novakms.message.ClaimPageRequest;
 import io.novakms.message.ClaimPageResponse;
@@ -46,6 +43,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.function.Predicate;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * One member's part in claims: it promises, accepts, and says what it has. It does so only while it

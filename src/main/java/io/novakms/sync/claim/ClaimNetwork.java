@@ -1,6 +1,5 @@
 package io.novakms.sync.claim;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.message.Ballot;
 import io.novakms.message.ClaimBatch;
 import io.novakms.message.ClaimRequest;
@@ -35,6 +34,7 @@ import java.util.Set;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Carries the questions of operations to the members, this node included. Thread-safe. */
 final class ClaimNetwork implements Operation.Network {

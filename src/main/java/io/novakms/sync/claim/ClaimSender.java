@@ -1,7 +1,5 @@
 package io.novakms.sync.claim;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.diagnostics.LogContext;
 import io.novakms.message.ClaimBatch;
 import io.novakms.message.ClaimRequest;
@@ -28,6 +26,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Sends the requests of operations to peers. Requests that arise together, or that wait for the

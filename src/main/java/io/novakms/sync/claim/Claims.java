@@ -1,6 +1,5 @@
 package io.novakms.sync.claim;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.config.KmsConfig;
 import io.novakms.diagnostics.LogContext;
 import io.novakms.journal.JournalException;
@@ -38,6 +37,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * This node's part in the claims of all members: what it keeps, what it answers, and the upkeep at

@@ -1,6 +1,5 @@
 package io.novakms.sync.claim;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.model.Reason;
 import io.novakms.model.Wallet;
 import io.novakms.peer.HolderStatement;
@@ -18,6 +17,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import tools.jackson.databind.JsonNode;
 
 /**
  * What the other members say about their journals. That a member keeps none lets writes skip a

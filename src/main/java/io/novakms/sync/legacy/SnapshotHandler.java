@@ -1,6 +1,5 @@
 package io.novakms.sync.legacy;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.message.RecordData;
 import io.novakms.message.SnapshotResponse;
 import io.novakms.model.KmsException;
@@ -21,6 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongConsumer;
 import java.util.function.Predicate;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Gives all records in one answer (protocol, section 7, {@code snapshot_request}), for nodes that

@@ -1,6 +1,5 @@
 package io.novakms.sync.lookup;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.diagnostics.LogContext;
 import io.novakms.message.LookupRequest;
 import io.novakms.message.LookupResponse;
@@ -42,6 +41,7 @@ import java.util.Set;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Says whether a key that has no live value here has one at all. It has none where a majority of

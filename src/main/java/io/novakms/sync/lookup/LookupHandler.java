@@ -1,6 +1,5 @@
 package io.novakms.sync.lookup;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.message.LookupRequest;
 import io.novakms.message.LookupResponse;
 import io.novakms.message.RecordData;
@@ -17,6 +16,7 @@ import io.novakms.sync.SyncRequest;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Says what this node holds under some keys, and whether it has caught up: answers a {@link

@@ -1,8 +1,5 @@
 package io.novakms.sync.lookup;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.message.LookupRequest;
 import io.novakms.message.LookupResponse;
 import io.novakms.message.RecordData;
@@ -33,6 +30,9 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Keeps a node whose disk has refused records from serving the values that they replace. For two
@@ -120,7 +120,7 @@ public final class OutdatedReads {
                   .json()
                   .path(key.app().toString())
                   .valueStream()
-                  .filter(json -> key.key().equals(json.path("key").textValue()))
+                  .filter(json -> key.key().equals(json.path("key").stringValue(null)))
                   .findFirst()
                   .filter(json -> isLater(secret, key, json));
           if (later.isPresent() && !stores(secret, key, later.get(), member)) {

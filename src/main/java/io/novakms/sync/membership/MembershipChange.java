@@ -1,6 +1,5 @@
 package io.novakms.sync.membership;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.diagnostics.LogContext;
 import io.novakms.message.MembershipReport;
 import io.novakms.message.NotAcknowledgedException;
@@ -25,6 +24,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Drives a pending membership change to its end, by the rules of {@link Memberships}: copies the

@@ -1,7 +1,5 @@
 package io.novakms.sync.membership;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.message.MembershipJson;
 import io.novakms.model.Wallet;
 import io.novakms.peer.AmendingTransport;
@@ -17,6 +15,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Adds what this node knows of the members to its requests and responses. The memberships in a

@@ -1,7 +1,5 @@
 package io.novakms.sync.process;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.journal.JournalPosition;
 import io.novakms.model.Wallet;
 import io.novakms.peer.PeerSet;
@@ -12,6 +10,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Writes and reads what members tell each other about lost data, in the field {@code process} of
@@ -76,7 +76,7 @@ public final class LossReports {
 
   /** Returns whether the sender of this field {@code process} has no debt. */
   static boolean statesNoLoss(JsonNode field) {
-    return field.path(LOSS).asLong() == 0;
+    return field.path(LOSS).asLong(0) == 0;
   }
 
   /** Tells {@code member} in the next messages that an operator has accepted this loss. */
@@ -130,22 +130,22 @@ public final class LossReports {
   /** Acts on what {@code sender} reports about this process. */
   void read(Wallet sender, JsonNode field) {
     JsonNode behind = field.path(BEHIND);
-    if (process.equals(behind.path(ID).textValue())) {
-      JournalPosition.parse(behind.path(POSITION).asText())
+    if (process.equals(behind.path(ID).stringValue(null))) {
+      JournalPosition.parse(behind.path(POSITION).asString(""))
           .ifPresent(position -> trust.apply(new TrustEvent.Reported(sender, position)));
     }
     JsonNode backup = field.path(RESTORED);
-    if (process.equals(backup.path(ID).textValue())) {
-      trust.apply(new TrustEvent.Restored(Optional.of(sender), backup.path(LOSS).asLong()));
+    if (process.equals(backup.path(ID).stringValue(null))) {
+      trust.apply(new TrustEvent.Restored(Optional.of(sender), backup.path(LOSS).asLong(0)));
     }
     boolean isWaiting = trust.current().hasUnreadDamage() || trust.current().holdsSalvage();
     JsonNode salvage = field.path(SALVAGE);
-    if (process.equals(salvage.path(ID).textValue())) {
-      consent(new TrustEvent.SalvageAllowed(salvage.path(LOSS).asLong()), isWaiting);
+    if (process.equals(salvage.path(ID).stringValue(null))) {
+      consent(new TrustEvent.SalvageAllowed(salvage.path(LOSS).asLong(0)), isWaiting);
     }
     JsonNode consent = field.path(CONSENTED);
-    if (process.equals(consent.path(ID).textValue())) {
-      consent(new TrustEvent.DamageAccepted(sender, consent.path(LOSS).asLong()), isWaiting);
+    if (process.equals(consent.path(ID).stringValue(null))) {
+      consent(new TrustEvent.DamageAccepted(sender, consent.path(LOSS).asLong(0)), isWaiting);
     }
   }
 
@@ -169,13 +169,13 @@ public final class LossReports {
   void answered(Wallet member, JsonNode response) {
     Loss loss =
         new Loss(
-            response.path(ID).asText(),
-            response.path(LOSS).asLong(),
-            response.path(DAMAGED).asBoolean());
+            response.path(ID).asString(""),
+            response.path(LOSS).asLong(0),
+            response.path(DAMAGED).asBoolean(false));
     reported.compute(member, (wallet, before) -> loss.number() == 0 ? null : loss);
     restored.computeIfPresent(member, (wallet, ended) -> ended.equals(loss) ? ended : null);
     consented.computeIfPresent(member, (wallet, ended) -> ended.equals(loss) ? ended : null);
-    if (response.path(UNREAD).asBoolean()) {
+    if (response.path(UNREAD).asBoolean(false)) {
       unread.add(member);
       maySalvage.computeIfPresent(member, (wallet, given) -> given.equals(loss) ? given : null);
     } else {
@@ -186,8 +186,8 @@ public final class LossReports {
 
   /** Stops repeating the objection in {@code request}, if its process has responded. */
   void objectionRead(Wallet member, JsonNode request, JsonNode response) {
-    String responder = response.path(ID).asText();
-    if (responder.equals(request.path(BEHIND).path(ID).textValue())) {
+    String responder = response.path(ID).asString("");
+    if (responder.equals(request.path(BEHIND).path(ID).stringValue(null))) {
       positions.objected(member, responder);
     }
   }

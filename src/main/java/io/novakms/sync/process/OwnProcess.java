@@ -1,6 +1,5 @@
 package io.novakms.sync.process;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.diagnostics.LogContext;
 import io.novakms.journal.JournalPosition;
 import io.novakms.journal.NodeJournal;
@@ -29,6 +28,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * This process among all that may have its keys: its id, and whether it may count for its wallet.

@@ -1,8 +1,5 @@
 package io.novakms.sync.process;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.crypto.SyncMac;
 import io.novakms.journal.JournalPosition;
 import io.novakms.message.ClaimBatch;
@@ -35,6 +32,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Adds a {@link ProcessStatement} to requests and responses, and passes on only those of the
@@ -114,7 +114,7 @@ public final class ProcessFence extends AmendingTransport {
       boolean passes =
           verdict.counts()
               || verdict == Verdict.UNCONFIRMED
-                  && CATCHING_UP.contains(request.inner().path("type").asText());
+                  && CATCHING_UP.contains(request.inner().path("type").asString(""));
       ObjectNode response =
           passes ? answer(handler, request) : JsonNodeFactory.instance.objectNode();
       losses
@@ -133,7 +133,7 @@ public final class ProcessFence extends AmendingTransport {
     // A member that knows the journal to be old must be heard before any absence is confirmed.
     if (!isIntroduced
         && own.isContinued()
-        && CONFIRMING.contains(request.inner().path("type").asText())) {
+        && CONFIRMING.contains(request.inner().path("type").asString(""))) {
       throw new KmsException(
           KmsException.Kind.UNAVAILABLE, "this node has just started: try again");
     }
@@ -232,9 +232,9 @@ public final class ProcessFence extends AmendingTransport {
 
   /** Returns whether {@code peer} lets this process count, and so has read its statement. */
   private boolean readVerdict(Peer peer, ProcessStatement sent, JsonNode field) {
-    Optional<Verdict> verdict = Verdict.of(field.path(VERDICT).asText());
+    Optional<Verdict> verdict = Verdict.of(field.path(VERDICT).asString(""));
     verdict.ifPresent(given -> own.heard(peer.wallet(), given));
-    if (field.path(REFUSED).booleanValue()) {
+    if (field.path(REFUSED).booleanValue(false)) {
       throw new PeerException(
           Fault.UNREACHABLE, "it does not find this process at this node's registered URL");
     }

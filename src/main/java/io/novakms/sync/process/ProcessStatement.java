@@ -1,10 +1,10 @@
 package io.novakms.sync.process;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.journal.JournalPosition;
 import io.novakms.peer.ProcessProbe;
 import java.util.Optional;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * The field {@code process} of sealed requests and responses, which identifies their sender.
@@ -34,19 +34,19 @@ record ProcessStatement(
   /** Reads the field; empty if {@code message} has none, as those of native nodes. */
   static Optional<ProcessStatement> of(JsonNode message) {
     JsonNode field = message.path(FIELD);
-    return Optional.of(field.path("id").asText())
+    return Optional.of(field.path("id").asString(""))
         .filter(id -> ProcessProbe.TOKEN.matcher(id).matches())
         .map(
             id ->
                 new ProcessStatement(
                     id,
-                    field.path("cleared").booleanValue(),
-                    JournalPosition.parse(field.path("base").asText()),
-                    JournalPosition.parse(field.path("position").asText()),
-                    field.path("owed").booleanValue(),
-                    field.path("phase").asLong(),
-                    field.path("whole").booleanValue(),
-                    field.path("progress").asLong()));
+                    field.path("cleared").booleanValue(false),
+                    JournalPosition.parse(field.path("base").asString("")),
+                    JournalPosition.parse(field.path("position").asString("")),
+                    field.path("owed").booleanValue(false),
+                    field.path("phase").asLong(0),
+                    field.path("whole").booleanValue(false),
+                    field.path("progress").asLong(0)));
   }
 
   /** Adds the field to {@code message}, and returns the field. */

@@ -1,7 +1,5 @@
 package io.novakms.sync.process;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.message.DeltaRequest;
 import io.novakms.message.DeltaResponse;
 import io.novakms.message.RecordData;
@@ -20,6 +18,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * The periodic work against copies of a node. It tells members of this process by a push without

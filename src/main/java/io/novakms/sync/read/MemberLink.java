@@ -1,6 +1,5 @@
 package io.novakms.sync.read;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.crypto.SyncMac;
 import io.novakms.diagnostics.LogContext;
 import io.novakms.message.ReadRequest;
@@ -31,6 +30,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Carries the questions of all reads to one member. Questions that arrive while a message is in

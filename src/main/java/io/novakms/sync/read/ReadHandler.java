@@ -1,6 +1,5 @@
 package io.novakms.sync.read;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.message.ReadRequest;
 import io.novakms.message.ReadResponse;
 import io.novakms.message.RecordData;
@@ -15,6 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Answers a {@link ReadRequest} from memory, without waiting for anything. Thread-safe. */
 final class ReadHandler implements SyncHandler {

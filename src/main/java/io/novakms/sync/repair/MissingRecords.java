@@ -1,7 +1,5 @@
 package io.novakms.sync.repair;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.message.Hashes;
 import io.novakms.message.LedgerJson;
 import io.novakms.message.NotAcknowledgedException;
@@ -17,6 +15,8 @@ import io.novakms.sync.RecordIntake;
 import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * A comparison that only takes records, request by request. When it is over, this node has merged

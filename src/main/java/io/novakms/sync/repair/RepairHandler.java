@@ -1,6 +1,5 @@
 package io.novakms.sync.repair;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.config.KmsConfig;
 import io.novakms.message.Hashes;
 import io.novakms.message.LedgerJson;
@@ -27,6 +26,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Compares what this node stores with what a peer stores, and exchanges what differs: answers a

@@ -1,7 +1,5 @@
 package io.novakms.sync.repair;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.message.Hashes;
 import io.novakms.message.LedgerJson;
 import io.novakms.message.NotAcknowledgedException;
@@ -35,6 +33,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * One comparison with one peer, from the digest of all down to the records that differ. One request

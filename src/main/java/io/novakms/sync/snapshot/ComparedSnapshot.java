@@ -1,7 +1,5 @@
 package io.novakms.sync.snapshot;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.message.NotAcknowledgedException;
 import io.novakms.message.Responder;
 import io.novakms.message.SnapshotPageRequest;
@@ -15,6 +13,8 @@ import io.novakms.sync.RecordIntake;
 import io.novakms.sync.SyncContext;
 import io.novakms.sync.repair.MissingRecords;
 import java.util.Optional;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Obtains the result of a peer's snapshot while moving only the records that this node lacks. It is

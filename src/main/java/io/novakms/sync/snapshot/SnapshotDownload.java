@@ -1,7 +1,5 @@
 package io.novakms.sync.snapshot;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.diagnostics.LogContext;
 import io.novakms.message.NotAcknowledgedException;
 import io.novakms.message.RecordData;
@@ -24,6 +22,8 @@ import java.lang.System.Logger.Level;
 import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Downloads the snapshot of one peer, request by request: in pages, or as a whole if the peer is

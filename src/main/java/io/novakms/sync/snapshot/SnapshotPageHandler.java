@@ -1,6 +1,5 @@
 package io.novakms.sync.snapshot;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.config.KmsConfig;
 import io.novakms.message.RecordData;
 import io.novakms.message.SnapshotPageRequest;
@@ -24,6 +23,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.function.Predicate;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Gives all records page by page, however large the store. A record that changes between two pages

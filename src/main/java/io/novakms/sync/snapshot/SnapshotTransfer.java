@@ -1,7 +1,5 @@
 package io.novakms.sync.snapshot;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.diagnostics.LogContext;
 import io.novakms.message.NotAcknowledgedException;
 import io.novakms.message.Responder;
@@ -25,6 +23,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Brings all records of one peer to this node, over any number of calls of {@link #run}: by a

@@ -2,7 +2,6 @@ package io.novakms.wiring.server;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.audit.AuditOutput.Position;
 import io.novakms.crypto.StrictJson;
 import io.novakms.disk.Presence;
@@ -20,6 +19,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
 
 /**
  * The files of {@code AUDIT_LOG}. The newest events are in the one that ends in {@code .0}.
@@ -111,7 +111,8 @@ record AuditFiles(Path base) {
   private static Optional<Position> position(String line) {
     try {
       JsonNode event = StrictJson.value(line);
-      return Optional.of(new Position(event.path("run").asText(), event.path("seq").longValue()))
+      return Optional.of(
+              new Position(event.path("run").asString(""), event.path("seq").longValue(0)))
           .filter(last -> last.run().matches("[0-9a-f]{1,64}") && last.seq() > 0);
     } catch (KmsException e) {
       return Optional.empty();

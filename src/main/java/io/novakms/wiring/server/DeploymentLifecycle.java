@@ -2,7 +2,6 @@ package io.novakms.wiring.server;
 
 import jakarta.enterprise.event.Observes;
 import jakarta.enterprise.inject.spi.BeforeBeanDiscovery;
-import jakarta.enterprise.inject.spi.BeforeShutdown;
 import jakarta.enterprise.inject.spi.Extension;
 import java.lang.management.ManagementFactory;
 
@@ -23,11 +22,5 @@ public class DeploymentLifecycle implements Extension {
     WildFlyTimerPool.letIdleThreadsEnd(ManagementFactory.getPlatformMBeanServer());
     LibraryThreadLocals.prepare();
     SharedCorretto.load();
-  }
-
-  void release(@Observes BeforeShutdown end) {
-    if (!PayaraProperties.isMicro()) {
-      LibraryThreadLocals.release();
-    }
   }
 }

@@ -52,7 +52,7 @@ class EncryptionCommandsTest {
   void encryptsInFormat2WithTheLatestGenerationAndWarns() {
     Result result = app(0).run("encrypt", "--json");
 
-    assertThat(Base64.getDecoder().decode(result.json().path("ciphertext").asText()))
+    assertThat(Base64.getDecoder().decode(result.json().path("ciphertext").asString()))
         .startsWith('N', 'K', 'E', 2, 1, 0)
         .hasSize(54);
     assertThat(result.err()).contains("development node");
@@ -116,7 +116,7 @@ class EncryptionCommandsTest {
     assertFails(app(0).run("encrypt", option, "--json"), 4, "key_missing");
     store("a b&c", LIVE);
     TestShell reader = app(0).piping(app(0).piping("value").run("encrypt", option).ok().out());
-    assertThat(reader.run("decrypt", option, "--json").json().path("value").asText())
+    assertThat(reader.run("decrypt", option, "--json").json().path("value").asString())
         .isEqualTo("dmFsdWU=");
 
     store("a b&c", LIVE.replace('s', 't'));

@@ -96,7 +96,7 @@ class ReadOptionsTest {
         .description()
         .path("env")
         .properties()
-        .forEach(one -> shell.with(one.getKey(), one.getValue().asText()));
+        .forEach(one -> shell.with(one.getKey(), one.getValue().asString()));
     return shell;
   }
 

@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.cli.DevApps;
 import io.novakms.cli.TestShell;
 import io.novakms.cli.TestShell.Result;
@@ -30,6 +29,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
 
 /** Opens the ciphertexts, secrets and age files of earlier releases with the command. */
 class ReleasedAppDataTest {
@@ -60,7 +60,7 @@ class ReleasedAppDataTest {
         .allSatisfy(
             entry ->
                 assertThat(decrypt(entry).ok().out())
-                    .isEqualTo(expected.get("plaintext").asText()));
+                    .isEqualTo(expected.get("plaintext").asString()));
   }
 
   @Test
@@ -73,12 +73,12 @@ class ReleasedAppDataTest {
     Path seen = directory.resolve("seen");
     assertThat(expected.get("secrets")).isNotEmpty();
     for (JsonNode secret : expected.get("secrets")) {
-      List<Object> words = command("run", secret, "--secret", "S=" + secret.get("name").asText());
+      List<Object> words = command("run", secret, "--secret", "S=" + secret.get("name").asString());
       words.addAll(List.of("--", "sh", "-c", "printf %s \"$S\" > \"$0\"", seen));
 
       app().run(words.toArray()).ok();
 
-      assertThat(Files.readString(seen)).isEqualTo(secret.get("value").asText());
+      assertThat(Files.readString(seen)).isEqualTo(secret.get("value").asString());
     }
   }
 
@@ -106,7 +106,7 @@ class ReleasedAppDataTest {
     assertThat(answer).startsWith("-> file-key 0\n");
     byte[] fileKey = AgeConnection.decode(answer.lines().toList().get(1));
     byte[] payload = file.substring(file.indexOf('\n', headerEnd) + 1).getBytes(ISO_8859_1);
-    assertThat(openPayload(fileKey, payload)).isEqualTo(expected.get("plaintext").asText());
+    assertThat(openPayload(fileKey, payload)).isEqualTo(expected.get("plaintext").asString());
   }
 
   /** Decrypts a payload of one chunk (age-encryption.org/v1), so that the test needs no age. */
@@ -125,11 +125,11 @@ class ReleasedAppDataTest {
 
   private static Result decrypt(JsonNode entry, Object... options) {
     List<Object> words = command("decrypt", entry, options);
-    words.add("--associated-data=" + expected.get("associated_data").asText());
+    words.add("--associated-data=" + expected.get("associated_data").asString());
     if (entry.has("erasable_key")) {
-      words.add("--erasable-key=" + entry.get("erasable_key").asText());
+      words.add("--erasable-key=" + entry.get("erasable_key").asString());
     }
-    return app().piping(entry.get("base64").asText()).run(words.toArray());
+    return app().piping(entry.get("base64").asString()).run(words.toArray());
   }
 
   private static List<Object> command(String name, JsonNode entry, Object... options) {

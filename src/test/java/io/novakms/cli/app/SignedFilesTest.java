@@ -39,7 +39,7 @@ class SignedFilesTest {
         .description()
         .path("env")
         .properties()
-        .forEach(one -> shell.with(one.getKey(), one.getValue().asText()));
+        .forEach(one -> shell.with(one.getKey(), one.getValue().asString()));
   }
 
   @BeforeAll
@@ -97,6 +97,6 @@ class SignedFilesTest {
   private byte[] signature(String algorithm, String option, Object value) {
     TestShell.Result signed =
         shell.run("sign", "k", "--algorithm", algorithm, option, value, "--json");
-    return Hex.decode(signed.json().get("signature").asText());
+    return Hex.decode(signed.json().get("signature").asString());
   }
 }

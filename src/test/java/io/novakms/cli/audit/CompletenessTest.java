@@ -2,7 +2,6 @@ package io.novakms.cli.audit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.node.TextNode;
 import io.novakms.cli.DevApps;
 import io.novakms.cli.Main;
 import io.novakms.cli.TestShell;
@@ -29,6 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.node.StringNode;
 
 /** Judges logs whose events name their node and run. One event follows another each minute. */
 class CompletenessTest {
@@ -302,7 +302,7 @@ class CompletenessTest {
   void readsJsonOfDockerAndJournalctl(String format) {
     List<String> log =
         Stream.concat(Stream.of(MESSAGE), history.stream().map(event -> MICRO + event))
-            .map(line -> format.replace("%s", new TextNode(line + "\n").toString()))
+            .map(line -> format.replace("%s", new StringNode(line + "\n").toString()))
             .toList();
 
     assertThat(audit(log).ok().out().lines()).isEqualTo(history);
@@ -310,7 +310,7 @@ class CompletenessTest {
 
   @Test
   void unknownFormatBesideAKnownOneFails() {
-    history.add("{\"msg\":" + new TextNode(event("e", 1, 0, "")) + "}");
+    history.add("{\"msg\":" + new StringNode(event("e", 1, 0, "")) + "}");
 
     assertThat(audit(history).status()).isEqualTo(1);
   }
@@ -353,7 +353,7 @@ class CompletenessTest {
         List.of(
             MICRO + history.get(0),
             MESSAGE + "bad name",
-            "{\"log\":" + new TextNode(forged + "\n") + "}",
+            "{\"log\":" + new StringNode(forged + "\n") + "}",
             KUBELET + "stderr P " + forged.substring(0, cut),
             KUBELET + "stderr F " + forged.substring(cut));
 

@@ -2,8 +2,6 @@ package io.novakms.cli.audit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.cli.TestShell.Result;
 import io.novakms.dev.ClusterOnAnvil;
 import io.novakms.devnet.Anvil;
@@ -28,6 +26,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** {@code audit --all-members} needs the log of every wallet that was a member in the time. */
 @Tag("ci")
@@ -136,15 +136,15 @@ class FormerMembersTest {
     ObjectNode refusal = ScriptedProvider.error(-32602, "the range is too large", null);
     provider.changeEach(
         (call, answer) ->
-            call.path("method").asText().equals("eth_getLogs") && blocks.test(blocksOf(call))
+            call.path("method").asString().equals("eth_getLogs") && blocks.test(blocksOf(call))
                 ? refusal.deepCopy()
                 : answer);
     return provider;
   }
 
   private static long blocksOf(JsonNode call) {
-    return Long.decode(call.at("/params/0/toBlock").asText())
-        - Long.decode(call.at("/params/0/fromBlock").asText());
+    return Long.decode(call.at("/params/0/toBlock").asString())
+        - Long.decode(call.at("/params/0/fromBlock").asString());
   }
 
   /**
@@ -154,7 +154,7 @@ class FormerMembersTest {
   private Instant nextSecond() {
     JsonNode head = chain.rpc().call("eth_getBlockByNumber", "latest", false);
     long ahead = Instant.now().plus(Duration.ofMinutes(10)).getEpochSecond();
-    long next = Math.max(Long.decode(head.path("timestamp").asText()), ahead) + 1;
+    long next = Math.max(Long.decode(head.path("timestamp").asString()), ahead) + 1;
     chain.rpc().call("evm_mine", next);
     return Instant.ofEpochSecond(next);
   }

@@ -50,7 +50,7 @@ class CompareEnclavesCommandTest {
 
     Result result = new TestShell().run("compare-enclaves", REBUILT, PUBLISHED, "--json");
 
-    assertThat(result.json().path("code_measurement").asText()).isEqualTo(expected);
+    assertThat(result.json().path("code_measurement").asString()).isEqualTo(expected);
     assertThat(result.err()).contains(expected).doesNotContain("Warning");
   }
 

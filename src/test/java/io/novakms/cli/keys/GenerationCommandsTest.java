@@ -3,8 +3,6 @@ package io.novakms.cli.keys;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.caller.HttpTransport;
 import io.novakms.caller.Transport;
 import io.novakms.cli.Output;
@@ -37,6 +35,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** The key commands before and after a rotation: two clusters with the same seed and node. */
 class GenerationCommandsTest {
@@ -187,7 +187,7 @@ class GenerationCommandsTest {
       byte[] signature = stolen.sign(key.statement().digest(key.chainId(), key.kmsRegistry()));
       forged.withObject("/proof").put("signer", signer);
       forged.withObject("/proof").put("signature", Hex.encodePrefixed(signature));
-      assertThat(proof(before, 0).at("/proof/signer").asText()).isEqualTo(signer);
+      assertThat(proof(before, 0).at("/proof/signer").asString()).isEqualTo(signer);
     }
 
     assertInvalid(verify(forged, "--min-generation=0"), "only 0 of 1 members");
@@ -220,7 +220,7 @@ class GenerationCommandsTest {
     String key = in(after).run("derive", "disk").ok().out();
 
     for (DevCluster cluster : List.of(before, after)) {
-      String pin = proof(cluster, 0).at("/proof/signer").asText();
+      String pin = proof(cluster, 0).at("/proof/signer").asString();
       assertThat(in(after).run("derive", "disk", "--cluster-key", pin).ok().out()).isEqualTo(key);
       in(after).run("key", "show", "k", "--app", 2, "--cluster-key", pin).ok();
     }
@@ -229,7 +229,7 @@ class GenerationCommandsTest {
   @ParameterizedTest
   @ValueSource(strings = {"derive disk", "kv put k", "secret set k --app 2", "key show k --app 2"})
   void nothingIsSentToANodeWithoutTheCertificate(String command) {
-    String pin = proof(after, 0).at("/proof/signer").asText();
+    String pin = proof(after, 0).at("/proof/signer").asString();
     TestShell shell = in(before).with("NOVA_KMS_CLIENT_CLUSTER_KEY", pin).piping("value");
 
     Result result = shell.run((Object[]) command.split(" "));
@@ -241,7 +241,7 @@ class GenerationCommandsTest {
 
   @Test
   void pinInTheSettingsAppliesToVerify() {
-    String pin = proof(before, 0).at("/proof/signer").asText();
+    String pin = proof(before, 0).at("/proof/signer").asString();
     TestShell shell = in(after).with("NOVA_KMS_CLIENT_CLUSTER_KEY", pin);
 
     assertInvalid(
@@ -277,6 +277,7 @@ class GenerationCommandsTest {
     return in(cluster)
         .run("key", "show", "k", "--app", 2, "--generation", generation, "--json")
         .json()
+        .asObject()
         .deepCopy();
   }
 
@@ -294,7 +295,7 @@ class GenerationCommandsTest {
   private static TestShell in(DevCluster cluster) {
     TestShell shell = new TestShell();
     JsonNode environment = cluster.description().path("env");
-    environment.properties().forEach(one -> shell.with(one.getKey(), one.getValue().asText()));
+    environment.properties().forEach(one -> shell.with(one.getKey(), one.getValue().asString()));
     return shell;
   }
 }

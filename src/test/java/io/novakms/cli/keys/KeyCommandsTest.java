@@ -4,8 +4,6 @@ import static io.novakms.policy.PolicyVectors.SPECIFIED;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.cli.TestShell;
 import io.novakms.cli.TestShell.Result;
 import io.novakms.config.Pem;
@@ -31,6 +29,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** {@code nova-kms key show} and {@code nova-kms key verify} against a real node. */
 class KeyCommandsTest {
@@ -62,8 +62,8 @@ class KeyCommandsTest {
     assertThat(result.out())
         .contains(
             "The proof is valid: 1 of 1 members",
-            published.get("address").asText(),
-            SPECIFIED.at("/policies/0/policy_hash").asText(),
+            published.get("address").asString(),
+            SPECIFIED.at("/policies/0/policy_hash").asString(),
             "it may call transfer(address,uint256)");
   }
 
@@ -93,7 +93,7 @@ class KeyCommandsTest {
         "{\"proof\": null} | no member 'proof'"
       })
   void rejectsAnAlteredProof(String change, String reason) {
-    assertInvalid(published.<ObjectNode>deepCopy().setAll(StrictJson.object(change)), reason);
+    assertInvalid(published.asObject().deepCopy().setAll(StrictJson.object(change)), reason);
   }
 
   @ParameterizedTest
@@ -107,7 +107,7 @@ class KeyCommandsTest {
     WalletKey other = WalletKey.generate(CryptoProviders.available());
     BigInteger chainId = genuine.chainId().add(BigInteger.valueOf(chainOffset));
     Wallet registry = isElsewhere ? other.wallet() : genuine.kmsRegistry();
-    ObjectNode forged = published.deepCopy();
+    ObjectNode forged = published.asObject().deepCopy();
     forged
         .withObject("/proof")
         .put("chain_id", chainId)
@@ -120,7 +120,8 @@ class KeyCommandsTest {
 
   @Test
   void zeroHashDoesNotMakeAnUnrestrictedKeyLookRestricted() {
-    ObjectNode proof = owner().run("key", "show", "k", "--app", 2, "--json").json().deepCopy();
+    ObjectNode proof =
+        owner().run("key", "show", "k", "--app", 2, "--json").json().asObject().deepCopy();
     proof.put("policy_hash", "0x" + "00".repeat(32));
 
     assertThat(outsider(proof).run("key", "verify", "-", "--app=2").ok().out())
@@ -146,7 +147,7 @@ class KeyCommandsTest {
   void showsUsageButKeepsItOutOfThePublishedProof(@TempDir Path directory) throws IOException {
     Payments agent = new Payments("agent", 100, 86_400);
     Path policy = Files.writeString(directory.resolve("policy.json"), agent.policy().toString());
-    Path keys = Path.of(dev.description().at("/apps/0/wallet_key_file").asText()).getParent();
+    Path keys = Path.of(dev.description().at("/apps/0/wallet_key_file").asString()).getParent();
     owner()
         .piping(agent.pay(1, 60).get("transaction").toString())
         .run("sign", "agent", "--app-keys", keys, "--policy", policy, "--transaction", "-")
@@ -184,7 +185,7 @@ class KeyCommandsTest {
     assertThat(Objects.requireNonNullElse(kind.getParameters(), kind.getAlgorithm()))
         .hasToString(curve);
     assertThat(key.getPublicKeyData().getBytes())
-        .isEqualTo(Hex.decode(proof.get("public_key").asText()));
+        .isEqualTo(Hex.decode(proof.get("public_key").asString()));
   }
 
   @Test
@@ -195,7 +196,7 @@ class KeyCommandsTest {
 
   @Test
   void pinWithoutSettingsAsksForTheMinimumGeneration() {
-    String pin = published.at("/proof/signer").asText();
+    String pin = published.at("/proof/signer").asString();
 
     Result result =
         new TestShell()
@@ -222,6 +223,6 @@ class KeyCommandsTest {
   private static TestShell owner() {
     return new TestShell()
         .with("NOVA_KMS_SETTINGS", DevSetup.settingsFile(dev))
-        .with("NOVA_KMS_KEY_FILE", dev.description().at("/owner/key_file").asText());
+        .with("NOVA_KMS_KEY_FILE", dev.description().at("/owner/key_file").asString());
   }
 }

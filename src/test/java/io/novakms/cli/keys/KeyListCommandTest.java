@@ -2,7 +2,6 @@ package io.novakms.cli.keys;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.cli.DevApps;
 import io.novakms.cli.Output;
 import io.novakms.cli.TestShell;
@@ -16,6 +15,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
 
 /** {@code nova-kms key list} at the development node. Each test has an app of its own. */
 class KeyListCommandTest {
@@ -42,7 +42,7 @@ class KeyListCommandTest {
         run("sign", "agent", "--message", "hi", "--generation", 1, "--json")
             .json()
             .get("address")
-            .asText();
+            .asString();
     run("derive", "disk", "--context", "alice").ok();
     run("derive", "disk", "--context", "bob").ok();
     shell().piping("one").run("encrypt").ok();
@@ -110,10 +110,10 @@ class KeyListCommandTest {
             key ->
                 String.join(
                     " ",
-                    key.get("kind").asText(),
-                    key.get("name").asText(),
-                    key.path("generation").asText(),
-                    key.get("state").asText(),
+                    key.get("kind").asString(),
+                    key.get("name").asString(),
+                    key.path("generation").asString(),
+                    key.get("state").asString(),
                     key.hasNonNull("last_used_hour_ms") ? "used" : "unused"))
         .toList();
   }

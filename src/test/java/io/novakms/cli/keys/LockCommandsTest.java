@@ -27,7 +27,7 @@ class LockCommandsTest {
   @BeforeAll
   static void start() {
     cluster = new DevSetup().withGenerations(2).start();
-    owner = cluster.description().at("/owner/wallet").asText();
+    owner = cluster.description().at("/owner/wallet").asString();
   }
 
   @AfterAll
@@ -131,11 +131,11 @@ class LockCommandsTest {
     key("unlock", "--by", owner).ok();
 
     assertThat(audit.events())
-        .filteredOn(event -> event.path("wallet").asText().equalsIgnoreCase(owner))
+        .filteredOn(event -> event.path("wallet").asString().equalsIgnoreCase(owner))
         .map(
             event ->
                 Stream.of("event", "outcome", "key", "detail")
-                    .map(field -> event.path(field).asText("-"))
+                    .map(field -> event.path(field).asString("-"))
                     .collect(Collectors.joining(" ")))
         .containsSubsequence(
             "key.disable ok agent -",

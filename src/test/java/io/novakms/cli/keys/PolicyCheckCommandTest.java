@@ -7,8 +7,6 @@ import static io.novakms.policy.PolicyVectors.SPECIFIED;
 import static io.novakms.policy.PolicyVectors.cases;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.cli.TestShell;
 import io.novakms.cli.TestShell.Result;
 import io.novakms.crypto.StrictJson;
@@ -20,6 +18,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** What {@code nova-kms policy check} explains and decides. */
 class PolicyCheckCommandTest {
@@ -29,7 +29,7 @@ class PolicyCheckCommandTest {
 
   @Test
   void explainsEveryPartAndPrintsTheHash() {
-    ObjectNode policy = RULES.get("policy").deepCopy();
+    ObjectNode policy = RULES.get("policy").asObject().deepCopy();
     policy.putObject("callers").put("min_version", 3).put("min_version_age_seconds", 604_800);
 
     assertThat(check(policy.toString()).ok().out())
@@ -43,7 +43,7 @@ class PolicyCheckCommandTest {
             "messages that start with \"bücher.example wants you to sign in\"",
             "The key signs nothing else.");
     assertThat(check(RULES.get("policy").toString()).out())
-        .contains("Policy hash: " + RULES.get("policy_hash").asText());
+        .contains("Policy hash: " + RULES.get("policy_hash").asString());
   }
 
   @ParameterizedTest
@@ -121,7 +121,8 @@ class PolicyCheckCommandTest {
             directory.resolve("tx.json"), swap.at("/requests/0/request/transaction") + "");
 
     Result unknown = check(policy, "--transaction", file);
-    Result known = check(policy, "--transaction", file, "--address", swap.get("address").asText());
+    Result known =
+        check(policy, "--transaction", file, "--address", swap.get("address").asString());
 
     assertThat(unknown.status()).isEqualTo(2);
     assertThat(unknown.err()).contains("--address");
@@ -145,7 +146,7 @@ class PolicyCheckCommandTest {
   @Test
   void testsATransactionAtAGivenTime() throws IOException {
     String policy = CASES.at("/evaluations/0/policy").toString();
-    ObjectNode transaction = CASES.at("/evaluations/0/request/transaction").deepCopy();
+    ObjectNode transaction = CASES.at("/evaluations/0/request/transaction").asObject().deepCopy();
     Path file = Files.writeString(directory.resolve("tx.json"), transaction.put("nonce", 11) + "");
 
     Result early = check(policy, "--transaction", file, "--time", "2026-01-01T00:59:59Z");
@@ -176,7 +177,7 @@ class PolicyCheckCommandTest {
     Result result = check(RULES.get("policy").toString(), "--message", "hello", "--json");
 
     assertThat(result.status()).isEqualTo(1);
-    assertThat(StrictJson.value(result.out()).get("reason").asText()).contains("'prefix'");
+    assertThat(StrictJson.value(result.out()).get("reason").asString()).contains("'prefix'");
   }
 
   @ParameterizedTest

@@ -7,9 +7,6 @@ import static org.assertj.core.api.InstanceOfAssertFactories.STRING;
 import com.esaulpaugh.headlong.abi.Address;
 import com.esaulpaugh.headlong.abi.Function;
 import com.esaulpaugh.headlong.abi.Tuple;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.cli.Output;
 import io.novakms.cli.TestShell;
 import io.novakms.cli.TestShell.Result;
@@ -31,6 +28,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** What the policies of {@code nova-kms policy new} allow, charge and deny. */
 class PolicyNewCommandTest {
@@ -380,7 +380,8 @@ class PolicyNewCommandTest {
   }
 
   private static Stream<Signable> payments(String to, BigInteger amount) {
-    ObjectNode permit2 = AGENTS.at("/policies/1/requests/0/request/typed_data").deepCopy();
+    ObjectNode permit2 =
+        AGENTS.at("/policies/1/requests/0/request/typed_data").asObject().deepCopy();
     permit2.withObject("/domain").put("verifyingContract", PERMIT2);
     permit2.withObject("/message").put("spender", X402_PROXY).withObject("/witness").put("to", to);
     permit2.withObject("/message/permitted").put("amount", amount.toString());
@@ -389,13 +390,13 @@ class PolicyNewCommandTest {
   }
 
   private static Signable authorization(String to, BigInteger amount) {
-    ObjectNode data = AGENTS.at("/policies/0/requests/0/request/typed_data").deepCopy();
+    ObjectNode data = AGENTS.at("/policies/0/requests/0/request/typed_data").asObject().deepCopy();
     data.withObject("/message").put("to", to).put("value", amount.toString());
     return TypedData.parse(data);
   }
 
   private static Signable permit(String spender) {
-    ObjectNode data = AGENTS.at("/policies/0/requests/0/request/typed_data").deepCopy();
+    ObjectNode data = AGENTS.at("/policies/0/requests/0/request/typed_data").asObject().deepCopy();
     data.withObject("/types").remove("TransferWithAuthorization");
     ArrayNode members = data.withObject("/types").putArray("Permit");
     for (String name : List.of("owner", "spender", "value", "nonce", "deadline")) {
@@ -415,7 +416,7 @@ class PolicyNewCommandTest {
   }
 
   private static Signable safeTx(ObjectNode members) {
-    ObjectNode data = AGENTS.at("/policies/5/requests/0/request/typed_data").deepCopy();
+    ObjectNode data = AGENTS.at("/policies/5/requests/0/request/typed_data").asObject().deepCopy();
     data.withObject("/message").setAll(members);
     return TypedData.parse(data);
   }
@@ -456,7 +457,7 @@ class PolicyNewCommandTest {
 
   private static Signable transaction(
       String to, BigInteger value, byte[] data, ObjectNode members) {
-    ObjectNode json = AGENTS.at("/policies/9/requests/0/request/transaction").deepCopy();
+    ObjectNode json = AGENTS.at("/policies/9/requests/0/request/transaction").asObject().deepCopy();
     json.put("to", to).put("value", value.toString()).put("data", Hex.encodePrefixed(data));
     return EthereumTransaction.parse(json.setAll(members));
   }

@@ -2,7 +2,6 @@ package io.novakms.cli.keys;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.crypto.StrictJson;
 import io.novakms.policy.Policy;
 import io.novakms.policy.PolicyVectors;
@@ -13,6 +12,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Each hazard causes exactly its own warning, and its remedy causes none. In the tables, FIXED and
@@ -178,7 +178,7 @@ class PolicyWarningsTest {
 
   @Test
   void warnsAboutAUserOperationUntilItsGasIsLimited() {
-    ObjectNode policy = PolicyVectors.AGENTS.at("/policies/6/policy").deepCopy();
+    ObjectNode policy = PolicyVectors.AGENTS.at("/policies/6/policy").asObject().deepCopy();
     ObjectNode fields = policy.withObject("/allow/0/typed_data/fields");
     fields.putObject("paymasterAndData").putArray("one_of").add("0x");
     for (String packed : List.of("accountGasLimits", "gasFees")) {
@@ -368,7 +368,7 @@ class PolicyWarningsTest {
         Files.readAllLines(Path.of("src/test/resources/vectors", file)).stream()
             .map(StrictJson::value)
             .filter(line -> line.get("valid").booleanValue())
-            .map(line -> Policy.parse(StrictJson.value(line.get("policy_json").textValue())))
+            .map(line -> Policy.parse(StrictJson.value(line.get("policy_json").stringValue())))
             .toList();
 
     assertThat(policies)

@@ -2,7 +2,6 @@ package io.novakms.cli.keys;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.cli.TestShell;
 import io.novakms.crypto.StrictJson;
 import java.io.IOException;
@@ -10,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
 
 /** A released recipe must never change, because its output determines a funded address. */
 class ReleasedRecipesTest {
@@ -21,8 +21,8 @@ class ReleasedRecipesTest {
 
     assertThat(recorded).hasSizeGreaterThanOrEqualTo(40);
     for (JsonNode line : recorded) {
-      String command = line.get("command").textValue();
-      String released = line.get("output").textValue();
+      String command = line.get("command").stringValue();
+      String released = line.get("output").stringValue();
       TestShell.Result unchanged = run(command);
 
       assertThat(run(command + " --accept-warnings").ok().out()).as(command).isEqualTo(released);

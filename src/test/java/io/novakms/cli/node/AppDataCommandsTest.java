@@ -5,9 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.admin.AdminOperation;
 import io.novakms.caller.HttpTransport;
 import io.novakms.cli.ExitCode;
@@ -38,6 +35,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** {@code nova-kms node apps} and {@code delete-app-data}, at real nodes on a real EVM. */
 @Tag("ci")
@@ -138,7 +138,7 @@ class AppDataCommandsTest {
             run(node, "apps", "--sort=requests", "--json")
                 .json()
                 .get("apps")
-                .findValuesAsText("app_id"))
+                .findValuesAsString("app_id"))
         .containsExactly("2", "3");
   }
 
@@ -153,7 +153,7 @@ class AppDataCommandsTest {
         .until(
             () -> {
               chain.mine(1);
-              return node.status().at("/node/reason").asText("open").equals("open");
+              return node.status().at("/node/reason").asString("open").equals("open");
             });
 
     chain.setAppStatus(APP, AppStatus.REVOKED);

@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.cli.TestShell.Result;
 import io.novakms.crypto.StrictJson;
 import io.novakms.dev.ClusterOnAnvil;
@@ -28,6 +27,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /** Nightly backups, drills and the repair of an app's mistake, against real nodes. */
 @Tag("ci")
@@ -72,7 +72,7 @@ class BackupCommandsTest {
     Path first = download("--keep", 2);
     Path second = download("--keep", 2);
     Path third = download("--keep", 2);
-    String onDisk = run("backup", "--json").ok().json().path("file").asText();
+    String onDisk = run("backup", "--json").ok().json().path("file").asString();
 
     assertThat(first).doesNotExist();
     assertThat(backups.toFile().list())
@@ -96,7 +96,7 @@ class BackupCommandsTest {
     assertThat(run("backup", "--keep", 1).status()).isEqualTo(1);
     assertThat(List.of(old, second, third)).allMatch(Files::exists);
     assertThat(metric()).isEqualTo(metric).doesNotContain("NaN");
-    String saved = StrictJson.object(alone.out()).path("file").asText();
+    String saved = StrictJson.object(alone.out()).path("file").asString();
     Result drill = run("restore", "--upload", saved, "--dry-run");
     assertThat(saved).contains("-incomplete-");
     assertThat(drill.out()).contains("opens completely").containsPattern("\n2 +2 +0 +0\n");
@@ -159,7 +159,7 @@ class BackupCommandsTest {
     Path renamed = Files.move(good, backups.resolve("a copy (1).backup"));
     Files.writeString(backups.resolve("z.backup"), "not a backup");
     Result restored = run("restore", "--upload", backups, "--json").ok();
-    assertThat(restored.json().path("file").asText()).isEqualTo(renamed.toString());
+    assertThat(restored.json().path("file").asString()).isEqualTo(renamed.toString());
     assertThat(restored.err()).contains(name(empty) + ": it is empty", "z.backup: it is damaged");
     assertThat(value("wallet/key")).isEqualTo("precious");
   }
@@ -221,7 +221,7 @@ class BackupCommandsTest {
   @Test
   void oldBackupIsMergedIntoAHealthyNodeOnlyOnRequest() throws IOException {
     Path file = download();
-    String onDisk = run("backup", "--json").ok().json().path("file").asText();
+    String onDisk = run("backup", "--json").ok().json().path("file").asString();
     Instant forgotten = Instant.now().plusSeconds(2);
     restart(Map.of("TOMBSTONE_RETENTION_MS", "2000", "SYNC_INTERVAL_SECONDS", "1"));
     await().atMost(ClusterOnAnvil.PATIENCE).until(() -> Instant.now().isAfter(forgotten));
@@ -247,7 +247,7 @@ class BackupCommandsTest {
     List.of("1", "17", "live", "deleted").forEach(name -> node.store(keys + name, "\1seed"));
     node.store(keys + "earlier", "\0");
     Path file = download();
-    String onDisk = run("backup", "--json").ok().json().path("file").asText();
+    String onDisk = run("backup", "--json").ok().json().path("file").asString();
     List.of(keys + "1", keys + "17", "note").forEach(key -> node.store(key, "\0"));
     node.app().delete(keys + "deleted");
 
@@ -306,12 +306,12 @@ class BackupCommandsTest {
   void appGetsItsOverwrittenAndDeletedValuesBackAsCopies() {
     Instant before = Instant.now().minusSeconds(1);
     Path file = download();
-    String onDisk = run("backup", "--json").ok().json().path("file").asText();
+    String onDisk = run("backup", "--json").ok().json().path("file").asString();
     node.app().delete("wallet/key");
     node.store("note", "second");
 
     JsonNode drill = run("restore", "--upload", file, "--dry-run", "--json").ok().json();
-    assertThat(Instant.parse(drill.path("made_at").asText())).isBetween(before, Instant.now());
+    assertThat(Instant.parse(drill.path("made_at").asString())).isBetween(before, Instant.now());
     assertThat(run("restore", onDisk, "--dry-run").ok().out()).containsPattern("2 +2 +0 +2");
     assertThat(run("restore", "--upload", file).ok().out())
         .containsPattern("\n2 +2 +0 +2\n")
@@ -364,7 +364,7 @@ class BackupCommandsTest {
     Object[] words =
         Stream.concat(Stream.of("backup", "--download", backups, "--json"), Stream.of(options))
             .toArray();
-    return Path.of(run(words).ok().json().path("file").asText());
+    return Path.of(run(words).ok().json().path("file").asString());
   }
 
   private Result copy(Path file, String name, Object... options) {

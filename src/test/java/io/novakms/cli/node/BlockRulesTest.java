@@ -2,7 +2,6 @@ package io.novakms.cli.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.cli.Output;
 import io.novakms.node.Finding;
 import io.novakms.registry.MemoryRegistry;
@@ -16,6 +15,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.node.ObjectNode;
 
 /** {@code cluster check} for a member with six confirmations, on a chain with blocks of 200 ms. */
 class BlockRulesTest {

@@ -2,8 +2,6 @@ package io.novakms.cli.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.cli.Output;
 import io.novakms.peer.PeerHttp;
 import io.novakms.peer.ServiceVerdict;
@@ -15,6 +13,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
 
 class BrokenLinksTest {
   private final List<String> asked = new ArrayList<>();

@@ -2,8 +2,6 @@ package io.novakms.cli.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.caller.NodeAddress;
 import io.novakms.cli.Output;
 import io.novakms.crypto.CryptoProviders;
@@ -24,6 +22,8 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 class ClusterCheckTest {
   private final List<MemberReport> members =
@@ -38,7 +38,7 @@ class ClusterCheckTest {
     node(2).put("vouches", false);
 
     assertThat(check.isHealthy()).isFalse();
-    assertThat(findings().findValuesAsText("code")).containsExactly("not_caught_up");
+    assertThat(findings().findValuesAsString("code")).containsExactly("not_caught_up");
   }
 
   @Test
@@ -99,7 +99,7 @@ class ClusterCheckTest {
 
     assertThat(findings()).map(Finding::parse).containsExactly(urgent, shared);
     assertThat(findings().at("/1/nodes"))
-        .map(JsonNode::asText)
+        .map(JsonNode::asString)
         .containsExactly("https://node-0", "https://node-2");
     assertThat(check.isHealthy()).isTrue();
   }
@@ -108,7 +108,7 @@ class ClusterCheckTest {
   void memberThatOnlyTheCommandMissesIsUnknownAndNotDown() {
     members.set(2, MemberReport.silent(Members.wallet(3), "https://node-2", "no route"));
 
-    assertThat(findings().findValuesAsText("code")).containsExactly("members_unknown");
+    assertThat(findings().findValuesAsString("code")).containsExactly("members_unknown");
   }
 
   @ParameterizedTest
@@ -124,9 +124,9 @@ class ClusterCheckTest {
     IntStream.range(0, closed)
         .forEach(i -> node(i).put("service_available", false).put("reason", "starting"));
 
-    assertThat(findings().findValuesAsText("code")).containsExactly(code);
-    assertThat(findings().at("/0/consequence").asText()).isEqualTo(consequence);
-    assertThat(findings().at("/0/summary").asText())
+    assertThat(findings().findValuesAsString("code")).containsExactly(code);
+    assertThat(findings().at("/0/consequence").asString()).isEqualTo(consequence);
+    assertThat(findings().at("/0/summary").asString())
         .startsWith("https://node-0 is closed (starting)")
         .hasSizeLessThan(250);
   }
@@ -165,7 +165,7 @@ class ClusterCheckTest {
 
     assertThat(members.get(1).state()).isEqualTo("closed: drained");
     assertThat(members.get(1).graceLeft()).contains(Duration.ofMinutes(1));
-    assertThat(findings().at("/0/next_step").asText())
+    assertThat(findings().at("/0/next_step").asString())
         .contains("nova-kms node resume", "Restart no node until the chain can be read.");
   }
 
@@ -174,8 +174,8 @@ class ClusterCheckTest {
     node(1).put("service_available", false).put("reason", "drained");
     node(2).put("service_available", false).put("reason", "drained");
 
-    assertThat(findings().findValuesAsText("code")).containsExactly("members_down");
-    assertThat(findings().at("/0/consequence").asText())
+    assertThat(findings().findValuesAsString("code")).containsExactly("members_down");
+    assertThat(findings().at("/0/consequence").asString())
         .contains("Once they stop: Writes and reads fail");
   }
 

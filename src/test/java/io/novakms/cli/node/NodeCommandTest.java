@@ -3,7 +3,6 @@ package io.novakms.cli.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.cli.DevApps;
 import io.novakms.cli.TestShell.Result;
 import io.novakms.dev.DevCluster;
@@ -19,6 +18,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /** {@code nova-kms node} and {@code nova-kms cluster} against real nodes without a disk. */
 class NodeCommandTest {

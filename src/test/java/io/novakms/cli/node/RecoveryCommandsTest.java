@@ -53,7 +53,7 @@ class RecoveryCommandsTest {
 
   @Test
   void olderJournalAndOlderBackupsAreReadOnlyWithConsent() throws IOException {
-    String name = run("backup", "--json").json().path("file").asText();
+    String name = run("backup", "--json").json().path("file").asString();
     assertThat(run("read-older-journal").status()).isEqualTo(1);
     node.stop();
     chain.resetMasterSecretHash();

@@ -5,7 +5,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.cli.TestShell;
 import io.novakms.cli.TestShell.Result;
 import io.novakms.crypto.CryptoProviders;
@@ -39,6 +38,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.web3j.abi.datatypes.generated.Bytes32;
+import tools.jackson.databind.JsonNode;
 
 /** {@code nova-kms rotate} against two real nodes with journals and custodians, on a real EVM. */
 @Tag("ci")
@@ -104,20 +104,20 @@ class RotateCommandTest {
     byte[] key = first.app().derive("key", "", 32);
     AuditLines audit = new AuditLines();
     try {
-      String hash = prepare().path("hash").asText();
+      String hash = prepare().path("hash").asString();
       assertThat(
               new CustodyFileReader(CRYPTO).read(Files.readAllBytes(file)).cluster().secretHash())
           .hasToString(hash);
-      assertThat(status().json().findValuesAsText("hash")).filteredOn(hash::equals).hasSize(2);
+      assertThat(status().json().findValuesAsString("hash")).filteredOn(hash::equals).hasSize(2);
       assertThat(cluster.shell().run("cluster", "status").out()).contains("rotation is prepared");
       assertThat(second.get("/prometheus")).contains("rotation_state{state=\"prepared\"} 1.0");
 
       Result commit = commit("--json");
 
-      assertThat(commit.json().path("outcome").asText()).isEqualTo("rotated");
+      assertThat(commit.json().path("outcome").asString()).isEqualTo("rotated");
       assertThat(commit.err()).contains("native nodes can't join");
       assertThat(chain.masterSecretHash().orElseThrow()).hasToString(hash);
-      assertThat(audit.events().stream().map(event -> event.path("event").asText()))
+      assertThat(audit.events().stream().map(event -> event.path("event").asString()))
           .containsSubsequence(
               "rotation.held",
               "rotation.held",
@@ -131,8 +131,9 @@ class RotateCommandTest {
       audit.close();
     }
     JsonNode status = status().json();
-    assertThat(status.path("phase").asText()).isEqualTo("none");
-    assertThat(status.findValuesAsText("journal_rewrite")).containsExactly("complete", "complete");
+    assertThat(status.path("phase").asString()).isEqualTo("none");
+    assertThat(status.findValuesAsString("journal_rewrite"))
+        .containsExactly("complete", "complete");
     assertThat(second.get("/prometheus")).contains("nova_kms_secret_generation " + next + ".0");
     assertThat(second.app().derive("key", "", 32)).isEqualTo(key);
     assertThat(second.app().get("kept").orElseThrow().bytes()).asString(UTF_8).isEqualTo("before");
@@ -159,7 +160,7 @@ class RotateCommandTest {
     assertThat(result.status()).isEqualTo(1);
     assertThat(result.out()).contains(outsider + " is not a member", "can pay", "already exists");
     assertThat(file).hasContent("precious");
-    assertThat(status().json().path("phase").asText()).isEqualTo("none");
+    assertThat(status().json().path("phase").asString()).isEqualTo("none");
   }
 
   @Test
@@ -173,7 +174,7 @@ class RotateCommandTest {
         .contains("custodian anna", "without a channel from " + cluster.appWallet())
         .contains("Nothing was changed", "--accept-exposure");
     assertThat(rotate("prepare", "--custody-file", file, "--dry-run").status()).isEqualTo(1);
-    assertThat(status().json().path("phase").asText()).isEqualTo("none");
+    assertThat(status().json().path("phase").asString()).isEqualTo("none");
     assertThat(rotate("prepare", "--custody-file", file, "--accept-exposure").ok().err())
         .contains("Warning", "custodian anna");
   }
@@ -188,11 +189,12 @@ class RotateCommandTest {
 
     assertThat(unsaved.err()).contains("cannot be written");
     assertThat(directory).isEmptyDirectory();
-    assertThat(second.status().at("/node/master_secret/rotation/state").asText()).isEqualTo("held");
+    assertThat(second.status().at("/node/master_secret/rotation/state").asString())
+        .isEqualTo("held");
     assertThat(status().out()).contains("partly_prepared");
     assertThat(commit().out()).contains("Nothing was sent", "No rotation is prepared");
     assertThat(prepare().path("hash")).isEqualTo(prepare().path("hash"));
-    assertThat(status().json().path("phase").asText()).isEqualTo("prepared");
+    assertThat(status().json().path("phase").asString()).isEqualTo("prepared");
   }
 
   @Test
@@ -205,7 +207,7 @@ class RotateCommandTest {
     assertThat(result.status()).isEqualTo(1);
     assertThat(result.err()).contains("Nothing was sent", "cancelled meanwhile");
     assertThat(ownerNonce("pending")).isEqualTo(sent);
-    assertThat(status().json().findValuesAsText("state"))
+    assertThat(status().json().findValuesAsString("state"))
         .containsSubsequence("cancelled", "cancelled");
   }
 
@@ -238,7 +240,7 @@ class RotateCommandTest {
     Result printed = rotate("commit", "--wait", 0, "--json", "--safe-batch", batch);
     assertThat(printed.status()).isEqualTo(3);
     JsonNode unsigned = StrictJson.value(printed.out()).at("/unsigned/0");
-    assertThat(batch).content().contains(unsigned.path("data").asText());
+    assertThat(batch).content().contains(unsigned.path("data").asString());
     long sent = ownerNonce("pending");
 
     mineAtOnce(false);
@@ -249,8 +251,8 @@ class RotateCommandTest {
             "eth_sendTransaction",
             Map.of(
                 "from", DevChain.OWNER.address(),
-                "to", unsigned.path("to").asText(),
-                "data", unsigned.path("data").asText()));
+                "to", unsigned.path("to").asString(),
+                "data", unsigned.path("data").asString()));
     assertThat(commit("--wait", 0).out()).contains("A transaction of the owner is pending");
     mineAtOnce(true);
     Result whileZero = commit("--wait", 0);
@@ -342,6 +344,6 @@ class RotateCommandTest {
 
   private static long ownerNonce(String block) {
     return Long.decode(
-        chain.rpc().call("eth_getTransactionCount", DevChain.OWNER.address(), block).asText());
+        chain.rpc().call("eth_getTransactionCount", DevChain.OWNER.address(), block).asString());
   }
 }

@@ -7,7 +7,6 @@ import static io.novakms.admin.AdminOperation.ROTATE_PREPARE_EXPOSED;
 import static io.novakms.admin.AdminOperation.STATUS;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.admin.AdminOperation;
 import io.novakms.cli.ExitCode;
 import io.novakms.cli.Output;
@@ -15,6 +14,7 @@ import io.novakms.cli.TestShell;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.node.ObjectNode;
 
 /** {@code rotate prepare} at a scripted node that reports an exposure. */
 class RotatePrepareCommandTest {

@@ -2,11 +2,11 @@ package io.novakms.cli.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.cli.Output;
 import io.novakms.testing.Members;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.node.ObjectNode;
 
 class RoundTripsTest {
   private final RoundTrips times = new RoundTrips(List.of(member(0), member(1), member(2)));
@@ -22,7 +22,7 @@ class RoundTripsTest {
             List.of("1 https://node-0", "-", "81", "<1"),
             List.of("2 https://node-1", "83", "-", "?"),
             List.of("3 https://node-2", "?", "?", "-"));
-    assertThat(times.json().findValuesAsText("ms")).containsExactly("81", "0", "83");
+    assertThat(times.json().findValuesAsString("ms")).containsExactly("81", "0", "83");
   }
 
   private ObjectNode reportOf(int index) {

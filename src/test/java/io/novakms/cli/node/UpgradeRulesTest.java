@@ -2,7 +2,6 @@ package io.novakms.cli.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.cli.Output;
 import io.novakms.node.Finding;
 import io.novakms.registry.rpc.ChainPace;
@@ -20,6 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.node.ObjectNode;
 
 /** {@code UpgradeIT} runs the same rules against real nodes of release 1.11.0. */
 class UpgradeRulesTest {

@@ -3,7 +3,6 @@ package io.novakms.cli.secret;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.cli.DevApps;
 import io.novakms.cli.TestShell;
 import io.novakms.cli.TestShell.Result;
@@ -24,6 +23,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /** {@code nova-kms secret} against a real node. Each test has an app of its own. */
 class SecretCommandTest {
@@ -77,7 +77,7 @@ class SecretCommandTest {
   @Test
   void conditionalSetKeepsTheExistingSecret() {
     String version =
-        run(owner().piping("1"), "set", "key", "--json").json().path("version").asText();
+        run(owner().piping("1"), "set", "key", "--json").json().path("version").asString();
 
     assertThat(run(owner().piping("2"), "set", "key", "--if-absent").status()).isEqualTo(1);
     assertThat(secret("key")).contains("1");
@@ -104,7 +104,7 @@ class SecretCommandTest {
 
     assertThat(secret("B")).contains("x\ny");
     JsonNode list = run(owner(), "list", "--json").ok().json();
-    assertThat(list.findValuesAsText("name")).containsExactly("A", "B");
+    assertThat(list.findValuesAsString("name")).containsExactly("A", "B");
     assertThat(run(owner(), "list").out()).contains("VERSION").doesNotContain("hunter2");
   }
 
@@ -219,7 +219,7 @@ class SecretCommandTest {
     Result set = run(owner().piping("hunter2"), "set", "a", "--policy", policy, "--json");
     run(owner().piping("B=hunter2\n"), "import", "-", "--policy", policy).ok();
 
-    assertThat(set.json().path("policy_hash").asText()).matches("0x\\p{XDigit}{64}");
+    assertThat(set.json().path("policy_hash").asString()).matches("0x\\p{XDigit}{64}");
     assertThat(set.err()).doesNotContain("callers.attested");
     assertThat(List.of(secret("a").orElseThrow(), secret("B").orElseThrow()))
         .allSatisfy(stored -> assertThat(stored).startsWith("NKE\2\1").doesNotContain("hunter2"));

@@ -3,7 +3,6 @@ package io.novakms.http.api;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.code_intelligence.jazzer.junit.FuzzTest;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.auth.Binding;
 import io.novakms.crypto.StrictJson;
 import io.novakms.http.message.Fields;
@@ -13,6 +12,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Any JSON as what an app asks: refused with a reason, or within every limit. */
 class AppRequestsFuzzTest {

@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.code_intelligence.jazzer.junit.FuzzTest;
-import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.crypto.StrictJson;
 import io.novakms.http.message.Fields;
 import io.novakms.model.KmsException;
@@ -14,6 +13,7 @@ import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.provider.MethodSource;
+import tools.jackson.databind.JsonNode;
 
 /** Any JSON as a batch, with the requests in it, is read or is refused as the caller's fault. */
 class BatchRequestFuzzTest {
@@ -71,7 +71,7 @@ class BatchRequestFuzzTest {
   }
 
   private static void read(JsonNode operation) {
-    switch (operation.get("op").asText()) {
+    switch (operation.get("op").asString()) {
       case "put" -> DataWriteRequest.of(new Fields(operation), 100);
       case "derive" -> DeriveRequest.of(operation);
       case "public_key" -> PublicKeyRequest.of(new Fields(operation));

@@ -5,7 +5,6 @@ import static io.novakms.testing.GuardedNode.assertStatus;
 import static io.novakms.testing.TestApp.object;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.http.guard.RequestGuard.Handler;
 import io.novakms.keys.KeyGuard;
 import io.novakms.registry.AppCaller;
@@ -22,6 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Requests for keys and signatures: their memory, their audit events, and the grace period. */
 class KeyOperationsTest {
@@ -89,7 +89,7 @@ class KeyOperationsTest {
   void eventOfASignatureHasItsKindAndDigest() {
     Answer response = guarded.asApp(app, body("sign"), keys::sign);
 
-    assertThat(audit.last().path("event").asText()).isEqualTo("sign.transaction");
+    assertThat(audit.last().path("event").asString()).isEqualTo("sign.transaction");
     assertThat(audit.last().path("digest")).isEqualTo(app.open(response.body()).get("digest"));
   }
 
@@ -122,7 +122,7 @@ class KeyOperationsTest {
 
     assertStatus(guarded.asApp(app, body, handler(operation)), 400, "generation");
 
-    assertThat(audit.last().path(field).asText()).isEqualTo("agent");
+    assertThat(audit.last().path(field).asString()).isEqualTo("agent");
   }
 
   private static ObjectNode body(String operation) {

@@ -6,7 +6,6 @@ import static io.novakms.testing.GuardedNode.assertStatus;
 import static io.novakms.testing.TestApp.object;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.auth.CallerKind;
 import io.novakms.http.guard.RequestGuard.Handler;
 import io.novakms.keys.KeyGuard;
@@ -21,6 +20,7 @@ import io.novakms.wiring.NodeGraph;
 import java.util.Map;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.node.ObjectNode;
 
 /** A request about locks reserves the memory for its response before it changes anything. */
 class LockRequestsMemoryTest {

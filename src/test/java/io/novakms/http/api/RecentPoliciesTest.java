@@ -3,12 +3,12 @@ package io.novakms.http.api;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.crypto.StrictJson;
 import io.novakms.model.AppId;
 import io.novakms.model.KmsException;
 import io.novakms.policy.Policy;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.node.ObjectNode;
 
 class RecentPoliciesTest {
   private static final AppId APP = AppId.of(49);

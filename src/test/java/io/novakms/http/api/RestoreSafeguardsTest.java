@@ -4,7 +4,6 @@ import static io.novakms.http.ErrorShape.assertOk;
 import static io.novakms.testing.GuardedNode.assertStatus;
 import static io.novakms.testing.TestApp.object;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.auth.CallerKind;
 import io.novakms.http.guard.PersonGuard.OperatorRequest;
 import io.novakms.journal.BackupSource;
@@ -21,6 +20,7 @@ import java.util.Base64;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.node.ObjectNode;
 
 /** The upload of an incomplete backup to a node whose journal is damaged and unread. */
 class RestoreSafeguardsTest {
@@ -50,7 +50,7 @@ class RestoreSafeguardsTest {
   void laterChunkIsNotReadAsTheBeginningOfABackup() {
     int half = backup.length / 2;
     Answer first = upload(chunk(0, half).put("merge", true));
-    String transfer = operator.open(first.body()).get("transfer").asText();
+    String transfer = operator.open(first.body()).get("transfer").asString();
     findDamage();
 
     assertOk(upload(chunk(half, backup.length - 1).put("merge", true).put("transfer", transfer)));

@@ -28,7 +28,7 @@ final class PayaraUpload extends HttpServletRequestWrapper {
   private final Map<String, String> headers;
   private final CompletableFuture<Integer> body = new CompletableFuture<>();
   private final Response response =
-      new Response() {
+      new Response(new org.apache.coyote.Response()) {
         @Override
         public ServletOutputStream getOutputStream() {
           return new DiscardedOutput();
@@ -44,7 +44,6 @@ final class PayaraUpload extends HttpServletRequestWrapper {
     this.headers = headers;
     server = (ServersRequest.OfPayara) getRequest();
     server.setRemoteAddr(address);
-    response.setCoyoteResponse(new org.apache.coyote.Response());
     response.setRequest(server);
   }
 

@@ -18,10 +18,8 @@ abstract class ServersRequest extends Request {
   final AtomicBoolean connectionEnded = new AtomicBoolean();
 
   ServersRequest(long length) {
-    super(new Connector());
-    org.apache.coyote.Request head = new org.apache.coyote.Request();
-    head.setContentLength(length);
-    setCoyoteRequest(head);
+    super(new Connector(), new org.apache.coyote.Request());
+    getCoyoteRequest().setContentLength(length);
   }
 
   /** As Payara's, which leads to a connection of Grizzly. */

@@ -8,8 +8,6 @@ import static io.novakms.testing.TestApp.object;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.auth.CallerKind;
 import io.novakms.auth.ChannelRoute;
 import io.novakms.crypto.ChannelCipher;
@@ -36,6 +34,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** The checks of correctly signed requests that open or use a channel. */
 class ChannelSafeguardsTest {
@@ -179,7 +179,7 @@ class ChannelSafeguardsTest {
   }
 
   private static byte[] bytes(JsonNode object, String field) {
-    return Base64.getDecoder().decode(object.get(field).asText());
+    return Base64.getDecoder().decode(object.get(field).asString());
   }
 
   /** A caller that signs any request with the proof of a channel, unlike the product's callers. */
@@ -233,7 +233,7 @@ class ChannelSafeguardsTest {
               node.tee.publicKey(),
               lastRoute.digest());
       key = cipher.complete(exchange, kem, bytes(opened, "kem_ciphertext"), secret);
-      ticket = opened.get("ticket").asText();
+      ticket = opened.get("ticket").asString();
       return this;
     }
 

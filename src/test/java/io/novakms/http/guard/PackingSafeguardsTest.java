@@ -4,8 +4,6 @@ import static io.novakms.testing.TestApp.object;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.crypto.Aes256Gcm;
 import io.novakms.crypto.CryptoProviders;
 import io.novakms.crypto.StrictJson;
@@ -27,6 +25,8 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Which callers may send packed messages, and which receive them. */
 class PackingSafeguardsTest {
@@ -50,7 +50,7 @@ class PackingSafeguardsTest {
             peer.seal(packedKey())
                 .put(PackedBodies.PACKED, Base64.getEncoder().encodeToString(packed)));
 
-    assertThat(peer.open(response.toString()).path("text").asText()).isEqualTo("hello");
+    assertThat(peer.open(response.toString()).path("text").asString()).isEqualTo("hello");
   }
 
   @Test

@@ -6,7 +6,6 @@ import static io.novakms.testing.TestApp.object;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.auth.CallerKind;
 import io.novakms.diagnostics.LogOutput;
 import io.novakms.node.Gate;
@@ -27,6 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.node.ObjectNode;
 
 /** The limits and audit rules that apply to a correctly signed request of an app's admin. */
 class PersonSafeguardsTest {
@@ -103,7 +103,7 @@ class PersonSafeguardsTest {
     assertOk(send());
     assertStatus(send(request -> output.confirms = false), 503, "withheld");
 
-    assertThat(audit.last().path("detail").asText()).isEqualTo("answer_not_sent");
+    assertThat(audit.last().path("detail").asString()).isEqualTo("answer_not_sent");
   }
 
   @Test
@@ -116,7 +116,7 @@ class PersonSafeguardsTest {
         });
 
     assertThat(List.of("app_id", "outcome"))
-        .map(name -> audit.last().path(name).asText())
+        .map(name -> audit.last().path(name).asString())
         .containsExactly("49", "failed");
   }
 

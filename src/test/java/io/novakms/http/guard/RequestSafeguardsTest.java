@@ -6,7 +6,6 @@ import static io.novakms.testing.TestApp.object;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.audit.SignatureFacts;
 import io.novakms.auth.CallerKind;
 import io.novakms.crypto.StrictJson;
@@ -34,6 +33,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
+import tools.jackson.databind.node.ObjectNode;
 
 /** The limits and audit rules that apply to a valid request of an app or a peer. */
 class RequestSafeguardsTest {
@@ -167,7 +167,7 @@ class RequestSafeguardsTest {
         });
 
     assertThat(audit.events())
-        .map(event -> event.path("detail").asText())
+        .map(event -> event.path("detail").asString())
         .containsExactly("answer_not_sent", "conflict", "answer_not_sent");
   }
 
@@ -194,7 +194,7 @@ class RequestSafeguardsTest {
         .map(
             event ->
                 Stream.of("outcome", "app_id", "wallet", "address")
-                    .map(name -> event.path(name).asText())
+                    .map(name -> event.path(name).asString())
                     .toList())
         .containsExactly(
             List.of("ok", "49", app.wallet().address(), GuardedNode.ADDRESS),
@@ -224,7 +224,7 @@ class RequestSafeguardsTest {
         .isInstanceOf(StackOverflowError.class);
 
     assertThat(audit.events())
-        .map(event -> event.path("outcome").asText())
+        .map(event -> event.path("outcome").asString())
         .containsExactly("failed", "failed");
   }
 

@@ -3,9 +3,6 @@ package io.novakms.registry.rpc;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.registry.ChainSettings;
 import io.novakms.registry.MemoryRegistry;
 import io.novakms.registry.Reply;
@@ -30,6 +27,9 @@ import java.util.function.IntPredicate;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Which bundle size is used after a provider has failed. */
 class BundledReadsTest {
@@ -162,7 +162,7 @@ class BundledReadsTest {
   private Reply reply(JsonNode batch) throws SocketTimeoutException {
     ArrayNode answers = ScriptedProvider.JSON.createArrayNode();
     for (JsonNode call : batch) {
-      answers.add(answer(call.at("/params/0/data").asText()).set("id", call.path("id")));
+      answers.add(answer(call.at("/params/0/data").asString()).set("id", call.path("id")));
     }
     return Reply.ok(answers);
   }

@@ -1,13 +1,13 @@
 package io.novakms.registry.rpc;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.model.Hex;
 import io.novakms.registry.ScriptedProvider;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.util.function.Function;
 import java.util.regex.Pattern;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** What {@code ReadBundle.sol} does, for chains that run no code. */
 public final class Bundles {
@@ -53,15 +53,15 @@ public final class Bundles {
 
   private static byte[] reported(ObjectNode answer, int outcome) {
     return switch (outcome) {
-      case 0 -> Hex.decode(answer.at("/error/data").asText());
-      case 1 -> Hex.decode(answer.path("result").asText());
+      case 0 -> Hex.decode(answer.at("/error/data").asString());
+      case 1 -> Hex.decode(answer.path("result").asString());
       default -> new byte[0];
     };
   }
 
   /** Whether a contract could answer so; what else a test lets a node say is asked for alone. */
   private static boolean isHex(JsonNode result) {
-    String text = result.asText();
+    String text = result.asString();
     return text.length() % 2 == 0 && HEX.matcher(text).matches();
   }
 }

@@ -2,9 +2,6 @@ package io.novakms.registry.rpc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.registry.ChainSettings;
 import io.novakms.registry.MemoryRegistry;
 import io.novakms.registry.ScriptedProvider;
@@ -23,6 +20,9 @@ import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** What the timestamps and transactions of blocks show about a chain, in virtual time. */
 class ChainPaceTest {
@@ -91,7 +91,7 @@ class ChainPaceTest {
   private ObjectNode answer(JsonNode call, long interval, long empty) {
     ObjectNode answer = chain.apply(call);
     if (answer.get("result") instanceof ObjectNode block) {
-      long number = Long.decode(block.get("number").asText());
+      long number = Long.decode(block.get("number").asString());
       block.put(
           "timestamp", Quantity.of(number * interval + (number < HEAD ? 0 : downtimeSeconds)));
       ArrayNode transactions = block.putArray("transactions");

@@ -4,8 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.devnet.FreePorts;
 import io.novakms.model.Ticker;
 import io.novakms.registry.ChainSettings;
@@ -34,6 +32,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Batches over real HTTP, answered well and badly. */
 class JsonRpcTest {
@@ -63,7 +63,7 @@ class JsonRpcTest {
   }
 
   private static ObjectNode echo(JsonNode call) {
-    return ScriptedProvider.result("echo " + call.path("params").path(0).asText());
+    return ScriptedProvider.result("echo " + call.path("params").path(0).asString());
   }
 
   private static List<RpcCall> calls(int count) {
@@ -72,7 +72,7 @@ class JsonRpcTest {
 
   private static void assertEchoes(Batch batch, int count) {
     assertThat(batch.answers())
-        .map(answer -> ((Result) answer).value().asText())
+        .map(answer -> ((Result) answer).value().asString())
         .containsExactlyElementsOf(IntStream.range(0, count).mapToObj(i -> "echo p" + i).toList());
   }
 
@@ -123,7 +123,7 @@ class JsonRpcTest {
   void idsAsTextFindTheirCallsToo() {
     node.change(
         answers -> {
-          answers.forEach(a -> ((ObjectNode) a).put("id", a.path("id").asText()));
+          answers.forEach(a -> ((ObjectNode) a).put("id", a.path("id").asString()));
           return answers;
         });
 
@@ -172,7 +172,7 @@ class JsonRpcTest {
     List<RpcResponse> answers = rpc.call(calls(2)).answers();
 
     assertThat(answers.get(0)).isEqualTo(Failure.MISSING);
-    assertThat(((Result) answers.get(1)).value().asText()).isEqualTo("echo p1");
+    assertThat(((Result) answers.get(1)).value().asString()).isEqualTo("echo p1");
   }
 
   @ParameterizedTest
@@ -321,7 +321,7 @@ class JsonRpcTest {
     use(settings);
     node.misbehave(
         (exchange, batch) -> {
-          boolean bad = batch.path(0).path("params").path(0).asText().equals("p" + part);
+          boolean bad = batch.path(0).path("params").path(0).asString().equals("p" + part);
           LocalServer.send(exchange, bad ? 500 : 200, node.properAnswer(batch).toString());
         });
 

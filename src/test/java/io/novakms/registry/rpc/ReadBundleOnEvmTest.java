@@ -2,7 +2,6 @@ package io.novakms.registry.rpc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.node.TextNode;
 import io.novakms.devnet.Anvil;
 import io.novakms.devnet.AnvilExtension;
 import io.novakms.devnet.RpcClient;
@@ -15,6 +14,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.web3j.crypto.Hash;
+import tools.jackson.databind.node.StringNode;
 
 /** The bundle's contract tells a refused read from one whose result is unknown. */
 @ExtendWith(AnvilExtension.class)
@@ -26,7 +26,7 @@ class ReadBundleOnEvmTest {
   private static final String REVERT = DATA + "fd";
   private static final String USE_ALL_GAS = "fe";
   private static final String WRITE_STORAGE = "60015f55";
-  private static final Result RETURNED = new Result(TextNode.valueOf("0xabcd"));
+  private static final Result RETURNED = new Result(StringNode.valueOf("0xabcd"));
   private static final Failure REVERTED = new Failure(3, "execution reverted", "0xabcd");
 
   private RpcClient rpc;

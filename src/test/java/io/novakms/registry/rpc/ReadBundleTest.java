@@ -2,7 +2,6 @@ package io.novakms.registry.rpc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.contracts.Solidity;
 import io.novakms.registry.ScriptedProvider;
 import io.novakms.registry.Structs;
@@ -13,6 +12,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.node.ObjectNode;
 
 /** How a bundle is written and read. {@link ReadBundleOnEvmTest} runs its contract. */
 class ReadBundleTest {
@@ -26,7 +26,7 @@ class ReadBundleTest {
   void codeIsWhatTheBuildCompiles() throws IOException {
     assertThat(ReadBundle.CODE)
         .as("copy the bytecode of ReadBundle.json to ReadBundle.CODE")
-        .isEqualTo(Solidity.compiled("ReadBundle").path("bytecode").asText());
+        .isEqualTo(Solidity.compiled("ReadBundle").path("bytecode").asString());
   }
 
   @Test
@@ -34,7 +34,7 @@ class ReadBundleTest {
     assertThat(ReadBundle.answers(answered(), 3))
         .hasValueSatisfying(
             answers -> {
-              assertThat(((Result) answers.get(0)).value().asText()).isEqualTo("0xabcd");
+              assertThat(((Result) answers.get(0)).value().asString()).isEqualTo("0xabcd");
               assertThat(answers.get(1)).isEqualTo(new Failure(3, "execution reverted", "0x99"));
               assertThat(answers.get(2)).isEqualTo(Failure.MISSING);
             });
@@ -66,7 +66,7 @@ class ReadBundleTest {
   void whatIsNoAnswerIsNone(String text) {
     assertThat(
             ReadBundle.answers(
-                new Result(ScriptedProvider.JSON.getNodeFactory().textNode(text)), 1))
+                new Result(ScriptedProvider.JSON.getNodeFactory().stringNode(text)), 1))
         .isEmpty();
   }
 }

@@ -3,8 +3,6 @@ package io.novakms.registry.tx;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.registry.ScriptedProvider;
 import io.novakms.registry.rpc.UnreadableException;
 import java.math.BigInteger;
@@ -12,6 +10,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.web3j.utils.Numeric;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
 
 class FeesTest {
   private static final BigInteger GWEI = BigInteger.TEN.pow(9);

@@ -3,8 +3,6 @@ package io.novakms.secret.custody;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.config.KmsConfig;
 import io.novakms.crypto.CanonicalJson;
 import io.novakms.crypto.InsecureSecretAccess;
@@ -33,6 +31,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** The custody file: made, read, altered in every byte, and opened by its custodians. */
 class CustodyFileTest {
@@ -166,8 +166,8 @@ class CustodyFileTest {
   void everyFieldIsNeeded() {
     ObjectNode whole = file.toJson();
     whole
-        .fieldNames()
-        .forEachRemaining(
+        .propertyNames()
+        .forEach(
             field -> {
               assertRefused(whole.deepCopy().without(field), "without " + field);
               assertRefused(whole.deepCopy().putNull(field), field + " null");
@@ -178,7 +178,7 @@ class CustodyFileTest {
       ObjectNode inner =
           (ObjectNode) (object.equals("cluster") ? whole.path(object) : whole.path(object).path(0));
       List<String> fields = new ArrayList<>();
-      inner.fieldNames().forEachRemaining(fields::add);
+      inner.propertyNames().forEach(fields::add);
       for (String field : fields) {
         ObjectNode copy = whole.deepCopy();
         ((ObjectNode) (object.equals("cluster") ? copy.path(object) : copy.path(object).path(0)))

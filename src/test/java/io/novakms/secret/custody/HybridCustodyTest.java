@@ -4,7 +4,6 @@ import static io.novakms.secret.custody.CustodyFiles.CRYPTO;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.config.KmsConfig;
 import io.novakms.crypto.CanonicalJson;
 import io.novakms.crypto.MasterSecret;
@@ -23,6 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.node.ObjectNode;
 
 /** The third format of the custody file, and shares in the hybrid form. */
 class HybridCustodyTest {
@@ -42,7 +42,7 @@ class HybridCustodyTest {
 
     CustodyFile file = reader.read(make(custodians, secret).bytes());
 
-    assertThat(file.toJson().path("format").asText()).isEqualTo("nova-kms-custody-3");
+    assertThat(file.toJson().path("format").asString()).isEqualTo("nova-kms-custody-3");
     assertThat(file.toJson().findValues("sealed_share")).hasSize(3 - hybrid);
     assertThat(
             file.secretFrom(

@@ -2,7 +2,6 @@ package io.novakms.secret.custody;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.crypto.CryptoProviders;
 import io.novakms.crypto.Eip191;
 import io.novakms.crypto.Hpke;
@@ -33,6 +32,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import tools.jackson.databind.JsonNode;
 
 /** The texts of section 21 of the protocol, against known answers that other libraries computed. */
 class HybridVectorsTest {
@@ -112,6 +112,6 @@ class HybridVectorsTest {
   }
 
   private String text(String pointer) {
-    return known.requiredAt(pointer).asText();
+    return known.requiredAt(pointer).asString();
   }
 }

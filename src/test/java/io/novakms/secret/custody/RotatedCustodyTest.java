@@ -3,7 +3,6 @@ package io.novakms.secret.custody;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.config.KmsConfig;
 import io.novakms.crypto.InsecureSecretAccess;
 import io.novakms.crypto.MasterSecret;
@@ -27,6 +26,7 @@ import javax.crypto.spec.SecretKeySpec;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Custody of a master secret that has several generations. */
 class RotatedCustodyTest {
@@ -72,7 +72,7 @@ class RotatedCustodyTest {
     MasterSecret secret = ofGeneration(generation);
     CustodyFile file = reader.read(fileOf(secret).bytes());
     assertThat(file.generation()).isEqualTo(generation);
-    assertThat(file.toJson().path("format").asText())
+    assertThat(file.toJson().path("format").asString())
         .isEqualTo(generation == 0 ? "nova-kms-custody-1" : "nova-kms-custody-2");
     custody.missing(secret.hash());
 
@@ -125,7 +125,7 @@ class RotatedCustodyTest {
   @Test
   void signatureCoversTheCiphertextAndTheFormat() {
     ObjectNode json = fileOf(rotated).toJson();
-    String hex = json.path("encrypted_secret").asText();
+    String hex = json.path("encrypted_secret").asString();
     ObjectNode without = json.deepCopy();
     without.remove("encrypted_secret");
 

@@ -2,10 +2,6 @@ package io.novakms.secret.custody;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.SerializationFeature;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.attestation.OriginRecord;
 import io.novakms.attestation.OriginStatement;
 import io.novakms.dev.capsule.AttestationAuthority;
@@ -26,6 +22,10 @@ import java.util.Set;
 import net.jqwik.api.Example;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.SerializationFeature;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * A custody file as tools, editors and mail programs save it again: the same file, or a refusal.
@@ -115,7 +115,7 @@ class SavedCustodyFileTest {
       return node;
     }
     List<String> names = new ArrayList<>();
-    node.fieldNames().forEachRemaining(names::add);
+    node.propertyNames().forEach(names::add);
     Collections.shuffle(names, order);
     ObjectNode other = JSON.createObjectNode();
     names.forEach(name -> other.set(name, shuffled(node.get(name), order)));

@@ -3,13 +3,13 @@ package io.novakms.secret.custody;
 import static io.novakms.secret.custody.CustodyFiles.CRYPTO;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.crypto.Eip191;
 import io.novakms.model.TeePublicKey;
 import io.novakms.tee.Tee;
 import io.novakms.testing.Members;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.node.ObjectNode;
 
 /** The key for which custodians seal their shares, and the form in which a share arrives. */
 class ShareKeySafeguardsTest {

@@ -4,7 +4,6 @@ import static io.novakms.testing.Refusals.assertRefusedAs;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.crypto.CanonicalJson;
 import io.novakms.crypto.InsecureSecretAccess;
 import io.novakms.crypto.StrictJson;
@@ -16,6 +15,7 @@ import java.time.Instant;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import tools.jackson.databind.node.ObjectNode;
 
 /** What a custodian sends, as JSON and back. */
 class ShareOfferTest {

@@ -4,7 +4,6 @@ import static io.novakms.testing.Refusals.assertRefusedAs;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.config.KmsConfig;
 import io.novakms.crypto.CryptoProviders;
 import io.novakms.crypto.MasterSecret;
@@ -41,6 +40,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
 
 /** The conditions of an operator's steps. Each test breaks one in a cluster that could rotate. */
 class PreparationSafeguardsTest {
@@ -379,7 +379,7 @@ class PreparationSafeguardsTest {
   }
 
   private static Predicate<JsonNode> step(String action) {
-    return request -> request.path("action").asText().equals(action);
+    return request -> request.path("action").asString().equals(action);
   }
 
   private static Optional<CandidateState> state(SecretNode node) {

@@ -8,7 +8,6 @@ import static io.novakms.testing.Refusals.assertRefusedAs;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.message.ClaimBatch;
 import io.novakms.message.ClaimPageRequest;
 import io.novakms.message.ClaimPageResponse;
@@ -46,6 +45,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.node.ObjectNode;
 
 /** What a member promises, accepts and reports, tested through its handlers and its tick. */
 class AcceptorSafeguardsTest {

@@ -4,7 +4,6 @@ import static io.novakms.sync.Replica.APP;
 import static io.novakms.sync.Replica.SECRET;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.config.KmsConfig;
 import io.novakms.message.RecentWrites;
 import io.novakms.message.RecordKey;
@@ -35,6 +34,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Nodes that have only a store, pushes and claims. Unlike a simulated cluster, it starts within

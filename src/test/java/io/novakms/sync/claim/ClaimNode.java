@@ -7,9 +7,6 @@ import static io.novakms.sync.claim.ClaimCluster.KEY;
 import static io.novakms.sync.claim.ClaimCluster.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.config.KmsConfig;
 import io.novakms.journal.DurableLog;
 import io.novakms.message.Ballot;
@@ -81,6 +78,9 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.stream.Collectors;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /** A node of a {@link ClaimCluster}, with the faults that a test can give it. */
 public final class ClaimNode {
@@ -380,7 +380,7 @@ public final class ClaimNode {
   }
 
   private static String type(ObjectNode body) {
-    return body.path("type").asText();
+    return body.path("type").asString();
   }
 
   private static final class NoMetrics implements WriteListener, LookupListener {

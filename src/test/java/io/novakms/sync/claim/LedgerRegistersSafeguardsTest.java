@@ -7,7 +7,6 @@ import static io.novakms.sync.claim.ClaimCluster.assertUndecided;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.message.ClaimRequest;
 import io.novakms.message.DeltaRequest;
 import io.novakms.message.RecentWrites;
@@ -25,6 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.node.ObjectNode;
 
 /** An update of a ledger is applied once, and is answered only when a majority holds it. */
 class LedgerRegistersSafeguardsTest {

@@ -7,7 +7,6 @@ import static io.novakms.sync.claim.TestWrite.put;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.message.ClaimRequest;
 import io.novakms.message.DeltaRequest;
 import io.novakms.message.RecentWrites;
@@ -18,6 +17,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Operations on a key that another node has decided in the meantime. */
 class OvertakenSafeguardsTest {

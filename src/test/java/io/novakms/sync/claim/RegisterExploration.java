@@ -3,8 +3,6 @@ package io.novakms.sync.claim;
 import static io.novakms.sync.Replica.SECRET;
 import static io.novakms.testing.Members.KEY;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.message.ClaimPageRequest;
 import io.novakms.message.ClaimPageResponse;
 import io.novakms.message.ClaimPageResponse.KeyClaim;
@@ -62,6 +60,8 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * One random history of one key among members that are nothing but their part in claims: thousands

@@ -4,7 +4,6 @@ import static io.novakms.sync.Replica.APP;
 import static io.novakms.sync.Replica.SECRET;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.message.LookupRequest;
 import io.novakms.message.RecordKey;
 import io.novakms.store.BatchLimit;
@@ -15,6 +14,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
 
 /** What a node answers to a question of another member. */
 class LookupHandlerTest {

@@ -5,7 +5,6 @@ import static io.novakms.testing.Refusals.assertRefusedAs;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.message.LookupResponse;
 import io.novakms.message.RecordKey;
 import io.novakms.model.KmsException;
@@ -25,6 +24,7 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.node.ObjectNode;
 
 /** What a read does while it waits for other members: each wait is a step that the test takes. */
 class LookupWaitTest {
@@ -203,7 +203,7 @@ class LookupWaitTest {
   private List<List<String>> keysAskedOf(Replica member) {
     return cluster.network.sentTo(member).stream()
         .filter(sent -> sent.type().equals("lookup"))
-        .map(sent -> sent.body().findValuesAsText("key"))
+        .map(sent -> sent.body().findValuesAsString("key"))
         .toList();
   }
 }

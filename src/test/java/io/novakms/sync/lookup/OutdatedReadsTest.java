@@ -4,7 +4,6 @@ import static io.novakms.sync.Replica.APP;
 import static io.novakms.testing.Refusals.assertRefusedAs;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.message.RecordKey;
 import io.novakms.model.Attempt;
 import io.novakms.model.KmsException;
@@ -22,6 +21,7 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.node.ObjectNode;
 
 /** The reads of node a, whose disk has refused records. All members begin with the same values. */
 class OutdatedReadsTest {
@@ -169,7 +169,7 @@ class OutdatedReadsTest {
     assertThat(refresh("first", "second").get(1).get()).isEqualTo(key("second"));
 
     assertThat(cluster.network.sentTo(b))
-        .extracting(sent -> sent.body().findValuesAsText("key"))
+        .extracting(sent -> sent.body().findValuesAsString("key"))
         .containsExactly(List.of("first", "second"), List.of("second"));
   }
 

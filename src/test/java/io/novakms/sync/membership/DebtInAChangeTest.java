@@ -3,7 +3,6 @@ package io.novakms.sync.membership;
 import static io.novakms.testing.Members.wallet;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.message.MembershipReport;
 import io.novakms.model.SecretHash;
 import io.novakms.model.Wallet;
@@ -26,6 +25,7 @@ import java.util.Set;
 import java.util.UUID;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import tools.jackson.databind.node.ObjectNode;
 
 /** A node joins three members, of which some have a debt. */
 class DebtInAChangeTest {

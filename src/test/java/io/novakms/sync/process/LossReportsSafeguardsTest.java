@@ -3,8 +3,6 @@ package io.novakms.sync.process;
 import static io.novakms.testing.Members.wallet;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.disk.SmallFile;
 import io.novakms.disk.TestFiles;
 import io.novakms.journal.JournalPosition;
@@ -31,6 +29,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /** What a node tells a member about lost data, and which of the member's processes believe it. */
 class LossReportsSafeguardsTest {

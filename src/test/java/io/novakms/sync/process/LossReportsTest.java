@@ -3,8 +3,6 @@ package io.novakms.sync.process;
 import static io.novakms.registry.Structs.wallet;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.disk.TestFiles;
 import io.novakms.message.RepairRequest;
 import io.novakms.quorum.KnownIncarnations;
@@ -16,6 +14,8 @@ import java.util.Optional;
 import java.util.UUID;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /** What a member concludes from the loss that a message reports. */
 class LossReportsTest {

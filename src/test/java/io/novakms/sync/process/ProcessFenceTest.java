@@ -3,8 +3,6 @@ package io.novakms.sync.process;
 import static io.novakms.testing.Members.wallet;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.disk.TestFiles;
 import io.novakms.journal.JournalPosition;
 import io.novakms.model.Wallet;
@@ -26,6 +24,8 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /** The fence of a node that has no network, and whose only member has no usable URL. */
 class ProcessFenceTest {

@@ -96,7 +96,8 @@ class DeltaPushTest {
         .extracting(Map.Entry::getKey)
         .containsExactly("type", "sender_wallet", "data");
     assertThat(toLegacy.type()).isEqualTo("delta");
-    assertThat(toLegacy.body().path("sender_wallet").textValue()).isEqualTo(a.wallet.address());
+    assertThat(toLegacy.body().path("sender_wallet").stringValue(null))
+        .isEqualTo(a.wallet.address());
     assertThat(toLegacy.body().path("data").path("7").get(0))
         .isEqualTo(StoredRecord.toJson(a.contents().get("7/k")));
   }

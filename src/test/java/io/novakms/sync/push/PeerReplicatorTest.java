@@ -5,7 +5,6 @@ import static io.novakms.sync.Replica.APP;
 import static io.novakms.sync.Replica.REQUEST_TIME;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.message.DeltaResponse;
 import io.novakms.message.UncountedWrites;
 import io.novakms.model.Wallet;
@@ -43,6 +42,7 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import tools.jackson.databind.JsonNode;
 
 /** What one peer is sent next. */
 class PeerReplicatorTest {
@@ -66,7 +66,7 @@ class PeerReplicatorTest {
           ScriptedPeers.answering(
                   (peer, body, mac, allowed) -> {
                     body.path("data")
-                        .forEach(app -> app.forEach(r -> sent.add(r.path("key").asText())));
+                        .forEach(app -> app.forEach(r -> sent.add(r.path("key").asString())));
                     underWay = new CompletableFuture<>();
                     return underWay;
                   })

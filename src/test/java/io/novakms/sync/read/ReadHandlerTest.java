@@ -4,7 +4,6 @@ import static io.novakms.sync.Replica.APP;
 import static io.novakms.sync.Replica.SECRET;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.message.ReadRequest;
 import io.novakms.message.ReadResponse;
 import io.novakms.message.RecordData;
@@ -19,6 +18,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Which records a member sends with its answers, and what it learns from the request. */
 class ReadHandlerTest {

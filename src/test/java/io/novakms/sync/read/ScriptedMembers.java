@@ -2,7 +2,6 @@ package io.novakms.sync.read;
 
 import static io.novakms.sync.Replica.APP;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.message.ReadRequest;
 import io.novakms.message.ReadResponse;
 import io.novakms.message.RecordData;
@@ -25,6 +24,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
 
 /** A reading node whose messages stay in flight until the test answers them. */
 final class ScriptedMembers {

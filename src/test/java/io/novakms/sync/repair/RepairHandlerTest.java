@@ -3,7 +3,6 @@ package io.novakms.sync.repair;
 import static io.novakms.testing.Refusals.assertRefusedAs;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.message.RecordData;
 import io.novakms.message.RepairRequest;
 import io.novakms.message.TransferJson;
@@ -16,6 +15,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.node.ObjectNode;
 
 /** How a node keeps several peers from sending it the same records. */
 class RepairHandlerTest {

@@ -4,7 +4,6 @@ import static io.novakms.sync.Replica.APP;
 import static io.novakms.sync.Replica.SECRET;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.message.Hashes;
 import io.novakms.model.KmsException;
 import io.novakms.peer.PeerException.Fault;
@@ -25,6 +24,7 @@ import net.jqwik.api.Property;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.node.ObjectNode;
 
 /** A starting node that holds records takes only the missing ones, with a snapshot's guarantees. */
 class ComparedSnapshotTest {
@@ -246,7 +246,7 @@ class ComparedSnapshotTest {
     assertThat(start.attempt()).isEmpty();
 
     assertThat(start.requests)
-        .map(request -> request.path("type").asText())
+        .map(request -> request.path("type").asString())
         .containsExactly("snapshot_request");
   }
 

@@ -5,9 +5,6 @@ import static io.novakms.sync.Replica.SECRET;
 import static io.novakms.testing.Refusals.assertRefusedAs;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.crypto.StrictJson;
 import io.novakms.model.AppId;
 import io.novakms.model.KmsException;
@@ -38,6 +35,9 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Snapshots, whole and in pages. */
 class SnapshotHandlersTest {
@@ -56,9 +56,9 @@ class SnapshotHandlersTest {
 
     ObjectNode answer = ask("{'type': 'snapshot_request'}");
 
-    assertThat(answer.path("status").textValue()).isEqualTo("ok");
+    assertThat(answer.path("status").stringValue(null)).isEqualTo("ok");
     assertThat(keys(answer)).containsExactlyInAnyOrder("7/a", "8/a", "7/gone");
-    assertThat(answer.path("data").path("7").get(1).path("tombstone").booleanValue()).isTrue();
+    assertThat(answer.path("data").path("7").get(1).path("tombstone").booleanValue(false)).isTrue();
   }
 
   @Test
@@ -197,7 +197,8 @@ class SnapshotHandlersTest {
     assertThat(keys(next))
         .containsExactlyInAnyOrderElementsOf(
             IntStream.range(0, 10).mapToObj(i -> "7/key-" + i).toList());
-    assertThat(next.path("epoch").textValue()).isNotEqualTo(first.path("epoch").textValue());
+    assertThat(next.path("epoch").stringValue(null))
+        .isNotEqualTo(first.path("epoch").stringValue(null));
   }
 
   @ParameterizedTest
@@ -320,7 +321,7 @@ class SnapshotHandlersTest {
   private static Set<String> keys(ObjectNode answer) {
     Set<String> keys = new HashSet<>();
     for (Map.Entry<String, JsonNode> app : answer.path("data").properties()) {
-      app.getValue().forEach(r -> keys.add(app.getKey() + "/" + r.path("key").textValue()));
+      app.getValue().forEach(r -> keys.add(app.getKey() + "/" + r.path("key").stringValue(null)));
     }
     return keys;
   }

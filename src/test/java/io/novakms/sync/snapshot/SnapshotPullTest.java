@@ -4,7 +4,6 @@ import static io.novakms.sync.Replica.APP;
 import static io.novakms.sync.Replica.SECRET;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.config.KmsConfig;
 import io.novakms.model.KmsException;
 import io.novakms.model.NotReady;
@@ -43,6 +42,7 @@ import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import tools.jackson.databind.node.ObjectNode;
 
 /** How a node gets the data that it lacks when it starts. */
 class SnapshotPullTest {

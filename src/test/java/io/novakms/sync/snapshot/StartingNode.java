@@ -2,8 +2,6 @@ package io.novakms.sync.snapshot;
 
 import static io.novakms.sync.Replica.SECRET;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.model.NotReady;
 import io.novakms.peer.PeerTransport;
 import io.novakms.secret.SecretStatus.Origin;
@@ -19,6 +17,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** The first member of a cluster, before its gate opens. Pages have ten records. */
 final class StartingNode {

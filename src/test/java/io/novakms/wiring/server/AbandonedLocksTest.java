@@ -16,7 +16,7 @@ class AbandonedLocksTest {
   private final Thread waiting = new Thread(this::lockForAMoment, WAITING);
 
   /** By the test's time, any other thread that waits for a moment would do so for ever. */
-  private final AbandonedLocks locks = new AbandonedLocks(() -> new long[] {waiting.getId()});
+  private final AbandonedLocks locks = new AbandonedLocks(() -> new long[] {waiting.threadId()});
 
   @AfterEach
   void release() throws InterruptedException {

@@ -1,0 +1,180 @@
+package io.novakms.caller;
+
+import io.novakms.auth.AttestedCallers;
+import io.novakms.auth.ChannelRoute;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
+
+/**
+ * Calls the nodes of a cluster in turn until one of them gives a final response: a success, or a
+ * sealed refusal that another node would repeat. A write must be {@linkplain Change#once named}, so
+ * that it takes effect once however often it is sent.
+ */
+public final class ClusterCaller {
+  private static final Duration NODE_TIMEOUT = Duration.ofSeconds(15);
+  private static final int MAX_ROUNDS = 3;
+  private static final Duration PAUSE = Duration.ofSeconds(1);
+
+  /** Refusals that depend on one node's view of a rotation, on its channel, or on its front. */
+  private static final Set<String> OF_ONE_NODE =
+      Set.of("unknown_generation", ChannelRoute.EXPIRED, "unauthorized");
+
+  private final List<NodeCaller> nodes;
+  private final Consumer<NodeAddress> check;
+  private final Optional<Supplier<ObjectNode>> attestation;
+
+  /** Each call begins here, so that a silent node delays only one of a command's calls. */
+  private final AtomicInteger lastServing = new AtomicInteger();
+
+  /**
+   * Calls, in their order, the {@code nodes} for which {@code check} throws no {@link
+   * CallException}. There must be at least one node.
+   */
+  public ClusterCaller(List<NodeCaller> nodes, Consumer<NodeAddress> check) {
+    this(nodes, check, Optional.empty());
+  }
+
+  private ClusterCaller(
+      List<NodeCaller> nodes,
+      Consumer<NodeAddress> check,
+      Optional<Supplier<ObjectNode>> attestation) {
+    if (nodes.isEmpty()) {
+      throw new IllegalArgumentException("a cluster must have at least one node");
+    }
+    this.nodes = List.copyOf(nodes);
+    this.check = check;
+    this.attestation = attestation;
+  }
+
+  /** Returns a caller that repeats a request with {@code proof} if a node asks for attestation. */
+  public ClusterCaller attesting(Supplier<ObjectNode> proof) {
+    return new ClusterCaller(nodes, check, Optional.of(proof));
+  }
+
+  /**
+   * Sends a request that changes nothing to one node after another.
+   *
+   * @throws CallException with the final refusal, or with what each node said
+   */
+  public JsonNode call(String method, String route, Optional<ObjectNode> body) {
+    return inTurn(node -> attested(body, sent -> node.call(method, route, sent, NODE_TIMEOUT)));
+  }
+
+  /**
+   * Sends {@code change} to one node after another.
+   *
+   * @throws CallException that is a {@linkplain CallException#isRefusal refusal} only if the change
+   *     did not happen
+   */
+  public JsonNode change(Change change) {
+    FailedAttempts failed = new FailedAttempts();
+    try {
+      return inTurn(
+          node -> {
+            Change next = failed.mayHaveActed() ? change.retried() : change;
+            try {
+              return attested(
+                  Optional.of(next.body()),
+                  sent -> node.change(next.withBody(sent.orElseThrow()), NODE_TIMEOUT));
+            } catch (CallException e) {
+              failed.add(e);
+              throw e;
+            }
+          });
+    } catch (CallException e) {
+      throw change.isDecidedBy(e) ? e : failed.report(e);
+    }
+  }
+
+  /** Returns whether this is the single node of {@code nova-kms dev}, by its own unsigned word. */
+  public boolean isDevelopment() {
+    return nodes.size() == 1 && nodes.get(0).isDevelopment();
+  }
+
+  /** Sends {@code body}, and again with an attestation if the node asks for one. */
+  private JsonNode attested(
+      Optional<ObjectNode> body, Function<Optional<ObjectNode>, JsonNode> send) {
+    try {
+      return send.apply(body);
+    } catch (CallException e) {
+      if (attestation.isEmpty()
+          || !e.code().equals(AttestedCallers.REQUIRED)
+          || e.sealed().isMissingNode()) {
+        throw e;
+      }
+      ObjectNode proof = attestation.get().get();
+      return send.apply(body.map(plain -> plain.deepCopy().set("attestation", proof)));
+    }
+  }
+
+  private JsonNode inTurn(Function<NodeCaller, JsonNode> request) {
+    Map<NodeAddress, CallException> failures = new LinkedHashMap<>();
+    for (int round = 1; ; round++) {
+      int first = lastServing.get();
+      for (int i = 0; i < nodes.size(); i++) {
+        int turn = (first + i) % nodes.size();
+        NodeCaller node = nodes.get(turn);
+        try {
+          check.accept(node.node());
+          JsonNode response = request.apply(node);
+          lastServing.set(turn);
+          return response;
+        } catch (CallException e) {
+          if (isFinal(e)) {
+            throw e;
+          }
+          failures.put(node.node(), e);
+        }
+      }
+      boolean mayPass = failures.values().stream().anyMatch(ClusterCaller::mayPass);
+      if (round == MAX_ROUNDS || !mayPass || !pause()) {
+        throw summary(failures);
+      }
+    }
+  }
+
+  private static boolean isFinal(CallException failure) {
+    return !failure.sealed().isMissingNode()
+        && !OF_ONE_NODE.contains(failure.code())
+        && failure.isRefusal();
+  }
+
+  private static boolean mayPass(CallException failure) {
+    return failure.status() == 429 || failure.status() == 503;
+  }
+
+  /** Keeps the code of a node that responded, and names every node in the message. */
+  private static CallException summary(Map<NodeAddress, CallException> failures) {
+    CallException first = failures.values().iterator().next();
+    CallException telling =
+        failures.values().stream().filter(one -> one.status() != 0).findFirst().orElse(first);
+    return telling
+        .withMessage(
+            failures.entrySet().stream()
+                .map(failure -> failure.getKey() + ": " + failure.getValue().getMessage())
+                .collect(Collectors.joining("; ")))
+        .provingNotAdmin(failures.values().stream().anyMatch(CallException::provesNotAdmin));
+  }
+
+  private static boolean pause() {
+    try {
+      TimeUnit.MILLISECONDS.sleep(PAUSE.toMillis());
+      return true;
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      return false;
+    }
+  }
+}

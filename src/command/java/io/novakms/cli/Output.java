@@ -1,0 +1,88 @@
+package io.novakms.cli;
+
+import io.novakms.tool.Terminal;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
+
+/**
+ * Prints results on standard output and progress on standard error. With {@code --json}, standard
+ * output gets one JSON document on one line and nothing else. Text output never contains control
+ * characters that a node or an app supplied.
+ */
+public final class Output {
+  private static final String GAP = "  ";
+
+  private final Shell shell;
+  private final boolean isJson;
+
+  Output(Shell shell, boolean isJson) {
+    this.shell = shell;
+    this.isJson = isJson;
+  }
+
+  /** Returns an empty JSON object for a result. */
+  public static ObjectNode object() {
+    return JsonNodeFactory.instance.objectNode();
+  }
+
+  public boolean isJson() {
+    return isJson;
+  }
+
+  /** Prints {@code json} if {@code --json} was given, and runs {@code text} otherwise. */
+  public void result(JsonNode json, Runnable text) {
+    if (isJson) {
+      bytes((json + "\n").getBytes(StandardCharsets.UTF_8));
+    } else {
+      text.run();
+    }
+  }
+
+  /** Prints {@code json}, or as text one aligned line for each of its fields. */
+  public void result(ObjectNode json) {
+    List<List<String>> rows = new ArrayList<>();
+    json.properties().forEach(field -> rows.add(List.of(field.getKey(), text(field.getValue()))));
+    result(json, () -> table(rows));
+  }
+
+  /** Prints one line of text. */
+  public void line(String text) {
+    shell.out().println(Terminal.shown(text));
+  }
+
+  /** Prints {@code rows} in aligned columns. A heading is simply the first row. */
+  public void table(List<List<String>> rows) {
+    int[] widths = new int[rows.stream().mapToInt(List::size).max().orElse(0)];
+    for (List<String> row : rows) {
+      for (int i = 0; i < row.size(); i++) {
+        widths[i] = Math.max(widths[i], row.get(i).length());
+      }
+    }
+    for (List<String> row : rows) {
+      StringBuilder line = new StringBuilder();
+      for (int i = 0; i < row.size(); i++) {
+        line.append(row.get(i)).append(" ".repeat(widths[i] - row.get(i).length())).append(GAP);
+      }
+      line(line.toString().stripTrailing());
+    }
+  }
+
+  /** Writes {@code bytes} to standard output unchanged. */
+  public void bytes(byte[] bytes) {
+    shell.out().writeBytes(bytes);
+    shell.out().flush();
+  }
+
+  /** Reports progress or a warning on standard error, with or without {@code --json}. */
+  public void progress(String text) {
+    shell.err().println(Terminal.shown(text));
+  }
+
+  private static String text(JsonNode value) {
+    return value.isValueNode() ? value.asString("") : value.toString();
+  }
+}

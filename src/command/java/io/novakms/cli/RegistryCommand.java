@@ -1,0 +1,368 @@
+package io.novakms.cli;
+
+import io.novakms.crypto.CryptoProviders;
+import io.novakms.model.AppId;
+import io.novakms.model.Wallet;
+import io.novakms.registrar.DeployOptions;
+import io.novakms.registrar.Ether;
+import io.novakms.registrar.OwnerOptions;
+import io.novakms.registrar.RegistryCommands;
+import io.novakms.tool.ClusterSettings;
+import io.novakms.tool.Measurements;
+import io.novakms.tool.OwnerKeyFile;
+import io.novakms.tool.Terminal;
+import io.novakms.tool.ToolException;
+import java.math.BigInteger;
+import java.net.URI;
+import java.nio.file.Path;
+import java.util.Optional;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
+
+/** {@code nova-kms registry}: the options and help of {@link RegistryCommands}. */
+@Command(
+    name = "registry",
+    description = {
+      "Deploy the contracts, and register nodes and apps.",
+      "A change is shown and confirmed before it is sent. Without --key, its transaction is"
+          + " printed for a hardware wallet or a multisig. Only deploy and import need a key."
+    },
+    synopsisSubcommandLabel = "COMMAND",
+    subcommands = {
+      RegistryCommand.NewKey.class,
+      RegistryCommand.Deploy.class,
+      RegistryCommand.SetApp.class,
+      RegistryCommand.Enroll.class,
+      RegisterCommand.class,
+      RegistryCommand.Update.class,
+      RegistryCommand.Remove.class,
+      RegistryStatusCommands.Revoke.class,
+      RegistryStatusCommands.Deprecate.class,
+      RegistryStatusCommands.Reinstate.class,
+      RegistryCommand.Listing.class,
+      RegistryCommand.Apps.class,
+      RegistryImportCommand.class,
+      RegistryCommand.Fund.class,
+      RegistryCommand.ResetHash.class,
+      HandoverCommands.Transfer.class,
+      HandoverCommands.Accept.class
+    },
+    footer = "  nova-kms registry list --settings cluster.env")
+final class RegistryCommand {
+  static final String APP = "The app's id. Default: the KMS's own app.";
+  static final String URL = "The URL at which others reach the node. Default: --node.";
+  static final String FORCE = "Go on even if another member has the same URL.";
+  private static final String YES = "Do not ask for confirmation.";
+  private static final String UNLINKED =
+      "Accept an app whose dappContract is not this KMSRegistry. Check its id carefully.";
+
+  /** Runs one operation. */
+  abstract static class Operation extends ToolCommand {
+    /** Does the work, and returns its result for programs. */
+    abstract ObjectNode run(Terminal terminal);
+
+    @Override
+    protected final ExitCode run() {
+      ObjectNode result = run(terminal(WalletOptions.PASSWORD_VARIABLE, "Send this?"));
+      output().result(result, () -> {});
+      return RegistryCommands.isUnfinished(result) ? ExitCode.REFUSED : ExitCode.OK;
+    }
+  }
+
+  /** An operation on an existing cluster. */
+  abstract static class OnCluster extends Operation {
+    @Mixin ClusterOptions cluster;
+
+    /** Calls the operation with this command's options. */
+    abstract ObjectNode run(RegistryCommands commands);
+
+    @Override
+    final ObjectNode run(Terminal terminal) {
+      return run(new RegistryCommands(terminal, ownerOptions(), cluster.settings()));
+    }
+
+    OwnerOptions ownerOptions() {
+      return new OwnerOptions(Optional.empty(), Optional.empty(), cluster.authorities(), false);
+    }
+  }
+
+  /** An operation that sends transactions to the contracts of an existing cluster. */
+  abstract static class Sending extends OnCluster {
+    @Mixin WalletOptions wallet;
+
+    @Option(names = "--yes", description = YES)
+    boolean yes;
+
+    @Override
+    final Optional<Path> passwordFile() {
+      return wallet.passwordFile();
+    }
+  }
+
+  /** An operation whose transactions another wallet can send. */
+  abstract static class Change extends Sending {
+    @Option(
+        names = "--safe-batch",
+        paramLabel = "FILE",
+        description =
+            "Send nothing, and write a new file that Safe's Transaction Builder imports."
+                + " NOVA_KMS_KEY_FILE is ignored.")
+    private Path safeBatch;
+
+    @Override
+    final OwnerOptions ownerOptions() {
+      Optional<Path> key = safeBatch == null ? wallet.file() : wallet.typedFile();
+      return new OwnerOptions(key, Optional.ofNullable(safeBatch), cluster.authorities(), yes);
+    }
+  }
+
+  @Command(
+      name = "new-key",
+      description = "Create an encrypted Ethereum key store, and print its address.",
+      footer = "  nova-kms registry new-key owner.json")
+  static final class NewKey extends Operation {
+    @Parameters(paramLabel = "FILE", description = "The file to create.")
+    private Path file;
+
+    @Option(
+        names = "--password-file",
+        paramLabel = "FILE",
+        description =
+            "A file with the password, or - for standard input. Default: KMS_OWNER_PASSWORD, else"
+                + " a prompt.")
+    private Path passwordFile;
+
+    @Override
+    Optional<Path> passwordFile() {
+      return Optional.ofNullable(passwordFile);
+    }
+
+    @Override
+    ObjectNode run(Terminal terminal) {
+      Wallet wallet =
+          new OwnerKeyFile(file, CryptoProviders.available())
+              .create(terminal.newPassword())
+              .wallet();
+      terminal.out().println(wallet);
+      return JsonNodeFactory.instance.objectNode().put("wallet", wallet.address());
+    }
+  }
+
+  @Command(
+      name = "deploy",
+      description = {
+        "Deploy the contracts, and write the cluster's settings file.",
+        "If it is interrupted, run the same command again to continue."
+      },
+      footer = {
+        "  nova-kms registry deploy --rpc https://rpc.example.org --settings cluster.env --key"
+            + " owner.json",
+        "  nova-kms registry deploy --rpc https://rpc.example.org --app-registry 0x0f68...4cc8"
+            + " --settings cluster.env --key owner.json"
+      })
+  static final class Deploy extends Operation {
+    @Mixin private ClusterOptions cluster;
+    @Mixin private WalletOptions wallet;
+
+    @Option(names = "--yes", description = YES)
+    private boolean yes;
+
+    @Option(
+        names = "--app-registry",
+        paramLabel = "ADDRESS",
+        description = "Deploy only KMSRegistry, beside this existing registry.")
+    private Wallet registry;
+
+    @Option(
+        names = "--app",
+        paramLabel = "ID",
+        description = "The KMS's app in that registry. Without it, run set-app afterwards.")
+    private AppId app;
+
+    @Option(names = "--unlinked", description = UNLINKED)
+    private boolean unlinked;
+
+    @Override
+    Optional<Path> passwordFile() {
+      return wallet.passwordFile();
+    }
+
+    @Override
+    ObjectNode run(Terminal terminal) {
+      DeployOptions plan =
+          new DeployOptions(
+              cluster.providersWithoutFile(),
+              cluster.file().orElseThrow(() -> new ToolException("--settings is needed")),
+              Optional.ofNullable(registry),
+              Optional.ofNullable(app),
+              unlinked);
+      OwnerOptions owner =
+          new OwnerOptions(wallet.file(), Optional.empty(), cluster.authoritiesWithoutFile(), yes);
+      return RegistryCommands.deploy(terminal, owner, plan);
+    }
+  }
+
+  @Command(
+      name = "set-app",
+      description = "Bind a KMSRegistry that was deployed without --app to its app, permanently.",
+      footer = "  nova-kms registry set-app 49 --settings cluster.env --key owner.json")
+  static final class SetApp extends Change {
+    @Parameters(paramLabel = "ID", description = "The KMS's app.")
+    private AppId app;
+
+    @Option(names = "--unlinked", description = UNLINKED)
+    private boolean unlinked;
+
+    @Override
+    ObjectNode run(RegistryCommands commands) {
+      return commands.setApp(app, unlinked, cluster.file());
+    }
+  }
+
+  @Command(
+      name = "enroll",
+      description = "Enroll a version of the KMS, of another app, or of a new app.",
+      footer = {
+        "  nova-kms registry enroll 1.1.0 --measurement build-output.json",
+        "  nova-kms registry enroll shop --new-app"
+      })
+  static final class Enroll extends Change {
+    @Parameters(paramLabel = "NAME", description = "The version's name.")
+    private String name;
+
+    @Option(
+        names = "--measurement",
+        paramLabel = "PCRS",
+        description =
+            "The enclave image: PCR 0, 1 and 2 in hex, the output of capsule-cli build or a file"
+                + " with it, or the keccak256 of the three PCRs.")
+    private String measurement;
+
+    @Option(names = "--app", paramLabel = "ID", description = APP)
+    private AppId app;
+
+    @Option(
+        names = "--new-app",
+        description =
+            "Register a new app with this name first. Without a key, run the command again once the"
+                + " app exists, to enroll its version.")
+    private boolean newApp;
+
+    @Override
+    ObjectNode run(RegistryCommands commands) {
+      Optional<byte[]> image = parsed("--measurement", measurement, Measurements::codeMeasurement);
+      return commands.enroll(name, image, Optional.ofNullable(app), newApp);
+    }
+  }
+
+  @Command(
+      name = "update",
+      description = "Update a node's record with its current URL and key.",
+      footer = "  nova-kms registry update --node https://kms-1.example.com")
+  static final class Update extends Change {
+    @Option(names = "--node", paramLabel = "URL", required = true, description = "The node.")
+    private URI node;
+
+    @Option(names = "--url", paramLabel = "URL", description = URL)
+    private URI url;
+
+    @Option(names = "--force", description = FORCE)
+    private boolean force;
+
+    @Override
+    ObjectNode run(RegistryCommands commands) {
+      return commands.update(node, Optional.ofNullable(url), force);
+    }
+  }
+
+  @Command(
+      name = "remove",
+      description = "Stop an instance in the registry. A removed node closes within one tick.",
+      footer = "  nova-kms registry remove 0x5aAeb6053F3E94C9b9A09f33669435E7Ef1BeAed")
+  static final class Remove extends Change {
+    @Parameters(paramLabel = "WALLET", description = "The instance's wallet.")
+    private Wallet instance;
+
+    @Override
+    ObjectNode run(RegistryCommands commands) {
+      return commands.remove(instance);
+    }
+  }
+
+  @Command(
+      name = "reset-hash",
+      description = {
+        "Clear the master secret's hash, if a runbook says so.",
+        "All nodes close until one of them sets a hash. To rotate the secret, use rotate commit."
+      },
+      footer = "  nova-kms registry reset-hash --key owner.json")
+  static final class ResetHash extends Change {
+    @Override
+    ObjectNode run(RegistryCommands commands) {
+      return commands.resetHash();
+    }
+  }
+
+  @Command(
+      name = "list",
+      description = "Show the contracts and all instances of an app.",
+      footer = {"  nova-kms registry list", "  nova-kms registry list --app 2 --json"})
+  static final class Listing extends OnCluster {
+    @Option(names = "--app", paramLabel = "ID", description = APP)
+    private AppId app;
+
+    @Override
+    ObjectNode run(RegistryCommands commands) {
+      return commands.list(Optional.ofNullable(app));
+    }
+  }
+
+  @Command(
+      name = "apps",
+      description = {
+        "Show every app with its versions and instances.",
+        "With --json, it includes the instances' keys, and is the input of import."
+      },
+      footer = {"  nova-kms registry apps", "  nova-kms registry apps --json > apps.json"})
+  static final class Apps extends OnCluster {
+    @Option(names = "--app", paramLabel = "ID", description = "Show only this app.")
+    private AppId app;
+
+    @Override
+    ObjectNode run(RegistryCommands commands) {
+      return commands.apps(Optional.ofNullable(app));
+    }
+  }
+
+  @Command(
+      name = "fund",
+      description = "Send ether. A node needs some to publish the master secret's hash.",
+      footer = "  nova-kms registry fund all 0.05")
+  static final class Fund extends Change {
+    @Parameters(
+        index = "0",
+        paramLabel = "WALLET",
+        description = "The recipient, or 'all' for every active instance.")
+    private String recipient;
+
+    @Parameters(index = "1", paramLabel = "AMOUNT", description = "Ether, such as 0.05, or 20gwei.")
+    private String amount;
+
+    @Option(names = "--app", paramLabel = "ID", description = APP)
+    private AppId app;
+
+    @Override
+    ObjectNode run(RegistryCommands commands) {
+      BigInteger wei = Ether.parse(amount);
+      Optional<Wallet> receiver =
+          recipient.equals("all")
+              ? Optional.empty()
+              : Optional.of(ClusterSettings.typed(recipient));
+      return commands.fund(receiver, wei, Optional.ofNullable(app));
+    }
+  }
+}

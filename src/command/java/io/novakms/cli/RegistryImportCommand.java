@@ -1,0 +1,55 @@
+package io.novakms.cli;
+
+import io.novakms.cli.keys.JsonFile;
+import io.novakms.model.AppId;
+import io.novakms.registrar.OwnerOptions;
+import io.novakms.registrar.RegistryCommands;
+import java.nio.file.Path;
+import java.util.Optional;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
+
+/** {@code nova-kms registry import}. */
+@Command(
+    name = "import",
+    description = {
+      "Fill a new registry from the output of 'registry apps --json'.",
+      "It keeps every id, version, measurement, status and owner, or refuses before it sends"
+          + " anything. Instances are not copied. If it is interrupted, run it again to continue."
+    },
+    footer = {
+      "  nova-kms registry import apps.json --settings new-cluster.env --dry-run",
+      "  nova-kms registry import apps.json --settings new-cluster.env --key owner.json"
+    })
+final class RegistryImportCommand extends RegistryCommand.Sending {
+  private static final int MAX_BYTES = 32 << 20;
+
+  @Parameters(
+      paramLabel = "FILE",
+      description = "The former registry's apps, or - for standard input.")
+  private Path file;
+
+  @Option(names = "--dry-run", description = "Only compare, and show the plan. Needs no key.")
+  private boolean dryRun;
+
+  @Option(
+      names = "--kms-app",
+      paramLabel = "ID",
+      description = "The KMS's former id, if it has another one in the new registry.")
+  private AppId kmsApp;
+
+  @Override
+  OwnerOptions ownerOptions() {
+    Optional<Path> key = dryRun ? wallet.typedFile() : wallet.file();
+    return new OwnerOptions(key, Optional.empty(), cluster.authorities(), yes);
+  }
+
+  @Override
+  ObjectNode run(RegistryCommands commands) {
+    JsonNode export = JsonFile.read(input(), file, MAX_BYTES);
+    return commands.importApps(export, Optional.ofNullable(kmsApp), dryRun);
+  }
+}

@@ -1,0 +1,132 @@
+package io.novakms.cli.app;
+
+import io.novakms.auth.AdminList;
+import io.novakms.caller.CallException;
+import io.novakms.caller.Change;
+import io.novakms.caller.ClusterCaller;
+import io.novakms.cli.Output;
+import io.novakms.model.AppId;
+import io.novakms.model.Wallet;
+import io.novakms.tool.ToolException;
+import java.util.Base64;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
+
+/**
+ * {@code nova-kms secret admins}. Only an app can name its admins, so it uses an instance's keys.
+ */
+@Command(
+    name = "admins",
+    description = {
+      "Show or replace the wallets that may set an app's secrets.",
+      "Named admins replace the app's owner. Only the app can name them, so this command needs the"
+          + " keys of one of its instances."
+    },
+    footer = {
+      "  nova-kms secret admins --app 2 --app-keys shop",
+      "  nova-kms secret admins 0x5aAeb6053F3E94C9b9A09f33669435E7Ef1BeAed --app 2 --app-keys shop"
+    })
+public final class AdminsCommand extends AppCommand {
+  private static final String DATA = "/kms/data";
+
+  @Parameters(
+      paramLabel = "ADDRESS",
+      split = ",",
+      description = "All admins from now on. Without any, the current ones are shown.")
+  private List<Wallet> admins;
+
+  @Option(
+      names = "--app",
+      required = true,
+      paramLabel = "ID",
+      description = "The app's id in the registry.")
+  private AppId app;
+
+  @Option(
+      names = "--reset",
+      description = "Delete the list, which makes the app's owner its admin.")
+  private boolean reset;
+
+  @Override
+  void run(ClusterCaller nodes) {
+    if (admins != null && (reset || admins.isEmpty())) {
+      throw new ToolException("Name at least one ADDRESS or use --reset, but not both");
+    }
+    requireKeysOfTheApp(nodes);
+    ObjectNode body = Output.object().put("key", AdminList.KEY);
+    if (admins != null) {
+      body.put("value", Base64.getEncoder().encodeToString(AdminList.encode(admins)));
+      nodes.change(Change.ofApp("PUT", DATA, body).once());
+    } else if (reset) {
+      unlessAbsent(() -> nodes.change(Change.ofApp("DELETE", DATA, body).once()));
+    }
+    String route = DATA + "?consistent=true&key=" + AdminList.KEY;
+    show(
+        unlessAbsent(() -> nodes.call("GET", route, Optional.empty()))
+            .map(found -> Base64.getDecoder().decode(found.required("value").asString(""))));
+  }
+
+  /** The keys decide which app is changed, and they may come from the environment. */
+  private void requireKeysOfTheApp(ClusterCaller nodes) {
+    String route = DATA + "?limit=1&prefix=" + AdminList.KEY;
+    String actual = nodes.call("GET", route, Optional.empty()).path("app_id").asString("");
+    if (!actual.equals(app.toString())) {
+      throw new ToolException(
+          "The keys belong to app "
+              + actual
+              + ", not to app "
+              + app
+              + ". Check --app-keys. Nothing was changed");
+    }
+  }
+
+  private void show(Optional<byte[]> stored) {
+    ObjectNode result = Output.object().put("app_id", app.value());
+    if (stored.isEmpty()) {
+      output()
+          .result(
+              result.putNull("admins"),
+              () ->
+                  output()
+                      .line("App " + app + " has named no admins, so its owner sets its secrets."));
+      return;
+    }
+    Optional<Set<Wallet>> named = AdminList.parse(stored.get());
+    if (named.isEmpty()) {
+      output()
+          .progress(
+              "WARNING: "
+                  + AdminList.KEY
+                  + " is not a JSON array of addresses. Name the admins again.");
+    }
+    ArrayNode list = result.putArray("admins");
+    named.orElse(Set.of()).forEach(wallet -> list.add(wallet.address()));
+    output()
+        .progress(
+            (list.isEmpty() ? "No wallet" : "Only these wallets")
+                + " may set the secrets of app "
+                + app
+                + ".");
+    output().result(result, () -> list.forEach(wallet -> output().line(wallet.asString(""))));
+  }
+
+  private static Optional<JsonNode> unlessAbsent(Supplier<JsonNode> request) {
+    try {
+      return Optional.of(request.get());
+    } catch (CallException e) {
+      // Any server can send a 404. Only the node's seal proves that there is no value.
+      if (e.status() == 404 && !e.sealed().isMissingNode()) {
+        return Optional.empty();
+      }
+      throw e;
+    }
+  }
+}

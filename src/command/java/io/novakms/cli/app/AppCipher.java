@@ -1,0 +1,102 @@
+package io.novakms.cli.app;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.novakms.caller.CallException;
+import io.novakms.caller.ClusterCaller;
+import io.novakms.cli.CommandException;
+import io.novakms.cli.ExitCode;
+import io.novakms.cli.Output;
+import io.novakms.crypto.Aes256Gcm;
+import io.novakms.crypto.CiphertextHeader;
+import io.novakms.crypto.ClientCiphertexts;
+import io.novakms.crypto.CryptoProviders;
+import io.novakms.policy.Policy;
+import java.nio.ByteBuffer;
+import java.security.SecureRandom;
+import java.util.Arrays;
+import java.util.Base64;
+import java.util.Optional;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
+
+/** Encrypts and decrypts as the clients do, with keys that it fetches for each message. */
+record AppCipher(ClusterCaller nodes, Optional<Policy> policy) {
+  static final String DEVELOPMENT_WARNING =
+      "Warning: this is a development node. Its keys are not secret, and may be lost when it stops.";
+
+  /** Encrypts in format 2, with the latest generation. */
+  byte[] encrypt(byte[] plaintext, String associatedData, Optional<ErasableKey> erasable) {
+    ClientCiphertexts ciphertexts = new ClientCiphertexts(CryptoProviders.quickToLoad());
+    byte[] random = new byte[CiphertextHeader.SALT_BYTES];
+    new SecureRandom().nextBytes(random);
+    byte[] place = associatedData.getBytes(UTF_8);
+    CiphertextHeader header =
+        new CiphertextHeader(
+            latestGeneration(), erasable.isPresent(), ciphertexts.salt(random, plaintext, place));
+    byte[] key = key(derive(header), erasable);
+    try {
+      return ciphertexts.encrypt(key, name(erasable), header, plaintext, place);
+    } finally {
+      Arrays.fill(key, (byte) 0);
+    }
+  }
+
+  /** Decrypts bytes that have a valid header. Returns nothing if they are not authentic. */
+  Optional<byte[]> decrypt(
+      byte[] ciphertext, String associatedData, Optional<ErasableKey> erasable) {
+    byte[] key = key(derive(CiphertextHeader.of(ciphertext).orElseThrow()), erasable);
+    try {
+      return new ClientCiphertexts(CryptoProviders.quickToLoad())
+          .decrypt(key, name(erasable), ciphertext, associatedData.getBytes(UTF_8));
+    } finally {
+      Arrays.fill(key, (byte) 0);
+    }
+  }
+
+  /** Asks with a path that nodes never lock or count. A native node has only generation 0. */
+  private int latestGeneration() {
+    ObjectNode probe = Output.object().put("path", "nova-kms/version");
+    return nodes.call("POST", "/kms/derive", Optional.of(probe)).path("latest_generation").asInt(0);
+  }
+
+  private JsonNode derive(CiphertextHeader header) {
+    ObjectNode body = Output.object().put("path", header.path());
+    body.put("length", Aes256Gcm.KEY_BYTES).put("generation", header.generation());
+    policy.ifPresent(callers -> body.set("policy", callers.json()));
+    JsonNode derived;
+    try {
+      derived = nodes.call("POST", "/kms/derive", Optional.of(body));
+    } catch (CallException e) {
+      if (!e.code().equals("unknown_generation")) {
+        throw e;
+      }
+      throw new CommandException(
+          ExitCode.of(e),
+          e.code(),
+          "The ciphertext needs generation "
+              + header.generation()
+              + ", so it may be damaged or from another cluster. "
+              + e.getMessage());
+    }
+    String hash = policy.map(callers -> callers.hash().toString()).orElse("");
+    if (!derived.path("policy_hash").asString("").equals(hash)
+        || derived.path("generation").asInt(0) != header.generation()) {
+      throw new CommandException(
+          ExitCode.REFUSED, "A node ignored the policy or the generation. Upgrade the nodes");
+    }
+    return derived;
+  }
+
+  private byte[] key(JsonNode derived, Optional<ErasableKey> erasable) {
+    byte[] key = Base64.getDecoder().decode(derived.required("key").asString(""));
+    return erasable
+        .map(stored -> stored.seed(nodes))
+        .map(seed -> ByteBuffer.allocate(key.length + seed.length).put(key).put(seed).array())
+        .orElse(key);
+  }
+
+  private static String name(Optional<ErasableKey> erasable) {
+    return erasable.map(ErasableKey::name).orElse("");
+  }
+}

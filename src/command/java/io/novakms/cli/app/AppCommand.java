@@ -1,0 +1,107 @@
+package io.novakms.cli.app;
+
+import io.novakms.caller.CallerKeys;
+import io.novakms.caller.ClusterCaller;
+import io.novakms.caller.RuntimeAttestation;
+import io.novakms.cli.ClusterNodes;
+import io.novakms.cli.ClusterOptions;
+import io.novakms.cli.ExitCode;
+import io.novakms.cli.PinOption;
+import io.novakms.cli.Subcommand;
+import io.novakms.crypto.CryptoProviders;
+import io.novakms.dev.AppKeyFiles;
+import io.novakms.peer.UrlPolicy;
+import io.novakms.tool.ToolException;
+import java.net.URI;
+import java.nio.file.Path;
+import java.util.Optional;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
+
+/** A subcommand that calls the cluster with the keys of an app's instance. */
+abstract class AppCommand extends Subcommand {
+  /** More than a node accepts by default, so that the node's own limit decides. */
+  static final int MAX_INPUT_BYTES = 16 << 20;
+
+  @Mixin private ClusterOptions cluster;
+  @Mixin private PinOption pin;
+
+  @Option(
+      names = "--app-keys",
+      paramLabel = "DIR",
+      description =
+          "The directory with the instance's wallet.key and tee.key, from init-app or dev."
+              + " Default: NOVA_KMS_APP_KEYS.")
+  private Path keys;
+
+  @Option(
+      names = "--capsule",
+      paramLabel = "URL",
+      description =
+          "The instance's Capsule API, for keys whose policy has callers.attested."
+              + " Default: NOVA_KMS_CLIENT_CAPSULE_URL.")
+  private URI capsule;
+
+  /** Does the work. A failure is an exception. */
+  abstract void run(ClusterCaller nodes);
+
+  /** Returns whether the work must not fall back to envelopes, whatever the settings allow. */
+  boolean requiresChannel() {
+    return false;
+  }
+
+  @Override
+  protected ExitCode run() {
+    callCluster();
+    return ExitCode.OK;
+  }
+
+  /** Finds the nodes, does the work once, and closes the connections. */
+  final void callCluster() {
+    Path directory =
+        Optional.ofNullable(keys)
+            .or(() -> ClusterOptions.pathIn(shell(), "NOVA_KMS_APP_KEYS"))
+            .orElseThrow(
+                () ->
+                    new ToolException(
+                        "An app's keys are required. Name their directory with --app-keys DIR, or"
+                            + " use the environment that nova-kms dev prints"));
+    CryptoProviders crypto = CryptoProviders.quickToLoad();
+    CallerKeys caller = new CallerKeys(new AppKeyFiles(directory).read(crypto), crypto);
+    try (ClusterNodes nodes = new ClusterNodes(cluster, pin.of(cluster))) {
+      if (requiresChannel()) {
+        nodes.requireChannels();
+      }
+      run(
+          nodes
+              .asApp(caller)
+              .attesting(
+                  () -> new RuntimeAttestation(capsule(), caller, nodes.transport()).fetch()));
+    }
+  }
+
+  private URI capsule() {
+    String url =
+        Optional.ofNullable(capsule)
+            .map(URI::toString)
+            .or(() -> shell().variable("NOVA_KMS_CLIENT_CAPSULE_URL"))
+            .orElseThrow(
+                () ->
+                    new ToolException(
+                        "The key's policy admits only attested callers. Name the instance's"
+                            + " Capsule API with --capsule URL, or use the environment that"
+                            + " nova-kms dev prints"));
+    try {
+      return new UrlPolicy(false, true).check(url.strip());
+    } catch (IllegalArgumentException e) {
+      throw new ToolException("The URL of the Capsule API is invalid: " + e.getMessage());
+    }
+  }
+
+  /** Returns a node's response without the field that only binds it to its request. */
+  static ObjectNode shown(JsonNode response) {
+    return response.asObject().deepCopy().without("bound");
+  }
+}

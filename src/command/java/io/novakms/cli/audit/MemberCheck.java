@@ -1,0 +1,116 @@
+package io.novakms.cli.audit;
+
+import io.novakms.cli.ClusterNodes;
+import io.novakms.cli.ClusterOptions;
+import io.novakms.cli.Shell;
+import io.novakms.cli.node.MemberStatuses;
+import io.novakms.model.Plural;
+import io.novakms.model.Wallet;
+import io.novakms.registry.ChainSnapshot;
+import io.novakms.registry.Member;
+import io.novakms.registry.rpc.ChainException;
+import io.novakms.tool.ToolException;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import picocli.CommandLine.Option;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.MissingNode;
+
+/** Compares the logs with the cluster's members, if the cluster is known. */
+final class MemberCheck {
+  @Option(
+      names = "--all-members",
+      description =
+          "Ask every member in the registry for its latest event, and exit with 1 unless the logs reach"
+              + " that event or --until. Members that were removed in or after the requested time count too.")
+  private boolean isRequired;
+
+  private final Map<Wallet, String> urls = new LinkedHashMap<>();
+  private Map<Wallet, JsonNode> statuses = Map.of();
+  private Map<String, String> formerUrls = Map.of();
+
+  /** Reads the members. Without {@code --all-members}, a failure is only a remark. */
+  void readMembers(ClusterOptions cluster, Shell shell, Consumer<String> remark) {
+    if (!isRequired && cluster.file().isEmpty() && shell.variable("KMS_APP_ID").isEmpty()) {
+      return;
+    }
+    try (ClusterNodes nodes = new ClusterNodes(cluster)) {
+      ChainSnapshot registry = nodes.read();
+      registry.members().stream()
+          .map(Member::instance)
+          .forEach(member -> urls.put(member.wallet(), member.url()));
+      registry
+          .unknown()
+          .keySet()
+          .forEach(wallet -> urls.putIfAbsent(wallet, "whose record can't be read"));
+      if (isRequired) {
+        statuses = MemberStatuses.ask(registry, nodes, remark);
+      }
+    } catch (ChainException | ToolException e) {
+      if (isRequired) {
+        throw e;
+      }
+      remark.accept("The members are unknown, so a node may be missing: " + e.getMessage());
+    }
+    if (isRequired && urls.isEmpty()) {
+      throw new ToolException("The registry lists no member. Check KMS_APP_ID and its address");
+    }
+  }
+
+  /** With {@code --all-members}, reads who else was a member in the time of {@code coverage}. */
+  void readFormerMembers(ClusterOptions cluster, Coverage coverage, Consumer<String> remark) {
+    if (isRequired) {
+      formerUrls = FormerMembers.in(coverage.claimedPeriod(), urls.keySet(), cluster, remark);
+    }
+  }
+
+  Witnesses witnesses() {
+    List<LatestEvent> latest = new ArrayList<>();
+    statuses.forEach(
+        (member, status) -> LatestEvent.ofStatus(member, status).ifPresent(latest::add));
+    Set<String> wallets = urls.keySet().stream().map(Wallet::address).collect(Collectors.toSet());
+    return new Witnesses(isRequired ? wallets : Set.of(), formerUrls.keySet(), latest);
+  }
+
+  void report(Coverage coverage, Consumer<String> remark, Consumer<String> problem) {
+    String unless = coverage.hasFormerEvents() ? ", unless its events are those without 'run'" : "";
+    formerUrls.forEach(
+        (member, url) -> {
+          if (!coverage.nodes().contains(member)) {
+            problem.accept(
+                "Node "
+                    + member
+                    + ": the logs have nothing of this former member, "
+                    + url
+                    + unless
+                    + ". Add its log, or pass a --since after its removal");
+          }
+        });
+    for (Wallet member : urls.keySet()) {
+      if (!coverage.nodes().contains(member.address())) {
+        (isRequired ? problem : remark)
+            .accept(
+                "Node "
+                    + member
+                    + ": the logs have nothing of this member, "
+                    + urls.get(member)
+                    + unless);
+      }
+      // Lost lines leave gaps, which are judged by their time. This only names the cause.
+      long lost =
+          statuses
+              .getOrDefault(member, MissingNode.getInstance())
+              .at("/log/audit/lost_lines")
+              .asLong(0);
+      if (lost > 0) {
+        remark.accept(
+            "Node " + member + " reports " + Plural.of(lost, "lost line") + " since its start");
+      }
+    }
+  }
+}

@@ -1,0 +1,225 @@
+package io.novakms.cli.keys;
+
+import io.novakms.cli.ClusterNodes;
+import io.novakms.cli.ClusterOptions;
+import io.novakms.cli.ExitCode;
+import io.novakms.cli.Output;
+import io.novakms.cli.PinOption;
+import io.novakms.cli.Subcommand;
+import io.novakms.model.AppId;
+import io.novakms.model.Wallet;
+import io.novakms.policy.Policy;
+import io.novakms.proof.AppKeyStatement;
+import io.novakms.tool.OriginCheck;
+import io.novakms.tool.ToolException;
+import io.novakms.tool.UnnamedImage;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import tools.jackson.databind.node.ObjectNode;
+
+/** Verifies a published key proof. */
+@Command(
+    name = "verify",
+    description = {
+      "Verify that a key belongs to an app, and explain its policy.",
+      "It needs no wallet. The exit code is 1 if the proof is invalid, and 3 if too few members"
+          + " respond to tell."
+    },
+    footer = {
+      "  nova-kms key verify proof.json --app 2 --settings cluster.env",
+      "  nova-kms key verify proof.json --app 2 --policy policy.json",
+      "  nova-kms key verify proof.json --app 2 --measurement pcrs.json",
+      "  nova-kms key verify proof.json --app 2 --cluster-key 0x... --min-generation 0"
+    })
+final class KeyVerifyCommand extends Subcommand {
+  @Parameters(paramLabel = "FILE", description = "The published proof, or - for standard input.")
+  private Path file;
+
+  @Option(
+      names = "--app",
+      required = true,
+      paramLabel = "ID",
+      description =
+          "The app that you expect. Every app can get proofs, so do not take its id from the file.")
+  private AppId app;
+
+  @Option(names = "--policy", paramLabel = "FILE", description = "Require a key with this policy.")
+  private Path policyFile;
+
+  @Option(
+      names = "--min-generation",
+      paramLabel = "N",
+      description =
+          "Accept keys from this generation of the master secret on. Default: only the latest,"
+              + " because an older one may have been stolen. With a pinned cluster key, this option makes"
+              + " the chain and the members unnecessary.")
+  private Integer minGeneration;
+
+  @Option(
+      names = "--measurement",
+      paramLabel = "PCRS",
+      description =
+          "Require that an endorsing member proves this enclave image: PCR0:PCR1:PCR2, or a file"
+              + " with the output of capsule-cli build. Repeat the option to accept several images.")
+  private List<String> measurements = List.of();
+
+  @Option(
+      names = OriginCheck.IMAGES,
+      paramLabel = "PCRS",
+      description = OriginCheck.IMAGES_HELP + " Repeat the option for several images.")
+  private List<String> originMeasurements = List.of();
+
+  @Option(names = OriginCheck.WAIVER, description = OriginCheck.WAIVER_HELP)
+  private boolean allowsUnprovenOrigin;
+
+  @Option(
+      names = "--root",
+      paramLabel = "SHA256",
+      description = "The root certificate of attestations, for emulated enclaves. Default: AWS's.")
+  private String root;
+
+  @Mixin private ClusterOptions cluster;
+  @Mixin private PinOption pin;
+
+  @Override
+  protected ExitCode run() {
+    if (root != null && measurements.isEmpty()) {
+      throw new ToolException("--root has no effect without --measurement");
+    }
+    if (!originMeasurements.isEmpty() && measurements.isEmpty()) {
+      throw new ToolException(
+          OriginCheck.IMAGES + " requires --measurement with the running image");
+    }
+    if (measurements.isEmpty()) {
+      output().progress("Warning: " + UnnamedImage.PROOF.warningUnder(cluster.settings()) + ".");
+    }
+    PublishedKey key = PublishedKey.parse(JsonFile.read(input(), file));
+    AppKeyStatement statement = key.statement();
+    PublishedKey.require(app.equals(statement.app()), "it is for app " + statement.app());
+    if (policyFile != null) {
+      Policy expected = Policy.parse(JsonFile.read(input(), policyFile));
+      PublishedKey.require(
+          statement.policyHash().equals(Optional.of(expected.hash())),
+          "the key does not have the policy in " + policyFile);
+    }
+    Optional<Wallet> pinned = pin.of(cluster);
+    pinned.ifPresent(clusterKey -> requireSigner(key, clusterKey));
+    AcceptedGenerations generations = new AcceptedGenerations(Optional.ofNullable(minGeneration));
+    Optional<String> tooOld = generations.objection(statement.generation());
+    PublishedKey.require(tooOld.isEmpty(), tooOld.orElse(""));
+
+    if (pinned.isPresent() && minGeneration == null && measurements.isEmpty()) {
+      requireProvider();
+    }
+
+    ObjectNode json = json(key);
+    List<String> grounds = new ArrayList<>();
+    pinned.ifPresent(clusterKey -> grounds.add(pin.describe(cluster) + " signed it"));
+    // With a pin, only the latest generation and the image are left for the members to tell.
+    if (pinned.isEmpty() || minGeneration == null || !measurements.isEmpty()) {
+      grounds.addAll(askMembers(key, generations, json));
+    }
+    output()
+        .result(
+            json,
+            () -> {
+              output().line("The proof is valid: " + String.join(", and ", grounds) + ".");
+              key.describe(output());
+              if (json.has("origin")) {
+                output()
+                    .line("Origin of the master secret: " + json.get("origin").asString("") + ".");
+              }
+            });
+    return ExitCode.OK;
+  }
+
+  /** A user who has a pin and no settings probably wants to verify without a network. */
+  private void requireProvider() {
+    try {
+      cluster.settings().providers();
+    } catch (ToolException e) {
+      throw new ToolException(
+          e.getMessage()
+              + ". To verify with the pin alone, name the oldest generation to accept, as in"
+              + " --min-generation 0");
+    }
+  }
+
+  private static void requireSigner(PublishedKey key, Wallet clusterKey) {
+    PublishedKey.require(
+        key.signer().equals(clusterKey),
+        "it is signed by "
+            + key.signer()
+            + ", not by the pinned cluster key "
+            + clusterKey
+            + ". After a rotation, get the new cluster key from a source that you trust");
+  }
+
+  /** Returns the reasons to accept the proof, and adds what the members said to {@code json}. */
+  private List<String> askMembers(
+      PublishedKey key, AcceptedGenerations generations, ObjectNode json) {
+    Optional<ImageRequirement> image =
+        Optional.of(measurements)
+            .filter(given -> !given.isEmpty())
+            .map(
+                given ->
+                    ImageRequirement.parse(
+                        given,
+                        originMeasurements,
+                        Optional.ofNullable(root),
+                        cluster.authorities()));
+    Endorsements endorsements;
+    try (ClusterNodes nodes = new ClusterNodes(cluster)) {
+      endorsements = ProofVerifier.verify(key, generations, cluster, nodes);
+    }
+    json.put("latest_generation", endorsements.latestGeneration())
+        .put("endorsements", endorsements.supporters().size())
+        .put("members", endorsements.members());
+    if (image.isEmpty()) {
+      return List.of(endorsements.toString());
+    }
+    ImageRequirement.Witness witness = image.get().findAmong(endorsements);
+    json.put("attested_node", witness.node().wallet().address())
+        .put("measurement", witness.image().toString());
+    OriginCheck.Finding origin = image.get().originOf(key, endorsements);
+    json.put("origin_proven", origin.isProven()).put("origin", origin.text());
+    if (!origin.isProven()) {
+      refuseOrWarn(origin);
+    }
+    return List.of(endorsements.toString(), "the endorser " + witness.node() + " proves the image");
+  }
+
+  private void refuseOrWarn(OriginCheck.Finding origin) {
+    if (!allowsUnprovenOrigin && (!originMeasurements.isEmpty() || cluster.settings().isStrict())) {
+      String reason = "the master secret's origin is " + origin.text() + ".\n" + OriginCheck.ADVICE;
+      throw origin.isUndecided() ? Endorsements.undecided(reason) : PublishedKey.invalid(reason);
+    }
+    output()
+        .progress(
+            "Warning: the master secret's origin is NOT PROVEN, so someone may know this key and the cluster key.");
+  }
+
+  /** Contains only what was verified, and no other member of the file. */
+  private static ObjectNode json(PublishedKey key) {
+    AppKeyStatement statement = key.statement();
+    ObjectNode json =
+        Output.object()
+            .put("valid", true)
+            .put("app_id", statement.app().value())
+            .put("key", statement.name())
+            .put("algorithm", statement.algorithm().word())
+            .put("public_key", statement.publicKey())
+            .put("generation", statement.generation())
+            .put("cluster_key", key.signer().address());
+    key.address().ifPresent(address -> json.put("address", address.address()));
+    statement.policyHash().ifPresent(hash -> json.put("policy_hash", hash.toString()));
+    key.policy().ifPresent(policy -> json.set("policy", policy.json()));
+    return json;
+  }
+}

@@ -1,0 +1,63 @@
+package io.novakms.cli.keys;
+
+import io.novakms.cli.CommandException;
+import io.novakms.cli.ExitCode;
+import io.novakms.cli.Output;
+import io.novakms.keys.AppLocks;
+import io.novakms.keys.Lock;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+import java.util.stream.Collectors;
+import tools.jackson.databind.JsonNode;
+
+/** A node's response about an app's locks. */
+record LockReport(JsonNode json) {
+  AppLocks locks() {
+    return AppLocks.of(json);
+  }
+
+  /** Returns one sentence that says who set {@code lock}, and when. */
+  static String describe(Lock lock) {
+    String what =
+        lock instanceof Lock.Disabled disabled
+            ? " disabled '" + disabled.name() + "'"
+            : " set the minimum generation " + ((Lock.Minimum) lock).generation();
+    return lock.by() + what + " at " + lock.at().truncatedTo(ChronoUnit.SECONDS) + ".";
+  }
+
+  /** Ends the command unless every member has confirmed the change. */
+  LockReport requireConfirmed() {
+    if (!json.path("pending").isEmpty()) {
+      throw new CommandException(
+          ExitCode.UNAVAILABLE,
+          "members_pending",
+          "The change is stored, but these members have not confirmed it, and may not follow it"
+              + " yet: "
+              + json.path("pending")
+                  .valueStream()
+                  .map(value -> value.asString(""))
+                  .collect(Collectors.joining(", "))
+              + ". Bring them back or remove them ('nova-kms cluster status'), and repeat this"
+              + " command");
+    }
+    return this;
+  }
+
+  /** Ends the command if {@code remaining} locks prevent what the user asked for. */
+  static void requireNone(List<? extends Lock> remaining, String problem, String remedy) {
+    if (!remaining.isEmpty()) {
+      throw new CommandException(
+          ExitCode.REFUSED,
+          "still_locked",
+          remaining.stream()
+              .map(LockReport::describe)
+              .collect(Collectors.joining("\n", problem + ":\n", "\n" + remedy)));
+    }
+  }
+
+  /** Prints the response, or as text {@code lines}. */
+  ExitCode print(Output output, List<String> lines) {
+    output.result(json, () -> lines.forEach(output::line));
+    return ExitCode.OK;
+  }
+}

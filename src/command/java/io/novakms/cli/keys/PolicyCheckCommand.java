@@ -1,0 +1,171 @@
+package io.novakms.cli.keys;
+
+import io.novakms.cli.ExitCode;
+import io.novakms.cli.Output;
+import io.novakms.cli.Subcommand;
+import io.novakms.crypto.SigningAlgorithm;
+import io.novakms.model.Wallet;
+import io.novakms.policy.Charge;
+import io.novakms.policy.Policy;
+import io.novakms.policy.PolicyDeniedException;
+import io.novakms.signing.EthereumTransaction;
+import io.novakms.signing.Signable;
+import io.novakms.signing.TypedData;
+import io.novakms.tool.ToolException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import picocli.CommandLine.ArgGroup;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import tools.jackson.databind.node.ObjectNode;
+
+/** Explains a policy, and tests a request against it with the evaluator that nodes use. */
+@Command(
+    name = "check",
+    description = {
+      "Explain a policy, print its hash and warn about hazards.",
+      "It needs no cluster. A request to test is checked against the rules, not against 'callers';"
+          + " the exit code is 1 if it is denied. Budgets are taken to be unused."
+    },
+    footer = {
+      "  nova-kms policy check policy.json --strict",
+      "  nova-kms policy check policy.json --transaction transfer.json"
+    })
+final class PolicyCheckCommand extends Subcommand {
+  @Parameters(paramLabel = "FILE", description = "The policy in JSON, or - for standard input.")
+  private Path file;
+
+  @Option(names = "--strict", description = "Exit with 1 if there is a warning.")
+  private boolean isStrict;
+
+  @ArgGroup private Request request;
+
+  @Option(
+      names = "--time",
+      paramLabel = "TIME",
+      description = "The chain's time for the test, such as 2027-01-31T12:00:00Z. Default: now.")
+  private Instant time;
+
+  @Option(
+      names = "--address",
+      paramLabel = "ADDRESS",
+      description = "The key's own address, for a test of a policy that contains \"self\".")
+  private Wallet address;
+
+  @Option(
+      names = "--decimals",
+      paramLabel = "TOKEN=N",
+      description =
+          "A token's address and decimals, to state prices in whole tokens. Repeat it for several.")
+  private Map<Wallet, Integer> decimals = new LinkedHashMap<>();
+
+  /** The request to test. */
+  private static final class Request {
+    @Option(names = "--transaction", paramLabel = "FILE", description = "Test this transaction.")
+    private Path transaction;
+
+    @Option(names = "--typed-data", paramLabel = "FILE", description = "Test this typed data.")
+    private Path typedData;
+
+    @Option(names = "--message", paramLabel = "TEXT", description = "Test this message.")
+    private String message;
+  }
+
+  /** The reason why a request is denied, or else what it costs. */
+  private record Verdict(Optional<String> denial, List<Charge> charges) {
+    static Verdict denied(String reason) {
+      return new Verdict(Optional.of(reason), List.of());
+    }
+
+    void writeTo(ObjectNode json) {
+      json.put("allowed", denial.isEmpty());
+      denial.ifPresent(reason -> json.put("reason", reason));
+      for (Charge charge : charges) {
+        json.withObjectProperty("charges").put(charge.budget().name(), charge.amount().toString());
+      }
+    }
+
+    String text() {
+      StringBuilder text =
+          new StringBuilder(denial.map(why -> "Denied: " + why).orElse("Allowed."));
+      for (Charge charge : charges) {
+        text.append(" It charges %s to '%s'.".formatted(charge.amount(), charge.budget().name()));
+      }
+      return text.toString();
+    }
+  }
+
+  @Override
+  protected ExitCode run() {
+    Policy policy = Policy.parse(JsonFile.read(input(), file));
+    List<String> explanation = PolicySentences.of(policy, tokens());
+    List<String> warnings = PolicyWarnings.of(policy);
+    Optional<Verdict> verdict = Optional.ofNullable(request).map(any -> test(policy, signable()));
+
+    ObjectNode json = Output.object().put("policy_hash", policy.hash().toString());
+    json.set("policy", policy.json());
+    explanation.forEach(json.putArray("explanation")::add);
+    warnings.forEach(json.putArray("warnings")::add);
+    verdict.ifPresent(result -> result.writeTo(json));
+    Output output = output();
+    output.result(
+        json,
+        () -> {
+          explanation.forEach(output::line);
+          warnings.forEach(warning -> output.line("Warning: " + warning));
+          output.line("Policy hash: " + policy.hash());
+          verdict.ifPresent(result -> output.line(result.text()));
+        });
+    boolean isDenied = verdict.flatMap(Verdict::denial).isPresent();
+    return isDenied || isStrict && !warnings.isEmpty() ? ExitCode.REFUSED : ExitCode.OK;
+  }
+
+  private TokenUnits tokens() {
+    TokenUnits tokens = TokenUnits.WELL_KNOWN;
+    for (Map.Entry<Wallet, Integer> token : decimals.entrySet()) {
+      tokens = tokens.with(token.getKey(), token.getValue());
+    }
+    return tokens;
+  }
+
+  private Signable signable() {
+    if (request.transaction != null) {
+      return EthereumTransaction.parse(JsonFile.read(input(), request.transaction));
+    }
+    if (request.typedData != null) {
+      return TypedData.parse(JsonFile.read(input(), request.typedData));
+    }
+    return Signable.message(
+        SigningAlgorithm.SECP256K1, request.message.getBytes(StandardCharsets.UTF_8));
+  }
+
+  private Wallet self() {
+    if (address == null) {
+      throw new ToolException(
+          "the policy compares an address with \"self\". Pass the key's address with --address");
+    }
+    return address;
+  }
+
+  private Verdict test(Policy policy, Signable signable) {
+    List<Charge> charges;
+    try {
+      charges = policy.checkSignable(signable, this::self, time == null ? Instant.now() : time);
+    } catch (PolicyDeniedException e) {
+      return Verdict.denied(e.messageWithValues());
+    }
+    for (Charge charge : charges) {
+      if (charge.amount().compareTo(charge.budget().max()) > 0) {
+        return Verdict.denied(
+            "it costs more than the whole budget '" + charge.budget().name() + "'");
+      }
+    }
+    return new Verdict(Optional.empty(), charges);
+  }
+}

@@ -1,0 +1,235 @@
+package io.novakms.cli.node;
+
+import io.novakms.cli.ClusterNodes;
+import io.novakms.cli.ClusterOptions;
+import io.novakms.cli.ExitCode;
+import io.novakms.cli.Output;
+import io.novakms.cli.Subcommand;
+import io.novakms.cli.Wait;
+import io.novakms.peer.ServiceVerdict;
+import io.novakms.registry.rpc.ChainException;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.MissingNode;
+import tools.jackson.databind.node.ObjectNode;
+
+/** {@code nova-kms cluster status}. */
+@Command(
+    name = "status",
+    description =
+        "Show what apps get from every member, what needs attention, and the records to remove."
+            + " Succeeds if all members serve and reach each other, a majority has caught up, reads"
+            + " and writes work at one or more, and they and this command can read the chain.",
+    footer = {
+      "  nova-kms cluster status --settings cluster.env",
+      "  nova-kms cluster status --settings cluster.env --wait"
+    })
+final class ClusterStatusCommand extends Subcommand {
+  private static final List<String> COLUMNS =
+      List.of("wallet", "url", "state", "version", "generation", "values", "caught_up", "trust");
+
+  @Mixin private ClusterOptions cluster;
+
+  @Option(
+      names = "--wait",
+      paramLabel = "SECONDS",
+      arity = "0..1",
+      fallbackValue = Wait.DEFAULT_SECONDS,
+      description =
+          "Wait until the check succeeds, and every member has caught up and knows the present"
+              + " members. Fail after SECONDS, by default ${FALLBACK-VALUE}.")
+  private Integer waitSeconds;
+
+  @Override
+  protected ExitCode run() {
+    Wait wait = new Wait(waitSeconds == null ? 0 : waitSeconds, output());
+    ClusterCheck check;
+    try (ClusterNodes nodes = new ClusterNodes(cluster)) {
+      check = lastCheck(nodes, wait);
+    }
+    FindingsReport findings = new FindingsReport(check);
+    ObjectNode json = json(check).set("findings", findings.json());
+    output()
+        .result(
+            json,
+            () -> {
+              if (KubernetesNames.hideAll(check.view().members())) {
+                KubernetesNames.explain(check.view().members(), output());
+                return;
+              }
+              print(json, check.view());
+              findings.print(output());
+            });
+    return NodeSubcommand.okIf(
+        waitSeconds == null ? check.isHealthy() : check.obstacles().isEmpty());
+  }
+
+  private static ClusterCheck lastCheck(ClusterNodes nodes, Wait wait) {
+    while (true) {
+      try {
+        ClusterCheck check = ClusterCheck.of(nodes);
+        List<String> obstacles = check.obstacles();
+        if (obstacles.isEmpty() || !wait.pause(String.join("; ", obstacles))) {
+          return check;
+        }
+      } catch (ChainException e) {
+        if (!wait.pause(e.getMessage())) {
+          return ClusterCheck.of(nodes.lastKnown(e, ChronoUnit.FOREVER.getDuration()), nodes);
+        }
+      }
+    }
+  }
+
+  private static ObjectNode json(ClusterCheck check) {
+    ClusterView view = check.view();
+    Optional<Instant> staleSince = check.staleSince();
+    long serving = view.members().stream().filter(MemberReport::serves).count();
+    ObjectNode json =
+        Output.object()
+            .put("serving", serving)
+            .put("majority", staleSince.isEmpty() ? view.majority() : null);
+    json.put("members_as_of", staleSince.map(Instant::toString).orElse(null));
+    json.put(
+        "secret_access", staleSince.isEmpty() ? SecretAccessUnion.of(view.members()) : "unknown");
+    ArrayNode members = json.putArray("members");
+    view.members().forEach(member -> members.add(json(member)));
+    json.set("round_trips", new RoundTrips(view.members()).json());
+    ArrayNode links = json.putArray("broken_links");
+    check.broken().stream()
+        // A former record is to be removed, and says nothing about the network.
+        .filter(link -> !link.to().isReplaced())
+        .forEach(
+            link -> links.addObject().put("from", link.from().url()).put("to", link.to().url()));
+    ArrayNode remove = json.putArray("records_to_remove");
+    if (staleSince.isEmpty()) {
+      view.recordsToRemove()
+          .forEach(
+              (wallet, why) -> remove.addObject().put("wallet", wallet.address()).put("why", why));
+    }
+    return json;
+  }
+
+  private static ObjectNode json(MemberReport member) {
+    JsonNode status = member.isRunning() ? member.status() : MissingNode.getInstance();
+    ObjectNode json =
+        Output.object()
+            .put("wallet", member.wallet().address())
+            .put("url", member.url())
+            .put("state", member.state())
+            .put("problem", member.trouble().orElse(null));
+    json.set("verdict", member.verdict().map(ServiceVerdict::json).orElse(null));
+    json.put("consent_command", member.consentCommand().orElse(null));
+    json.put("grace_left_ms", member.graceLeft().map(Duration::toMillis).orElse(null));
+    json.put("grace_cause", member.graceCause().orElse(null));
+    json.set("version", status.path("node").get("version"));
+    json.set("trust", status.at("/node/attestation").get("trust"));
+    json.put("generation", RotationView.generationOf(member).orElse(null));
+    json.set("rotation", RotationView.rotationOf(member));
+    json.set("values", status.path("data_store").get("total_keys"));
+    return json.set("caught_up", status.path("node").get("vouches"));
+  }
+
+  private static boolean hasGrace(JsonNode json) {
+    return json.path("members").valueStream().anyMatch(one -> one.hasNonNull("grace_left_ms"));
+  }
+
+  private static boolean isPrepared(JsonNode member) {
+    return member.at("/rotation/state").asString("").equals("prepared");
+  }
+
+  private void printConsents(JsonNode members) {
+    for (JsonNode member : members) {
+      if (member.hasNonNull("consent_command")) {
+        output()
+            .line(
+                member.path("url").asString("")
+                    + " has an unread journal from before a rotation. If it stays closed although"
+                    + " all members run, and you trust its disk, end the wait with:");
+        output().line("  " + member.path("consent_command").asString(""));
+      }
+    }
+  }
+
+  private void printBrokenLinks(JsonNode links) {
+    for (JsonNode link : links) {
+      output()
+          .line(
+              link.path("from").asString("")
+                  + " can't reach "
+                  + link.path("to").asString("")
+                  + ".");
+    }
+    if (!links.isEmpty()) {
+      output()
+          .line(
+              "If both nodes run, check the network, the second one's certificate and the first"
+                  + " one's KMS_CA_FILE.");
+    }
+  }
+
+  private void print(JsonNode json, ClusterView view) {
+    JsonNode members = json.path("members");
+    List<List<String>> rows = new ArrayList<>();
+    rows.add(COLUMNS.stream().map(name -> name.toUpperCase(Locale.ROOT)).toList());
+    members.forEach(
+        member -> rows.add(COLUMNS.stream().map(name -> member.path(name).asString("?")).toList()));
+    output().table(rows);
+    output().line("");
+    new RoundTrips(view.members()).print(output());
+    String needed =
+        json.hasNonNull("members_as_of")
+            ? " last known members serve. The present members are unknown."
+            : " members serve. A write needs " + json.path("majority") + ".";
+    output().line(json.path("serving") + " of " + members.size() + needed);
+    if (hasGrace(json)) {
+      output().line("Nodes in grace can't read the chain and refuse writes. Do not restart them.");
+      for (MemberReport member : view.members()) {
+        member
+            .graceCause()
+            .filter(any -> member.verdict().isEmpty())
+            .ifPresent(cause -> output().line("  " + member.url() + ": " + cause));
+      }
+    }
+    VerdictLines.of(view.members()).forEach(output()::line);
+    output()
+        .line("Who can obtain the master secret: " + json.path("secret_access").asString("") + ".");
+    for (MemberReport member : view.members()) {
+      if (member.findings().isMissingNode()) {
+        member.trouble().ifPresent(trouble -> output().line(member.url() + ": " + trouble));
+      }
+    }
+    printBrokenLinks(json.path("broken_links"));
+    printConsents(members);
+    if (members.valueStream().anyMatch(ClusterStatusCommand::isPrepared)) {
+      output().line("A rotation is prepared. See 'nova-kms rotate status'.");
+    }
+    long running = view.members().stream().filter(MemberReport::isRunning).count();
+    if (running < view.majority() && !json.path("records_to_remove").isEmpty()) {
+      output()
+          .line(
+              "No majority runs, so removing records loses the values that only their nodes hold."
+                  + " First read 'Most nodes are lost' in docs/guide/recover.md.");
+    }
+    for (JsonNode record : json.path("records_to_remove")) {
+      String wallet = record.path("wallet").asString("");
+      output()
+          .line(
+              "Record "
+                  + wallet
+                  + " counts in every majority, but "
+                  + record.path("why").asString("")
+                  + ":");
+      output().line("  nova-kms registry remove " + wallet);
+    }
+  }
+}

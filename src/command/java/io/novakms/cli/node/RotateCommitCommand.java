@@ -1,0 +1,100 @@
+package io.novakms.cli.node;
+
+import io.novakms.cli.ClusterNodes;
+import io.novakms.cli.ExitCode;
+import io.novakms.registrar.HashReset;
+import io.novakms.registrar.OwnerOptions;
+import io.novakms.tool.ToolException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Optional;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import tools.jackson.databind.node.ObjectNode;
+
+/** {@code nova-kms rotate commit}. */
+@Command(
+    name = "commit",
+    description = {
+      "Put the prepared rotation into effect. This can't be undone, and apps get 503 for a few"
+          + " blocks.",
+      "It checks the conditions again, has the registry's owner reset the secret's hash, and waits."
+          + " Succeeds once the new hash is on the chain and every member has rewritten its"
+          + " journal. If it is interrupted, run it again."
+    },
+    footer = {
+      "  nova-kms rotate commit --generation 1 --node https://kms-1.example.org --key"
+          + " operator.json --owner-key owner.json",
+      "  nova-kms rotate commit --dir node-1 --wait 0    # print the transaction for a multisig"
+    })
+final class RotateCommitCommand extends NodeSubcommand {
+  private static final int MAX_WAIT_SECONDS = 7 * 24 * 3600;
+
+  @Option(
+      names = "--generation",
+      paramLabel = "N",
+      description =
+          "The generation that prepare printed. If it is already in effect, send nothing and only"
+              + " wait for the members. Use it in scripts.")
+  private Integer generation;
+
+  @Option(
+      names = "--owner-key",
+      paramLabel = "FILE",
+      description =
+          "The key file of the owner of KMSRegistry. Without it, the transaction is printed for a"
+              + " hardware wallet or a multisig.")
+  private Path ownerKey;
+
+  @Option(
+      names = "--owner-password-file",
+      paramLabel = "FILE",
+      description = "A file with that key's password. Default: KMS_OWNER_PASSWORD, else a prompt.")
+  private Path ownerPassword;
+
+  @Option(
+      names = "--safe-batch",
+      paramLabel = "FILE",
+      description =
+          "Also write the printed transaction to a new file that Safe's Transaction Builder imports.")
+  private Path safeBatch;
+
+  @Option(names = "--yes", description = "Do not ask for confirmation.")
+  private boolean yes;
+
+  @Option(
+      names = "--wait",
+      paramLabel = "SECONDS",
+      description = "How long to wait for the new hash and the members. Default: 600.")
+  private int seconds = 600;
+
+  @Override
+  ExitCode run(NodeAccess node) {
+    if (seconds < 0 || seconds > MAX_WAIT_SECONDS) {
+      throw new ToolException("--wait must be from 0 to " + MAX_WAIT_SECONDS);
+    }
+    if (generation != null && generation < 1) {
+      throw new ToolException("--generation must be 1 or more");
+    }
+    try (HashReset reset = openOwner();
+        ClusterNodes nodes = new ClusterNodes(cluster())) {
+      ChainWatch watch = new ChainWatch(nodes, output(), Duration.ofSeconds(seconds));
+      Commit.Result result =
+          new Commit(node, nodes, reset, watch, output()).run(Optional.ofNullable(generation));
+      ObjectNode json = result.json().setAll(reset.result());
+      output().result(json, () -> result.lines().forEach(output()::line));
+      return result.outcome().code();
+    }
+  }
+
+  private HashReset openOwner() {
+    return new HashReset(
+        new OwnerTerminal(shell(), input(), output(), Optional.ofNullable(ownerPassword)),
+        new OwnerOptions(
+            Optional.ofNullable(ownerKey),
+            Optional.ofNullable(safeBatch),
+            cluster().authorities(),
+            yes),
+        cluster().settings());
+  }
+}

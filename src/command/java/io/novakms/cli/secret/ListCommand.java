@@ -1,0 +1,40 @@
+package io.novakms.cli.secret;
+
+import io.novakms.cli.ExitCode;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.List;
+import picocli.CommandLine.Command;
+import tools.jackson.databind.JsonNode;
+
+/** {@code nova-kms secret list}. */
+@Command(
+    name = "list",
+    description =
+        "List the names of an app's secrets. Admins can't read the values, but anyone with an"
+            + " instance's keys can, for example with 'kv get'.",
+    footer = "  nova-kms secret list --app 2 --key owner.json")
+final class ListCommand extends SecretSubcommand {
+  @Override
+  protected ExitCode run() {
+    JsonNode list;
+    try (RemoteSecrets secrets = open()) {
+      list = secrets.list();
+    }
+    if (!list.path("complete").asBoolean(false)) {
+      output().progress("The node is still catching up, so the list may be incomplete.");
+    }
+    List<List<String>> rows = new ArrayList<>(List.of(List.of("NAME", "UPDATED", "VERSION")));
+    for (JsonNode secret : list.path("secrets")) {
+      Instant updated = Instant.ofEpochMilli(secret.path("updated_at_ms").asLong(0));
+      rows.add(
+          List.of(
+              secret.path("name").asString(""),
+              updated.truncatedTo(ChronoUnit.SECONDS).toString(),
+              secret.path("version").asString("")));
+    }
+    output().result(list, () -> output().table(rows));
+    return ExitCode.OK;
+  }
+}

@@ -1,0 +1,90 @@
+package io.novakms.cli.secret;
+
+import io.novakms.caller.Change;
+import io.novakms.caller.ClusterCaller;
+import io.novakms.cli.ClusterNodes;
+import io.novakms.cli.Output;
+import io.novakms.crypto.WalletKey;
+import io.novakms.model.AppId;
+import io.novakms.model.SecretName;
+import io.novakms.policy.Policy;
+import java.util.Base64;
+import java.util.Optional;
+import java.util.UUID;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
+
+/** One app's secrets, at whichever node answers. */
+final class RemoteSecrets implements AutoCloseable {
+  private final AppId app;
+  private final ClusterNodes nodes;
+  private final ClusterCaller caller;
+
+  RemoteSecrets(AppId app, WalletKey wallet, ClusterNodes nodes, AllowedImages images) {
+    this.app = app;
+    this.nodes = nodes;
+    try {
+      this.caller = nodes.asPerson(wallet, images::select);
+    } catch (RuntimeException e) {
+      nodes.close();
+      throw e;
+    }
+  }
+
+  /**
+   * Stores a secret, and returns its name, version and time.
+   *
+   * @param policy the callers that may read it; empty for all instances of the app
+   * @param options further fields of the request, such as a condition
+   */
+  ObjectNode set(SecretName name, byte[] value, Optional<Policy> policy, ObjectNode options) {
+    ObjectNode request = options.deepCopy();
+    String encoded = Base64.getEncoder().encodeToString(value);
+    policy.ifPresentOrElse(
+        given -> request.put("plaintext", encoded).set("policy", given.json()),
+        () -> request.put("value", encoded));
+    return write("set", name, request).retain("name", "version", "updated_at_ms", "policy_hash");
+  }
+
+  /** Deletes a secret. */
+  ObjectNode delete(SecretName name, ObjectNode options) {
+    return write("delete", name, options).retain("name", "deleted");
+  }
+
+  /** Returns all pages of the list as one. */
+  ObjectNode list() {
+    ObjectNode all = Output.object().put("app_id", app.value());
+    ArrayNode secrets = all.putArray("secrets");
+    boolean isComplete = true;
+    ObjectNode request = Output.object();
+    JsonNode page;
+    do {
+      page = caller.call("POST", route("list"), Optional.of(request));
+      page.path("secrets").forEach(secrets::add);
+      isComplete &= page.path("complete").asBoolean(false);
+      request.set("after", page.get("next"));
+    } while (page.hasNonNull("next"));
+    return all.put("complete", isComplete);
+  }
+
+  /**
+   * The id makes the write take effect once, whatever the cluster's write concern. {@code once}
+   * adds the call's time, by which nodes that have lost a key's history still know that it is new.
+   */
+  private ObjectNode write(String operation, SecretName name, ObjectNode fields) {
+    ObjectNode request =
+        fields.deepCopy().put("name", name.text()).put("id", UUID.randomUUID().toString());
+    Change change = Change.ofPerson(route(operation), request, route("list"));
+    return (ObjectNode) caller.change(change.once());
+  }
+
+  private String route(String operation) {
+    return "/apps/" + app + "/secrets/" + operation;
+  }
+
+  @Override
+  public void close() {
+    nodes.close();
+  }
+}

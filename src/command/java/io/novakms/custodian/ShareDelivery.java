@@ -1,0 +1,196 @@
+package io.novakms.custodian;
+
+import io.novakms.attestation.OriginRecord;
+import io.novakms.crypto.CryptoProviders;
+import io.novakms.crypto.Eip191;
+import io.novakms.crypto.SecretShare;
+import io.novakms.model.TeePublicKey;
+import io.novakms.registry.Member;
+import io.novakms.secret.custody.CustodianKey;
+import io.novakms.secret.custody.CustodyEntry;
+import io.novakms.secret.custody.CustodyFile;
+import io.novakms.secret.custody.CustodyOrigins;
+import io.novakms.secret.custody.Purpose;
+import io.novakms.secret.custody.ShareOffer;
+import io.novakms.secret.custody.ShareReceiver;
+import io.novakms.tee.Envelope;
+import io.novakms.tool.NodeClient;
+import io.novakms.tool.Terminal;
+import io.novakms.tool.ToolException;
+import java.time.Clock;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import tools.jackson.databind.node.ObjectNode;
+
+/**
+ * Gives one custodian's share to one node. Nothing leaves before the registry was seen to vouch for
+ * the node, with the wallet and the teePubkey that the node says it has, the node has proven that
+ * it runs the image that was named, and the custodian has agreed; and then only in an envelope for
+ * that registered key, and sealed for a hybrid key that the node's wallet has signed.
+ */
+final class ShareDelivery {
+  private static final int NOT_FOUND = 404;
+
+  private final SavedCopy copy;
+  private final CustodyFile file;
+  private final CustodianKey key;
+  private final NodeClient node;
+  private final Registry registry;
+  private final ImageProof image;
+  private final OriginProof origin;
+  private final Report report;
+  private final Clock clock;
+
+  ShareDelivery(
+      SavedCopy copy,
+      CustodianKey key,
+      NodeClient node,
+      Registry registry,
+      ImageProof image,
+      OriginProof origin,
+      Clock clock) {
+    this.copy = copy;
+    this.file = copy.file();
+    this.key = key;
+    this.node = node;
+    this.registry = registry;
+    this.image = image;
+    this.origin = origin;
+    this.report = origin.report();
+    this.clock = clock;
+  }
+
+  /**
+   * Does it.
+   *
+   * @param warning what the custodian must know before agreeing
+   * @param agrees asks the custodian, who has seen what will be done
+   * @return whether the node took the share, and what came of it is no fault
+   * @throws ToolException where nothing was sent, unless it is an {@link UnknownOutcomeException}
+   */
+  boolean give(Purpose purpose, Optional<String> warning, BooleanSupplier agrees) {
+    SecretShare share = key.open(file);
+    try {
+      report.file(file, Optional.of(registry));
+      Optional<String> objection = registry.objectionTo(file.cluster());
+      if (objection.isPresent()) {
+        throw new ToolException(objection.get() + ": nothing was sent");
+      }
+      NodeClient.ReportedIdentity receiver = receiver();
+      ShareReceiver hybrid = shareKeyOf(receiver);
+      List<OriginRecord> origins = origin.showOf(copy, node);
+      CustodyEntry entry = key.entryIn(file);
+      report.line("giver", entry.custodian().name() + ", share " + entry.index());
+      report.line("purpose", purpose.word());
+      warning.ifPresent(text -> report.line("warning", text));
+      if (!agrees.getAsBoolean()) {
+        throw new ToolException("not confirmed: nothing was sent");
+      }
+      return sendWith(origins, () -> offer(purpose, share, hybrid), receiver.key())
+          .show(report, image.isRequired());
+    } finally {
+      share.destroy();
+    }
+  }
+
+  private ObjectNode offer(Purpose purpose, SecretShare share, ShareReceiver hybrid) {
+    ShareOffer offer = new ShareOffer(purpose, file, share, clock.instant());
+    return key.hybridForm(offer, hybrid);
+  }
+
+  /** Returns the node's signed hybrid key. */
+  private ShareReceiver shareKeyOf(NodeClient.ReportedIdentity receiver) {
+    NodeClient.Content response = node.getContent(ShareReceiver.ROUTE);
+    if (response.status() == NOT_FOUND) {
+      throw new ToolException(
+          "the node has no hybrid key for shares. Use a node of release 1.11.0 or later, whose"
+              + " front passes "
+              + ShareReceiver.ROUTE
+              + " on: nothing was sent");
+    }
+    if (!response.isGood()) {
+      throw new ToolException(
+          "the node answered "
+              + ShareReceiver.ROUTE
+              + " with status "
+              + response.status()
+              + ". Try again: nothing was sent");
+    }
+    Eip191 signatures = new Eip191(CryptoProviders.available());
+    ShareReceiver signed =
+        ShareReceiver.verified(
+                node.json(response).body(), receiver.wallet(), receiver.key(), signatures)
+            .orElseThrow(
+                () ->
+                    new ToolException(
+                        "the node's wallet did not sign its key for shares: nothing was sent"));
+    report.line("sealing", "hybrid, for a key that the node's wallet signed");
+    return signed;
+  }
+
+  /** Returns the node's identity, once the registry and the image have confirmed it. */
+  private NodeClient.ReportedIdentity receiver() {
+    NodeClient.ReportedIdentity reported = node.status();
+    Member member =
+        registry
+            .node(reported.wallet())
+            .orElseThrow(
+                () ->
+                    new ToolException(
+                        "the registry does not vouch for "
+                            + reported.wallet()
+                            + " as a node: nothing was sent"));
+    if (!isRegistered(reported.key(), member)) {
+      throw new ToolException(
+          "the node's teePubkey is not the one that the registry has: nothing was sent");
+    }
+    report.line("node", reported.wallet() + ", instance " + member.instance().id());
+    report.line("", "registered at " + Terminal.shown(member.instance().url()));
+    report.line("teePubkey", reported.key().hex() + " (as registered)");
+    image.show(node, reported);
+    return reported;
+  }
+
+  private static boolean isRegistered(TeePublicKey key, Member member) {
+    try {
+      return TeePublicKey.parse(member.instance().teePublicKey()).equals(key);
+    } catch (IllegalArgumentException e) {
+      return false;
+    }
+  }
+
+  /**
+   * Repeats the offer with each page of records for as long as the node waits for other shares. A
+   * threshold is at least two, so the first custodian delivers all pages.
+   */
+  private ShareResponse sendWith(
+      List<OriginRecord> origins, Supplier<ObjectNode> offer, TeePublicKey receiver) {
+    Iterator<List<OriginRecord>> pages = CustodyOrigins.pages(origins).iterator();
+    ShareResponse response = send(OriginRecord.addTo(offer.get(), pages.next()), receiver);
+    while (pages.hasNext() && response.awaitsMoreShares()) {
+      ShareResponse next = send(OriginRecord.addTo(offer.get(), pages.next()), receiver);
+      if (!next.isAccepted()) {
+        report.line(
+            "records", "the node took the share, but not all older origin records: rehearse later");
+        break;
+      }
+      response = next;
+    }
+    return response;
+  }
+
+  private ShareResponse send(ObjectNode offer, TeePublicKey receiver) {
+    ObjectNode envelope = key.seal(receiver, offer);
+    NodeClient.Answer answer;
+    try {
+      answer = node.post(ShareOffer.ROUTE, envelope);
+    } catch (ToolException e) {
+      throw new UnknownOutcomeException(e.getMessage());
+    }
+    return ShareResponse.open(
+        answer, key, receiver, ShareOffer.bindingOf(Envelope.parse(envelope)));
+  }
+}

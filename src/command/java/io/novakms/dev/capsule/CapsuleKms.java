@@ -1,0 +1,209 @@
+package io.novakms.dev.capsule;
+
+import io.novakms.caller.CallException;
+import io.novakms.caller.CallerKeys;
+import io.novakms.caller.NodeAddress;
+import io.novakms.caller.NodeCaller;
+import io.novakms.caller.Transport;
+import io.novakms.crypto.CryptoProviders;
+import io.novakms.dev.capsule.CapsuleServer.Response;
+import io.novakms.model.KmsException;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.Base64;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
+
+/**
+ * The {@code /v1/kms} routes, with the behavior of the KMS proxy in nova-enclave-capsule 1.8.1.
+ * That includes its flaws, so that apps meet them in development: any 404 outweighs every other
+ * error, and a key with a space can be written but not read. The three rounds, the reserved paths
+ * and the refusal of empty keys and values are those of the runtime's published source ({@code
+ * call_kms_json_internal}, {@code derive_key} and {@code kv_put}).
+ */
+final class CapsuleKms {
+  private static final int ROUNDS = 3;
+  private static final Duration TIMEOUT = Duration.ofSeconds(10);
+  private static final String RESERVED_PATHS = "wallet/eth/app/";
+  private static final String DATA = "/kms/data";
+  private static final int DEFAULT_LENGTH = 32;
+  private static final int OK = 200;
+  private static final int BAD_REQUEST = 400;
+  private static final int NOT_FOUND = 404;
+
+  private final CapsuleIdentity identity;
+  private final Map<NodeAddress, NodeCaller> callers = new ConcurrentHashMap<>();
+  private volatile Optional<Cluster> cluster = Optional.empty();
+
+  private record Cluster(Supplier<List<NodeAddress>> nodes, Transport transport, CallerKeys keys) {}
+
+  /** One of the four operations. */
+  private interface Operation {
+    Response apply(Cluster cluster, JsonNode request);
+  }
+
+  CapsuleKms(CapsuleIdentity identity) {
+    this.identity = identity;
+  }
+
+  /** Adds the routes to {@code server}. They answer 400 until {@link #connect} is called. */
+  void addTo(CapsuleServer server) {
+    Map.<String, Operation>of(
+            "derive", this::derive,
+            "kv/get", this::get,
+            "kv/put", this::put,
+            "kv/delete", this::delete)
+        .forEach((name, op) -> server.serve("POST", "/v1/kms/" + name, body -> respond(op, body)));
+  }
+
+  void connect(Supplier<List<NodeAddress>> nodes, Transport transport) {
+    CryptoProviders crypto = CryptoProviders.available();
+    cluster =
+        Optional.of(new Cluster(nodes, transport, new CallerKeys(identity.keys(crypto), crypto)));
+  }
+
+  /**
+   * Returns the app's value of {@code key}.
+   *
+   * @throws CallException if no node answered
+   */
+  Optional<byte[]> read(String key) {
+    return find(connected(), key).map(Base64.getDecoder()::decode);
+  }
+
+  /**
+   * Stores a value of the app, without an expiry.
+   *
+   * @throws CallException if no node succeeded
+   */
+  void write(String key, byte[] value) {
+    put(
+        connected(),
+        object().put("key", key).put("value", Base64.getEncoder().encodeToString(value)));
+  }
+
+  private Cluster connected() {
+    return cluster.orElseThrow(
+        () -> new IllegalArgumentException("KMS integration not configured"));
+  }
+
+  private Response respond(Operation operation, byte[] body) {
+    try {
+      return operation.apply(connected(), CapsuleServer.parse(body));
+    } catch (CallException e) {
+      return Response.text(BAD_REQUEST, describe(e));
+    } catch (KmsException e) {
+      return Response.unavailable(e.getMessage());
+    }
+  }
+
+  private Response derive(Cluster known, JsonNode request) {
+    String path = filled(request, "path");
+    if (path.strip().startsWith(RESERVED_PATHS)) {
+      throw new IllegalArgumentException(
+          "KMS derive path is reserved and cannot be requested by app");
+    }
+    ObjectNode body =
+        object()
+            .put("path", path)
+            .put("context", request.has("context") ? CapsuleEmulator.text(request, "context") : "")
+            .put("length", number(request, "length", DEFAULT_LENGTH));
+    JsonNode derived = ask(known, "POST", "/kms/derive", Optional.of(body));
+    return Response.json(OK, object().put("key", derived.path("key").asString("")));
+  }
+
+  private Response get(Cluster known, JsonNode request) {
+    Optional<String> value = find(known, filled(request, "key"));
+    return Response.json(
+        value.isPresent() ? OK : NOT_FOUND,
+        object().put("found", value.isPresent()).put("value", value.orElse(null)));
+  }
+
+  private Optional<String> find(Cluster known, String key) {
+    String route = DATA + "/" + URLEncoder.encode(key, StandardCharsets.UTF_8);
+    try {
+      return Optional.of(ask(known, "GET", route, Optional.empty()).path("value").asString(""));
+    } catch (CallException e) {
+      if (e.status() != NOT_FOUND) {
+        throw e;
+      }
+      return Optional.empty();
+    }
+  }
+
+  private Response put(Cluster known, JsonNode request) {
+    ObjectNode body =
+        object()
+            .put("key", filled(request, "key"))
+            .put("value", filled(request, "value"))
+            .put("ttl_ms", number(request, "ttl_ms", 0));
+    ask(known, "PUT", DATA, Optional.of(body));
+    return Response.json(OK, object().put("success", true));
+  }
+
+  private Response delete(Cluster known, JsonNode request) {
+    ask(known, "DELETE", DATA, Optional.of(object().put("key", filled(request, "key"))));
+    return Response.json(OK, object().put("success", true));
+  }
+
+  /** Returns the first success. Otherwise throws a 404 if there was one, else the last failure. */
+  private JsonNode ask(Cluster known, String method, String route, Optional<ObjectNode> body) {
+    List<NodeAddress> nodes = known.nodes().get();
+    CallException reported = null;
+    for (int round = 0; round < ROUNDS; round++) {
+      for (NodeAddress node : nodes) {
+        try {
+          return callers
+              .computeIfAbsent(node, at -> NodeCaller.asApp(at, known.keys(), known.transport()))
+              .call(method, route, body, TIMEOUT);
+        } catch (CallException e) {
+          reported = reported != null && reported.status() == NOT_FOUND ? reported : e;
+        }
+      }
+    }
+    throw reported != null
+        ? reported
+        : new KmsException(
+            KmsException.Kind.UNAVAILABLE, "registry discovery returned no ACTIVE KMS nodes");
+  }
+
+  private static String describe(CallException failure) {
+    if (failure.status() == 0 || failure.status() == OK) {
+      return failure.said();
+    }
+    ObjectNode error = object().put("code", failure.code()).put("message", failure.said());
+    return "KMS HTTP " + failure.status() + ": " + error;
+  }
+
+  private static String filled(JsonNode request, String field) {
+    String text = CapsuleEmulator.text(request, field);
+    if (text.isBlank()) {
+      // Clients recognize a refusal by these words.
+      String subject = field.equals("path") ? "KMS derive " : "KMS KV ";
+      throw new IllegalArgumentException(subject + field + " cannot be empty");
+    }
+    return text;
+  }
+
+  static long number(JsonNode request, String field, long otherwise) {
+    JsonNode number = request.path(field);
+    if (number.isMissingNode()) {
+      return otherwise;
+    }
+    if (!number.isIntegralNumber() || !number.canConvertToLong() || number.longValue(0) < 0) {
+      throw new IllegalArgumentException(field + " must be a whole number that is not negative");
+    }
+    return number.longValue(0);
+  }
+
+  private static ObjectNode object() {
+    return JsonNodeFactory.instance.objectNode();
+  }
+}

@@ -1,0 +1,192 @@
+package io.novakms.registrar;
+
+import io.novakms.model.AppId;
+import io.novakms.model.KmsException;
+import io.novakms.model.Wallet;
+import io.novakms.registrar.AppExport.App;
+import io.novakms.registry.AppEntry;
+import io.novakms.registry.Instance;
+import io.novakms.registry.InstanceStatus;
+import io.novakms.registry.OwnedContracts;
+import io.novakms.tool.ClusterSettings;
+import io.novakms.tool.ToolException;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+import tools.jackson.databind.node.ArrayNode;
+
+/**
+ * {@code import}: gives a registry the apps and versions of an export, under the same ids. The
+ * chain is its only record of progress, so repeating the command continues it.
+ */
+final class AppImport {
+  private final Owner owner;
+  private final Optional<AppId> formerKmsApp;
+  private final AppExport export;
+  private final Wallet registry;
+  private final OwnedContracts contracts;
+
+  AppImport(Owner owner, ClusterSettings cluster, AppExport export, Optional<AppId> formerKmsApp) {
+    this.owner = owner;
+    this.formerKmsApp = formerKmsApp;
+    this.export = export;
+    this.registry = cluster.appRegistry();
+    this.contracts = owner.contracts(registry, cluster.kmsRegistry());
+  }
+
+  void run(boolean isDryRun) {
+    if (contracts.isPlatform()) {
+      throw refusal("The Nova platform's registry assigns its own ids. Deploy your own registry");
+    }
+    boolean sends = !isDryRun;
+    if (sends) {
+      owner.requireIs(contracts.owner(registry), registry);
+      // Only the owner changes the registry, so the plan holds while its account sends nothing
+      // else.
+      owner.account().excludeOtherTransactions();
+    }
+    AppId kms =
+        contracts.kmsApp().orElseThrow(() -> refusal("KMSRegistry has no app. Run set-app first"));
+    Map<Integer, App> wanted = withKmsAt(kms);
+    ImportPlan plan = plan(kms, wanted);
+    requireNoConflicts(plan);
+    warnAboutAddresses(kms, wanted);
+    List<String> steps = plan.changes().stream().map(Change::what).toList();
+    steps.forEach(owner.result().putArray("plan")::add);
+    if (!sends) {
+      steps.forEach(step -> owner.line("would", step));
+    } else if (!steps.isEmpty()) {
+      owner.agree(steps);
+      sendAll(plan);
+      requireMatch(plan(kms, wanted));
+    }
+    report(sends || steps.isEmpty());
+  }
+
+  private ImportPlan plan(AppId kms, Map<Integer, App> wanted) {
+    return new ImportPlan(contracts, registry, kms, wanted, export.apps().lastKey());
+  }
+
+  /** Returns the apps by their new ids. No key depends on the KMS's id, so only it may change. */
+  private Map<Integer, App> withKmsAt(AppId kms) {
+    AppId former = formerKms();
+    int newId = kms.value().intValueExact();
+    if (former.equals(kms)) {
+      return export.apps();
+    }
+    if (export.apps().containsKey(newId)) {
+      throw refusal(
+          "The file has "
+              + AppBinding.describe(kms, export.apps().get(newId).listing())
+              + ", but that id is the KMS's here, and its instances get the master secret."
+              + " Remove that app from the file if it does not use this cluster");
+    }
+    if (formerKmsApp.isEmpty()) {
+      throw refusal(
+          "The KMS was app %s, and is app %s here. No key depends on its id. Accept that with --kms-app %s"
+              .formatted(former, kms, former));
+    }
+    owner.line("note", "the KMS was app " + former + ", and is now app " + kms);
+    Map<Integer, App> moved = new HashMap<>();
+    export.apps().forEach((id, app) -> moved.put(AppId.of(id).equals(former) ? newId : id, app));
+    return moved;
+  }
+
+  private AppId formerKms() {
+    if (formerKmsApp.isPresent()
+        && export.kms().isPresent()
+        && !formerKmsApp.equals(export.kms())) {
+      throw refusal("--kms-app must be the file's kms_app_id, " + export.kms().get());
+    }
+    Optional<AppId> asDeployed =
+        Optional.ofNullable(export.apps().get(1))
+            .filter(app -> app.listing().metadata().equals(Deployment.KMS))
+            .map(app -> AppId.of(1));
+    return formerKmsApp
+        .or(export::kms)
+        .or(() -> asDeployed)
+        .orElseThrow(
+            () ->
+                refusal(
+                    "The file does not say which app was the KMS. Add --kms-app with the former KMS_APP_ID"));
+  }
+
+  private void requireNoConflicts(ImportPlan plan) {
+    if (!plan.conflicts().isEmpty()) {
+      plan.conflicts().forEach(conflict -> owner.line("conflict", conflict));
+      throw refusal(
+          "The file can't be imported: "
+              + plan.conflicts().get(0)
+              + ". Check --settings, or deploy new contracts and import before you enroll anything");
+    }
+  }
+
+  private void warnAboutAddresses(AppId kms, Map<Integer, App> wanted) {
+    Wallet registryOwner = contracts.owner(registry);
+    wanted.values().stream()
+        .map(app -> app.listing().owner())
+        .distinct()
+        .filter(wallet -> !wallet.equals(registryOwner) && !wallet.equals(Wallet.NOBODY))
+        .forEach(
+            wallet ->
+                owner.warn(
+                    wallet
+                        + " owns apps in the file, and may set their secrets. If it should not,"
+                        + " replace it in the file first"));
+    wanted.forEach(
+        (id, app) -> {
+          if (!AppId.of(id).equals(kms) && !app.listing().dappContract().equals(Wallet.NOBODY)) {
+            owner.warn("the dapp_contract of app " + id + " is not copied");
+          }
+        });
+  }
+
+  private void sendAll(ImportPlan plan) {
+    try {
+      plan.changes().forEach(owner::send);
+    } catch (KmsException e) {
+      throw new KmsException(
+          e.kind(), e.getMessage() + ". Run the same command again to continue", e);
+    }
+  }
+
+  private static void requireMatch(ImportPlan rest) {
+    Optional<String> difference =
+        Stream.concat(
+                rest.conflicts().stream(),
+                rest.changes().stream().map(change -> "it remains to " + change.what()))
+            .findFirst();
+    if (difference.isPresent()) {
+      throw new ToolException(
+          "The registry differs from the file after the import: "
+              + difference.get()
+              + ". Register no instance until the same command succeeds");
+    }
+  }
+
+  private void report(boolean matches) {
+    owner.result().put("matches", matches);
+    // A chain that was restored from a copy has forgotten the later removals.
+    ArrayNode revived = owner.result().putArray("active_again");
+    for (Instance instance :
+        contracts.instances(contracts.apps().stream().map(AppEntry::state).toList())) {
+      if (instance.status() == InstanceStatus.ACTIVE
+          && export.removed().contains(instance.wallet())) {
+        revived.add(instance.wallet().address());
+        owner.warn(
+            "an instance that the file lists as removed is ACTIVE here. Run: nova-kms registry remove "
+                + instance.wallet());
+      }
+    }
+    if (matches) {
+      owner.line("compared", "every app and version matches the file");
+      owner.line("next", "register the nodes and the apps' instances, which are not copied");
+    }
+  }
+
+  private static ToolException refusal(String reason) {
+    return new ToolException(reason + ". Nothing was sent");
+  }
+}

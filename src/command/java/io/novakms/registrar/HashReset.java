@@ -1,0 +1,126 @@
+package io.novakms.registrar;
+
+import io.novakms.crypto.CryptoProviders;
+import io.novakms.model.SecretHash;
+import io.novakms.model.Wallet;
+import io.novakms.registry.OwnedContracts;
+import io.novakms.registry.rpc.ContractRead;
+import io.novakms.registry.rpc.Quantity;
+import io.novakms.registry.rpc.RpcCall;
+import io.novakms.registry.tx.PatientRpc;
+import io.novakms.tool.ClusterSettings;
+import io.novakms.tool.Machine;
+import io.novakms.tool.Terminal;
+import io.novakms.tool.ToolException;
+import io.novakms.wiring.World;
+import java.math.BigInteger;
+import java.util.List;
+import java.util.Optional;
+import tools.jackson.databind.node.ObjectNode;
+
+/** The owner's call of {@code resetMasterSecretHash()}, which commits a rotation. */
+public final class HashReset implements AutoCloseable {
+  private final Owner owner;
+  private final PatientRpc rpc;
+  private final Wallet contract;
+  private final Wallet sender;
+
+  /**
+   * Opens the chain, and the owner's key file if there is one.
+   *
+   * @throws ToolException if the key file can't be read, or is not the owner's
+   */
+  public HashReset(Terminal terminal, OwnerOptions options, ClusterSettings cluster) {
+    this.contract = cluster.kmsRegistry();
+    this.owner = new Owner(terminal, options, cluster.providers(), CryptoProviders.available());
+    World world = Machine.world(options.authorities());
+    this.rpc =
+        new PatientRpc(Machine.provider(world, Machine.firstWorking(world, cluster.providers())));
+    try {
+      this.sender = owner.contracts(cluster.appRegistry(), contract).owner(contract);
+      owner.requireIs(sender, contract);
+    } catch (RuntimeException e) {
+      close();
+      throw e;
+    }
+  }
+
+  /** Runs {@code registry reset-hash}, which the runbooks use while no node serves. */
+  static void withoutRotation(Owner owner, ClusterSettings cluster) {
+    Wallet contract = cluster.kmsRegistry();
+    OwnedContracts contracts = owner.contracts(cluster.appRegistry(), contract);
+    owner.requireIs(contracts.owner(contract), contract);
+    Optional<SecretHash> hash = contracts.masterSecretHash();
+    if (hash.isEmpty()) {
+      owner.explain("done", "the chain has no hash, so there is nothing to reset");
+      return;
+    }
+    owner.warn(
+        "all nodes close until one of them sets a hash. If none has the master secret, a new"
+            + " one can replace it, which changes every key. A prepared rotation takes effect"
+            + " without the checks of `nova-kms rotate commit`");
+    owner.change(reset(contract, "which is now " + hash.get()));
+  }
+
+  private static Change reset(Wallet contract, String detail) {
+    return Change.call(
+        "reset the master secret's hash in " + contract + ", " + detail,
+        contract,
+        ContractRead.callData("resetMasterSecretHash"));
+  }
+
+  /** Returns whether a transaction of the owner waits to be mined. It may be an earlier reset. */
+  public boolean isOwnerBusy() {
+    return nonceAt("pending").compareTo(nonceAt("latest")) > 0;
+  }
+
+  /**
+   * Shows the reset, asks, sends it and waits until it is mined. Without a key file it prints the
+   * transaction instead.
+   *
+   * <p>The reset gets the owner's next nonce as of {@code block}. If an earlier run has sent one
+   * that {@code block} does not include, both have the same nonce, so only one can be mined.
+   *
+   * @param purpose completes the sentence that the owner agrees to
+   * @param block the block at which the caller saw that a reset is needed
+   * @param lastCheck runs after the owner has agreed, and throws to prevent the reset
+   * @return the block that includes the reset; empty if it was only printed
+   */
+  public Optional<Long> send(String purpose, long block, Runnable lastCheck) {
+    Change change = reset(contract, purpose);
+    if (!owner.hasKey()) {
+      owner.change(change);
+      owner.saveBatch();
+      return Optional.empty();
+    }
+    BigInteger nonce = nonceAt("0x" + Long.toHexString(block));
+    owner.agree(List.of(change.what()));
+    var receipt =
+        owner.send(
+            change,
+            signed -> {
+              if (!nonceAt("latest").equals(nonce)) {
+                throw new ToolException(
+                    "Another transaction of the owner was mined meanwhile, and may have been a"
+                        + " reset. Nothing was sent. Run the command again");
+              }
+              lastCheck.run();
+            });
+    return Optional.of(Quantity.parse(receipt.json().path("blockNumber")).longValueExact());
+  }
+
+  /** Returns the fields {@code transactions} or {@code unsigned}, as the registry commands do. */
+  public ObjectNode result() {
+    return owner.result();
+  }
+
+  private BigInteger nonceAt(String block) {
+    return rpc.quantity(RpcCall.of("eth_getTransactionCount", sender.address(), block));
+  }
+
+  @Override
+  public void close() {
+    owner.close();
+    rpc.provider().close();
+  }
+}

@@ -1,0 +1,317 @@
+package io.novakms.registrar;
+
+import io.novakms.crypto.CryptoProviders;
+import io.novakms.crypto.WalletKey;
+import io.novakms.model.Wallet;
+import io.novakms.registry.ChainProbe;
+import io.novakms.registry.OwnedContracts;
+import io.novakms.registry.rpc.RpcCall;
+import io.novakms.registry.rpc.RpcResponse;
+import io.novakms.registry.tx.Account;
+import io.novakms.registry.tx.Account.Receipt;
+import io.novakms.registry.tx.PatientRpc;
+import io.novakms.registry.tx.RevertReason;
+import io.novakms.tool.Machine;
+import io.novakms.tool.OwnerKeyFile;
+import io.novakms.tool.ProcessOutput;
+import io.novakms.tool.Terminal;
+import io.novakms.tool.ToolException;
+import io.novakms.tool.ToolFiles;
+import io.novakms.wiring.World;
+import java.math.BigInteger;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
+
+/**
+ * Who changes the contracts: with a key file, by whose account everything is sent, or without one,
+ * by printing what another wallet or a multisig has to send. Nothing is sent before it was shown
+ * and agreed to.
+ */
+final class Owner implements AutoCloseable {
+  private static final Duration PATIENCE = Duration.ofMinutes(10);
+
+  private final Terminal terminal;
+  private final OwnerOptions options;
+  private final PatientRpc rpc;
+  private final ObjectNode result = JsonNodeFactory.instance.objectNode();
+  private final Optional<WalletKey> key;
+  private final Optional<Account> account;
+  private final List<Change> printed = new ArrayList<>();
+
+  /**
+   * An owner on the chain of {@code providers}.
+   *
+   * @throws ToolException where the key file can't be read
+   */
+  Owner(Terminal terminal, OwnerOptions options, List<URI> providers, CryptoProviders crypto) {
+    this.terminal = terminal;
+    this.options = options;
+    options.safeBatch().ifPresent(this::checkBatchFile);
+    World world = Machine.world(options.authorities());
+    this.rpc = new PatientRpc(Machine.provider(world, Machine.firstWorking(world, providers)));
+    this.key = options.key().map(file -> new OwnerKeyFile(file, crypto).read(terminal::password));
+    this.account = key.map(known -> new Account(rpc, known));
+  }
+
+  private void checkBatchFile(Path file) {
+    if (options.key().isPresent()) {
+      throw new ToolException(
+          "--safe-batch leaves the signing to a Safe, so it can't be combined with the owner's key."
+              + " Nothing was sent");
+    }
+    ToolFiles.requireFileName(file);
+    if (Files.exists(file)) {
+      throw new ToolException(file + " already exists and was not changed. Name a new file");
+    }
+  }
+
+  /** Writes the printed transactions to the file that {@code --safe-batch} names, if any. */
+  void saveBatch() {
+    Optional<Path> file = options.safeBatch();
+    if (file.isEmpty()) {
+      return;
+    }
+    if (printed.isEmpty()) {
+      explain("note", "there is nothing to send, so " + file.get() + " was not written");
+      return;
+    }
+    BigInteger chain = chainId();
+    ToolFiles.createForOwner(
+        file.get(), SafeBatch.of(chain, printed, Instant.now()).toPrettyString() + "\n");
+    result.put("safe_batch", file.get().toString());
+    explain(
+        "wrote",
+        file.get() + ". Import it in the Transaction Builder of the Safe on chain " + chain);
+  }
+
+  /** The contracts at these addresses. */
+  OwnedContracts contracts(Wallet appRegistry, Wallet kmsRegistry) {
+    return new OwnedContracts(rpc, appRegistry, kmsRegistry);
+  }
+
+  /** Refuses a chain that can't run the contracts. */
+  void requireShanghai() {
+    if (new ChainProbe(rpc).predatesShanghai()) {
+      throw new ToolException(
+          "Chain "
+              + chainId()
+              + " has not activated the Shanghai upgrade, whose PUSH0 instruction the contracts"
+              + " use. Activate it, or use another chain: see"
+              + " docs/guide/chain.md#what-the-chain-must-do. Nothing was sent");
+    }
+  }
+
+  BigInteger chainId() {
+    return rpc.quantity(RpcCall.of("eth_chainId"));
+  }
+
+  /** Returns the command's result for programs, to which its steps add their fields. */
+  ObjectNode result() {
+    return result;
+  }
+
+  /**
+   * Tries {@code change} first, because the platform's registry decides who may make it. Without a
+   * key file, the app's owner is taken to be the sender.
+   *
+   * @param action completes "does not let the sender ..."
+   * @param advice what to do instead
+   * @throws ToolException if the registry would refuse it
+   */
+  void requireAcceptedByPlatform(Change change, String action, Wallet appOwner, String advice) {
+    Wallet sender = account.map(Account::wallet).orElse(appOwner);
+    Optional<String> refusal = refusal(sender, change);
+    if (refusal.isPresent()) {
+      throw new ToolException(
+          "The platform's registry does not let "
+              + sender
+              + " "
+              + action
+              + " ("
+              + refusal.get()
+              + "). The app's owner is "
+              + appOwner
+              + ". "
+              + advice);
+    }
+  }
+
+  /** Returns the contract's reason if it would refuse {@code change} from {@code sender}. */
+  private Optional<String> refusal(Wallet sender, Change change) {
+    Map<String, String> call =
+        Map.of(
+            "from", sender.address(),
+            "to", change.to().orElseThrow().address(),
+            "data", change.data());
+    RpcResponse answer = rpc.read(RpcCall.of("eth_call", call, "latest"));
+    if (answer instanceof RpcResponse.Failure failure && failure.isRevert()) {
+      return Optional.of(RevertReason.of(failure));
+    }
+    // Throws if the provider gave no result.
+    rpc.provider().result(answer);
+    return Optional.empty();
+  }
+
+  /** Returns the PEM file of additional certificate authorities. */
+  Optional<Path> authorities() {
+    return options.authorities();
+  }
+
+  /** Returns the key in the key file, if one is named. */
+  Optional<WalletKey> key() {
+    return key;
+  }
+
+  /** Whether there is a key file; without one nothing is sent. */
+  boolean hasKey() {
+    return account.isPresent();
+  }
+
+  /**
+   * The account of the key file.
+   *
+   * @throws ToolException where none is named
+   */
+  Account account() {
+    return account.orElseThrow(
+        () -> new ToolException("--key is needed: the file with the key of the owner's account"));
+  }
+
+  /** What {@code wallet} has, in wei. */
+  BigInteger balance(Wallet wallet) {
+    return rpc.quantity(RpcCall.of("eth_getBalance", wallet.address(), "latest"));
+  }
+
+  /**
+   * Refuses early what {@code contract}, which is {@code owner}'s, would refuse.
+   *
+   * @throws ToolException where the key file is another's
+   */
+  void requireIs(Wallet owner, Wallet contract) {
+    if (account.isPresent() && !account.get().wallet().equals(owner)) {
+      throw new ToolException(
+          contract
+              + " belongs to "
+              + owner
+              + ", but the key file is for "
+              + account.get().wallet()
+              + ": nothing was sent");
+    }
+  }
+
+  /**
+   * Shows {@code changes}, and asks whether to send them.
+   *
+   * @throws ToolException where that is not agreed to
+   */
+  void agree(List<String> changes) {
+    line("chain", chainId());
+    line("account", account().wallet() + ", which has " + Ether.of(account().balance()));
+    for (String change : changes) {
+      line("will", change);
+    }
+    if (!options.isConfirmed() && !terminal.agrees()) {
+      throw new ToolException("not confirmed: nothing was sent");
+    }
+  }
+
+  /** Sends one change that was agreed to, and waits until it is on the chain. */
+  Receipt send(Change change) {
+    return send(change, hash -> {});
+  }
+
+  /** As {@link #send(Change)}, and gives the hash to {@code beforeSending} first. */
+  Receipt send(Change change, Consumer<String> beforeSending) {
+    Receipt receipt =
+        account()
+            .send(
+                change.to(),
+                change.data(),
+                change.wei(),
+                PATIENCE,
+                beforeSending.andThen(hash -> terminal.progress("Waiting for " + hash + " ...")));
+    line("sent", receipt.hash());
+    result.withArray("transactions").add(receipt.hash());
+    return receipt;
+  }
+
+  /** Returns the receipt of a transaction of an earlier run, if it succeeded. */
+  Optional<Receipt> earlier(String hash) {
+    return account().earlier(hash, PATIENCE);
+  }
+
+  /**
+   * Shows {@code change}, asks, sends it, and waits until it is on the chain. Without a key file it
+   * prints the transaction instead, for another wallet to sign.
+   *
+   * @return empty where it was only printed
+   */
+  Optional<Receipt> change(Change change) {
+    if (account.isPresent()) {
+      agree(List.of(change.what()));
+      return Optional.of(send(change));
+    }
+    ObjectNode unsigned =
+        JsonNodeFactory.instance
+            .objectNode()
+            .put("chainId", chainId())
+            .put("to", change.to().map(Wallet::address).orElse(null))
+            .put("value", "0x" + change.wei().toString(16))
+            .put("data", change.data());
+    terminal
+        .err()
+        .println("The owner's key was not given, so nothing is sent. This would " + change.what());
+    ProcessOutput.printProduct(terminal.out(), unsigned.toString());
+    result.withArray("unsigned").add(unsigned);
+    printed.add(change);
+    return Optional.empty();
+  }
+
+  /**
+   * As {@link #change}, for any number of changes, with one confirmation.
+   *
+   * @return false if they were only printed
+   */
+  boolean changeAll(List<Change> changes) {
+    if (changes.isEmpty()) {
+      return true;
+    }
+    if (!hasKey()) {
+      changes.forEach(this::change);
+      return false;
+    }
+    agree(changes.stream().map(Change::what).toList());
+    changes.forEach(this::send);
+    return true;
+  }
+
+  /** Shows one fact. */
+  void line(String name, Object value) {
+    terminal.out().printf("%-10s %s%n", name, value);
+  }
+
+  /** As {@link #line}, but on standard error if standard output is for printed transactions. */
+  void explain(String name, Object value) {
+    (hasKey() ? terminal.out() : terminal.err()).printf("%-10s %s%n", name, value);
+  }
+
+  /** Warns on standard error, which keeps a printed transaction alone on standard output. */
+  void warn(String text) {
+    terminal.err().println("WARNING: " + Terminal.shown(text));
+  }
+
+  @Override
+  public void close() {
+    rpc.provider().close();
+  }
+}

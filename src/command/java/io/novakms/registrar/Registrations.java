@@ -1,0 +1,358 @@
+package io.novakms.registrar;
+
+import io.novakms.crypto.CryptoProviders;
+import io.novakms.model.AppId;
+import io.novakms.model.Hex;
+import io.novakms.model.TeePublicKey;
+import io.novakms.model.Wallet;
+import io.novakms.registry.AppEntry;
+import io.novakms.registry.AppStatus;
+import io.novakms.registry.Instance;
+import io.novakms.registry.InstanceStatus;
+import io.novakms.registry.OwnedContracts;
+import io.novakms.registry.tx.Account.Receipt;
+import io.novakms.registry.tx.OwnerCalls;
+import io.novakms.tool.ClusterSettings;
+import io.novakms.tool.NodeClient;
+import io.novakms.tool.Terminal;
+import io.novakms.tool.ToolException;
+import java.math.BigInteger;
+import java.net.URI;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
+
+/** Who is in the registry, and how that changes. Each change says what the chain has then. */
+final class Registrations {
+  private static final int MEASUREMENT_BYTES = 32;
+  private static final int VERSION_TOPIC = 2;
+  private static final String BY_ATTESTATION =
+      "The platform registers each instance by its attestation, when it deploys it";
+
+  private final Owner owner;
+  private final ClusterSettings cluster;
+  private final Optional<AppId> namedApp;
+
+  /** Works on {@code app}, or on the KMS's own app if that is empty. */
+  Registrations(Owner owner, ClusterSettings cluster, Optional<AppId> app) {
+    this.owner = owner;
+    this.cluster = cluster;
+    this.namedApp = app;
+  }
+
+  void enroll(String name, Optional<byte[]> image, boolean isNewApp) {
+    byte[] measurement = image.orElseGet(() -> new byte[MEASUREMENT_BYTES]);
+    requireOwner("The platform enrolls each version that it builds");
+    Optional<AppId> existing = isNewApp ? unfinishedApp(name) : Optional.of(app());
+    warnOfDuplicate(name, existing);
+    Optional<AppId> app = existing.or(() -> registerApp(name));
+    if (app.isEmpty()) {
+      return;
+    }
+    Change change =
+        Change.call(
+            "enroll version '" + name + "' of app " + app.get() + measured(measurement),
+            cluster.appRegistry(),
+            OwnerCalls.enrollVersion(app.get(), name, measurement));
+    // A new app was agreed to, and is of no use without a version.
+    Optional<Receipt> receipt =
+        existing.isEmpty() ? Optional.of(owner.send(change)) : owner.change(change);
+    receipt
+        .map(done -> done.topic(cluster.appRegistry(), VERSION_TOPIC))
+        .ifPresent(
+            version -> {
+              owner.line("enrolled", "app " + app.get() + ", version " + version);
+              owner.result().put("app_id", app.get().value()).put("version_id", version);
+            });
+  }
+
+  /** Also fails for an unknown app, which nothing else would notice without a key. */
+  private void warnOfDuplicate(String name, Optional<AppId> app) {
+    Optional<String> existing =
+        app.isEmpty()
+            ? contracts().appNamed(name).map(id -> "app " + id)
+            : contracts()
+                .versionNamed(app.get(), name)
+                .map(id -> "version " + id + " of app " + app.get());
+    existing.ifPresent(
+        what -> owner.warn(what + " is already called '" + name + "'; this creates another one"));
+  }
+
+  private static String measured(byte[] measurement) {
+    return new BigInteger(measurement).signum() == 0
+        ? ""
+        : " with the measurement " + Hex.encodePrefixed(measurement);
+  }
+
+  /** Returns the app that an earlier run registered, if it still lacks its first version. */
+  private Optional<AppId> unfinishedApp(String name) {
+    Wallet wallet = contracts().owner(cluster.appRegistry());
+    return contracts().apps().stream()
+        .filter(
+            app -> app.listing().metadata().equals(name) && app.listing().owner().equals(wallet))
+        .filter(
+            app ->
+                app.state().status() == AppStatus.ACTIVE
+                    && app.state().latestVersionId().signum() == 0)
+        .map(AppEntry::id)
+        // An instance of the KMS's own app would be given the master secret.
+        .filter(id -> !contracts().kmsApp().equals(Optional.of(id)))
+        .findFirst();
+  }
+
+  /**
+   * Returns the new app, or nothing if its transaction was only printed. The id is not predicted,
+   * because another app may be waiting in a multisig's queue, and would then get this one's
+   * version.
+   */
+  private Optional<AppId> registerApp(String name) {
+    Wallet wallet = contracts().owner(cluster.appRegistry());
+    Change change =
+        Change.call(
+            "register the app '"
+                + name
+                + (owner.hasKey() ? "', and enroll its first version" : "'"),
+            cluster.appRegistry(),
+            OwnerCalls.registerApp(wallet, Wallet.NOBODY, name));
+    Optional<AppId> app =
+        owner.change(change).map(done -> new AppId(done.topic(cluster.appRegistry(), 1)));
+    app.ifPresentOrElse(
+        id -> owner.line("created", "app " + id),
+        () ->
+            owner.explain(
+                "next",
+                "the app gets its id from this transaction. Once it is mined, run this command"
+                    + " again to enroll the first version"));
+    return app;
+  }
+
+  /** Registers a running node, which proves its keys. */
+  void registerNode(URI node, Optional<URI> url, RegisterOptions options) {
+    requireOwner(BY_ATTESTATION);
+    NodeIdentity identity = proven(node);
+    Optional<String> registered = Optional.of(registeredUrl(node, url));
+    add(List.of(new NewInstance(identity.wallet(), identity.key(), registered)), options);
+  }
+
+  /** Registers an instance whose keys the user has typed. */
+  void registerWallet(
+      Optional<Wallet> typed,
+      Optional<TeePublicKey> key,
+      Optional<URI> url,
+      RegisterOptions options) {
+    requireOwner(BY_ATTESTATION);
+    // Checked second, because no option would help on the platform's registry.
+    Wallet wallet = typed.orElseThrow(() -> new ToolException("--wallet is needed, or --node"));
+    TeePublicKey known = key.orElseGet(() -> formerKeyOf(wallet, options));
+    add(List.of(new NewInstance(wallet, known, url.map(URI::toString))), options);
+  }
+
+  /** Registers instances whose keys the caller has read. */
+  void register(List<NewInstance> instances, RegisterOptions options) {
+    requireOwner(BY_ATTESTATION);
+    add(instances, options);
+  }
+
+  private void add(List<NewInstance> instances, RegisterOptions options) {
+    if (new InstanceRegistration(owner, options, cluster, contracts()).run(app(), instances)) {
+      instances.forEach(added -> contracts().instance(added.wallet()).ifPresent(this::show));
+    }
+  }
+
+  /** A wallet that moves to another version of its app keeps its key, unless one is given. */
+  private TeePublicKey formerKeyOf(Wallet wallet, RegisterOptions options) {
+    if (options.version().isEmpty()) {
+      throw new ToolException("--tee-pubkey is needed, or --node");
+    }
+    Optional<Instance> former =
+        contracts().instance(wallet).filter(known -> known.appId().equals(app()));
+    try {
+      return TeePublicKey.parse(former.map(Instance::teePublicKey).orElse(""));
+    } catch (IllegalArgumentException e) {
+      throw new ToolException(
+          "App " + app() + " has no key of " + wallet + ". Check --app, or add --tee-pubkey");
+    }
+  }
+
+  void update(URI node, Optional<URI> newUrl, boolean isForced) {
+    requireOwner(BY_ATTESTATION);
+    NodeIdentity identity = proven(node);
+    Instance known = registered(identity.wallet());
+    String url = registeredUrl(node, newUrl);
+    new MemberUrls(owner, contracts(), isForced)
+        .requireFree(known.appId(), Map.of(known.wallet(), url));
+    change(
+        identity.wallet(),
+        "change instance " + known.id() + " from " + Terminal.shown(known.url()) + " to " + url,
+        OwnerCalls.updateInstance(known.id(), url, identity.key()));
+  }
+
+  void remove(Wallet wallet) {
+    Instance known = registered(wallet);
+    String where = known.url().isBlank() ? "" : " at " + Terminal.shown(known.url());
+    String what = "end the membership of instance " + known.id() + where;
+    boolean isNode = contracts().kmsApp().equals(Optional.of(known.appId()));
+    int stopped = InstanceStatus.STOPPED.ordinal();
+    if (contracts().isPlatform()) {
+      String data = OwnerCalls.updateInstanceStatus(known.id(), stopped);
+      owner.requireAcceptedByPlatform(
+          Change.call(what, cluster.appRegistry(), data),
+          "stop this instance",
+          contracts().listing(known.appId()).owner(),
+          "If that is the platform's wallet, stop the instance in its portal");
+      change(wallet, what, data);
+    } else {
+      requireOwner();
+      change(wallet, what, OwnerCalls.setInstanceStatus(known.id(), stopped));
+    }
+    if (!isNode) {
+      owner.explain(
+          "next",
+          "if this instance's keys leaked, its removal is not enough: a thief may still be an admin"
+              + " of the app. Follow docs/guide/leaked-app-key.md");
+    }
+  }
+
+  /** Sends {@code wei} to {@code receiver}, or to each active instance if that is empty. */
+  void fund(Optional<Wallet> receiver, BigInteger wei) {
+    List<Wallet> wallets = receiver.map(List::of).orElseGet(this::members);
+    List<Change> payments =
+        wallets.stream()
+            .map(to -> Change.pay("send " + Ether.of(wei) + " to " + to, to, wei))
+            .toList();
+    if (!owner.changeAll(payments)) {
+      return;
+    }
+    for (Wallet to : wallets) {
+      BigInteger balance = owner.balance(to);
+      owner.line("has", to + " " + Ether.of(balance));
+      owner.result().withObjectProperty("balances_wei").put(to.address(), balance.toString());
+    }
+  }
+
+  private List<Wallet> members() {
+    List<Wallet> members = activeInstances().stream().map(Instance::wallet).toList();
+    if (members.isEmpty()) {
+      throw new ToolException("app " + app() + " has no ACTIVE instance");
+    }
+    return members;
+  }
+
+  private List<Instance> activeInstances() {
+    return contracts().activeInstances(contracts().app(app()));
+  }
+
+  private NodeIdentity proven(URI url) {
+    NodeClient node = new NodeClient(url, owner.authorities());
+    return NodeIdentity.prove(
+        node,
+        CryptoProviders.available(),
+        this::isRegistered,
+        warning -> owner.explain("WARNING", warning));
+  }
+
+  private boolean isRegistered(NodeIdentity identity) {
+    return active(identity.wallet()).filter(identity::hasKeyOf).isPresent();
+  }
+
+  private void change(Wallet wallet, String what, String data) {
+    if (owner.change(Change.call(what, cluster.appRegistry(), data)).isPresent()) {
+      contracts().instance(wallet).ifPresent(this::show);
+    }
+  }
+
+  void list() {
+    List<Instance> instances = contracts().instances(app());
+    owner.result().setAll(json(instances));
+    owner.result().putArray("instances");
+    owner.line(
+        "contracts",
+        "NovaAppRegistry "
+            + (contracts().isPlatform()
+                ? cluster.appRegistry() + ", of the Nova platform"
+                : owned(cluster.appRegistry())));
+    owner.line("", "KMSRegistry " + owned(cluster.kmsRegistry()));
+    owner.line(
+        "secret",
+        contracts()
+            .masterSecretHash()
+            .map(Object::toString)
+            .orElse("none yet: the first node that opens sets its hash"));
+    BigInteger version = contracts().latestVersion(app());
+    owner.line(
+        "app",
+        app() + (version.signum() == 0 ? ", no version yet: enroll one" : ", version " + version));
+    instances.forEach(this::show);
+  }
+
+  private String owned(Wallet contract) {
+    return contract + ", of " + contracts().owner(contract);
+  }
+
+  private void show(Instance instance) {
+    owner.result().withArray("instances").add(Descriptions.json(instance));
+    owner.line("instance", Descriptions.of(instance));
+  }
+
+  /** The members as a client wants them. */
+  private static ObjectNode json(List<Instance> instances) {
+    ObjectNode json = JsonNodeFactory.instance.objectNode();
+    ArrayNode nodes = json.putArray("nodes");
+    for (Instance instance : instances) {
+      if (instance.status() == InstanceStatus.ACTIVE && instance.zkVerified()) {
+        nodes
+            .addObject()
+            .put("name", "node-" + instance.id())
+            .put("url", instance.url())
+            .put("wallet", instance.wallet().address())
+            .put("teePubkey", instance.teePublicKey());
+      }
+    }
+    return json;
+  }
+
+  private OwnedContracts contracts() {
+    return owner.contracts(cluster.appRegistry(), cluster.kmsRegistry());
+  }
+
+  /**
+   * Refuses a change that the registry would not accept from this user.
+   *
+   * @param instead how the same change is made on the platform's registry
+   */
+  private void requireOwner(String instead) {
+    if (contracts().isPlatform()) {
+      throw new ToolException(
+          cluster.appRegistry()
+              + " is the Nova platform's registry, which does not accept this command. "
+              + instead
+              + ". Nothing was sent");
+    }
+    requireOwner();
+  }
+
+  private void requireOwner() {
+    owner.requireIs(contracts().owner(cluster.appRegistry()), cluster.appRegistry());
+  }
+
+  private Instance registered(Wallet wallet) {
+    return active(wallet)
+        .orElseThrow(
+            () -> new ToolException(wallet + " has no ACTIVE instance; list shows all instances"));
+  }
+
+  private Optional<Instance> active(Wallet wallet) {
+    return contracts().instance(wallet).filter(known -> known.status() == InstanceStatus.ACTIVE);
+  }
+
+  private AppId app() {
+    return namedApp.orElseGet(cluster::app);
+  }
+
+  private static String registeredUrl(URI node, Optional<URI> url) {
+    return url.orElse(node).toString().replaceFirst("/+$", "");
+  }
+}

@@ -1,0 +1,126 @@
+package io.novakms.tool;
+
+import io.novakms.attestation.Attestation;
+import io.novakms.attestation.AttestationException;
+import io.novakms.attestation.AttestationVerifier;
+import io.novakms.attestation.EnclaveKey;
+import io.novakms.crypto.CryptoProviders;
+import io.novakms.crypto.Eip191;
+import io.novakms.model.Wallet;
+import java.security.SecureRandom;
+import java.util.Arrays;
+import java.util.Base64;
+import java.util.Optional;
+import tools.jackson.databind.node.JsonNodeFactory;
+
+/** Has a node prove which image runs in its enclave, and that its keys belong to that image. */
+public final class AttestationCheck {
+  /** Why the key of a node that sends no signature is not trusted, and what to do. */
+  public static final String UNSIGNED_KEY =
+      "the node's wallet did not sign its teePubkey, so the key may be an outsider's. Check the"
+          + " node's record, and that its front passes all headers on";
+
+  private static final String PATH = "/.well-known/attestation";
+  private static final String OTHER_KEYS =
+      "the node's proof is from an enclave whose keys are not the node's";
+  private static final int NONCE_BYTES = 32;
+  private static final int NOT_FOUND = 404;
+
+  private final AttestationVerifier verifier;
+  private final SecureRandom random;
+  private final Eip191 signatures = new Eip191(CryptoProviders.available());
+
+  /**
+   * What a node has proven.
+   *
+   * @param attestation the image that holds the node's wallet
+   * @param coversKey whether that image is also known to hold the node's teePubkey
+   */
+  public record Proven(Attestation attestation, boolean coversKey) {}
+
+  private record Response(Attestation attestation, Optional<String> keySignature) {}
+
+  /** Checks proofs with {@code verifier}. */
+  public AttestationCheck(AttestationVerifier verifier, SecureRandom random) {
+    this.verifier = verifier;
+    this.random = random;
+  }
+
+  /**
+   * Asks {@code node} for a fresh proof that its image holds both {@code reported} keys.
+   *
+   * @return what it proves; empty if it is not in an enclave
+   * @throws ToolException if it does not answer, or its proof is invalid or incomplete
+   */
+  public Optional<Attestation> ask(NodeClient node, NodeClient.ReportedIdentity reported) {
+    Optional<Proven> proven = inspect(node, reported);
+    if (proven.isPresent() && !proven.get().coversKey()) {
+      throw new ToolException(UNSIGNED_KEY);
+    }
+    return proven.map(Proven::attestation);
+  }
+
+  /** As {@link #ask}, but reports a node that does not sign its key instead of refusing it. */
+  public Optional<Proven> inspect(NodeClient node, NodeClient.ReportedIdentity reported) {
+    return fetch(node, reported.wallet()).map(response -> withKey(response, reported));
+  }
+
+  /**
+   * As {@link #ask}, for the wallet alone. That is enough to trust what the wallet signs, but not
+   * to encrypt anything for the node.
+   */
+  public Optional<Attestation> askImage(NodeClient node, Wallet wallet) {
+    return fetch(node, wallet).map(Response::attestation);
+  }
+
+  private Proven withKey(Response response, NodeClient.ReportedIdentity reported) {
+    EnclaveKey statement = EnclaveKey.registered(reported.key());
+    Optional<String> signature = response.keySignature();
+    if (!response.attestation().publicKey().equals(Optional.of(reported.key()))
+        || signature.isPresent()
+            && !statement.isSignedBy(reported.wallet(), signature.get(), signatures)) {
+      throw new ToolException(OTHER_KEYS);
+    }
+    return new Proven(response.attestation(), signature.isPresent());
+  }
+
+  private Optional<Response> fetch(NodeClient node, Wallet wallet) {
+    byte[] nonce = new byte[NONCE_BYTES];
+    random.nextBytes(nonce);
+    NodeClient.Content answer =
+        node.postForContent(
+            PATH,
+            JsonNodeFactory.instance
+                .objectNode()
+                .put("nonce", Base64.getEncoder().encodeToString(nonce)));
+    if (answer.status() == NOT_FOUND) {
+      return Optional.empty();
+    }
+    if (!answer.isGood()) {
+      throw new ToolException(
+          "the node did not prove which image it runs: it answered with HTTP status "
+              + answer.status()
+              + RequestIds.label(answer.head()));
+    }
+    return Optional.of(
+        new Response(
+            verified(answer.bytes(), nonce, wallet), answer.head().header(EnclaveKey.HEADER)));
+  }
+
+  private Attestation verified(byte[] document, byte[] nonce, Wallet wallet) {
+    Attestation proven;
+    try {
+      proven = verifier.verify(document);
+    } catch (AttestationException e) {
+      throw new ToolException("the node did not prove which image it runs: " + e.getMessage());
+    }
+    if (proven.nonce().filter(repeated -> Arrays.equals(repeated, nonce)).isEmpty()) {
+      throw new ToolException(
+          "the node's proof does not answer this request; it may be an old one");
+    }
+    if (!proven.wallet().equals(Optional.of(wallet))) {
+      throw new ToolException(OTHER_KEYS);
+    }
+    return proven;
+  }
+}
