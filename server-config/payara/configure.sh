@@ -214,8 +214,8 @@ if [ -n "$node_dir" ]; then
   node_preboot_commands >> "$work/preboot"
 fi
 echo "configure.sh: starting $domain to configure it" >&2
-# server.asadmin says why its services start one after the other.
-JAVA_TOOL_OPTIONS="${JAVA_TOOL_OPTIONS:-} -Dorg.glassfish.startupThreadPolicy=USE_NO_THREADS" \
+# server.asadmin explains both options.
+JAVA_TOOL_OPTIONS="${JAVA_TOOL_OPTIONS:-} -Dorg.glassfish.startupThreadPolicy=USE_NO_THREADS -XX:-UseBASE64Intrinsics" \
   "$payara/bin/asadmin" --terse start-domain --prebootcommandfile "$work/preboot" "$domain" || {
   ! is_stopped || cat "$work/domain.before" > "$config/domain.xml"
   fail "$domain did not start, see above; correct the cause, and run this script again"

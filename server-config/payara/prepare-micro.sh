@@ -126,7 +126,7 @@ END
     KMS_REGISTRY_ADDRESS=0x0000000000000000000000000000000000000002 \
     KMS_APP_ID=1 KMS_DATA_DIR=none NODE_URL=http://127.0.0.1:9 CAPSULE_API_URL=http://127.0.0.1:9 \
     KMS_PEER_ATTESTATION=observe \
-    "$java" -Xms384m -Xmx512m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 \
+    "$java" -Xms384m -Xmx512m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:-UseBASE64Intrinsics \
     -Dorg.glassfish.startupThreadPolicy=USE_NO_THREADS "-Djdk.net.hosts.file=$work/hosts" \
     "-XX:ArchiveClassesAtExit=$home/classes.part" -Xlog:cds=off -Xlog:cds+dynamic=off \
     "@$home/java.options" --rootdir "$work/root" --prebootcommandfile "$work/preboot.asadmin" \

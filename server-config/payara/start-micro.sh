@@ -217,6 +217,8 @@ fi
 
 # Options of the operator come later, and win. The heap begins small, since what it once took it keeps.
 set -- -Xms109m -XX:NewSize=45m "$@"
+# Avoids CVE-2026-114938 in the Base64 decoder (docs/reference/advisories.md).
+set -- -XX:-UseBASE64Intrinsics "$@"
 # The cryptographic libraries are native. Java 24 and newer warn about them unless they are allowed.
 set -- --enable-native-access=ALL-UNNAMED "$@"
 # The server would stay up without a node that can't start, and log that it is ready.

@@ -23,5 +23,5 @@ else
 fi
 # WildFly's client library uses sun.misc.Unsafe, about which Java 24 and newer would print four warnings.
 # By default, Java's own warnings would go to standard output.
-exec "$java" -Xmx256m -XX:TieredStopAtLevel=1 -Dsun.misc.unsafe.memory.access=allow \
+exec "$java" -Xmx256m -XX:TieredStopAtLevel=1 -XX:-UseBASE64Intrinsics -Dsun.misc.unsafe.memory.access=allow \
   -Xlog:all=off:stdout -Xlog:all=warning:stderr -XX:+DisplayVMOutputToStderr -cp "$tools" "$program" "$@"

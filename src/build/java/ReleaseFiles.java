@@ -72,7 +72,8 @@ final class ReleaseFiles {
   /** The runnable jar's main class, which starts either Payara Micro or the command. */
   private static final String LAUNCHER = "io.novakms.cli.JarLauncher";
 
-  private static final String LAUNCHER_FILE = LAUNCHER.replace('.', '/') + ".class";
+  /** The classes of the command that the runnable jar needs at its top level. */
+  private static final String LAUNCHER_FILES = "io/novakms/cli/(JarLauncher|SafeRestart)\\.class";
 
   private final Path base;
   private final Path target;
@@ -233,7 +234,7 @@ final class ReleaseFiles {
         ZipOutputStream out =
             new ZipOutputStream(Files.newOutputStream(target.resolve(name + ".jar")))) {
       copy(in, out);
-      append(out, LAUNCHER_FILE, target.resolve("classes").resolve(LAUNCHER_FILE));
+      appendLauncher(out);
       append(out, "MICRO-INF/lib/" + EXTENSION, payara.resolve(EXTENSION));
       for (Path jar : commandLibraries()) {
         append(out, "COMMAND-INF/" + jar.getFileName(), jar);
@@ -241,6 +242,16 @@ final class ReleaseFiles {
     }
     for (Path file : List.of(preBoot, properties, application, made, log, work)) {
       Files.delete(file);
+    }
+  }
+
+  private void appendLauncher(ZipOutputStream out) throws IOException {
+    try (FileSystem command =
+            FileSystems.newFileSystem(target.resolve("lib").resolve("nova-kms-command.jar"));
+        Stream<Path> files = Files.walk(command.getPath("io"))) {
+      for (Path file : files.filter(f -> f.toString().matches(LAUNCHER_FILES)).sorted().toList()) {
+        append(out, file.toString(), file);
+      }
     }
   }
 

@@ -16,8 +16,8 @@ import java.util.jar.JarFile;
 /**
  * The main class of the runnable jar, which contains both Payara Micro with the WAR, and this
  * command. Without arguments, or with Payara's options, it starts a node. Otherwise it runs the
- * command. It is the only class of the command at the jar's top level, so it may use nothing but
- * the JDK.
+ * command. The rest of the command is not at the jar's top level, so this class may use only the
+ * JDK and {@link SafeRestart}.
  */
 public final class JarLauncher {
   /** The system property that tells the command which runnable jar it came from. */
@@ -37,6 +37,7 @@ public final class JarLauncher {
 
   /** Starts a node or the command. */
   public static void main(String[] args) throws Exception {
+    SafeRestart.withOption();
     boolean isCommand =
         args.length > 0 && (!args[0].startsWith("-") || OWN_OPTIONS.contains(args[0]));
     if (isCommand) {

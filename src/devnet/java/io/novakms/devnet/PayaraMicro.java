@@ -27,6 +27,7 @@ final class PayaraMicro {
           "-Xmx256m",
           "-XX:+UseSerialGC",
           "-XX:TieredStopAtLevel=1",
+          "-XX:-UseBASE64Intrinsics",
           "-Djava.awt.headless=true",
           // Side by side the server's services may trip over each other, and end it.
           "-Dorg.glassfish.startupThreadPolicy=USE_NO_THREADS");

@@ -3,6 +3,7 @@ package io.novakms.safety;
 import io.novakms.node.Finding;
 import java.lang.management.ManagementFactory;
 import java.util.List;
+import java.util.Optional;
 import javax.management.JMException;
 import javax.management.JMRuntimeException;
 import javax.management.ObjectName;
@@ -50,23 +51,33 @@ public final class JvmRules {
         code, summary, "Anyone who connects, even locally, can read the master secret.", REMOVE);
   }
 
-  /** Asks for the current value, because a later option or jcmd can override an option. */
   private static void checkHeapDump(String flag, Inspection found) {
+    Optional<Boolean> isOn = flag(flag);
+    if (isOn.isEmpty()) {
+      found.skip(flag + ", which this JVM does not report.");
+    } else if (isOn.get()) {
+      found.warn(
+          "heap_dumps_on",
+          "The JVM has " + flag + ".",
+          "A heap dump writes the master secret to the disk.",
+          REMOVE + " Delete any dumps.");
+    }
+  }
+
+  /**
+   * Returns a flag's current value, because a later option or jcmd can override an option; empty if
+   * this JVM does not report it.
+   */
+  static Optional<Boolean> flag(String name) {
     try {
       ObjectName hotSpot = new ObjectName("com.sun.management:type=HotSpotDiagnostic");
       String[] types = {String.class.getName()};
       Object option =
           ManagementFactory.getPlatformMBeanServer()
-              .invoke(hotSpot, "getVMOption", new Object[] {flag}, types);
-      if ("true".equals(((CompositeData) option).get("value"))) {
-        found.warn(
-            "heap_dumps_on",
-            "The JVM has " + flag + ".",
-            "A heap dump writes the master secret to the disk.",
-            REMOVE + " Delete any dumps.");
-      }
+              .invoke(hotSpot, "getVMOption", new Object[] {name}, types);
+      return Optional.of("true".equals(((CompositeData) option).get("value")));
     } catch (JMException | JMRuntimeException e) {
-      found.skip(flag + ", which this JVM does not report.");
+      return Optional.empty();
     }
   }
 }

@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.jar.Attributes;
 import java.util.jar.JarEntry;
 import java.util.jar.JarFile;
@@ -20,6 +21,7 @@ import java.util.zip.Deflater;
  */
 final class CommandJar {
   private static final String SERVER = "fish/payara/micro/PayaraMicro.class";
+  private static final List<String> LAUNCHER = List.of("JarLauncher", "SafeRestart");
 
   private CommandJar() {}
 
@@ -29,13 +31,17 @@ final class CommandJar {
     manifest.getMainAttributes().put(Attributes.Name.MANIFEST_VERSION, "1.0");
     manifest.getMainAttributes().put(Attributes.Name.MAIN_CLASS, JarLauncher.class.getName());
     manifest.getMainAttributes().putValue("Enable-Native-Access", "ALL-UNNAMED");
-    String launcher = JarLauncher.class.getName().replace('.', '/') + ".class";
+    Path lib = BuiltWar.path().resolveSibling("lib");
     Path jar = directory.resolve("nova-kms.jar");
     try (JarOutputStream out = new JarOutputStream(Files.newOutputStream(jar), manifest);
         JarFile payara = new JarFile(System.getProperty("payara.micro.jar"));
-        Stream<Path> libraries = Files.list(BuiltWar.path().resolveSibling("lib"))) {
+        JarFile command = new JarFile(lib.resolve("nova-kms-command.jar").toFile());
+        Stream<Path> libraries = Files.list(lib)) {
       out.setLevel(Deflater.NO_COMPRESSION);
-      add(out, launcher, JarLauncher.class.getResourceAsStream("/" + launcher));
+      for (String name : LAUNCHER) {
+        String file = "io/novakms/cli/" + name + ".class";
+        add(out, file, command.getInputStream(command.getEntry(file)));
+      }
       add(out, SERVER, payara.getInputStream(payara.getEntry(SERVER)));
       for (Path library : libraries.toList()) {
         add(out, "COMMAND-INF/" + library.getFileName(), Files.newInputStream(library));

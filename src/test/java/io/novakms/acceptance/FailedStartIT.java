@@ -96,6 +96,7 @@ class FailedStartIT {
             Map.of(),
             Jvm.JAVA,
             QUICK,
+            "--enable-native-access=ALL-UNNAMED",
             withoutHostNames(),
             "@" + Path.of("server-config", "payara", "micro-java.options").toAbsolutePath(),
             "-cp",

@@ -2,8 +2,10 @@ package io.novakms.acceptance;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.novakms.devnet.FreePorts;
+import io.novakms.safety.Base64Flaw;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -38,33 +40,7 @@ class PlainMicroIT {
   void nodeReadsPayarasPropertiesAndSaysWhatTheServerLacks() throws IOException {
     ServerPlan plan = ServerPlan.withoutNode(Path.of("target", "acceptance", "plain"));
     Path log = plan.file("server.log");
-    // Nothing of a test may be reached from elsewhere.
-    Files.writeString(
-        plan.file("address"),
-        "set configs.config.server-config.network-config.network-listeners.network-listener"
-            + ".http-listener.address=127.0.0.1");
-    Files.writeString(
-        plan.file("property"),
-        "set-config-property --source=domain --propertyName=MAX_NONCES --propertyValue=4711");
-    Process server =
-        Command.of(
-                plan,
-                plan.javaHome().resolve("bin").resolve("java").toString(),
-                "-XX:TieredStopAtLevel=1",
-                "-jar",
-                Path.of(System.getProperty("payara.micro.jar")).toAbsolutePath().toString(),
-                "--prebootcommandfile",
-                "address",
-                "--postbootcommandfile",
-                "property",
-                "--port",
-                Integer.toString(FreePorts.next()),
-                "--nohazelcast",
-                "--disablephonehome",
-                "--deploy",
-                Path.of(System.getProperty("kms.war")).toAbsolutePath().toString())
-            .with(SETTINGS)
-            .start(log);
+    Process server = start(plan, Base64Flaw.OPTION);
     try {
       await()
           .atMost(SingleNode.SOON)
@@ -79,5 +55,54 @@ class PlainMicroIT {
     } finally {
       server.destroyForcibly().onExit().join();
     }
+  }
+
+  @Test
+  void nodeIsNotDeployedOnAJavaWithTheBase64Flaw() throws IOException {
+    assumeTrue(Base64Flaw.refusal().isPresent(), "this Java does not have the flaw");
+    ServerPlan plan = ServerPlan.withoutNode(Path.of("target", "acceptance", "plain-flawed"));
+    Path log = plan.file("server.log");
+    Process server = start(plan, "-XX:+UseBASE64Intrinsics");
+    try {
+      await()
+          .atMost(SingleNode.SOON)
+          .until(() -> Files.readString(log, StandardCharsets.ISO_8859_1).contains("ready in "));
+
+      assertThat(Files.readString(log, StandardCharsets.ISO_8859_1))
+          .contains("CVE-2026-114938", "Update Java to ", Base64Flaw.OPTION)
+          .doesNotContain("was successfully deployed");
+    } finally {
+      server.destroyForcibly().onExit().join();
+    }
+  }
+
+  private static Process start(ServerPlan plan, String javaOption) throws IOException {
+    // Nothing of a test may be reached from elsewhere.
+    Files.writeString(
+        plan.file("address"),
+        "set configs.config.server-config.network-config.network-listeners.network-listener"
+            + ".http-listener.address=127.0.0.1");
+    Files.writeString(
+        plan.file("property"),
+        "set-config-property --source=domain --propertyName=MAX_NONCES --propertyValue=4711");
+    return Command.of(
+            plan,
+            plan.javaHome().resolve("bin").resolve("java").toString(),
+            "-XX:TieredStopAtLevel=1",
+            javaOption,
+            "-jar",
+            Path.of(System.getProperty("payara.micro.jar")).toAbsolutePath().toString(),
+            "--prebootcommandfile",
+            "address",
+            "--postbootcommandfile",
+            "property",
+            "--port",
+            Integer.toString(FreePorts.next()),
+            "--nohazelcast",
+            "--disablephonehome",
+            "--deploy",
+            Path.of(System.getProperty("kms.war")).toAbsolutePath().toString())
+        .with(SETTINGS)
+        .start(plan.file("server.log"));
   }
 }

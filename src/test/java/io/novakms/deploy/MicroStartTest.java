@@ -198,6 +198,11 @@ class MicroStartTest {
   }
 
   @Test
+  void base64IntrinsicIsOff() throws Exception {
+    assertThat(started("-jar", "micro.jar")).contains("-XX:-UseBASE64Intrinsics");
+  }
+
+  @Test
   void pauseGoalComesBeforeThatOfTheOperator() throws Exception {
     assertThat(started("-XX:MaxGCPauseMillis=20", "-jar", "micro.jar"))
         .containsSubsequence("-XX:MaxGCPauseMillis=100", "-XX:MaxGCPauseMillis=20");

@@ -1,6 +1,7 @@
 package io.novakms.cli.setup;
 
 import io.novakms.cli.RunnableJar;
+import io.novakms.safety.Base64Flaw;
 import io.novakms.tool.ToolException;
 import java.io.File;
 import java.io.IOException;
@@ -55,6 +56,7 @@ final class Installation {
       line.addAll(List.of("-c", startScript(), START_SCRIPT));
     } else {
       line.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+      line.add(Base64Flaw.OPTION);
     }
     line.addAll(javaOptions);
     line.addAll(List.of("-jar", runnable(jar)));

@@ -5,16 +5,19 @@ import io.novakms.config.EmptyValues;
 import io.novakms.config.KmsConfigLoader;
 import io.novakms.config.LoadedConfig;
 import io.novakms.diagnostics.LogContext;
+import io.novakms.safety.Base64Flaw;
 import jakarta.annotation.Priority;
 import jakarta.enterprise.event.Observes;
 import jakarta.enterprise.inject.spi.AfterDeploymentValidation;
+import jakarta.enterprise.inject.spi.DeploymentException;
 import jakarta.enterprise.inject.spi.Extension;
 import java.lang.System.Logger.Level;
 import org.eclipse.microprofile.config.ConfigProvider;
 
 /**
  * Reads the settings while the application is deployed. Where some are wrong, the deployment fails
- * with their names, which the server's tool then shows to whoever deploys.
+ * with their names, which the server's tool then shows to whoever deploys. It also fails on a Java
+ * that has {@link Base64Flaw}.
  *
  * <p>The check is the first observer of its event, and throws, so that no other observer runs.
  * WildFly registers the health checks in one of them, and does not remove them if the event fails.
@@ -33,6 +36,7 @@ public class SettingsCheck implements Extension {
   private LoadedConfig loaded;
 
   void read(@Observes @Priority(FIRST) AfterDeploymentValidation deployment) {
+    Base64Flaw.refusal().ifPresent(SettingsCheck::refuse);
     try {
       EmptyValues empty = PayaraProperties.isPayara() ? EmptyValues.SKIP : EmptyValues.HIDE;
       loaded = KmsConfigLoader.load(ConfigProvider.getConfig(), empty);
@@ -42,6 +46,12 @@ public class SettingsCheck implements Extension {
       LOG.log(Level.ERROR, advised.getMessage());
       throw advised;
     }
+  }
+
+  private static void refuse(String reason) {
+    FailedStart.afterInvalidSettings(reason);
+    LOG.log(Level.ERROR, reason);
+    throw new DeploymentException(reason);
   }
 
   /** The settings, which are right. */
