@@ -21,7 +21,7 @@ jobs:
         run: |
           apt-get update
           apt-get install -y --no-install-recommends bzip2 ca-certificates curl git maven \
-            openjdk-17-jdk-headless openssl procps unzip
+            openssl procps unzip
       - uses: actions/checkout@08c6903cd8c0fde910a37f88322edcfb5dd907a8 # v5.0.0
         with:
           # The upgrade tests build earlier releases from their commits.
@@ -30,8 +30,9 @@ jobs:
       - uses: mamba-org/setup-micromamba@d7c9bd84e824b79d2af72a2d4196c7f4300d3476 # v3.0.0
         with:
           init-shell: none
-      - name: Install Node.js and Python
+      - name: Install Maven, Node.js and Python
         run: |
+          .ci/maven >> "$GITHUB_PATH"
           .ci/conda nodejs 26 >> "$GITHUB_PATH"
           .ci/conda python "$(cat .python-version)" >> "$GITHUB_PATH"
       - name: Run CI
@@ -62,7 +63,7 @@ jobs:
           python-version-file: .python-version
       - name: Build the command, and install the client
         run: |
-          mvn --batch-mode --no-transfer-progress -Dmaven.test.skip=true -Dsolidity.skip=true -Dspotless.check.skip=true package
+          "$(.ci/maven)/mvn" --batch-mode --no-transfer-progress -Dmaven.test.skip=true -Dsolidity.skip=true -Dspotless.check.skip=true package
           python -m pip install --only-binary :all: "./clients/python[eth,registry]"
       - name: Run the README's example, with and without a data directory
         run: |

@@ -27,8 +27,9 @@ jobs:
       - uses: mamba-org/setup-micromamba@d7c9bd84e824b79d2af72a2d4196c7f4300d3476 # v3.0.0
         with:
           init-shell: none
-      - name: Install Node.js and Python
+      - name: Install Maven, Node.js and Python
         run: |
+          .ci/maven >> "$GITHUB_PATH"
           .ci/conda nodejs 26 >> "$GITHUB_PATH"
           .ci/conda python "$(cat .python-version)" >> "$GITHUB_PATH"
       - name: Build twice, and compare

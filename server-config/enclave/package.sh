@@ -17,7 +17,7 @@ case ${1:-check} in
 esac
 cd "$(dirname "$0")/../.."
 
-# Maven 3.8 would ignore the options below, and check nothing. Other versions download other files.
+# Other versions download other files, and old ones would ignore the options below.
 versions=$(mvn --batch-mode --version)
 if ! echo "$versions" | grep -Eq 'Apache Maven 3\.10\.' ||
   ! echo "$versions" | grep -q 'Java version: 25'; then

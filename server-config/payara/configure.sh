@@ -44,6 +44,7 @@ trap 'exit 1' HUP INT TERM
 # The first releases had no HEALTH_PORT and no HTTP_PORT.
 fill_in HTTPS_ADDRESS HTTPS_PORT HTTP_PORT=0 HEALTH_PORT=8081 TLS_KEYSTORE TLS_ALIAS JAVA_MAX_HEAP AUDIT_LOG \
   ${node_dir:+NODE_DIR}
+check_java
 check_heap
 kms_java_options "$(chosen JAVA_MAX_HEAP)" "$(java_options)" > "$work/java"
 fill="s|@JAVA_MAX_HEAP@|$(sed -n '1s/.* -Xmx//p' "$work/java")|g; $fill"

@@ -50,6 +50,9 @@ here=$(cd "$(dirname "$0")" && pwd)
 home=${jar%.jar}
 [ "$home" != "$jar" ] || fail "$jar has to end in .jar"
 java=${JAVA_HOME:+$JAVA_HOME/bin/}java
+case $("$java" -fullversion 2>&1) in
+  *'version "1'[.0-9]* | *'version "2'[0-4]*) fail "Nova KMS needs Java 25 or newer, but $java is older; set JAVA_HOME" ;;
+esac
 # In the C locale, Java cannot open a file whose name is not ASCII.
 case ${LC_ALL:-${LC_CTYPE:-${LANG:-C}}} in C | POSIX) export LC_ALL=C.UTF-8 ;; esac
 
@@ -78,17 +81,13 @@ work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 "$java" -jar "$jar" --rootdir "$home" --outputlauncher > "$work/log" 2>&1 || {
   cat "$work/log" >&2
-  ! grep -q UnsupportedClassVersionError "$work/log" ||
-    fail "$java is too old for this server: Payara 7 needs Java 21 or newer; set JAVA_HOME"
   fail "the server could not be unpacked"
 }
 
-# Payara 7 warns at each start without these, which its own launcher would set.
-if [ -f "$home/config/payara-boot.properties" ]; then
-  sed -n 's/^jakarta\.security\.jacc\./-D&/p' "$home/config/payara-boot.properties" |
-    cat - "$home/java.options" > "$work/java.options"
-  cat "$work/java.options" > "$home/java.options"
-fi
+# Payara warns at each start without these, which its own launcher would set.
+sed -n 's/^jakarta\.security\.jacc\./-D&/p' "$home/config/payara-boot.properties" |
+  cat - "$home/java.options" > "$work/java.options"
+cat "$work/java.options" > "$home/java.options"
 
 # What each start would read in vain: a thousand types of files, of which the application has these,
 # and certificates of public authorities, encrypted with a password that everybody knows.

@@ -18,6 +18,12 @@ trap '' HUP
 case ${1:-} in -h | --help) sed -n '2,/^set /s/^# \{0,1\}//p' "$0" && exit ;; esac
 
 java=${JAVA_HOME:+$JAVA_HOME/bin/}java
+case $("$java" -fullversion 2>&1) in
+  *'version "1'[.0-9]* | *'version "2'[0-4]*)
+    echo "start-micro.sh: Nova KMS needs Java 25 or newer, but $java is older; set JAVA_HOME" >&2
+    exit 1
+    ;;
+esac
 quiet="-Xlog:cds=off -Xlog:cds+dynamic=off"
 
 # Succeeds if a node runs in the working directory. Otherwise it locks the directory, and Java inherits the lock.
@@ -87,15 +93,6 @@ runs_with() {
   "$java" -XX:ErrorFile=/dev/null "$@" -version > /dev/null 2>&1
 }
 
-# Whether something is to see each class as it is loaded, be it an agent or a recording from the start on:
-# Java 17 crashes where the class comes from an archive. A recording that jcmd starts does no harm.
-watches_classes() {
-  case " $* $inherited" in
-    *" -XX:StartFlightRecording"* | *" -javaagent:"* | *" -agentlib:"* | *" -agentpath:"*) ;;
-    *) return 1 ;;
-  esac
-}
-
 # Succeeds if the prepared server $1 was moved or copied. Its options would load the classes of the original.
 was_moved() {
   original=$(sed -n 's/^"-Dfish\.payara\.micro\.UnpackDir=\(.*\)"$/\1/p' "$1/java.options" 2> /dev/null |
@@ -108,10 +105,6 @@ was_moved() {
 # and so has the runnable jar, whose copy of this script is not a file.
 extension=
 [ ! -f "$0" ] || extension=$(cd "$(dirname "$0")" && pwd)/nova-kms-payara.jar
-
-# Has Java give back once a minute what its compiler took while the node started. Not every Java 17 can.
-trim=-XX:TrimNativeHeapInterval=60000
-trims=
 
 # Goes once through all arguments, and puts each to the end of them.
 left=$#
@@ -163,13 +156,7 @@ while [ "$left" -gt 0 ]; do
   archive=-XX:SharedArchiveFile=$home/classes.jsa
   classes=$home/launch-micro.jar:$home/nova-kms-payara.jar
   # shellcheck disable=SC2086 # Two options.
-  if watches_classes "$@"; then
-    echo "start-micro.sh: $home/classes.jsa is not used, since Java may crash on it with an agent or a recording" >&2
-  elif runs_with "$trim" $quiet "$archive" -cp "$classes"; then
-    # Asked together: each start of Java takes a tenth of a second.
-    trims=yes
-    set -- "$@" $quiet "$archive"
-  elif runs_with $quiet "$archive" -cp "$classes"; then
+  if runs_with $quiet "$archive" -cp "$classes"; then
     set -- "$@" $quiet "$archive"
   else
     echo "start-micro.sh: $home/classes.jsa is damaged, and not used: run prepare-micro.sh again" >&2
@@ -219,7 +206,7 @@ fi
 set -- -Xms109m -XX:NewSize=45m "$@"
 # Avoids CVE-2026-114938 in the Base64 decoder (docs/reference/advisories.md).
 set -- -XX:-UseBASE64Intrinsics "$@"
-# The cryptographic libraries are native. Java 24 and newer warn about them unless they are allowed.
+# The cryptographic libraries are native. Java warns about them unless they are allowed.
 set -- --enable-native-access=ALL-UNNAMED "$@"
 # The server would stay up without a node that can't start, and log that it is ready.
 set -- -Dkms.exit.on.failed.start=true "$@"
@@ -231,7 +218,8 @@ set -- "-Dkms.https.port=${HTTPS_PORT:-0}" "$@"
 set -- -Dorg.glassfish.startupThreadPolicy=USE_NO_THREADS "$@"
 directives=$(dirname "$0")/micro-compiler.directives
 [ ! -r "$directives" ] || set -- -XX:+UnlockDiagnosticVMOptions "-XX:CompilerDirectivesFile=$directives" "$@"
-if [ -n "$trims" ] || runs_with "$trim"; then set -- "$trim" "$@"; fi
+# Once a minute, Java returns the memory that its compiler took while the node started.
+set -- -XX:TrimNativeHeapInterval=60000 "$@"
 # On a small machine, Java would choose the serial collector, whose pauses grow with the store. This option makes G1
 # the default. Unlike -XX:+UseG1GC, it yields to a collector that a file of options names.
 prefer_g1=-XX:+AlwaysActAsServerClassMachine

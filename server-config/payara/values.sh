@@ -277,6 +277,13 @@ kms_report_java_options() (
   done
 )
 
+# Refuses a Java on which the server could not load the WAR.
+check_java() {
+  case $("${JAVA_HOME:+$JAVA_HOME/bin/}java" -fullversion 2>&1) in
+    *'version "1'[.0-9]* | *'version "2'[0-4]*) fail "Nova KMS needs Java 25 or newer; set JAVA_HOME to it, also for the server" ;;
+  esac
+}
+
 # Refuses a heap with which no server starts.
 check_heap() {
   [ "$(kms_bytes "$(value JAVA_MAX_HEAP)")" -ge $((64 << 20)) ] ||

@@ -21,7 +21,7 @@ else
   set -- --dir /var/lib/nova-kms --dir /var/lib/nova-kms/domains/domain1 --dir /opt/payara7/glassfish/domains/domain1 \
     --dir /opt/payara6/glassfish/domains/domain1 --dir /opt/wildfly "$@"
 fi
-# WildFly's client library uses sun.misc.Unsafe, about which Java 24 and newer would print four warnings.
+# WildFly's client library uses sun.misc.Unsafe, about which Java would print four warnings.
 # By default, Java's own warnings would go to standard output.
 exec "$java" -Xmx256m -XX:TieredStopAtLevel=1 -XX:-UseBASE64Intrinsics -Dsun.misc.unsafe.memory.access=allow \
   -Xlog:all=off:stdout -Xlog:all=warning:stderr -XX:+DisplayVMOutputToStderr -cp "$tools" "$program" "$@"

@@ -31,6 +31,7 @@ open_values "${2:?"usage: configure.sh WILDFLY NODE_DIR|ENV_FILE [CONFIG]"}"
 fill_in HTTPS_ADDRESS HTTPS_PORT HTTP_PORT=0 MANAGEMENT_PORT TLS_KEYSTORE TLS_ALIAS JAVA_MAX_HEAP AUDIT_LOG \
   ${node_dir:+NODE_DIR}
 [ -n "$node_dir" ] || fill_in_audit_size
+check_java
 check_heap
 check_key_store
 fill="s|@CHOSEN_HEAP@|$(chosen JAVA_MAX_HEAP)|g; s|@CONFIG@|$config|g; $fill"

@@ -12,6 +12,7 @@ import java.util.TreeMap;
 import java.util.jar.Attributes;
 import java.util.jar.JarFile;
 import java.util.jar.Manifest;
+import java.util.spi.ToolProvider;
 import java.util.stream.Stream;
 import java.util.zip.Deflater;
 import java.util.zip.ZipEntry;
@@ -56,6 +57,7 @@ final class CommandFiles {
       Files.copy(library.getValue(), lib.resolve(library.getKey()));
     }
     Map<String, Path> content = files(target.resolve("classes"), "");
+    content.putAll(files(compileJavaCheck(base, target), ""));
     content.putAll(files(base.resolve("src/main/webapp"), "webapp/"));
     // The runnable jar has no server-config directory, but starts its node with this script too.
     Path startScript = base.resolve("server-config/payara/start-micro.sh");
@@ -72,6 +74,24 @@ final class CommandFiles {
           script, Files.readString(base.resolve("src/main/sh/" + name)).replace("\r\n", "\n"));
       script.toFile().setExecutable(true, false);
     }
+  }
+
+  /** Compiles the main classes so that an old Java can load them, and returns their directory. */
+  private static Path compileJavaCheck(Path base, Path target) throws IOException {
+    Path output = target.resolve("launcher-classes");
+    String[] arguments = {
+      "--release=8",
+      "-Xlint:-options",
+      "-proc:none",
+      "--class-path=" + target.resolve("classes"),
+      "-d",
+      output.toString(),
+      base.resolve("src/launcher/java/io/novakms/cli/JavaCheck.java").toString()
+    };
+    if (ToolProvider.findFirst("javac").orElseThrow().run(System.out, System.err, arguments) != 0) {
+      throw new IOException("JavaCheck.java does not compile");
+    }
+    return output;
   }
 
   /** The jar lies beside the scripts that use it, because operators and images copy only those. */
@@ -111,9 +131,9 @@ final class CommandFiles {
     Manifest manifest = new Manifest();
     Attributes main = manifest.getMainAttributes();
     main.put(Attributes.Name.MANIFEST_VERSION, "1.0");
-    main.put(Attributes.Name.MAIN_CLASS, "io.novakms.cli.Main");
+    main.put(Attributes.Name.MAIN_CLASS, "io.novakms.cli.JavaCheck");
     main.put(Attributes.Name.CLASS_PATH, String.join(" ", libraries.keySet()));
-    // Without this, Java 24 and newer warn about the native cryptography.
+    // Without this, Java warns about the native cryptography.
     main.putValue("Enable-Native-Access", "ALL-UNNAMED");
     return manifest;
   }

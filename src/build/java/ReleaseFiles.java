@@ -70,10 +70,11 @@ final class ReleaseFiles {
   private static final String OPTIONS = "MICRO-INF/deploy/payaramicro.properties";
 
   /** The runnable jar's main class, which starts either Payara Micro or the command. */
-  private static final String LAUNCHER = "io.novakms.cli.JarLauncher";
+  private static final String LAUNCHER = "io.novakms.cli.JavaCheck$RunnableJar";
 
   /** The classes of the command that the runnable jar needs at its top level. */
-  private static final String LAUNCHER_FILES = "io/novakms/cli/(JarLauncher|SafeRestart)\\.class";
+  private static final String LAUNCHER_FILES =
+      "io/novakms/cli/(JavaCheck.*|JarLauncher|SafeRestart)\\.class";
 
   private final Path base;
   private final Path target;
@@ -95,11 +96,6 @@ final class ReleaseFiles {
     ReleaseFiles release = new ReleaseFiles(args);
     release.archive();
     release.runnable();
-    if (Runtime.version().feature() < 21) {
-      System.err.println(
-          "WARNING: on this JDK the runnable jar contains Payara 6, which is past its end of life;"
-              + " build releases with JDK 25");
-    }
   }
 
   private void archive() throws IOException, GeneralSecurityException {
@@ -275,7 +271,7 @@ final class ReleaseFiles {
           out.write((option + "\n").getBytes());
         }
       } else if (entry.getName().equals(JarFile.MANIFEST_NAME)) {
-        // The cryptographic libraries are native. Java 24 and newer warn about them without this.
+        // The cryptographic libraries are native. Java warns about them without this.
         Manifest manifest = new Manifest(new ByteArrayInputStream(in.readAllBytes()));
         manifest.getMainAttributes().putValue("Enable-Native-Access", "ALL-UNNAMED");
         manifest.getMainAttributes().putValue("Main-Class", LAUNCHER);

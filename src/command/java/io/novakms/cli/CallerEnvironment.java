@@ -2,7 +2,7 @@ package io.novakms.cli;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import io.novakms.tool.ProcessText;
+import java.nio.charset.Charset;
 import java.util.Base64;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -78,6 +78,7 @@ final class CallerEnvironment {
   }
 
   private static String decoded(String bytes) {
-    return new String(bytes.getBytes(ISO_8859_1), ProcessText.variableCharset());
+    return new String(
+        bytes.getBytes(ISO_8859_1), Charset.forName(System.getProperty("sun.jnu.encoding")));
   }
 }

@@ -14,10 +14,10 @@ import java.util.jar.JarEntry;
 import java.util.jar.JarFile;
 
 /**
- * The main class of the runnable jar, which contains both Payara Micro with the WAR, and this
- * command. Without arguments, or with Payara's options, it starts a node. Otherwise it runs the
- * command. The rest of the command is not at the jar's top level, so this class may use only the
- * JDK and {@link SafeRestart}.
+ * Starts the runnable jar, which contains both Payara Micro with the WAR, and this command. Without
+ * arguments, or with Payara's options, it starts a node. Otherwise it runs the command. The rest of
+ * the command is not at the jar's top level, so this class may use only the JDK and {@link
+ * SafeRestart}.
  */
 public final class JarLauncher {
   /** The system property that tells the command which runnable jar it came from. */

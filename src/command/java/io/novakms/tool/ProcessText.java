@@ -2,7 +2,6 @@ package io.novakms.tool;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,17 +16,7 @@ public final class ProcessText {
   private static final char REPLACEMENT = 0xfffd;
   private static final String OWN_VARIABLES = "(NOVA_(?!KMS_SAVED_)|KMS_).*|NODE_URL";
 
-  /** Until this release, Java encodes variables in {@code file.encoding}. */
-  private static final int LAST_JAVA_WITH_FILE_ENCODING = 18;
-
   private ProcessText() {}
-
-  /** Returns the encoding in which Java reads and passes variables, except on Windows. */
-  public static Charset variableCharset() {
-    return Runtime.version().feature() > LAST_JAVA_WITH_FILE_ENCODING
-        ? Charset.forName(System.getProperty("sun.jnu.encoding"))
-        : Charset.defaultCharset();
-  }
 
   /** Returns whether Java decodes arguments, variables and file names as UTF-8. */
   public static boolean isUtf8() {

@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 public final class WindowsArguments {
   private static final Pattern REFERENCE = Pattern.compile("NOVA_KMS_ARG_\\w+");
 
-  /** Java 17.0.15 substitutes similar letters, which leaves no trace. 17.0.18 and 21.0.10 don't. */
+  /** Earlier updates of Java may substitute similar letters, which leaves no trace. */
   private static final String FIRST_RELIABLE_JAVA_DATE = "2026-01";
 
   private WindowsArguments() {}

@@ -9,9 +9,6 @@ import java.util.stream.IntStream;
  * with or without it.
  */
 public final class Hex {
-  // A request passes through a kilobyte of hex. HexFormat of Java 17 appends digit by digit.
-  private static final byte[] DIGITS = "0123456789abcdef".getBytes(StandardCharsets.US_ASCII);
-
   /** The value of each digit, and -1 for other bytes. A backup passes through 170 MB of hex. */
   private static final int[] VALUES =
       IntStream.range(0, 256)
@@ -22,12 +19,7 @@ public final class Hex {
 
   /** Lower-case hex of {@code bytes}, without a prefix. */
   public static String encode(byte[] bytes) {
-    byte[] text = new byte[Math.multiplyExact(2, bytes.length)];
-    for (int i = 0; i < bytes.length; i++) {
-      text[2 * i] = DIGITS[bytes[i] >> 4 & 0xf];
-      text[2 * i + 1] = DIGITS[bytes[i] & 0xf];
-    }
-    return new String(text, StandardCharsets.ISO_8859_1);
+    return HexFormat.of().formatHex(bytes);
   }
 
   /** Lower-case hex of {@code bytes}, with {@code 0x} in front. */

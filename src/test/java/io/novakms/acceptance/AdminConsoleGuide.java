@@ -88,7 +88,7 @@ abstract class AdminConsoleGuide {
 
   @Test
   void everyDocumentedStepWorks() throws IOException, GeneralSecurityException {
-    node = SingleNode.prepare(getClass().getSimpleName(), Jdks.oldest(), this::withoutSettings);
+    node = SingleNode.prepare(getClass().getSimpleName(), Jdks.ofThisTest(), this::withoutSettings);
     signIn();
     setProperties(settings);
     setPassword();

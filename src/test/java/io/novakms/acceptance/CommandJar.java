@@ -1,6 +1,5 @@
 package io.novakms.acceptance;
 
-import io.novakms.cli.JarLauncher;
 import io.novakms.testing.BuiltWar;
 import java.io.IOException;
 import java.io.InputStream;
@@ -17,11 +16,12 @@ import java.util.zip.Deflater;
 
 /**
  * Packs the command as the runnable jar has it, with the real launcher. Of the server it has only
- * the main class, whose version the command checks. {@link ReleaseIT} builds the whole jar.
+ * the main class, which the command looks for. {@link ReleaseIT} builds the whole jar.
  */
 final class CommandJar {
   private static final String SERVER = "fish/payara/micro/PayaraMicro.class";
-  private static final List<String> LAUNCHER = List.of("JarLauncher", "SafeRestart");
+  private static final List<String> LAUNCHER =
+      List.of("JavaCheck", "JavaCheck$RunnableJar", "JarLauncher", "SafeRestart");
 
   private CommandJar() {}
 
@@ -29,7 +29,9 @@ final class CommandJar {
   static Path write(Path directory) throws IOException {
     Manifest manifest = new Manifest();
     manifest.getMainAttributes().put(Attributes.Name.MANIFEST_VERSION, "1.0");
-    manifest.getMainAttributes().put(Attributes.Name.MAIN_CLASS, JarLauncher.class.getName());
+    manifest
+        .getMainAttributes()
+        .put(Attributes.Name.MAIN_CLASS, "io.novakms.cli.JavaCheck$RunnableJar");
     manifest.getMainAttributes().putValue("Enable-Native-Access", "ALL-UNNAMED");
     Path lib = BuiltWar.path().resolveSibling("lib");
     Path jar = directory.resolve("nova-kms.jar");

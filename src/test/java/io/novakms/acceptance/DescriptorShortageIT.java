@@ -46,7 +46,7 @@ class DescriptorShortageIT {
 
   @Test
   void nodeOnWildFlyRecoversWithoutARestart() throws IOException {
-    start("DescriptorShortageIT-wildfly", Jdks.oldest(), WildFly::new);
+    start("DescriptorShortageIT-wildfly", Jdks.ofThisTest(), WildFly::new);
     assertRecovers();
   }
 

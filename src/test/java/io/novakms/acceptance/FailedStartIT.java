@@ -113,7 +113,6 @@ class FailedStartIT {
   @Test
   @Tag("long")
   void imageOfPayaraServerEnds() throws IOException {
-    plan = new ServerPlan(Jdks.oldest(), plan.directory(), plan.war(), plan.tls(), plan.settings());
     new PayaraServer(plan).close();
     Map<String, String> environment = new HashMap<>(unusableDirectory());
     environment.put("DEPLOY", withTheWar("deploy.asadmin"));

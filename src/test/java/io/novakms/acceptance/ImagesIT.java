@@ -4,14 +4,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.novakms.crypto.Sha256;
 import io.novakms.devnet.Directories;
 import io.novakms.testing.Program;
 import io.novakms.testing.TestApp;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
@@ -81,14 +84,8 @@ class ImagesIT {
   })
   void imageIsBuiltAndBringsUpANodeThatEndsInGoodOrder(
       String server, int healthPort, String distribution) throws Exception {
-    assumeTrue(
-        distribution != null || Runtime.version().feature() >= 21,
-        "the image has Payara Micro 7, which a build on this JDK does not fetch");
     String image = BUILT + ":" + server;
-    if (distribution != null) {
-      fetch(distribution.formatted(version(server)));
-    }
-    build(server, image);
+    build(server, image, distribution == null ? new String[0] : fetchServer(server, distribution));
     try (SingleNode node =
         SingleNode.prepare(
             "image-" + server, Jdks.ofThisTest(), plan -> new Container(plan, image, healthPort))) {
@@ -215,12 +212,19 @@ class ImagesIT {
         "-DoutputDirectory=" + ROOT.resolve("target/server"));
   }
 
-  private static String version(String server) throws java.io.IOException {
-    return Files.readAllLines(ROOT.resolve("server-config/docker/Dockerfile." + server)).stream()
-        .filter(line -> line.matches("ARG [A-Z]+_VERSION=.*"))
-        .map(line -> line.substring(line.indexOf('=') + 1))
-        .findFirst()
-        .orElseThrow();
+  /** Fetches the version that the pom names, and returns the build arguments that select it. */
+  private static String[] fetchServer(String server, String distribution) throws IOException {
+    String name = server.replace("-server", "");
+    String pom = Files.readString(ROOT.resolve("pom.xml"));
+    String version = pom.split("</?" + name + "\\.version>")[1];
+    fetch(distribution.formatted(version));
+    Path archive =
+        ROOT.resolve("target/server/%s-%s.zip".formatted(distribution.split(":")[1], version));
+    String argument = "--build-arg=" + name.toUpperCase(Locale.ROOT);
+    return new String[] {
+      argument + "_VERSION=" + version,
+      argument + "_SHA256=" + Sha256.hexOf(Files.readAllBytes(archive))
+    };
   }
 
   private static String run(String... line) {

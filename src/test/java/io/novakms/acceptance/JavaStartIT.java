@@ -3,8 +3,12 @@ package io.novakms.acceptance;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.novakms.devnet.FreePorts;
+import io.novakms.testing.BuiltWar;
 import java.io.IOException;
+import java.lang.classfile.ClassFile;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.jar.JarFile;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -32,6 +36,18 @@ class JavaStartIT {
 
     assertThat(launcher.run("nova-kms --version 2>&1").ok().out())
         .contains("-XX:-UseBASE64Intrinsics");
+  }
+
+  @Test
+  void java8CanLoadTheMainClassesOfBothJars() throws IOException {
+    try (JarFile jar =
+        new JarFile(BuiltWar.path().resolveSibling("lib/nova-kms-command.jar").toFile())) {
+      String main = jar.getManifest().getMainAttributes().getValue("Main-Class").replace('.', '/');
+      for (String name : List.of(main, main + "$RunnableJar")) {
+        byte[] code = jar.getInputStream(jar.getEntry(name + ".class")).readAllBytes();
+        assertThat(ClassFile.of().parse(code).majorVersion()).isEqualTo(ClassFile.JAVA_8_VERSION);
+      }
+    }
   }
 
   @Test

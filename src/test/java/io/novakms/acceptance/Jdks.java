@@ -14,7 +14,6 @@ import java.util.stream.Stream;
 /** The JDKs that servers are tested on. */
 public final class Jdks {
   private static final Path INSTALLED = Path.of("/usr/lib/jvm");
-  private static final int OLDEST = 17;
 
   private Jdks() {}
 
@@ -31,21 +30,6 @@ public final class Jdks {
     return candidates()
         .filter(home -> feature(home) > Runtime.version().feature())
         .max(Comparator.comparingInt(Jdks::feature));
-  }
-
-  /**
-   * Returns a JDK 17, the oldest that the WAR supports: the one that the system property {@code
-   * kms.jdk.oldest} names, else one under {@code /usr/lib/jvm}, else the one that runs this test.
-   */
-  public static Path oldest() {
-    String named = System.getProperty("kms.jdk.oldest", "");
-    if (!named.isBlank()) {
-      return Path.of(named);
-    }
-    return Stream.concat(Stream.of(ofThisTest()), installed().stream())
-        .filter(home -> feature(home) == OLDEST && Files.exists(home.resolve("bin/javac")))
-        .findFirst()
-        .orElseGet(Jdks::ofThisTest);
   }
 
   /** One of exactly this feature number, named or installed as {@link #newest}. */

@@ -32,19 +32,13 @@ class LostApplicationIT {
   @Test
   @Tag("long")
   void preparedMicroKeepsTheApplication() throws Exception {
-    assertKeepsTheApplication(PayaraMicro.prepared(plan));
-  }
-
-  @Test
-  @Tag("long")
-  void micro6KeepsTheApplication() throws Exception {
-    assertKeepsTheApplication(PayaraMicro.version6(onOldestJava()));
+    assertKeepsTheApplication(PayaraMicro.preparedUnderAnOddName(plan));
   }
 
   @Test
   @Tag("long")
   void restartedServerKeepsTheApplication() throws Exception {
-    try (PayaraServer server = new PayaraServer(onOldestJava())) {
+    try (PayaraServer server = new PayaraServer(plan)) {
       server.start();
       server.stop();
       ForcedCollections collections = new ForcedCollections();
@@ -58,10 +52,6 @@ class LostApplicationIT {
       collections.assertDone();
       awaitNode(server);
     }
-  }
-
-  private ServerPlan onOldestJava() {
-    return new ServerPlan(Jdks.oldest(), plan.directory(), plan.war(), plan.tls(), plan.settings());
   }
 
   private static void assertKeepsTheApplication(PayaraMicro micro) throws Exception {

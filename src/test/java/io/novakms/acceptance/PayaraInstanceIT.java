@@ -32,7 +32,8 @@ class PayaraInstanceIT {
 
   @AutoClose
   private final SingleNode node =
-      SingleNode.prepare("PayaraInstanceIT", Jdks.oldest(), plan -> new PayaraServer(plan, false));
+      SingleNode.prepare(
+          "PayaraInstanceIT", Jdks.ofThisTest(), plan -> new PayaraServer(plan, false));
 
   private final PayaraServer domain = (PayaraServer) node.server();
 

@@ -29,6 +29,9 @@ import java.util.stream.Stream;
  */
 final class PayaraMicro implements ServerUnderTest {
   private static final Path FILES = Path.of("server-config", "payara").toAbsolutePath();
+  private static final Path JAR =
+      Path.of(System.getProperty("payara.micro.jar", "target/server/payara-micro.jar"))
+          .toAbsolutePath();
   private static final Duration READY = Duration.ofMinutes(10);
   private static final Duration ENDING = Duration.ofSeconds(120);
   private static final String JMX_USER = "operator";
@@ -77,11 +80,11 @@ final class PayaraMicro implements ServerUnderTest {
     return preparedAnew(plan, link(plan));
   }
 
-  /** Payara Micro 6, prepared in a directory whose name a URI or a shell would need to escape. */
-  static PayaraMicro version6(ServerPlan plan) {
+  /** The same, prepared in a directory whose name a URI or a shell would need to escape. */
+  static PayaraMicro preparedUnderAnOddName(ServerPlan plan) {
     boolean hasAccents = "UTF-8".equals(System.getProperty("sun.jnu.encoding"));
     Path directory = Directories.make(plan.file(hasAccents ? "josé's files" : "jose's files"));
-    return preparedAnew(plan, link(directory, MicroJars.version6()));
+    return preparedAnew(plan, link(directory, JAR));
   }
 
   private static PayaraMicro preparedAnew(ServerPlan plan, Path jar) {
@@ -91,7 +94,7 @@ final class PayaraMicro implements ServerUnderTest {
   }
 
   private static Path link(ServerPlan plan) {
-    return link(plan.directory(), MicroJars.ofThisBuild());
+    return link(plan.directory(), JAR);
   }
 
   private static Path link(Path directory, Path jar) {

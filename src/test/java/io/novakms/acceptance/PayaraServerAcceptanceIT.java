@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 @Tag("long")
 class PayaraServerAcceptanceIT extends AcceptanceContract {
   PayaraServerAcceptanceIT() {
-    super(Optional.of(Jdks.oldest()), PayaraServer::new);
+    super(Optional.of(Jdks.ofThisTest()), PayaraServer::new);
   }
 
   @Test

@@ -8,6 +8,6 @@ import org.junit.jupiter.api.Tag;
 @Tag("subset")
 class PayaraServerIT extends ServerContract {
   PayaraServerIT() {
-    super(Optional.of(Jdks.oldest()), plan -> new PayaraServer(plan.withAuditLog()));
+    super(Optional.of(Jdks.ofThisTest()), plan -> new PayaraServer(plan.withAuditLog()));
   }
 }

@@ -74,8 +74,7 @@ class PromptIT {
   /** JLine runs {@code stty} if it can't load its native library. */
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  void secondPromptGetsEveryKeyOnTheOldestJava(boolean isNative) throws IOException {
-    launcher.with("JAVA_HOME", Jdks.oldest());
+  void secondPromptGetsEveryKey(boolean isNative) throws IOException {
     launcher.with("NOVA_KMS_JAVA_OPTIONS", "-Dorg.jline.terminal.jni=" + isNative);
     start("nova-kms custodian new-key anna anna.pem > line");
     answer("new key file: ", "a long s3cr3t password\n");

@@ -65,7 +65,7 @@ class ReconfiguredWildFlyIT {
             "OTEL_EXPORTER_OTLP_COMPRESSION", "none",
             "OTEL_EXPORTER_OTLP_PROTOCOL", "http/protobuf",
             "OTEL_EXPORTER_OTLP_ENDPOINT", collector.url().toString());
-    node = SingleNode.prepare("ReconfiguredWildFlyIT", Jdks.oldest(), WildFly::new, telemetry);
+    node = SingleNode.prepare("ReconfiguredWildFlyIT", Jdks.ofThisTest(), WildFly::new, telemetry);
     server = (WildFly) node.server();
     server.addUser("watcher");
   }

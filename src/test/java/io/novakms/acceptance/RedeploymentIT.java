@@ -47,7 +47,7 @@ class RedeploymentIT {
   }
 
   private void start(String name, Function<ServerPlan, ServerUnderTest> driver) {
-    node = SingleNode.prepare("RedeploymentIT-" + name, Jdks.oldest(), driver);
+    node = SingleNode.prepare("RedeploymentIT-" + name, Jdks.ofThisTest(), driver);
     node.server().start();
     node.register();
     node.awaitServing();

@@ -83,15 +83,13 @@ class ReplacedProcessIT {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void probeInheritsWhatItInheritsAloneAndItsSecrets(boolean isOldestJavaWithBash)
-      throws IOException {
-    launcher.with("JAVA_HOME", isOldestJavaWithBash ? Jdks.oldest() : Jdks.ofThisTest());
+  void probeInheritsWhatItInheritsAloneAndItsSecrets(boolean isWithBash) throws IOException {
     launcher.run("ln -s \"$(command -v sleep)\" a=probe").ok();
     List<String> expected = observe("nice -n 0");
     SECRETS.forEach(
         (name, value) -> expected.add(name + "=" + new String(value.getBytes(UTF_8), ISO_8859_1)));
 
-    String command = isOldestJavaWithBash ? "bash --posix \"$SCRIPT\"" : "nova-kms";
+    String command = isWithBash ? "bash --posix \"$SCRIPT\"" : "nova-kms";
     List<String> seen =
         observe(command + " run --secret " + String.join(",", SECRETS.keySet()) + " --");
 

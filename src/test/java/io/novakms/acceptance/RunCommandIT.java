@@ -32,7 +32,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 class RunCommandIT {
   private static final String SCRIPT = "nova-kms";
   private static final String JAR = "java -XX:TieredStopAtLevel=1 -jar $JAR";
-  private static final String OLDEST_JAVA = "env JAVA_HOME=$OLDEST nova-kms";
   private static final String VALUE = "\ufeffcaf\u00e9 \ud83d\udd11\ufffd \\0101 %s $x '\"\r\n\n";
   private static final Duration PATIENCE = Duration.ofMinutes(3);
 
@@ -63,7 +62,7 @@ class RunCommandIT {
 
   @BeforeEach
   void setEnvironment() throws IOException {
-    launcher = new Launcher(directory).with("JAR", jar).with("OLDEST", Jdks.oldest());
+    launcher = new Launcher(directory).with("JAR", jar);
     launcher.with("LC_ALL", "C");
     CLUSTER
         .description()
@@ -89,7 +88,7 @@ class RunCommandIT {
   void anotherDefaultEncodingNeverChangesAValue() {
     launcher.with("NOVA_KMS_JAVA_OPTIONS", "-Dfile.encoding=ISO-8859-1");
 
-    assertThat(launcher.run(OLDEST_JAVA + " run --secret KEY -- printenv KEY").out())
+    assertThat(launcher.run(SCRIPT + " run --secret KEY -- printenv KEY").out())
         .isEqualTo(VALUE + "\n");
   }
 

@@ -29,7 +29,7 @@ class WildFlyAcceptanceIT extends AcceptanceContract implements WildFlyContract 
   private final TestCustodians custodians = new TestCustodians();
 
   WildFlyAcceptanceIT() {
-    super(Optional.of(Jdks.oldest()), plan -> new WildFly(plan.withAuditLog()));
+    super(Optional.of(Jdks.ofThisTest()), plan -> new WildFly(plan.withAuditLog()));
   }
 
   @Override

@@ -123,7 +123,7 @@ public record Release(String name, Path war, Path files) {
             .directory(directory.toAbsolutePath().toFile())
             .redirectErrorStream(true)
             .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()));
-    builder.environment().put("JAVA_HOME", Jdks.oldest().toString());
+    builder.environment().put("JAVA_HOME", Jdks.ofThisTest().toString());
     try {
       Process process = builder.start();
       if (!process.waitFor(BUILD.toSeconds(), TimeUnit.SECONDS)) {

@@ -2,7 +2,6 @@ package io.novakms.custodian;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.novakms.config.Pem;
 import io.novakms.crypto.CryptoProviders;
@@ -129,9 +128,6 @@ class KeyFileTest {
     "SHA512,a"
   })
   void keyThatJavaEncryptedOpens(String hash, String typed) throws Exception {
-    assumeTrue(
-        Runtime.version().feature() >= 25 || typed.matches("\\p{ASCII}*"),
-        "Java 17 encrypts only with ASCII passwords");
     char[] password = typed.toCharArray();
     String algorithm = "PBEWithHmac" + hash + "AndAES_256";
     Cipher cipher = Cipher.getInstance(algorithm, "SunJCE");

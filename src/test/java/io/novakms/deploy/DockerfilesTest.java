@@ -1,9 +1,7 @@
 package io.novakms.deploy;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.novakms.acceptance.MicroJars;
 import io.novakms.crypto.Sha256;
 import java.io.IOException;
 import java.nio.file.FileSystems;
@@ -13,7 +11,6 @@ import java.nio.file.PathMatcher;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
@@ -148,23 +145,18 @@ class DockerfilesTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"payara-server", "wildfly"})
-  void versionIsThatOfTheBuild(String server) throws IOException {
+  void serversVersionAndChecksumHaveNoDefault(String server) {
     String name = server.equals("wildfly") ? "WILDFLY" : "PAYARA";
-    String property = server.equals("wildfly") ? "wildfly" : "payara";
-    Matcher version =
-        Pattern.compile("<" + property + "\\.version>([^<]+)<")
-            .matcher(Files.readString(Path.of("pom.xml")));
-    assertThat(version.find()).isTrue();
 
     assertThat(ServerConfig.read("docker/Dockerfile." + server).lines())
-        .contains("ARG " + name + "_VERSION=" + version.group(1))
-        .anyMatch(line -> line.matches("ARG " + name + "_SHA256=[0-9a-f]{64}"));
+        .contains("ARG " + name + "_VERSION", "ARG " + name + "_SHA256");
   }
 
   @Test
   void checksumOfPayaraMicroIsThatOfTheBuild() throws Exception {
-    byte[] jar = Files.readAllBytes(MicroJars.ofThisBuild());
-    assumeTrue(Runtime.version().feature() >= 21, "a build on this JDK fetches Payara Micro 6");
+    byte[] jar =
+        Files.readAllBytes(
+            Path.of(System.getProperty("payara.micro.jar", "target/server/payara-micro.jar")));
 
     assertThat(ServerConfig.read("docker/Dockerfile.payara-micro").lines())
         .contains("ARG PAYARA_MICRO_SHA256=" + Sha256.hexOf(jar));

@@ -36,10 +36,8 @@ class KubernetesDocIT {
   @BeforeAll
   static void requireTools() {
     assumeTrue(
-        System.getProperty("user.name").equals("root")
-            && Runtime.version().feature() >= 21
-            && TOOLS.stream().allMatch(Tool::isThere),
-        "the cluster needs root, JDK 21 or newer, and " + TOOLS);
+        System.getProperty("user.name").equals("root") && TOOLS.stream().allMatch(Tool::isThere),
+        "the cluster needs root, and " + TOOLS);
   }
 
   @Test

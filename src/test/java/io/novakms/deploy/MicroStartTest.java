@@ -44,7 +44,7 @@ class MicroStartTest {
         java,
         """
         #!/bin/sh
-        case "$*" in *-version*) [ ! -e damaged ]; exit ;; esac
+        case "$*" in *-version* | -fullversion) [ ! -e damaged ]; exit ;; esac
         printf '%s\\n' "$@"
         """);
     assertThat(java.toFile().setExecutable(true)).isTrue();
@@ -136,21 +136,18 @@ class MicroStartTest {
         .anyMatch(line -> line.contains("run prepare-micro.sh again"));
   }
 
-  /** Java 17 crashes on it then. */
   @ParameterizedTest
-  @ValueSource(
-      strings = {
-        "-XX:StartFlightRecording:settings=profile",
-        "-javaagent:agent.jar",
-        "-agentlib:instrument=agent.jar",
-        "-agentpath:/opt/agent.so"
-      })
-  void archiveIsLeftOutWhereClassesAreWatched(String option) throws Exception {
-    prepare();
+  @ValueSource(strings = {"1.8.0_452-b09", "17.0.15+6", "24.0.2+12"})
+  void olderJavaIsRefused(String version) throws Exception {
+    Files.writeString(
+        directory.resolve("jdk/bin/java"),
+        "#!/bin/sh\necho 'openjdk full version \"" + version + "\"' >&2\n");
+    Process start = run(SCRIPT, "-jar", "micro.jar");
 
-    assertStartedWithoutArchive(started(option, "-jar", "micro.jar"));
-    environment.put("JAVA_TOOL_OPTIONS", "-Da=b " + option);
-    assertStartedWithoutArchive(started("-jar", "micro.jar"));
+    assertThat(start.inputReader().lines()).singleElement().asString().contains("needs Java 25");
+    assertThat(start.waitFor()).isEqualTo(1);
+    Files.createFile(directory.resolve("micro.jar"));
+    assertThat(preparing()).contains("needs Java 25");
   }
 
   @Test
@@ -427,7 +424,7 @@ class MicroStartTest {
           *--outputlauncher*)
             cd micro
             mkdir config docroot lib
-            touch config/default-web.xml ;;
+            touch config/default-web.xml config/payara-boot.properties ;;
           *ArchiveClassesAtExit=*)
             for option; do
               case $option in *ArchiveClassesAtExit=*) echo classes > "${option#*=}" ;; esac
@@ -451,12 +448,6 @@ class MicroStartTest {
   private String preparing() throws IOException {
     String script = SCRIPT.replace("start-micro", "prepare-micro");
     return new String(run(script, "micro.jar", "micro.jar").getInputStream().readAllBytes());
-  }
-
-  private static void assertStartedWithoutArchive(List<String> arguments) {
-    assertThat(arguments)
-        .contains("@micro/java.options")
-        .noneMatch(argument -> argument.contains("SharedArchiveFile"));
   }
 
   private void assertStartedWithoutJmx(List<String> arguments) throws IOException {

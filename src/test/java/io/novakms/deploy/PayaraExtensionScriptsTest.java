@@ -149,7 +149,8 @@ class PayaraExtensionScriptsTest {
 
   private String prepare() throws Exception {
     Tool.install(
-        directory.resolve("jdk/bin/java"), "mkdir micro/config; : > micro/config/default-web.xml");
+        directory.resolve("jdk/bin/java"),
+        "mkdir micro/config; touch micro/config/default-web.xml micro/config/payara-boot.properties");
     Tool.install(
         directory.resolve("jdk/bin/keytool"),
         "while [ \"$1\" != -destkeystore ]; do shift; done; : > \"$2\"");

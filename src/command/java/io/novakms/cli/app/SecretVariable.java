@@ -58,15 +58,14 @@ record SecretVariable(String name, SecretName secret) {
     boolean isAscii = text.length() == value.length;
     if (isPassedByJava && !isAscii && !passesUnicode()) {
       throw unfit(
-          "Java would change its characters. Set LC_ALL to a UTF-8 locale that 'locale -a' lists,"
-              + " and remove -Dfile.encoding from Java's options");
+          "Java would change its characters. Set LC_ALL to a UTF-8 locale that 'locale -a' lists");
     }
     return text;
   }
 
   private static boolean passesUnicode() {
     boolean isWindows = File.separatorChar == '\\';
-    return isWindows || ProcessText.isUtf8() && ProcessText.variableCharset().equals(UTF_8);
+    return isWindows || ProcessText.isUtf8();
   }
 
   private ToolException unfit(String why) {

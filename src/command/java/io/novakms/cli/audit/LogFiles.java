@@ -5,7 +5,6 @@ import io.novakms.disk.Presence;
 import io.novakms.tool.SettingsFile;
 import io.novakms.tool.ToolException;
 import java.io.Closeable;
-import java.io.FileInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.channels.Channels;
@@ -115,8 +114,7 @@ final class LogFiles implements Closeable {
     } else if (isStandardInput(input.path)) {
       reading.read("standard input", standardInput);
     } else {
-      // Unlike the streams of Files, this one also works for a pipe on Java 17.
-      try (InputStream pipe = new FileInputStream(input.path.toFile())) {
+      try (InputStream pipe = Files.newInputStream(input.path)) {
         reading.read(name, pipe);
       }
     }

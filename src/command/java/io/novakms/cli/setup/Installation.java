@@ -15,7 +15,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
-import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
 
 /** Finds the server and the WAR that came with this command, and builds a node's command line. */
@@ -23,18 +22,13 @@ final class Installation {
   private static final String START_SCRIPT = "start-micro.sh";
   private static final String SERVER_CLASS = "fish/payara/micro/PayaraMicro.class";
 
-  /** The position of the low byte of a class file's major version, which is 44 + Java's. */
-  private static final int VERSION_BYTE = 7;
-
-  private static final int VERSION_OFFSET = 44;
-
   private Installation() {}
 
   /**
    * Returns the command line of a node whose working directory has a {@code tls.properties}.
    *
    * @param payara a Payara Micro to use instead of the bundled one
-   * @throws ToolException if a file of the installation is missing, or this Java is too old
+   * @throws ToolException if a file of the installation is missing
    */
   static List<String> nodeCommand(List<String> javaOptions, Optional<Path> payara) {
     Optional<Path> runnableJar = RunnableJar.file();
@@ -128,26 +122,15 @@ final class Installation {
     }
   }
 
-  /** Checks that this Java can run the Payara Micro in {@code jar}. */
+  /** Checks that {@code jar} is a Payara Micro. */
   private static String runnable(Path jar) {
     String path = existing(jar);
-    int needed;
     try (ZipFile archive = new ZipFile(path)) {
-      ZipEntry main = archive.getEntry(SERVER_CLASS);
-      if (main == null) {
+      if (archive.getEntry(SERVER_CLASS) == null) {
         throw new ToolException(jar + " is not Payara Micro");
-      }
-      try (InputStream in = archive.getInputStream(main)) {
-        in.skipNBytes(VERSION_BYTE);
-        needed = in.read() - VERSION_OFFSET;
       }
     } catch (IOException e) {
       throw new ToolException(jar + " is not a readable jar");
-    }
-    int actual = Runtime.version().feature();
-    if (actual < needed) {
-      throw new ToolException(
-          "The server needs Java " + needed + " or newer, not " + actual + ". Set JAVA_HOME to it");
     }
     return path;
   }

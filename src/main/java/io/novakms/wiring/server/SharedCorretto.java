@@ -11,10 +11,8 @@ import java.lang.System.Logger.Level;
 import java.net.URL;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.ProtectionDomain;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import java.util.zip.Deflater;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
@@ -68,13 +66,7 @@ final class SharedCorretto {
     Path copy = Files.createTempFile("nova-kms-", ".jar");
     try {
       copy(jar, copy);
-      Callable<?> start =
-          (Callable<?>)
-              new Anonymous()
-                  .define(DetachedLoading.class)
-                  .getConstructor(String.class, URL.class, String.class)
-                  .newInstance(name, copy.toUri().toURL(), provider);
-      CryptoProviders.loadFrom((ClassLoader) start.call());
+      CryptoProviders.loadFrom(DetachedLoading.load(name, copy.toUri().toURL(), provider));
     } finally {
       if (!copy.toFile().delete()) {
         copy.toFile().deleteOnExit();
@@ -103,20 +95,6 @@ final class SharedCorretto {
           out.putNextEntry(new ZipEntry(entry.getName()));
           entries.transferTo(out);
         }
-      }
-    }
-  }
-
-  /** Defines a class again, in a protection domain that refers to no class loader. */
-  private static final class Anonymous extends ClassLoader {
-    Anonymous() {
-      super(ClassLoader.getPlatformClassLoader());
-    }
-
-    Class<?> define(Class<?> type) throws IOException {
-      try (InputStream in = type.getResourceAsStream(type.getSimpleName() + ".class")) {
-        byte[] code = in.readAllBytes();
-        return defineClass(type.getName(), code, 0, code.length, new ProtectionDomain(null, null));
       }
     }
   }

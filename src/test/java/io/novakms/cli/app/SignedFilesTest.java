@@ -2,7 +2,6 @@ package io.novakms.cli.app;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.novakms.cli.TestShell;
 import io.novakms.config.Pem;
@@ -27,8 +26,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** {@code nova-kms sign --file} against a real node, verified by the JDK's own providers. */
 class SignedFilesTest {
-  private static final int FIRST_JAVA_WITH_ML_DSA = 24;
-
   private static DevCluster cluster;
   private static Path large;
 
@@ -65,7 +62,6 @@ class SignedFilesTest {
   void jdkVerifiesTheSignatureOfAFileThatExceedsARequest(
       String algorithm, String keyType, String scheme, String provider)
       throws GeneralSecurityException, IOException {
-    assumeTrue(keyType.equals("EC") || Runtime.version().feature() >= FIRST_JAVA_WITH_ML_DSA);
     String pem =
         shell.run("key", "show", "k", "--app", 2, "--algorithm", algorithm, "--pem").ok().out();
 
