@@ -53,7 +53,8 @@ class PayaraServerConfigurationIT {
   void configurationIsThere() {
     assertThat(text(once, "domain.xml"))
         .contains("${ENV=TLS_KEYSTORE_PASSWORD}", DIRECTORY.resolve("tls.p12").toString())
-        .contains("allow-payload-for-undefined-http-methods=\"true\"", "-Xmx512m");
+        .contains("allow-payload-for-undefined-http-methods=\"true\"", "-Xmx512m")
+        .containsOnlyOnce("<jvm-options>-XX:-UseBASE64Intrinsics<");
     assertThat(text(once, "domain.xml")).contains("thread-pool=\"admin-thread-pool\"");
     assertThat(text(once, "logging.properties")).contains("io.novakms.level=INFO");
   }
