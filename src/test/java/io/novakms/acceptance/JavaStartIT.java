@@ -34,8 +34,7 @@ class JavaStartIT {
   void commandTurnsTheBase64IntrinsicOff() {
     launcher.with("NOVA_KMS_JAVA_OPTIONS", PRINT_FLAGS);
 
-    assertThat(launcher.run("nova-kms --version 2>&1").ok().out())
-        .contains("-XX:-UseBASE64Intrinsics");
+    assertThat(launcher.run("nova-kms --version 2>&1").ok()).contains("-XX:-UseBASE64Intrinsics");
   }
 
   @Test
@@ -57,8 +56,7 @@ class JavaStartIT {
         "-agentlib:jdwp=transport=dt_socket,server=y,suspend=n,address=127.0.0.1:"
             + FreePorts.next();
 
-    assertThat(
-            launcher.run("java %s %s -jar $JAR --help".formatted(PRINT_FLAGS, debugger)).ok().out())
+    assertThat(launcher.run("java %s %s -jar $JAR --help".formatted(PRINT_FLAGS, debugger)).ok())
         .containsOnlyOnce("-XX:-UseBASE64Intrinsics")
         .contains("Exit codes:");
   }
