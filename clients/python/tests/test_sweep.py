@@ -15,7 +15,7 @@ from test_libraries import PAYEE, connect
 from test_paying_agent import deploy_token, fund, policy_for
 from web3 import Web3
 
-from nova_kms import NovaKms, PolicyDenied
+from nova_kms import NovaKms, PolicyDenied, Refused
 from nova_kms.testing import FakeKms
 
 ETHER = 10**18
@@ -181,14 +181,16 @@ def test_sweep_pays_the_l1_fee_of_other_rollups(
     [("SafeTx", f"the Safe {PAYEE.lower()}"), ("PackedUserOperation", "the key's smart account")],
 )
 def test_sweep_that_finds_nothing_names_where_funds_may_be(
-    w3: Web3, name: str, caplog: pytest.LogCaptureFixture, struct: str, holder: str
+    w3: Web3, name: str, struct: str, holder: str
 ) -> None:
     policy = way_out(PAYEE)
     rule = {"chain_id": 1, "verifying_contract": PAYEE, "type": f"{struct}(uint256 nonce)"}
     policy["allow"].append({"typed_data": rule})
 
-    assert FakeKms().account(name, policy=policy).sweep(w3) is None
-    assert f"does not reach the funds in {holder}" in caplog.text
+    account = FakeKms().account(name, policy=policy)
+    with pytest.raises(Refused, match=f"the funds in {holder}.*own_address_only"):
+        account.sweep(w3)
+    assert account.sweep(w3, own_address_only=True) is None
 
 
 def test_unclear_recipient_or_token_is_named(w3: Web3, name: str) -> None:

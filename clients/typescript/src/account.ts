@@ -30,6 +30,7 @@ export interface SweepingAccount extends KmsAccount {
    * a smart account that the key controls do not move.
    *
    * @returns undefined if there is nothing to send, or less ether than its fee
+   * @throws Refused instead, if the key controls such an account and `ownAddressOnly` is not set
    */
   sweep: (options: SweepOptions) => Promise<Swept | undefined>;
 }

@@ -11,7 +11,6 @@ import { chainOf, type Chain, type Rpc } from './rpc.js';
 import { baseFee, countOf, quantity, readWord } from './sending.js';
 import { inTurn } from './turns.js';
 import type { KmsAccount } from './viem.js';
-import { warnOnce } from './warnings.js';
 
 const PLAIN_TRANSFER_GAS = 21_000n;
 const POLL_MS = 500;
@@ -27,6 +26,8 @@ export interface SweepOptions {
   token?: string;
   /** The recipient. The default is the recovery address in the key's policy. */
   to?: string;
+  /** Accepts that there is nothing to send, although the key controls a Safe or a smart account. */
+  ownAddressOnly?: boolean;
   /** How long to wait for the transaction to be mined. The default is five minutes. */
   timeoutMs?: number;
   /** Ends the call. A transaction that was already sent may still be mined. */
@@ -53,7 +54,7 @@ export async function sweep(
   policy: Policy | undefined,
   options: SweepOptions,
 ): Promise<Swept | undefined> {
-  checkOptions(options, 'rpc', 'token', 'to');
+  checkOptions(options, 'rpc', 'token', 'to', 'ownAddressOnly');
   const chain = chainOf(options?.rpc);
   const { timeoutMs = 300_000, signal } = options;
   const deadline = new Deadline(milliseconds('timeoutMs', timeoutMs), undefined, signal);
@@ -101,10 +102,10 @@ export async function sweep(
     (error: Error) => {
       if (!(error instanceof NothingToSend)) throw error;
       const holder = otherFunds(policy);
-      if (holder) {
-        warnOnce(
-          'NOVA_KMS_SWEEP',
-          `sweep found nothing to send at ${from}, and does not reach the funds in ${holder}; see "Empty a Safe or a smart account" in the client's README`,
+      if (holder && options.ownAddressOnly !== true) {
+        throw new Refused(
+          `sweep found nothing to send at ${from}, and does not reach the funds in ${holder}; see "Empty a Safe or a smart account" in the client's README, or pass ownAddressOnly: true`,
+          'funds_elsewhere',
         );
       }
       return undefined;

@@ -1,6 +1,5 @@
 // The errors and events of the EIP-1193 provider, and sweeps on rollups that anvil can't imitate.
 import assert from 'node:assert/strict';
-import { once } from 'node:events';
 import type { TestContext } from 'node:test';
 import * as ethers from 'ethers';
 import { eip1193Provider, type Eip1193Provider } from 'nova-kms';
@@ -133,9 +132,8 @@ export async function providers(t: TestContext, url: string): Promise<void> {
     const typed_data = { chain_id: 1, verifying_contract: RECOVERY, type: 'SafeTx(uint256 nonce)' };
     const policy = { policy: 1, allow: [...wayOut(RECOVERY).allow, { typed_data }] };
     const account = await new FakeKms().account('empty', { policy });
-    const warned = once(process, 'warning');
 
-    assert.equal(await account.sweep({ rpc: url }), undefined);
-    assert.match(String((await warned)[0]), /does not reach the funds in the Safe 0x6f6f/);
+    await assert.rejects(account.sweep({ rpc: url }), /the funds in the Safe 0x6f6f.*ownAddressOnly/);
+    assert.equal(await account.sweep({ rpc: url, ownAddressOnly: true }), undefined);
   });
 }

@@ -81,8 +81,9 @@ export async function assertRecovers(address, tokens, wayOut, fees = 10n * DUST,
 /** Expects the client's call for the way out to empty the key's own address. */
 export function assertSweeps(account, tokens, to = recovery) {
   async function sweep() {
-    for (const token of tokens) await account.sweep({ rpc: chain.url, token: token.address });
-    await account.sweep({ rpc: chain.url });
+    const options = { rpc: chain.url, ownAddressOnly: true };
+    for (const token of tokens) await account.sweep({ ...options, token: token.address });
+    await account.sweep(options);
   }
   return assertRecovers(account.address, tokens, sweep, 10n * DUST, to);
 }

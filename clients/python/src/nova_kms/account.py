@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import inspect
-import logging
 from collections.abc import Callable, Iterable, Mapping
 from typing import TYPE_CHECKING, Any, NoReturn
 
@@ -156,7 +155,13 @@ class KmsAccount(LocalAccount):
         )
 
     def sweep(
-        self, w3: Web3, token: str | None = None, *, to: str | None = None, timeout: float = 120
+        self,
+        w3: Web3,
+        token: str | None = None,
+        *,
+        to: str | None = None,
+        timeout: float = 120,
+        own_address_only: bool = False,
     ) -> TxReceipt | None:
         """Sends the whole balance of a token, or all ether less the fee, to the recovery address.
 
@@ -169,6 +174,8 @@ class KmsAccount(LocalAccount):
             token: The address of an ERC-20 token; ether if left out.
             to: The recipient; if left out, the one to which the key's policy allows any amount.
             timeout: Seconds to wait for the receipt.
+            own_address_only: Accepts that there is nothing to send, although the key controls a
+                Safe or a smart account.
 
         Returns:
             The receipt, or None if the balance is zero, or for ether no more than the fee.
@@ -176,6 +183,7 @@ class KmsAccount(LocalAccount):
         Raises:
             ValueError: If the recipient is not clear, ``token`` is not a token, or the account
                 can't pay the fee of a token's transfer or an unknown rollup's L1 fee.
+            Refused: If there is nothing to send, and the funds may be in such an account.
         """
         from .sweep import sweep  # noqa: PLC0415
 
@@ -183,12 +191,12 @@ class KmsAccount(LocalAccount):
         if to is None:
             to = recovery_address(self._policy, w3.eth.chain_id, contract)
         receipt = sweep(w3, self, contract, read_address("to", prefixed(to)), timeout)
-        if receipt is None and (holder := other_funds(self._policy)):
-            logging.getLogger("nova_kms").warning(
-                "sweep found nothing to send at %s, and does not reach the funds in %s; see "
-                '"Empty a Safe or a smart account" in the client\'s README',
-                self.address,
-                holder,
+        if receipt is None and not own_address_only and (holder := other_funds(self._policy)):
+            raise Refused(
+                f"sweep found nothing to send at {self.address}, and does not reach the funds in "
+                f'{holder}; see "Empty a Safe or a smart account" in the client\'s README, or pass '
+                "own_address_only=True",
+                code="funds_elsewhere",
             )
         return receipt
 
