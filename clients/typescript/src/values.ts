@@ -38,12 +38,21 @@ export class Secret extends Uint8Array {
     return Buffer.from(this).toString();
   }
 
+  /** Returns `0x` and the bytes in hex, for viem and ethers. Other libraries need `toString('hex')`. */
+  prefixedHex(): Hex {
+    return `0x${this.toString('hex')}`;
+  }
+
   /**
-   * Returns `0x` and the bytes in hex, as viem and ethers take them. `Buffer.from(key.hex(), 'hex')`
-   * is empty because of the `0x`, so use `toString('hex')` for other libraries.
+   * Throws a `TypeError`. Libraries disagree on a leading `0x`, and `Buffer.from` reads text with one
+   * as no bytes.
+   *
+   * @deprecated Use `toString('hex')`, or `prefixedHex()` for text that starts with `0x`.
    */
-  hex(): Hex {
-    return `0x${Buffer.from(this).toString('hex')}`;
+  hex(): never {
+    throw new TypeError(
+      "hex() is ambiguous: use .toString('hex') for digits alone, or .prefixedHex() for the text with 0x that hex() used to return",
+    );
   }
 
   /** With an encoding, returns the bytes as a `Buffer` does. Otherwise throws a `TypeError`. */

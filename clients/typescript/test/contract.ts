@@ -17,7 +17,7 @@ export async function contract(t: TestContext, kms: NovaKms): Promise<void> {
     assert.equal(await kms.get(key), undefined);
     const written = await kms.put(key, Uint8Array.of(0, 255), { ttlMs: 600_000 });
     const value = await kms.get(key, { consistent: true });
-    assert.deepEqual([value?.hex(), value?.version], ['0x00ff', written.version]);
+    assert.deepEqual([value?.prefixedHex(), value?.version], ['0x00ff', written.version]);
     assert.deepEqual(
       [await kms.delete(key), await kms.delete(key), await kms.get(key)],
       [true, false, undefined],

@@ -16,7 +16,7 @@ const fakeOf = (v: { master_secret: string; app_id: string }) =>
 
 test('the fake derives the known keys of each generation', async () => {
   for (const { generation, ...v } of extensions.generations) {
-    assert.equal((await fakeOf(v).derive(v.path, { generation })).hex(), `0x${v.derived_key}`);
+    assert.equal((await fakeOf(v).derive(v.path, { generation })).prefixedHex(), `0x${v.derived_key}`);
     assert.equal((await fakeOf(v).address(v.key, { generation })).toLowerCase(), v.address);
   }
   const v = extensions.key_proofs[2];
@@ -28,7 +28,7 @@ test('the known ciphertexts of format 1 are read', async () => {
   const kms = fakeOf(encryption);
   for (const { name, generation, policy, ...v } of encryption.valid) {
     const options = { associatedData: bytes(v.associated_data), policy };
-    assert.equal((await kms.decrypt(bytes(v.ciphertext), options)).hex(), `0x${v.plaintext}`, name);
+    assert.equal((await kms.decrypt(bytes(v.ciphertext), options)).prefixedHex(), `0x${v.plaintext}`, name);
     assert.equal(ciphertextGeneration(bytes(v.ciphertext)), generation, name);
   }
 });

@@ -26,7 +26,7 @@ test('the known ciphertexts of format 2 are read and written', async (t) => {
     hmac.mock.mockImplementationOnce(() => salt as never);
     const ciphertext = await kms.encrypt(bytes(v.plaintext), options);
     assert.equal(Buffer.from(ciphertext).toString('hex'), v.ciphertext);
-    assert.equal((await kms.decrypt(ciphertext, options)).hex(), `0x${v.plaintext}`);
+    assert.equal((await kms.decrypt(ciphertext, options)).prefixedHex(), `0x${v.plaintext}`);
   }
 });
 

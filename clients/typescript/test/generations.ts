@@ -104,7 +104,7 @@ async function contract(t: TestContext, kms: NovaKms): Promise<void> {
     const keys = await Promise.all([0, 1, 2].map((generation) => kms.derive('p', { generation })));
     const key = await kms.publicKey('k', { generation: 1 });
     const signed = await kms.sign('k', { message: 'hello' }, { generation: 1 });
-    assert.equal(new Set(keys.map((derived) => derived.hex())).size, 3);
+    assert.equal(new Set(keys.map((derived) => derived.prefixedHex())).size, 3);
     assert.deepEqual([await kms.derive('p'), await kms.latestGeneration()], [keys[0], 2]);
     for (const { generation, latestGeneration } of [key, signed]) {
       assert.deepEqual([generation, latestGeneration], [1, 2]);

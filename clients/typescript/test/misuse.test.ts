@@ -52,7 +52,8 @@ test('with an encoding, a secret is shown as a Buffer is', async () => {
   for (const encoding of ['hex', 'base64', 'base64url', 'latin1', 'utf8'] as const) {
     assert.equal(key.toString(encoding), Buffer.from(key).toString(encoding));
   }
-  assert.equal(key.toString('hex', 1, 3), key.hex().slice(4, 8));
+  assert.equal(key.toString('hex', 1, 3), key.prefixedHex().slice(4, 8));
+  assert.throws(() => key.hex(), /TypeError: .*toString\('hex'\).*prefixedHex\(\)/);
   assert.throws(() => key.toString('hx' as 'hex'), /Unknown encoding/);
 });
 

@@ -125,7 +125,7 @@ test('with a real node and anvil', async (t) => {
   await t.test('a burst has at most eight requests in flight and loses no call', async (t) => {
     const { kms, seen } = await behindProxy(t, dev, () => false);
     const keys = await Promise.all(Array.from({ length: 100 }, (_, i) => kms.derive(`p/${i}`)));
-    assert.equal(new Set(keys.map((key) => key.hex())).size, 100);
+    assert.equal(new Set(keys.map((key) => key.prefixedHex())).size, 100);
     assert.ok(seen.peak <= 8);
   });
 

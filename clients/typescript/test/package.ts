@@ -60,6 +60,8 @@ export async function installedPackage(t: TestContext, dev: Dev, anvil: string):
     PROJECT,
     '../../src/test/resources/released/clients/ciphertexts-1.1.0.json',
   );
+  // With the changelog's step for `hex()`.
+  writeFileSync(released, readFileSync(released, 'utf8').replace('.hex()', '.prefixedHex()'));
   assert.equal(await run([process.execPath, released, ciphertexts]), 'ok\n');
 
   await setups(t, folder, compiler, run);

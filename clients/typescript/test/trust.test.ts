@@ -43,8 +43,8 @@ async function pins(t: TestContext, dev: Dev): Promise<void> {
     ];
     await assert.rejects(pinned(...copies).put('k', 'v'), NOT_CERTIFIED);
     assert.equal(
-      (await pinned(...copies, node).derive('p')).hex(),
-      (await unpinned.derive('p')).hex(),
+      (await pinned(...copies, node).derive('p')).prefixedHex(),
+      (await unpinned.derive('p')).prefixedHex(),
     );
     assert.deepEqual(new Set(routes), new Set([ROUTE]));
   });
@@ -100,7 +100,7 @@ async function attestations(t: TestContext, dev: Dev): Promise<void> {
       code: 'attestation_required',
       message: /in an enclave/,
     });
-    assert.notEqual((await kms.derive('p', { policy })).hex(), (await kms.derive('p')).hex());
+    assert.notEqual((await kms.derive('p', { policy })).prefixedHex(), (await kms.derive('p')).prefixedHex());
     await assert.rejects(
       kms.derive('p', { policy: attested(`0x${'11'.repeat(32)}`) }),
       PolicyDenied,
@@ -135,7 +135,7 @@ async function attestations(t: TestContext, dev: Dev): Promise<void> {
       op.derive('p', { policy }),
     ]);
     assert.ok(!(written instanceof Error) && !(key instanceof Error));
-    assert.equal(key.hex(), (await kms.derive('p', { policy })).hex());
+    assert.equal(key.prefixedHex(), (await kms.derive('p', { policy })).prefixedHex());
   });
 }
 

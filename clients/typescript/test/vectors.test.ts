@@ -63,7 +63,7 @@ test('the fake derives and signs the known answers', async () => {
   for (const v of protocol.key_derivation) {
     if (v.path !== 'data_key')
       assert.equal(
-        (await fakeOf(v).derive(v.path, { context: v.context, length: v.length })).hex(),
+        (await fakeOf(v).derive(v.path, { context: v.context, length: v.length })).prefixedHex(),
         `0x${v.key}`,
       );
   }
@@ -83,7 +83,7 @@ test('the fake derives and signs the known answers', async () => {
     assert.equal((await kms.address(v.key, { policy: v.policy })).toLowerCase(), v.address);
     if (v.derived_key) {
       kms.setCaller({ version: 3, measurement: v.policy.callers.measurements[0] });
-      assert.equal((await kms.derive(v.path, { policy: v.policy })).hex(), `0x${v.derived_key}`);
+      assert.equal((await kms.derive(v.path, { policy: v.policy })).prefixedHex(), `0x${v.derived_key}`);
     }
   }
 });
