@@ -61,6 +61,16 @@ public final class CachedSecret {
     return Optional.of(replace(rejected)).filter(text -> !text.equals(rejected));
   }
 
+  /**
+   * Always throws, as {@link Value#toString} does.
+   *
+   * @throws UnsupportedOperationException with a message that names {@link #text}
+   */
+  @Override
+  public String toString() {
+    throw new UnsupportedOperationException("use text() for the content of a CachedSecret");
+  }
+
   private String replace(String rejected) {
     reading.lock();
     try {

@@ -4,7 +4,7 @@ import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import java.nio.charset.StandardCharsets;
 
 /**
- * A stored value. Neither {@code toString} nor Jackson writes its bytes, so that loggers and error
+ * A stored value. {@code toString} throws and Jackson omits its bytes, so that loggers and error
  * reporters do not get a secret. Other serializers, such as Gson and JSON-B, do write them.
  *
  * @param bytes the plaintext
@@ -20,16 +20,14 @@ public record Value(byte[] bytes, long updatedAtMs, String version) {
   }
 
   /**
-   * Returns the length, the version, and a fingerprint that changes with each process. It reveals
-   * no content, for which there are {@link #text} and {@link #bytes}.
+   * Always throws, because any text could end up as a password or in a log.
+   *
+   * @throws UnsupportedOperationException with a message that names {@link #text} and {@link
+   *     #bytes}
    */
   @Override
   public String toString() {
-    return Fingerprints.of(bytes)
-        + " (fingerprint of "
-        + bytes.length
-        + " bytes of version "
-        + version
-        + ")";
+    throw new UnsupportedOperationException(
+        "a Value of Nova KMS is bytes: use text() or bytes() for its content, and version() in logs");
   }
 }

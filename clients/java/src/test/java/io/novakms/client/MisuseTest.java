@@ -8,15 +8,11 @@ import io.novakms.client.NovaKmsException.UnexpectedKey;
 import io.novakms.client.web3j.NovaKmsSigner;
 import java.lang.reflect.Proxy;
 import java.math.BigInteger;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.web3j.crypto.RawTransaction;
 
 /** Mistakes with keys and signers fail, and say what to do. */
@@ -35,34 +31,15 @@ class MisuseTest {
   private final FakeKms kms = new FakeKms("seed");
 
   @Test
-  void textOfAValueHidesTheContentAndDiffersFromItsStart() {
-    assertThat(value("hunter2").toString())
-        .isEqualTo(value("hunter2").toString())
-        .doesNotContain("hunter", "68756e746572")
-        .doesNotStartWith(value("hunter3").toString().substring(0, 16))
-        .contains("7 bytes of version v1");
-  }
+  void secretIsNotConvertedToTextImplicitly() {
+    Value value = kms.setSecret("db", "hunter2").secret("db");
 
-  @Test
-  void anotherProcessHasAnotherTextAndWarnsOnce(@TempDir Path folder) throws Exception {
-    Files.writeString(
-        folder.resolve("Print.java"),
-        """
-        class Print {
-          public static void main(String[] args) {
-            System.setErr(System.out);
-            var value = new io.novakms.client.Value("hunter2".getBytes(), 0, "v1");
-            System.out.println(value + " " + value);
-          }
-        }
-        """);
-    String java = Programs.JDK.resolve("java").toString();
-    String classPath = System.getProperty("java.class.path");
-
-    assertThat(Programs.run(folder, Map.of(), List.of(java, "-cp", classPath, "Print.java")))
-        .contains("7 bytes of version v1")
-        .doesNotContain(value("hunter2").toString())
-        .containsOnlyOnce("Use text() or bytes()");
+    for (Object secret : List.of(value, Optional.of(value), new CachedSecret(() -> value))) {
+      assertThatThrownBy(() -> ("password=" + secret).length())
+          .isInstanceOf(UnsupportedOperationException.class)
+          .hasMessageContaining("use text()")
+          .hasMessageNotContaining("hunter2");
+    }
   }
 
   @Test
@@ -108,10 +85,6 @@ class MisuseTest {
       assertThat(kms.checksumAddress("k" + i))
           .isEqualTo(org.web3j.crypto.Keys.toChecksumAddress(address));
     }
-  }
-
-  private static Value value(String text) {
-    return new Value(text.getBytes(StandardCharsets.UTF_8), 0, "v1");
   }
 
   private static NovaKms delegatingTo(AtomicReference<NovaKms> cluster) {

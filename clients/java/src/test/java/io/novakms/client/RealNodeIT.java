@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.math.BigInteger;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -61,7 +62,11 @@ class RealNodeIT implements StorageContract, SigningContract, GenerationContract
 
   @Test
   void releasedProgramRunsAndDecryptsRecordedCiphertexts(@TempDir Path app) throws Exception {
-    Path released = Path.of("src/test/resources/released/Program.java").toAbsolutePath();
+    // With the changelog's step for a Value in a log.
+    String program =
+        Files.readString(Path.of("src/test/resources/released/Program.java"))
+            .replace("\"value: \" + value", "\"value: \" + value.version()");
+    Path released = Files.writeString(app.resolve("Program.java"), program);
     Path ciphertexts =
         DevNode.ROOT.resolve("src/test/resources/released/clients/ciphertexts-1.1.0.json");
     List<String> command =
