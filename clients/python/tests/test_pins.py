@@ -138,6 +138,9 @@ def test_variable_pins_a_client_from_any_constructor(
 
     with NovaKms.nodes([nodes[0].node], app) as kms, pytest.raises(Refused, match="certificate"):
         kms.derive("p")
+    with pytest.raises(ValueError, match=f"by {SETTING}; keep one"):
+        pinned([nodes[0].node], app)
+    monkeypatch.setenv(SETTING, CLUSTER_KEY.address)
     with pinned([nodes[0].node], app) as kms:
         assert len(kms.derive("p")) == 32
     with pytest.raises(ValueError, match=SETTING):

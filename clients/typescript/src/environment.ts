@@ -78,8 +78,7 @@ export class Variables {
         throw new TypeError(`${name} is not a setting, so nothing is pinned; rename it to ${PIN}`);
       }
       if (isLikePin || name.toUpperCase().startsWith(PREFIX)) {
-        const message = `${name} is not a setting and is ignored; did you mean ${closest(name, KNOWN)}?`;
-        warnOnce('NOVA_KMS_SETTING', message);
+        warnOnce('NOVA_KMS_SETTING', name, closest(name, KNOWN));
       }
     }
   }
@@ -110,8 +109,11 @@ export function pinOf(options: { clusterKey?: string }, settings?: Variables): H
       `'${misspelled[0]}' is not an option, so nothing is pinned; rename it to 'clusterKey'`,
     );
   }
-  if (pins.some((other) => other !== pin)) {
-    warnOnce('NOVA_KMS_SETTING', `a client is pinned to ${pin}, and not to the key in ${PIN}`);
+  const other = pins.find((one) => one !== pin);
+  if (other) {
+    throw new TypeError(
+      `this client is pinned to ${pin}, but to ${other} by ${PIN}; keep one of them. To use two clusters, pin each in code`,
+    );
   }
   return pin;
 }

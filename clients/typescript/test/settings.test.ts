@@ -66,14 +66,13 @@ test('Capsule mode refuses a pin from any source', (t) => {
   assert.throws(() => NovaKms.configured({ NOVA_KMS_CLIENT_VIA: 'capsule' }), /runtime chooses/);
 });
 
-test('a misspelled option is an error, and an overridden pin is reported', (t) => {
-  const warnings = environment(t, {});
+test('a misspelled option and a second pin are errors', (t) => {
+  environment(t, {});
   assert.throws(() => NovaKms.nodes(registry, { cluster_key: KEY } as object), /'clusterKey'/);
   process.env[PIN] = KEY;
   NovaKms.nodes(registry, { clusterKey: KEY });
-  assert.deepEqual(warnings(), []);
-  NovaKms.nodes(registry, { clusterKey: `0x${'22'.repeat(20)}` });
-  assert.match(warnings().join(), /pinned to 0x2222.*not to the key in/);
+  const clusterKey = `0x${'22'.repeat(20)}`;
+  assert.throws(() => NovaKms.nodes(registry, { clusterKey }), /pinned to 0x2222.*keep one/);
 });
 
 test('fallback nodes need a pin, a registry and valid URLs', (t) => {

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import contextlib
 import functools
-import logging
 import math
 import random
 import time
@@ -12,6 +11,7 @@ from collections.abc import Sequence
 
 from .errors import Unavailable
 from .network_errors import NoAnswer
+from .notices import Notice
 from .pin import require_certificate
 from .registry import Registry
 from .request import Deadline, Node
@@ -79,9 +79,7 @@ class Fallback:
             asks = [functools.partial(self._ask, url, seconds) for url in self._urls]
             failures += filter(None, await gather(asks))
             if self._found:
-                logging.getLogger("nova_kms").warning(
-                    "Nova KMS: using fallback nodes, because %s", "; ".join(failures)
-                )
+                Notice.FALLBACK_NODES.log("; ".join(failures))
                 return
             if deadline.remaining() <= _PAUSE:
                 raise Unavailable("; ".join(failures))

@@ -39,11 +39,14 @@ class Settings:
         return self._optional("GENERATION", _generation)
 
     def pin(self, given: str | None = None) -> str | None:
-        """Returns the address of the pinned cluster key. An argument overrides the variable."""
-        if given is None:
-            pin = self._optional("CLUSTER_KEY", _address)
-        else:
-            pin = read_address("cluster_key", given)
+        """Returns the address of the pinned cluster key. An argument must equal the variable."""
+        configured = self._optional("CLUSTER_KEY", _address)
+        pin = configured if given is None else read_address("cluster_key", given)
+        if configured not in (None, pin):
+            raise ValueError(
+                f"this client is pinned to {pin} in code, but to {configured} by "
+                f"{PREFIX}CLUSTER_KEY; keep one of them. To use two clusters, pin each in code"
+            )
         check_names(self._environment, is_pinned=pin is not None)
         return pin
 

@@ -3,8 +3,9 @@
 from __future__ import annotations
 
 import functools
-import logging
 from collections.abc import Mapping
+
+from .notices import Notice
 
 PREFIX = "NOVA_KMS_CLIENT_"
 
@@ -56,10 +57,8 @@ def check_names(environment: Mapping[str, str], *, is_pinned: bool) -> None:
 
 @functools.cache
 def _warn(name: str, closest: str) -> None:
-    """Logs once for each name. A Python warning would not do: filters turn those into errors."""
-    logging.getLogger("nova_kms").warning(
-        "Nova KMS: %a is not a setting and is ignored; the closest one is %s", name, closest
-    )
+    """Logs once for each name."""
+    Notice.UNKNOWN_SETTING.log(name, closest)
 
 
 def _distance(first: str, second: str) -> int:

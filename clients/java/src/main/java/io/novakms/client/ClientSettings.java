@@ -2,8 +2,6 @@ package io.novakms.client;
 
 import java.io.IOException;
 import java.io.InputStream;
-import java.lang.System.Logger;
-import java.lang.System.Logger.Level;
 import java.math.BigInteger;
 import java.net.URI;
 import java.net.URISyntaxException;
@@ -36,7 +34,6 @@ import javax.net.ssl.TrustManagerFactory;
  */
 final class ClientSettings {
   static final String PREFIX = "nova-kms.client.";
-  static final Logger LOG = System.getLogger(NovaKms.class.getName());
 
   private static final String PIN = "cluster-key";
   private static final String POST_QUANTUM = "post-quantum";
@@ -203,14 +200,15 @@ final class ClientSettings {
   /**
    * Returns the pin of the code, or else that of the settings. Every client is built through here.
    *
-   * @throws IllegalStateException if the setting is malformed, or its name seems misspelled
+   * @throws IllegalStateException if they differ, the setting is malformed, or its name seems
+   *     misspelled
    */
   Optional<String> pin(Optional<String> inCode) {
     Optional<String> configured = setting(PIN, ClientSettings::address);
     if (inCode.isPresent() && configured.isPresent() && !inCode.equals(configured)) {
-      LOG.log(
-          Level.WARNING,
-          "Nova KMS: this client is pinned to %s in code, and not to %s of %s"
+      throw new IllegalStateException(
+          ("this client is pinned to %s in code, but to %s by %s; keep one of them. To use two"
+                  + " clusters, pin each in code")
               .formatted(inCode.get(), configured.get(), variable(PREFIX + PIN)));
     }
     Optional<String> pin = inCode.or(() -> configured);

@@ -1,6 +1,5 @@
 package io.novakms.client;
 
-import java.lang.System.Logger.Level;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
@@ -76,9 +75,7 @@ final class SettingNames {
                 + ", or remove it");
       }
       if (REPORTED.add(name)) {
-        ClientSettings.LOG.log(
-            Level.WARNING,
-            "Nova KMS: " + problem + " and is ignored; the closest one is " + closest);
+        Warning.UNKNOWN_SETTING.log(problem, closest);
       }
     }
   }

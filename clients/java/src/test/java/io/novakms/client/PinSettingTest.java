@@ -53,13 +53,14 @@ class PinSettingTest {
   }
 
   @Test
-  void pinInCodeWinsWithAWarning() {
+  void pinInCodeMustEqualThatOfTheSettings() {
     System.setProperty(PROPERTY, PIN);
     String own = "0x" + "22".repeat(20);
 
-    assertThatThrownBy(() -> NovaKms.nodes(nodes.pinnedTo(own), keys).derive("p"))
-        .hasMessageContaining(own);
-    assertThat(warnings).singleElement().asString().contains(own, PIN);
+    NovaKms.nodes(nodes.pinnedTo(PIN), keys).close();
+    assertThatIllegalStateException()
+        .isThrownBy(() -> NovaKms.nodes(nodes.pinnedTo(own), keys))
+        .withMessageContainingAll(own, PIN, "keep one");
   }
 
   @Test

@@ -1,0 +1,23 @@
+"""All warnings of this client.
+
+A warning is only for something that will need attention later: a step that may lose, leak or
+mislead must raise instead. Each member gives its reason.
+"""
+
+from __future__ import annotations
+
+import enum
+import logging
+
+
+class Notice(enum.Enum):
+    """The format of a warning."""
+
+    # The app chose these nodes and the pin certifies them, but the provider has to be repaired.
+    FALLBACK_NODES = "using fallback nodes, because %s"
+    # The variable may be meant for another release, so it must not stop the app.
+    UNKNOWN_SETTING = "%a is not a setting and is ignored; the closest one is %s"
+
+    def log(self, *details: object) -> None:
+        """Logs the warning. A Python warning would not do: filters turn those into errors."""
+        logging.getLogger("nova_kms").warning("Nova KMS: %s", self.value % details)
