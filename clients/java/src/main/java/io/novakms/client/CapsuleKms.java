@@ -7,6 +7,7 @@ import io.novakms.client.NovaKmsException.Undecided;
 import java.time.Duration;
 import java.util.Base64;
 import java.util.List;
+import java.util.NoSuchElementException;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -257,7 +258,7 @@ final class CapsuleKms implements NovaKms {
             + ". To believe the runtime, set NOVA_KMS_CLIENT_TRUSTS_ABSENCE=true or"
             + " nova-kms.client.trusts-absence. "
             + USE_NODES,
-        null);
+        new NoSuchElementException());
   }
 
   /** Returns the runtime's response, or empty if it reports a 404 of a node. */

@@ -1,37 +1,36 @@
 package io.novakms.client;
 
-import java.lang.System.Logger.Level;
 import java.util.Optional;
 import java.util.function.Supplier;
 
 /** The client that the app's settings describe, created when it is first needed. */
-final class ConfiguredCluster implements Supplier<Optional<NovaKms>> {
+final class ConfiguredCluster implements Supplier<NovaKms> {
   private final ClientSettings settings;
   private NovaKms kms;
   private Optional<Boolean> consistent = Optional.empty();
-  private boolean hasWarned;
 
   ConfiguredCluster(ClientSettings settings) {
     this.settings = settings;
   }
 
-  /** Returns empty if there are no settings, and logs that once. */
+  /**
+   * Returns the client.
+   *
+   * @throws IllegalStateException if there are no settings
+   */
   @Override
-  public synchronized Optional<NovaKms> get() {
-    if (kms == null && settings.areThere()) {
+  public synchronized NovaKms get() {
+    if (kms == null) {
+      if (!settings.areThere()) {
+        throw new IllegalStateException(
+            "a property of Nova KMS needs nova-kms.client.via (NOVA_KMS_CLIENT_VIA), which is nodes"
+                + " or capsule; to run without a cluster, set the property itself as a system"
+                + " property or an environment variable");
+      }
       consistent = settings.configConsistent();
       kms = settings.connect();
     }
-    if (kms == null && !hasWarned) {
-      hasWarned = true;
-      System.getLogger(NovaKmsConfigSource.class.getName())
-          .log(
-              Level.WARNING,
-              "A property of Nova KMS was requested, but the config source is off. Set"
-                  + " nova-kms.client.via (NOVA_KMS_CLIENT_VIA) to nodes or capsule.");
-    }
-    return Optional.ofNullable(kms)
-        .map(client -> consistent.map(client::consistent).orElse(client));
+    return consistent.map(kms::consistent).orElse(kms);
   }
 
   /** Closes the client, if there is one. A later {@link #get} creates another. */

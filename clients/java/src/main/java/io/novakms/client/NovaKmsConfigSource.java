@@ -1,9 +1,10 @@
 package io.novakms.client;
 
-import java.lang.System.Logger;
-import java.lang.System.Logger.Level;
+import io.novakms.client.NovaKmsException.Unavailable;
+import io.novakms.client.NovaKmsException.Undecided;
 import java.time.Duration;
 import java.util.Map;
+import java.util.NoSuchElementException;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -17,9 +18,9 @@ import org.eclipse.microprofile.config.spi.ConfigSource;
  * {@code openai.key}. Both are read as UTF-8 and reach the app unchanged, even if they contain
  * {@code $}.
  *
- * <p>Off until {@code nova-kms.client.via} is set. Only names with one of these prefixes ever reach
- * the cluster, and only when they are asked for, so a server starts without it. Values are kept for
- * five minutes, and longer while the cluster is away.
+ * <p>Only names with one of these prefixes ever reach the cluster, and only when they are asked
+ * for, so a server starts without it. They need {@code nova-kms.client.via}. Each request reads the
+ * cluster again. The last result is used only while the cluster can't answer.
  */
 public final class NovaKmsConfigSource implements ConfigSource, AutoCloseable {
   /** What the names of values begin with. */
@@ -33,15 +34,10 @@ public final class NovaKmsConfigSource implements ConfigSource, AutoCloseable {
   /** Below environment variables (300), above the files in an app (100). */
   private static final int ORDINAL = 250;
 
-  private static final Duration KEPT = Duration.ofMinutes(5);
-
   /** Who starts a server waits for one value, and not for each. */
   private static final Duration PATIENCE = Duration.ofSeconds(5);
 
   private static final Duration BETWEEN_TRIES = Duration.ofSeconds(5);
-  private static final Logger LOG = System.getLogger(NovaKmsConfigSource.class.getName());
-
-  private record Known(Optional<Value> value, Deadline freshUntil) {}
 
   /**
    * That the cluster was away.
@@ -50,8 +46,8 @@ public final class NovaKmsConfigSource implements ConfigSource, AutoCloseable {
    */
   private record Away(NovaKmsException why, Deadline until) {}
 
-  private final Supplier<Optional<NovaKms>> cluster;
-  private final Map<String, Known> known = new ConcurrentHashMap<>();
+  private final Supplier<NovaKms> cluster;
+  private final Map<String, Optional<Value>> known = new ConcurrentHashMap<>();
   private final Map<String, Away> failedNames = new ConcurrentHashMap<>();
   private volatile Away away;
 
@@ -63,7 +59,7 @@ public final class NovaKmsConfigSource implements ConfigSource, AutoCloseable {
     this(new ConfiguredCluster(AppConfig.settings()));
   }
 
-  NovaKmsConfigSource(Supplier<Optional<NovaKms>> cluster) {
+  NovaKmsConfigSource(Supplier<NovaKms> cluster) {
     this.cluster = cluster;
   }
 
@@ -97,6 +93,7 @@ public final class NovaKmsConfigSource implements ConfigSource, AutoCloseable {
    *
    * @throws NovaKmsException where the cluster can't say. Another source's value, or a default,
    *     would then stand in for one that exists. Also for a secret with a policy
+   * @throws IllegalStateException if the client has no settings, for the same reason
    */
   @Override
   public String getValue(String name) {
@@ -107,21 +104,16 @@ public final class NovaKmsConfigSource implements ConfigSource, AutoCloseable {
     if (key.isEmpty()) {
       return ConfigExpressions.LITERALS.get(name);
     }
-    return cluster
-        .get()
-        .flatMap(kms -> read(kms, name, key.get()))
+    return read(name, key.get())
         .map(stored -> protect(Secrets.plain(key.get(), stored).text()))
         .orElse(null);
   }
 
   /**
    * Returns what {@code name} would be without the sources above this one, in a form that ends the
-   * search even if it is unset. Returns null if this source is off.
+   * search even if it is unset.
    */
   String finalValue(String name) {
-    if (cluster.get().isEmpty()) {
-      return null;
-    }
     return Optional.ofNullable(getValue(name))
         .or(() -> AppConfig.below(ORDINAL, name))
         .filter(value -> !value.isEmpty())
@@ -152,39 +144,42 @@ public final class NovaKmsConfigSource implements ConfigSource, AutoCloseable {
     return isExpanded;
   }
 
-  private Optional<Value> read(NovaKms kms, String name, String key) {
-    Known before = known.get(name);
-    if (before != null && !before.freshUntil().hasPassed()) {
-      return before.value();
-    }
-    Away last =
+  private Optional<Value> read(String name, String key) {
+    Optional<Away> recent =
         Stream.of(away, failedNames.get(name))
             .filter(earlier -> earlier != null && !earlier.until().hasPassed())
-            .findFirst()
-            .orElse(null);
-    NovaKmsException failure;
-    if (last != null) {
-      failure = last.why();
-    } else {
-      try {
-        Optional<Value> value = kms.within(PATIENCE).get(key);
-        known.put(name, new Known(value, Deadline.in(value.isPresent() ? KEPT : BETWEEN_TRIES)));
-        away = null;
-        return value;
-      } catch (NovaKmsException e) {
-        LOG.log(Level.WARNING, "Nova KMS can''t give {0} now: {1}", name, e.getMessage());
-        if (e instanceof NovaKmsException.Unavailable) {
-          away = new Away(e, Deadline.in(BETWEEN_TRIES));
-        } else {
-          // This failure may concern only one key, and must not hide the others.
-          failedNames.put(name, new Away(e, Deadline.in(BETWEEN_TRIES)));
-        }
-        failure = e;
+            .findFirst();
+    if (recent.isPresent()) {
+      return lastValue(name, recent.get().why());
+    }
+    try {
+      Optional<Value> value = cluster.get().within(PATIENCE).get(key);
+      known.put(name, value);
+      return value;
+    } catch (NovaKmsException e) {
+      Away failure = new Away(e, Deadline.in(BETWEEN_TRIES));
+      if (e instanceof Unavailable) {
+        away = failure;
+      } else {
+        // This failure may concern only one key, and must not hide the others.
+        failedNames.put(name, failure);
       }
+      if (isAnswer(e)) {
+        known.remove(name);
+      }
+      Optional<Value> last = lastValue(name, e);
+      Warning.LAST_VALUE.log(name, e.getMessage());
+      return last;
     }
-    if (before != null) {
-      return before.value();
-    }
-    throw failure;
+  }
+
+  /** A refusal is an answer, and so is the Capsule runtime's unproven report of an absence. */
+  private static boolean isAnswer(NovaKmsException failure) {
+    return !(failure instanceof Unavailable || failure instanceof Undecided)
+        || failure.getCause() instanceof NoSuchElementException;
+  }
+
+  private Optional<Value> lastValue(String name, NovaKmsException failure) {
+    return Optional.ofNullable(known.get(name)).orElseThrow(() -> failure);
   }
 }

@@ -105,7 +105,7 @@ class FreshReadsTest {
 
   @Test
   void configSourceTakesItsChoiceFromItsSetting() {
-    assertThat(configured("False").get()).isPresent();
+    assertThat(configured("False").get()).isInstanceOf(CapsuleKms.class);
     assertThatThrownBy(configured("true")::get).hasMessageContaining("consistent reads");
     assertThatIllegalStateException()
         .isThrownBy(configured("no")::get)

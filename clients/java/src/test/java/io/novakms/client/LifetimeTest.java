@@ -174,9 +174,9 @@ class LifetimeTest {
                   }
                   return settings.get(name.replace(ClientSettings.PREFIX, ""));
                 }));
-    FutureTask<NovaKms> second = new FutureTask<>(() -> cluster.get().orElseThrow());
+    FutureTask<NovaKms> second = new FutureTask<>(cluster::get);
 
-    var first = Background.call(() -> cluster.get().orElseThrow());
+    var first = Background.call(cluster::get);
     try {
       isReading.get(1, TimeUnit.MINUTES);
       Background.untilItWaitsForALock(second);

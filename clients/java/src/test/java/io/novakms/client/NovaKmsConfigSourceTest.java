@@ -15,8 +15,8 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Base64;
+import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.function.Supplier;
@@ -28,6 +28,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import tools.jackson.databind.JsonNode;
 
@@ -38,7 +39,7 @@ class NovaKmsConfigSourceTest {
   private final InstanceKeys keys = TestKeys.random();
   private final FakeNode node = new FakeNode(keys.teePubkey());
   private final NovaKmsConfigSource source =
-      new NovaKmsConfigSource(() -> Optional.of(NovaKms.nodes(Nodes.listed(node.node()), keys)));
+      new NovaKmsConfigSource(() -> NovaKms.nodes(Nodes.listed(node.node()), keys));
 
   @AfterEach
   void close() {
@@ -46,14 +47,51 @@ class NovaKmsConfigSourceTest {
   }
 
   @Test
-  void valueIsReadOnceAndStaysWhileTheClusterIsAway() {
-    value("hunter2");
-    assertThat(source.getValue(NAME)).isEqualTo("hunter2");
-    int requests = node.requests.size();
-    node.close();
+  void replacedAndDeletedSecretsAreNotReturned() {
+    FakeKms kms = new FakeKms("seed");
+    NovaKmsConfigSource overFake = new NovaKmsConfigSource(() -> kms);
 
-    assertThat(source.getValue(NAME)).isEqualTo("hunter2");
-    assertThat(node.requests).hasSize(requests).contains("GET /kms/data?key=db.password");
+    for (String secret : List.of("old", "new")) {
+      kms.setSecret("db", secret);
+      assertThat(overFake.getValue("nova-kms-secret/db")).isEqualTo(secret);
+    }
+    kms.delete(Secrets.key("db"));
+    assertThat(overFake.getValue("nova-kms-secret/db")).isNull();
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"UNAVAILABLE", "UNDECIDED"})
+  void lastValueStaysWhileTheClusterCannotAnswer(FakeKms.Failure failure) {
+    FakeKms kms = new FakeKms("seed").setSecret("db", "old");
+    NovaKmsConfigSource overFake = new NovaKmsConfigSource(() -> kms);
+    overFake.getValue("nova-kms-secret/db");
+    kms.setSecret("db", "new").failNext(failure);
+
+    assertThat(overFake.getValue("nova-kms-secret/db")).isEqualTo("old");
+  }
+
+  @Test
+  void refusedInstanceGetsNoLastValue() {
+    FakeKms kms = new FakeKms("seed").setSecret("db", "old");
+    NovaKmsConfigSource overFake = new NovaKmsConfigSource(() -> kms);
+    overFake.getValue("nova-kms-secret/db");
+    kms.failNext(FakeKms.Failure.REFUSED);
+
+    assertThatThrownBy(() -> overFake.getValue("nova-kms-secret/db"))
+        .isInstanceOf(NovaKmsException.Refused.class);
+  }
+
+  @Test
+  void valueThatTheCapsuleRuntimeNoLongerFindsIsNotReturned() {
+    var responses = List.of("{\"value\": \"YQ==\"}", "{\"found\": false}").iterator();
+    try (LocalServer runtime = LocalServer.answering(exchange -> responses.next());
+        NovaKms kms = new CapsuleKms(new CapsuleApi(runtime.url()), false, NovaKms.DEADLINE)) {
+      NovaKmsConfigSource overRuntime = new NovaKmsConfigSource(() -> kms);
+
+      assertThat(overRuntime.getValue(NAME)).isEqualTo("a");
+      assertThatThrownBy(() -> overRuntime.getValue(NAME))
+          .isInstanceOf(NovaKmsException.Undecided.class);
+    }
   }
 
   @Test
@@ -102,7 +140,7 @@ class NovaKmsConfigSourceTest {
     Map<String, String> variables =
         Stream.of("SETTINGS", "CLIENT_VIA", "KEY_FILE", "GREETING")
             .collect(Collectors.toMap(name -> "NOVA_KMS_" + name, name -> "variable"));
-    NovaKmsConfigSource values = new NovaKmsConfigSource(() -> Optional.of(kms));
+    NovaKmsConfigSource values = new NovaKmsConfigSource(() -> kms);
     SmallRyeConfig config =
         new SmallRyeConfigBuilder()
             .addDefaultInterceptors()
@@ -120,8 +158,7 @@ class NovaKmsConfigSourceTest {
       throws IOException {
     ConfigSource above =
         new OwnVariablesConfigSource(
-            new NovaKmsConfigSource(() -> Optional.of(new FakeKms("seed"))),
-            Set.of("NOVA_KMS_SETTINGS"));
+            new NovaKmsConfigSource(() -> new FakeKms("seed")), Set.of("NOVA_KMS_SETTINGS"));
 
     assertThat(inApp(app, "nova-kms/settings=file", () -> above.getValue("nova-kms/settings")))
         .isEqualTo("file");
@@ -136,7 +173,7 @@ class NovaKmsConfigSourceTest {
             "nova-kms.client.capsule-url",
             node.node().url().toString());
     ConfiguredCluster cluster = new ConfiguredCluster(new ClientSettings(settings::get));
-    NovaKms kms = cluster.get().orElseThrow();
+    NovaKms kms = cluster.get();
     SmallRyeConfig config =
         new SmallRyeConfigBuilder().withSources(new NovaKmsConfigSource(cluster)).build();
 
@@ -150,12 +187,23 @@ class NovaKmsConfigSourceTest {
           return null;
         });
 
-    assertThat(cluster.get().orElseThrow()).isNotSameAs(kms);
+    assertThat(cluster.get()).isNotSameAs(kms);
   }
 
   @Test
-  void isOffWhereNothingIsConfigured() {
-    assertThat(new NovaKmsConfigSource().getValue(NAME)).isNull();
+  void withoutSettingsOnlyAHigherSourceCanSupplyAValue() {
+    SmallRyeConfig config =
+        new SmallRyeConfigBuilder()
+            .withSources(
+                new NovaKmsConfigSource(),
+                new PropertiesConfigSource(Map.of(NAME, "for tests", "other", "a"), "file", 100),
+                new PropertiesConfigSource(Map.of(NAME + 2, "b"), "environment", 300))
+            .build();
+
+    assertThatThrownBy(() -> config.getValue(NAME, String.class))
+        .hasMessageContaining("needs nova-kms.client.via");
+    assertThat(config.getValue("other", String.class)).isEqualTo("a");
+    assertThat(config.getValue(NAME + 2, String.class)).isEqualTo("b");
   }
 
   @Test
@@ -189,7 +237,7 @@ class NovaKmsConfigSourceTest {
     SmallRyeConfig config =
         new SmallRyeConfigBuilder()
             .addDefaultInterceptors()
-            .withSources(new NovaKmsConfigSource(() -> Optional.of(kms)))
+            .withSources(new NovaKmsConfigSource(() -> kms))
             .withDefaultValue("url", "db://app:${nova-kms/db.password}@host")
             .build();
 
@@ -201,7 +249,7 @@ class NovaKmsConfigSourceTest {
   @Test
   void undecidedKeyDoesNotHideTheOthers() {
     FakeKms kms = new FakeKms("seed").setSecret("set", "yes").failNext(FakeKms.Failure.UNDECIDED);
-    NovaKmsConfigSource overFake = new NovaKmsConfigSource(() -> Optional.of(kms));
+    NovaKmsConfigSource overFake = new NovaKmsConfigSource(() -> kms);
 
     assertThatThrownBy(() -> overFake.getValue(NAME))
         .isInstanceOf(NovaKmsException.Undecided.class);

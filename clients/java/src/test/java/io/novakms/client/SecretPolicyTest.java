@@ -12,7 +12,6 @@ import io.novakms.client.NovaKmsException.Refused;
 import io.novakms.client.NovaKmsException.SecretNotSet;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /** A secret that was set with a policy opens only with that policy, and only for its callers. */
@@ -40,7 +39,7 @@ class SecretPolicyTest {
   @Test
   void secretIsNotReadWithoutItsPolicy() {
     kms.setSecret("api.key", "sk-1", POLICY);
-    NovaKmsConfigSource config = new NovaKmsConfigSource(() -> Optional.of(kms));
+    NovaKmsConfigSource config = new NovaKmsConfigSource(() -> kms);
     List<Runnable> reads =
         List.of(
             () -> kms.secret("api.key"),
