@@ -135,16 +135,13 @@ final class SettingReader {
   }
 
   private Optional<String> defaultText(Setting<?> setting) {
-    if (setting.fallback() instanceof DefaultValue.Text text) {
-      return Optional.of(text.under(Set.copyOf(profiles)));
-    }
-    if (setting.fallback() instanceof DefaultValue.RequiredInEnclave outside && !isInEnclave()) {
-      return Optional.of(outside.text());
-    }
-    if (setting.fallback() instanceof DefaultValue.Derived derived) {
-      return derived.rule().apply(values);
-    }
-    return Optional.empty();
+    return switch (setting.fallback()) {
+      case DefaultValue.Text text -> Optional.of(text.under(Set.copyOf(profiles)));
+      case DefaultValue.RequiredInEnclave(var text) when !isInEnclave() -> Optional.of(text);
+      case DefaultValue.Derived derived -> derived.rule().apply(values);
+      case DefaultValue.RequiredInEnclave _, DefaultValue.Required _, DefaultValue.Empty _ ->
+          Optional.empty();
+    };
   }
 
   private static boolean same(Setting<?> setting, Entry first, Entry second) {

@@ -77,18 +77,14 @@ final class LossMessages {
 
   /** Returns why {@code event} has ended a debt. */
   static String ending(TrustEvent event) {
-    if (event instanceof TrustEvent.Restored backup) {
-      return "a complete backup was restored"
-          + backup.at().map(at -> " at member " + at).orElse("");
-    }
-    if (event instanceof TrustEvent.DamageAccepted consent) {
-      return "an operator accepted the loss at member " + consent.at();
-    }
-    if (event instanceof TrustEvent.Read) {
-      return "the lost journal is back";
-    }
-    return event == TrustEvent.Simple.LOSS_ACCEPTED
-        ? "an operator accepted the loss"
-        : "it has the data of the other members";
+    return switch (event) {
+      case TrustEvent.Restored backup ->
+          "a complete backup was restored" + backup.at().map(at -> " at member " + at).orElse("");
+      case TrustEvent.DamageAccepted consent ->
+          "an operator accepted the loss at member " + consent.at();
+      case TrustEvent.Read _ -> "the lost journal is back";
+      case TrustEvent.Simple.LOSS_ACCEPTED -> "an operator accepted the loss";
+      default -> "it has the data of the other members";
+    };
   }
 }

@@ -127,10 +127,9 @@ public record ReadRequest(IncarnationView view, List<Question> questions, Record
     IncarnationViewJson.write(body, view);
     for (Question question : questions) {
       ObjectNode json = body.withArrayProperty(LookupRequest.KEYS).addObject();
-      if (question instanceof OfKey asked) {
-        write(asked, json);
-      } else {
-        write((OfList) question, json);
+      switch (question) {
+        case OfKey key -> write(key, json);
+        case OfList list -> write(list, json);
       }
     }
     return body.set(SyncJson.DATA, data.json());

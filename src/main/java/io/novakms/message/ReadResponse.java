@@ -156,13 +156,13 @@ public record ReadResponse(
     ArrayNode all = json.put(HAS_CLAIMS, hasClaims).putArray(ANSWERS);
     for (Answer answer : answers) {
       ObjectNode one = all.addObject();
-      if (answer instanceof Copy copy) {
-        write(copy, one);
-      } else if (answer instanceof Page page) {
-        page.keys().forEach(one.put(MORE, page.hasMore()).putArray(KEYS)::add);
-        page.open().forEach(one.putArray(OPEN)::add);
-      } else {
-        one.put(SAME, ((Comparison) answer).isSame());
+      switch (answer) {
+        case Copy copy -> write(copy, one);
+        case Page page -> {
+          page.keys().forEach(one.put(MORE, page.hasMore()).putArray(KEYS)::add);
+          page.open().forEach(one.putArray(OPEN)::add);
+        }
+        case Comparison comparison -> one.put(SAME, comparison.isSame());
       }
     }
     return json.set(SyncJson.DATA, data.json());

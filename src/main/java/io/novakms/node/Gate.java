@@ -461,10 +461,10 @@ public final class Gate {
   }
 
   private static Serving openOrRefuse(GateState now) {
-    if (now instanceof Serving open) {
-      return open;
-    }
-    throw notServing(((Unavailable) now).reason());
+    return switch (now) {
+      case Serving open -> open;
+      case Unavailable closed -> throw notServing(closed.reason());
+    };
   }
 
   private static KmsException notServing(Reason reason) {

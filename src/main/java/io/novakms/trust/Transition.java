@@ -27,26 +27,23 @@ final class Transition {
   }
 
   Trust after(TrustEvent event) {
-    if (event instanceof TrustEvent.Read read) {
-      read(read.directory());
-    } else if (event instanceof TrustEvent.Reached reached) {
-      reached(reached.position());
-    } else if (event instanceof TrustEvent.Reported report) {
-      reported(report.member(), report.position());
-    } else if (event instanceof TrustEvent.Merged merged) {
-      merged(merged.coverage());
-    } else if (event instanceof TrustEvent.Searched search) {
-      searched(search);
-    } else if (event instanceof TrustEvent.Restored backup) {
-      settleIf(backup.loss() == before.currentLoss(), Outcome.RESTORED);
-    } else if (event instanceof TrustEvent.DamageAccepted consent) {
-      settleIf(before.lostBytes() > 0 && consent.loss() == before.currentLoss(), Outcome.SETTLED);
-    } else if (event instanceof TrustEvent.SalvageAllowed consent) {
-      if (before.hasUnreadDamage() && consent.loss() == before.currentLoss()) {
-        because(Cause.SALVAGE_ALLOWED);
+    switch (event) {
+      case TrustEvent.Read read -> read(read.directory());
+      case TrustEvent.Reached reached -> reached(reached.position());
+      case TrustEvent.Reported report -> reported(report.member(), report.position());
+      case TrustEvent.Merged merged -> merged(merged.coverage());
+      case TrustEvent.Searched search -> searched(search);
+      case TrustEvent.Restored backup ->
+          settleIf(backup.loss() == before.currentLoss(), Outcome.RESTORED);
+      case TrustEvent.DamageAccepted consent ->
+          settleIf(
+              before.lostBytes() > 0 && consent.loss() == before.currentLoss(), Outcome.SETTLED);
+      case TrustEvent.SalvageAllowed consent -> {
+        if (before.hasUnreadDamage() && consent.loss() == before.currentLoss()) {
+          because(Cause.SALVAGE_ALLOWED);
+        }
       }
-    } else {
-      happened((TrustEvent.Simple) event);
+      case TrustEvent.Simple simple -> happened(simple);
     }
     long number = before.number() + (before.debt().isPresent() && debt.isEmpty() ? 1 : 0);
     return new Trust(before.subject(), note, debt, directory, outcome, number);

@@ -2,6 +2,7 @@ package io.novakms.cli.keys;
 
 import io.novakms.policy.Constraint;
 import io.novakms.policy.ContractCall;
+import io.novakms.policy.MessageRule;
 import io.novakms.policy.Rule;
 import io.novakms.policy.TransactionRule;
 import io.novakms.policy.TypedDataRule;
@@ -25,13 +26,13 @@ record Action(String name, List<Slot> slots) {
 
   /** Returns what {@code rule} allows; empty for a message or a payment without call data. */
   static Optional<Action> of(Rule rule) {
-    if (rule instanceof TypedDataRule typed) {
-      return Optional.of(
-          new Action(typed.type().name(), members("", typed.primary(), typed.fields(), false)));
-    }
-    return rule instanceof TransactionRule transaction
-        ? transaction.call().map(call -> of(call, ""))
-        : Optional.empty();
+    return switch (rule) {
+      case TypedDataRule typed ->
+          Optional.of(
+              new Action(typed.type().name(), members("", typed.primary(), typed.fields(), false)));
+      case TransactionRule transaction -> transaction.call().map(call -> of(call, ""));
+      case MessageRule _ -> Optional.empty();
+    };
   }
 
   /** Returns what {@code rule} allows, followed by all calls that are nested in it. */

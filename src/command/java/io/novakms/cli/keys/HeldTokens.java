@@ -1,6 +1,7 @@
 package io.novakms.cli.keys;
 
 import io.novakms.model.Wallet;
+import io.novakms.policy.MessageRule;
 import io.novakms.policy.Rule;
 import io.novakms.policy.TransactionRule;
 import io.novakms.policy.TypedDataRule;
@@ -53,10 +54,11 @@ final class HeldTokens {
 
   /** Returns the chain of a transaction or of typed data; 0 for a message. */
   static BigInteger chain(Rule rule) {
-    if (rule instanceof TransactionRule transaction) {
-      return transaction.chainId();
-    }
-    return rule instanceof TypedDataRule typed ? typed.chainId() : BigInteger.ZERO;
+    return switch (rule) {
+      case TransactionRule transaction -> transaction.chainId();
+      case TypedDataRule typed -> typed.chainId();
+      case MessageRule _ -> BigInteger.ZERO;
+    };
   }
 
   private static void addCharged(
@@ -95,11 +97,10 @@ final class HeldTokens {
 
   /** Returns the contracts that {@code rule} names. */
   static List<String> contracts(Rule rule) {
-    if (rule instanceof TransactionRule transaction) {
-      return transaction.to().stream().map(Wallet::address).toList();
-    }
-    return rule instanceof TypedDataRule typed
-        ? List.of(typed.verifyingContract().address())
-        : List.of();
+    return switch (rule) {
+      case TransactionRule transaction -> transaction.to().stream().map(Wallet::address).toList();
+      case TypedDataRule typed -> List.of(typed.verifyingContract().address());
+      case MessageRule _ -> List.of();
+    };
   }
 }

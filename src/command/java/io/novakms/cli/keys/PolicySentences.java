@@ -80,15 +80,14 @@ final class PolicySentences {
   }
 
   private static String rule(Rule rule) {
-    if (rule instanceof TransactionRule transaction) {
-      return transaction(transaction);
-    }
-    if (rule instanceof TypedDataRule typed) {
-      return typedData(typed);
-    }
-    return "It may sign messages that start with "
-        + StringNode.valueOf(((MessageRule) rule).prefix())
-        + ", except those of exactly 32 bytes.";
+    return switch (rule) {
+      case TransactionRule transaction -> transaction(transaction);
+      case TypedDataRule typed -> typedData(typed);
+      case MessageRule message ->
+          "It may sign messages that start with "
+              + StringNode.valueOf(message.prefix())
+              + ", except those of exactly 32 bytes.";
+    };
   }
 
   private static String transaction(TransactionRule rule) {

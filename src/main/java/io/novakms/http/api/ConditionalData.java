@@ -162,25 +162,31 @@ final class ConditionalData {
       boolean creates,
       Optional<AppValue> other,
       Outcome outcome) {
-    if (outcome instanceof Outcome.Written written) {
-      return new DataWriteResponse(
-          app(request).value(),
-          write.key(),
-          written.updatedAtMs(),
-          written.replicas(),
-          written.version());
-    }
-    if (outcome instanceof Outcome.Expired gone) {
-      throw conflict(gone.present(), false)
-          .as(
-              "expired",
-              "an earlier attempt of this request took effect, but its value has expired or was"
-                  + " replaced; send a new request with a new id");
-    }
-    if (outcome instanceof Outcome.Refused earlier) {
-      throw refused(earlier);
-    }
-    Optional<DataRecord> there = ((Outcome.Conflict) outcome).present();
+    return switch (outcome) {
+      case Outcome.Written written ->
+          new DataWriteResponse(
+              app(request).value(),
+              write.key(),
+              written.updatedAtMs(),
+              written.replicas(),
+              written.version());
+      case Outcome.Expired gone ->
+          throw conflict(gone.present(), false)
+              .as(
+                  "expired",
+                  "an earlier attempt of this request took effect, but its value has expired or was"
+                      + " replaced; send a new request with a new id");
+      case Outcome.Refused earlier -> throw refused(earlier);
+      case Outcome.Conflict(var there) -> responseToConflict(request, write, creates, other, there);
+    };
+  }
+
+  private DataWriteResponse responseToConflict(
+      AuthenticatedRequest<AppCaller> request,
+      DataWriteRequest write,
+      boolean creates,
+      Optional<AppValue> other,
+      Optional<DataRecord> there) {
     if (dropsPolicy(request, write, there) && write.conditions().condition().holds(there)) {
       throw conflict(there, false)
           .as(
@@ -222,15 +228,13 @@ final class ConditionalData {
    * @throws ConflictException if its condition did not hold
    */
   static Optional<Integer> deleted(Preconditions conditions, Outcome outcome) {
-    if (outcome instanceof Outcome.Written written) {
-      return Optional.of(written.replicas());
-    }
-    if (!conditions.isConditional()) {
-      return Optional.empty();
-    }
-    throw outcome instanceof Outcome.Refused earlier
-        ? refused(earlier)
-        : conflict(((Outcome.Conflict) outcome).present(), false);
+    return switch (outcome) {
+      case Outcome.Written written -> Optional.of(written.replicas());
+      case Outcome _ when !conditions.isConditional() -> Optional.empty();
+      case Outcome.Refused earlier -> throw refused(earlier);
+      case Outcome.Conflict(var present) -> throw conflict(present, false);
+      case Outcome.Expired(var present) -> throw conflict(present, false);
+    };
   }
 
   private static ConflictException refused(Outcome.Refused earlier) {

@@ -26,18 +26,13 @@ final class ContractResponse {
 
   /** Why {@code answer}, null where there is none, does not count; empty where it does. */
   static Optional<String> doubt(RpcResponse answer) {
-    if (answer == null) {
-      return Optional.of(UNREAD);
-    }
-    if (answer instanceof RpcResponse.Unknown unknown) {
-      return Optional.of(unknown.why());
-    }
-    if (answer instanceof Failure failure) {
-      return failure.isRevert()
-          ? Optional.empty()
-          : Optional.of("the provider returned " + failure.describe());
-    }
-    return doubt(((Result) answer).value());
+    return switch (answer) {
+      case null -> Optional.of(UNREAD);
+      case RpcResponse.Unknown unknown -> Optional.of(unknown.why());
+      case Failure failure when failure.isRevert() -> Optional.empty();
+      case Failure failure -> Optional.of("the provider returned " + failure.describe());
+      case Result result -> doubt(result.value());
+    };
   }
 
   private static Optional<String> doubt(JsonNode value) {

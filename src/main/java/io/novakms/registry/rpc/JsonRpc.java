@@ -218,13 +218,12 @@ public final class JsonRpc implements AutoCloseable {
    * @throws ChainException where it is an error
    */
   public JsonNode result(RpcResponse answer) {
-    if (answer instanceof RpcResponse.Failure failure) {
-      throw new ChainException(name + " gave " + failure.describe(), null);
-    }
-    if (answer instanceof RpcResponse.Unknown unknown) {
-      throw new ChainException(unknown.why(), null);
-    }
-    return ((RpcResponse.Result) answer).value();
+    return switch (answer) {
+      case RpcResponse.Result result -> result.value();
+      case RpcResponse.Failure failure ->
+          throw new ChainException(name + " gave " + failure.describe(), null);
+      case RpcResponse.Unknown unknown -> throw new ChainException(unknown.why(), null);
+    };
   }
 
   @Override

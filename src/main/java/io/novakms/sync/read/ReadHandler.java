@@ -36,14 +36,15 @@ final class ReadHandler implements SyncHandler {
     Records records = new Records();
     List<ReadResponse.Answer> answers = new ArrayList<>();
     for (ReadRequest.Question question : asked.questions()) {
-      if (question instanceof ReadRequest.OfKey one) {
-        List<OwnCopies.Offer> brought = offers.getOrDefault(one.key(), List.of());
-        OwnCopies.Held held =
-            node.copies().look(secret, one.key(), Optional.of(one.named()), brought);
-        records.add(one, held);
-        answers.add(held.copy());
-      } else {
-        answers.add(OwnPages.answer(node, secret, (ReadRequest.OfList) question));
+      switch (question) {
+        case ReadRequest.OfKey one -> {
+          List<OwnCopies.Offer> brought = offers.getOrDefault(one.key(), List.of());
+          OwnCopies.Held held =
+              node.copies().look(secret, one.key(), Optional.of(one.named()), brought);
+          records.add(one, held);
+          answers.add(held.copy());
+        }
+        case ReadRequest.OfList list -> answers.add(OwnPages.answer(node, secret, list));
       }
     }
     return new ReadResponse(
