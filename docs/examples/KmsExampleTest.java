@@ -3,8 +3,6 @@ import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.novakms.client.InstanceKeys;
 import io.novakms.client.Nodes;
 import io.novakms.client.NovaKms;
@@ -15,6 +13,8 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /**
  * Tests against a real local node (see docs/guide/develop.md). They need JUnit 5, the Java client, and {@code
@@ -38,10 +38,10 @@ class KmsExampleTest {
     kms =
         NovaKms.nodes(
             Nodes.registered(
-                URI.create(dev.get("rpc_url").asText()),
-                dev.get("app_registry").asText(),
+                URI.create(dev.get("rpc_url").asString()),
+                dev.get("app_registry").asString(),
                 dev.get("kms_app_id").bigIntegerValue()),
-            InstanceKeys.inEnclave(URI.create(dev.at("/apps/0/capsule_url").asText())));
+            InstanceKeys.inEnclave(URI.create(dev.at("/apps/0/capsule_url").asString())));
   }
 
   @AfterAll
