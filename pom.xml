@@ -26,9 +26,10 @@
     <microprofile.config.version>3.1.3</microprofile.config.version>
     <snakeyaml.version>2.7</snakeyaml.version>
     <microprofile.health.version>4.0.2</microprofile.health.version>
+    <!-- The tests use these releases of Payara Server and WildFly, because Maven resolves no supported one. -->
     <payara.version>6.2025.10</payara.version>
-    <payara7.version>7.2026.12</payara7.version>
     <wildfly.version>39.0.1.Final</wildfly.version>
+    <payara.micro.version>7.2026.12</payara.micro.version>
 
     <web3j.version>6.1.0</web3j.version>
     <okhttp.version>5.5.1</okhttp.version>
@@ -88,8 +89,6 @@
     <payara.server.home>${project.build.directory}/server/payara6</payara.server.home>
     <!-- The JDK of the tests on the newest Java: the newest under /usr/lib/jvm where none is named. -->
     <kms.jdk.newest />
-    <!-- The JDK 17 on which Payara 6 and WildFly are tested: by default one under /usr/lib/jvm, else the build's. -->
-    <kms.jdk.oldest />
     <argLine />
     <kms.vectors />
     <!-- "required" lets the build fail, instead of skipping tests, where there is no Chromium. -->
@@ -595,7 +594,7 @@
                   <groupId>fish.payara.extras</groupId>
                   <artifactId>payara-micro</artifactId>
                   <version>${payara.micro.version}</version>
-                  <!-- The last build may have run on another JDK, and fetched the other version. -->
+                  <!-- The name has no version, so an earlier build may have left another one. -->
                   <overWrite>true</overWrite>
                   <outputDirectory>${project.build.directory}/server</outputDirectory>
                   <destFileName>payara-micro.jar</destFileName>
@@ -957,23 +956,23 @@
                   <outputDirectory>${project.build.directory}/fray/agent</outputDirectory>
                 </configuration>
               </execution>
+              <!-- For JakartaApiTest. -->
               <execution>
-                <id>payara-6-under-test</id>
+                <id>jakarta-ee-10</id>
                 <goals>
                   <goal>copy</goal>
                 </goals>
-                <phase>integration-test</phase>
+                <phase>process-test-resources</phase>
                 <configuration>
-                  <skip>${skipTests}</skip>
                   <artifactItems>
                     <artifactItem>
-                      <groupId>fish.payara.extras</groupId>
-                      <artifactId>payara-micro</artifactId>
-                      <version>${payara.version}</version>
-                      <destFileName>payara-micro-6.jar</destFileName>
+                      <groupId>jakarta.platform</groupId>
+                      <artifactId>jakarta.jakartaee-api</artifactId>
+                      <version>10.0.0</version>
+                      <destFileName>api.jar</destFileName>
                     </artifactItem>
                   </artifactItems>
-                  <outputDirectory>${project.build.directory}/server</outputDirectory>
+                  <outputDirectory>${project.build.directory}/jakarta-ee-10</outputDirectory>
                 </configuration>
               </execution>
               <!-- Late, since no more than the tests on servers needs them; once after each clean. -->
@@ -1080,7 +1079,6 @@
                     <kms.solidity>${solidity.directory}</kms.solidity>
                     <kms.war>${project.build.directory}/${project.build.finalName}.war</kms.war>
                     <kms.jdk.newest>${kms.jdk.newest}</kms.jdk.newest>
-                    <kms.jdk.oldest>${kms.jdk.oldest}</kms.jdk.oldest>
                     <payara.micro.jar>${payara.micro.jar}</payara.micro.jar>
                     <payara.server.home>${payara.server.home}</payara.server.home>
                     <wildfly.home>${wildfly.home}</wildfly.home>

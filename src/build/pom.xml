@@ -15,8 +15,6 @@
     <pitest.version>1.31.0</pitest.version>
     <pitest.junit5.version>1.2.3</pitest.junit5.version>
 
-    <!-- Payara 7 needs Java 21; the profile payara-7 chooses it if the JDK allows. -->
-    <payara.micro.version>${payara.version}</payara.micro.version>
     <!-- Only CI fails on a compiler warning: a new JDK's lint must not stop a user's build. -->
     <kms.werror>false</kms.werror>
     <!-- Only CI checks the format, because the check of a fresh clone takes most of a minute. -->
@@ -82,17 +80,8 @@
 
   <profiles>
     <profile>
-      <!-- In the parent, because an activated profile would switch off the default profile of its own pom. -->
-      <id>payara-7</id>
-      <activation>
-        <jdk>[21,)</jdk>
-      </activation>
-      <properties>
-        <payara.micro.version>${payara7.version}</payara.micro.version>
-      </properties>
-    </profile>
-    <profile>
-      <!-- The formatter uses internals of javac, and may not run on a JDK that is newer than CI's. -->
+      <!-- The formatter uses internals of javac, and may not run on a JDK that is newer than CI's.
+           It is in the parent, because an activated profile would switch off the default profile of its own pom. -->
       <id>untested-jdk</id>
       <activation>
         <jdk>[26,)</jdk>
