@@ -1,5 +1,6 @@
 package io.novakms.acceptance.app;
 
+import com.fasterxml.jackson.databind.ObjectMapper;
 import io.novakms.client.NovaKms;
 import io.novakms.client.Value;
 import jakarta.enterprise.context.RequestScoped;
@@ -55,6 +56,13 @@ public class PasswordPage {
   public String asked() {
     return shown(
         () -> kms.within(Duration.ofSeconds(5)).get("db.password").map(Value::text).orElse(""));
+  }
+
+  /** A value as the app's own Jackson 2 writes it. */
+  @GET
+  @Path("json")
+  public String json() {
+    return new ObjectMapper().valueToTree(kms.get("db.password").orElseThrow()).toString();
   }
 
   private static String shown(Provider<String> value) {

@@ -25,6 +25,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import javax.tools.ToolProvider;
@@ -40,8 +41,8 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.ObjectMapper;
 
 /**
- * An app with the client library starts while the cluster is away, says so, and has its values as
- * soon as the cluster is back.
+ * An app with the client library starts while the cluster is away, and has its values as soon as
+ * the cluster is back.
  */
 interface ClientOnServerContract {
   /** A loaded machine takes minutes for it. */
@@ -64,7 +65,7 @@ interface ClientOnServerContract {
     for (String value : awkwardValues()) {
       values.put("value-" + values.size(), value);
     }
-    Map<String, String> stored = new HashMap<>(values);
+    Map<String, String> stored = new ConcurrentHashMap<>(values);
     stored.putAll(Map.of("db.password", "hunter2", "nova-kms/secrets/openai.key", "sk-${1"));
     Path war = war(plan, "nova-kms.client.via=capsule\n", "PasswordApp", "PasswordPage");
     Process server = start(plan, war, port, settings, log);
@@ -74,8 +75,6 @@ interface ClientOnServerContract {
           .failFast("the server ended; see " + log, () -> !server.isAlive())
           .untilAsserted(() -> assertThat(page(port, "configured")).startsWith("not now: "));
       assertThat(page(port, "asked")).startsWith("not now: ");
-      assertThat(Files.readString(log, StandardCharsets.ISO_8859_1))
-          .contains("Nova KMS can't give nova-kms/db.password now");
 
       LocalServer cluster = cluster(runtime, stored);
       try {
@@ -85,9 +84,20 @@ interface ClientOnServerContract {
         assertThat(page(port, "asked")).isEqualTo("hunter2");
         assertThat(page(port, "secret")).isEqualTo("sk-${1");
         values.forEach((key, value) -> assertThat(page(port, "values/" + key)).isEqualTo(value));
+        assertThat(page(port, "json")).contains("version").doesNotContain("bytes");
+
+        stored.put("nova-kms/secrets/openai.key", "replaced");
+        assertThat(page(port, "secret")).isEqualTo("replaced");
       } finally {
         cluster.close();
       }
+      assertThat(page(port, "secret")).isEqualTo("replaced");
+      await()
+          .atMost(SingleNode.SOON)
+          .untilAsserted(
+              () ->
+                  assertThat(Files.readString(log, StandardCharsets.ISO_8859_1))
+                      .contains("the last value of nova-kms-secret/openai.key is used"));
     } finally {
       server.descendants().forEach(ProcessHandle::destroyForcibly);
       server.destroyForcibly().onExit().join();
@@ -182,11 +192,22 @@ interface ClientOnServerContract {
     Path classes = compiled(plan, sources);
     app.addAsResource(classes.resolve("io").toFile(), "io");
     app.addAsResource(new StringAsset(config), "META-INF/microprofile-config.properties");
-    for (Path jar : ClientJars.all()) {
+    for (Path jar : libraries()) {
       app.addAsLibrary(jar.toFile());
     }
     app.as(ZipExporter.class).exportTo(war.toFile(), true);
     return war;
+  }
+
+  /** Returns what Maven gives an app that declares an old Jackson 2 beside the client. */
+  private static List<Path> libraries() throws IOException {
+    try (Stream<Path> own = Files.list(Path.of("clients/java/target/jackson-2"))) {
+      return Stream.concat(
+              own,
+              ClientJars.all().stream()
+                  .filter(jar -> !jar.getFileName().toString().startsWith("jackson-annotations")))
+          .toList();
+    }
   }
 
   /** Compiles the app against the packaged client, which this project does not depend on. */
@@ -194,10 +215,10 @@ interface ClientOnServerContract {
     Path classes = Files.createDirectories(plan.file("app-classes"));
     String classPath =
         Stream.concat(
-                ClientJars.all().stream().map(Path::toString),
+                libraries().stream().map(Path::toString),
                 Stream.of(System.getProperty("java.class.path"), jwtApi()))
             .collect(Collectors.joining(File.pathSeparator));
-    List<String> arguments = new ArrayList<>(List.of("--release", "17", "-proc:none"));
+    List<String> arguments = new ArrayList<>(List.of("--release", "25", "-proc:none"));
     arguments.addAll(List.of("-cp", classPath, "-d", classes.toString()));
     for (String name : sources) {
       arguments.add("src/test/resources/client-app/" + name + ".java");

@@ -93,7 +93,7 @@ class SampleOnWildFlyIT extends SampleContract {
 
   @Test
   @Tag("long")
-  void appThatCallsTheServersJacksonKeepsJsonB() throws IOException {
+  void appThatCallsAJacksonThatItDoesNotPackageKeepsJsonB() throws IOException {
     assertAnswer(
         BY_JSON_B,
         war().addClass(JacksonCaller.class),
