@@ -79,7 +79,7 @@ describe(`a cluster, on ${FORK}`, SLOW, () => {
     const [port, healthPort] = await freePorts(2);
     url = `https://localhost:${port}`;
     await command(
-      ...['init', file('node'), '--dev-ca', file('ca')],
+      ...['init', file('node'), '--dev-ca', file('ca'), '--set=KMS_CUSTODIANS=none'],
       ...[`--port=${port}`, `--health-port=${healthPort}`],
       ...[`--set=KMS_OPERATORS=${owner}`, '--set=KMS_WARM_UP_SECONDS=0'],
     );

@@ -6,8 +6,10 @@ import io.novakms.model.KmsException;
 import io.novakms.model.Wallet;
 import io.novakms.registry.AppListing;
 import io.novakms.registry.OwnedContracts;
+import io.novakms.registry.rpc.ChainPace;
 import io.novakms.registry.tx.Account.Receipt;
 import io.novakms.registry.tx.OwnerCalls;
+import io.novakms.safety.PublishedKeys;
 import io.novakms.tool.ClusterSettings;
 import io.novakms.tool.ToolException;
 import io.novakms.tool.ToolFiles;
@@ -66,6 +68,7 @@ final class Deployment {
       throw new ToolException("--app requires --app-registry, the registry that has the app");
     }
     DeploymentLog log = new DeploymentLog(file, plan());
+    requireSecretKey();
     owner.requireShanghai();
     List<String> changes = registry.map(this::changesBeside).orElseGet(Deployment::allChanges);
     if (log.isResumed()) {
@@ -79,6 +82,17 @@ final class Deployment {
           e.kind(), e.getMessage() + ". Run the same command again to continue", e);
     }
     log.delete();
+  }
+
+  private void requireSecretKey() {
+    Wallet wallet = owner.account().wallet();
+    if (PublishedKeys.contains(wallet) && !ChainPace.isDevelopment(owner.chainId())) {
+      throw new ToolException(
+          ("The private key of " + wallet + " is published, and chain " + owner.chainId())
+              + " is not a development chain (id 31337 or 1337), so anyone could register a node"
+              + " and fetch the master secret. Create a key with 'nova-kms registry new-key"
+              + " owner.json', fund it, and name it with --key. Nothing was sent");
+    }
   }
 
   private String plan() {

@@ -95,6 +95,26 @@ class InitOnChainsTest {
     assertThat(written()).doesNotContainKey(TICK).containsEntry(CONFIRMATIONS, "6");
   }
 
+  @ParameterizedTest
+  @CsvSource({"8453, true, false", "31337, false, false", "31337, true, true", "1337, true, true"})
+  void developmentCaSkipsCustodiansOnlyOnAKnownDevelopmentChain(
+      long id, boolean isReachable, boolean isCreated) {
+    chain.chainId = id;
+    if (!isReachable) {
+      shell.with("NODE_URL", "http://127.0.0.1:" + FreePorts.next());
+    }
+
+    TestShell.Result result =
+        shell.run("init", directory.resolve("node"), "--dev-ca", directory.resolve("ca"));
+
+    if (isCreated) {
+      result.ok();
+    } else {
+      assertThat(result.err()).contains("needs custodians", "KMS_CUSTODIANS=none", "--dev-ca");
+      assertThat(directory).isEmptyDirectory();
+    }
+  }
+
   @Test
   void developmentChainKeepsTheShortTick() {
     chain.chainId = 31_337;
@@ -207,7 +227,12 @@ class InitOnChainsTest {
 
   private TestShell.Result init(String option) {
     return shell.run(
-        "init", directory.resolve("node"), "--dev-ca", directory.resolve("ca"), option);
+        "init",
+        directory.resolve("node"),
+        "--dev-ca",
+        directory.resolve("ca"),
+        "--set=KMS_CUSTODIANS=none",
+        option);
   }
 
   private Map<String, String> written() {

@@ -144,7 +144,14 @@ class ReleasedDirectoriesTest {
             .with("KMS_REGISTRY_ADDRESS", "0x" + "22".repeat(20))
             .with("KMS_APP_ID", 1);
 
-    shell.run("init", directory.resolve("node"), "--dev-ca", directory.resolve("ca")).ok();
+    shell
+        .run(
+            "init",
+            directory.resolve("node"),
+            "--dev-ca",
+            directory.resolve("ca"),
+            "--set=KMS_CUSTODIANS=none")
+        .ok();
 
     assertThat(directory.resolve("node/ca.pem")).hasContent(authority);
   }

@@ -222,6 +222,15 @@ class OwnChainTest {
     assertThat(init().err()).contains("chain_before_shanghai");
   }
 
+  @Test
+  void publishedKeyDeploysNothingOnAPublicChain() throws IOException {
+    anvil = Anvil.start(Anvil.Options.DEFAULT.withChainId(8_453));
+
+    assertThat(shell.run("registry", "deploy", "--rpc", anvil.url(), "--yes").err())
+        .contains("is published", "registry new-key", "Nothing was sent");
+    assertThat(file("cluster.env")).doesNotExist();
+  }
+
   private void deploy(URI chain) {
     registry("deploy", "--rpc", chain);
     registry("enroll", "first");

@@ -117,10 +117,15 @@ final class ChainSurvey {
     return settings;
   }
 
+  /** Returns whether a provider has reported the id of a development chain. */
+  boolean hasDevelopmentId() {
+    return pace.map(ChainPace::id).filter(ChainPace::isDevelopment).isPresent();
+  }
+
   /** Development chains have no TLS, so a provider with TLS is taken to count calls. */
   private boolean isDevelopmentChain() {
     return providers.stream().allMatch(url -> "http".equalsIgnoreCase(url.getScheme()))
-        && pace.map(ChainTiming::hasDevelopmentId).orElse(true);
+        && (pace.isEmpty() || hasDevelopmentId());
   }
 
   private boolean is(ChainPace.Production production) {

@@ -8,7 +8,6 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 
 /**
  * The settings that {@code init} derives from the time between a chain's blocks, and the calls to a
@@ -34,10 +33,6 @@ public final class ChainTiming {
           BigInteger.valueOf(84_532), Duration.ofMillis(200),
           BigInteger.valueOf(42_161), Duration.ofMillis(250));
 
-  /** The ids of anvil and Hardhat, and of geth's development mode. */
-  private static final Set<BigInteger> DEVELOPMENT_IDS =
-      Set.of(BigInteger.valueOf(31_337), BigInteger.valueOf(1_337));
-
   private static final long DAY_SECONDS = Duration.ofDays(1).toSeconds();
 
   /** Each tick reads the newest block, the chain's id and one bundle of contract calls. */
@@ -60,11 +55,6 @@ public final class ChainTiming {
   private static final long MAX_TTL_SECONDS = 3_600;
 
   private ChainTiming() {}
-
-  /** Returns whether the chain has an id that development chains use by default. */
-  static boolean hasDevelopmentId(ChainPace pace) {
-    return DEVELOPMENT_IDS.contains(pace.id());
-  }
 
   /** Returns the measured time between blocks, or else the one to assume for the chain's id. */
   static Duration intervalOf(ChainPace pace) {

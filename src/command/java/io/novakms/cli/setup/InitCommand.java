@@ -34,8 +34,8 @@ import tools.jackson.databind.node.ObjectNode;
     description = {
       "Create a node's directory, with its settings, keys and TLS key store.",
       "Several directories get consecutive ports, for a cluster on one machine.",
-      "Except with --dev-ca, it needs --set KMS_CUSTODIANS and KMS_CUSTODY_THRESHOLD, or"
-          + " KMS_CUSTODIANS=none.",
+      "Except with --dev-ca on a development chain, it needs --set KMS_CUSTODIANS and"
+          + " KMS_CUSTODY_THRESHOLD, or KMS_CUSTODIANS=none.",
       "It measures the time between the chain's blocks, and chooses the tick, the confirmations and"
           + " the maximum age of a block from it. --set overrides each choice.",
       "It warns if the chain makes no empty blocks, or lacks the contracts."
@@ -125,9 +125,18 @@ public final class InitCommand extends Subcommand {
             .map(TextFile::decodeLeniently);
     // The first plan checks the user's settings before the chain is asked.
     KmsConfig own = plan(trusted.isPresent(), Map.of()).get(0).config();
-    requireCustodians(own);
+    if (tls.developmentCa == null) {
+      requireCustodians(own, "");
+    }
     ChainSurvey chain =
         ChainSurvey.of(own.chain().urls(), own.chain(), cluster.authorities(), output());
+    if (!chain.hasDevelopmentId()) {
+      requireCustodians(
+          own,
+          ". --dev-ca does without them only if a provider reports a development chain (id 31337"
+              + " or 1337)"
+              + chain.failure().map(why -> ": " + why).orElse(""));
+    }
     List<NodeDirectory> nodes = plan(trusted.isPresent(), chain.settings(own, hasOwnPace(chosen)));
     Optional<TlsIdentity> existing =
         Optional.ofNullable(tls.existing)
@@ -168,13 +177,14 @@ public final class InitCommand extends Subcommand {
     return ExitCode.OK;
   }
 
-  private void requireCustodians(KmsConfig config) {
+  private void requireCustodians(KmsConfig config, String note) {
     boolean isDeclined = TypedText.isNone(chosen.getOrDefault("KMS_CUSTODIANS", ""));
-    if (tls.developmentCa == null && !config.secret().custody().isOn() && !isDeclined) {
+    if (!config.secret().custody().isOn() && !isDeclined) {
       throw new ToolException(
           "The node needs custodians, because without them no backup can be read once the nodes are"
               + " lost. Add --set KMS_CUSTODIANS=LINES --set KMS_CUSTODY_THRESHOLD=N (see"
-              + " docs/guide/custody.md), or --set KMS_CUSTODIANS=none to do without");
+              + " docs/guide/custody.md), or --set KMS_CUSTODIANS=none to do without"
+              + note);
     }
   }
 
