@@ -72,13 +72,24 @@ final class RegisterCommand extends RegistryCommand.Change {
       description = "Its P-384 public key. A wallet that moves keeps its key without it.")
   private String teePubkey;
 
+  @Option(
+      names = "--as-node",
+      description =
+          "State that --wallet is a node, which may fetch the master secret. --tee-pubkey needs"
+              + " this or --app.")
+  private boolean asNode;
+
   @Option(names = "--force", description = RegistryCommand.FORCE)
   private boolean force;
 
   @Override
   ObjectNode run(RegistryCommands commands) {
+    if (asNode && app != null) {
+      throw new ToolException("--as-node can't be combined with --app");
+    }
     RegisterOptions options =
-        new RegisterOptions(Optional.ofNullable(app), Optional.ofNullable(version), ifNew, force);
+        new RegisterOptions(
+            Optional.ofNullable(app), asNode, Optional.ofNullable(version), ifNew, force);
     if (identities != null) {
       return commands.register(readIdentities(), options);
     }

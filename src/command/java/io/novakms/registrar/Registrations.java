@@ -146,6 +146,13 @@ final class Registrations {
     requireOwner(BY_ATTESTATION);
     // Checked second, because no option would help on the platform's registry.
     Wallet wallet = typed.orElseThrow(() -> new ToolException("--wallet is needed, or --node"));
+    if (key.isPresent() && namedApp.isEmpty() && !options.isNode()) {
+      throw new ToolException(
+          "Add --app ID if "
+              + wallet
+              + " is an app's instance, or --as-node if it is a node of the KMS, which may fetch"
+              + " the master secret. Nothing was sent");
+    }
     TeePublicKey known = key.orElseGet(() -> formerKeyOf(wallet, options));
     add(List.of(new NewInstance(wallet, known, url.map(URI::toString))), options);
   }

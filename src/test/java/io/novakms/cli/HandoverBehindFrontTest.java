@@ -71,6 +71,7 @@ class HandoverBehindFrontTest extends WithAppOnAnvil {
     change("enroll", "1.0").ok();
     change(
             "register",
+            "--as-node",
             "--wallet",
             NODE.node().wallet(),
             "--tee-pubkey",

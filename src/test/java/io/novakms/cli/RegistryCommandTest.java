@@ -86,13 +86,36 @@ class RegistryCommandTest extends OnAnvil {
   }
 
   @Test
+  void typedKeysNeedTheirAppOrTheStatementThatTheyAreANodes() {
+    change("enroll", "1.1.0").ok();
+    String wallet = "--wallet=" + OTHER;
+    String key =
+        "--tee-pubkey="
+            + TeeKeys.generate(CryptoProviders.available()).envelopeKeys().publicKey().hex();
+    long before = transactions();
+
+    assertThat(change("register", wallet, key).err()).contains("--app ID", "--as-node");
+    assertThat(change("register", wallet, key, "--as-node", "--app=2").err())
+        .contains("can't be combined");
+    assertThat(transactions()).isEqualTo(before);
+    assertThat(change("register", wallet, key, "--as-node").ok().out()).contains("of app 1");
+  }
+
+  @Test
   void registeredNodeCanMoveToAnotherUrlOnlyIfThisRegistryHasItsKeys() {
     change("enroll", "1.1.0").ok();
     try (DevCluster running = new DevSetup().start()) {
       NodeAddress node = running.node();
       assertThat(change("register", "--node", node.url()).err())
           .contains("registered already, but this registry has no active instance");
-      change("register", "--wallet", node.wallet(), "--tee-pubkey", node.publicKey().hex()).ok();
+      change(
+              "register",
+              "--as-node",
+              "--wallet",
+              node.wallet(),
+              "--tee-pubkey",
+              node.publicKey().hex())
+          .ok();
 
       assertThat(change("update", "--node", node.url()).ok().out())
           .containsSubsequence("not proven", "ACTIVE", node.url().toString());

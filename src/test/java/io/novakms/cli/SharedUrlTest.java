@@ -67,7 +67,14 @@ class SharedUrlTest extends OnAnvil {
   void memberCannotBeUpdatedToTheUrl() {
     try (DevCluster other = new DevSetup().start()) {
       NodeAddress node = other.node();
-      change("register", "--wallet", node.wallet(), "--tee-pubkey", node.publicKey().hex()).ok();
+      change(
+              "register",
+              "--as-node",
+              "--wallet",
+              node.wallet(),
+              "--tee-pubkey",
+              node.publicKey().hex())
+          .ok();
 
       assertThat(change("update", "--node", node.url(), "--url", url).err())
           .contains(removal, "Nothing was sent");

@@ -280,7 +280,9 @@ class OwnChainTest {
         new DevNode(settings, keys, ListenAddress.LOOPBACK, 0, file(wallet.address()), true);
     nodes.add(node);
     String key = Hex.encode(keys.envelopeKeys().publicKey().spki());
-    Object[] register = {"register", "--wallet", wallet, "--tee-pubkey", key, "--url", node.url()};
+    Object[] register = {
+      "register", "--as-node", "--wallet", wallet, "--tee-pubkey", key, "--url", node.url()
+    };
     registry(register);
     if (onGeth) {
       registry("fund", wallet, "0.05");

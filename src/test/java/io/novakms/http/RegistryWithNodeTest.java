@@ -167,7 +167,7 @@ class RegistryWithNodeTest extends ServedNode {
     TeeKeys second = TeeKeys.generate(CryptoProviders.available());
     String wallet = second.walletKey().wallet().address();
     String key = second.envelopeKeys().publicKey().hex();
-    run(0, "register", "--wallet", wallet, "--tee-pubkey", key);
+    run(0, "register", "--as-node", "--wallet", wallet, "--tee-pubkey", key);
 
     String printed = printed(0, "fund", "all", "0.05", "--settings", settings());
 
