@@ -252,10 +252,13 @@ final class RegistryCommand {
                 + " app exists, to enroll its version.")
     private boolean newApp;
 
+    @Option(names = "--force", description = "Create the new app even if another has its name.")
+    private boolean force;
+
     @Override
     ObjectNode run(RegistryCommands commands) {
       Optional<byte[]> image = parsed("--measurement", measurement, Measurements::codeMeasurement);
-      return commands.enroll(name, image, Optional.ofNullable(app), newApp);
+      return commands.enroll(name, image, Optional.ofNullable(app), newApp, force);
     }
   }
 

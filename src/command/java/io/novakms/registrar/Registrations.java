@@ -43,11 +43,15 @@ final class Registrations {
     this.namedApp = app;
   }
 
-  void enroll(String name, Optional<byte[]> image, boolean isNewApp) {
+  void enroll(String name, Optional<byte[]> image, boolean isNewApp, boolean isForced) {
     byte[] measurement = image.orElseGet(() -> new byte[MEASUREMENT_BYTES]);
     requireOwner("The platform enrolls each version that it builds");
     Optional<AppId> existing = isNewApp ? unfinishedApp(name) : Optional.of(app());
-    warnOfDuplicate(name, existing);
+    if (existing.isPresent()) {
+      warnOfDuplicate(name, existing.get());
+    } else if (!isForced) {
+      requireUnusedName(name);
+    }
     Optional<AppId> app = existing.or(() -> registerApp(name));
     if (app.isEmpty()) {
       return;
@@ -70,15 +74,22 @@ final class Registrations {
   }
 
   /** Also fails for an unknown app, which nothing else would notice without a key. */
-  private void warnOfDuplicate(String name, Optional<AppId> app) {
-    Optional<String> existing =
-        app.isEmpty()
-            ? contracts().appNamed(name).map(id -> "app " + id)
-            : contracts()
-                .versionNamed(app.get(), name)
-                .map(id -> "version " + id + " of app " + app.get());
-    existing.ifPresent(
-        what -> owner.warn(what + " is already called '" + name + "'; this creates another one"));
+  private void warnOfDuplicate(String name, AppId app) {
+    contracts()
+        .versionNamed(app, name)
+        .map(id -> "version " + id + " of app " + app + " is already called '" + name + "'")
+        .ifPresent(fact -> owner.warn(fact + "; this creates another one"));
+  }
+
+  private void requireUnusedName(String name) {
+    Optional<AppId> namesake = contracts().appNamed(name);
+    if (namesake.isPresent()) {
+      throw new ToolException(
+          ("App " + namesake.get() + " is already called '" + name + "', and a new app would")
+              + " have none of its keys and values. To enroll a version of it, replace --new-app"
+              + (" with --app " + namesake.get() + ". To create another app, choose another name,")
+              + " or add --force. Nothing was sent");
+    }
   }
 
   private static String measured(byte[] measurement) {

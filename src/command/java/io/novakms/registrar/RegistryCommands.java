@@ -40,10 +40,17 @@ public record RegistryCommands(Terminal terminal, OwnerOptions options, ClusterS
     return run(owner -> new AppBinding(owner, cluster, acceptsUnlinked).run(app, settingsFile));
   }
 
-  /** Enrolls a version of {@code app}, or of a new app that is also called {@code name}. */
+  /**
+   * Enrolls a version of {@code app}, or of a new app that is also called {@code name}. If forced,
+   * the new app may get another app's name.
+   */
   public ObjectNode enroll(
-      String name, Optional<byte[]> measurement, Optional<AppId> app, boolean isNewApp) {
-    return onApp(app, registry -> registry.enroll(name, measurement, isNewApp));
+      String name,
+      Optional<byte[]> measurement,
+      Optional<AppId> app,
+      boolean isNewApp,
+      boolean isForced) {
+    return onApp(app, registry -> registry.enroll(name, measurement, isNewApp, isForced));
   }
 
   /** Registers {@code instances}, which must have different wallets, with one confirmation. */

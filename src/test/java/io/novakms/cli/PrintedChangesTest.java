@@ -45,7 +45,8 @@ class PrintedChangesTest extends WithAppOnAnvil {
 
   @Test
   void newAppIsNeverTheKmsItself() {
-    JsonNode added = change("enroll", app(1).path("name").asString(), "--new-app", "--json").json();
+    JsonNode added =
+        change("enroll", app(1).path("name").asString(), "--new-app", "--force", "--json").json();
 
     assertThat(added.path("app_id").asInt()).isEqualTo(3);
   }

@@ -59,14 +59,21 @@ class RegistryCommandTest extends OnAnvil {
   }
 
   @Test
-  void secondEnrollmentOfANameWarns() {
+  void secondVersionOfANameWarns() {
     assertThat(change("enroll", "1.1.0").ok().err()).doesNotContain("WARNING");
-    assertThat(change("enroll", "shop", "--new-app").ok().err()).doesNotContain("WARNING");
 
     assertThat(change("enroll", "1.1.0").ok().err())
         .contains("WARNING: version 1 of app 1 is already called '1.1.0'");
-    assertThat(change("enroll", "shop", "--new-app").ok().err())
-        .contains("WARNING: app 2 is already called 'shop'");
+  }
+
+  @Test
+  void secondAppOfANameNeedsItsOption() {
+    change("enroll", "shop", "--new-app").ok();
+    long before = transactions();
+
+    assertThat(change("enroll", "shop", "--new-app").err()).contains("--app 2", "--force");
+    assertThat(transactions()).isEqualTo(before);
+    assertThat(change("enroll", "shop", "--new-app", "--force").ok().out()).contains("app 3");
   }
 
   @ParameterizedTest
