@@ -2,6 +2,7 @@ package io.novakms;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.novakms.testing.ProductSources;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,7 +22,7 @@ class MutationFloorsTest {
   @MethodSource("floors")
   void floorNamesAnExistingPackageAndItsClasses(String floor) {
     List<String> words = List.of(floor.strip().split("\\s+"));
-    Path directory = Path.of("src/main/java/io/novakms", words.get(0).split("\\."));
+    Path directory = ProductSources.resolve("io/novakms/" + words.get(0).replace('.', '/'));
 
     assertThat(directory).isDirectory();
     for (String name : words.subList(2, words.size())) {

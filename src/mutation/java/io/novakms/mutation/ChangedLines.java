@@ -1,5 +1,6 @@
 package io.novakms.mutation;
 
+import io.novakms.testing.ProductSources;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -24,7 +25,8 @@ final class ChangedLines implements Predicate<MutationDetails> {
 
   ChangedLines(String commit) {
     BitSet lines = new BitSet();
-    for (String line : diff(commit)) {
+    for (String line :
+        ProductSources.ROOTS.stream().flatMap(root -> diff(commit, root).stream()).toList()) {
       Matcher hunk = HUNK.matcher(line);
       if (line.startsWith(FILE)) {
         lines = new BitSet();
@@ -42,7 +44,7 @@ final class ChangedLines implements Predicate<MutationDetails> {
     return changed != null && changed.get(mutant.getLineNumber());
   }
 
-  private static List<String> diff(String commit) {
+  private static List<String> diff(String commit, Path root) {
     try {
       Process git =
           new ProcessBuilder(
@@ -54,7 +56,7 @@ final class ChangedLines implements Predicate<MutationDetails> {
                   "--end-of-options",
                   commit,
                   "--")
-              .directory(Scope.SOURCES.toFile())
+              .directory(root.toFile())
               .redirectOutput(DIFF.toFile())
               .redirectError(ProcessBuilder.Redirect.INHERIT)
               .start();

@@ -1,5 +1,6 @@
 package io.novakms.mutation;
 
+import io.novakms.testing.ProductSources;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -60,7 +61,8 @@ public final class MutationMain {
           "--excludedMethods=hashCode",
           "--avoidCallsTo=java.lang.System$Logger,io.novakms.diagnostics",
           "--mutableCodePaths=" + Path.of("target", "classes").toAbsolutePath(),
-          "--sourceDirs=" + Scope.SOURCES,
+          "--sourceDirs="
+              + String.join(",", ProductSources.ROOTS.stream().map(Path::toString).toList()),
           "--reportDir=" + Outcome.DIRECTORY,
           "--outputFormats=" + OutcomeWriter.FORMAT,
           "--verbosity=QUIET",
@@ -109,7 +111,7 @@ public final class MutationMain {
     survivors.sort(Comparator.comparing(Outcome::source).thenComparing(Outcome::line));
     List<String> lines = new ArrayList<>();
     for (Outcome one : survivors) {
-      String code = Files.readAllLines(Scope.SOURCES.resolve(one.source())).get(one.line() - 1);
+      String code = Files.readAllLines(ProductSources.resolve(one.source())).get(one.line() - 1);
       lines.add(one.source() + ":" + one.line() + " " + one.status() + ", " + one.change());
       lines.add("    " + code.strip());
     }

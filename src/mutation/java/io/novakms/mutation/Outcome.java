@@ -14,7 +14,7 @@ import org.pitest.mutationtest.engine.MutationDetails;
 /**
  * What became of one mutant: a line of {@code outcomes.tsv}.
  *
- * @param source the path of its source file below {@code src/main/java}
+ * @param source the path of its source file below its source root
  * @param test the test that failed, or a dash
  */
 record Outcome(
@@ -36,7 +36,7 @@ record Outcome(
         idOf(mutant));
   }
 
-  /** Returns the path of the mutant's source file below {@code src/main/java}. */
+  /** Returns the path of the mutant's source file below its source root. */
   static String sourceOf(MutationDetails mutant) {
     return mutant.getClassName().getPackage().asInternalName() + "/" + mutant.getFilename();
   }

@@ -1,5 +1,6 @@
 package io.novakms.mutation;
 
+import io.novakms.testing.ProductSources;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -14,7 +15,6 @@ import java.util.stream.Stream;
  * @param classes simple names; none means all, and a name after a minus sign is left out
  */
 record Scope(String name, int floor, List<String> classes) {
-  static final Path SOURCES = Path.of("src", "main", "java");
   private static final Path FILE = Path.of("src", "mutation", "floors.txt");
 
   /** Returns the packages with these comma-separated names, or all listed ones if it is blank. */
@@ -43,7 +43,7 @@ record Scope(String name, int floor, List<String> classes) {
 
   /** Returns PIT's patterns for the classes and their nested classes. */
   List<String> patterns() throws IOException {
-    Path directory = SOURCES.resolve("io/novakms").resolve(name.replace('.', '/'));
+    Path directory = ProductSources.resolve("io/novakms/" + name.replace('.', '/'));
     if (!Files.isDirectory(directory)) {
       throw new IllegalArgumentException(directory + " is missing: name a package such as auth");
     }

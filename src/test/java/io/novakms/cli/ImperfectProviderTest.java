@@ -113,7 +113,7 @@ class ImperfectProviderTest extends OnAnvil {
         (exchange, batch) -> {
           JsonNode call = batch.get(batch.size() - 1);
           boolean lags = is(method, call) && isBehind.getAndSet(false);
-          boolean namesABlock = call.at("/params/1").asString().startsWith("0x");
+          boolean namesABlock = call.at("/params/1").asString("").startsWith("0x");
           JsonNode answers;
           if (lags && (namesABlock || is(SEND, call))) {
             ArrayNode others = (ArrayNode) batch.deepCopy();

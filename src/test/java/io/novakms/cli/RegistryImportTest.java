@@ -108,8 +108,8 @@ class RegistryImportTest extends OnAnvil {
     String shown = Hex.encode("shoe".getBytes(StandardCharsets.UTF_8));
     provider.changeEach(
         (call, answer) ->
-            answer.path("result").asString().contains(written)
-                ? answer.put("result", answer.path("result").asString().replace(written, shown))
+            answer.path("result").asString("").contains(written)
+                ? answer.put("result", answer.path("result").asString("").replace(written, shown))
                 : answer);
 
     assertThat(importing().err()).contains("differs from the file after the import", "'shoe'");

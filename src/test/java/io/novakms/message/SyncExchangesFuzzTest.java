@@ -77,7 +77,7 @@ class SyncExchangesFuzzTest {
       case DeltaRequest.TYPE ->
           List.of(
               DeltaRequest.of(request, PEER),
-              DeltaResponse.of(response, response.path("total").asInt(), PEER));
+              DeltaResponse.of(response, response.path("total").asInt(0), PEER));
       case SnapshotPageRequest.TYPE ->
           List.of(SnapshotPageRequest.of(request, PEER), SnapshotPageResponse.of(response, PEER));
       case LookupRequest.TYPE ->
@@ -98,7 +98,7 @@ class SyncExchangesFuzzTest {
           List.of(RotationRequest.of(request), RotationResponse.of(response));
       case CallerList.TYPE -> List.of(CallerList.of(request), CallerList.of(response));
       case OutageReport.TYPE ->
-          List.of(OutageReport.of(response, request.path("challenge").asString()));
+          List.of(OutageReport.of(response, request.path("challenge").asString("")));
       default -> List.of(ClaimRequest.of(request, PEER), ClaimResponse.of(response, PEER));
     };
   }

@@ -147,7 +147,7 @@ class HashConfirmationTest extends OnMemoryRegistry {
     node.changeEach(
         (call, proper) -> {
           String early = Quantity.of(registry.head - PinnedReads.DEPTH);
-          return call.at("/params/1").asString().equals(early)
+          return call.at("/params/1").asString("").equals(early)
               ? ScriptedProvider.result("0x")
               : proper;
         });

@@ -88,7 +88,7 @@ record ProviderFault(String name, Behaviour behaviour) {
     answers.put("null", proper -> ScriptedProvider.nullResult());
     answers.put("0x", proper -> result("0x"));
     answers.put("text", proper -> result("please upgrade your plan"));
-    answers.put("half", proper -> half(proper.path("result").asString()));
+    answers.put("half", proper -> half(proper.path("result").asString("")));
     answers.put("no header", proper -> error(-32000, "header not found", ""));
     return reads.keySet().stream()
         .flatMap(

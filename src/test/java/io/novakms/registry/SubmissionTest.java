@@ -61,7 +61,7 @@ class SubmissionTest {
 
   /** What Helios answers: it has no fee history, and no block that is pending. */
   private ObjectNode answer(JsonNode call) {
-    if (call.path("params").path(1).asString().equals("pending")) {
+    if (call.path("params").path(1).asString("").equals("pending")) {
       return ScriptedProvider.error(-32602, "could not parse block tag", "");
     }
     return registry.apply(call);
@@ -82,7 +82,7 @@ class SubmissionTest {
 
   private List<Transaction1559> sent() {
     return node.calls("eth_sendRawTransaction").stream()
-        .map(call -> TransactionDecoder.decode(call.path("params").path(0).asString()))
+        .map(call -> TransactionDecoder.decode(call.path("params").path(0).asString("")))
         .map(transaction -> (Transaction1559) transaction.getTransaction())
         .toList();
   }

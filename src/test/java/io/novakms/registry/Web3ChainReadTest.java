@@ -439,7 +439,7 @@ class Web3ChainReadTest extends OnMemoryRegistry {
   void withoutTheBlockThereIsNoSnapshot(String missing) {
     node.changeEach(
         (call, proper) ->
-            call.at("/params/0").asString().equals(missing)
+            call.at("/params/0").asString("").equals(missing)
                 ? ScriptedProvider.nullResult()
                 : proper);
 

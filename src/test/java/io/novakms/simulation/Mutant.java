@@ -15,7 +15,7 @@ record Mutant(String name, List<Edit> edits) {
   /**
    * A text of the source, and what to put in its place.
    *
-   * @param file where, below {@code src/main/java/io/novakms}
+   * @param file where, below {@code io/novakms} in a source root
    * @param original the text, which is there once
    * @param mutated what is in its place
    */

@@ -1,6 +1,7 @@
 package io.novakms.simulation;
 
 import io.novakms.sync.claim.RegisterExploration;
+import io.novakms.testing.ProductSources;
 import java.io.File;
 import java.io.IOException;
 import java.net.MalformedURLException;
@@ -25,7 +26,6 @@ import javax.tools.ToolProvider;
  * simulation anew with it.
  */
 public final class MutantRuns {
-  private static final Path SOURCES = Path.of("src/main/java/io/novakms");
   private static final Path MUTANTS = Path.of("target/mutants");
 
   private MutantRuns() {}
@@ -76,7 +76,7 @@ public final class MutantRuns {
 
   /** The source with {@code edit}; empty where the text that it replaces is not there once. */
   static String mutated(Mutant.Edit edit) throws IOException {
-    String source = Files.readString(SOURCES.resolve(edit.file()));
+    String source = Files.readString(ProductSources.resolve("io/novakms/" + edit.file()));
     int place = source.indexOf(edit.original());
     boolean once = place >= 0 && source.indexOf(edit.original(), place + 1) < 0;
     return once ? source.replace(edit.original(), edit.mutated()) : "";

@@ -71,7 +71,7 @@ class BatchRequestFuzzTest {
   }
 
   private static void read(JsonNode operation) {
-    switch (operation.get("op").asString()) {
+    switch (operation.get("op").asString("")) {
       case "put" -> DataWriteRequest.of(new Fields(operation), 100);
       case "derive" -> DeriveRequest.of(operation);
       case "public_key" -> PublicKeyRequest.of(new Fields(operation));
