@@ -57,6 +57,8 @@ public final class RpcHttp implements RpcTransport {
                 connecting,
                 timeout,
                 new ConnectionPool(IDLE_CONNECTIONS, IDLE_MINUTES, TimeUnit.MINUTES))
+            // While it races addresses, OkHttp turns an interrupt into an undeclared exception.
+            .fastFallback(false)
             .sslSocketFactory(outbound.tls().sockets(), outbound.tls().trust());
     if (outbound.egress().hasProxy()) {
       // Else the JVM's own settings count (https.proxyHost), as they do for other programs.
@@ -80,7 +82,7 @@ public final class RpcHttp implements RpcTransport {
     Call call = client.newCall(template.build().newBuilder().post(body).build());
     Response response = execute(call);
     ResponseBody answer = response.body();
-    if (!response.isSuccessful() || answer == null) {
+    if (!response.isSuccessful()) {
       throw refusal(call, response);
     }
     return Okio.buffer(
@@ -92,9 +94,7 @@ public final class RpcHttp implements RpcTransport {
   private static RefusedException refusal(Call call, Response response) {
     String body = "";
     try (response) {
-      if (response.body() != null) {
-        body = response.peekBody(MAX_REFUSAL_BYTES).string();
-      }
+      body = response.peekBody(MAX_REFUSAL_BYTES).string();
     } catch (IOException e) {
       // The status says enough.
     }

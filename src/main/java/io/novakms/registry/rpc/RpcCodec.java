@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.novakms.crypto.JsonMappers;
 import java.io.ByteArrayInputStream;
-import java.io.CharConversionException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.Arrays;
@@ -12,7 +11,6 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import tools.jackson.core.JacksonException;
-import tools.jackson.core.exc.JacksonIOException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ArrayNode;
@@ -51,12 +49,8 @@ final class RpcCodec {
   static List<RpcResponse> read(InputStream in, int count) throws IOException {
     JsonNode batch;
     try {
-      batch = JSON.readTree(in);
+      batch = JSON.readTree(in.readAllBytes());
     } catch (JacksonException | NumberFormatException e) {
-      if (e instanceof JacksonIOException io
-          && !(io.getCause() instanceof CharConversionException)) {
-        throw io.getCause();
-      }
       // The last is an exponent that no number type holds. A message would repeat what the other
       // side sent.
       throw new MalformedException("something that is not JSON");
