@@ -1025,6 +1025,7 @@
                     <!-- Enables the client's tests against target/bin/nova-kms and anvil. -->
                     <kms.root>${project.basedir}</kms.root>
                     <skipTests>${kms.client.skipTests}</skipTests>
+                    <skipITs>${kms.client.skipTests}</skipITs>
                   </properties>
                   <goals>
                     <goal>install</goal>

@@ -41,6 +41,8 @@
     <!-- The large servers are then set up while the others wait for Payara Micro to be prepared. -->
     <kms.server.order>alphabetical</kms.server.order>
     <skipTests>false</skipTests>
+    <!-- Failsafe does not read skipTests. -->
+    <skipITs>${skipTests}</skipITs>
 
     <!-- The options of mvn -Pmutation (docs/design/mutation.md). -->
     <mutation.room />
