@@ -13,6 +13,7 @@ import java.security.GeneralSecurityException;
 import java.security.KeyStoreException;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Set;
 
 /**
  * The {@linkplain Pkcs12 file} with a node's two keys. They are kept as secret key entries, which
@@ -58,12 +59,14 @@ public final class KeystoreFile {
 
   /**
    * Creates the file if a starting node finds none, and warns: the usual causes are a wrong path,
-   * another working directory and a volume that is not mounted.
+   * another working directory and a volume that is not mounted. An existing file without a password
+   * gets this one.
    *
    * @throws TeeException as {@link #loadOrCreate}
    */
   KeyOrigin createForNode() {
     if (!createIfAbsent()) {
+      file.addPassword(Set.of(WALLET, ENVELOPE)::equals);
       return KeyOrigin.EXISTING_KEY_STORE;
     }
     LOG.log(

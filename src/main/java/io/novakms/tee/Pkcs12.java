@@ -24,6 +24,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 
 /**
  * A PKCS#12 file (RFC 7292) of secret keys by name. Only its owner may read it. It is written as a
@@ -37,6 +38,9 @@ final class Pkcs12 {
 
   /** The first byte of a file in DER: a sequence. */
   private static final byte DER = 0x30;
+
+  /** Release 2.0.0 took the word {@code none} for a password. */
+  private static final List<String> NO_PASSWORD = List.of("", "none", "None", "NONE");
 
   private final Path path;
   private final char[] password;
@@ -91,7 +95,7 @@ final class Pkcs12 {
     try {
       byte[] content = Files.readAllBytes(path);
       if (!Arrays.equals(content, intact)) {
-        remember(content).values().forEach(key -> Arrays.fill(key, (byte) 0));
+        wiped(remember(content));
       }
     } catch (IOException e) {
       throw unreachable(e);
@@ -122,6 +126,46 @@ final class Pkcs12 {
               + " Check the disk.",
           path);
     }
+  }
+
+  /**
+   * Encrypts the file with the password if it has none so far. Any other file stays as it is, and
+   * {@link #load} reports its faults.
+   *
+   * @param isOwn tells by the names of its keys whether a node wrote the file
+   * @throws TeeException if the file can't be written
+   */
+  void addPassword(Predicate<Set<String>> isOwn) {
+    if (keysWith(new String(password)).map(Pkcs12::wiped).isPresent()) {
+      return;
+    }
+    Optional<Map<String, byte[]>> unprotected =
+        NO_PASSWORD.stream().flatMap(none -> keysWith(none).stream()).findFirst();
+    if (unprotected.isEmpty() || !isOwn.test(unprotected.get().keySet())) {
+      return;
+    }
+    try {
+      write(unprotected.get());
+    } catch (IOException e) {
+      throw unreachable(e);
+    }
+    LOG.log(
+        System.Logger.Level.INFO,
+        "{0} had no password, and now has that of KMS_KEYSTORE_PASSWORD. Replace its copies.",
+        path);
+  }
+
+  private Optional<Map<String, byte[]>> keysWith(String candidate) {
+    try {
+      return Optional.of(open(binary(Files.readAllBytes(path)), candidate.toCharArray()));
+    } catch (GeneralSecurityException | IOException e) {
+      return Optional.empty();
+    }
+  }
+
+  private static Map<String, byte[]> wiped(Map<String, byte[]> keys) {
+    keys.values().forEach(key -> Arrays.fill(key, (byte) 0));
+    return keys;
   }
 
   private Map<String, byte[]> decode(byte[] file) {
@@ -252,7 +296,7 @@ final class Pkcs12 {
     try {
       return Pkcs12Format.ofSecretKeys(keys, password);
     } finally {
-      keys.values().forEach(key -> Arrays.fill(key, (byte) 0));
+      wiped(keys);
     }
   }
 

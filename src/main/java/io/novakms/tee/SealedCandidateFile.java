@@ -78,6 +78,11 @@ final class SealedCandidateFile {
     }
   }
 
+  /** See {@link Pkcs12#addPassword}. */
+  void addPassword() {
+    file.addPassword(names -> true);
+  }
+
   /** See {@link SealedSecrets#repair}. */
   void repair() {
     file.repair();

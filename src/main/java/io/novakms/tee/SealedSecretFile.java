@@ -63,6 +63,12 @@ public final class SealedSecretFile implements SealedSecrets {
     this.trustNote = new JournalNoteFile(keystore, ".trust");
   }
 
+  /** Encrypts the files that have no password so far. See {@link Pkcs12#addPassword}. */
+  synchronized void addPassword() {
+    file.addPassword(names -> true);
+    candidates.addPassword();
+  }
+
   /** Where the secrets are of the node that has its keys in {@code keystore}. */
   static Path beside(Path keystore) {
     return keystore.resolveSibling(keystore.getFileName() + SUFFIX);

@@ -34,15 +34,15 @@ public final class TeeFactory {
     KeystoreFile file = new KeystoreFile(settings.keystore(), password, providers);
     KeyOrigin origin = file.createForNode();
     TeeKeys stored = file.loadOrCreate();
+    // This follows the key store, which has refused a wrong password by now.
+    SealedSecretFile secrets = new SealedSecretFile(settings.keystore(), password);
+    secrets.addPassword();
     WalletKey wallet =
         settings
             .privateKey()
             .map(key -> WalletKey.of(Hex.decode(key.reveal()), providers))
             .orElse(stored.walletKey());
     return new KeystoreTee(
-        new TeeKeys(wallet, stored.envelopeKeys()),
-        providers,
-        Optional.of(new SealedSecretFile(settings.keystore(), password)),
-        origin);
+        new TeeKeys(wallet, stored.envelopeKeys()), providers, Optional.of(secrets), origin);
   }
 }
