@@ -74,7 +74,7 @@ final class BenchNodes {
   NodePlan withKeystore(NodePlan plan) {
     Path file = directory.resolve(plan.name() + "-keys.p12").toAbsolutePath();
     return plan.unregistered()
-        .with("IN_ENCLAVE", "false")
+        .outsideEnclave()
         .with("KMS_KEYSTORE_FILE", file.toString())
         .with("MASTER_SECRET_HEX", Hex.encode(secret));
   }

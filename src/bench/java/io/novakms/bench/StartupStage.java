@@ -16,6 +16,7 @@ import io.novakms.model.AppId;
 import io.novakms.model.Hex;
 import io.novakms.tee.Tee;
 import io.novakms.tee.TeeFactory;
+import io.novakms.testing.PlainServer;
 import io.novakms.testing.TestParts;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -248,27 +249,25 @@ final class StartupStage implements AutoCloseable {
 
   private Map<String, String> settings() {
     DevChain contracts = chain.contracts();
-    return Map.of(
-        "HEALTH_PORT",
-        Integer.toString(healthPort),
-        "IN_ENCLAVE",
-        "false",
-        "KMS_KEYSTORE_FILE",
-        file("node-keys.p12").toString(),
-        "KMS_DATA_DIR",
-        "none",
-        "KMS_EMPTY_START",
-        "accept",
-        "MASTER_SECRET_HEX",
-        Hex.encode(SECRET),
-        "NODE_URL",
-        contracts.rpc().url().toString(),
-        "NOVA_APP_REGISTRY_ADDRESS",
-        contracts.appRegistry().address().address(),
-        "KMS_REGISTRY_ADDRESS",
-        contracts.kmsRegistry().address().address(),
-        "KMS_APP_ID",
-        contracts.kmsAppId().toString());
+    return PlainServer.settings(
+        file("node-keys.p12"),
+        Map.of(
+            "HEALTH_PORT",
+            Integer.toString(healthPort),
+            "KMS_DATA_DIR",
+            "none",
+            "KMS_EMPTY_START",
+            "accept",
+            "MASTER_SECRET_HEX",
+            Hex.encode(SECRET),
+            "NODE_URL",
+            contracts.rpc().url().toString(),
+            "NOVA_APP_REGISTRY_ADDRESS",
+            contracts.appRegistry().address().address(),
+            "KMS_REGISTRY_ADDRESS",
+            contracts.kmsRegistry().address().address(),
+            "KMS_APP_ID",
+            contracts.kmsAppId().toString()));
   }
 
   private static Path war() {

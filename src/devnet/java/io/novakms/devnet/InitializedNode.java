@@ -1,5 +1,6 @@
 package io.novakms.devnet;
 
+import io.novakms.config.MemoryFileSystem;
 import io.novakms.crypto.CryptoProviders;
 import io.novakms.dev.capsule.CapsuleIdentity;
 import io.novakms.tee.KeystoreFile;
@@ -48,6 +49,9 @@ record InitializedNode(NodeLaunch launch, int httpsPort, int managementPort) {
     settings.put("MANAGEMENT_PORT", Integer.toString(node.managementPort()));
     settings.put("JMX_PORT", Integer.toString(FreePorts.next()));
     settings.putIfAbsent("KMS_CUSTODIANS", "none");
+    if (MemoryFileSystem.holds(node.directory())) {
+      settings.put("KMS_ALLOW_TMPFS", "true");
+    }
     settings.put("KMS_WARM_UP_SECONDS", "0");
     List<Object> init = new ArrayList<>(List.of(node.command(), "init", node.directory()));
     init.add("--settings=" + inputs.resolve("cluster.env"));

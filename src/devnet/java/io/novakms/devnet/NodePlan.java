@@ -72,6 +72,14 @@ public record NodePlan(
     return new NodePlan(name, version, registered, registeredKey, more, tls, javaOptions, image);
   }
 
+  /** Returns this plan for a node with a key store, which needs no custodians and no disk. */
+  public NodePlan outsideEnclave() {
+    return with("IN_ENCLAVE", "false")
+        .with("KMS_KEYSTORE_PASSWORD", "devnet-only")
+        .with("KMS_CUSTODIANS", "none")
+        .with("KMS_ALLOW_TMPFS", "true");
+  }
+
   /** The same, over HTTP. */
   public NodePlan withoutTls() {
     return new NodePlan(

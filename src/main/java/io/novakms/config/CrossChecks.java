@@ -34,6 +34,7 @@ final class CrossChecks {
     if (values.find(Settings.IN_ENCLAVE).orElse(false)) {
       checks.enclave();
     }
+    checks.addresses();
     checks.times();
     checks.sizes();
     checks.files();
@@ -71,6 +72,17 @@ final class CrossChecks {
         urls -> !urls.stream().allMatch(url -> isHttps(url) || isLoopback(url)),
         "only https URLs in an enclave, except on loopback: without TLS, the enclave's host can"
             + " answer in a provider's place");
+  }
+
+  private void addresses() {
+    for (Setting<?> setting : List.of(Settings.APP_REGISTRY, Settings.KMS_REGISTRY)) {
+      if (values.raw(setting).filter(value -> Eip55.isWrong(value.text())).isPresent()) {
+        add(
+            setting,
+            "an address whose checksum (EIP-55) is right, or one in lower case. Is a digit"
+                + " mistyped?");
+      }
+    }
   }
 
   private void times() {

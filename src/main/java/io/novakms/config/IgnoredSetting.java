@@ -2,29 +2,50 @@ package io.novakms.config;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Something that an operator has written, and that has no effect.
  *
  * @param subject names it without a value or a path, so that anyone may see it
  * @param warning the cause and the remedy, for the node's log
+ * @param faultAtStart present if a setting was surely meant, so that a node must not start with the
+ *     default instead. A running node keeps the value that it has
  */
-record IgnoredSetting(String subject, String warning) {
+record IgnoredSetting(String subject, String warning, Optional<ConfigError> faultAtStart) {
+  /** Creates an entry with which a node may start. */
+  IgnoredSetting(String subject, String warning) {
+    this(subject, warning, Optional.empty());
+  }
+
+  /** Returns this entry as one with which no node starts. The fault shows no value. */
+  IgnoredSetting refusedAtStart(String allowed) {
+    return new IgnoredSetting(
+        subject,
+        warning,
+        Optional.of(
+            new ConfigError(
+                subject, Optional.of(SensitiveText.HIDDEN), Optional.of(warning), allowed)));
+  }
+
   /** Returns all that one reading of {@code sources} shows to be ignored. */
   static List<IgnoredSetting> in(Sources sources, Profiles profiles, SettingValues values) {
     List<IgnoredSetting> found = new ArrayList<>(new UnknownSettings(Settings.ALL).in(sources));
     sources.file().ifPresent(file -> found.addAll(file.ignoredLines()));
     NodeFileChoice.whyIgnored(sources, values)
-        .ifPresent(why -> found.add(of(NodeFile.DIRECTORY, " has no effect: " + why)));
+        .ifPresent(
+            why -> found.add(IgnoredSetting.of(NodeFile.DIRECTORY, " has no effect: " + why)));
     for (String entry : values.find(Settings.NO_PROXY).orElse(ProxyExceptions.NONE).unread()) {
       found.add(
-          of("NO_PROXY", ": '" + entry + "' is not a host, address or block, and has no effect"));
+          IgnoredSetting.of(
+              "NO_PROXY", ": '" + entry + "' is not a host, address or block, and has no effect"));
     }
     profiles.warnings().forEach(text -> found.add(new IgnoredSetting(Profiles.VARIABLE, text)));
     found.addAll(new UnusedSettings(sources, profiles.names()).all());
     if (!values.find(Settings.IN_ENCLAVE).orElse(true)
         && values.isChosen(Settings.CAPSULE_API_URL)) {
-      found.add(of("CAPSULE_API_URL", " has no effect, because IN_ENCLAVE is false"));
+      found.add(
+          IgnoredSetting.of("CAPSULE_API_URL", " has no effect, because IN_ENCLAVE is false"));
     }
     return List.copyOf(found);
   }

@@ -39,6 +39,7 @@ import java.util.Optional;
  * @param apps limits of whole apps
  * @param http limits of requests
  * @param metrics who may read the metrics
+ * @param providerChoices what the operator accepts of the chain's providers
  * @param shared every setting that is neither secret nor local, by name, as a text that does not
  *     depend on its unit, order or spelling
  */
@@ -60,6 +61,7 @@ public record KmsConfig(
     AppLimits apps,
     Http http,
     Metrics metrics,
+    ProviderChoices providerChoices,
     Map<String, String> shared) {
 
   /** Checks that everything is there, and that nothing meant for development is in an enclave. */
@@ -80,7 +82,8 @@ public record KmsConfig(
         audit,
         apps,
         http,
-        metrics);
+        metrics,
+        providerChoices);
     shared = Map.copyOf(shared);
     Checks.that(
         !inEnclave || tee.privateKey().isEmpty() && !auth.devIdentity(),

@@ -5,7 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Stream;
+import java.util.function.Function;
 import org.eclipse.microprofile.config.Config;
 
 /**
@@ -27,11 +27,32 @@ public final class KmsConfigLoader {
    * @throws ConfigException with every fault at once
    */
   public static LoadedConfig load(Config server, EmptyValues empty) {
+    return load(server, empty, values -> List.of());
+  }
+
+  /**
+   * Like {@link #load(Config, EmptyValues)}, for a node that starts in an application server on
+   * this machine. Its operator must have made the {@linkplain RequiredChoices required choices}.
+   */
+  public static LoadedConfig loadForServer(Config server, EmptyValues empty) {
+    return load(server, empty, RequiredChoices::missingIn);
+  }
+
+  private static LoadedConfig load(
+      Config server, EmptyValues empty, Function<SettingValues, List<ConfigError>> choices) {
     Sources config = NodeFileChoice.addTo(Sources.of(server, empty));
     Reading reading = Reading.of(config);
     SettingValues values = reading.values();
     List<ConfigError> faults = new ArrayList<>(reading.faults());
     faults.addAll(CrossChecks.of(values));
+    RelativePaths paths = new RelativePaths(config, values);
+    faults.addAll(paths.faults());
+    reading.ignored().forEach(ignored -> ignored.faultAtStart().ifPresent(faults::add));
+    // A setting with an invalid value has none, and must not also be reported as missing.
+    List<String> invalid = reading.faults().stream().map(ConfigError::setting).toList();
+    choices.apply(values).stream()
+        .filter(fault -> !invalid.contains(fault.setting()))
+        .forEach(faults::add);
     if (!faults.isEmpty()) {
       NodeFileChoice.whyIgnored(config, values)
           .ifPresent(why -> faults.add(0, NodeFileChoice.fault(values, why)));
@@ -49,16 +70,8 @@ public final class KmsConfigLoader {
         .ifPresent((values.isChosen(Settings.METRICS_ALLOW) ? warnings : effective)::add);
     warnings.addAll(SmallSizes.warnings(values));
     new StrictTrust(values).warning().ifPresent(warnings::add);
-    mistypedAddresses(values).forEach(warnings::add);
-    new RelativePaths(config, values).describe(effective, warnings);
+    effective.addAll(paths.places());
     return new LoadedConfig(loaded, effective, warnings, LiveSettings.following(loaded, reading));
-  }
-
-  private static List<String> mistypedAddresses(SettingValues values) {
-    return Stream.of(Settings.APP_REGISTRY, Settings.KMS_REGISTRY)
-        .filter(setting -> values.raw(setting).filter(v -> Eip55.isWrong(v.text())).isPresent())
-        .map(setting -> setting.name() + ": its checksum (EIP-55) is wrong; is a digit mistyped?")
-        .toList();
   }
 
   /** The configuration that {@code values}, which have no faults, amount to. */
@@ -169,6 +182,8 @@ public final class KmsConfigLoader {
                 values.get(Settings.REQUEST_MEMORY))),
         new KmsConfig.Metrics(
             values.get(Settings.METRICS), scrapers(values), values.find(Settings.METRICS_TOKEN)),
+        new ProviderChoices(
+            values.get(Settings.ALLOW_SINGLE_PROVIDER), values.get(Settings.ALLOW_HTTP_PROVIDER)),
         values.shared());
   }
 

@@ -141,7 +141,8 @@ public final class NodeFile implements ConfigSource {
     return malformed.stream()
         .map(
             line ->
-                new IgnoredSetting("line " + line.line() + " of " + NAME, line.warning(getName())))
+                new IgnoredSetting("line " + line.line() + " of " + NAME, line.warning(getName()))
+                    .refusedAtStart("a setting, or a comment that starts with #"))
         .toList();
   }
 

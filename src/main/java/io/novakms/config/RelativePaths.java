@@ -3,6 +3,7 @@ package io.novakms.config;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** Says where relative paths lead, which depends on the node's or the server's directory. */
 final class RelativePaths {
@@ -18,34 +19,36 @@ final class RelativePaths {
     this.values = values;
   }
 
-  /**
-   * Adds a line for each relative path to {@code lines}, or to {@code warnings} where it is lost.
-   */
-  void describe(List<String> lines, List<String> warnings) {
-    if (!values.get(Settings.IN_ENCLAVE)) {
-      describe(Settings.KEYSTORE, lines, warnings);
-    }
-    describe(Settings.DATA_DIR, lines, warnings);
-    describe(Settings.AUDIT_LOG, lines, warnings);
+  /** Returns a line for the log about each relative path. */
+  List<String> places() {
+    return relative().map(setting -> setting.name() + " is " + absolute(setting)).toList();
   }
 
-  private void describe(Setting<Path> setting, List<String> lines, List<String> warnings) {
-    Optional<Path> relative = values.find(setting).filter(path -> !isTypedAbsolute(setting));
-    if (relative.isEmpty()) {
-      return;
-    }
-    Path path = relative.get().toAbsolutePath().normalize();
-    String place = setting.name() + " is " + path;
-    if (isInServer(path)) {
-      warnings.add(
-          place
-              + ", in the server's own directory, which an update of the server may replace: stop the"
-              + " node, move it elsewhere, and set "
-              + setting.name()
-              + " to its absolute path");
-    } else {
-      lines.add(place);
-    }
+  /** Returns a fault for each relative path that leads into the server's installation. */
+  List<ConfigError> faults() {
+    return relative()
+        .filter(setting -> isInServer(absolute(setting)))
+        .map(
+            setting ->
+                new ConfigError(
+                    setting.name(),
+                    Optional.of(absolute(setting).toString()),
+                    Optional.of(
+                        "a relative path leads into the server's own directory, which an update of"
+                            + " the server may replace"),
+                    "an absolute path. Move the existing files there, or state their present place"))
+        .toList();
+  }
+
+  private Stream<Setting<Path>> relative() {
+    boolean hasKeystore = !values.find(Settings.IN_ENCLAVE).orElse(true);
+    return Stream.of(Settings.KEYSTORE, Settings.DATA_DIR, Settings.AUDIT_LOG)
+        .filter(setting -> hasKeystore || setting != Settings.KEYSTORE)
+        .filter(setting -> values.find(setting).isPresent() && !isTypedAbsolute(setting));
+  }
+
+  private Path absolute(Setting<Path> setting) {
+    return values.get(setting).toAbsolutePath().normalize();
   }
 
   private boolean isTypedAbsolute(Setting<Path> setting) {

@@ -51,6 +51,9 @@ final class Settings {
   static final Setting<Path> DATA_DIR =
       Setting.of("KMS_DATA_DIR", ValueType.DIRECTORY.orNone("to keep data only in memory")).local();
 
+  static final Setting<Boolean> ALLOW_TMPFS =
+      Setting.of("KMS_ALLOW_TMPFS", ValueType.BOOLEAN).orPackagedDefault().local();
+
   /** {@code DrainSwitch} acts on it, through {@link LiveSettings#drainText}. */
   static final Setting<Boolean> DRAIN =
       Setting.of("KMS_DRAIN", ValueType.BOOLEAN).orNothing().local().live();
@@ -65,6 +68,12 @@ final class Settings {
           .alsoNamed("HELIOS_RPC_URL")
           .shownAs(Sensitivity.URLS_WITH_KEYS)
           .outsideEnclaveOrElse("http://127.0.0.1:18545");
+
+  static final Setting<Boolean> ALLOW_SINGLE_PROVIDER =
+      Setting.of("KMS_ALLOW_SINGLE_PROVIDER", ValueType.BOOLEAN).orPackagedDefault().local();
+
+  static final Setting<Boolean> ALLOW_HTTP_PROVIDER =
+      Setting.of("KMS_ALLOW_HTTP_PROVIDER", ValueType.BOOLEAN).orPackagedDefault().local();
 
   static final Setting<Wallet> APP_REGISTRY =
       Setting.of("NOVA_APP_REGISTRY_ADDRESS", ValueType.CONTRACT);
@@ -112,7 +121,7 @@ final class Settings {
       Setting.of("KMS_KEYSTORE_FILE", ValueType.FILE).orElse("nova-kms.p12").local();
 
   static final Setting<SensitiveText> KEYSTORE_PASSWORD =
-      Setting.of("KMS_KEYSTORE_PASSWORD", ValueType.PASSWORD)
+      Setting.of("KMS_KEYSTORE_PASSWORD", ValueType.PASSWORD.orNone("to do without"))
           .shownAs(Sensitivity.SECRET)
           .orNothing();
 

@@ -61,10 +61,15 @@ final class UnknownSettings {
         unknown.add(name);
       }
     }
-    return unknown.stream()
-        .sorted()
-        .map(name -> new IgnoredSetting(subject(name), warning(name)))
-        .toList();
+    return unknown.stream().sorted().map(this::entry).toList();
+  }
+
+  /** A name without the prefix may be another program's, so it can't stop the node. */
+  private IgnoredSetting entry(String name) {
+    IgnoredSetting entry = new IgnoredSetting(subject(name), warning(name));
+    return isOwn(name) && isAlmostKnown(name) && !OF_COMMAND.contains(name)
+        ? entry.refusedAtStart("only the exact name of a setting. Correct it, or remove it")
+        : entry;
   }
 
   /** Payara lists a password alias in lower case, and finds it in any case. */

@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.stream.Collectors;
 
 /** Finds what is unsafe about the providers in {@code NODE_URL}. No finding quotes a URL. */
@@ -47,6 +48,35 @@ public final class ProviderRules {
       found.add(LISTED_TWICE);
     }
     return found;
+  }
+
+  /**
+   * Returns why a node with {@code config} must not rely on its providers for a public chain, and
+   * what its operator can state; empty if it may. An enclave's light client on loopback is exempt,
+   * because it is part of the measured image.
+   */
+  public static Optional<String> refusalOnPublicChain(KmsConfig config) {
+    List<URI> urls = config.chain().urls();
+    if (config.inEnclave() && urls.stream().allMatch(Networks::isLoopback)) {
+      return Optional.empty();
+    }
+    List<String> servers = urls.stream().map(ProviderRules::server).toList();
+    int majority = new Majority(servers.size()).size();
+    List<String> risks = new ArrayList<>();
+    if (!config.providerChoices().allowsSingle()
+        && servers.stream().anyMatch(one -> Collections.frequency(servers, one) >= majority)) {
+      risks.add(
+          "One provider in NODE_URL decides alone what this public chain says, so it could list a"
+              + " node that gets the master secret. List three independent providers, or set"
+              + " KMS_ALLOW_SINGLE_PROVIDER=true");
+    }
+    if (!config.providerChoices().allowsHttp() && urls.stream().anyMatch(Networks::isUnencrypted)) {
+      risks.add(
+          "NODE_URL reaches this public chain over plain http, so anyone on the network path could"
+              + " list a node that gets the master secret. Use https, or set"
+              + " KMS_ALLOW_HTTP_PROVIDER=true");
+    }
+    return risks.stream().reduce((first, second) -> first + ". " + second);
   }
 
   /** On loopback, each port is another program. */

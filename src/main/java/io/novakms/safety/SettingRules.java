@@ -114,9 +114,9 @@ public final class SettingRules {
     if (!config.inEnclave() && config.tee().keystorePassword().isEmpty()) {
       found.warn(
           "no_keystore_password",
-          "KMS_KEYSTORE_PASSWORD is not set.",
+          "KMS_KEYSTORE_PASSWORD is none.",
           "Anyone who reads the key store can obtain the master secret.",
-          "Replace the node with one that has a password. See docs/guide/members.md.");
+          "Set a password, and restart the node. See docs/guide/operate.md#add-a-password.");
     }
     if (!secret.continuity().asks() && secret.continuity().origin().isEmpty()) {
       found.warn(

@@ -1,6 +1,7 @@
 package io.novakms.wiring;
 
 import io.novakms.config.KmsConfig;
+import io.novakms.model.ChainIds;
 import io.novakms.model.Scheduler;
 import io.novakms.model.SecretHash;
 import io.novakms.model.Ticker;
@@ -11,7 +12,9 @@ import io.novakms.registry.ChainFacts;
 import io.novakms.registry.ChainSnapshot;
 import io.novakms.registry.RegisteredApps;
 import io.novakms.registry.Web3Chain;
+import io.novakms.registry.rpc.ChainException;
 import io.novakms.registry.tx.Submission;
+import io.novakms.safety.ProviderRules;
 import jakarta.inject.Inject;
 import java.time.Duration;
 import java.util.Optional;
@@ -30,6 +33,7 @@ public class RegistryBean implements Chain {
   final AppAuthorizer apps;
   final AppOwners owners;
   final RegisteredApps registered;
+  private final Optional<String> refusalOnPublicChain;
 
   /** Creates the bean without contacting a provider, so that a node can start during an outage. */
   @Inject
@@ -62,12 +66,18 @@ public class RegistryBean implements Chain {
     this.owners = new AppOwners(substitutes.owners(chain), ttl, ticker, scheduler);
     this.registered =
         new RegisteredApps(substitutes.register(chain), settings.timeout(), ticker, scheduler);
+    this.refusalOnPublicChain = ProviderRules.refusalOnPublicChain(node.config);
     node.shutdown.register(NodeShutdown.Part.CHAIN_CONNECTIONS, chain::close);
   }
 
   @Override
   public ChainSnapshot read() {
-    return chain.read();
+    ChainSnapshot snapshot = chain.read();
+    // A start can't check this, because it must not wait for a provider.
+    if (refusalOnPublicChain.isPresent() && !ChainIds.isDevelopment(chain.chainId())) {
+      throw new ChainException(refusalOnPublicChain.get(), null);
+    }
+    return snapshot;
   }
 
   @Override

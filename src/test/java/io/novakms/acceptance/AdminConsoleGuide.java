@@ -7,6 +7,7 @@ import io.novakms.devnet.DevChain;
 import io.novakms.model.TeePublicKey;
 import io.novakms.model.Wallet;
 import io.novakms.testing.Browser;
+import io.novakms.testing.PlainServer;
 import io.novakms.testing.TestCustodians;
 import java.io.IOException;
 import java.net.URI;
@@ -132,8 +133,9 @@ abstract class AdminConsoleGuide {
 
   private ServerUnderTest withoutSettings(ServerPlan usual) {
     Map<String, String> environment = new HashMap<>(usual.settings());
-    environment.put("IN_ENCLAVE", "false");
-    environment.put("KMS_KEYSTORE_FILE", usual.file("node.p12").toString());
+    environment.putAll(PlainServer.settings(usual.file("node.p12"), Map.of()));
+    // The guide's steps set it.
+    environment.remove(PASSWORD_SETTING);
     // The only node has no journal, and must open by itself after each deployment.
     environment.put("KMS_EMPTY_START", "accept");
     environment.putAll(LiveChanges.initialSettings());

@@ -86,7 +86,7 @@ final class Container implements ServerUnderTest {
         "--cap-drop=ALL",
         "--security-opt=no-new-privileges",
         "--tmpfs=/tmp:exec",
-        "--mount=type=tmpfs,destination=/var/lib/nova-kms,U=true",
+        "--volume=/var/lib/nova-kms",
         "--mount=type=tmpfs,destination=/var/log/nova-kms,U=true",
         "--volume=" + plan.file("files") + ":" + FILES + ":ro",
         "--env-file=" + plan.file("node.env"),
@@ -196,7 +196,7 @@ final class Container implements ServerUnderTest {
   @Override
   public void close() {
     ways.ifPresent(ContainerWays::close);
-    podman("rm", "--force", "--ignore", "--time=0", name);
+    podman("rm", "--force", "--volumes", "--ignore", "--time=0", name);
   }
 
   private String podman(String... arguments) {

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.novakms.devnet.FreePorts;
 import io.novakms.safety.Base64Flaw;
+import io.novakms.testing.PlainServer;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -19,22 +20,22 @@ import org.junit.jupiter.api.Test;
 class PlainMicroIT {
   /** Enough for a node to start, and none that answers. */
   private static final Map<String, String> SETTINGS =
-      Map.of(
-          "IN_ENCLAVE",
-          "false",
-          "NODE_URL",
-          "http://127.0.0.1:" + FreePorts.next(),
-          "NOVA_APP_REGISTRY_ADDRESS",
-          "0x5fbdb2315678afecb367f032d93f642f64180aa3",
-          "KMS_REGISTRY_ADDRESS",
-          "0xe7f1725e7734ce288f8367e1bb143e90bb3f0512",
-          "KMS_DATA_DIR",
-          "none",
-          "KMS_APP_ID",
-          "1",
-          // Payara skips an empty value, so the property below applies.
-          "MAX_NONCES",
-          "");
+      PlainServer.settings(
+          Path.of("target", "acceptance", "plain", "keys.p12"),
+          Map.of(
+              "NODE_URL",
+              "http://127.0.0.1:" + FreePorts.next(),
+              "NOVA_APP_REGISTRY_ADDRESS",
+              "0x5fbdb2315678afecb367f032d93f642f64180aa3",
+              "KMS_REGISTRY_ADDRESS",
+              "0xe7f1725e7734ce288f8367e1bb143e90bb3f0512",
+              "KMS_DATA_DIR",
+              "none",
+              "KMS_APP_ID",
+              "1",
+              // Payara skips an empty value, so the property below applies.
+              "MAX_NONCES",
+              ""));
 
   @Test
   void nodeReadsPayarasPropertiesAndSaysWhatTheServerLacks() throws IOException {

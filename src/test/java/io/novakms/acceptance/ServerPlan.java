@@ -3,6 +3,7 @@ package io.novakms.acceptance;
 import io.novakms.devnet.CertificateAuthority;
 import io.novakms.devnet.Directories;
 import io.novakms.devnet.FreePorts;
+import io.novakms.testing.PlainServer;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
@@ -62,19 +63,19 @@ public record ServerPlan(
         bare.directory(),
         Path.of(System.getProperty("kms.war")).toAbsolutePath(),
         bare.tls(),
-        Map.of(
-            "IN_ENCLAVE",
-            "false",
-            "NODE_URL",
-            "http://127.0.0.1:" + FreePorts.next(),
-            "NOVA_APP_REGISTRY_ADDRESS",
-            "0x5fbdb2315678afecb367f032d93f642f64180aa3",
-            "KMS_REGISTRY_ADDRESS",
-            "0xe7f1725e7734ce288f8367e1bb143e90bb3f0512",
-            "KMS_APP_ID",
-            "1",
-            "KMS_DATA_DIR",
-            "none"));
+        PlainServer.settings(
+            bare.file("keys.p12"),
+            Map.of(
+                "NODE_URL",
+                "http://127.0.0.1:" + FreePorts.next(),
+                "NOVA_APP_REGISTRY_ADDRESS",
+                "0x5fbdb2315678afecb367f032d93f642f64180aa3",
+                "KMS_REGISTRY_ADDRESS",
+                "0xe7f1725e7734ce288f8367e1bb143e90bb3f0512",
+                "KMS_APP_ID",
+                "1",
+                "KMS_DATA_DIR",
+                "none")));
   }
 
   /** Returns this plan with the {@code AUDIT_LOG} that a service inherits from its server.env. */

@@ -1,12 +1,16 @@
 package io.novakms.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.novakms.config.MemoryFileSystem;
+import io.novakms.devnet.Directories;
 import io.novakms.devnet.FreePorts;
 import io.novakms.registry.MemoryRegistry;
 import io.novakms.registry.ScriptedProvider;
 import io.novakms.tool.SettingsFile;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -109,9 +113,35 @@ class InitOnChainsTest {
 
     if (isCreated) {
       result.ok();
+      assertThat(written()).containsEntry("KMS_CUSTODIANS", "none");
     } else {
       assertThat(result.err()).contains("needs custodians", "KMS_CUSTODIANS=none", "--dev-ca");
       assertThat(directory).isEmptyDirectory();
+    }
+  }
+
+  @Test
+  void oneProviderOfAPublicChainHasToBeStated() {
+    Path node = directory.resolve("node");
+
+    TestShell.Result result =
+        shell.run("init", node, "--dev-ca", directory.resolve("ca"), "--set=KMS_CUSTODIANS=none");
+
+    assertThat(result.err()).contains("One provider", "KMS_ALLOW_SINGLE_PROVIDER=true");
+    assertThat(directory).isEmptyDirectory();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"31337, true", "8453, false"})
+  void onlyATrialIsAllowedToLiveInMemory(long id, boolean isAllowed) throws IOException {
+    assumeTrue(MemoryFileSystem.holds(Path.of("/dev/shm")));
+    chain.chainId = id;
+    directory = Files.createTempDirectory(Path.of("/dev/shm"), "nova-kms");
+    try {
+      assertThat(init("--json").ok().err().contains("tmpfs")).isEqualTo(isAllowed);
+      assertThat(written().containsKey("KMS_ALLOW_TMPFS")).isEqualTo(isAllowed);
+    } finally {
+      Directories.delete(directory);
     }
   }
 
@@ -232,6 +262,7 @@ class InitOnChainsTest {
         "--dev-ca",
         directory.resolve("ca"),
         "--set=KMS_CUSTODIANS=none",
+        "--set=KMS_ALLOW_SINGLE_PROVIDER=true",
         option);
   }
 

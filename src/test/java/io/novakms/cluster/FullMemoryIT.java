@@ -62,7 +62,7 @@ class FullMemoryIT {
             NodePlan.named("full")
                 .unregistered()
                 .withoutTls()
-                .with("IN_ENCLAVE", "false")
+                .outsideEnclave()
                 // So that few apps fill the store.
                 .with("MAX_APP_STORAGE_BYTES", "25000000")
                 .withJavaOptions(

@@ -20,7 +20,7 @@ enum Hosting {
           grep -E '^(NODE_URL|KMS_APP_ID|.*_ADDRESS)=' node.env > cluster.env
           '%s' init node --settings cluster.env --cert front.pem --cert-key front.key \\
             --port %d --health-port "$HEALTH_PORT" --set KMS_WARM_UP_SECONDS=0 \\
-            $(sed -En 's/^(JMX_PORT|KMS_BOOTSTRAP|.*_(PEERS|SECONDS|MINUTE))=/--set=&/p' node.env) \\
+            $(sed -En 's/^(JMX_PORT|KMS_BOOTSTRAP|.*_(PEERS|SECONDS|MINUTE|TMPFS))=/--set=&/p' node.env) \\
             --set "KMS_CA_FILE=$KMS_CA_FILE" --set KMS_CUSTODIANS=%s
           """
               .formatted(

@@ -14,6 +14,7 @@ import io.novakms.devnet.OrphanGuard;
 import io.novakms.model.TeePublicKey;
 import io.novakms.model.Wallet;
 import io.novakms.testing.ControlTool;
+import io.novakms.testing.PlainServer;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
@@ -81,23 +82,24 @@ final class OperatedNode implements AutoCloseable {
 
   /** What a node outside an enclave needs, whose files are in {@code directory}. */
   static Map<String, String> settings(Devnet devnet, Path directory) {
-    return Map.ofEntries(
-        Map.entry("IN_ENCLAVE", "false"),
-        Map.entry("KMS_KEYSTORE_FILE", directory.resolve("nova-kms.p12").toString()),
-        Map.entry("KMS_DATA_DIR", directory.resolve("data").toString()),
-        Map.entry("KMS_BOOTSTRAP", "generate"),
-        Map.entry("KMS_CA_FILE", devnet.certificateAuthority().file().toString()),
-        Map.entry("KMS_ALLOW_PRIVATE_PEERS", "true"),
-        Map.entry("NODE_URL", devnet.chain().rpc().url().toString()),
-        Map.entry("NOVA_APP_REGISTRY_ADDRESS", devnet.chain().appRegistry().address().address()),
-        Map.entry("KMS_REGISTRY_ADDRESS", devnet.chain().kmsRegistry().address().address()),
-        Map.entry("KMS_APP_ID", devnet.chain().kmsAppId().toString()),
-        Map.entry("KMS_NODE_TICK_SECONDS", "2"),
-        Map.entry("KMS_GATE_LEASE_SECONDS", "20"),
-        Map.entry("PEER_CACHE_TTL_SECONDS", "5"),
-        Map.entry("SYNC_INTERVAL_SECONDS", "2"),
-        Map.entry("RATE_LIMIT_PER_MINUTE", "1000000"),
-        Map.entry("NONCE_RATE_LIMIT_PER_MINUTE", "1000000"));
+    return PlainServer.settings(
+        directory.resolve("nova-kms.p12"),
+        Map.ofEntries(
+            Map.entry("KMS_DATA_DIR", directory.resolve("data").toString()),
+            Map.entry("KMS_BOOTSTRAP", "generate"),
+            Map.entry("KMS_CA_FILE", devnet.certificateAuthority().file().toString()),
+            Map.entry("KMS_ALLOW_PRIVATE_PEERS", "true"),
+            Map.entry("NODE_URL", devnet.chain().rpc().url().toString()),
+            Map.entry(
+                "NOVA_APP_REGISTRY_ADDRESS", devnet.chain().appRegistry().address().address()),
+            Map.entry("KMS_REGISTRY_ADDRESS", devnet.chain().kmsRegistry().address().address()),
+            Map.entry("KMS_APP_ID", devnet.chain().kmsAppId().toString()),
+            Map.entry("KMS_NODE_TICK_SECONDS", "2"),
+            Map.entry("KMS_GATE_LEASE_SECONDS", "20"),
+            Map.entry("PEER_CACHE_TTL_SECONDS", "5"),
+            Map.entry("SYNC_INTERVAL_SECONDS", "2"),
+            Map.entry("RATE_LIMIT_PER_MINUTE", "1000000"),
+            Map.entry("NONCE_RATE_LIMIT_PER_MINUTE", "1000000")));
   }
 
   /** Puts the files of {@code next} in the place of those that are there. */

@@ -383,6 +383,7 @@ class KmsConfigLoaderTest {
                     false,
                     List.of(AddressBlock.parse("10.1.0.0/16")),
                     Optional.of(new SensitiveText("a-token-of-twenty-ch"))),
+                new ProviderChoices(false, false),
                 config.shared()));
   }
 

@@ -115,6 +115,7 @@ class KmsConfigTest {
                     outside.apps(),
                     outside.http(),
                     outside.metrics(),
+                    outside.providerChoices(),
                     outside.shared()));
   }
 

@@ -354,10 +354,9 @@ class LiveSettingsTest {
   void mistakesThatTheNodeStartedWithAreReported() throws IOException {
     environment.put("KMS_DRAIN", "false");
 
-    start("hunter2\nKMS_OPERATOR=" + BOB + "\nKMS_DRAIN=true\n");
+    start("KMS_COLOUR=blue\nKMS_DRAIN=true\n");
 
-    assertThat(live.status().ignored())
-        .containsExactly("KMS_OPERATOR", "line 6 of node.env", "KMS_DRAIN");
+    assertThat(live.status().ignored()).containsExactly("KMS_COLOUR", "KMS_DRAIN");
   }
 
   @Test

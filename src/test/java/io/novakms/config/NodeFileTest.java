@@ -117,15 +117,13 @@ class NodeFileTest {
   }
 
   @Test
-  void readsAFileFromWindowsAndWarnsAboutAMalformedLineWithoutItsText() throws IOException {
+  void readsAFileFromWindowsAndRefusesAMalformedLineWithoutItsText() throws IOException {
     String text = "\ufeff" + (NEEDED + "hunter2").replace("\n", "\r\n");
     Files.writeString(directory.resolve("node.env"), text, StandardCharsets.UTF_16LE);
 
-    assertThat(KmsConfigLoader.load(server()).warnings())
-        .singleElement()
-        .asString()
-        .startsWith("line 6 of " + directory.resolve("node.env") + " is ignored")
-        .doesNotContain("hunter2");
+    assertThatThrownBy(() -> KmsConfigLoader.load(server()))
+        .hasMessageContainingAll("one fault", "line 6 of " + directory.resolve("node.env"), "#")
+        .hasMessageNotContaining("hunter2");
   }
 
   @Test

@@ -8,12 +8,14 @@ import static io.novakms.config.TestConfigs.loaded;
 import static io.novakms.config.TestConfigs.of;
 import static io.novakms.config.TestConfigs.with;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Random;
 import net.jqwik.api.ForAll;
@@ -174,12 +176,12 @@ class TypedSettingsTest {
   }
 
   @Test
-  void wrongChecksumOfAnAddressIsReported() {
+  void wrongChecksumOfAnAddressIsRefused() {
     assertThat(loaded("KMS_REGISTRY_ADDRESS", CHECKSUMMED).warnings()).isEmpty();
-    assertThat(loaded("KMS_REGISTRY_ADDRESS", CHECKSUMMED.replaceAll("3$", "4")).warnings())
-        .singleElement()
-        .asString()
-        .contains("KMS_REGISTRY_ADDRESS", "EIP-55");
+    String mistyped = CHECKSUMMED.replaceAll("3$", "4");
+    assertFault("KMS_REGISTRY_ADDRESS", mistyped, "EIP-55");
+    assertThat(loaded("KMS_REGISTRY_ADDRESS", mistyped.toLowerCase(Locale.ROOT)).warnings())
+        .isEmpty();
   }
 
   @ParameterizedTest
@@ -321,10 +323,10 @@ class TypedSettingsTest {
     assertThat(elsewhere.warnings()).isEmpty();
 
     outside.put("com.sun.aas.installRoot", here);
-    assertThat(KmsConfigLoader.load(of(outside)).warnings())
-        .singleElement()
-        .asString()
-        .contains("KMS_KEYSTORE_FILE is " + here, "an update of the server may replace");
+    assertThatThrownBy(() -> KmsConfigLoader.load(of(outside)))
+        .hasMessageContainingAll("KMS_KEYSTORE_FILE is '" + here, "an update of the server");
+    outside.put("KMS_KEYSTORE_FILE", here + "/nova-kms.p12");
+    assertThat(KmsConfigLoader.load(of(outside)).warnings()).isEmpty();
 
     assertThat(loaded().effective()).noneMatch(line -> line.contains("KMS_KEYSTORE_FILE is"));
   }

@@ -16,14 +16,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 class UnknownSettingsTest {
   @ParameterizedTest
   @CsvSource({
-    "KMS_BOOTSRAP, KMS_BOOTSTRAP",
-    "KMS_NODE_TICK_SECOND, KMS_NODE_TICK_SECONDS",
     "KMS_TICK, KMS_NODE_TICK_SECONDS",
     "KMS_SYNC_BATCH_SIZE, SYNC_BATCH_SIZE",
-    "KMS_MASTER_SECRET_HEX, MASTER_SECRET_HEX",
     "KMS_TRUSTED_PROXY, KMS_TRUSTED_PROXIES",
-    "kms_data_dir, KMS_DATA_DIR",
-    "KMS-DATA-DIR, KMS_DATA_DIR",
     "Node_Url, NODE_URL",
     "NODE_URLS, NODE_URL",
     "IN_ENCALVE, IN_ENCLAVE",
@@ -36,6 +31,21 @@ class UnknownSettingsTest {
                 + " is not a setting of this node and has no effect; did you mean "
                 + nearest
                 + "?");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "KMS_BOOTSRAP, KMS_BOOTSTRAP",
+    "KMS_SECRET_ORIGN, KMS_SECRET_ORIGIN",
+    "KMS_NODE_TICK_SECOND, KMS_NODE_TICK_SECONDS",
+    "KMS_MASTER_SECRET_HEX, MASTER_SECRET_HEX",
+    "kms_data_dir, KMS_DATA_DIR",
+    "KMS-DATA-DIR, KMS_DATA_DIR"
+  })
+  void refusesAMisspelledNameOfTheNodeWithoutItsValue(String name, String nearest) {
+    TestConfigs.assertRefused(name, "hunter2")
+        .withMessageContainingAll(name + " is not a setting", "did you mean " + nearest + "?")
+        .withMessageNotContaining("hunter2");
   }
 
   @Test

@@ -62,7 +62,7 @@ class UnusedSettingsTest {
   @CsvSource({
     "MP_CONFIG_PROFILE, prd, nothing is set under 'prd'",
     "MP_CONFIG_PROFIL, prod, did you mean MP_CONFIG_PROFILE?",
-    "%prod.KMS_CONSOL, false, did you mean KMS_CONSOLE?",
+    "%prod.MAX_NONCE, 5, did you mean MAX_NONCES?",
     "kms.write.concern, all, write its name as KMS_WRITE_CONCERN",
     "sync.batch.size, 5, write its name as SYNC_BATCH_SIZE",
     "HTTPS_PORT, 443, HTTPS_PORT in the system properties has no effect",

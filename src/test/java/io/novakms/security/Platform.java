@@ -103,6 +103,7 @@ final class Platform {
   private Map<String, String> settings(Map<String, String> more) {
     Map<String, String> settings = new HashMap<>(clusterSettings());
     settings.put("KMS_DATA_DIR", "none");
+    settings.put("KMS_ALLOW_SINGLE_PROVIDER", "true");
     settings.put("KMS_PEER_ATTESTATION", "observe");
     settings.put("KMS_ATTESTATION_ROOT", NITRO.root());
     settings.put("KMS_ALLOW_PRIVATE_PEERS", "true");

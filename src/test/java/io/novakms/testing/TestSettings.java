@@ -31,6 +31,8 @@ public final class TestSettings {
           "KMS_REGISTRY_ADDRESS", "0xe7f1725e7734ce288f8367e1bb143e90bb3f0512",
           "KMS_APP_ID", Members.KMS.toString(),
           "NODE_URL", "http://127.0.0.1:18545",
+          "KMS_ALLOW_SINGLE_PROVIDER", "true",
+          "KMS_ALLOW_HTTP_PROVIDER", "true",
           "CHAIN_TIMEOUT_SECONDS", "1",
           "KMS_WRITE_CONCERN", "local");
 
@@ -99,6 +101,7 @@ public final class TestSettings {
         config.apps(),
         config.http(),
         config.metrics(),
+        config.providerChoices(),
         config.shared());
   }
 }

@@ -10,6 +10,7 @@ import io.novakms.devnet.FreePorts;
 import io.novakms.devnet.LocalChain;
 import io.novakms.model.TeePublicKey;
 import io.novakms.model.Wallet;
+import io.novakms.testing.PlainServer;
 import io.novakms.testing.RawHttp;
 import java.io.File;
 import java.io.IOException;
@@ -17,6 +18,7 @@ import java.io.StringWriter;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Map;
 import java.util.Properties;
 import org.jboss.arquillian.container.test.api.Deployment;
 import org.jboss.arquillian.junit5.ArquillianExtension;
@@ -92,8 +94,7 @@ class RegistryAlternativeIT {
     Properties settings = new Properties();
     // These replace the system properties that arquillian.xml gives Payara Micro.
     settings.put("config_ordinal", "500");
-    settings.put("IN_ENCLAVE", "false");
-    settings.put("KMS_KEYSTORE_FILE", directory.resolve("keys.p12").toString());
+    settings.putAll(PlainServer.settings(directory.resolve("keys.p12"), Map.of()));
     settings.put("KMS_DATA_DIR", "none");
     settings.put("CHAIN_MAX_AGE_SECONDS", "0");
     settings.put("NODE_URL", contracts.rpc().url().toString());

@@ -5,9 +5,11 @@ import io.novakms.cli.ExitCode;
 import io.novakms.cli.Output;
 import io.novakms.cli.Subcommand;
 import io.novakms.config.KmsConfig;
+import io.novakms.config.MemoryFileSystem;
 import io.novakms.config.TextFile;
 import io.novakms.config.TypedText;
 import io.novakms.node.Finding;
+import io.novakms.safety.ProviderRules;
 import io.novakms.tool.ToolException;
 import io.novakms.tool.ToolFiles;
 import java.net.URI;
@@ -137,7 +139,17 @@ public final class InitCommand extends Subcommand {
               + " or 1337)"
               + chain.failure().map(why -> ": " + why).orElse(""));
     }
-    List<NodeDirectory> nodes = plan(trusted.isPresent(), chain.settings(own, hasOwnPace(chosen)));
+    requireStatedProviders(chain, own);
+    Map<String, String> derived = new LinkedHashMap<>(chain.settings(own, hasOwnPace(chosen)));
+    boolean isTrialInMemory =
+        tls.developmentCa != null
+            && chain.hasDevelopmentId()
+            && directories.stream().anyMatch(MemoryFileSystem::holds);
+    if (isTrialInMemory) {
+      derived.put("KMS_ALLOW_TMPFS", "true");
+      output().progress("This trial is in memory (tmpfs), and is lost when the machine stops.");
+    }
+    List<NodeDirectory> nodes = plan(trusted.isPresent(), derived);
     Optional<TlsIdentity> existing =
         Optional.ofNullable(tls.existing)
             .map(files -> TlsIdentity.read(files.chain, files.key).requireVerifiable());
@@ -188,6 +200,14 @@ public final class InitCommand extends Subcommand {
     }
   }
 
+  /** Refuses the providers with which a node would stay closed on the surveyed chain. */
+  static void requireStatedProviders(ChainSurvey chain, KmsConfig config) {
+    Optional<String> refusal = ProviderRules.refusalOnPublicChain(config);
+    if (refusal.isPresent() && chain.failure().isEmpty() && !chain.hasDevelopmentId()) {
+      throw new ToolException(refusal.get() + ". Add a setting with --set");
+    }
+  }
+
   /** Returns the line that warns about an unsafe setting. */
   static String warning(Finding finding) {
     return "Warning (%s): %s %s %s"
@@ -200,7 +220,7 @@ public final class InitCommand extends Subcommand {
   }
 
   /** Checks all directories before the first is written. */
-  private List<NodeDirectory> plan(boolean trustsOwnAuthorities, Map<String, String> timing) {
+  private List<NodeDirectory> plan(boolean trustsOwnAuthorities, Map<String, String> derived) {
     int count = directories.size();
     if (directories.stream().map(dir -> dir.toAbsolutePath().normalize()).distinct().count()
         < count) {
@@ -218,8 +238,12 @@ public final class InitCommand extends Subcommand {
     if (tls.developmentCa != null) {
       settings.put("KMS_ALLOW_PRIVATE_PEERS", "true");
     }
-    settings.putAll(timing);
+    settings.putAll(derived);
     settings.putAll(chosen);
+    // requireCustodians decides whether the node may do without.
+    if (TypedText.unquoted(settings.getOrDefault("KMS_CUSTODIANS", "")).isEmpty()) {
+      settings.put("KMS_CUSTODIANS", "none");
+    }
     List<NodeDirectory> nodes = new ArrayList<>();
     for (int i = 0; i < count; i++) {
       nodes.add(

@@ -103,6 +103,7 @@ public final class InitKubernetesCommand extends Subcommand {
         ChainSurvey.of(
                 cluster.settings().providers(), config.chain(), cluster.authorities(), output())
             .forProviders(config.chain().urls());
+    InitCommand.requireStatedProviders(chain, config);
     settings = settings.orElse(chain.settings(config, InitCommand.hasOwnPace(chosen)));
     Optional<char[]> password =
         settings.has(PodSettings.OPERATORS)

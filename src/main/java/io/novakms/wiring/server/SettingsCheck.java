@@ -39,7 +39,7 @@ public class SettingsCheck implements Extension {
     Base64Flaw.refusal().ifPresent(SettingsCheck::refuse);
     try {
       EmptyValues empty = PayaraProperties.isPayara() ? EmptyValues.SKIP : EmptyValues.HIDE;
-      loaded = KmsConfigLoader.load(ConfigProvider.getConfig(), empty);
+      loaded = KmsConfigLoader.loadForServer(ConfigProvider.getConfig(), empty);
     } catch (ConfigException e) {
       ConfigException advised = new ConfigException(e.faults(), NEXT_STEP);
       FailedStart.afterInvalidSettings(advised.getMessage());
