@@ -65,7 +65,14 @@ def test_disabled_name_covers_itself_and_its_contexts(locked: Locked) -> None:
         with pytest.raises(KeyDisabled, match="was disabled by"):
             call()
     assert kms.derive("ab", generation=2) != kms.derive("a/b", generation=2)
-    assert kms.address("a").startswith("0x")
+    assert kms.address("a", generation=1).startswith("0x")
+
+
+def test_retired_address_is_returned_only_if_its_generation_is_named(locked: Locked) -> None:
+    for call in (locked.kms.address, locked.kms.public_key):
+        with pytest.raises(GenerationRetired):
+            call("k")
+    assert locked.kms.address("k", generation=0).startswith("0x")
 
 
 def test_enabled_name_works_again(locked: Locked) -> None:

@@ -25,7 +25,13 @@ async function contract(t: TestContext, kms: NovaKms, controls: Controls): Promi
     await assert.rejects(kms.derive('a', { context: 'b', generation }), KeyDisabled);
     await assert.rejects(kms.sign('a:b', { message: 'hello' }, { generation }), KeyDisabled);
     assert.equal((await kms.derive('ab', { generation })).length, 32);
-    assert.match(await kms.address('a'), /^0x/);
+    assert.match(await kms.address('a', { generation }), /^0x/);
+  });
+
+  await t.test('a retired address is returned only if its generation is named', async () => {
+    await assert.rejects(kms.address('k'), GenerationRetired);
+    await assert.rejects(kms.account('k'), GenerationRetired);
+    assert.match(await kms.address('k', { generation: 0 }), /^0x/);
   });
 
   await t.test('only operations below the minimum are refused', async () => {

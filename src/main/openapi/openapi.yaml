@@ -4604,7 +4604,8 @@ components:
         default_generation:
           description: >-
             Without `generation`, says that the caller named none. An app that was enrolled after a
-            rotation then gets 400 `generation_required`
+            rotation then gets 400 `generation_required`, and one that has retired generation 0
+            gets 403 `generation_retired`
           type: boolean
         proof:
           description: Whether to add the cluster key's proof that this key belongs to the app

@@ -15,6 +15,11 @@ export class Locks {
     const covers = (locked: string) =>
       `${name}:`.startsWith(`${locked}:`) || (locked === MESSAGES && name.startsWith(`${MESSAGES}/`));
     if ([...this.disabled].some(covers)) throw new KeyDisabled('this key was disabled by the test');
+    this.checkGeneration(generation);
+  }
+
+  /** Throws if the generation is retired. */
+  checkGeneration(generation: number): void {
     if (generation < this.minGeneration) {
       throw new GenerationRetired(
         `generation ${generation} is below this app's minimum of ${this.minGeneration}, which the test set`,

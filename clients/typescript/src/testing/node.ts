@@ -56,6 +56,7 @@ export class FakeNode implements Way {
           ...this.keyring.generations(fields),
         };
       case 'public_key':
+        if (fields.default_generation) this.keyring.locks.checkGeneration(0);
         return this.keyring.publicKey(fields as KeyFields);
       case 'sign':
         return {

@@ -22,6 +22,10 @@ class Locks:
             return
         if any(_covers(locked, name) for locked in self.disabled.copy()):
             raise KeyDisabled("this key was disabled by the test")
+        self.check_generation(generation)
+
+    def check_generation(self, generation: int) -> None:
+        """Raises if the generation is retired."""
         if generation < self.min_generation:
             raise GenerationRetired(
                 f"generation {generation} is below this app's minimum of {self.min_generation}, "

@@ -89,6 +89,8 @@ class FakeNode:
         if path != "/kms/public-key" or fields.get("usage"):
             check_supported(fields.get("policy"))
         if path == "/kms/public-key":
+            if fields.get("default_generation"):
+                self.locks.check_generation(0)
             return self._keyring.public_key(fields)
         name = ":".join(fields[part] for part in ("key", "path", "context") if fields.get(part))
         self.locks.check(name, fields.get("generation", 0))

@@ -37,10 +37,15 @@ final class UsagePart implements Part {
     }
 
     @Override
+    public void checkDefaultPublicKey(VerifiedSecret secret, KeyUse key) {
+      real.checkDefaultPublicKey(secret, key);
+    }
+
+    @Override
     public void note(KeyUse use) {}
 
     @Override
-    public void notePublicKey(KeyUse key) {}
+    public void notePublicKey(KeyUse key, boolean isDefault) {}
 
     @Override
     public void noteSecret(AppId app, String name) {}

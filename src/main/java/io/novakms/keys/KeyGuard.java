@@ -18,10 +18,13 @@ public interface KeyGuard {
         public void checkDefault(VerifiedSecret secret, AppId app) {}
 
         @Override
+        public void checkDefaultPublicKey(VerifiedSecret secret, KeyUse key) {}
+
+        @Override
         public void note(KeyUse use) {}
 
         @Override
-        public void notePublicKey(KeyUse key) {}
+        public void notePublicKey(KeyUse key, boolean isDefault) {}
 
         @Override
         public void noteSecret(AppId app, String name) {}
@@ -41,11 +44,22 @@ public interface KeyGuard {
    */
   void checkDefault(VerifiedSecret secret, AppId app);
 
+  /**
+   * Runs after {@link #checkDefault}, if the caller asks only for the public half of {@code key}.
+   *
+   * @throws io.novakms.model.KmsException to refuse it
+   */
+  void checkDefaultPublicKey(VerifiedSecret secret, KeyUse key);
+
   /** Runs once the key was derived or has signed. Must not throw. */
   void note(KeyUse use);
 
-  /** Runs once an instance has fetched the public half of a signing key. Must not throw. */
-  void notePublicKey(KeyUse key);
+  /**
+   * Runs once an instance has fetched the public half of a signing key. Must not throw.
+   *
+   * @param isDefault whether it named no generation, so that a minimum would refuse it
+   */
+  void notePublicKey(KeyUse key, boolean isDefault);
 
   /** Runs once an instance has read the secret {@code name}. Must not throw. */
   void noteSecret(AppId app, String name);

@@ -83,6 +83,21 @@ public final class KeyLocks {
               + " key enable'",
           null);
     }
+    requireMinimum(locks, use, "");
+  }
+
+  /**
+   * Refuses the public half of a key below the app's minimum, for a caller that named no
+   * generation. Only a thief of the old secret could spend what is sent to its address.
+   *
+   * @throws KmsException as {@link #check} does, but never for a disabled name
+   */
+  public void checkDefaultPublicKey(VerifiedSecret secret, KeyUse key) {
+    requireMinimum(
+        local(secret, key.app()), key, ". To get the retired public key, name its generation");
+  }
+
+  private static void requireMinimum(AppLocks locks, KeyUse use, String otherRemedy) {
     if (use.generation() < locks.minGeneration()) {
       Minimum lock = locks.minimum().orElseThrow();
       throw new KmsException(
@@ -91,7 +106,8 @@ public final class KeyLocks {
           ("generation " + use.generation() + " is below this app's minimum of ")
               + (lock.generation() + ", which " + lock.by() + " set at " + time(lock))
               + (": use generation " + lock.generation() + " or later, which has other keys and")
-              + " addresses, or have the minimum lowered with 'nova-kms key min-generation'",
+              + " addresses, or have the minimum lowered with 'nova-kms key min-generation'"
+              + otherRemedy,
           null);
     }
   }

@@ -78,10 +78,16 @@ public final class UseNotes {
         hasChanged = AppUse.raise(use.cuts, name.kind(), hour);
         latestCut = Optional.of(new Cut(name.kind(), name.generation(), hour));
       }
-      if (name.kind().usesGeneration()) {
-        hasChanged |= AppUse.raise(use.generations, name.generation(), hour);
-      }
       if (hasChanged) {
+        lastChange = changes.incrementAndGet();
+      }
+      if (name.kind().usesGeneration()) {
+        noteGeneration(name.generation(), hour);
+      }
+    }
+
+    void noteGeneration(int generation, int hour) {
+      if (AppUse.raise(use.generations, generation, hour)) {
         lastChange = changes.incrementAndGet();
       }
     }
@@ -117,11 +123,21 @@ public final class UseNotes {
     if (present != null && present.has(name, hour)) {
       return;
     }
+    change(app, hour, notes -> notes.note(name, hour));
+  }
+
+  /** Notes that {@code app} has used {@code generation} now. */
+  public void usedGeneration(AppId app, int generation) {
+    int hour = Hour.of(clock.millis());
+    change(app, hour, notes -> notes.noteGeneration(generation, hour));
+  }
+
+  private void change(AppId app, int hour, Consumer<OfApp> action) {
     apps.compute(
         app,
         (id, known) -> {
           OfApp notes = known == null ? new OfApp(hour) : known;
-          notes.note(name, hour);
+          action.accept(notes);
           return notes;
         });
   }

@@ -29,7 +29,7 @@ public record UsedName(
     /** A signing key whose public half was fetched. It may hold funds without ever signing. */
     PUBLIC_KEY;
 
-    /** Returns whether a minimum generation would refuse the requests of this kind. */
+    /** Returns whether a minimum generation would refuse all requests of this kind. */
     boolean usesGeneration() {
       return this != SECRET && this != PUBLIC_KEY;
     }

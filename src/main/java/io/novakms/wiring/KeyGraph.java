@@ -58,13 +58,21 @@ final class KeyGraph {
     }
 
     @Override
+    public void checkDefaultPublicKey(VerifiedSecret secret, KeyUse key) {
+      locks.checkDefaultPublicKey(secret, key);
+    }
+
+    @Override
     public void note(KeyUse use) {
       notes.used(use.app(), UsedName.of(use));
     }
 
     @Override
-    public void notePublicKey(KeyUse key) {
+    public void notePublicKey(KeyUse key, boolean isDefault) {
       notes.used(key.app(), UsedName.of(key).as(UsedName.Kind.PUBLIC_KEY));
+      if (isDefault) {
+        notes.usedGeneration(key.app(), key.generation());
+      }
     }
 
     @Override

@@ -121,13 +121,17 @@ public class KeyOperations {
     Target target = Target.key(asked.key());
     request.audit().target(target);
     KeyScope scope = KeyScope.ofSigningKey(request, target, asked.algorithm(), policies);
+    KeyUse use = scope.use(asked.algorithm(), asked.key());
     scope.checkDefault(guard);
+    if (scope.isDefault()) {
+      guard.checkDefaultPublicKey(request.secret(), use);
+    }
     PublicKeyResponse publicKey;
     try (SigningKey key = scope.signingKey(asked.algorithm(), asked.key())) {
       publicKey = PublicKeyResponse.of(app, asked, key);
     }
     reserveIfLong(request, publicKey.publicKey());
-    noting.notePublicKey(scope.use(asked.algorithm(), asked.key()));
+    noting.notePublicKey(use, scope.isDefault());
     ObjectNode response = scope.echoedIn(publicKey);
     if (scope.policy().isPresent()) {
       request.reserveTexts(Policy.MAX_BYTES);

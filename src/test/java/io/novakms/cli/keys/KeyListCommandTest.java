@@ -28,7 +28,7 @@ class KeyListCommandTest {
 
   @BeforeAll
   static void start() {
-    cluster = new DevSetup().withApps(3).withGenerations(2).start();
+    cluster = new DevSetup().withApps(4).withGenerations(2).start();
   }
 
   @AfterAll
@@ -99,6 +99,18 @@ class KeyListCommandTest {
     assertThat(list.at("/keys/0/address")).isEqualTo(fetched.required("address"));
     assertThat(list.at("/keys/0/policy_hash")).isEqualTo(fetched.required("policy_hash"));
     assertThat(list.at("/generations/0/last_used_hour_ms").isNull()).isTrue();
+  }
+
+  @Test
+  void addressThatIsFetchedWithoutAGenerationIsAUseOfGeneration0() {
+    DevApps.app(cluster, index)
+        .call(
+            "POST",
+            "/kms/public-key",
+            Optional.of(Output.object().put("key", "deposits").put("default_generation", true)));
+
+    assertThat(key("list").ok().out())
+        .contains("Generation 0: last used", "Generation 1: no use since");
   }
 
   private List<String> rows() {

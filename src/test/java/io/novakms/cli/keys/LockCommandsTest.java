@@ -86,6 +86,18 @@ class LockCommandsTest {
   }
 
   @Test
+  void retiredKeyIsShownOnlyIfItsGenerationIsNamed() {
+    key("min-generation", 1, "--yes").ok();
+
+    Result refused = key("show", "deposits");
+
+    assertThat(refused.status()).isEqualTo(1);
+    assertThat(refused.out()).isEmpty();
+    assertThat(refused.err()).contains("minimum of 1", "name its generation");
+    key("show", "deposits", "--generation", 0).ok();
+  }
+
+  @Test
   void secretOfAnOlderGenerationIsNamed() {
     byte[] ciphertext = new byte[60];
     System.arraycopy(new byte[] {'N', 'K', 'E', 2}, 0, ciphertext, 0, 4);

@@ -68,6 +68,8 @@ final class FakeCluster implements Requests {
     FakeKeyRoutes routes = new FakeKeyRoutes(keys, body);
     if (request.route().equals("/kms/derive") || request.route().equals(SIGN)) {
       locks.check(body.json());
+    } else if (body.json().has("default_generation")) {
+      locks.checkGeneration(0);
     }
     long millis = now.toEpochMilli();
     return switch (request.method() + " " + request.route().split("\\?")[0]) {

@@ -38,7 +38,11 @@ final class FakeLocks {
     if (disabled.stream().anyMatch(locked -> covers(locked, name))) {
       throw new KeyDisabled("this key was disabled by the test", null);
     }
-    int generation = request.path("generation").asInt(0);
+    checkGeneration(request.path("generation").asInt(0));
+  }
+
+  /** Throws if the generation is retired. */
+  void checkGeneration(int generation) {
     if (generation < minGeneration) {
       throw new GenerationRetired(
           ("generation " + generation + " is below this app's minimum of " + minGeneration)

@@ -28,7 +28,13 @@ interface LockContract {
         .isInstanceOf(KeyDisabled.class)
         .hasMessageContaining("was disabled by");
     assertThat(kms.derive("ab")).hasSize(32);
-    assertThat(locked().address("a")).startsWith("0x");
+    assertThat(kms.address("a")).startsWith("0x");
+  }
+
+  @Test
+  default void retiredAddressIsReturnedOnlyIfItsGenerationIsNamed() {
+    assertThatThrownBy(() -> locked().address("k")).isInstanceOf(GenerationRetired.class);
+    assertThat(locked().inGeneration(0).address("k")).startsWith("0x");
   }
 
   @Test
