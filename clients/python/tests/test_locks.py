@@ -49,7 +49,7 @@ def locked(request: pytest.FixtureRequest) -> Iterator[Locked]:
 
         old = kms.encrypt(b"old", generation=0)
         for name in ("a", "lifted"):
-            key("disable", name)
+            key("disable", name, "--unused")
         key("min-generation", "1", "--yes")
         yield Locked(kms, old, lambda name: key("enable", name))
 

@@ -69,7 +69,7 @@ test('a real node enforces the locks', async (t) => {
     return promisify(execFile)(program, rest, { env: { ...process.env, ...dev.env }, timeout: 120_000 });
   };
   await contract(t, NovaKms.configured({ ...dev.env, NOVA_KMS_CLIENT_DEADLINE: 'PT2M' }), {
-    disableKey: (name) => key('disable', name),
+    disableKey: (name) => key('disable', name, '--unused'),
     enableKey: (name) => key('enable', name),
     setMinGeneration: (generation) => key('min-generation', `${generation}`, '--yes'),
   });

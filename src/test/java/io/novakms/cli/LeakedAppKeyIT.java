@@ -157,7 +157,7 @@ class LeakedAppKeyIT {
     eventually("nova-kms node backup --download before-leak.backup --node $url");
     ask("steal");
     eventually("nova-kms secret set planted" + AS_THIEF);
-    eventually("nova-kms key disable frozen" + AS_THIEF);
+    eventually("nova-kms key disable frozen --unused" + AS_THIEF);
     assertThat(abilities()).containsExactlyInAnyOrderElementsOf(listed(page, 0));
 
     List<MatchResult> steps = STEP.matcher(page).results().toList();

@@ -1,10 +1,13 @@
 package io.novakms.cli.keys;
 
 import io.novakms.caller.CallException;
+import io.novakms.cli.CommandException;
 import io.novakms.cli.ExitCode;
 import io.novakms.cli.Output;
+import io.novakms.keys.AppLocks;
 import java.util.List;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import tools.jackson.databind.JsonNode;
 
@@ -14,18 +17,32 @@ import tools.jackson.databind.JsonNode;
     description = {
       "Make every node refuse to derive or sign under a name.",
       "It covers NAME and NAME:..., with any policy and generation. Your wallet must be an admin of"
-          + " the app, its owner or an operator."
+          + " the app, its owner or an operator. NAME is always locked, but the command then fails if"
+          + " 'key list' shows no such key."
     },
     footer = "  nova-kms key disable agent-7 --app 2 --key owner.json")
 final class KeyDisableCommand extends ManagerSubcommand {
   @Parameters(paramLabel = "NAME", description = "A signing key's name, or a derived key's path.")
   private String name;
 
+  @Option(names = "--unused", description = "Succeed even if 'key list' does not show the key.")
+  private boolean isUnused;
+
   @Override
   ExitCode run(AppRoutes routes) {
     LockReport report =
         new LockReport(routes.call("locks/disable", Output.object().put("name", name)));
-    warnIfUnknown(routes);
+    try {
+      if (!isUnused) {
+        requireListed(routes, report.locks());
+      }
+    } catch (CommandException e) {
+      if (report.isConfirmed()) {
+        throw e;
+      }
+      // The missing members decide the exit code, because they may be the ones that know the key.
+      output().progress(e.getMessage() + ".");
+    }
     return report
         .requireConfirmed()
         .print(
@@ -37,29 +54,46 @@ final class KeyDisableCommand extends ManagerSubcommand {
                     + name
                     + ":...'.",
                 "This does not stop keys that were already fetched, signatures that were already"
-                    + " made, or the Capsule runtime's stored wallet."));
+                    + " made, a secret of this name, or the Capsule runtime's stored wallet."));
   }
 
   /** A misspelled name is disabled like any other, while the key that was meant keeps working. */
-  private void warnIfUnknown(AppRoutes routes) {
-    JsonNode keys;
+  private void requireListed(AppRoutes routes, AppLocks locks) {
+    List<JsonNode> rows;
     try {
-      keys = routes.call("keys/list", Output.object()).path("keys");
+      rows = routes.call("keys/list", Output.object()).path("keys").valueStream().toList();
     } catch (CallException e) {
-      output().progress("Warning: the name could not be compared with 'nova-kms key list'.");
+      throw new CommandException(
+          ExitCode.UNAVAILABLE,
+          ("'" + name + "' is now locked, but 'nova-kms key list' failed, so the name may be")
+              + " misspelled. Repeat this command, or add --unused if you are sure of the name");
+    }
+    if (rows.stream().anyMatch(row -> !isSecret(row) && isMeant(nameOf(row), locks))) {
       return;
     }
-    // The list has paths without their contexts.
-    boolean isKnown =
-        keys.valueStream()
-            .filter(key -> !key.path("kind").asString("").equals("secret"))
-            .map(key -> key.path("name").asString("") + ":")
-            .anyMatch(listed -> listed.startsWith(name + ":") || name.startsWith(listed));
-    if (!isKnown) {
-      output()
-          .progress(
-              "Warning: 'nova-kms key list' shows no signing or derived key with this name. Check"
-                  + " the spelling. A secret is not stopped by its name: delete it instead.");
-    }
+    String remedy =
+        rows.stream().anyMatch(row -> isSecret(row) && nameOf(row).equals(name))
+            ? "It shows a secret, which stays readable. Delete that with 'nova-kms secret delete %s --app %s'"
+                .formatted(name, routes.app())
+            : "If the name is misspelled, the key that you meant still works";
+    throw new CommandException(
+        ExitCode.NOT_FOUND,
+        ("'" + name + "' is now locked, but 'nova-kms key list' shows no signing or derived key")
+            + (" with this name. " + remedy + ". Lift this lock with 'nova-kms key enable', or")
+            + " add --unused for a key that the app has not used");
+  }
+
+  /** The list has paths without their contexts. */
+  private boolean isMeant(String listed, AppLocks locks) {
+    return name.startsWith(listed + ":")
+        || locks.disabling(listed).stream().anyMatch(lock -> lock.name().equals(name));
+  }
+
+  private static boolean isSecret(JsonNode row) {
+    return row.path("kind").asString("").equals("secret");
+  }
+
+  private static String nameOf(JsonNode row) {
+    return row.path("name").asString("");
   }
 }

@@ -25,9 +25,14 @@ record LockReport(JsonNode json) {
     return lock.by() + what + " at " + lock.at().truncatedTo(ChronoUnit.SECONDS) + ".";
   }
 
+  /** Returns whether every member has confirmed the change. */
+  boolean isConfirmed() {
+    return json.path("pending").isEmpty();
+  }
+
   /** Ends the command unless every member has confirmed the change. */
   LockReport requireConfirmed() {
-    if (!json.path("pending").isEmpty()) {
+    if (!isConfirmed()) {
       throw new CommandException(
           ExitCode.UNAVAILABLE,
           "members_pending",

@@ -71,7 +71,7 @@ class GenerationCommandsTest {
     DevSetup setup = new DevSetup().withData(data).withGenerations(2);
     try (DevCluster first = setup.start()) {
       // A change starts the key records, and each tick would then record the highest id.
-      in(first).run("key", "disable", "other", "--app", 2).ok();
+      in(first).run("key", "disable", "other", "--unused", "--app", 2).ok();
       for (int tick = 0; tick < 2; tick++) {
         in(first).run("node", "tick", "--node", first.node().url()).ok();
       }

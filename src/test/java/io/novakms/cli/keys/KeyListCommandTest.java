@@ -69,7 +69,7 @@ class KeyListCommandTest {
 
   @Test
   void probesAdminsAndRefusedRequestsAreNoUse() {
-    key("disable", "stopped").ok();
+    key("disable", "stopped", "--unused").ok();
 
     run("derive", "nova-kms/version").ok();
     key("show", "typo").ok();

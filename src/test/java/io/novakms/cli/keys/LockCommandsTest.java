@@ -43,7 +43,8 @@ class LockCommandsTest {
 
   @Test
   void disabledKeyNeitherSignsNorIsDerivedButIsStillShown() {
-    assertThat(key("disable", "agent").ok().out()).contains("already fetched", "stored wallet");
+    assertThat(key("disable", "agent", "--unused").ok().out())
+        .contains("already fetched", "stored wallet");
 
     Result refused = shell().run("sign", "agent", "--message", "hello");
     assertThat(refused.status()).isEqualTo(1);
@@ -57,7 +58,7 @@ class LockCommandsTest {
 
   @Test
   void enableFailsWhileAShorterNameCoversTheKey() {
-    key("disable", "agent").ok();
+    key("disable", "agent", "--unused").ok();
 
     Result result = key("enable", "agent:7");
 
@@ -111,11 +112,26 @@ class LockCommandsTest {
   }
 
   @Test
-  void nameThatTheAppHasNotUsedGetsAWarning() {
+  void misspelledNameIsLockedButFails() {
     shell().run("derive", "wallets", "--generation", 1).ok();
 
-    assertThat(key("disable", "walets").ok().err()).contains("Check the spelling");
-    assertThat(key("disable", "wallets:7").ok().err()).doesNotContain("Warning");
+    Result result = key("disable", "walets");
+
+    assertThat(result.status()).isEqualTo(4);
+    assertThat(result.err()).contains("now locked", "still works", "--unused");
+    assertThat(shell().run("derive", "walets").err()).contains("was disabled by");
+    key("disable", "wallets:7").ok();
+    key("disable", "wallets").ok();
+  }
+
+  @Test
+  void nameOfASecretFailsAndNamesTheDeletion() {
+    shell().piping("value").run("secret", "set", "api.key", "--app", 2).ok();
+
+    Result result = key("disable", "api.key");
+
+    assertThat(result.status()).isEqualTo(4);
+    assertThat(result.err()).contains("stays readable", "'nova-kms secret delete api.key --app 2'");
   }
 
   @Test
@@ -137,7 +153,7 @@ class LockCommandsTest {
 
   @Test
   void everyChangeIsAnAuditEventThatNamesTheWallet() {
-    key("disable", "agent").ok();
+    key("disable", "agent", "--unused").ok();
     key("enable", "agent").ok();
     key("min-generation", 1, "--yes").ok();
     key("unlock", "--by", owner).ok();

@@ -16,7 +16,8 @@ class RealLocksIT implements LockContract {
     node = new DevNode("--generations", "3");
     old = node.direct().inGeneration(0).encrypt(DATA);
     String app = "--app=" + node.description().at("/apps/0/app_id").asString();
-    Programs.run(directory, node.environment(), DevNode.command("key", "disable", "a", app));
+    Programs.run(
+        directory, node.environment(), DevNode.command("key", "disable", "a", "--unused", app));
     Programs.run(
         directory, node.environment(), DevNode.command("key", "min-generation", "1", "--yes", app));
     kms = node.direct();
