@@ -102,6 +102,7 @@ public final class LauncherPipe {
    */
   private static List<String> throughEnv(Map<String, String> callers, Map<String, String> added) {
     Map<String, String> environment = new LinkedHashMap<>(callers);
+    UserProgram.PASSWORDS.forEach(environment::remove);
     environment.putAll(added);
     List<String> assignments = new ArrayList<>();
     StringBuilder template = new StringBuilder("_nk_template=-i --");

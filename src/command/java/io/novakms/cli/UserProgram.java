@@ -23,8 +23,9 @@ public final class UserProgram {
   /** Java reports E2BIG only in the text of its exception. */
   private static final Pattern TOO_LARGE = Pattern.compile("error[=:] ?7\\b");
 
-  private static final List<String> PASSWORDS =
-      List.of("KMS_OWNER_PASSWORD", "KMS_CUSTODIAN_PASSWORD");
+  /** The passwords that people use with this command. No program that it starts inherits them. */
+  public static final List<String> PASSWORDS =
+      List.of("KMS_OWNER_PASSWORD", "KMS_CUSTODIAN_PASSWORD", "KMS_JMX_PASSWORD");
 
   @Spec(Spec.Target.MIXEE)
   private CommandSpec spec;
@@ -63,8 +64,8 @@ public final class UserProgram {
   public int run(Map<String, String> variables, Optional<Duration> killAfter, Runnable afterStop) {
     NovaKmsCommand root = NovaKmsCommand.of(spec);
     ProcessBuilder program = new ProcessBuilder(words);
-    warnAboutPasswords(variables);
     CallerEnvironment.restore(program.environment());
+    PASSWORDS.forEach(program.environment()::remove);
     program.environment().putAll(variables);
     try {
       return new SignalRelay(root.shell(), killAfter).run(program, afterStop);
@@ -90,7 +91,6 @@ public final class UserProgram {
     if (isMissing(words.get(0), variables.getOrDefault("PATH", System.getenv("PATH")))) {
       return notStarted();
     }
-    warnAboutPasswords(variables);
     for (String name : launcher.lostVariables()) {
       String warning =
           "WARNING: the shell drops the variable %s. Install GNU coreutils 8.30 or newer.";
@@ -129,16 +129,5 @@ public final class UserProgram {
         .output()
         .progress(name + " can't be started. Check its name and permissions" + remedy);
     return NOT_STARTED;
-  }
-
-  private void warnAboutPasswords(Map<String, String> replaced) {
-    NovaKmsCommand root = NovaKmsCommand.of(spec);
-    for (String name : PASSWORDS) {
-      if (root.shell().variable(name).isPresent() && !replaced.containsKey(name)) {
-        String warning =
-            "WARNING: %s inherits %s. Unset it unless the program needs that password.";
-        root.output().progress(warning.formatted(words.get(0), name));
-      }
-    }
   }
 }

@@ -149,6 +149,23 @@ class ReplacedProcessIT {
         .contains("reserves the variable RANDOM");
   }
 
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "nova-kms run --secret S0",
+        "NOVA_KMS_JAVA_OPTIONS=-Dnova-kms.env-expands=false nova-kms run --secret S0",
+        "nova-kms dev --port 0"
+      })
+  void programInheritsNoPasswordOfAPerson(String command) {
+    for (String whose : List.of("OWNER", "CUSTODIAN", "JMX")) {
+      launcher.with("KMS_" + whose + "_PASSWORD", "personal");
+    }
+
+    String seen = launcher.run("KEPT=1 " + command + " -- env").ok();
+
+    assertThat(seen).contains("KEPT=1").doesNotContain("personal", "NOVA_KMS_ORIGINAL");
+  }
+
   @Test
   void programOfTheDevelopmentNodeGetsTheCallersVariables() {
     String variables = "a.b=c home=d LANGUAGE=de JDK_JAVA_OPTIONS=-javaagent:of-the-program.jar";

@@ -73,16 +73,6 @@ class RunCommandTest {
     assertThat(result.out() + result.err()).isEmpty();
   }
 
-  @ParameterizedTest
-  @CsvSource({"KMS_OWNER_PASSWORD", "KMS_CUSTODIAN_PASSWORD"})
-  void warnsIfTheProgramInheritsAPersonsPassword(String name) {
-    shell.with(name, VALUE);
-
-    assertThat(run("--secret", "PLAIN").ok().err())
-        .contains("WARNING: sh inherits " + name)
-        .doesNotContain(VALUE);
-  }
-
   @Test
   void namesEveryMissingSecret() {
     assertNotStarted(run("--secret", "A,PLAIN,B=b.key"), 4, "no secret named A or b.key");

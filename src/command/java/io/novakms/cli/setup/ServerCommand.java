@@ -5,6 +5,7 @@ import io.novakms.cli.CommandException;
 import io.novakms.cli.ExitCode;
 import io.novakms.cli.RunnableJar;
 import io.novakms.cli.Subcommand;
+import io.novakms.cli.UserProgram;
 import io.novakms.config.NodeFile;
 import io.novakms.disk.Presence;
 import io.novakms.tool.SettingsFile;
@@ -106,10 +107,7 @@ public final class ServerCommand extends Subcommand {
       throw new ToolException(file + " does not exist. Create the directory with nova-kms init");
     }
     Map<String, String> environment = new HashMap<>(shell().environment());
-    // The node must not inherit the passwords that people use with this command.
-    environment
-        .keySet()
-        .removeAll(List.of("KMS_OWNER_PASSWORD", "KMS_CUSTODIAN_PASSWORD", "KMS_JMX_PASSWORD"));
+    UserProgram.PASSWORDS.forEach(environment::remove);
     environment.remove(NodeFile.DIRECTORY);
     Map<String, String> settings = new HashMap<>(SettingsFile.read(file));
     warnIfOther(
