@@ -86,7 +86,7 @@ def hashing(bench: Bench) -> None:
     """A file of 1,000 MB. The time for an empty file is subtracted."""
     bench.run(f"truncate -s {1000 * MEGABYTE} large; : > empty; cksum large")
     for algorithm, digest in ("p256", "sha256"), ("p384", "sha384"), ("ml-dsa-87", "shake256"):
-        sign = f"nova-kms sign release --algorithm {algorithm} --file"
+        sign = f"nova-kms sign release --algorithm {algorithm} --allow-empty --file"
         openssl = f"openssl dgst -{digest} {'-xoflen 64' if digest == 'shake256' else ''} large"
         pairs = [
             (bench.run(f"{sign} large")[0] - bench.run(f"{sign} empty")[0], bench.run(openssl)[0])

@@ -57,6 +57,22 @@ class AppCommandsTest {
   }
 
   @Test
+  void ciphertextOfASecretIsPrintedOnlyOnRequest() {
+    String key = "nova-kms/secrets/guarded";
+    String ciphertext = "NKE\2\0\0" + "z".repeat(60);
+    shell.piping(ciphertext).run("kv", "put", key).ok();
+    shell.piping(ciphertext).run("kv", "put", "row").ok();
+
+    Result refused = shell.run("kv", "get", key);
+
+    assertThat(refused.status()).isEqualTo(2);
+    assertThat(refused.out()).isEmpty();
+    assertThat(refused.err()).contains("run --policy", "--ciphertext");
+    assertThat(shell.run("kv", "get", key, "--ciphertext").ok().out()).isEqualTo(ciphertext);
+    assertThat(shell.run("kv", "get", "row").ok().out()).isEqualTo(ciphertext);
+  }
+
+  @Test
   void listsReservedKeysOnlyIfThePrefixOrTheOptionAsks() {
     String key = "nova-kms/secrets/listed";
     shell.piping("value").run("kv", "put", key).ok();

@@ -85,6 +85,9 @@ final class CommandCipherAdapter implements Client {
   private ObjectNode cipher(JsonNode request, byte[] value) {
     List<Object> words = new ArrayList<>(List.of(request.path("do").asString()));
     words.addAll(List.of("--file", write(directory.resolve("value"), value)));
+    if (words.contains("encrypt")) {
+      words.add("--allow-empty");
+    }
     words.add("--associated-data=" + request.path("associated_data").asString());
     if (request.has("erasable_key")) {
       words.add("--erasable-key=" + request.path("erasable_key").asString());
@@ -110,7 +113,7 @@ final class CommandCipherAdapter implements Client {
     Path file = write(directory.resolve("value"), stored);
     ObjectNode answer = run("kv", "put", ERASABLE + name, "--if-absent", "--file", file);
     return answer.path("error").asString().equals("conflict")
-        ? run("encrypt", "--erasable-key", name)
+        ? run("encrypt", "--allow-empty", "--erasable-key", name)
         : answer;
   }
 

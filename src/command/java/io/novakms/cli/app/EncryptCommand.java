@@ -4,6 +4,7 @@ import io.novakms.caller.ClusterCaller;
 import io.novakms.cli.Output;
 import java.util.Base64;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 
 /** {@code nova-kms encrypt}. */
 @Command(
@@ -14,9 +15,12 @@ import picocli.CommandLine.Command;
     },
     footer = "  printf hello | nova-kms encrypt --associated-data notes/7 > note.txt")
 public final class EncryptCommand extends CipherCommand {
+  @Mixin private EmptyInput empty;
+
   @Override
   void run(ClusterCaller nodes) {
     byte[] value = input().secret(file, "Value: ", MAX_INPUT_BYTES);
+    empty.check(value.length == 0);
     byte[] ciphertext = cipher(nodes).encrypt(value, associatedData, erasableKey());
     if (nodes.isDevelopment()) {
       output().progress(AppCipher.DEVELOPMENT_WARNING);

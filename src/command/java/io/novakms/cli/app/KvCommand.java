@@ -5,6 +5,8 @@ import io.novakms.caller.ClusterCaller;
 import io.novakms.cli.CommandException;
 import io.novakms.cli.ExitCode;
 import io.novakms.cli.Output;
+import io.novakms.crypto.CiphertextHeader;
+import io.novakms.model.SecretName;
 import io.novakms.tool.ToolException;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
@@ -51,6 +53,9 @@ public final class KvCommand {
     @Parameters(paramLabel = "KEY", description = "The key.")
     private String key;
 
+    @Option(names = "--ciphertext", description = "Print the ciphertext of a secret with a policy.")
+    private boolean acceptsCiphertext;
+
     @Mixin private ReadOptions read;
 
     @Override
@@ -58,6 +63,14 @@ public final class KvCommand {
       JsonNode found =
           nodes.call("GET", DATA + "?key=" + encoded(key) + read.query(), Optional.empty());
       byte[] value = Base64.getDecoder().decode(found.required("value").asString(""));
+      if (key.startsWith(SecretName.KEY_PREFIX)
+          && CiphertextHeader.isSecretWithPolicy(value)
+          && !acceptsCiphertext) {
+        throw new ToolException(
+            key
+                + " was set with a policy, so only its ciphertext is stored. Read its value with"
+                + " 'nova-kms run --policy FILE', or add --ciphertext");
+      }
       output().result(shown(found), () -> output().bytes(value));
     }
   }
@@ -79,8 +92,7 @@ public final class KvCommand {
     @Option(names = "--ttl-ms", paramLabel = "N", description = "Expire after N milliseconds.")
     private long ttlMs;
 
-    @Option(names = "--allow-empty", description = "Store the value even if it is empty.")
-    private boolean allowsEmpty;
+    @Mixin private EmptyInput empty;
 
     @Option(names = "--if-absent", description = "Write only if the key has no value.")
     private boolean ifAbsent;
@@ -94,10 +106,7 @@ public final class KvCommand {
     @Override
     void run(ClusterCaller nodes) {
       byte[] value = input().secret(Optional.ofNullable(file), "Value: ", MAX_INPUT_BYTES);
-      if (value.length == 0 && !allowsEmpty) {
-        throw new ToolException(
-            "The value is empty, as after a failed command, so nothing was stored. Add --allow-empty to store an empty value");
-      }
+      empty.check(value.length == 0);
       ObjectNode body = Output.object().put("key", key).put("ttl_ms", ttlMs);
       body.put("value", Base64.getEncoder().encodeToString(value));
       if (ifAbsent) {

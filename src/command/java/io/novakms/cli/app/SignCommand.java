@@ -9,6 +9,9 @@ import io.novakms.crypto.MessageDigests;
 import io.novakms.crypto.SigningAlgorithm;
 import io.novakms.model.Hex;
 import io.novakms.tool.ToolException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.PushbackInputStream;
 import java.nio.file.Path;
 import java.util.Base64;
 import java.util.Optional;
@@ -56,6 +59,7 @@ public final class SignCommand extends AppCommand {
   private boolean isRaw;
 
   @Mixin private GenerationOption generationOption;
+  @Mixin private EmptyInput empty;
 
   /** What to sign. */
   static final class Payload {
@@ -129,14 +133,26 @@ public final class SignCommand extends AppCommand {
 
   private String digestOfFile(SigningAlgorithm known, JsonNode signer) {
     byte[] publicKey = Hex.decode(signer.required("public_key").asString(""));
-    return Hex.encode(input().read(payload.file, in -> MessageDigests.of(known, publicKey, in)));
+    return Hex.encode(
+        input().read(payload.file, in -> MessageDigests.of(known, publicKey, checked(in))));
+  }
+
+  /** A pipe has no size, so this looks at the first byte. */
+  private InputStream checked(InputStream in) throws IOException {
+    byte[] first = in.readNBytes(1);
+    empty.check(first.length == 0);
+    PushbackInputStream whole = new PushbackInputStream(in);
+    whole.unread(first);
+    return whole;
   }
 
   private void addPayload(ObjectNode request) {
     if (payload.message != null) {
+      empty.check(payload.message.isEmpty());
       request.put("message", payload.message);
     } else if (payload.file != null) {
       byte[] bytes = input().bytes(payload.file, MAX_INPUT_BYTES);
+      empty.check(bytes.length == 0);
       request.put("message_base64", Base64.getEncoder().encodeToString(bytes));
     } else if (payload.digest != null) {
       request.put("digest", payload.digest);

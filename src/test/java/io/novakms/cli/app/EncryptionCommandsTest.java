@@ -49,14 +49,23 @@ class EncryptionCommandsTest {
   }
 
   @Test
+  void emptyInputIsRefused() {
+    Result result = app(0).piping("").run("encrypt");
+
+    assertThat(result.status()).isEqualTo(2);
+    assertThat(result.out()).isEmpty();
+    assertThat(result.err()).contains("--allow-empty");
+  }
+
+  @Test
   void encryptsInFormat2WithTheLatestGenerationAndWarns() {
-    Result result = app(0).run("encrypt", "--json");
+    Result result = app(0).run("encrypt", "--allow-empty", "--json");
 
     assertThat(Base64.getDecoder().decode(result.json().path("ciphertext").asString()))
         .startsWith('N', 'K', 'E', 2, 1, 0)
         .hasSize(54);
     assertThat(result.err()).contains("development node");
-    assertThat(app(0).run("encrypt", "--json").out()).isNotEqualTo(result.out());
+    assertThat(app(0).run("encrypt", "--allow-empty", "--json").out()).isNotEqualTo(result.out());
   }
 
   @Test
@@ -113,7 +122,7 @@ class EncryptionCommandsTest {
   @Test
   void tellsMissingDamagedAndErasedKeysApart() {
     String option = "--erasable-key=a b&c";
-    assertFails(app(0).run("encrypt", option, "--json"), 4, "key_missing");
+    assertFails(app(0).piping("value").run("encrypt", option, "--json"), 4, "key_missing");
     store("a b&c", LIVE);
     TestShell reader = app(0).piping(app(0).piping("value").run("encrypt", option).ok().out());
     assertThat(reader.run("decrypt", option, "--json").json().path("value").asString())

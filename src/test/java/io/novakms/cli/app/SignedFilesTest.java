@@ -84,6 +84,17 @@ class SignedFilesTest {
         .isEqualTo(signature(algorithm, "--message", "hello"));
   }
 
+  @ParameterizedTest
+  @CsvSource({"p384, --file=-", "ed25519, --file=-", "secp256k1, --message="})
+  void emptyInputIsSignedOnlyOnRequest(String algorithm, String input) {
+    TestShell.Result refused = shell.piping("").run("sign", "k", "--algorithm", algorithm, input);
+
+    assertThat(refused.status()).isEqualTo(2);
+    assertThat(refused.out()).isEmpty();
+    assertThat(refused.err()).contains("--allow-empty");
+    assertThat(signature(algorithm, input, "--allow-empty")).isNotEmpty();
+  }
+
   @Test
   void missingFileIsNamed() {
     assertThat(shell.run("sign", "k", "--algorithm", "ml-dsa-87", "--file", "absent.tar").err())
