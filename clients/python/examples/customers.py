@@ -1,7 +1,7 @@
 """A table of customers whose email addresses are encrypted, searchable and erasable.
 
     pip install sqlalchemy
-    nova-kms dev -- python customers.py [DATABASE_URL]
+    nova-kms dev --data .nova-kms -- python customers.py [DATABASE_URL]
 
 It works with SQLite, and with PostgreSQL through psycopg or psycopg2.
 """

@@ -35,8 +35,8 @@ import tools.jackson.databind.JsonNode;
           + " until Ctrl-C."
     },
     footer = {
-      "  nova-kms dev -- python app.py",
-      "  nova-kms dev --seed my-project --data .nova-kms -- bash",
+      "  nova-kms dev --data .nova-kms -- python app.py",
+      "  nova-kms dev --seed my-project -- pytest",
       "  nova-kms dev --port 0 --apps 2 --json --exit-with-stdin"
     })
 final class DevCommand extends Subcommand implements IExitCodeGenerator {
@@ -122,7 +122,14 @@ final class DevCommand extends Subcommand implements IExitCodeGenerator {
             settings,
             generations,
             listenAddress());
-    output().progress("Starting a development node. NOT FOR PRODUCTION: its keys are not secret.");
+    String loss =
+        seed == null
+            ? " that keeps nothing: without --data DIR, each run has new keys and no values"
+            : " that keeps no values: without --data DIR, each run starts empty";
+    output()
+        .progress(
+            "Starting a development node%s. NOT FOR PRODUCTION: its keys are not secret."
+                .formatted(data == null ? loss : ""));
     if (!options.listen().equals(ListenAddress.LOOPBACK)) {
       output()
           .progress(

@@ -257,7 +257,8 @@ class AppCommandsTest {
   void devPrintsAShellScriptWithAWarningAndRemovesItsFilesWhenInputEnds() {
     Result result = new TestShell().run("dev", "--port", 0, "--exit-with-stdin").ok();
 
-    assertThat(result.err()).contains("NOT FOR PRODUCTION");
+    assertThat(result.err().lines().findFirst().orElseThrow())
+        .contains("keeps nothing", "--data", "NOT FOR PRODUCTION");
     assertThat(result.out().lines()).allMatch(line -> line.matches("# .*|export [A-Z_]+=\\S+"));
     String settings = result.out().replaceFirst("(?s).*NOVA_KMS_SETTINGS=(\\S+).*", "$1");
     assertThat(Path.of(settings).getParent()).isAbsolute().doesNotExist();
