@@ -34,7 +34,7 @@ from nova_kms import NovaKms, PolicyDenied, Refused
 from nova_kms.account import KmsAccount
 from nova_kms.testing import AsyncFakeKms, FakeKms
 
-PAYEE = Web3.to_checksum_address("0x" + "1a" * 20)
+PAYEE = Web3.to_checksum_address("0x" + "1a" * 19 + "01")
 USDC = "0x833589fCD6eDb6E08f4c7C32D4f71b54bdA02913"
 FEES = {"maxFeePerGas": 10**10, "maxPriorityFeePerGas": 10**9}
 ACCESS = [{"address": PAYEE, "storageKeys": ["0x" + "00" * 32]}]

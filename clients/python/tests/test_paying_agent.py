@@ -26,7 +26,7 @@ from nova_kms.x402 import KmsSigner
 CHAIN_ID = 31337
 NETWORK = f"eip155:{CHAIN_ID}"
 SELLER = Web3.to_checksum_address("0x" + "5e" * 20)
-RECOVERY = Web3.to_checksum_address("0x" + "7e" * 20)
+RECOVERY = Web3.to_checksum_address("0x" + "7e" * 19 + "01")
 DOLLAR = 10**6
 WINDOW = 60  # The shortest that a policy can have.
 

@@ -18,9 +18,9 @@ from x402.schemas import PaymentRequirements
 from nova_kms import BudgetExceeded, NovaKms, Policy, PolicyDenied
 
 USDC = Web3.to_checksum_address("0x833589fcd6edb6e08f4c7c32d4f71b54bda02913")
-SELLER = Web3.to_checksum_address("0x" + "5e" * 20)
-SAFE = Web3.to_checksum_address("0x" + "5a" * 20)
-RECOVERY = Web3.to_checksum_address("0x" + "7e" * 20)
+SELLER = Web3.to_checksum_address("0x" + "5e" * 19 + "01")
+SAFE = Web3.to_checksum_address("0x" + "5a" * 19 + "01")
+RECOVERY = Web3.to_checksum_address("0x" + "7e" * 19 + "01")
 DOLLAR = 10**6
 
 

@@ -193,6 +193,21 @@ def test_sweep_that_finds_nothing_names_where_funds_may_be(
     assert account.sweep(w3, own_address_only=True) is None
 
 
+@pytest.mark.parametrize(
+    "digits", ["3" * 40, "deadbeef" * 5, "0" * 36 + "dead", "dead" + "0" * 16 + "42069" * 4]
+)
+def test_nothing_is_sent_to_a_placeholder_or_a_burn_address(
+    w3: Web3, name: str, digits: str
+) -> None:
+    account = FakeKms().account(name, policy=way_out("0x" + digits))
+    fund(w3, account.address)
+
+    for to in (None, "0x" + digits):
+        with pytest.raises(ValueError, match="placeholder or a burn address"):
+            account.sweep(w3, to=to)
+    assert w3.eth.get_transaction_count(account.address) == 0
+
+
 def test_unclear_recipient_or_token_is_named(w3: Web3, name: str) -> None:
     first, second = w3.eth.accounts[2:4]
     account = FakeKms().account(name, policy=way_out(first, second))

@@ -4,6 +4,11 @@ import type { Policy } from './policy.js';
 
 export const TRANSFER = 'transfer(address,uint256)';
 const UNLIMITED = (2n ** 256n - 1n).toString();
+/**
+ * Nobody has a key for a short pattern that repeats, the range of precompiles and 0x…dEaD, or an
+ * address that starts with 0xdEaD and zeros.
+ */
+const PLACEHOLDER = /^0x((.{1,10})\2+|0{36}.*|dead0{16}.*)$/i;
 
 interface Rule {
   to: Hex[] | 'any';
@@ -29,6 +34,15 @@ export function recoveryAddress(policy: Policy | undefined, token: Hex | undefin
   throw new TypeError(
     `the key's policy has ${only ? 'several recovery addresses' : 'no recovery address'} for ${token ?? 'ether'}; name the recipient with 'to'`,
   );
+}
+
+/** Throws if the address is a placeholder or a burn address. */
+export function checkRecipient(address: Hex): void {
+  if (PLACEHOLDER.test(address)) {
+    throw new TypeError(
+      `${address} is a placeholder or a burn address, so nothing was sent; name an address that you control with 'to', or send a transaction of your own to burn the funds`,
+    );
+  }
 }
 
 /** Names the Safe or smart account that the policy lets its key control, if there is one. */

@@ -5,7 +5,7 @@ import { callData, checksummed, prefixed, readAddress, type Hex } from './ethere
 import { readText } from './json.js';
 import { checkOptions, milliseconds } from './options.js';
 import type { Policy } from './policy.js';
-import { otherFunds, recoveryAddress, TRANSFER } from './recovery.js';
+import { checkRecipient, otherFunds, recoveryAddress, TRANSFER } from './recovery.js';
 import { rollupFee } from './rollups.js';
 import { chainOf, type Chain, type Rpc } from './rpc.js';
 import { baseFee, countOf, quantity, readWord } from './sending.js';
@@ -24,7 +24,7 @@ export interface SweepOptions {
   rpc: Rpc;
   /** The address of an ERC-20 token. Without it, the call sends ether. */
   token?: string;
-  /** The recipient. The default is the recovery address in the key's policy. */
+  /** The recipient. The default is the policy's recovery address. A placeholder is refused. */
   to?: string;
   /** Accepts that there is nothing to send, although the key controls a Safe or a smart account. */
   ownAddressOnly?: boolean;
@@ -60,6 +60,7 @@ export async function sweep(
   const deadline = new Deadline(milliseconds('timeoutMs', timeoutMs), undefined, signal);
   const token = optionalAddress('token', options.token);
   const to = optionalAddress('to', options.to) ?? recoveryAddress(policy, token);
+  checkRecipient(to);
   const from = account.address;
   const chainId = BigInt(await chain('eth_chainId'));
   const pendingCount = () => countOf(chain, from, 'pending');

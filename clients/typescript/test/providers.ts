@@ -10,7 +10,7 @@ import { connect, ETHER } from './chain.js';
 import { front, type Told } from './front.js';
 import { wayOut } from './sending.js';
 
-const RECOVERY = viem.getAddress(`0x${'6f'.repeat(20)}`);
+const RECOVERY = viem.getAddress(`0x${'6f'.repeat(19)}01`);
 const SCROLL = '0x5300000000000000000000000000000000000002';
 const MORPH = '0x530000000000000000000000000000000000000F';
 const L1_FEE = 10n ** 15n;

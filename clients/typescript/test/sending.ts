@@ -10,7 +10,7 @@ import { connect, ETHER, Safe } from './chain.js';
 import { front } from './front.js';
 import { startAnvil } from './programs.js';
 
-const PAYEE = viem.getAddress(`0x${'2b'.repeat(20)}`);
+const PAYEE = viem.getAddress(`0x${'2b'.repeat(19)}01`);
 const TOKEN = viem.getAddress(`0x${'3c'.repeat(20)}`);
 const REVERTS = viem.getAddress(`0x${'4d'.repeat(20)}`);
 const ORACLE = '0x420000000000000000000000000000000000000F';
@@ -173,8 +173,20 @@ export async function sending(t: TestContext, kms: NovaKms, url: string): Promis
     }
   });
 
+  await t.test('a sweep sends nothing to a placeholder or a burn address', async () => {
+    const burns = [`0x${'0'.repeat(36)}dead`, `0xdead${'0'.repeat(16)}${'42069'.repeat(4)}`];
+    for (const to of [`0x${'3'.repeat(40)}`, `0x${'deadbeef'.repeat(5)}`, ...burns]) {
+      const account = await funded('placeholder', { policy: wayOut(to) });
+      const before = await anvil.ether(account.address);
+
+      await assert.rejects(account.sweep({ rpc: url }), /placeholder or a burn address/);
+      await assert.rejects(account.sweep({ rpc: url, to }), /placeholder or a burn address/);
+      assert.equal(await anvil.ether(account.address), before);
+    }
+  });
+
   await t.test('a sweep empties the account into the recovery address of its policy', async (t) => {
-    const to = viem.getAddress(`0x${'5e'.repeat(20)}`);
+    const to = viem.getAddress(`0x${'5e'.repeat(19)}01`);
     const account = await funded('sweep', { policy: wayOut(to) });
     await anvil.giveTokens(TOKEN, account.address, 77n);
     const provider = new ethers.JsonRpcProvider(url);

@@ -45,7 +45,7 @@ export const stray = await deployToken();
 export const TOKENS = [usdc.address, stray.address];
 export const recovery = await createSafe('1');
 export const seller = `0x${'5e'.repeat(20)}`;
-export const ADDRESSES = { USDC: usdc.address, MULTISIG: recovery };
+export const ADDRESSES = { USDC: usdc.address, RECOVERY: recovery };
 
 export async function fund(address, amount) {
   await chain.sendEther(address);

@@ -11,7 +11,7 @@ const USDC_ON_ETHEREUM = '0xA0b86991c6218b36c1d19D4a2e9Eb0cE3606eB48';
 const ROUTER_ON_ETHEREUM = '0x68b3465833fb72A70ecDF485E0e4C7bD8665Fc45';
 const FIRST_ROUTER = '0xE592427A0AEce92De3Edee1F18E0157C05861564';
 const NATIVE = `0x${'e'.repeat(40)}`;
-const PAYEES = [`0x${'6a'.repeat(20)}`, `0x${'6b'.repeat(20)}`];
+const PAYEES = [`0x${'6a'.repeat(19)}01`, `0x${'6b'.repeat(19)}01`];
 
 /** Returns a seeded generator of numbers from 0 to 1: Park and Miller's minimal standard. */
 export function seeded(seed) {

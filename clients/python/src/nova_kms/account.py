@@ -18,7 +18,7 @@ from .ethereum import checksummed, keccak256, prefixed, read_address
 from .operations import malformed
 from .policy import Policy
 from .privacy import stays_in_process
-from .recovery import other_funds, recovery_address
+from .recovery import check_recipient, other_funds, recovery_address
 from .transactions import authorization_fields, transaction_fields
 from .typed_data import DOMAIN, hash_parts, typed_data_fields
 from .values import Signature
@@ -181,8 +181,9 @@ class KmsAccount(LocalAccount):
             The receipt, or None if the balance is zero, or for ether no more than the fee.
 
         Raises:
-            ValueError: If the recipient is not clear, ``token`` is not a token, or the account
-                can't pay the fee of a token's transfer or an unknown rollup's L1 fee.
+            ValueError: If the recipient is not clear, or is a placeholder or a burn address;
+                ``token`` is not a token; or the account can't pay the fee of a token's transfer or
+                an unknown rollup's L1 fee.
             Refused: If there is nothing to send, and the funds may be in such an account.
         """
         from .sweep import sweep  # noqa: PLC0415
@@ -190,7 +191,8 @@ class KmsAccount(LocalAccount):
         contract = None if token is None else read_address("token", prefixed(token))
         if to is None:
             to = recovery_address(self._policy, w3.eth.chain_id, contract)
-        receipt = sweep(w3, self, contract, read_address("to", prefixed(to)), timeout)
+        recipient = check_recipient(read_address("to", prefixed(to)))
+        receipt = sweep(w3, self, contract, recipient, timeout)
         if receipt is None and not own_address_only and (holder := other_funds(self._policy)):
             raise Refused(
                 f"sweep found nothing to send at {self.address}, and does not reach the funds in "

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Mapping
 from typing import Any
 
@@ -9,6 +10,19 @@ from .policy import ANY, Policy
 
 _EVERYTHING = str(2**256 - 1)
 _TRANSFER = "transfer(address,uint256)"
+# Nobody has a key for a short pattern that repeats, the range of precompiles and 0x…dEaD, or an
+# address that starts with 0xdEaD and zeros.
+_PLACEHOLDER = re.compile(r"0x((.{1,10})\2+|0{36}.*|dead0{16}.*)")
+
+
+def check_recipient(address: str) -> str:
+    """Returns the address, or raises ValueError if it is a placeholder or a burn address."""
+    if _PLACEHOLDER.fullmatch(address.lower()):
+        raise ValueError(
+            f"{address} is a placeholder or a burn address, so nothing was sent; pass an address "
+            "that you control as 'to', or send a transaction of your own to burn the funds"
+        )
+    return address
 
 
 def recovery_address(policy: Policy | None, chain_id: int, token: str | None) -> str:

@@ -16,10 +16,14 @@ import tools.jackson.databind.JsonNode;
 /** The manual's recipes say what the product does. */
 class PoliciesDocTest {
   private static final Path EXAMPLES = Path.of("docs/examples");
+  private static final String PLACEHOLDER = "0x" + "3".repeat(40);
+  private static final String RECOVERY = "0x" + "3".repeat(39) + "a";
+  private static final String SAFE = "0x" + "5".repeat(39) + "a";
 
   @Test
   void everyRecipeWritesItsExampleWithoutAWarning() throws IOException {
-    String manual = manual().replace("\\\n", "");
+    String manual =
+        manual().replace("\\\n", "").replace("$RECOVERY", RECOVERY).replace("$SAFE", SAFE);
     for (MatchResult variable : matches("(?m)^ *([A-Z]+)=(\\w+)", manual)) {
       manual = manual.replace("$" + variable.group(1), variable.group(2));
     }
@@ -28,8 +32,10 @@ class PoliciesDocTest {
     assertThat(recipes).hasSize(4);
     for (MatchResult recipe : recipes) {
       String policy = new TestShell().run((Object[]) recipe.group(1).split(" +")).ok().out();
-      assertThat(EXAMPLES.resolve(recipe.group(2))).hasContent(policy);
+      String example = policy.replace(RECOVERY, PLACEHOLDER).replace(SAFE, "0x" + "5".repeat(40));
+      assertThat(EXAMPLES.resolve(recipe.group(2))).hasContent(example);
       assertThat(strictCheck(policy)).isZero();
+      assertThat(strictCheck(example)).as("the check of a copied example").isOne();
     }
   }
 
@@ -40,7 +46,7 @@ class PoliciesDocTest {
 
     assertThat(manual()).contains("In `payer`, those are the last three");
     for (int i = 0; i < rules.size(); i++) {
-      assertThat(rules.get(i).toString().contains("0x" + "3".repeat(40)))
+      assertThat(rules.get(i).toString().contains(PLACEHOLDER))
           .as("rule %d names the recovery address", i)
           .isEqualTo(i >= rules.size() - 3);
     }

@@ -2,13 +2,22 @@ package io.novakms.cli.keys;
 
 import io.novakms.cli.keys.WellKnownAddresses.Role;
 import io.novakms.policy.Rule;
+import io.novakms.policy.TransactionRule;
 import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.regex.Pattern;
 
-/** Finds well-known addresses that can't do what a rule expects of them. */
+/** Finds placeholders, and well-known addresses that can't do what a rule expects of them. */
 final class AddressWarnings {
+  /**
+   * Addresses for which nobody has a key: a short pattern that repeats, the range of precompiles
+   * and 0x…dEaD, and those that start with 0xdEaD and zeros. The clients' sweep has the same rule.
+   */
+  private static final Pattern PLACEHOLDER =
+      Pattern.compile("0x((.{1,10})\\2+|0{36}.*|dead0{16}.*)");
+
   private final BigInteger chain;
   private final List<String> warnings = new ArrayList<>();
 
@@ -20,6 +29,9 @@ final class AddressWarnings {
   static List<String> of(Rule rule) {
     AddressWarnings found = new AddressWarnings(HeldTokens.chain(rule));
     Action.of(rule).ifPresent(action -> found.visit(action, HeldTokens.contracts(rule)));
+    if (rule instanceof TransactionRule transaction && transaction.call().isEmpty()) {
+      found.checkPlaceholders(HeldTokens.contracts(rule));
+    }
     return found.warnings;
   }
 
@@ -29,16 +41,29 @@ final class AddressWarnings {
     if (KnownContracts.transfersTokens(action) && action.named("token").isEmpty()) {
       check(contracts, Role.TOKEN);
       check(to, Role.RECIPIENT);
+      checkPlaceholders(to);
     } else if (action.named("tokenIn").isPresent() && action.named("deadline").isEmpty()) {
       check(contracts, Role.ROUTER);
     } else if (action.name().equals(UserOperations.TYPE)) {
       check(contracts, Role.ENTRY_POINT);
     } else if (action.name().equals("SafeTx")) {
       check(contracts, Role.SAFE);
+      checkPlaceholders(contracts);
     }
     // A smart account sends its nested call to the contract in 'to'.
     List<String> next = action.named("to").isPresent() ? to : contracts;
     action.all().flatMap(slot -> slot.call().stream()).forEach(nested -> visit(nested, next));
+  }
+
+  private void checkPlaceholders(List<String> addresses) {
+    addresses.stream()
+        .filter(PLACEHOLDER.asMatchPredicate())
+        .map(
+            address ->
+                address
+                    + " is a placeholder or a burn address, so funds that go there are lost. Use"
+                    + " an address that somebody controls.")
+        .forEach(warnings::add);
   }
 
   private void check(List<String> addresses, Role role) {

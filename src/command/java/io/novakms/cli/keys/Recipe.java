@@ -112,9 +112,6 @@ abstract class Recipe extends Subcommand {
     output.result(json, () -> output.bytes(draft.text().getBytes(StandardCharsets.UTF_8)));
     WorstCases.of(policy, tokens).forEach(output::progress);
     warnings.forEach(warning -> output.progress("Warning: " + warning));
-    if (recovery.address().matches("0x(.)\\1+")) {
-      output.progress("Warning: --recovery looks like a placeholder. Do not fund this key.");
-    }
     return ExitCode.OK;
   }
 

@@ -14,7 +14,7 @@ import tools.jackson.databind.node.ObjectNode;
 
 /** What the explanation of a handwritten policy says about the Glamsterdam fork. */
 class ForkEffectsTest {
-  private static final String ADDRESS = "0x" + "12".repeat(20);
+  private static final String ADDRESS = "0x" + "12".repeat(19) + "01";
 
   @ParameterizedTest
   @CsvSource(

@@ -81,10 +81,13 @@ class PolicyCheckCommandTest {
   @Test
   void strictFailsOnlyIfThereIsAWarning() {
     String hazardous = AGENTS.at("/policies/2/policy").toString();
+    String example = BOUNDED.at("/policies/6/policy").toString();
 
     assertThat(check(hazardous).ok().out()).contains("Warning: ");
     assertThat(check(hazardous, "--strict").status()).isEqualTo(1);
-    assertThat(check(BOUNDED.at("/policies/6/policy").toString(), "--strict").status()).isZero();
+    assertThat(check(example, "--strict").out()).contains("is a placeholder");
+    assertThat(check(example.replace("3".repeat(40), "3".repeat(39) + "a"), "--strict").status())
+        .isZero();
   }
 
   @Test

@@ -39,8 +39,8 @@ class PolicyNewCommandTest {
   private static final String SAFE = "0xd3d95676654eeca8273031461dec42f662853151";
   private static final String PERMIT2 = "0x000000000022d473030f116ddee9f6b43ac78ba3";
   private static final String X402_PROXY = "0x402085c248eea27d92e8b30b2c58ed07f9e20001";
-  private static final String RECOVERY = "0x" + "33".repeat(20);
-  private static final String THIRD_PARTY = "0x" + "66".repeat(20);
+  private static final String RECOVERY = "0x" + "33".repeat(19) + "01";
+  private static final String THIRD_PARTY = "0x" + "66".repeat(19) + "01";
   private static final String ROUTER = "0x" + "44".repeat(20);
   private static final String BOUGHT = "0x" + "55".repeat(20);
   private static final String SELF = "0x" + "77".repeat(20);
@@ -198,6 +198,11 @@ class PolicyNewCommandTest {
           smart-account | --recovery=0x4200000000000000000000000000000000000006 | as a recipient
           safe-owner | --safe=0x0000000000000000000000000000000000000000 | as a Safe
           safe-owner | --payee=0x0000000000000000000000000000000000000000 | as a recipient
+          payer | --recovery=0x3333333333333333333333333333333333333333 | is a placeholder or a burn
+          trader | --recovery=0x1234567890123456789012345678901234567890 | is a placeholder or a burn
+          smart-account | --recovery=0xdead000000000000000042069420694206942069 | or a burn address
+          payer | --payee=0x000000000000000000000000000000000000dEaD | or a burn address
+          safe-owner | --safe=0x5555555555555555555555555555555555555555 | is a placeholder or a burn
           payer | --chain=84532 --token=USDC | is USDC on Base, but
           payer | --max-fee=0.0000005 | too small for any transaction at 0.01 gwei
           payer | --chain=137 --max-fee=0.001 | too small for any transaction at 25 gwei

@@ -21,7 +21,7 @@ import tools.jackson.databind.node.ObjectNode;
  */
 class PolicyWarningsTest {
   private static final String STRAY_FUNDS = "Funds that reach this address can be locked forever";
-  private static final String ADDRESS = "'0x" + "11".repeat(20) + "'";
+  private static final String ADDRESS = "'0x" + "11".repeat(19) + "01'";
   private static final String ETHER_EXIT = transaction("{'max_value': '1000000000000000000'}");
   private static final String SAFE_TX =
       "SafeTx(address to,uint256 value,bytes data,uint8 operation,uint256 safeTxGas,uint256"
