@@ -2,6 +2,7 @@ package io.novakms.cli;
 
 import io.novakms.caller.NodeAddress;
 import io.novakms.crypto.Keccak;
+import io.novakms.crypto.LenientJson;
 import io.novakms.crypto.StrictJson;
 import io.novakms.disk.DurableFiles;
 import io.novakms.model.Hex;
@@ -85,7 +86,7 @@ public record LastKnownNodes(Instant readAt, List<NodeAddress> nodes) {
 
   private static NodeAddress node(JsonNode json) {
     return new NodeAddress(
-        ANY_URL.check(json.path("url").asString("")),
+        ANY_URL.check(LenientJson.text(json.path("url"))),
         Wallet.parse(json.path("wallet").asString("")),
         TeePublicKey.parse(json.path("tee_pubkey").asString("")));
   }

@@ -11,6 +11,7 @@ import io.novakms.secret.custody.ClusterIdentity;
 import io.novakms.tool.NodeClient;
 import io.novakms.tool.OriginCheck;
 import io.novakms.tool.ToolException;
+import java.math.BigInteger;
 import java.util.List;
 import java.util.Optional;
 import tools.jackson.databind.JsonNode;
@@ -79,7 +80,7 @@ record OriginProof(OriginCheck check, boolean isRequired, Report report) {
       JsonNode body = node.get("/.well-known/cluster-key").body();
       ClusterKeyStatement statement =
           new ClusterKeyStatement(
-              body.path("chain_id").bigIntegerValue(),
+              body.path("chain_id").bigIntegerValue(BigInteger.ZERO),
               Wallet.parse(body.path("kms_registry").asString("")),
               new SecretHash(body.path("master_secret_hash").asString("")),
               Wallet.parse(body.path("signer").asString("")),

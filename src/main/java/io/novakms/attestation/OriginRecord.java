@@ -7,6 +7,7 @@ import io.novakms.model.KmsException;
 import io.novakms.model.Measurement;
 import io.novakms.model.SecretHash;
 import io.novakms.model.Wallet;
+import java.math.BigInteger;
 import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
@@ -46,7 +47,7 @@ public record OriginRecord(OriginStatement statement, String signature, String d
     try {
       OriginStatement statement =
           new OriginStatement(
-              json.get("chain_id").bigIntegerValue(),
+              json.get("chain_id").bigIntegerValue(BigInteger.ZERO),
               Wallet.parse(json.path("kms_registry").asString("")),
               new SecretHash(json.path("master_secret_hash").asString("")),
               json.get("generation").intValue(0),

@@ -1,6 +1,7 @@
 package io.novakms.debt;
 
 import io.novakms.crypto.JsonMappers;
+import io.novakms.crypto.LenientJson;
 import io.novakms.message.MembershipJson;
 import io.novakms.model.SecretHash;
 import io.novakms.model.Wallet;
@@ -35,7 +36,7 @@ record TrustNote(
   static Optional<TrustNote> parse(String text) {
     try {
       JsonNode json = JsonMappers.DEFAULT.readTree(text);
-      if (json.path("format").asInt(0) != FORMAT) {
+      if ((int) LenientJson.coerced(json.path("format")) != FORMAT) {
         return Optional.empty();
       }
       return Optional.of(
@@ -47,7 +48,8 @@ record TrustNote(
                   .map(
                       debt ->
                           new Limit(
-                              debt.path("note").asString(""), debt.path("limit").asLong(0)))));
+                              LenientJson.text(debt.path("note")),
+                              LenientJson.coerced(debt.path("limit"))))));
     } catch (JacksonException | IllegalArgumentException e) {
       return Optional.empty();
     }

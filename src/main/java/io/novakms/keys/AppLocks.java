@@ -1,6 +1,7 @@
 package io.novakms.keys;
 
 import io.novakms.crypto.JsonMappers;
+import io.novakms.crypto.LenientJson;
 import io.novakms.keys.Lock.Disabled;
 import io.novakms.keys.Lock.Minimum;
 import io.novakms.model.Wallet;
@@ -66,15 +67,15 @@ public final class AppLocks {
       throw new IllegalArgumentException("the locks or their revision are missing");
     }
     return new AppLocks(
-        json.path(REVISION).longValue(0),
+        LenientJson.number(json.path(REVISION)),
         json.path(LOCKS).valueStream().map(AppLocks::lock).toList(),
         LockHistory.of(json));
   }
 
   private static Lock lock(JsonNode json) {
     Wallet by = Wallet.parse(json.path(BY).asString(""));
-    Instant at = Instant.ofEpochMilli(json.path(AT_MS).asLong(0));
-    long revision = json.path(REVISION).asLong(0);
+    Instant at = Instant.ofEpochMilli(LenientJson.coerced(json.path(AT_MS)));
+    long revision = LenientJson.coerced(json.path(REVISION));
     if (json.path(NAME).isString()) {
       return new Disabled(json.path(NAME).stringValue(null), by, at, revision);
     }

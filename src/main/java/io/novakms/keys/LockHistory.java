@@ -1,5 +1,6 @@
 package io.novakms.keys;
 
+import io.novakms.crypto.LenientJson;
 import java.time.Instant;
 import java.util.Map;
 import java.util.TreeMap;
@@ -23,8 +24,9 @@ record LockHistory(long begunMs, Map<Long, Long> recovered) {
   static LockHistory of(JsonNode json) {
     Map<Long, Long> recovered = new TreeMap<>();
     json.path(RECOVERED)
-        .forEachEntry((begun, revision) -> recovered.put(Long.valueOf(begun), revision.asLong(0)));
-    return new LockHistory(json.path(BEGUN_MS).asLong(0), recovered);
+        .forEachEntry(
+            (begun, revision) -> recovered.put(Long.valueOf(begun), LenientJson.coerced(revision)));
+    return new LockHistory(LenientJson.coerced(json.path(BEGUN_MS)), recovered);
   }
 
   ObjectNode addTo(ObjectNode json) {

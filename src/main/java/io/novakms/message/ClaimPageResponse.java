@@ -1,5 +1,6 @@
 package io.novakms.message;
 
+import io.novakms.crypto.LenientJson;
 import io.novakms.model.KmsException;
 import io.novakms.model.Wallet;
 import io.novakms.quorum.MemoryState;
@@ -57,7 +58,7 @@ public record ClaimPageResponse(
           IncarnationViewJson.memory(answer, peer),
           answer.path(CLAIMS).valueStream().map(ClaimPageResponse::claim).toList(),
           answer.path(MORE).asBoolean(false),
-          answer.path(SINCE).asLong(0));
+          LenientJson.coerced(answer.path(SINCE)));
     } catch (IllegalArgumentException | KmsException e) {
       throw new NotAcknowledgedException("its claims are malformed");
     }
@@ -66,7 +67,7 @@ public record ClaimPageResponse(
   private static KeyClaim claim(JsonNode json) {
     return new KeyClaim(
         RecordKey.of(json),
-        json.path(PROMISED).asLong(0),
+        LenientJson.coerced(json.path(PROMISED)),
         Optional.of(json.path(RECORD)).filter(JsonNode::isObject),
         Optional.of(json.path(ACCEPTED)).filter(JsonNode::isObject).map(ProposalData::of),
         KeyIds.of(json));

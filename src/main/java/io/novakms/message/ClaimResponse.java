@@ -1,5 +1,6 @@
 package io.novakms.message;
 
+import io.novakms.crypto.LenientJson;
 import io.novakms.model.Wallet;
 import io.novakms.quorum.IncarnationView;
 import java.util.Optional;
@@ -66,7 +67,7 @@ public record ClaimResponse(
     return new ClaimResponse(
         view,
         Verdict.valueOf(answer.path(VERDICT).asString("")),
-        answer.path(LATEST).asLong(0),
+        LenientJson.coerced(answer.path(LATEST)),
         Optional.of(answer.path(RECORD)).filter(JsonNode::isObject),
         Optional.of(answer.path(ACCEPTED)).filter(JsonNode::isObject).map(ProposalData::of),
         WriteTrace.of(answer));

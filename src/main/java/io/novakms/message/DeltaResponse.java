@@ -1,5 +1,6 @@
 package io.novakms.message;
 
+import io.novakms.crypto.LenientJson;
 import io.novakms.model.Wallet;
 import io.novakms.quorum.IncarnationView;
 import java.util.Collections;
@@ -59,7 +60,8 @@ public record DeltaResponse(
   public static DeltaResponse of(JsonNode answer, int sent, Wallet peer) {
     SyncJson.requireOk(answer, "its answer does not say that the batch was processed");
     JsonNode total = answer.path(TOTAL);
-    if (!total.isMissingNode() && (!total.isIntegralNumber() || total.asLong(0) != sent)) {
+    if (!total.isMissingNode()
+        && (!total.isIntegralNumber() || LenientJson.coerced(total) != sent)) {
       throw new NotAcknowledgedException("its response reports a different number of records");
     }
     return new DeltaResponse(
@@ -76,7 +78,7 @@ public record DeltaResponse(
   }
 
   private static long count(JsonNode answer, String name, int sent) {
-    return Math.max(0, Math.min(sent, answer.path(name).asLong(0)));
+    return Math.max(0, Math.min(sent, LenientJson.coerced(answer.path(name))));
   }
 
   private static Map<String, Long> reasons(JsonNode json) {
@@ -84,7 +86,8 @@ public record DeltaResponse(
         .limit(MAX_REASONS)
         .filter(reason -> WORD.matcher(reason.getKey()).matches())
         .filter(reason -> reason.getValue().isIntegralNumber())
-        .collect(Collectors.toMap(Map.Entry::getKey, reason -> reason.getValue().asLong(0)));
+        .collect(
+            Collectors.toMap(Map.Entry::getKey, reason -> LenientJson.coerced(reason.getValue())));
   }
 
   /** The reasons with their counts, for a log. */

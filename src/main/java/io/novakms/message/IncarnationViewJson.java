@@ -1,5 +1,6 @@
 package io.novakms.message;
 
+import io.novakms.crypto.LenientJson;
 import io.novakms.model.Wallet;
 import io.novakms.quorum.IncarnationView;
 import io.novakms.quorum.Incarnations;
@@ -61,7 +62,8 @@ final class IncarnationViewJson {
   static boolean isInDebt(JsonNode body) {
     JsonNode process = body.path("process");
     boolean hasLoss =
-        process.path("loss").asLong(0) != 0 && !process.path("accepted").booleanValue(false);
+        LenientJson.coerced(process.path("loss")) != 0
+            && !process.path("accepted").booleanValue(false);
     return !body.path(CAUGHT_UP).asBoolean(false)
         && (body.path(IN_DEBT).booleanValue(false) || hasLoss);
   }

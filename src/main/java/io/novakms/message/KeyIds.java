@@ -1,5 +1,6 @@
 package io.novakms.message;
 
+import io.novakms.crypto.LenientJson;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -26,8 +27,11 @@ public record KeyIds(long sinceMs, Map<Long, Long> firstClaims) {
 
   static KeyIds of(JsonNode claim) {
     Map<Long, Long> ids = new LinkedHashMap<>();
-    claim.path(IDS).forEach(pair -> ids.put(pair.path(0).asLong(0), pair.path(1).asLong(0)));
-    return new KeyIds(claim.path(SINCE).asLong(0), ids);
+    claim
+        .path(IDS)
+        .forEach(
+            pair -> ids.put(LenientJson.coerced(pair.path(0)), LenientJson.coerced(pair.path(1))));
+    return new KeyIds(LenientJson.coerced(claim.path(SINCE)), ids);
   }
 
   void writeTo(ObjectNode claim) {

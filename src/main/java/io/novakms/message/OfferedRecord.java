@@ -1,5 +1,6 @@
 package io.novakms.message;
 
+import io.novakms.crypto.LenientJson;
 import io.novakms.store.StoreDigest;
 import java.util.List;
 import tools.jackson.databind.JsonNode;
@@ -32,7 +33,7 @@ public record OfferedRecord(int bucket, long hash, long updatedAtMs) {
                 new OfferedRecord(
                     RepairRequest.number(entry.path(BUCKET), StoreDigest.BUCKETS),
                     Hashes.read(entry.path(HASH), 1).first(),
-                    entry.path(UPDATED_AT_MS).longValue(0)))
+                    LenientJson.number(entry.path(UPDATED_AT_MS))))
         .toList();
   }
 

@@ -1,5 +1,6 @@
 package io.novakms.message;
 
+import io.novakms.crypto.LenientJson;
 import io.novakms.store.DataRecord;
 import java.util.List;
 import java.util.Map;
@@ -70,9 +71,9 @@ public record Predecessor(long atMs, long mark, long shownMs, List<RecordStamp> 
 
   private static Predecessor of(JsonNode json) {
     return new Predecessor(
-        json.path(AT).asLong(0),
-        json.path(MARK).asLong(0),
-        json.path(LISTED_AFTER).asLong(json.path(SHOWN).asLong(0)),
+        LenientJson.coerced(json.path(AT)),
+        LenientJson.coerced(json.path(MARK)),
+        LenientJson.coerced(json.path(LISTED_AFTER), LenientJson.coerced(json.path(SHOWN))),
         json.path(LISTED).valueStream().map(RecordStamp::read).toList());
   }
 }

@@ -1,5 +1,6 @@
 package io.novakms.message;
 
+import io.novakms.crypto.LenientJson;
 import io.novakms.model.AppId;
 import io.novakms.model.KmsException;
 import io.novakms.model.KmsException.Kind;
@@ -115,9 +116,9 @@ public record ReadRequest(IncarnationView view, List<Question> questions, Record
     }
     return new OfList(
         AppId.parse(json.path(RecordKey.APP_ID).asString("")),
-        json.path(PREFIX).asString(""),
+        LenientJson.text(json.path(PREFIX)),
         Optional.ofNullable(json.path(AFTER).stringValue(null)),
-        json.path(LIMIT).intValue(0),
+        (int) LenientJson.number(json.path(LIMIT)),
         Optional.ofNullable(json.path(DIGEST).stringValue(null)));
   }
 

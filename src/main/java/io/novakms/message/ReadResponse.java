@@ -1,5 +1,6 @@
 package io.novakms.message;
 
+import io.novakms.crypto.LenientJson;
 import io.novakms.model.KmsException;
 import io.novakms.model.Wallet;
 import io.novakms.quorum.IncarnationView;
@@ -123,7 +124,7 @@ public record ReadResponse(
           RecordStamp.read(json.path(ACCEPTED)),
           json.path(COPIED).booleanValue(false),
           RecordStamp.read(json.path(SETTLED)),
-          json.path(BYTES).intValue(0),
+          (int) LenientJson.number(json.path(BYTES)),
           json.path(PROMISED).booleanValue(false),
           json.path(BUSY).booleanValue(false));
     }

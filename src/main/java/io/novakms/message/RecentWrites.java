@@ -1,5 +1,6 @@
 package io.novakms.message;
 
+import io.novakms.crypto.LenientJson;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.Comparator;
@@ -95,9 +96,11 @@ public record RecentWrites(long sinceMs, Map<String, Effect> writes) {
       writes.put(
           write.getKey(),
           new Effect(
-              effect.path(0).asLong(0), effect.path(1).asString(""), effect.path(2).asString("")));
+              LenientJson.coerced(effect.path(0)),
+              effect.path(1).asString(""),
+              effect.path(2).asString("")));
     }
-    return new RecentWrites(json.path(SINCE).asLong(0), writes);
+    return new RecentWrites(LenientJson.coerced(json.path(SINCE)), writes);
   }
 
   void writeTo(ObjectNode json) {

@@ -1,5 +1,6 @@
 package io.novakms.message;
 
+import io.novakms.crypto.LenientJson;
 import io.novakms.model.AppId;
 import io.novakms.model.KmsException;
 import io.novakms.model.KmsException.Kind;
@@ -65,7 +66,8 @@ public record RecordData(JsonNode json) {
     forEach(
         message.path(SyncJson.DATA),
         (key, json) ->
-            times.merge(key, json.path(StoredRecord.UPDATED_AT_MS).asLong(0), Math::max));
+            times.merge(
+                key, LenientJson.coerced(json.path(StoredRecord.UPDATED_AT_MS)), Math::max));
     return times;
   }
 

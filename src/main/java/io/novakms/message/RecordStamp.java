@@ -1,5 +1,6 @@
 package io.novakms.message;
 
+import io.novakms.crypto.LenientJson;
 import io.novakms.store.DataRecord;
 import java.util.Optional;
 import tools.jackson.databind.JsonNode;
@@ -35,10 +36,14 @@ public record RecordStamp(long atMs, long mark) implements Comparable<RecordStam
     if (json.isMissingNode()) {
       return NONE;
     }
-    if (!json.path(0).canConvertToLong() || !json.path(1).canConvertToLong()) {
+    if (!fitsLong(json.path(0)) || !fitsLong(json.path(1))) {
       throw new IllegalArgumentException("a stamp must be an array of two numbers");
     }
-    return new RecordStamp(json.get(0).longValue(0), json.get(1).longValue(0));
+    return new RecordStamp(LenientJson.number(json.get(0)), LenientJson.number(json.get(1)));
+  }
+
+  private static boolean fitsLong(JsonNode json) {
+    return json.isNumber() && json.asLongOpt().isPresent();
   }
 
   /** Returns whether this names a record. */

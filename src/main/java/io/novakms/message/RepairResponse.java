@@ -1,5 +1,6 @@
 package io.novakms.message;
 
+import io.novakms.crypto.LenientJson;
 import io.novakms.model.KmsException;
 import io.novakms.model.Wallet;
 import io.novakms.quorum.MemoryState;
@@ -90,7 +91,7 @@ public record RepairResponse(
           buckets(answer, request),
           request.buckets().isEmpty() ? Optional.empty() : Optional.of(exchange(answer, request)),
           request.data().isPresent()
-              ? OptionalLong.of(required(answer, REJECTED).asLong(0))
+              ? OptionalLong.of(LenientJson.coerced(required(answer, REJECTED)))
               : OptionalLong.empty());
     } catch (IllegalArgumentException | KmsException e) {
       throw new NotAcknowledgedException("its answer to a comparison is malformed");
@@ -125,7 +126,7 @@ public record RepairResponse(
         new RecordData(answer.path(SyncJson.DATA)),
         OfferedRecord.read(answer.path(OfferedRecord.OFFERED)),
         Hashes.read(answer.path(WANTED)),
-        answer.path(REFUSED).asInt(0),
+        (int) LenientJson.coerced(answer.path(REFUSED)),
         RepairRequest.number(answer.path(WHOLE), request.buckets().size() + 1));
   }
 

@@ -1,5 +1,6 @@
 package io.novakms.message;
 
+import io.novakms.crypto.LenientJson;
 import tools.jackson.databind.JsonNode;
 
 /**
@@ -12,6 +13,7 @@ public record Responder(String process, long loss) {
   /** Reads the field {@code process} of a response. */
   public static Responder of(JsonNode response) {
     JsonNode field = response.path("process");
-    return new Responder(field.path("id").asString(""), field.path("loss").asLong(0));
+    return new Responder(
+        LenientJson.text(field.path("id")), LenientJson.coerced(field.path("loss")));
   }
 }

@@ -1,5 +1,6 @@
 package io.novakms.message;
 
+import io.novakms.crypto.LenientJson;
 import io.novakms.model.SecretHash;
 import java.util.Locale;
 import java.util.Optional;
@@ -42,7 +43,7 @@ public record RotationResponse(
         RotationRequest.candidate(answer),
         constant(answer, STATE).map(CandidateState::valueOf),
         constant(answer, REFUSED).map(RotationRefusal::valueOf),
-        answer.path(MISSING_BYTES).asLong(0),
+        LenientJson.coerced(answer.path(MISSING_BYTES)),
         HybridStanding.in(answer));
   }
 

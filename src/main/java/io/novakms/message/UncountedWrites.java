@@ -1,5 +1,6 @@
 package io.novakms.message;
 
+import io.novakms.crypto.LenientJson;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -40,12 +41,13 @@ public record UncountedWrites(
   static UncountedWrites of(JsonNode answer) {
     try {
       return new UncountedWrites(
-          answer.path(UNTIL).asLong(-1),
+          LenientJson.coerced(answer.path(UNTIL), -1),
           answer
               .path(CLAIMED)
               .valueStream()
               .collect(
-                  Collectors.toMap(RecordKey::of, one -> one.path(PROMISED).asLong(0), Math::max)),
+                  Collectors.toMap(
+                      RecordKey::of, one -> LenientJson.coerced(one.path(PROMISED)), Math::max)),
           Predecessor.allOf(answer));
     } catch (IllegalArgumentException e) {
       throw new NotAcknowledgedException("it does not say which records it counts");

@@ -1,5 +1,6 @@
 package io.novakms.message;
 
+import io.novakms.crypto.LenientJson;
 import io.novakms.crypto.MasterSecret;
 import java.util.List;
 import tools.jackson.databind.JsonNode;
@@ -32,9 +33,10 @@ public record WriteName(long id, long mark, List<Long> earlierMarks) {
         json.path(EARLIER_MARKS)
             .valueStream()
             .limit(MasterSecret.MAX_GENERATION)
-            .map(value -> value.asLong(0))
+            .map(LenientJson::coerced)
             .toList();
-    return new WriteName(json.path("id").asLong(0), json.path("mark").asLong(0), earlier);
+    return new WriteName(
+        LenientJson.coerced(json.path("id")), LenientJson.coerced(json.path("mark")), earlier);
   }
 
   void writeTo(ObjectNode request) {

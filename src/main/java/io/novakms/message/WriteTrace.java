@@ -1,5 +1,6 @@
 package io.novakms.message;
 
+import io.novakms.crypto.LenientJson;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -52,13 +53,13 @@ public record WriteTrace(
   static WriteTrace of(JsonNode response) {
     JsonNode json = response.path(FIELD);
     return new WriteTrace(
-        json.path(CLAIMED).asLong(NEVER),
-        json.path(IDS_SINCE).asLong(0),
-        json.path(MEMORY_SINCE).asLong(0),
-        json.path(HELD).asLong(0),
+        LenientJson.coerced(json.path(CLAIMED), NEVER),
+        LenientJson.coerced(json.path(IDS_SINCE)),
+        LenientJson.coerced(json.path(MEMORY_SINCE)),
+        LenientJson.coerced(json.path(HELD)),
         json.has(HELD),
-        json.path(HELD_SINCE).asLong(0),
-        json.path(EARLIER_MARK).asLong(0));
+        LenientJson.coerced(json.path(HELD_SINCE)),
+        LenientJson.coerced(json.path(EARLIER_MARK)));
   }
 
   void writeTo(ObjectNode response) {

@@ -1,5 +1,6 @@
 package io.novakms.peer;
 
+import io.novakms.crypto.LenientJson;
 import io.novakms.handover.SecretAccess;
 import io.novakms.model.Measurement;
 import io.novakms.model.Wallet;
@@ -102,7 +103,7 @@ public record PeerDetails(
   }
 
   private static boolean hasDiskFault(JsonNode node) {
-    List<String> findings = node.path("findings").findValuesAsString("code");
+    List<String> findings = LenientJson.texts(node.path("findings"), "code");
     return findings.contains("journal_not_writing")
         || findings.contains("disk_stalled")
             && !node.path("journal_state").asString("").equals("off");

@@ -69,9 +69,9 @@ final class PolicyValues {
 
   private static BigInteger integerOrNull(JsonNode value) {
     if (value.isIntegralNumber()) {
-      return value.bigIntegerValue().bitLength() > SAFE_NUMBER_BITS
+      return value.bigIntegerValue(BigInteger.ZERO).bitLength() > SAFE_NUMBER_BITS
           ? null
-          : value.bigIntegerValue();
+          : value.bigIntegerValue(BigInteger.ZERO);
     }
     String text = value.isString() ? value.stringValue(null) : "";
     Matcher hex = HEX_NUMBER.matcher(text);

@@ -46,7 +46,7 @@ final class Values {
 
   static BigInteger numberOrNull(JsonNode value) {
     if (value.isIntegralNumber()) {
-      BigInteger number = value.bigIntegerValue();
+      BigInteger number = value.bigIntegerValue(BigInteger.ZERO);
       return number.abs().compareTo(DOUBTFUL) < 0 ? number : null;
     }
     String text = value.isString() ? value.stringValue(null) : "";

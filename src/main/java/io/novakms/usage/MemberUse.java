@@ -1,5 +1,6 @@
 package io.novakms.usage;
 
+import io.novakms.crypto.LenientJson;
 import io.novakms.model.AppId;
 import java.util.Base64;
 import java.util.LinkedHashMap;
@@ -45,7 +46,8 @@ record MemberUse(
         json.has("since_ms")
             ? Optional.of(
                 new Coverage(
-                    json.get("since_ms").asLong(0), json.get("complete_since_ms").asLong(0)))
+                    LenientJson.coerced(json.get("since_ms")),
+                    LenientJson.coerced(json.get("complete_since_ms"))))
             : Optional.empty(),
         apps,
         json.get("lacks_room").booleanValue(false));

@@ -46,6 +46,8 @@ class JsonUseTest {
         && target.getRawParameterTypes().isEmpty()
         && target
             .getName()
-            .matches("(string|boolean|int|long|double)Value|as(String|Boolean|Int|Long|Double)");
+            .matches(
+                "(string|boolean|int|long|double|bigInteger)Value"
+                    + "|as(String|Boolean|Int|Long|Double)");
   }
 }

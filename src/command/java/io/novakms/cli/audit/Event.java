@@ -3,6 +3,7 @@ package io.novakms.cli.audit;
 import io.novakms.audit.AuditLog;
 import io.novakms.audit.AuditOutput.Position;
 import io.novakms.audit.Predecessor;
+import io.novakms.crypto.LenientJson;
 import io.novakms.crypto.StrictJson;
 import io.novakms.model.KmsException;
 import java.time.Instant;
@@ -33,7 +34,7 @@ record Event(Instant time, long seq, JsonNode fields, String text) {
       boolean isPrintable = json.group(1).chars().allMatch(c -> c >= ' ' && c <= '~');
       String text = isPrintable ? json.group(1) : AuditLog.text(fields);
       return ZonedTimes.parse(fields.path("time").asString(""))
-          .map(time -> new Event(time, fields.path("seq").longValue(0), fields, text))
+          .map(time -> new Event(time, LenientJson.number(fields.path("seq")), fields, text))
           .filter(event -> event.seq() > 0 && fields.has("event"));
     } catch (KmsException e) {
       return Optional.empty();
@@ -48,7 +49,8 @@ record Event(Instant time, long seq, JsonNode fields, String text) {
   /** Returns what the first event of a run says about the run before it. */
   Predecessor predecessor() {
     return new Predecessor(
-        field("previous_run").map(id -> new Position(id, fields.path("previous_seq").longValue(0))),
+        field("previous_run")
+            .map(id -> new Position(id, LenientJson.number(fields.path("previous_seq")))),
         Predecessor.End.parse(fields.path("previous_end").asString("")));
   }
 

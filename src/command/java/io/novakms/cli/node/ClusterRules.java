@@ -1,6 +1,7 @@
 package io.novakms.cli.node;
 
 import io.novakms.caller.NodeAddress;
+import io.novakms.crypto.LenientJson;
 import io.novakms.node.Finding;
 import io.novakms.safety.Inspection;
 import io.novakms.safety.Networks;
@@ -119,7 +120,7 @@ final class ClusterRules {
     urlsByNameAndValue.forEach(this::compare);
     for (MemberSafety member : members) {
       Set<String> unknown = new TreeSet<>(urlsByNameAndValue.keySet());
-      member.report().path("settings").findValuesAsString("name").forEach(unknown::remove);
+      LenientJson.texts(member.report().path("settings"), "name").forEach(unknown::remove);
       if (member.isChecked() && !unknown.isEmpty()) {
         found.skip(
             "Settings that "

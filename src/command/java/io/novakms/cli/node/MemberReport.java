@@ -2,6 +2,7 @@ package io.novakms.cli.node;
 
 import io.novakms.caller.CallException;
 import io.novakms.caller.Transport;
+import io.novakms.crypto.LenientJson;
 import io.novakms.crypto.StrictJson;
 import io.novakms.model.KmsException;
 import io.novakms.model.Reason;
@@ -161,9 +162,7 @@ record MemberReport(Wallet wallet, String url, JsonNode status, String problem) 
   boolean misses(Wallet other) {
     JsonNode seen = status.at("/cluster/peers_seen");
     return status.at("/cluster/unreachable_members").isArray()
-        ? status
-            .at("/cluster/unreachable_members")
-            .findValuesAsString("wallet")
+        ? LenientJson.texts(status.at("/cluster/unreachable_members"), "wallet")
             .contains(other.address())
         : seen.isArray() && !texts(seen).contains(other.address());
   }

@@ -6,6 +6,7 @@ import io.novakms.caller.HttpTransport;
 import io.novakms.caller.NodeAddress;
 import io.novakms.cli.CommandException;
 import io.novakms.cli.Output;
+import io.novakms.crypto.LenientJson;
 import io.novakms.crypto.WalletKey;
 import java.nio.file.Path;
 import java.util.List;
@@ -57,7 +58,7 @@ record MemberSafety(String url, JsonNode report, String problem) {
 
   /** Returns whether the member reports a finding with this code. */
   boolean reports(String code) {
-    return report.path("findings").findValuesAsString("code").contains(code);
+    return LenientJson.texts(report.path("findings"), "code").contains(code);
   }
 
   /** Returns whether the member reports this value of a shared setting. */

@@ -5,6 +5,7 @@ import io.novakms.cli.CommandException;
 import io.novakms.cli.ExitCode;
 import io.novakms.cli.Output;
 import io.novakms.cli.SideBySide;
+import io.novakms.crypto.LenientJson;
 import io.novakms.model.SecretName;
 import io.novakms.policy.Policy;
 import io.novakms.tool.ToolException;
@@ -99,7 +100,7 @@ final class ImportCommand extends SecretSubcommand {
   }
 
   private static void requireUnused(Set<SecretName> names, JsonNode list) {
-    Set<String> present = Set.copyOf(list.findValuesAsString("name"));
+    Set<String> present = Set.copyOf(LenientJson.texts(list, "name"));
     List<String> taken = names.stream().map(SecretName::text).filter(present::contains).toList();
     if (!taken.isEmpty()) {
       throw new CommandException(

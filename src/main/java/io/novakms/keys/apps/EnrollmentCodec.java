@@ -1,6 +1,7 @@
 package io.novakms.keys.apps;
 
 import io.novakms.crypto.JsonMappers;
+import io.novakms.crypto.LenientJson;
 import io.novakms.registry.Enrollment;
 import io.novakms.registry.Enrollment.Label;
 import io.novakms.sync.lookup.UndecidedException;
@@ -48,6 +49,7 @@ final class EnrollmentCodec {
   }
 
   private static Label label(JsonNode json) {
-    return new Label(json.required(START).asString(""), json.required(DIGEST).asString(""));
+    return new Label(
+        LenientJson.text(json.required(START)), LenientJson.text(json.required(DIGEST)));
   }
 }

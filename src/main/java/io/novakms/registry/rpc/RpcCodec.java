@@ -3,6 +3,7 @@ package io.novakms.registry.rpc;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.novakms.crypto.JsonMappers;
+import io.novakms.crypto.LenientJson;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -72,7 +73,7 @@ final class RpcCodec {
     RpcResponse[] answers = new RpcResponse[count];
     RpcResponse otherwise = RpcResponse.Failure.MISSING;
     for (JsonNode answer : batch) {
-      int place = answer.path("id").asInt(0) - 1;
+      int place = (int) LenientJson.coerced(answer.path("id")) - 1;
       if (place < 0 || place >= count) {
         otherwise = rateLimit(answer).map(RpcResponse.class::cast).orElse(otherwise);
       } else if (answers[place] == null) {
@@ -132,9 +133,11 @@ final class RpcCodec {
   private static RpcResponse.Failure failure(JsonNode error) {
     // Some nodes wrap the data of a revert once more.
     JsonNode data = error.path("data");
-    String hex = data.isObject() ? data.path("data").asString("") : data.asString("");
+    String hex = data.isObject() ? LenientJson.text(data.path("data")) : LenientJson.text(data);
     return new RpcResponse.Failure(
-        error.path("code").asInt(0), error.path("message").asString(""), hex);
+        (int) LenientJson.coerced(error.path("code")),
+        LenientJson.text(error.path("message")),
+        hex);
   }
 
   /** One error for a batch as a whole. The message is safe to be passed on. */

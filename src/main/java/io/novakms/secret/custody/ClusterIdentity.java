@@ -72,6 +72,6 @@ public record ClusterIdentity(
     if (!number.isIntegralNumber()) {
       throw new IllegalArgumentException(field + " must be a whole number");
     }
-    return number.bigIntegerValue();
+    return number.bigIntegerValue(BigInteger.ZERO);
   }
 }

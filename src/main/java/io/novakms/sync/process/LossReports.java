@@ -1,5 +1,6 @@
 package io.novakms.sync.process;
 
+import io.novakms.crypto.LenientJson;
 import io.novakms.journal.JournalPosition;
 import io.novakms.model.Wallet;
 import io.novakms.peer.PeerSet;
@@ -76,7 +77,7 @@ public final class LossReports {
 
   /** Returns whether the sender of this field {@code process} has no debt. */
   static boolean statesNoLoss(JsonNode field) {
-    return field.path(LOSS).asLong(0) == 0;
+    return LenientJson.coerced(field.path(LOSS)) == 0;
   }
 
   /** Tells {@code member} in the next messages that an operator has accepted this loss. */
@@ -136,16 +137,19 @@ public final class LossReports {
     }
     JsonNode backup = field.path(RESTORED);
     if (process.equals(backup.path(ID).stringValue(null))) {
-      trust.apply(new TrustEvent.Restored(Optional.of(sender), backup.path(LOSS).asLong(0)));
+      trust.apply(
+          new TrustEvent.Restored(Optional.of(sender), LenientJson.coerced(backup.path(LOSS))));
     }
     boolean isWaiting = trust.current().hasUnreadDamage() || trust.current().holdsSalvage();
     JsonNode salvage = field.path(SALVAGE);
     if (process.equals(salvage.path(ID).stringValue(null))) {
-      consent(new TrustEvent.SalvageAllowed(salvage.path(LOSS).asLong(0)), isWaiting);
+      consent(new TrustEvent.SalvageAllowed(LenientJson.coerced(salvage.path(LOSS))), isWaiting);
     }
     JsonNode consent = field.path(CONSENTED);
     if (process.equals(consent.path(ID).stringValue(null))) {
-      consent(new TrustEvent.DamageAccepted(sender, consent.path(LOSS).asLong(0)), isWaiting);
+      consent(
+          new TrustEvent.DamageAccepted(sender, LenientJson.coerced(consent.path(LOSS))),
+          isWaiting);
     }
   }
 
@@ -170,7 +174,7 @@ public final class LossReports {
     Loss loss =
         new Loss(
             response.path(ID).asString(""),
-            response.path(LOSS).asLong(0),
+            LenientJson.coerced(response.path(LOSS)),
             response.path(DAMAGED).asBoolean(false));
     reported.compute(member, (wallet, before) -> loss.number() == 0 ? null : loss);
     restored.computeIfPresent(member, (wallet, ended) -> ended.equals(loss) ? ended : null);

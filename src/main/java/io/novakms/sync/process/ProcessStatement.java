@@ -1,5 +1,6 @@
 package io.novakms.sync.process;
 
+import io.novakms.crypto.LenientJson;
 import io.novakms.journal.JournalPosition;
 import io.novakms.peer.ProcessProbe;
 import java.util.Optional;
@@ -44,9 +45,9 @@ record ProcessStatement(
                     JournalPosition.parse(field.path("base").asString("")),
                     JournalPosition.parse(field.path("position").asString("")),
                     field.path("owed").booleanValue(false),
-                    field.path("phase").asLong(0),
+                    LenientJson.coerced(field.path("phase")),
                     field.path("whole").booleanValue(false),
-                    field.path("progress").asLong(0)));
+                    LenientJson.coerced(field.path("progress"))));
   }
 
   /** Adds the field to {@code message}, and returns the field. */

@@ -3,6 +3,7 @@ package io.novakms.wiring.server;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import io.novakms.audit.AuditOutput.Position;
+import io.novakms.crypto.LenientJson;
 import io.novakms.crypto.StrictJson;
 import io.novakms.disk.Presence;
 import io.novakms.model.KmsException;
@@ -112,7 +113,7 @@ record AuditFiles(Path base) {
     try {
       JsonNode event = StrictJson.value(line);
       return Optional.of(
-              new Position(event.path("run").asString(""), event.path("seq").longValue(0)))
+              new Position(event.path("run").asString(""), LenientJson.number(event.path("seq"))))
           .filter(last -> last.run().matches("[0-9a-f]{1,64}") && last.seq() > 0);
     } catch (KmsException e) {
       return Optional.empty();
