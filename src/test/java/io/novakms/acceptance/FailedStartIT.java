@@ -2,9 +2,11 @@ package io.novakms.acceptance;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.novakms.cli.JarLauncher;
 import io.novakms.devnet.FreePorts;
+import io.novakms.safety.Base64Flaw;
 import io.novakms.testing.Jvm;
 import io.novakms.testing.LocalServer;
 import java.io.File;
@@ -127,6 +129,24 @@ class FailedStartIT {
   @Test
   @Tag("long")
   void imageOfWildFlyEnds() throws IOException {
+    Path home = wildFlyOfTheImage();
+
+    assertEnds(startImage("wildfly.sh", home, unusableDirectory()), NO_DIRECTORY);
+    assertEnds(
+        startImage("wildfly.sh", home, Map.of("KMS_NODE_TICK_SECONDS", "abc")),
+        "KMS_NODE_TICK_SECONDS is 'abc'");
+  }
+
+  @Test
+  @Tag("long")
+  void imageOfWildFlyEndsOnAJavaWithTheBase64Flaw() throws IOException {
+    assumeTrue(Base64Flaw.refusal().isPresent(), "this Java does not have the flaw");
+    Map<String, String> intrinsicOn = Map.of("_JAVA_OPTIONS", "-XX:+UseBASE64Intrinsics");
+
+    assertEnds(startImage("wildfly.sh", wildFlyOfTheImage(), intrinsicOn), "CVE-2026-114938");
+  }
+
+  private Path wildFlyOfTheImage() throws IOException {
     Path home = new WildFly(plan).home();
     Command.of(
             plan,
@@ -135,11 +155,7 @@ class FailedStartIT {
             "--file=" + withTheWar("wildfly.cli"))
         .with(Map.of("JAVA_OPTS", QUICK, "TLS_KEYSTORE_PASSWORD", "none"))
         .run(START);
-
-    assertEnds(startImage("wildfly.sh", home, unusableDirectory()), NO_DIRECTORY);
-    assertEnds(
-        startImage("wildfly.sh", home, Map.of("KMS_NODE_TICK_SECONDS", "abc")),
-        "KMS_NODE_TICK_SECONDS is 'abc'");
+    return home;
   }
 
   private ServerPlan withDamagedWar() throws IOException {

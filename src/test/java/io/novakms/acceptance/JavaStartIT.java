@@ -51,7 +51,8 @@ class JavaStartIT {
 
   @Test
   void runnableJarTurnsTheBase64IntrinsicOffAndBindsItsPortsAgain() throws IOException {
-    launcher.with("JAR", CommandJar.write(directory));
+    // In another locale the command would start a second JVM beside the first.
+    launcher.with("JAR", CommandJar.write(directory)).with("LC_ALL", "C.UTF-8");
     String debugger =
         "-agentlib:jdwp=transport=dt_socket,server=y,suspend=n,address=127.0.0.1:"
             + FreePorts.next();
