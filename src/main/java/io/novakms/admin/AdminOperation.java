@@ -14,6 +14,7 @@ import static io.novakms.admin.Parameter.PREFIX;
 import static io.novakms.admin.Parameter.PREPARED_HASH;
 import static io.novakms.admin.Parameter.SECONDS;
 import static io.novakms.admin.Parameter.SECRET_HASH;
+import static io.novakms.admin.Parameter.SUBJECT;
 import static io.novakms.admin.Shown.BOOLEAN;
 import static io.novakms.admin.Shown.STRING;
 import static io.novakms.admin.Shown.WALLET;
@@ -369,6 +370,18 @@ public enum AdminOperation {
               (on, given) -> on.appIds.accept(given.get(APP), given.get(CREATED_AT)),
               AppIdOperations.COMPARISON,
               AppIdOperations.Comparison::summary)),
+
+  READMIT(
+      "readmit",
+      Access.CHANGE,
+      () ->
+          new Action<>(
+              "readmit",
+              "Serves an instance, version or app again whose removal the chain has lost",
+              List.of(APP, SUBJECT),
+              (on, given) -> on.appIds.readmit(given.get(APP), given.get(SUBJECT)),
+              STRING,
+              readmitted -> readmitted)),
 
   CHECK_SAFETY(
       "check_safety",

@@ -5,6 +5,7 @@ import static io.novakms.admin.Shown.STRING;
 
 import io.novakms.config.TypedText;
 import io.novakms.keys.apps.AppIds;
+import io.novakms.keys.apps.Removals;
 import io.novakms.model.AppId;
 import io.novakms.model.KmsException;
 import io.novakms.model.KmsException.Kind;
@@ -15,9 +16,10 @@ import io.novakms.registry.Enrollment;
 import io.novakms.registry.Enrollment.Label;
 import jakarta.enterprise.context.Dependent;
 import jakarta.inject.Inject;
+import java.util.Locale;
 import java.util.Optional;
 
-/** Shows whether an id was assigned a second time, and takes an operator's consent to that. */
+/** Takes an operator's consent after a chain went back: to an id's new app, or to a readmission. */
 @Dependent
 final class AppIdOperations {
   private static final Shown<Enrollment> ENROLLMENT =
@@ -38,6 +40,7 @@ final class AppIdOperations {
   private final Gate gate;
   private final AppIds ids;
   private final AppOwners registry;
+  private final Removals removals;
 
   /** The app that the cluster has recorded for an id, and the one that the registry shows. */
   record Comparison(AppId app, Optional<Enrollment> former, Enrollment present) {
@@ -54,10 +57,11 @@ final class AppIdOperations {
   }
 
   @Inject
-  AppIdOperations(Gate gate, AppIds ids, AppOwners registry) {
+  AppIdOperations(Gate gate, AppIds ids, AppOwners registry, Removals removals) {
     this.gate = gate;
     this.ids = ids;
     this.registry = registry;
+    this.removals = removals;
   }
 
   Comparison check(String id) {
@@ -80,6 +84,22 @@ final class AppIdOperations {
         ids.accept(permit.secret(), found.app(), found.present());
       }
       return found;
+    }
+  }
+
+  /** Forgets a removal, and returns its subject for the audit log. */
+  String readmit(String id, String typed) {
+    AppId app = AppDataOperations.parse(id);
+    String subject = TypedText.unquoted(typed).toLowerCase(Locale.ROOT);
+    try (GatePermit permit = gate.enter()) {
+      permit.requireChain("to readmit a caller");
+      if (!removals.forget(permit.secret(), app, subject)) {
+        throw new KmsException(
+            Kind.CONFLICT,
+            ("the cluster knows no such removal in app " + app)
+                + ". Name the app and the subject as the refusal does. Nothing was changed");
+      }
+      return "app " + app + ": " + subject;
     }
   }
 

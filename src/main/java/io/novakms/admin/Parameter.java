@@ -36,6 +36,8 @@ record Parameter<T>(String name, String description, Type<T> type, boolean isOpt
   static final Parameter<String> APP = text("app", "The app's id in the registry");
   static final Parameter<String> CREATED_AT =
       text("createdAt", "The time of creation that checkApp returned for the present app");
+  static final Parameter<String> SUBJECT =
+      text("subject", "As the refusal names it: the instance's wallet, version-ID, or app");
   static final Parameter<String> NAME = text("name", "The NAME in the keys of the copies");
   static final Parameter<String> PREFIX =
       new Parameter<>(

@@ -175,7 +175,7 @@ public final class Gate {
   }
 
   /** Returns the secret that the ticks verified last, unless they have found a fault since. */
-  Optional<VerifiedSecret> lastVerifiedSecret() {
+  public Optional<VerifiedSecret> lastVerifiedSecret() {
     return Optional.ofNullable(verified).map(Verified::secret);
   }
 

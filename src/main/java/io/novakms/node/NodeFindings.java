@@ -6,6 +6,7 @@ import io.novakms.config.SettingsStatus;
 import io.novakms.handover.HandoverAdvice;
 import io.novakms.journal.JournalStatus;
 import io.novakms.keys.apps.AppIds;
+import io.novakms.keys.apps.Removals;
 import io.novakms.model.Reason;
 import io.novakms.peer.PeerKind;
 import io.novakms.peer.Probe;
@@ -65,6 +66,16 @@ public final class NodeFindings {
           "Find the id in the node's log, under "
               + AppIds.REASSIGNED
               + ". See 'If an id is assigned twice' in docs/guide/chain.md.");
+
+  /** The finding of a node that refuses a caller whose removal the chain has lost. */
+  public static final Finding REMOVAL_UNDONE =
+      Finding.critical(
+          Removals.UNDONE,
+          "The chain has lost the removal of an app's instance or version, or of an app.",
+          "The node keeps refusing it. Removals that no node saw, and those of nodes, are undone.",
+          "Find it in the node's log, under "
+              + Removals.UNDONE
+              + ". See 'If a removal is undone' in docs/guide/chain.md.");
 
   private static final Finding NOT_LOADED =
       Finding.warning(

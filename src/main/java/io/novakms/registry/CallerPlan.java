@@ -12,7 +12,10 @@ import io.novakms.registry.rpc.ChainException;
 import io.novakms.registry.rpc.ContractRead;
 import io.novakms.registry.rpc.ReadPlan;
 import io.novakms.registry.rpc.UnreadableException;
+import java.math.BigInteger;
+import java.util.ArrayList;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
@@ -23,6 +26,9 @@ import java.util.Set;
 final class CallerPlan implements ReadPlan {
   private final AppRegistryContract apps;
   private final Wallet wallet;
+
+  /** A record whose status can refuse the wallet, with the components of {@link Removal}. */
+  record Subject(AppId app, String name, BigInteger since, boolean isRemoved) {}
 
   CallerPlan(AppRegistryContract apps, Wallet wallet) {
     this.apps = apps;
@@ -80,6 +86,40 @@ final class CallerPlan implements ReadPlan {
       }
       throw forbidden("its record can't be read: " + e.getMessage());
     }
+  }
+
+  Wallet wallet() {
+    return wallet;
+  }
+
+  /** Returns the wallet's instance, app and version, as far as they exist and can be read. */
+  List<Subject> subjects(CallResults answers) {
+    List<Subject> found = new ArrayList<>();
+    try {
+      instance(answers)
+          .filter(instance -> instance.wallet().equals(wallet))
+          .ifPresent(instance -> addSubjects(instance, answers, found));
+    } catch (UnreadableException e) {
+      // An unreadable record shows no removal, and admits nobody.
+    }
+    return found;
+  }
+
+  private void addSubjects(Instance instance, CallResults answers, List<Subject> found) {
+    AppId id = instance.appId();
+    BigInteger registeredAt = BigInteger.valueOf(instance.registeredAt().getEpochSecond());
+    boolean isStopped = instance.status() != InstanceStatus.ACTIVE;
+    found.add(new Subject(id, wallet.address(), registeredAt, isStopped));
+
+    AppStatus status = answers.decode(app(instance), AppRecord::translate).status();
+    BigInteger createdAt = answers.decode(app(instance), AppRecord::createdAt);
+    found.add(new Subject(id, Removal.APP, createdAt, status != AppStatus.ACTIVE));
+
+    AppVersion version = answers.decode(version(instance), VersionRecord::forPolicies);
+    boolean isRevoked =
+        answers.decode(version(instance), VersionRecord::translate).status()
+            == VersionStatus.REVOKED;
+    found.add(new Subject(id, Removal.ofVersion(version.id()), version.enrolledAt(), isRevoked));
   }
 
   private Optional<Instance> instance(CallResults answers) {

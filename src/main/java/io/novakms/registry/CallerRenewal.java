@@ -14,6 +14,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -49,12 +50,14 @@ final class CallerRenewal {
   }
 
   /**
-   * Returns those of {@code wallets} whose remembered answers still hold at {@code block}. Any
-   * other needs a complete reading, which observes the confirmations.
+   * Returns those of {@code wallets} whose remembered answers still hold at {@code block}, and that
+   * {@code isSettled} accepts. Any other needs a complete reading, which observes the
+   * confirmations.
    *
    * @throws io.novakms.registry.rpc.ChainException if the chain can't be asked at that block
    */
-  Map<Wallet, AppCaller> unchangedAt(ChainBlock block, List<Wallet> wallets) {
+  Map<Wallet, AppCaller> unchangedAt(
+      ChainBlock block, List<Wallet> wallets, Predicate<AppCaller> isSettled) {
     Map<Wallet, Map<ContractRead, String>> known = remembered.getAllPresent(wallets);
     if (known.isEmpty()) {
       return Map.of();
@@ -69,6 +72,7 @@ final class CallerRenewal {
             same.put(wallet, new CallerPlan(apps, wallet).judge(now));
           }
         });
+    same.values().removeIf(isSettled.negate());
     return same;
   }
 

@@ -82,6 +82,8 @@ public final class Web3Chain
   /** The chain's id; null before it was asked for. */
   private volatile BigInteger chainId;
 
+  private volatile RemovalLog removals = RemovalLog.NONE;
+
   /**
    * A chain that nothing has been asked of yet.
    *
@@ -329,6 +331,11 @@ public final class Web3Chain
     return last.snapshot.block();
   }
 
+  /** Reports the removals that look-ups show to {@code log}, and refuses those that are undone. */
+  public void follow(RemovalLog log) {
+    removals = log;
+  }
+
   @Override
   public AppCaller find(Wallet wallet) {
     return findAll(List.of(wallet)).get(0).get();
@@ -338,7 +345,8 @@ public final class Web3Chain
   @Override
   public List<Attempt<AppCaller>> findAll(List<Wallet> wallets) {
     Reading reading = reads.read(new CallersPlan(apps, wallets), Optional.empty(), LastKnown.NONE);
-    return wallets.stream().map(wallet -> Attempt.of(() -> admit(wallet, reading))).toList();
+    RemovalCheck check = new RemovalCheck(removals, reads, reading);
+    return wallets.stream().map(wallet -> Attempt.of(() -> admit(wallet, reading, check))).toList();
   }
 
   @Override
@@ -347,7 +355,7 @@ public final class Web3Chain
     Map<Wallet, AppCaller> same =
         tick == null || tick.reading.doubt().isPresent()
             ? Map.of()
-            : renewal.unchangedAt(tick.snapshot.block(), wallets);
+            : renewal.unchangedAt(tick.snapshot.block(), wallets, this::isNeverRemoved);
     List<Wallet> others = wallets.stream().filter(wallet -> !same.containsKey(wallet)).toList();
     Iterator<Attempt<AppCaller>> fresh =
         others.isEmpty() ? Collections.emptyIterator() : findAll(others).iterator();
@@ -358,9 +366,21 @@ public final class Web3Chain
     return new Renewed(found, same.isEmpty() ? now : tick.readAt);
   }
 
-  private AppCaller admit(Wallet wallet, Reading reading) {
+  /**
+   * Another member may have seen a removal that came and went between two renewals here. If the
+   * removals are unknown, the next renewal finds it.
+   */
+  private boolean isNeverRemoved(AppCaller caller) {
+    return Attempt.of(() -> removals.of(caller.appId())).result().orElse(List.of()).stream()
+        .noneMatch(removal -> removal.concerns(caller));
+  }
+
+  private AppCaller admit(Wallet wallet, Reading reading, RemovalCheck check) {
     renewal.forget(wallet);
-    AppCaller caller = judge(new CallerPlan(apps, wallet), reading);
+    CallerPlan plan = new CallerPlan(apps, wallet);
+    check.note(plan);
+    AppCaller caller = judge(plan, reading);
+    check.require(plan, caller);
     renewal.remember(wallet, reading.answers());
     return caller;
   }

@@ -3,7 +3,9 @@ package io.novakms.wiring;
 import io.novakms.audit.AuditLog;
 import io.novakms.diagnostics.LogContext;
 import io.novakms.journal.Backups;
+import io.novakms.keys.apps.Removals;
 import io.novakms.node.LockFindings;
+import io.novakms.node.NodeFindings;
 import io.novakms.node.NodeObserver;
 import io.novakms.node.NodeVitals;
 import io.novakms.node.WalletBalance;
@@ -32,6 +34,7 @@ public final class StatusGraph {
       ReplicationGraph replication,
       CallerGraph access,
       KeyGraph keys,
+      RemovalGraph removals,
       OpeningGraph opening) {
     this.observer =
         new NodeObserver(
@@ -47,7 +50,7 @@ public final class StatusGraph {
                 replication.pull::progress),
             new NodeObserver.Cluster(
                 node.members, peers.kinds, peers.health, replication.push, sync::snapshot),
-            vitals(node, registry, files.backups, access.audit, keys),
+            vitals(node, registry, files.backups, access.audit, keys, removals.removals),
             node.clock);
     node.metrics.watch(observer, node.gate).watchLog("general", () -> LogContext.output().status());
     if (node.world.hasOwnJvm()) {
@@ -56,7 +59,12 @@ public final class StatusGraph {
   }
 
   private static NodeVitals vitals(
-      LocalGraph node, RegistryBean registry, Backups backups, AuditLog audit, KeyGraph keys) {
+      LocalGraph node,
+      RegistryBean registry,
+      Backups backups,
+      AuditLog audit,
+      KeyGraph keys,
+      Removals removals) {
     WalletBalance balance =
         new WalletBalance(
             () -> registry.chain.balance(node.tee.wallet()), node.scheduler, node.ticker);
@@ -67,9 +75,11 @@ public final class StatusGraph {
         audit::describe,
         registry.chain::blockInterval,
         () ->
-            Stream.concat(
+            Stream.of(
                     ProviderRules.ofRunningNode(node.config, registry.chain.dissent()).stream(),
-                    LockFindings.of(keys.fence.excluded()).stream())
+                    LockFindings.of(keys.fence.excluded()).stream(),
+                    Stream.of(NodeFindings.REMOVAL_UNDONE).filter(_ -> removals.hasUndone()))
+                .flatMap(findings -> findings)
                 .toList(),
         registry.apps::areLookupsFailing,
         keys.appIds::hasRefused);

@@ -339,6 +339,7 @@ class NodeBeanTest {
             "deleteAppData",
             "checkApp",
             "acceptApp",
+            "readmit",
             "checkSafety");
     assertThat(info.getOperations())
         .allMatch(operation -> operation.getDescriptor().getFieldValue("openType") != null)

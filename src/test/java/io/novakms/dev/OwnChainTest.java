@@ -114,8 +114,7 @@ class OwnChainTest {
               () -> shell.run("cluster", "status").out(),
               out -> out.contains("secret_rolled_back"));
     } else {
-      // The manual warns that the removed instance has access again.
-      asApp(0, "leaked", "derive", "database");
+      awaitUndoneRemoval("leaked");
     }
     assertThat(registry("import", file("apps.json")).err()).contains("registry remove " + leaked);
     registry("remove", leaked);
@@ -126,7 +125,13 @@ class OwnChainTest {
       registry("reset-hash");
     }
 
-    assertThat(shell.run("cluster", "status", "--wait").ok().out()).contains("3 of 3");
+    // The finding about the lost removal ends once the nodes have seen it repeated.
+    await()
+        .atMost(PATIENCE)
+        .pollInterval(Duration.ofSeconds(1))
+        .untilAsserted(
+            () ->
+                assertThat(shell.run("cluster", "status", "--wait").ok().out()).contains("3 of 3"));
     asApp(1, "leaked", "derive", "database");
     assertThat(asApp(0, "billing", "derive", "database")).isEqualTo(key);
     assertThat(asApp(0, "shop", "kv", "get", "before")).isEqualTo("value");
@@ -182,6 +187,43 @@ class OwnChainTest {
         .map(event -> event.path("event").asString() + " " + event.path("detail").asString())
         .anyMatch(event -> event.startsWith("app.recorded app 2,"))
         .anyMatch(event -> event.matches("admin.accept_app app 2, .* replaces the one .*"));
+  }
+
+  @Test
+  void instanceWhoseRemovalTheChainLostGetsNothingUntilAnOperatorConsents() throws Exception {
+    anvil = Anvil.start(Anvil.Options.DEFAULT.withArguments("--base-fee=0"));
+    deploy(anvil.url());
+    addNode(false);
+    registry("enroll", "shop", "--new-app");
+    String leaked = addInstance(2, "leaked");
+    String key = asApp(0, "leaked", "derive", "database");
+    RpcClient rpc = new RpcClient(anvil.url());
+    String copy = rpc.call("evm_snapshot").asString();
+    registry("remove", leaked);
+    asApp(1, "leaked", "derive", "database");
+
+    rpc.call("evm_revert", copy);
+    rpc.call("anvil_mine", 10);
+
+    awaitUndoneRemoval("leaked");
+    assertThat(shell.run("cluster", "status").out()).contains("has lost the removal");
+    Object[] readmit = {"node", "readmit", "--node", nodes.get(0).url(), 2};
+    assertThat(shell.run(with(readmit, leaked)).err()).contains("Add --yes");
+    assertThat(shell.run(with(with(readmit, "app"), "--yes")).err()).contains("no such removal");
+
+    shell.run(with(with(readmit, leaked), "--yes")).ok();
+
+    assertThat(asApp(0, "leaked", "derive", "database")).isEqualTo(key);
+    assertThat(shell.run("cluster", "status").out()).doesNotContain("has lost the removal");
+  }
+
+  private void awaitUndoneRemoval(String instance) {
+    await()
+        .atMost(PATIENCE)
+        .pollInterval(Duration.ofSeconds(1))
+        .until(
+            () -> shell.run("derive", "database", "--app-keys", file(instance)).err(),
+            text -> text.contains("has since lost that block"));
   }
 
   /** It waits for a block that never comes. ChainPaceTest does that in virtual time. */

@@ -68,6 +68,7 @@ final class SimulatedChain {
   private final Set<Wallet> withoutEther = new HashSet<>();
   private BigInteger kmsVersion = BigInteger.ONE;
   private long forkBase;
+  private long restoredCopy = Long.MAX_VALUE;
   private long forkUntil;
 
   private record Mined(long block, boolean succeeded) {}
@@ -78,12 +79,14 @@ final class SimulatedChain {
    * @param head the number of the newest block
    * @param forked whether the newest two blocks are others than those of the chain
    * @param base the newest block before a reorganisation
+   * @param copy the newest block that a restore has kept
    */
-  record View(long head, boolean forked, long base) {
+  record View(long head, boolean forked, long base, long copy) {
     private static final int BRANCH = 2;
 
     private String hash(long number) {
-      String branch = forked && number > head - BRANCH ? "b" : number > base ? "c" : "a";
+      String main = number > copy ? "d" : "a";
+      String branch = forked && number > head - BRANCH ? "b" : number > base ? "c" : main;
       return "0x" + branch.repeat(48) + String.format("%016x", number);
     }
   }
@@ -237,6 +240,12 @@ final class SimulatedChain {
     forkUntil = timeline.now() + time.toNanos();
   }
 
+  /** Replaces all blocks after {@code copy} by empty ones. */
+  void restore(long copy) {
+    restoredCopy = copy;
+    state.values().forEach(changes -> changes.tailMap(copy, false).clear());
+  }
+
   /** Shows the first branch again. */
   void endReorganisation() {
     forkUntil = 0;
@@ -249,7 +258,7 @@ final class SimulatedChain {
 
   /** What a provider knows whose newest block is {@code newest}. */
   View view(long newest, boolean forked) {
-    return new View(newest, forked, base());
+    return new View(newest, forked, base(), restoredCopy);
   }
 
   /** The number of the newest block. */

@@ -11,7 +11,7 @@ interface NodeAccess extends AutoCloseable {
     return switch (operation) {
       case STATUS, TICK, RESUME, READ_OLDER_JOURNAL, USE_SECRET, CHECK_SAFETY ->
           Duration.ofSeconds(30);
-      case PUSH, PULL, DOWNLOAD, APP_USAGE, CHECK_APP_DELETION, CHECK_APP, ACCEPT_APP ->
+      case PUSH, PULL, DOWNLOAD, APP_USAGE, CHECK_APP_DELETION, CHECK_APP, ACCEPT_APP, READMIT ->
           Duration.ofSeconds(90);
       case ROTATE_CHECK, ROTATE_PREPARE, ROTATE_PREPARE_EXPOSED, ROTATE_CONFIRM, ROTATE_ABORT ->
           Duration.ofMinutes(3);

@@ -30,7 +30,8 @@ import tools.jackson.databind.JsonNode;
       UseSecretCommand.class,
       AppsCommand.class,
       DeleteAppDataCommand.class,
-      AcceptAppCommand.class
+      AcceptAppCommand.class,
+      ReadmitCommand.class
     },
     footer = {
       "  nova-kms node status --dir node-1",

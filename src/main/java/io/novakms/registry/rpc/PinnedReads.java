@@ -131,6 +131,22 @@ public final class PinnedReads {
     return source.at(block, reads, DeeperRead.NONE, RetryDeadline.of(ticker, time)).answers();
   }
 
+  /**
+   * Returns the block of height {@code number} on the chain that ends at {@code block}; empty if
+   * that chain is shorter, or the providers do not return it.
+   *
+   * @throws ChainException as {@link #at}
+   */
+  public Optional<ChainBlock> ancestor(ChainBlock block, long number) {
+    if (number >= block.number()) {
+      return Optional.of(block).filter(_ -> number == block.number());
+    }
+    return source
+        .at(block, Set.of(), new DeeperRead(number, Set.of()), RetryDeadline.of(ticker, time))
+        .deep()
+        .map(Round::block);
+  }
+
   private record Look(Round newest, Optional<String> doubt) {
     boolean shows(Optional<Reading> previous) {
       return previous.map(Reading::answers).filter(CallResults::areComplete).isPresent()

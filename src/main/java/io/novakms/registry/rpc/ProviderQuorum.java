@@ -202,7 +202,15 @@ public final class ProviderQuorum implements ChainSource {
   @Override
   public Round at(
       ChainBlock pin, Set<ContractRead> reads, DeeperRead deep, RetryDeadline patience) {
-    return askForBlock(pin, reads, provider -> provider.at(pin, reads, deep, patience));
+    // If only the earlier block itself is asked for, one provider must not be able to hide it.
+    boolean needsDeep = deep.isAsked() && deep.reads().isEmpty();
+    List<Reply<Round>> replies =
+        poll.ask(
+            provider -> provider.at(pin, reads, deep, patience),
+            some ->
+                isEnough(some, reads)
+                    && (!needsDeep || agreed(some, reads).flatMap(Round::deep).isPresent()));
+    return agreed(replies, reads).orElseThrow(() -> disagreement("block " + pin.number(), replies));
   }
 
   private Round askForBlock(
