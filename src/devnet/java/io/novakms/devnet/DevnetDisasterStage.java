@@ -27,7 +27,9 @@ final class DevnetDisasterStage extends DevnetStage implements DisasterStage {
                 NodePlan.named(name)
                     .with("KMS_CUSTODIANS", custodians)
                     .with("KMS_CUSTODY_THRESHOLD", "2")
-                    .with("KMS_DATA_DIR", directory.resolve(name).resolve("data").toString()))
+                    .with(
+                        "KMS_DATA_DIR",
+                        directory.resolve(name).resolve("data").toAbsolutePath().toString()))
         .toList();
   }
 

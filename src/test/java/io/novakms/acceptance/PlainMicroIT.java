@@ -11,7 +11,9 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.Map;
+import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -41,7 +43,7 @@ class PlainMicroIT {
   void nodeReadsPayarasPropertiesAndSaysWhatTheServerLacks() throws IOException {
     ServerPlan plan = ServerPlan.withoutNode(Path.of("target", "acceptance", "plain"));
     Path log = plan.file("server.log");
-    Process server = start(plan, Base64Flaw.OPTION);
+    Process server = start(plan, Base64Flaw.OPTION, SETTINGS);
     try {
       await()
           .atMost(SingleNode.SOON)
@@ -63,7 +65,7 @@ class PlainMicroIT {
     assumeTrue(Base64Flaw.refusal().isPresent(), "this Java does not have the flaw");
     ServerPlan plan = ServerPlan.withoutNode(Path.of("target", "acceptance", "plain-flawed"));
     Path log = plan.file("server.log");
-    Process server = start(plan, "-XX:+UseBASE64Intrinsics");
+    Process server = start(plan, "-XX:+UseBASE64Intrinsics", SETTINGS);
     try {
       await()
           .atMost(SingleNode.SOON)
@@ -77,7 +79,28 @@ class PlainMicroIT {
     }
   }
 
-  private static Process start(ServerPlan plan, String javaOption) throws IOException {
+  @Test
+  void nodeIsNotDeployedWithoutAChoiceOfPasswordAndCustodians() throws IOException {
+    ServerPlan plan = ServerPlan.withoutNode(Path.of("target", "acceptance", "plain-undecided"));
+    Path log = plan.file("server.log");
+    Map<String, String> settings = new HashMap<>(SETTINGS);
+    settings.keySet().removeAll(Set.of("KMS_KEYSTORE_PASSWORD", "KMS_CUSTODIANS"));
+    Process server = start(plan, Base64Flaw.OPTION, settings);
+    try {
+      await()
+          .atMost(SingleNode.SOON)
+          .until(() -> Files.readString(log, StandardCharsets.ISO_8859_1).contains("ready in "));
+
+      assertThat(Files.readString(log, StandardCharsets.ISO_8859_1))
+          .contains("KMS_KEYSTORE_PASSWORD is not set", "KMS_CUSTODIANS is not set")
+          .doesNotContain("was successfully deployed");
+    } finally {
+      server.destroyForcibly().onExit().join();
+    }
+  }
+
+  private static Process start(ServerPlan plan, String javaOption, Map<String, String> settings)
+      throws IOException {
     // Nothing of a test may be reached from elsewhere.
     Files.writeString(
         plan.file("address"),
@@ -103,7 +126,7 @@ class PlainMicroIT {
             "--disablephonehome",
             "--deploy",
             Path.of(System.getProperty("kms.war")).toAbsolutePath().toString())
-        .with(SETTINGS)
+        .with(settings)
         .start(plan.file("server.log"));
   }
 }

@@ -63,6 +63,7 @@ class FullMemoryIT {
                 .unregistered()
                 .withoutTls()
                 .outsideEnclave()
+                .with("KMS_KEYSTORE_FILE", devnet.file().resolveSibling("full.p12").toString())
                 // So that few apps fill the store.
                 .with("MAX_APP_STORAGE_BYTES", "25000000")
                 .withJavaOptions(
