@@ -16,7 +16,6 @@ from nova_kms import (
     Refused,
     Unavailable,
     eip191,
-    variables,
 )
 from nova_kms.secp256k1 import PrivateKey
 
@@ -145,47 +144,3 @@ def test_variable_pins_a_client_from_any_constructor(
         assert len(kms.derive("p")) == 32
     with pytest.raises(ValueError, match=SETTING):
         NovaKms.capsule()
-
-
-@pytest.mark.parametrize(
-    "name",
-    [
-        "NOVA_KMS_CLIENT_CLUSTERKEY",
-        "NOVA_KMS_CLIENT_CLUSTER_KYE",
-        "NOVA_KMS_CLIENT_CLUSTER_KEYS",
-        "NOVA_KMS_CLEINT_CLUSTER_KEY",
-        "nova_kms_client_cluster_key",
-        "NOVA_KMS_CLIENT_CLUSTER_KEY ",
-        "\ufeffNOVA_KMS_CLIENT_CLUSTER_KEY",
-    ],
-)
-def test_misspelled_pin_is_an_error_unless_a_pin_is_set(
-    app: AppKeys,
-    nodes: list[MockNode],
-    monkeypatch: pytest.MonkeyPatch,
-    caplog: pytest.LogCaptureFixture,
-    name: str,
-) -> None:
-    variables._warn.cache_clear()
-    monkeypatch.setenv(name, OTHER_KEY.address)
-
-    for make in (NovaKms.configured, NovaKms.capsule, lambda: NovaKms.nodes([nodes[0].node], app)):
-        with pytest.raises(ValueError, match=f"without a pin; rename it to {SETTING}"):
-            make()
-    pinned([nodes[0].node], app)
-
-    assert caplog.messages[0].endswith(f"the closest one is {SETTING}")
-
-
-def test_unknown_variable_is_logged_once_without_its_value(
-    caplog: pytest.LogCaptureFixture,
-) -> None:
-    settings = {"NOVA_KMS_CLIENT_VIA": "capsule", "NOVA_KMS_CLIENT_RPC_ULR": "APIKEY", "OTHER": ""}
-
-    NovaKms.configured(settings)
-    NovaKms.configured(settings)
-
-    assert caplog.messages == [
-        "Nova KMS: 'NOVA_KMS_CLIENT_RPC_ULR' is not a setting and is ignored; the closest one is "
-        "NOVA_KMS_CLIENT_RPC_URL"
-    ]

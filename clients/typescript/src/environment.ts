@@ -1,7 +1,7 @@
 // The NOVA_KMS_CLIENT_* variables, which all clients of Nova KMS share.
 import { prefixed, readAddress, type Hex } from './ethereum.js';
 import { readGeneration } from './generations.js';
-import { closest, resembles } from './spelling.js';
+import { resembles } from './spelling.js';
 import { warnOnce } from './warnings.js';
 
 export const PREFIX = 'NOVA_KMS_CLIENT_';
@@ -30,6 +30,8 @@ const KNOWN = [
   'CONFIG_CONSISTENT',
   'OLDER_NODES',
 ].map((name) => PREFIX + name);
+const FORMER = `${PREFIX}CIPHERTEXT_FORMAT`;
+const LETTERS_PER_TYPO = 3;
 
 /** Environment variables by name. */
 export type Environment = Readonly<Record<string, string | undefined>>;
@@ -69,23 +71,30 @@ export class Variables {
     return value;
   }
 
-  /** Warns of each unknown variable, and refuses one that may be meant as the missing pin. */
-  checkNames(isPinned: boolean): void {
+  /** Refuses an unknown variable that resembles a setting, and warns of the others. */
+  checkNames(): void {
     for (const [name, value] of Object.entries(this.#environment)) {
-      if (value === undefined || KNOWN.includes(name)) continue;
-      const isLikePin = resembles(name, PIN);
-      if (isLikePin && !isPinned) {
-        throw new TypeError(`${name} is not a setting, so nothing is pinned; rename it to ${PIN}`);
-      }
-      if (isLikePin || name.toUpperCase().startsWith(PREFIX)) {
-        warnOnce('NOVA_KMS_SETTING', name, closest(name, KNOWN));
-      }
+      if (value === undefined || name === FORMER || KNOWN.includes(name)) continue;
+      // trim() also removes a byte order mark.
+      const plain = name.trim().replace(/[.-]/g, '_').toUpperCase();
+      const meant = KNOWN.find((setting) => resemblesSetting(plain, setting));
+      if (meant) throw new TypeError(`'${name}' is not a setting; rename it to ${meant}, or remove it`);
+      if (plain.startsWith(PREFIX)) warnOnce('NOVA_KMS_SETTING', name);
     }
   }
 
   #text(name: string): string {
     return unquoted(this.#environment[PREFIX + name]);
   }
+}
+
+/** Returns whether the two differ only by typos, or by words at the end. */
+function resemblesSetting(name: string, setting: string): boolean {
+  return (
+    resembles(name, setting, (setting.length - PREFIX.length) / LETTERS_PER_TYPO) ||
+    name.startsWith(`${setting}_`) ||
+    (name.startsWith(PREFIX) && setting.startsWith(`${name}_`))
+  );
 }
 
 /**
@@ -100,7 +109,7 @@ export function pinOf(options: { clusterKey?: string }, settings?: Variables): H
     ...sources.map((variables) => variables.optional('CLUSTER_KEY', address)),
   ].flatMap((pin) => pin ?? []);
   const [pin] = pins;
-  sources.forEach((variables) => variables.checkNames(pin !== undefined));
+  sources.forEach((variables) => variables.checkNames());
   const misspelled = Object.entries(options).find(
     ([name, value]) => value !== undefined && resembles(name, 'clusterKey'),
   );

@@ -2,14 +2,10 @@
 
 const MAX_EDITS = 2;
 
-/** Returns whether at most two inserted, removed or replaced characters separate two names. */
-export function resembles(name: string, known: string): boolean {
-  return Math.abs(name.length - known.length) <= MAX_EDITS && distance(name, known) <= MAX_EDITS;
-}
-
-/** Returns the known name that the fewest edits separate from `name`. */
-export function closest(name: string, known: readonly string[]): string {
-  return known.reduce((best, next) => (distance(name, next) < distance(name, best) ? next : best));
+/** Returns whether a few inserted, removed or replaced characters separate two names. */
+export function resembles(name: string, known: string, maxEdits: number = MAX_EDITS): boolean {
+  const edits = Math.min(maxEdits, MAX_EDITS);
+  return Math.abs(name.length - known.length) <= edits && distance(name, known) <= edits;
 }
 
 /** Returns the Levenshtein distance. */

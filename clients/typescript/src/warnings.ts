@@ -1,9 +1,8 @@
 // All warnings of this client. A warning is only for something that will need attention later: a step
 // that may lose, leak or mislead must throw instead. Each entry gives its reason.
 const WARNINGS = {
-  // The variable may be meant for another release, so it must not stop the app.
-  NOVA_KMS_SETTING: (name: string, closest: string) =>
-    `${name} is not a setting and is ignored; did you mean ${closest}?`,
+  // It resembles no setting and may be meant for a later release, so it must not stop the app.
+  NOVA_KMS_SETTING: (name: string) => `${name} is not a setting and is ignored`,
 };
 
 type Code = keyof typeof WARNINGS;

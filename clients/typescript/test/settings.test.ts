@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import { test, type TestContext } from 'node:test';
 import { NovaKms, Registry } from 'nova-kms';
+import { vectors } from './programs.js';
 
 const PIN = 'NOVA_KMS_CLIENT_CLUSTER_KEY';
 const KEY = `0x${'11'.repeat(20)}`;
@@ -28,34 +29,27 @@ function environment(t: TestContext, variables: Record<string, string>): () => s
   return () => mock.calls.map((call) => String(call.arguments[0]));
 }
 
-for (const name of [
-  PIN.toLowerCase(),
-  'NOVA_KMS_CLIENT_Cluster_Key',
-  'NOVA_KMS_CLIENT_CLUSTERKEY',
-  'NOVA_KMS_CLIENT_CLUSTER_KEYS',
-  'NOVA_KMS_CLIENT_CLUSTRE_KEY',
-  'NOVA_KMS_CLIENTS_CLUSTER_KEY',
-]) {
-  test(`${name} is an error, and only a warning beside a pin`, (t) => {
-    const warnings = environment(t, { [name]: KEY });
-    for (const build of [...WAYS, () => NovaKms.capsule()])
-      assert.throws(build, new RegExp(`TypeError: ${name} is not a setting.*${PIN}`));
-    process.env[PIN] = KEY;
-    WAYS.forEach((build) => build());
-    assert.deepEqual(warnings(), [`${name} is not a setting and is ignored; did you mean ${PIN}?`]);
+const NAMES: { accepted: string[]; reported: string[]; refused: Record<string, string> } = JSON.parse(
+  vectors('setting-names.json'),
+);
+
+for (const [name, meant] of Object.entries(NAMES.refused)) {
+  test(`${name} stops every way of building a client`, (t) => {
+    environment(t, { [PIN]: KEY, [name]: 'hunter2' });
+    const message = `'${name}' is not a setting; rename it to ${meant}, or remove it`;
+    for (const build of [...WAYS, () => NovaKms.capsule()]) assert.throws(build, { message });
   });
 }
 
-test('an unknown variable gets one warning with the closest name and without its value', (t) => {
-  const warnings = environment(t, {
-    NOVA_KMS_CLIENT_WALLET_KEY: 'hunter2',
-    NOVA_KMS_CLIENT_OLDER_NODES: 'true',
-    NOVA_KMS_COMMAND: 'nova-kms',
-  });
+test('only other unknown names get a warning, once and without their values', (t) => {
+  const blank = Object.fromEntries(NAMES.accepted.map((name) => [name, '']));
+  const unknown = Object.fromEntries(NAMES.reported.map((name) => [name, 'hunter2']));
+  const warnings = environment(t, { ...blank, ...unknown, ...NODES, [PIN]: KEY });
   WAYS.forEach((build) => build());
-  assert.deepEqual(warnings(), [
-    'NOVA_KMS_CLIENT_WALLET_KEY is not a setting and is ignored; did you mean NOVA_KMS_CLIENT_WALLET_KEY_FILE?',
-  ]);
+  assert.deepEqual(
+    warnings(),
+    NAMES.reported.map((name) => `${name} is not a setting and is ignored`),
+  );
 });
 
 test('Capsule mode refuses a pin from any source', (t) => {

@@ -15,8 +15,8 @@ class Notice(enum.Enum):
 
     # The app chose these nodes and the pin certifies them, but the provider has to be repaired.
     FALLBACK_NODES = "using fallback nodes, because %s"
-    # The variable may be meant for another release, so it must not stop the app.
-    UNKNOWN_SETTING = "%a is not a setting and is ignored; the closest one is %s"
+    # It resembles no setting and may be meant for a later release, so it must not stop the app.
+    UNKNOWN_SETTING = "%a is not a setting and is ignored"
 
     def log(self, *details: object) -> None:
         """Logs the warning. A Python warning would not do: filters turn those into errors."""

@@ -28,6 +28,7 @@ class Settings:
     """The variables of one environment. Each error is a ValueError that names the variable."""
 
     def __init__(self, environment: Mapping[str, str]) -> None:
+        check_names(environment)
         self._environment = environment
 
     def timeout(self) -> float | None:
@@ -47,7 +48,6 @@ class Settings:
                 f"this client is pinned to {pin} in code, but to {configured} by "
                 f"{PREFIX}CLUSTER_KEY; keep one of them. To use two clusters, pin each in code"
             )
-        check_names(self._environment, is_pinned=pin is not None)
         return pin
 
     def post_quantum(self, given: str | None = None) -> PostQuantum:

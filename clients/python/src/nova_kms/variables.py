@@ -1,15 +1,16 @@
-"""Notices misspelled ``NOVA_KMS_CLIENT_*`` variables, above all a pin that would be dropped."""
+"""Notices misspelled ``NOVA_KMS_CLIENT_*`` variables, which would leave a default in force."""
 
 from __future__ import annotations
 
 import functools
+import re
 from collections.abc import Mapping
 
 from .notices import Notice
 
 PREFIX = "NOVA_KMS_CLIENT_"
 
-_PIN = PREFIX + "CLUSTER_KEY"
+# The settings of all clients, because apps may share an environment.
 _KNOWN = tuple(
     PREFIX + name
     for name in (
@@ -21,6 +22,7 @@ _KNOWN = tuple(
         "FALLBACK_NODES",
         "GENERATION",
         "KMS_APP_ID",
+        "OLDER_NODES",
         "POST_QUANTUM",
         "REGISTRY",
         "RPC_URL",
@@ -30,37 +32,44 @@ _KNOWN = tuple(
         "WALLET_KEY_FILE",
     )
 )
+_FORMER = PREFIX + "CIPHERTEXT_FORMAT"
 _MAX_TYPOS = 2
+_LETTERS_PER_TYPO = 3
 
 
-def check_names(environment: Mapping[str, str], *, is_pinned: bool) -> None:
+def check_names(environment: Mapping[str, str]) -> None:
     """Logs a warning for each unknown variable.
 
     Raises:
-        ValueError: If one looks like a misspelled pin, and no pin is set.
+        ValueError: If one resembles a setting.
     """
-    for name in sorted(environment):
+    for name in sorted(environment.keys() - {*_KNOWN, _FORMER}):
         # An editor's byte order mark ends up in the name of a file's first variable.
-        plain = name.strip().lstrip("\ufeff").upper()
-        is_like_pin = (
-            abs(len(plain) - len(_PIN)) <= _MAX_TYPOS and _distance(plain, _PIN) <= _MAX_TYPOS
-        )
-        if name in _KNOWN or not (is_like_pin or plain.startswith(PREFIX)):
-            continue
-        if is_like_pin and not is_pinned:
-            raise ValueError(
-                f"{name!a} is not a setting, so the client would run without a pin; rename it to "
-                f"{_PIN}, or remove it"
-            )
-        _warn(name, min(_KNOWN, key=functools.partial(_distance, plain)))
+        plain = re.sub("[.-]", "_", name.replace("\ufeff", "").strip().upper())
+        for setting in _KNOWN:
+            if _resembles(plain, setting):
+                raise ValueError(f"{name!a} is not a setting; rename it to {setting}, or remove it")
+        if plain.startswith(PREFIX):
+            _warn(name)
+
+
+def _resembles(name: str, setting: str) -> bool:
+    """Returns whether the two differ only by typos, or by words at the end."""
+    typos = min(_MAX_TYPOS, (len(setting) - len(PREFIX)) // _LETTERS_PER_TYPO)
+    if abs(len(name) - len(setting)) <= typos and _distance(name, setting) <= typos:
+        return True
+    return name.startswith(setting + "_") or (
+        name.startswith(PREFIX) and setting.startswith(name + "_")
+    )
 
 
 @functools.cache
-def _warn(name: str, closest: str) -> None:
+def _warn(name: str) -> None:
     """Logs once for each name."""
-    Notice.UNKNOWN_SETTING.log(name, closest)
+    Notice.UNKNOWN_SETTING.log(name)
 
 
+@functools.cache
 def _distance(first: str, second: str) -> int:
     """Returns the Levenshtein distance."""
     row = list(range(len(second) + 1))

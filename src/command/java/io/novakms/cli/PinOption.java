@@ -2,6 +2,7 @@ package io.novakms.cli;
 
 import io.novakms.model.Wallet;
 import io.novakms.tool.Safeguards.Pin;
+import io.novakms.tool.ToolException;
 import java.util.Optional;
 import picocli.CommandLine.Option;
 
@@ -16,12 +17,20 @@ public final class PinOption {
   private Wallet clusterKey;
 
   /**
-   * Returns the key that the option or the settings of {@code cluster} pin, and warns of misspelled
-   * settings.
+   * Returns the key that the option or the settings of {@code cluster} pin.
    *
-   * @throws io.novakms.tool.ToolException if it is unclear which key the user meant to pin
+   * @throws ToolException if it is unclear which key the user meant, or a setting is misspelled
    */
   public Optional<Wallet> of(ClusterOptions cluster) {
+    cluster.settings().safeguards().refuseMisspelledNames();
+    return ofManager(cluster);
+  }
+
+  /**
+   * As {@link #of}, for commands that lock a key or remove access. A misspelled setting must not
+   * stop those, so it only causes a warning, unless it loses the pin.
+   */
+  public Optional<Wallet> ofManager(ClusterOptions cluster) {
     Optional<Wallet> pinned = pin(cluster).map(Pin::clusterKey);
     Output output = new Output(cluster.shell(), false);
     cluster

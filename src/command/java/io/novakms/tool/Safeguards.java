@@ -5,7 +5,6 @@ import io.novakms.config.TypedAddress;
 import io.novakms.config.TypedText;
 import io.novakms.model.Wallet;
 import java.nio.file.Path;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -20,9 +19,11 @@ import java.util.stream.Stream;
 public final class Safeguards {
   private static final String CLIENT = "NOVA_KMS_CLIENT_";
   private static final String PIN = CLIENT + "CLUSTER_KEY";
+  private static final String FORMER = CLIENT + "CIPHERTEXT_FORMAT";
   private static final String TRUST = "KMS_TRUST";
   private static final String STRICT = "strict";
   private static final int MAX_TYPOS = 2;
+  private static final int LETTERS_PER_TYPO = 3;
 
   /** The variables of all clients (docs/reference/clients.md). */
   private static final List<String> CLIENT_VARIABLES =
@@ -108,6 +109,16 @@ public final class Safeguards {
     return own.orElse(ChannelUse.REQUIRE);
   }
 
+  /**
+   * Checks the names of the clients' variables.
+   *
+   * @throws ToolException if an unknown one resembles a setting
+   */
+  public void refuseMisspelledNames() {
+    environment.refuseMisspelledNames();
+    file.refuseMisspelledNames();
+  }
+
   /** Returns a warning for each name that looks like a client's variable, but is not one. */
   public List<String> unknownNames() {
     return Stream.concat(environment.unknownNames(), file.unknownNames()).toList();
@@ -169,11 +180,24 @@ public final class Safeguards {
       refuse(strict, TRUST, "the strict checks");
     }
 
+    void refuseMisspelledNames() {
+      for (String name : otherNames().toList()) {
+        Optional<String> meant = meant(name);
+        if (meant.isPresent()) {
+          throw new ToolException(
+              notASetting(name) + ". Rename it to " + meant.get() + ", or remove it");
+        }
+      }
+    }
+
     Stream<String> unknownNames() {
-      return names()
-          .filter(name -> !CLIENT_VARIABLES.contains(name))
-          .filter(name -> plain(name).startsWith(CLIENT) || resembles(name, PIN))
-          .map(name -> notASetting(name) + " and is ignored; the closest one is " + closest(name));
+      return otherNames()
+          .filter(name -> plain(name).startsWith(CLIENT) || meant(name).isPresent())
+          .map(name -> notASetting(name) + " and is ignored");
+    }
+
+    private Stream<String> otherNames() {
+      return names().filter(name -> !CLIENT_VARIABLES.contains(name) && !name.equals(FORMER));
     }
 
     private void refuse(Stream<String> misspelled, String meant, String safeguard) {
@@ -213,10 +237,20 @@ public final class Safeguards {
     return Spelling.isWithin(MAX_TYPOS, plain(name), setting);
   }
 
-  private static String closest(String name) {
+  /** Returns the client's variable that differs only by typos, or by words at the end. */
+  private static Optional<String> meant(String name) {
+    String plain = plain(name);
     return CLIENT_VARIABLES.stream()
-        .min(Comparator.comparingInt(known -> Spelling.distance(plain(name), known)))
-        .orElseThrow();
+        .filter(
+            known ->
+                Spelling.isWithin(typos(known), plain, known)
+                    || plain.startsWith(known + "_")
+                    || (plain.startsWith(CLIENT) && known.startsWith(plain + "_")))
+        .findFirst();
+  }
+
+  private static int typos(String variable) {
+    return Math.min(MAX_TYPOS, (variable.length() - CLIENT.length()) / LETTERS_PER_TYPO);
   }
 
   /** An editor's byte order mark ends up in the name of the first variable that a shell reads. */

@@ -3,16 +3,21 @@ package io.novakms.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.novakms.cli.TestShell.Result;
+import io.novakms.crypto.StrictJson;
 import io.novakms.dev.DevCluster;
 import io.novakms.dev.DevSetup;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.JsonNode;
 
@@ -89,16 +94,16 @@ class PinSettingTest {
         "NOVA_KMS_CLIENT_CLUSTER KEY",
         "NOVA_KMS_CLIENT_\ufeffCLUSTER_KEY"
       })
-  void misspelledPinIsRefusedUnlessThePinIsSet(String name) throws IOException {
-    Result exported = verify(withFile(PIN + "=" + SIGNER).with(name, OTHER_KEY));
-    Result saved = verify(withFile(name + "=" + OTHER_KEY));
-    Result harmless = verify(withFile(name + "=" + OTHER_KEY).with(PIN, SIGNER));
+  void misspelledPinStopsALockUnlessThePinIsSet(String name) throws IOException {
+    Result exported = lock(withFile(PIN + "=" + SIGNER).with(name, OTHER_KEY));
+    Result saved = lock(withFile(name + "=" + OTHER_KEY));
+    Result harmless = lock(withFile(name + "=" + OTHER_KEY).with(PIN, SIGNER));
 
     assertThat(exported.status()).isEqualTo(ExitCode.FAILED.number());
     assertThat(exported.err()).contains("in the environment is not a setting", "without a pin");
     assertThat(saved.status()).isEqualTo(ExitCode.FAILED.number());
     assertThat(saved.err()).contains("cluster.env is not a setting", "Rename it to " + PIN);
-    assertThat(harmless.ok().err()).contains("is ignored; the closest one is " + PIN);
+    assertThat(harmless.ok().err()).contains("is not a setting and is ignored");
   }
 
   @Test
@@ -109,14 +114,54 @@ class PinSettingTest {
     assertThat(saved.status()).isOne();
     assertThat(saved.err()).contains(OTHER_KEY);
     assertThat(exported.status()).isEqualTo(ExitCode.FAILED.number());
-    assertThat(exported.err()).contains("in the environment is not a setting", "without a pin");
+    assertThat(exported.err()).contains("in the environment is not a setting", "it to " + PIN);
+  }
+
+  static Stream<Map.Entry<String, JsonNode>> misspelled() throws IOException {
+    return names().get("refused").propertyStream();
+  }
+
+  @ParameterizedTest
+  @MethodSource("misspelled")
+  void nameThatResemblesASettingIsRefused(Map.Entry<String, JsonNode> name) throws IOException {
+    TestShell shell = withFile("").with(PIN, SIGNER).with(name.getKey(), "hunter2");
+
+    assertThat(List.of(shell.run("derive", "disk"), shell.run("key", "show", "k", "--app=2")))
+        .allSatisfy(
+            result -> {
+              assertThat(result.status()).isEqualTo(ExitCode.FAILED.number());
+              assertThat(result.err())
+                  .contains("Rename it to " + name.getValue().asString() + ",")
+                  .doesNotContain("hunter2");
+            });
   }
 
   @Test
-  void otherUnknownVariablesOfClientsOnlyWarn() throws IOException {
-    assertThat(verify(withFile("").with("NOVA_KMS_CLIENT_RPC_ULR", "secret")).ok().err())
-        .contains("the closest one is NOVA_KMS_CLIENT_RPC_URL")
-        .doesNotContain("secret");
+  void onlyOtherUnknownNamesCauseAWarning() throws IOException {
+    TestShell shell = withFile("");
+    names().get("accepted").forEach(name -> shell.with(name.asString(), ""));
+    names().get("reported").forEach(name -> shell.with(name.asString(), "hunter2"));
+
+    assertThat(shell.with(PIN, SIGNER).run("derive", "disk").ok().err().lines())
+        .containsExactlyInAnyOrderElementsOf(
+            names()
+                .get("reported")
+                .valueStream()
+                .map(JsonNode::asString)
+                .map("Warning: '%s' in the environment is not a setting and is ignored."::formatted)
+                .toList());
+  }
+
+  @Test
+  void misspelledSettingStopsNoLockOrRemoval() throws IOException {
+    TestShell shell = withFile("NOVA_KMS_CLIENT_GENERATON=1");
+    shell.run("secret", "admins", "--reset", "--app=2").ok();
+    withFile("").piping("1").run("secret", "set", "old", "--app=2").ok();
+    shell = withFile("NOVA_KMS_CLIENT_GENERATON=1");
+
+    lock(shell).ok();
+    shell.run("secret", "delete", "old", "--app=2").ok();
+    assertThat(shell.run("derive", "disk").err()).contains("cluster.env is not a setting. Rename");
   }
 
   @Test
@@ -132,6 +177,15 @@ class PinSettingTest {
         .with("NOVA_KMS_SETTINGS", Files.writeString(directory.resolve("cluster.env"), settings))
         .with("NOVA_KMS_APP_KEYS", CLUSTER.apps().get(0).files().directory())
         .piping(PROOF.toString());
+  }
+
+  private static JsonNode names() throws IOException {
+    return StrictJson.value(
+        Files.readString(Path.of("src/test/resources/vectors/setting-names.json")));
+  }
+
+  private static Result lock(TestShell shell) {
+    return shell.run("key", "min-generation", 0, "--app=2");
   }
 
   private static Result verify(TestShell shell) {

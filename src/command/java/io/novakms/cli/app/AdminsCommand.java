@@ -56,6 +56,11 @@ public final class AdminsCommand extends AppCommand {
   private boolean reset;
 
   @Override
+  boolean removesAccess() {
+    return true;
+  }
+
+  @Override
   void run(ClusterCaller nodes) {
     if (admins != null && (reset || admins.isEmpty())) {
       throw new ToolException("Name at least one ADDRESS or use --reset, but not both");

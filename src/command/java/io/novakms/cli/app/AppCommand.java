@@ -10,6 +10,7 @@ import io.novakms.cli.PinOption;
 import io.novakms.cli.Subcommand;
 import io.novakms.crypto.CryptoProviders;
 import io.novakms.dev.AppKeyFiles;
+import io.novakms.model.Wallet;
 import io.novakms.peer.UrlPolicy;
 import io.novakms.tool.ToolException;
 import java.net.URI;
@@ -52,6 +53,11 @@ abstract class AppCommand extends Subcommand {
     return false;
   }
 
+  /** Returns whether the work can take someone's access away, which must always be possible. */
+  boolean removesAccess() {
+    return false;
+  }
+
   @Override
   protected ExitCode run() {
     callCluster();
@@ -70,7 +76,8 @@ abstract class AppCommand extends Subcommand {
                             + " use the environment that nova-kms dev prints"));
     CryptoProviders crypto = CryptoProviders.quickToLoad();
     CallerKeys caller = new CallerKeys(new AppKeyFiles(directory).read(crypto), crypto);
-    try (ClusterNodes nodes = new ClusterNodes(cluster, pin.of(cluster))) {
+    Optional<Wallet> clusterKey = removesAccess() ? pin.ofManager(cluster) : pin.of(cluster);
+    try (ClusterNodes nodes = new ClusterNodes(cluster, clusterKey)) {
       if (requiresChannel()) {
         nodes.requireChannels();
       }

@@ -200,8 +200,8 @@ final class ClientSettings {
   /**
    * Returns the pin of the code, or else that of the settings. Every client is built through here.
    *
-   * @throws IllegalStateException if they differ, the setting is malformed, or its name seems
-   *     misspelled
+   * @throws IllegalStateException if they differ, the setting is malformed, or any setting's name
+   *     is misspelled
    */
   Optional<String> pin(Optional<String> inCode) {
     Optional<String> configured = setting(PIN, ClientSettings::address);
@@ -214,7 +214,7 @@ final class ClientSettings {
     Optional<String> pin = inCode.or(() -> configured);
     Set<String> properties = new HashSet<>(System.getProperties().stringPropertyNames());
     properties.addAll(otherProperties.get());
-    SettingNames.check(System.getenv().keySet(), properties, pin.isPresent());
+    SettingNames.check(System.getenv().keySet(), properties);
     return pin;
   }
 

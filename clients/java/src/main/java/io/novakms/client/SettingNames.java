@@ -1,8 +1,8 @@
 package io.novakms.client;
 
 import java.util.Collection;
-import java.util.Comparator;
 import java.util.List;
+import java.util.Locale;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
@@ -11,8 +11,10 @@ import java.util.stream.Stream;
 
 /** Finds misspelled settings, which would otherwise be ignored without a word. */
 final class SettingNames {
-  private static final String PIN = ClientSettings.PREFIX + "cluster-key";
+  private static final String PREFIX = ClientSettings.variable(ClientSettings.PREFIX);
+  private static final String FORMER = PREFIX + "CIPHERTEXT_FORMAT";
   private static final int MAX_TYPOS = 2;
+  private static final int LETTERS_PER_TYPO = 3;
 
   /** The settings of all Nova KMS clients, as properties. */
   private static final List<String> KNOWN =
@@ -41,48 +43,47 @@ final class SettingNames {
   private SettingNames() {}
 
   /**
-   * Logs one warning for each variable or property that looks like a setting but is not one.
+   * Logs one warning for each unknown variable or property.
    *
-   * @throws IllegalStateException if one looks like a misspelled pin, and no pin is set
+   * @throws IllegalStateException if one resembles a setting
    */
-  static void check(Collection<String> variables, Collection<String> properties, boolean isPinned) {
-    check(variables, KNOWN.stream().map(ClientSettings::variable).toList(), isPinned, "variable");
-    check(properties, KNOWN, isPinned, "property");
+  static void check(Collection<String> variables, Collection<String> properties) {
+    check(variables, KNOWN.stream().map(ClientSettings::variable).toList(), "variable");
+    check(properties, KNOWN, "property");
   }
 
-  private static void check(
-      Collection<String> names, List<String> known, boolean isPinned, String kind) {
-    String pin = plain(PIN);
-    for (String name : new TreeSet<>(names)) {
+  private static void check(Collection<String> names, List<String> known, String kind) {
+    Set<String> unknown = new TreeSet<>(names);
+    known.forEach(unknown::remove);
+    for (String name : unknown) {
       String plain = plain(name);
-      boolean isLikePin =
-          Math.abs(plain.length() - pin.length()) <= MAX_TYPOS && distance(plain, pin) <= MAX_TYPOS;
-      if (known.contains(name) || !(isLikePin || plain.startsWith(plain(ClientSettings.PREFIX)))) {
-        continue;
-      }
-      String closest =
-          known.stream()
-              .min(Comparator.comparingInt(one -> distance(plain, plain(one))))
-              .orElseThrow();
       String problem =
-          "the %s '%s' is not a setting"
-              .formatted(kind, name.replace("\uFEFF", "<byte order mark>"));
-      if (isLikePin && !isPinned) {
-        throw new IllegalStateException(
-            problem
-                + ", so the client would run without a pin; rename it to "
-                + closest
-                + ", or remove it");
+          "the " + kind + " '" + name.replace("\uFEFF", "<byte order mark>") + "' is not a setting";
+      for (String setting : known) {
+        if (resembles(plain, plain(setting))) {
+          throw new IllegalStateException(problem + "; rename it to " + setting + ", or remove it");
+        }
       }
-      if (REPORTED.add(name)) {
-        Warning.UNKNOWN_SETTING.log(problem, closest);
+      if (plain.startsWith(PREFIX) && !plain.equals(FORMER) && REPORTED.add(name)) {
+        Warning.UNKNOWN_SETTING.log(problem);
       }
     }
   }
 
+  /** Returns whether the two differ only by typos, or by words at the end. */
+  private static boolean resembles(String name, String setting) {
+    int typos = Math.min(MAX_TYPOS, (setting.length() - PREFIX.length()) / LETTERS_PER_TYPO);
+    return (Math.abs(name.length() - setting.length()) <= typos && distance(name, setting) <= typos)
+        || name.startsWith(setting + "_")
+        || (name.startsWith(PREFIX) && setting.startsWith(name + "_"));
+  }
+
   /** An editor's byte order mark ends up in the name of a file's first variable. */
   private static String plain(String name) {
-    return ClientSettings.variable(Json.withoutMark(name.strip()));
+    return Json.withoutMark(name.strip())
+        .replace('.', '_')
+        .replace('-', '_')
+        .toUpperCase(Locale.ROOT);
   }
 
   /** Returns the Levenshtein distance. */

@@ -10,8 +10,8 @@ enum Warning {
   /** The app keeps running through an outage, which its operator has to end. */
   LAST_VALUE("the last value of %s is used, because the cluster can't answer: %s"),
 
-  /** The name may be meant for another release, so it must not stop the app. */
-  UNKNOWN_SETTING("%s and is ignored; the closest one is %s");
+  /** It resembles no setting and may be meant for a later release, so it must not stop the app. */
+  UNKNOWN_SETTING("%s and is ignored");
 
   private final String format;
 

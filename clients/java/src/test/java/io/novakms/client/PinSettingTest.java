@@ -7,14 +7,17 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.net.http.HttpClient;
 import java.time.Clock;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.logging.Logger;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
+import tools.jackson.databind.JsonNode;
 
 /** No way of building a client drops the pin, or ignores a misspelled setting, without a word. */
 class PinSettingTest {
@@ -75,36 +78,33 @@ class PinSettingTest {
                 assertThatThrownBy(build::run).hasMessageContaining("rename it to " + PROPERTY));
   }
 
-  @ParameterizedTest
-  @ValueSource(
-      strings = {
-        "NOVA_KMS_CLIENT_CLUSTERKEY",
-        "NOVA_KMS_CLIENT_CLUSTER_KYE",
-        "nova_kms_client_cluster_key",
-        "NOVA_KMS_CLEINT_CLUSTER_KEY",
-        "\uFEFFNOVA_KMS_CLIENT_CLUSTER_KEY"
-      })
-  void misspelledPinIsAnErrorUnlessAPinIsSet(String name) {
-    assertThatIllegalStateException()
-        .isThrownBy(() -> SettingNames.check(List.of(name), List.of(), false))
-        .withMessageContaining("rename it to NOVA_KMS_CLIENT_CLUSTER_KEY");
+  static Stream<Map.Entry<String, JsonNode>> misspelled() {
+    return Json.object(Vectors.text("/vectors/setting-names.json")).get("refused").propertyStream();
+  }
 
-    SettingNames.check(List.of(name), List.of(), true);
-    assertThat(warnings).singleElement().asString().endsWith("NOVA_KMS_CLIENT_CLUSTER_KEY");
+  @ParameterizedTest
+  @MethodSource("misspelled")
+  void nameThatResemblesASettingIsAnError(Map.Entry<String, JsonNode> name) {
+    assertThatIllegalStateException()
+        .isThrownBy(() -> SettingNames.check(List.of(name.getKey()), List.of()))
+        .withMessageEndingWith("rename it to %s, or remove it", name.getValue().asString());
   }
 
   @Test
-  void unknownVariableIsReportedOnceWithTheClosestName() {
-    List<String> names = List.of("NOVA_KMS_CLIENT_RPC_ULR", "NOVA_KMS_CLIENT_VIA", "NOVA_KMS_URL");
-
-    SettingNames.check(names, List.of(), false);
-    SettingNames.check(names, List.of(), false);
+  void onlyOtherUnknownNamesAreReportedOnce() {
+    SettingNames.check(names("accepted"), List.of("nova-kms.client.ciphertext-format"));
+    SettingNames.check(names("reported"), List.of());
+    SettingNames.check(names("reported"), List.of());
 
     assertThat(warnings)
-        .singleElement()
-        .asString()
-        .contains("RPC_ULR")
-        .endsWith("NOVA_KMS_CLIENT_RPC_URL");
+        .containsExactlyInAnyOrderElementsOf(
+            names("reported").stream()
+                .map("Nova KMS: the variable '%s' is not a setting and is ignored"::formatted)
+                .toList());
+  }
+
+  private static List<String> names(String verdict) {
+    return Vectors.cases("setting-names", verdict).map(JsonNode::asString).toList();
   }
 
   @Test
