@@ -74,7 +74,7 @@ public final class Conformance {
       return NovaKms.configured();
     }
     JsonNode app = ask.path("app");
-    Nodes nodes = isByRegistry ? registered(ask) : listed(ask.path("nodes"));
+    Nodes nodes = isByRegistry ? registered(ask).pinnedTo("none") : listed(ask.path("nodes"));
     return NovaKms.nodes(
         text(ask, "post_quantum").equals("prefer")
             ? nodes.withPostQuantum(PostQuantum.PREFER)

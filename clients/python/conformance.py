@@ -65,7 +65,7 @@ def connect(ask: dict[str, Any]) -> NovaKms:
     mode = ask.get("post_quantum")
     if "--registry" in sys.argv:
         registry = Registry(ask["novaAppRegistry"], ask["kmsAppId"], ask["rpcUrl"])
-        return NovaKms.nodes(registry, keys, post_quantum=mode)
+        return NovaKms.nodes(registry, keys, cluster_key="none", post_quantum=mode)
     nodes = [Node(node["url"], node["wallet"], node["teePubkey"]) for node in ask["nodes"]]
     if "--async" in sys.argv:
         return cast(NovaKms, Awaited(AsyncNovaKms.nodes(nodes, keys, post_quantum=mode)))

@@ -37,7 +37,7 @@ function connect(ask) {
         rpcUrl: ask.rpcUrl,
       })
     : ask.nodes;
-  return nova.NovaKms.nodes(nodes, { keys, postQuantum: ask.post_quantum });
+  return nova.NovaKms.nodes(nodes, { keys, clusterKey: 'none', postQuantum: ask.post_quantum });
 }
 
 async function perform(kms, ask) {

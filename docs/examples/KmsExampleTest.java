@@ -40,7 +40,8 @@ class KmsExampleTest {
             Nodes.registered(
                 URI.create(dev.get("rpc_url").asString()),
                 dev.get("app_registry").asString(),
-                dev.get("kms_app_id").bigIntegerValue()),
+                dev.get("kms_app_id").bigIntegerValue())
+                .pinnedTo(dev.get("cluster_key").asString()),
             InstanceKeys.inEnclave(URI.create(dev.at("/apps/0/capsule_url").asString())));
   }
 

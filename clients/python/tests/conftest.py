@@ -66,7 +66,8 @@ def nodes(app: AppKeys, channels: bool, request: pytest.FixtureRequest) -> Itera
 
 
 @pytest.fixture
-def chain(vectors: Any, nodes: list[MockNode]) -> Iterator[Chain]:
+def chain(vectors: Any, nodes: list[MockNode], monkeypatch: pytest.MonkeyPatch) -> Iterator[Chain]:
+    monkeypatch.setenv("NOVA_KMS_CLIENT_CLUSTER_KEY", "none")
     chain = Chain(vectors["function_selectors"], nodes)
     yield chain
     chain.server.shutdown()

@@ -543,6 +543,7 @@ def test_require_applies_to_a_configured_client(
     settings = {
         "NOVA_KMS_CLIENT_VIA": "nodes",
         "NOVA_KMS_CLIENT_RPC_URL": f"http://127.0.0.1:{chain.server.server_port}",
+        "NOVA_KMS_CLIENT_CLUSTER_KEY": "none",
         "NOVA_KMS_CLIENT_REGISTRY": ZERO,
         "NOVA_KMS_CLIENT_KMS_APP_ID": str(KMS_APP),
         "NOVA_KMS_CLIENT_WALLET_KEY_FILE": str(tmp_path / "wallet"),

@@ -39,7 +39,8 @@ def test_nodes_are_found_in_the_registry(devnet: Any) -> None:
     app = devnet["apps"][0]
     keys = AppKeys(app["walletPrivateKey"], app["teePrivateKeyPkcs8"])
     registry = Registry(devnet["novaAppRegistry"], devnet["kmsAppId"], devnet["rpcUrl"])
-    with NovaKms.nodes(registry, keys, ca=devnet["caCertificate"], timeout=60) as kms:
+    ca = devnet["caCertificate"]
+    with NovaKms.nodes(registry, keys, ca=ca, cluster_key="none", timeout=60) as kms:
         assert len(kms.derive("wallet/0")) == 32
 
 

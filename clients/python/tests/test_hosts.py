@@ -338,6 +338,7 @@ def test_provider_may_have_a_public_authority_or_that_of_the_ca_file(
     monkeypatch.setenv("SSL_CERT_FILE", str(own if is_public else other))
     settings = {
         "VIA": "nodes",
+        "CLUSTER_KEY": "none",
         "RPC_URL": f"https://127.0.0.1:{chain.server.server_port}",
         "REGISTRY": "0x" + "00" * 20,
         "KMS_APP_ID": str(KMS_APP),
@@ -624,7 +625,7 @@ def test_error_hides_the_providers_api_key(app: AppKeys) -> None:
     with serving(lambda connection: None) as address:
         registry = Registry("0x" + "00" * 20, 1, f"http://u:APIKEY@{address}/v2/APIKEY?k=APIKEY")
         with pytest.raises(Unavailable, match=f"the chain at http://{address}: ") as e:
-            NovaKms.nodes(registry, app).get("k")
+            NovaKms.nodes(registry, app, cluster_key="none").get("k")
 
     assert "APIKEY" not in str(e.value)
 
@@ -646,6 +647,7 @@ def test_error_hides_the_providers_api_key(app: AppKeys) -> None:
 def test_wrong_setting_is_named_and_not_shown(variable: str, value: str) -> None:
     good = {
         "VIA": ' "nodes"\r',
+        "CLUSTER_KEY": "none",
         "RPC_URL": "http://127.0.0.1:1",
         "REGISTRY": "0x" + "00" * 20,
         "KMS_APP_ID": "1",

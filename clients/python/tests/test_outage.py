@@ -234,6 +234,7 @@ def test_setting_serves_from_a_real_node(dev: Any, real: NovaKms, chain: Chain) 
 )
 def test_setting_that_cannot_be_honoured_is_an_error(more: dict[str, str], message: str) -> None:
     good = {"VIA": "nodes", "RPC_URL": "http://127.0.0.1:1", "REGISTRY": ZERO, "KMS_APP_ID": "1"}
+    good["CLUSTER_KEY"] = "none"
     settings = {"NOVA_KMS_CLIENT_" + name: value for name, value in good.items()}
 
     with pytest.raises(ValueError, match=f"{SETTING} {message}"):
@@ -244,6 +245,6 @@ def test_argument_needs_a_pin_and_a_registry(nodes: list[MockNode]) -> None:
     urls = [nodes[0].node.url]
 
     with pytest.raises(ValueError, match="fallback_nodes needs a pin"):
-        NovaKms.nodes(Registry(ZERO, KMS_APP), fallback_nodes=urls)
+        NovaKms.nodes(Registry(ZERO, KMS_APP), cluster_key="none", fallback_nodes=urls)
     with pytest.raises(ValueError, match="Registry"):
         NovaKms.nodes([nodes[0].node], cluster_key=CLUSTER_KEY.address, fallback_nodes=urls)

@@ -14,6 +14,7 @@ from nova_kms import (
     Node,
     NovaKms,
     Refused,
+    Registry,
     Unavailable,
     eip191,
 )
@@ -144,3 +145,38 @@ def test_variable_pins_a_client_from_any_constructor(
         assert len(kms.derive("p")) == 32
     with pytest.raises(ValueError, match=SETTING):
         NovaKms.capsule()
+
+
+def test_nodes_from_the_registry_need_a_pin_or_none(
+    app: AppKeys, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    registry = Registry(OTHER_KEY.address, 1)
+
+    with pytest.raises(ValueError, match=f"{SETTING} is not set.*nova-kms app-env.*'none'"):
+        NovaKms.nodes(registry, app)
+    NovaKms.nodes(registry, app, cluster_key="none").close()
+    monkeypatch.setenv(SETTING, " 'None'\r")
+    NovaKms.nodes(registry, app).close()
+    NovaKms.capsule().close()
+
+
+def test_none_never_lifts_a_pin(
+    app: AppKeys, nodes: list[MockNode], monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setenv(SETTING, "none")
+    with pinned([nodes[0].node], app) as kms, pytest.raises(Refused, match="certificate"):
+        kms.derive("p")
+
+    monkeypatch.setenv(SETTING, CLUSTER_KEY.address)
+    with pytest.raises(ValueError, match="keep one"):
+        NovaKms.nodes([nodes[0].node], app, cluster_key="none")
+
+
+def test_development_nodes_environment_pins_its_cluster(dev: Any) -> None:
+    variable = "NOVA_KMS_DEV_CLUSTER_KEY"
+    other = {**dev["env"], variable: OTHER_KEY.address}
+
+    with NovaKms.configured(other) as kms, pytest.raises(Refused, match="certificate"):
+        kms.derive("p")
+    with pytest.raises(ValueError, match=f"{SETTING} is not set"):
+        NovaKms.configured({**dev["env"], variable: ""})

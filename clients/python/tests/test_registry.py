@@ -20,7 +20,7 @@ from nova_kms.secp256k1 import PrivateKey
 @pytest.fixture
 def kms(chain: Chain, app: AppKeys) -> Iterator[NovaKms]:
     url = f"http://127.0.0.1:{chain.server.server_port}"
-    with NovaKms.nodes(Registry(ZERO, KMS_APP, url), app) as kms:
+    with NovaKms.nodes(Registry(ZERO, KMS_APP, url), app, cluster_key="none") as kms:
         yield kms
 
 

@@ -6,6 +6,8 @@ import { warnOnce } from './warnings.js';
 
 export const PREFIX = 'NOVA_KMS_CLIENT_';
 export const PIN = `${PREFIX}CLUSTER_KEY`;
+// 'nova-kms dev' sets this instead of CLUSTER_KEY, which Capsule mode would refuse.
+const DEV_PIN = 'NOVA_KMS_DEV_CLUSTER_KEY';
 export const POST_QUANTUM = `${PREFIX}POST_QUANTUM`;
 
 /** Whether a client uses post-quantum channels: if a node offers them, always, or never. */
@@ -71,6 +73,12 @@ export class Variables {
     return value;
   }
 
+  /** Returns the cluster key of a development node, if one has set these variables. */
+  devPin(): Hex | undefined {
+    const text = unquoted(this.#environment[DEV_PIN]);
+    return text ? readAddress(DEV_PIN, text) : undefined;
+  }
+
   /** Refuses an unknown variable that resembles a setting, and warns of the others. */
   checkNames(): void {
     for (const [name, value] of Object.entries(this.#environment)) {
@@ -102,23 +110,40 @@ function resemblesSetting(name: string, setting: string): boolean {
  * environment. Every way of building a client calls this, so none drops a pin silently.
  */
 export function pinOf(options: { clusterKey?: string }, settings?: Variables): Hex | undefined {
+  const pin = choiceOf(options, settings);
+  return pin === 'none' ? undefined : pin;
+}
+
+/** As `pinOf`, for a client whose nodes come from a provider. It needs a pin, or `none`. */
+export function requiredPinOf(options: { clusterKey?: string }, settings?: Variables): Hex | undefined {
+  const pin = choiceOf(options, settings) ?? (settings ?? new Variables(process.env)).devPin();
+  if (!pin) {
+    throw new TypeError(
+      `${PIN} is not set, so the chain's provider would decide which cluster gives this app its keys; set it to the address that 'nova-kms app-env' prints, or to 'none' to trust the provider`,
+    );
+  }
+  return pin === 'none' ? undefined : pin;
+}
+
+function choiceOf(options: { clusterKey?: string }, settings?: Variables): Hex | 'none' | undefined {
   const sources = [settings ?? [], new Variables(process.env)].flat();
   const { clusterKey } = options;
+  const none = (text: string) => (/^\s*none\s*$/i.test(text) ? ('none' as const) : undefined);
   const pins = [
-    clusterKey === undefined ? undefined : readAddress('clusterKey', clusterKey),
-    ...sources.map((variables) => variables.optional('CLUSTER_KEY', address)),
+    clusterKey === undefined ? undefined : (none(clusterKey) ?? readAddress('clusterKey', clusterKey)),
+    ...sources.map((variables) => variables.optional('CLUSTER_KEY', (text) => none(text) ?? address(text))),
   ].flatMap((pin) => pin ?? []);
   const [pin] = pins;
   sources.forEach((variables) => variables.checkNames());
   const misspelled = Object.entries(options).find(
-    ([name, value]) => value !== undefined && resembles(name, 'clusterKey'),
+    ([name, value]) => value !== undefined && name !== 'clusterKey' && resembles(name, 'clusterKey'),
   );
-  if (misspelled && !pin) {
+  if (misspelled && (!pin || pin === 'none')) {
     throw new TypeError(
       `'${misspelled[0]}' is not an option, so nothing is pinned; rename it to 'clusterKey'`,
     );
   }
-  const other = pins.find((one) => one !== pin);
+  const other = pins.find((one) => one !== pin && one !== 'none');
   if (other) {
     throw new TypeError(
       `this client is pinned to ${pin}, but to ${other} by ${PIN}; keep one of them. To use two clusters, pin each in code`,

@@ -11,6 +11,7 @@ import {
   POST_QUANTUM,
   postQuantumOf,
   PREFIX,
+  requiredPinOf,
   unusable,
   Variables,
   type Environment,
@@ -34,7 +35,7 @@ export interface ClusterOptions {
   caFile?: string;
   /**
    * The address of a cluster key. Only nodes that it has certified are used. The default is
-   * `NOVA_KMS_CLIENT_CLUSTER_KEY`.
+   * `NOVA_KMS_CLIENT_CLUSTER_KEY`. A `Registry` requires one, or `none` to trust its provider.
    */
   clusterKey?: string;
   /**
@@ -73,15 +74,18 @@ export function configuredWay(
     caFile: variables.optional('CA_FILE', (path) => path),
     trustsPublic: true,
   });
-  const directory = withFallback(registry, variables.optional('FALLBACK_NODES', urls), http, pin);
-  const cluster = new Cluster(directory, keysOf(variables, capsule), http, pin, postQuantum);
+  const keys = keysOf(variables, capsule);
+  const clusterKey = requiredPinOf({}, variables);
+  const fallbacks = variables.optional('FALLBACK_NODES', urls);
+  const directory = withFallback(registry, fallbacks, http, clusterKey);
+  const cluster = new Cluster(directory, keys, http, clusterKey, postQuantum);
   return [cluster, timeoutMs, generationOf(variables)];
 }
 
 /** Returns the way that calls the nodes directly. */
 export function clusterWay(nodes: readonly Node[] | Directory, options: ClusterOptions): Way {
   const { keys = new CapsuleKeys(), caFile, fallbackNodes } = options;
-  const pin = pinOf(options);
+  const pin = nodes instanceof Registry ? requiredPinOf(options) : pinOf(options);
   const postQuantum = postQuantumOf(options);
   const http = new Http(caFile);
   const given: unknown = fallbackNodes;

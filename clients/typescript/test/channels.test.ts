@@ -294,9 +294,10 @@ test('a client that finds its nodes in the registry requires channels too', asyn
   );
   const registry = new Registry({ address: listed.wallet, kmsAppId: 1, rpcUrl: listed.url });
   const clients = [
-    NovaKms.nodes(registry, { keys: app }),
+    NovaKms.nodes(registry, { keys: app, clusterKey: 'none' }),
     NovaKms.configured({
       NOVA_KMS_CLIENT_VIA: 'nodes',
+      NOVA_KMS_CLIENT_CLUSTER_KEY: 'none',
       NOVA_KMS_CLIENT_RPC_URL: listed.url,
       NOVA_KMS_CLIENT_CAPSULE_URL: listed.url,
       NOVA_KMS_CLIENT_REGISTRY: listed.wallet,

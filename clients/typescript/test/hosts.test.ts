@@ -115,7 +115,7 @@ test('a signal ends every kind of call with its reason, and keeps no listener', 
   const warn = t.mock.method(process, 'emitWarning');
   for (const kms of [
     NovaKms.nodes(nodeAt(url), { keys }),
-    NovaKms.nodes(registry, { keys }),
+    NovaKms.nodes(registry, { keys, clusterKey: 'none' }),
     NovaKms.nodes(registry, { keys, clusterKey: ZeroAddress, fallbackNodes: [url] }),
     NovaKms.capsule({ url }),
   ]) {
@@ -244,7 +244,7 @@ test("an error hides the provider's API key", async (t) => {
     rpcUrl: `${url.replace('//', '//u:APIKEY@')}/APIKEY?k=APIKEY`,
   });
   await assert.rejects(
-    NovaKms.nodes(registry, { keys, timeoutMs: 500 }).get('k'),
+    NovaKms.nodes(registry, { keys, clusterKey: 'none', timeoutMs: 500 }).get('k'),
     (error: Error) =>
       error instanceof Unavailable &&
       error.message.includes(url) &&
@@ -309,6 +309,7 @@ test('an older registry lists only the instances that may serve', async (t) => {
 test('a wrong setting is named and not shown', () => {
   const good = {
     VIA: ' "nodes"\r',
+    CLUSTER_KEY: 'none',
     RPC_URL: 'http://127.0.0.1:1',
     REGISTRY: ZeroAddress,
     KMS_APP_ID: '1',

@@ -74,7 +74,7 @@ test("the client's objects and errors show no secret, even to console.dir", asyn
   const url = await serve(t, (_, response) => response.writeHead(400).end('not configured'));
   const registry = new Registry({ address: PAYEE, kmsAppId: 1, rpcUrl: `${url}/${wallet}` });
   const [kms, capsule] = [
-    NovaKms.nodes(registry, { keys, timeoutMs: 100 }),
+    NovaKms.nodes(registry, { keys, clusterKey: 'none', timeoutMs: 100 }),
     NovaKms.capsule({ url }),
   ];
   const fake = new FakeKms(Buffer.from(wallet, 'hex'));

@@ -56,6 +56,7 @@ for (const isPublic of [false, true]) {
     const code = "import { NovaKms } from 'nova-kms'; await NovaKms.configured().get('k');";
     const settings = {
       NOVA_KMS_CLIENT_VIA: 'nodes',
+      NOVA_KMS_CLIENT_CLUSTER_KEY: 'none',
       NOVA_KMS_CLIENT_RPC_URL: url,
       NOVA_KMS_CLIENT_REGISTRY: `0x${'00'.repeat(20)}`,
       NOVA_KMS_CLIENT_KMS_APP_ID: '1',

@@ -159,7 +159,7 @@ test('concurrent calls find nodes that have moved, each time after a success', a
       ? { status: 200, isProven: true, fields: { key: 'dg==' } }
       : { status: 403, fields: { code: serving } };
   });
-  const kms = NovaKms.nodes(registry);
+  const kms = NovaKms.nodes(registry, { clusterKey: 'none' });
   await kms.derive('p');
 
   for (const host of ['second', 'third']) {
@@ -185,7 +185,7 @@ for (const before of [503, 403]) {
     await numbersAfter(30_000, before === 403 ? 0 : 5000);
     await numbersAfter(30_000, 5000);
     chain.members.set(1, { version: 1, host: 'restarted' });
-    const kms = NovaKms.nodes(registry);
+    const kms = NovaKms.nodes(registry, { clusterKey: 'none' });
 
     const keys = await Promise.all([kms.derive('p'), kms.derive('p')]);
 

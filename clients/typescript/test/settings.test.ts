@@ -52,6 +52,30 @@ test('only other unknown names get a warning, once and without their values', (t
   );
 });
 
+test('nodes from the registry need a pin or none', (t) => {
+  environment(t, {});
+  for (const build of WAYS) assert.throws(build, /CLUSTER_KEY is not set.*nova-kms app-env.*'none'/);
+  NovaKms.nodes(registry, { clusterKey: 'none' });
+  process.env[PIN] = ' "None"\r';
+  for (const build of [...WAYS, () => NovaKms.capsule()]) build();
+});
+
+test('none never lifts a pin', (t) => {
+  environment(t, { [PIN]: 'none' });
+  // Only a pinned client accepts fallback nodes.
+  NovaKms.nodes(registry, { clusterKey: KEY, fallbackNodes: [URL] });
+  assert.throws(() => NovaKms.nodes(registry, { cluster_key: KEY } as object), /'clusterKey'/);
+  process.env[PIN] = KEY;
+  assert.throws(() => NovaKms.nodes(registry, { clusterKey: 'none' }), /keep one/);
+});
+
+test("a development node's key is a pin, which Capsule mode ignores", (t) => {
+  environment(t, { NOVA_KMS_DEV_CLUSTER_KEY: KEY });
+  NovaKms.capsule();
+  NovaKms.configured();
+  NovaKms.nodes(registry, { fallbackNodes: [URL] });
+});
+
 test('Capsule mode refuses a pin from any source', (t) => {
   environment(t, {});
   assert.throws(() => NovaKms.capsule({ clusterKey: KEY } as object), /runtime chooses the nodes/);
@@ -70,7 +94,7 @@ test('a misspelled option and a second pin are errors', (t) => {
 });
 
 test('fallback nodes need a pin, a registry and valid URLs', (t) => {
-  environment(t, {});
+  environment(t, { [PIN]: 'none' });
   assert.throws(() => NovaKms.nodes(registry, { fallbackNodes: [URL] }), new RegExp(`need ${PIN}`));
   process.env.NOVA_KMS_CLIENT_FALLBACK_NODES = URL;
   assert.throws(() => NovaKms.configured(), new RegExp(`need ${PIN}`));
@@ -95,7 +119,7 @@ test('no way of building a client lifts the requirement of channels', (t) => {
 });
 
 test('an unknown value or a misspelled option for channels is an error', (t) => {
-  environment(t, {});
+  environment(t, { [PIN]: KEY });
   const wrong = { ...NODES, NOVA_KMS_CLIENT_POST_QUANTUM: 'required' };
 
   assert.throws(() => NovaKms.configured(wrong), /POST_QUANTUM is not usable: it must be 'prefer'/);

@@ -66,7 +66,8 @@ class NovaKms:
             keys: Those of this instance; left out, the Capsule runtime has them.
             ca: File with the certificates that are trusted, PEM; the usual ones if left out.
             cluster_key: The address of a cluster key. Only nodes that it has certified are used.
-                If left out, ``NOVA_KMS_CLIENT_CLUSTER_KEY`` applies.
+                If left out, ``NOVA_KMS_CLIENT_CLUSTER_KEY`` applies. A :class:`Registry` requires
+                one, or ``"none"`` to trust its provider.
             fallback_nodes: URLs of nodes to use until a :class:`Registry` has been read once. They
                 need a ``cluster_key``. If left out, ``NOVA_KMS_CLIENT_FALLBACK_NODES`` applies.
             post_quantum: ``"require"`` calls no node without a channel. ``"prefer"`` uses envelopes

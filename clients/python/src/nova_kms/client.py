@@ -116,7 +116,7 @@ class AsyncNovaKms:
     ) -> AsyncNovaKms:
         """As :meth:`nova_kms.NovaKms.nodes`."""
         settings, http = Settings(os.environ), Http(ca)
-        pin = settings.pin(cluster_key)
+        pin = settings.pin(cluster_key, is_required=isinstance(nodes, Registry))
         urls = None if fallback_nodes is None else list(_several("fallback_nodes", fallback_nodes))
         directory = Listed(nodes) if isinstance(nodes, Sequence) else nodes
         if type(directory) is Registry:

@@ -20,6 +20,9 @@ from .request import Way, node_url
 from .transport import Http, check_url
 from .variables import PREFIX, check_names
 
+_NONE = "none"
+# 'nova-kms dev' sets this instead of CLUSTER_KEY, which Capsule mode would refuse.
+_DEV_PIN = "NOVA_KMS_DEV_CLUSTER_KEY"
 _NUMBER = r"([0-9]+(?:\.[0-9]+)?)"
 _DURATION = re.compile(rf"P(?:{_NUMBER}D)?(?:T(?:{_NUMBER}H)?(?:{_NUMBER}M)?(?:{_NUMBER}S)?)?")
 
@@ -39,16 +42,29 @@ class Settings:
         """Returns the generation for calls that name none, if it is set."""
         return self._optional("GENERATION", _generation)
 
-    def pin(self, given: str | None = None) -> str | None:
-        """Returns the address of the pinned cluster key. An argument must equal the variable."""
-        configured = self._optional("CLUSTER_KEY", _address)
-        pin = configured if given is None else read_address("cluster_key", given)
-        if configured not in (None, pin):
+    def pin(self, given: str | None = None, *, is_required: bool = False) -> str | None:
+        """Returns the address of the pinned cluster key. An argument must equal the variable.
+
+        Args:
+            given: The address or ``none``, from the app's code.
+            is_required: Whether the nodes come from a provider, so that the app has to choose.
+        """
+        configured = self._optional("CLUSTER_KEY", lambda text: _none(text) or _address(text))
+        pin = configured if given is None else _none(given) or read_address("cluster_key", given)
+        if configured not in (None, _NONE, pin):
             raise ValueError(
                 f"this client is pinned to {pin} in code, but to {configured} by "
                 f"{PREFIX}CLUSTER_KEY; keep one of them. To use two clusters, pin each in code"
             )
-        return pin
+        if pin is None and is_required:
+            if development := unquoted(self._environment.get(_DEV_PIN, "")):
+                return read_address(_DEV_PIN, development)
+            raise ValueError(
+                f"{PREFIX}CLUSTER_KEY is not set, so the chain's provider would decide which "
+                "cluster gives this app its keys; set it to the address that 'nova-kms app-env' "
+                "prints, or to 'none' to trust the provider"
+            )
+        return None if pin == _NONE else pin
 
     def post_quantum(self, given: str | None = None) -> PostQuantum:
         """Returns whether channels are used. An argument overrides the variable."""
@@ -100,7 +116,7 @@ class Settings:
 
     def way(self) -> Way:
         """Returns the configured way to the cluster."""
-        cluster_key = self.pin()
+        self.pin()  # Reports a malformed pin before a missing setting.
         via = self._required("VIA", str.lower)
         capsule = self._optional("CAPSULE_URL", _url) or CAPSULE_URL
         if via == "capsule":
@@ -119,6 +135,7 @@ class Settings:
             trusts_public=True,
         )
         keys = self._keys(capsule)
+        cluster_key = self.pin(is_required=True)
         directory = self.with_fallback(registry, http, cluster_key)
         return Cluster(directory, keys, http, cluster_key, self.post_quantum())
 
@@ -149,6 +166,10 @@ class Settings:
         if value is None:
             raise ValueError(f"{PREFIX}{name} is not set; 'nova-kms dev' prints local settings")
         return value
+
+
+def _none(text: str) -> str | None:
+    return _NONE if str(text).strip().lower() == _NONE else None
 
 
 def _address(text: str) -> str:

@@ -3,6 +3,7 @@
 
 export KMS_OWNER_PASSWORD='only for this trial' KMS_CUSTODIAN_PASSWORD='only for this trial'
 export RPC_URL="http://$GATEWAY:8545" XDG_CACHE_HOME="$PWD/../cache"
+export NOVA_KMS_CLIENT_CLUSTER_KEY=none
 export FINDINGS_OF_ANVIL=owner_key_public,few_providers,provider_without_tls,no_confirmations
 
 # Prints the members' wallets, or that of the pod $1.

@@ -46,6 +46,7 @@ def keys_of(instance: str) -> dict[str, str]:
     """Returns the settings of an instance."""
     return {
         "NOVA_KMS_CLIENT_VIA": "nodes",
+        "NOVA_KMS_CLIENT_CLUSTER_KEY": "none",
         "NOVA_KMS_CLIENT_DEADLINE": "PT2M",
         "NOVA_KMS_CLIENT_WALLET_KEY_FILE": f"{instance}/wallet.key",
         "NOVA_KMS_CLIENT_TEE_KEY_FILE": f"{instance}/tee.key",

@@ -2,6 +2,7 @@
 # Continues the page of Payara Server with what an operator does later.
 
 unset KMS_CA_FILE
+export NOVA_KMS_CLIENT_CLUSTER_KEY=none
 asadmin=$SERVER/bin/asadmin
 
 nova-kms init-app client

@@ -35,6 +35,7 @@ final class CommandTree {
           RegistryCommand.class,
           CustodianCommand.class,
           InitAppCommand.class,
+          AppEnvCommand.class,
           KvCommand.class,
           DeriveCommand.class,
           EncryptCommand.class,

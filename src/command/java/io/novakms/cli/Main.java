@@ -93,6 +93,7 @@ public final class Main {
             .registerConverter(Path.class, converter(TypedPath::parse))
             .registerConverter(URI.class, converter(TypedUrl::parse))
             .registerConverter(Wallet.class, converter(TypedAddress::parse))
+            .registerConverter(PinOption.Choice.class, converter(PinOption.Choice::parse))
             .registerConverter(AppId.class, converter(AppId::parse))
             .setExpandAtFiles(false)
             .setCaseInsensitiveEnumValuesAllowed(true)

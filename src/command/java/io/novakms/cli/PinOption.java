@@ -1,5 +1,7 @@
 package io.novakms.cli;
 
+import io.novakms.config.TypedAddress;
+import io.novakms.config.TypedText;
 import io.novakms.model.Wallet;
 import io.novakms.tool.Safeguards.Pin;
 import io.novakms.tool.ToolException;
@@ -12,9 +14,26 @@ public final class PinOption {
       names = "--cluster-key",
       paramLabel = "ADDRESS",
       description =
-          "Trust only the cluster with this cluster key, whatever the registry says. Default:"
+          "Trust only the cluster with this cluster key, whatever the registry says. Calls as an"
+              + " app need an address, or none. Default:"
               + " NOVA_KMS_CLIENT_CLUSTER_KEY of the environment or the settings file, which must agree.")
-  private Wallet clusterKey;
+  private Choice choice;
+
+  /** The option's value: a cluster key, or empty for {@code none}. */
+  record Choice(Optional<Wallet> clusterKey) {
+    static Choice parse(String text) {
+      return new Choice(
+          TypedText.isNone(text) ? Optional.empty() : Optional.of(TypedAddress.parse(text)));
+    }
+  }
+
+  /** As {@link #of}, for calls as an app. It also fails unless there is a pin or {@code none}. */
+  public Optional<Wallet> ofApp(ClusterOptions cluster) {
+    Optional<Wallet> pinned = of(cluster);
+    return choice == null
+        ? cluster.settings().safeguards().requiredPin().map(Pin::clusterKey)
+        : pinned;
+  }
 
   /**
    * Returns the key that the option or the settings of {@code cluster} pin.
@@ -50,8 +69,8 @@ public final class PinOption {
   }
 
   private Optional<Pin> pin(ClusterOptions cluster) {
-    return Optional.ofNullable(clusterKey)
-        .map(chosen -> new Pin(chosen, Optional.empty()))
-        .or(() -> cluster.settings().safeguards().pin());
+    return choice == null
+        ? cluster.settings().safeguards().pin()
+        : choice.clusterKey().map(chosen -> new Pin(chosen, Optional.empty()));
   }
 }

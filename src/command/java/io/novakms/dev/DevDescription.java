@@ -3,8 +3,10 @@ package io.novakms.dev;
 import io.novakms.caller.NodeAddress;
 import io.novakms.crypto.InsecureSecretAccess;
 import io.novakms.crypto.MasterSecret;
+import io.novakms.crypto.SigningKey;
 import io.novakms.crypto.WalletKey;
 import io.novakms.model.Hex;
+import io.novakms.tool.Safeguards;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.List;
@@ -28,6 +30,7 @@ record DevDescription(
             .put("kms_registry", DevContracts.KMS_REGISTRY.address())
             .put("kms_app_id", DevContracts.KMS_APP.value())
             .put("master_secret_hash", Hex.encodePrefixed(secret.hash().bytes()))
+            .put("cluster_key", clusterKey())
             .put("latest_generation", secret.generation())
             .put("settings_file", settingsFile.toString());
     json.putArray("nodes")
@@ -60,6 +63,12 @@ record DevDescription(
         .set("env", environment(app));
   }
 
+  private String clusterKey() {
+    try (SigningKey key = secret.keys().clusterKey()) {
+      return key.address().orElseThrow().address();
+    }
+  }
+
   private ObjectNode environment(DevApp app) {
     return JsonNodeFactory.instance
         .objectNode()
@@ -68,6 +77,7 @@ record DevDescription(
         .put(CLIENT + "REGISTRY", DevContracts.APP_REGISTRY.address())
         .put(CLIENT + "KMS_APP_ID", DevContracts.KMS_APP.toString())
         .put(CLIENT + "CAPSULE_URL", app.capsuleUrl().toString())
+        .put(Safeguards.DEV_PIN, clusterKey())
         // Without these two, the platform's SDK sends its requests to a public mock.
         .put("CAPSULE_RUNTIME_API_BASE_URL", app.capsuleUrl().toString())
         .put("ODYN_API_BASE_URL", app.capsuleUrl().toString())

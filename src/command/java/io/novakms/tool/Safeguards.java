@@ -17,6 +17,9 @@ import java.util.stream.Stream;
  * safeguard, but it can't remove or replace one that the environment has.
  */
 public final class Safeguards {
+  /** {@code nova-kms dev} sets this instead of the pin, which Capsule mode would refuse. */
+  public static final String DEV_PIN = "NOVA_KMS_DEV_CLUSTER_KEY";
+
   private static final String CLIENT = "NOVA_KMS_CLIENT_";
   private static final String PIN = CLIENT + "CLUSTER_KEY";
   private static final String FORMER = CLIENT + "CIPHERTEXT_FORMAT";
@@ -68,8 +71,8 @@ public final class Safeguards {
    * @throws ToolException if they differ, if one is invalid, or if a misspelled name loses a pin
    */
   public Optional<Pin> pin() {
-    Optional<Pin> own = environment.pin();
-    Optional<Pin> saved = file.pin();
+    Optional<Pin> own = environment.pin(PIN);
+    Optional<Pin> saved = file.pin(PIN);
     if (own.isEmpty()) {
       // The file's pin does not make up for the one that the user meant to set.
       environment.refuseMisspelledPin();
@@ -85,6 +88,23 @@ public final class Safeguards {
               .formatted(PIN, own.get().clusterKey(), saved.get().clusterKey(), file));
     }
     return own;
+  }
+
+  /**
+   * Returns the pin for calls as an app, which is empty only if the environment says {@code none}.
+   *
+   * @throws ToolException as {@link #pin} does, or if the user has not chosen
+   */
+  public Optional<Pin> requiredPin() {
+    Optional<Pin> pin = pin();
+    if (pin.isPresent() || TypedText.isNone(environment.value(PIN))) {
+      return pin;
+    }
+    String why =
+        " is not set, so the chain's provider would decide which cluster gives this app its keys."
+            + " Set it to the address that 'nova-kms app-env' prints. To trust the provider, set"
+            + " it to none in the environment, not in a settings file";
+    return Optional.of(environment.pin(DEV_PIN).orElseThrow(() -> new ToolException(PIN + why)));
   }
 
   /**
@@ -140,13 +160,13 @@ public final class Safeguards {
 
   /** The variables of the environment, or of the file at {@code path}. */
   private record Source(Optional<Path> path, Map<String, String> values) {
-    Optional<Pin> pin() {
+    Optional<Pin> pin(String name) {
       try {
-        return Optional.of(value(PIN))
-            .filter(text -> !text.isBlank())
+        return Optional.of(value(name))
+            .filter(text -> !text.isBlank() && !TypedText.isNone(text))
             .map(text -> new Pin(TypedAddress.parse(text), path));
       } catch (IllegalArgumentException e) {
-        throw new ToolException(PIN + " is invalid in " + this + ": " + e.getMessage());
+        throw new ToolException(name + " is invalid in " + this + ": " + e.getMessage());
       }
     }
 

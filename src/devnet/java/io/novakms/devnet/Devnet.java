@@ -394,8 +394,6 @@ public final class Devnet implements AutoCloseable {
   }
 
   private void writeFile() {
-    DevnetFile file = DevnetFile.of(this);
-    file.write(file());
-    ClientSettingsFile.write(file, file().resolveSibling("client.env"));
+    DevnetFile.of(this).write(file());
   }
 }

@@ -143,6 +143,13 @@ public final class DevnetNode implements AutoCloseable {
     return probe.json(url(), "/status");
   }
 
+  /** Returns the address of the newest cluster key; empty if the node does not serve. */
+  public Optional<String> clusterKey() {
+    return probe
+        .json(url(), "/.well-known/cluster-key")
+        .map(response -> response.path("signer").stringValue(null));
+  }
+
   /** Returns whether the node reports that it has all records and claims; false if it is silent. */
   public boolean hasCaughtUp() {
     return status()

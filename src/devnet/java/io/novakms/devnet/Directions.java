@@ -55,9 +55,8 @@ final class Directions {
   private void addNextSteps() {
     lines.add("");
     add("try", "curl --cacert " + authority() + " " + devnet.nodes().get(0).url() + "/status");
-    add(
-        "run your own app",
-        "with the settings in " + shown(devnet.file().resolveSibling("client.env")));
+    ClientSettingsFile.write(devnet)
+        .ifPresent(file -> add("run your own app", "with the settings in " + shown(file)));
     add("stop everything", "Ctrl-C");
   }
 

@@ -20,7 +20,10 @@ import tools.jackson.databind.JsonNode;
 
 /** Runs {@code nova-kms} in the test's process, with a scripted environment and user. */
 public final class TestShell {
-  private final Map<String, String> environment = new HashMap<>();
+  /** Most tests are not about the pin. A blank value removes this default. */
+  private final Map<String, String> environment =
+      new HashMap<>(Map.of("NOVA_KMS_CLIENT_CLUSTER_KEY", "none"));
+
   private byte[] input = new byte[0];
   private Optional<Prompt> prompt = Optional.empty();
   private Consumer<String> watcher = text -> {};

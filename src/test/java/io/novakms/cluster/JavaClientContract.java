@@ -2,6 +2,7 @@ package io.novakms.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.novakms.devnet.ClientSettingsFile;
 import io.novakms.devnet.Devnet;
 import io.novakms.testing.ClientJars;
 import io.novakms.testing.Jvm;
@@ -57,7 +58,7 @@ interface JavaClientContract {
     for (Path jar : ClientJars.all()) {
       Files.copy(jar, empty.resolve(jar.getFileName()));
     }
-    Path settings = devnet().file().resolveSibling("client.env");
+    Path settings = ClientSettingsFile.write(devnet()).orElseThrow();
     Map<String, String> environment =
         Files.readAllLines(settings).stream()
             .map(line -> line.split("=", 2))

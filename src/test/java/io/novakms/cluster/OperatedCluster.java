@@ -10,6 +10,7 @@ import io.novakms.devnet.AppKeys;
 import io.novakms.devnet.Capsules;
 import io.novakms.devnet.DevChain;
 import io.novakms.devnet.Devnet;
+import io.novakms.devnet.NodeProbe;
 import io.novakms.devnet.Operator;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -22,6 +23,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import tools.jackson.databind.JsonNode;
 
 /** {@link OperatedNode}s on a chain of their own, and one app. */
 final class OperatedCluster implements AutoCloseable {
@@ -98,8 +100,13 @@ final class OperatedCluster implements AutoCloseable {
   Map<String, String> clientSettings(Path directory) throws IOException {
     Path wallet = Files.writeString(directory.resolve("wallet.key"), identity.walletPrivateKey());
     Path tee = Files.writeString(directory.resolve("tee.key"), Capsules.privateKey(identity));
+    JsonNode endorsement =
+        new NodeProbe(devnet.certificateAuthority())
+            .json(nodes.getFirst().contact().url(), "/.well-known/cluster-key")
+            .orElseThrow();
     return Map.of(
         "NOVA_KMS_CLIENT_VIA", "nodes",
+        "NOVA_KMS_CLIENT_CLUSTER_KEY", endorsement.required("signer").asString(),
         "NOVA_KMS_CLIENT_RPC_URL", devnet.chain().rpc().url().toString(),
         "NOVA_KMS_CLIENT_REGISTRY", devnet.chain().appRegistry().address().address(),
         "NOVA_KMS_CLIENT_KMS_APP_ID", devnet.chain().kmsAppId().toString(),

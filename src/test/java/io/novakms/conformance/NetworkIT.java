@@ -195,7 +195,7 @@ class NetworkIT {
     Path keys = cluster.apps().get(0).files().directory();
     String provider = network.filled(row.provider()) + "/rpc";
     boolean isCommand = subject == Subject.COMMAND;
-    Map<String, String> all = new HashMap<>();
+    Map<String, String> all = new HashMap<>(Map.of("NOVA_KMS_CLIENT_CLUSTER_KEY", "none"));
     if (isCommand) {
       all.putAll(settings);
       all.put("NODE_URL", provider);

@@ -47,16 +47,16 @@ class AppInProductionIT {
                 Optional.of(chain.kmsAppId())));
     String python = System.getProperty("kms.python", "");
     try (ClusterOnAnvil cluster = new ClusterOnAnvil(chain, directory)) {
-      cluster
-          .add()
-          .start(Map.of("MASTER_SECRET_HEX", "5a".repeat(32), "REGISTRY_CACHE_TTL_SECONDS", "1"))
+      ClusterOnAnvil.Node node = cluster.add();
+      node.start(Map.of("MASTER_SECRET_HEX", "5a".repeat(32), "REGISTRY_CACHE_TTL_SECONDS", "1"))
           .awaitGate("open");
 
       String printed =
           GuideCommands.run(
               NAME,
               "```sh\ncp \"$NOVA_KMS_SETTINGS\" .\n```\n"
-                  + GuideCommands.pages(NAME)
+                  + GuideCommands.replaced(
+                      GuideCommands.pages(NAME), "https://localhost:9441", node.url().toString())
                   + GuideCommands.block("leaked=$(wallet_of shop-a)")
                   + GuideCommands.section("leaked-app-key", "## 1. Remove the instance")
                   + GuideCommands.block("nova-kms derive database --app-keys shop-c")

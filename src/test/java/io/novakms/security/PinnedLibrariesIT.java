@@ -51,7 +51,7 @@ class PinnedLibrariesIT {
       registry = Registry(env("REGISTRY"), int(env("KMS_APP_ID")), env("RPC_URL"))
       try:
           proof, app = os.environ["PROOF"], int(os.environ["APP"])
-          verify_key_proof(proof, registry, app_id=app, cluster_key=env("CLUSTER_KEY"), ca=env("CA_FILE"))
+          verify_key_proof(proof, registry, app_id=app, cluster_key=os.environ.get("PIN"), ca=env("CA_FILE"))
           print("valid")
       except InvalidProof:
           print("invalid")
@@ -62,7 +62,7 @@ class PinnedLibrariesIT {
       const env = (name) => process.env[`NOVA_KMS_CLIENT_${name}`];
       const registry = new kms.Registry({
         address: env('REGISTRY'), kmsAppId: env('KMS_APP_ID'), rpcUrl: env('RPC_URL') });
-      const options = { appId: process.env.APP, clusterKey: env('CLUSTER_KEY'), caFile: env('CA_FILE') };
+      const options = { appId: process.env.APP, clusterKey: process.env.PIN, caFile: env('CA_FILE') };
       kms.NovaKms.configured().derive('database')
         .then((key) => console.log(`${key.length}`), (e) => console.log(e.code))
         .then(() => kms.verifyKeyProof(JSON.parse(process.env.PROOF), registry, options))
@@ -82,7 +82,7 @@ class PinnedLibrariesIT {
           }
           var verifier = KeyProofVerifier.of(java.net.URI.create(env("RPC_URL")), arguments[0],
               env("REGISTRY"), new java.math.BigInteger(env("KMS_APP_ID")));
-          String pin = env("CLUSTER_KEY");
+          String pin = System.getenv("PIN");
           try {
             (pin == null ? verifier : verifier.withClusterKey(pin))
                 .verify(KeyProof.parse(System.getenv("PROOF")),
@@ -126,6 +126,7 @@ class PinnedLibrariesIT {
                     .json()
                     .toString(),
             "NOVA_KMS_CLIENT_VIA", "nodes",
+            "NOVA_KMS_CLIENT_CLUSTER_KEY", "none",
             "NOVA_KMS_CLIENT_RPC_URL", platform.chain.rpc().url().toString(),
             "NOVA_KMS_CLIENT_REGISTRY", platform.chain.appRegistry().address().address(),
             "NOVA_KMS_CLIENT_KMS_APP_ID", platform.chain.kmsAppId().toString(),
@@ -189,6 +190,7 @@ class PinnedLibrariesIT {
       throws IOException, InterruptedException {
     Map<String, String> pinned = new HashMap<>(environment);
     pinned.put("NOVA_KMS_CLIENT_CLUSTER_KEY", pin);
+    pinned.put("PIN", pin);
 
     assertThat(new Program(command, Path.of(""), environment).run(Platform.PATIENCE).lines())
         .endsWith("32", "valid");

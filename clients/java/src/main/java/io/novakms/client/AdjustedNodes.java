@@ -56,6 +56,11 @@ final class AdjustedNodes extends Nodes {
   }
 
   @Override
+  boolean isOnChain() {
+    return source.isOnChain();
+  }
+
+  @Override
   boolean isKnown() {
     return source.isKnown();
   }

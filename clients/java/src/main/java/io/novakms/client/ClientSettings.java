@@ -36,6 +36,10 @@ final class ClientSettings {
   static final String PREFIX = "nova-kms.client.";
 
   private static final String PIN = "cluster-key";
+
+  /** {@code nova-kms dev} sets this instead of the pin, which Capsule mode would refuse. */
+  private static final String DEV_PIN = "nova-kms.dev.cluster-key";
+
   private static final String POST_QUANTUM = "post-quantum";
   private static final String GENERATION = "generation";
   private static final Set<String> SAFEGUARDS =
@@ -86,7 +90,7 @@ final class ClientSettings {
     URI capsule = setting("capsule-url", ClientSettings::url).orElse(CapsuleApi.LOCAL);
     Optional<Duration> deadline = setting("deadline", ClientSettings::deadline);
     // A misspelled name explains a missing setting, so it is reported first.
-    pin(Optional.empty());
+    pin();
     String via = needed("via", text -> text);
     return switch (via) {
       case "capsule" ->
@@ -116,7 +120,7 @@ final class ClientSettings {
     String why =
         "needs NOVA_KMS_CLIENT_VIA=nodes or NovaKms.nodes(...), because in Capsule mode the runtime"
             + " chooses the nodes";
-    if (pin(Optional.empty()).isPresent()) {
+    if (pin().isPresent()) {
       throw wrong(PIN, why, null);
     }
     if (find("fallback-nodes").isPresent()) {
@@ -145,7 +149,11 @@ final class ClientSettings {
   }
 
   private NovaKms cluster(Nodes given, InstanceKeys keys, Http http, Optional<Duration> deadline) {
-    Nodes nodes = pin(given.clusterKey()).map(given::pinnedTo).orElse(given);
+    Optional<String> choice = choice(given.clusterKey());
+    if (choice.isEmpty() && given.isOnChain()) {
+      choice = Optional.of(developmentPin());
+    }
+    Nodes nodes = given.withClusterKey(choice.filter(ClientSettings::isPin));
     if (nodes.fallback().isEmpty()) {
       nodes = nodes.withFallback(setting("fallback-nodes", ClientSettings::urls).orElse(List.of()));
     }
@@ -197,25 +205,46 @@ final class ClientSettings {
         .orElseThrow(() -> new IllegalArgumentException("it must be prefer, require or off"));
   }
 
+  /** Returns the pin of the settings, and fails as {@link #choice} does. */
+  Optional<String> pin() {
+    return choice(Optional.empty()).filter(ClientSettings::isPin);
+  }
+
+  private static boolean isPin(String choice) {
+    return !choice.equalsIgnoreCase(Nodes.NO_PIN);
+  }
+
+  private String developmentPin() {
+    String why =
+        "is not set, so the chain's provider would decide which cluster gives this app its keys;"
+            + " set it to the address that 'nova-kms app-env' prints, or to 'none' to trust the"
+            + " provider";
+    return Optional.ofNullable(lookup.apply(DEV_PIN))
+        .filter(text -> !text.isBlank())
+        .map(text -> address(unquoted(text)))
+        .orElseThrow(() -> wrong(PIN, why, null));
+  }
+
   /**
-   * Returns the pin of the code, or else that of the settings. Every client is built through here.
+   * Returns the pin or {@code none} of the code, or else of the settings. Every client is built
+   * through here.
    *
-   * @throws IllegalStateException if they differ, the setting is malformed, or any setting's name
-   *     is misspelled
+   * @throws IllegalStateException if the code contradicts a pin of the settings, the setting is
+   *     malformed, or any setting's name is misspelled
    */
-  Optional<String> pin(Optional<String> inCode) {
-    Optional<String> configured = setting(PIN, ClientSettings::address);
-    if (inCode.isPresent() && configured.isPresent() && !inCode.equals(configured)) {
+  private Optional<String> choice(Optional<String> inCode) {
+    Optional<String> configured = setting(PIN, text -> isPin(text) ? address(text) : Nodes.NO_PIN);
+    boolean isPinned = configured.filter(ClientSettings::isPin).isPresent();
+    if (inCode.isPresent() && isPinned && !inCode.equals(configured)) {
       throw new IllegalStateException(
           ("this client is pinned to %s in code, but to %s by %s; keep one of them. To use two"
                   + " clusters, pin each in code")
               .formatted(inCode.get(), configured.get(), variable(PREFIX + PIN)));
     }
-    Optional<String> pin = inCode.or(() -> configured);
     Set<String> properties = new HashSet<>(System.getProperties().stringPropertyNames());
     properties.addAll(otherProperties.get());
     SettingNames.check(System.getenv().keySet(), properties);
-    return pin;
+    return inCode.or(() -> configured);
   }
 
   private NovaKms configuredCluster(URI capsule, Optional<Duration> deadline) {

@@ -59,7 +59,7 @@ public final class NodeClient {
         keys,
         new Http(http),
         clock,
-        ClientSettings.ofProcess().pin(Optional.empty()),
+        ClientSettings.ofProcess().pin(),
         ClientSettings.ofProcess().postQuantum(Optional.empty()),
         seconds -> {});
   }

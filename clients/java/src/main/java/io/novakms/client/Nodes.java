@@ -7,6 +7,8 @@ import java.util.Optional;
 
 /** Which nodes there are: listed, or found in the registry. */
 public abstract class Nodes {
+  static final String NO_PIN = "none";
+
   Nodes() {}
 
   /** Returns these nodes. Of equally near ones, a client prefers the first. */
@@ -24,9 +26,10 @@ public abstract class Nodes {
 
   /**
    * Those that the registry lists as active and verified members of the cluster. They are read when
-   * they are first needed, every five minutes, and when none of them answers.
+   * they are first needed, every five minutes, and when none of them answers. A client of them must
+   * be {@linkplain #pinnedTo pinned}, here or by {@code NOVA_KMS_CLIENT_CLUSTER_KEY}.
    *
-   * @param rpc a provider of the chain (JSON-RPC), whose word is taken
+   * @param rpc a provider of the chain (JSON-RPC)
    * @param novaAppRegistry the contract's address
    * @param kmsAppId the cluster's app id
    */
@@ -47,12 +50,17 @@ public abstract class Nodes {
    * Neither the registry's owner nor the provider can then make it use a false node. The pin
    * survives rotations. Calls throw {@link NovaKmsException.Refused} if no node is certified.
    *
-   * @param clusterKey the address of the cluster key of any generation
+   * @param clusterKey the address of the cluster key of any generation, or {@code none} to trust
+   *     the provider and the registry's owner
    * @throws IllegalArgumentException if that is not an address
    */
   public Nodes pinnedTo(String clusterKey) {
-    return new AdjustedNodes(
-        this, false, Optional.of(Wallets.checked(clusterKey)), fallback(), postQuantum());
+    return withClusterKey(
+        Optional.of(NO_PIN.equalsIgnoreCase(clusterKey) ? NO_PIN : Wallets.checked(clusterKey)));
+  }
+
+  Nodes withClusterKey(Optional<String> clusterKey) {
+    return new AdjustedNodes(this, false, clusterKey, fallback(), postQuantum());
   }
 
   /**
@@ -81,6 +89,11 @@ public abstract class Nodes {
     return Optional.empty();
   }
 
+  /** Returns whether a provider of the chain names the nodes. */
+  boolean isOnChain() {
+    return false;
+  }
+
   /** Returns whether the app chose the order of the nodes. */
   boolean isOrdered() {
     return false;
@@ -107,7 +120,7 @@ public abstract class Nodes {
   /** Ends the connections to the chain's provider. A later read opens new ones. */
   void release() {}
 
-  /** Returns the address of the pinned cluster key, in lower case. */
+  /** Returns the address of the pinned cluster key in lower case, or the app's {@code none}. */
   Optional<String> clusterKey() {
     return Optional.empty();
   }

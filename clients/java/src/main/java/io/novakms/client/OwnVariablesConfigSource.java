@@ -17,7 +17,7 @@ public final class OwnVariablesConfigSource implements ConfigSource, AutoCloseab
 
   private static final Pattern OWN =
       Pattern.compile(
-          "NOVA_KMS_(SETTINGS|KEY_FILE|APP_KEYS|JAVA_OPTIONS|KUBECTL|COMMAND|(CLIENT|ARG)_.+)");
+          "NOVA_KMS_(SETTINGS|KEY_FILE|APP_KEYS|JAVA_OPTIONS|KUBECTL|COMMAND|(CLIENT|ARG|DEV)_.+)");
 
   private final NovaKmsConfigSource values;
   private final Set<String> variables;

@@ -160,6 +160,11 @@ final class RegisteredNodes extends Nodes {
   }
 
   @Override
+  boolean isOnChain() {
+    return true;
+  }
+
+  @Override
   boolean isKnown() {
     return hasHadNodes;
   }

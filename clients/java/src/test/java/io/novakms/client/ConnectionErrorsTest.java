@@ -186,6 +186,8 @@ class ConnectionErrorsTest {
         Map.of(
             "nova-kms.client.via",
             "nodes",
+            "nova-kms.client.cluster-key",
+            "none",
             "nova-kms.client.rpc-url",
             provider.url().toString(),
             "nova-kms.client.registry",

@@ -235,7 +235,8 @@ class LifetimeTest {
   void otherClientOfTheSameNodesKeepsWorking() throws Exception {
     try (FakeChain chain = new FakeChain()) {
       chain.instance(1, node.keys, node.node().url().toString(), true, 0);
-      Nodes shared = Nodes.registered(chain.url(), FakeChain.CONTRACT, BigInteger.ONE);
+      Nodes shared =
+          Nodes.registered(chain.url(), FakeChain.CONTRACT, BigInteger.ONE).pinnedTo("none");
       try (NovaKms other = client(shared)) {
         client(shared).close();
 
@@ -271,7 +272,7 @@ class LifetimeTest {
       add.accept(Map.of("via", "capsule", "capsule-url", urls[1]));
       report("capsule", settings);
       add.accept(Map.of("via", "nodes", "rpc-url", urls[0], "kms-app-id", "1"));
-      add.accept(Map.of("registry", FakeChain.CONTRACT));
+      add.accept(Map.of("registry", FakeChain.CONTRACT, "cluster-key", "none"));
       report("nodes", settings);
       add.accept(Map.of("cluster-key", FakeChain.CONTRACT, "fallback-nodes", urls[1]));
       report("fallback", settings);

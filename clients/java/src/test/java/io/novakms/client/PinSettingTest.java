@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.math.BigInteger;
 import java.net.http.HttpClient;
 import java.time.Clock;
 import java.util.List;
@@ -105,6 +106,32 @@ class PinSettingTest {
 
   private static List<String> names(String verdict) {
     return Vectors.cases("setting-names", verdict).map(JsonNode::asString).toList();
+  }
+
+  @Test
+  void registeredNodesNeedAPinOrNone() {
+    Nodes registered =
+        Nodes.registered(node.node().url(), PIN, BigInteger.ONE).withPostQuantum(PostQuantum.OFF);
+
+    assertThatIllegalStateException()
+        .isThrownBy(() -> NovaKms.nodes(registered, keys))
+        .withMessageContainingAll("NOVA_KMS_CLIENT_CLUSTER_KEY", "nova-kms app-env", "'none'");
+    NovaKms.nodes(registered.pinnedTo("none"), keys).close();
+    System.setProperty(PROPERTY, " 'None'\r");
+    NovaKms.nodes(registered, keys).close();
+    NovaKms.capsule().close();
+  }
+
+  @Test
+  void noneNeverLiftsAPin() {
+    System.setProperty(PROPERTY, "none");
+    assertThatThrownBy(() -> NovaKms.nodes(nodes.pinnedTo(PIN), keys).derive("p"))
+        .hasMessageContaining("not_certified");
+
+    System.setProperty(PROPERTY, PIN);
+    assertThatIllegalStateException()
+        .isThrownBy(() -> NovaKms.nodes(nodes.pinnedTo("none"), keys))
+        .withMessageContaining("keep one");
   }
 
   @Test

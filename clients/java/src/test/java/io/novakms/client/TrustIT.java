@@ -59,6 +59,16 @@ class TrustIT {
   }
 
   @Test
+  void developmentNodesEnvironmentPinsItsCluster() {
+    String variable = "NOVA_KMS_DEV_CLUSTER_KEY";
+
+    assertThat(node.environment()).containsEntry(variable, clusterKey);
+    assertThatThrownBy(() -> node.client(Map.of(variable, OTHER)).derive("p"))
+        .hasMessageContaining("not_certified");
+    assertThatThrownBy(() -> node.client(Map.of(variable, ""))).hasMessageContaining(SETTING);
+  }
+
+  @Test
   void pinnedAppStartsFromItsFallbackWhileTheProviderIsDown() {
     String urls = "\"http://127.0.0.1:1, " + node.description().path("url").asString() + "/\"\r";
     NovaKms kms =
