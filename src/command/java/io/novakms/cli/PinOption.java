@@ -27,9 +27,12 @@ public final class PinOption {
     }
   }
 
-  /** As {@link #of}, for calls as an app. It also fails unless there is a pin or {@code none}. */
+  /**
+   * As {@link #ofChecked}, for calls as an app. It also fails unless there is a pin or {@code
+   * none}.
+   */
   public Optional<Wallet> ofApp(ClusterOptions cluster) {
-    Optional<Wallet> pinned = of(cluster);
+    Optional<Wallet> pinned = ofChecked(cluster);
     return choice == null
         ? cluster.settings().safeguards().requiredPin().map(Pin::clusterKey)
         : pinned;
@@ -40,16 +43,16 @@ public final class PinOption {
    *
    * @throws ToolException if it is unclear which key the user meant, or a setting is misspelled
    */
-  public Optional<Wallet> of(ClusterOptions cluster) {
+  public Optional<Wallet> ofChecked(ClusterOptions cluster) {
     cluster.settings().safeguards().refuseMisspelledNames();
-    return ofManager(cluster);
+    return of(cluster);
   }
 
   /**
-   * As {@link #of}, for commands that lock a key or remove access. A misspelled setting must not
-   * stop those, so it only causes a warning, unless it loses the pin.
+   * As {@link #ofChecked}, for commands that manage keys and secrets. A misspelled setting must not
+   * stop a lock or a removal, so it only causes a warning, unless it loses the pin.
    */
-  public Optional<Wallet> ofManager(ClusterOptions cluster) {
+  public Optional<Wallet> of(ClusterOptions cluster) {
     Optional<Wallet> pinned = pin(cluster).map(Pin::clusterKey);
     Output output = new Output(cluster.shell(), false);
     cluster

@@ -76,7 +76,7 @@ abstract class AppCommand extends Subcommand {
                             + " use the environment that nova-kms dev prints"));
     CryptoProviders crypto = CryptoProviders.quickToLoad();
     CallerKeys caller = new CallerKeys(new AppKeyFiles(directory).read(crypto), crypto);
-    Optional<Wallet> clusterKey = removesAccess() ? pin.ofManager(cluster) : pin.ofApp(cluster);
+    Optional<Wallet> clusterKey = removesAccess() ? pin.of(cluster) : pin.ofApp(cluster);
     try (ClusterNodes nodes = new ClusterNodes(cluster, clusterKey)) {
       if (requiresChannel()) {
         nodes.requireChannels();

@@ -87,7 +87,7 @@ final class KeyShowCommand extends Subcommand {
     ObjectNode request =
         Output.object().put("key", name).put("algorithm", algorithm.word()).put("proof", true);
     policy.ifPresent(given -> request.set("policy", given.json()));
-    try (ClusterNodes nodes = new ClusterNodes(cluster, pin.of(cluster))) {
+    try (ClusterNodes nodes = new ClusterNodes(cluster, pin.ofChecked(cluster))) {
       ClusterCaller caller = nodes.asPerson(wallet.load());
       String route = "/apps/" + app + "/public-key";
       JsonNode response = caller.call("POST", route, Optional.of(generation.addTo(request)));

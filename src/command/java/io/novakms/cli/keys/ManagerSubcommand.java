@@ -39,7 +39,7 @@ abstract class ManagerSubcommand extends Subcommand {
 
   @Override
   protected final ExitCode run() {
-    try (ClusterNodes nodes = new ClusterNodes(cluster, pin.ofManager(cluster))) {
+    try (ClusterNodes nodes = new ClusterNodes(cluster, pin.of(cluster))) {
       WalletKey key = wallet.load();
       return run(new AppRoutes(nodes.asPerson(key), app, key.wallet()));
     }
