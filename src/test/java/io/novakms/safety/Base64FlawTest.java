@@ -11,6 +11,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class Base64FlawTest {
   private static final String ON = "-XX:+UseBASE64Intrinsics";
+  private static final boolean IS_AFFECTED =
+      Base64Flaw.affects(Runtime.version(), System.getProperty("os.arch"));
 
   /** Prints the verdict on its JVM. */
   public static final class Report {
@@ -45,7 +47,7 @@ class Base64FlawTest {
 
   @Test
   void laterOptionThatTurnsTheIntrinsicOnIsRefusedWithBothRemedies() throws Exception {
-    assumeTrue(Base64Flaw.refusal().isPresent(), "this Java does not have the flaw");
+    assumeTrue(IS_AFFECTED, "this Java does not have the flaw");
 
     assertThat(Jvm.output(List.of(Base64Flaw.OPTION, ON), Report.class))
         .contains("CVE-2026-114938", "Update Java to ", Base64Flaw.OPTION);
@@ -53,7 +55,7 @@ class Base64FlawTest {
 
   @Test
   void jvmThatDoesNotReportTheFlagNeedsTheOption() throws Exception {
-    assumeTrue(Base64Flaw.refusal().isPresent(), "this Java does not have the flaw");
+    assumeTrue(IS_AFFECTED, "this Java does not have the flaw");
     String silent = "--limit-modules=java.management";
 
     assertThat(Jvm.output(List.of(silent), Report.class)).contains("CVE-2026-114938");
