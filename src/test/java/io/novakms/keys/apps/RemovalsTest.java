@@ -30,6 +30,8 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -160,7 +162,7 @@ class RemovalsTest {
   }
 
   @Test
-  void oneOfThreeProvidersNeitherInventsARemovalNorHidesItsBlock() {
+  void oneOfThreeProvidersInventsNeitherARemovalNorAFork() {
     MemoryRegistry liar = activeChain();
     Web3Chain reader = reader(logs.get(0), liar, chain, chain);
     show(liar, Subject.INSTANCE, 1);
@@ -172,6 +174,33 @@ class RemovalsTest {
     goBack(liar);
 
     assertAdmitted(reader);
+  }
+
+  @Test
+  void fastestProviderCannotHideTheBlockOfARemovalFromTheOtherTwo() {
+    ScriptedProvider liar = ScriptedProvider.answering(chain);
+    ScriptedProvider slow = ScriptedProvider.answering(chain);
+    Web3Chain reader = reader(logs.get(0), List.of(liar, ScriptedProvider.answering(chain), slow));
+    seeRemoved(Subject.INSTANCE, reader, chain);
+    String height = "\"0x" + Long.toHexString(chain.head) + "\"";
+    show(chain, Subject.INSTANCE, 0);
+    liar.changeEach(
+        (call, answer) -> call.toString().contains(height) ? answer.putNull("result") : answer);
+    CompletableFuture<Void> decided = new CompletableFuture<>();
+    slow.follow(
+        request -> {
+          if (request.toString().contains(height)) {
+            // The reader must still be waiting when this time is over.
+            decided.copy().completeOnTimeout(null, 1, TimeUnit.SECONDS).join();
+          }
+          return slow.proper(request);
+        });
+
+    try {
+      assertAdmitted(reader);
+    } finally {
+      decided.complete(null);
+    }
   }
 
   @Test
@@ -251,8 +280,10 @@ class RemovalsTest {
   }
 
   private Web3Chain reader(Removals log, MemoryRegistry... registries) {
-    List<ScriptedProvider> providers =
-        Stream.of(registries).map(ScriptedProvider::answering).toList();
+    return reader(log, Stream.of(registries).map(ScriptedProvider::answering).toList());
+  }
+
+  private Web3Chain reader(Removals log, List<ScriptedProvider> providers) {
     Web3Chain reader =
         ChainSettings.at(providers.stream().map(ScriptedProvider::url).toList())
             .open(new ManualTicker());
