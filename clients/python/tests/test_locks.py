@@ -147,6 +147,8 @@ def test_fake_can_disable_all_messages_and_has_no_minimum_beyond_the_latest() ->
 
     with pytest.raises(KeyDisabled):
         kms.encrypt(b"data")
+    with pytest.raises(KeyDisabled):
+        kms.derive("nova-kms/encrypt/v1")
     with pytest.raises(Refused, match="the latest is 0"):
         kms.set_min_generation(1)
 

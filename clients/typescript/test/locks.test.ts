@@ -84,6 +84,14 @@ test('encryption follows a rotation whose former generation is already retired',
   assert.throws(() => kms.setMinGeneration(2), /the latest is 1/);
 });
 
+test('one lock of the fake covers both formats of encryption', async () => {
+  const kms = new FakeKms();
+  kms.disableKey('nova-kms/encrypt/v2');
+
+  await assert.rejects(kms.encrypt('data'), KeyDisabled);
+  await assert.rejects(kms.derive('nova-kms/encrypt/v1'), KeyDisabled);
+});
+
 test('a refusal of the latest generation ends the encryption', async (t) => {
   t.mock.method(Locks.prototype, 'check', (name: string) => {
     if (name.includes('encrypt')) throw new GenerationRetired('retired');

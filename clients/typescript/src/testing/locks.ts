@@ -1,8 +1,9 @@
 import { GenerationRetired, KeyDisabled } from '../errors.js';
 import { PROBE_PATH } from '../request.js';
 
-/** The name that also covers the keys of single messages. */
+/** The name that also covers the keys of single messages, and that of format 1. */
 const MESSAGES = 'nova-kms/encrypt/v2';
+const FORMAT_1 = 'nova-kms/encrypt/v1';
 
 /** The fake's disabled names and its minimum generation. */
 export class Locks {
@@ -12,8 +13,9 @@ export class Locks {
   /** Throws if a node would refuse to derive or sign under this name. */
   check(name: string, generation = 0): void {
     if (name === PROBE_PATH) return;
+    const isMessage = name === FORMAT_1 || name.startsWith(`${MESSAGES}/`);
     const covers = (locked: string) =>
-      `${name}:`.startsWith(`${locked}:`) || (locked === MESSAGES && name.startsWith(`${MESSAGES}/`));
+      `${name}:`.startsWith(`${locked}:`) || (isMessage && locked === MESSAGES);
     if ([...this.disabled].some(covers)) throw new KeyDisabled('this key was disabled by the test');
     this.checkGeneration(generation);
   }

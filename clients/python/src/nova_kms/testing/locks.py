@@ -5,8 +5,9 @@ from __future__ import annotations
 from ..errors import GenerationRetired, KeyDisabled
 from ..request import PROBE_PATH
 
-# The name that also covers the keys of single messages.
+# The name that also covers the keys of single messages, and that of format 1.
 _MESSAGES = "nova-kms/encrypt/v2"
+_FORMAT_1 = "nova-kms/encrypt/v1"
 
 
 class Locks:
@@ -34,5 +35,5 @@ class Locks:
 
 
 def _covers(locked: str, name: str) -> bool:
-    is_message = locked == _MESSAGES and name.startswith(_MESSAGES + "/")
-    return is_message or f"{name}:".startswith(f"{locked}:")
+    is_message = name == _FORMAT_1 or name.startswith(_MESSAGES + "/")
+    return (is_message and locked == _MESSAGES) or f"{name}:".startswith(f"{locked}:")

@@ -119,17 +119,14 @@ public final class AppLocks {
     List<Disabled> found = new ArrayList<>();
     // By the lengths of the locks' names, because a key's name may have thousands of colons.
     for (int length : nameLengths) {
-      if (endsPart(name, length)) {
+      if (name.length() == length || name.startsWith(":", length)) {
         found.addAll(byName.getOrDefault(name.substring(0, length), List.of()));
       }
     }
+    if (name.startsWith(KeyUse.MESSAGE_KEYS + "/") || name.equals(KeyUse.FORMAT_1_KEY)) {
+      found.addAll(byName.getOrDefault(KeyUse.MESSAGE_KEYS, List.of()));
+    }
     return found;
-  }
-
-  private static boolean endsPart(String name, int length) {
-    return name.length() == length
-        || name.startsWith(":", length)
-        || length == KeyUse.MESSAGE_KEYS.length() && name.startsWith(KeyUse.MESSAGE_KEYS + "/");
   }
 
   /** Returns the next revision, without the {@code lifted} locks and with the {@code added} one. */

@@ -26,6 +26,9 @@ public record KeyUse(
   /** The name that stands for the keys of all single messages, whose paths add a slash and salt. */
   public static final String MESSAGE_KEYS = "nova-kms/encrypt/v2";
 
+  /** The path of format 1's only key, which a lock on {@link #MESSAGE_KEYS} also covers. */
+  static final String FORMAT_1_KEY = "nova-kms/encrypt/v1";
+
   /** Returns the name, followed by a colon and the context if that is not empty. */
   public String fullName() {
     return KeyDerivation.info(name, context);

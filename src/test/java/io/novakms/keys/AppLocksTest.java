@@ -28,6 +28,8 @@ class AppLocksTest {
     "a:b, a, false",
     "a:b, a:bc, false",
     "nova-kms/encrypt/v2, nova-kms/encrypt/v2/00ff, true",
+    "nova-kms/encrypt/v2, nova-kms/encrypt/v1, true",
+    "nova-kms/encrypt/v2, nova-kms/encrypt/v10, false",
     "nova-kms/encrypt/v1, nova-kms/encrypt/v2/00ff, false",
     "nineteen-characters, nineteen-characters-and-more, false",
     "nova-kms/encrypt, nova-kms/encrypt/v2/00ff, false"

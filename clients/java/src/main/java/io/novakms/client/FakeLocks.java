@@ -8,8 +8,10 @@ import tools.jackson.databind.JsonNode;
 
 /** The fake's disabled names and its minimum generation. Thread-safe. */
 final class FakeLocks {
-  /** The name that also covers the keys of single messages. */
+  /** The name that also covers the keys of single messages, and that of format 1. */
   private static final String MESSAGES = "nova-kms/encrypt/v2";
+
+  private static final String FORMAT_1 = "nova-kms/encrypt/v1";
 
   private final Set<String> disabled = ConcurrentHashMap.newKeySet();
   private volatile int minGeneration;
@@ -53,6 +55,6 @@ final class FakeLocks {
 
   private static boolean covers(String locked, String name) {
     return (name + ":").startsWith(locked + ":")
-        || (locked.equals(MESSAGES) && name.startsWith(MESSAGES + "/"));
+        || (locked.equals(MESSAGES) && (name.equals(FORMAT_1) || name.startsWith(MESSAGES + "/")));
   }
 }

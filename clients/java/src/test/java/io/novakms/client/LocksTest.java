@@ -49,6 +49,7 @@ class LocksTest implements LockContract {
   void fakeCanDisableAllMessagesAndHasNoMinimumBeyondTheLatest() {
     assertThatThrownBy(() -> kms.disableKey("nova-kms/encrypt/v2").encrypt(DATA))
         .isInstanceOf(KeyDisabled.class);
+    assertThatThrownBy(() -> kms.derive("nova-kms/encrypt/v1")).isInstanceOf(KeyDisabled.class);
     assertThatThrownBy(() -> kms.setMinGeneration(3)).hasMessageContaining("which is 2");
   }
 
