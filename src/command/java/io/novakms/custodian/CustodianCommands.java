@@ -4,7 +4,6 @@ import io.novakms.crypto.CryptoProviders;
 import io.novakms.model.Custodian;
 import io.novakms.model.Measurement;
 import io.novakms.registry.VersionListing;
-import io.novakms.secret.custody.CustodianKey;
 import io.novakms.secret.custody.CustodyEntry;
 import io.novakms.secret.custody.CustodyFile;
 import io.novakms.tool.ClusterSettings;

@@ -6,7 +6,6 @@ import io.novakms.crypto.HybridKeyPair;
 import io.novakms.crypto.InsecureSecretAccess;
 import io.novakms.crypto.P384;
 import io.novakms.crypto.P384KeyPair;
-import io.novakms.secret.custody.CustodianKey;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.Optional;

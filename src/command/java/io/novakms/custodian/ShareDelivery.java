@@ -6,7 +6,6 @@ import io.novakms.crypto.Eip191;
 import io.novakms.crypto.SecretShare;
 import io.novakms.model.TeePublicKey;
 import io.novakms.registry.Member;
-import io.novakms.secret.custody.CustodianKey;
 import io.novakms.secret.custody.CustodyEntry;
 import io.novakms.secret.custody.CustodyFile;
 import io.novakms.secret.custody.CustodyOrigins;

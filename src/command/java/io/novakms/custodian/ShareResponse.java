@@ -3,7 +3,6 @@ package io.novakms.custodian;
 import io.novakms.auth.Binding;
 import io.novakms.model.KmsException;
 import io.novakms.model.TeePublicKey;
-import io.novakms.secret.custody.CustodianKey;
 import io.novakms.secret.custody.ShareVerdict;
 import io.novakms.secret.custody.ShareVerdict.Result;
 import io.novakms.tool.NodeClient;

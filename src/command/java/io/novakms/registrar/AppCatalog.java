@@ -1,12 +1,12 @@
 package io.novakms.registrar;
 
 import io.novakms.model.AppId;
-import io.novakms.registry.AppEntry;
 import io.novakms.registry.AppListing;
 import io.novakms.registry.AppRecord;
 import io.novakms.registry.Instance;
-import io.novakms.registry.OwnedContracts;
 import io.novakms.registry.VersionListing;
+import io.novakms.tool.AppEntry;
+import io.novakms.tool.OwnedContracts;
 import io.novakms.tool.Terminal;
 import java.math.BigInteger;
 import java.util.List;

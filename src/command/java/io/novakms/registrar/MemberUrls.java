@@ -5,7 +5,7 @@ import io.novakms.model.Wallet;
 import io.novakms.peer.UrlPolicy;
 import io.novakms.registry.Instance;
 import io.novakms.registry.Member;
-import io.novakms.registry.OwnedContracts;
+import io.novakms.tool.OwnedContracts;
 import io.novakms.tool.ToolException;
 import java.net.URI;
 import java.util.ArrayList;

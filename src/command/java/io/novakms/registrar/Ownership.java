@@ -1,9 +1,8 @@
 package io.novakms.registrar;
 
 import io.novakms.model.Wallet;
-import io.novakms.registry.OwnedContracts;
-import io.novakms.registry.tx.OwnerCalls;
 import io.novakms.tool.ClusterSettings;
+import io.novakms.tool.OwnedContracts;
 import io.novakms.tool.ToolException;
 import java.util.List;
 import java.util.Optional;

@@ -13,7 +13,6 @@ import io.novakms.registry.rpc.RpcCall;
 import io.novakms.tee.KeystoreTee;
 import io.novakms.tee.TeeKeys;
 import io.novakms.wiring.World;
-import io.novakms.wiring.server.ToolWorld;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;

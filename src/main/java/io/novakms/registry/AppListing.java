@@ -20,7 +20,7 @@ public record AppListing(Wallet owner, Wallet dappContract, String metadata) {
     return AbiReader.of(hex).at(0).wallet(OWNER);
   }
 
-  static AppListing translate(String hex) {
+  public static AppListing translate(String hex) {
     AbiReader struct = AbiReader.of(hex).at(0);
     return new AppListing(
         ownerOf(hex),

@@ -21,7 +21,7 @@ public record AppRecord(AppId id, BigInteger latestVersionId, AppStatus status) 
   private static final int WORD = 32;
 
   /** The id alone, for who only has to know whether there is such an app, whatever its status. */
-  static AppId idOf(String hex) {
+  public static AppId idOf(String hex) {
     return new AppId(AbiReader.of(hex).at(0).number(ID));
   }
 
@@ -36,7 +36,7 @@ public record AppRecord(AppId id, BigInteger latestVersionId, AppStatus status) 
    *
    * @throws UnreadableException where it is neither struct, or its status is unknown
    */
-  static AppRecord translate(String hex) {
+  public static AppRecord translate(String hex) {
     AbiReader struct = AbiReader.of(hex).at(0);
     if (struct.offset(METADATA_URI) / WORD <= STATUS) {
       throw UnreadableException.malformed("it has too few fields");

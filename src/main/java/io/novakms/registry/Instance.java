@@ -37,6 +37,9 @@ public record Instance(
     boolean zkVerified,
     InstanceStatus status,
     Instant registeredAt) {
+  /** The maximum number of instances in a contract's list. More are a mistake or an attack. */
+  public static final int MAX_PER_LIST = 10_000;
+
   /** Longest URL that is any; of a longer one, one character more is kept. */
   static final int MAX_URL_CHARS = 2048;
 
@@ -66,7 +69,7 @@ public record Instance(
    * @throws UnreadableException where it is not this struct, or another field than URL and key has
    *     no meaning
    */
-  static Optional<Instance> translate(String hex) {
+  public static Optional<Instance> translate(String hex) {
     AbiReader struct = AbiReader.of(hex).at(0);
     BigInteger id = struct.number(ID);
     if (id.signum() == 0) {

@@ -24,9 +24,6 @@ import java.util.stream.Stream;
  * version's instances are asked for one by one (protocol, section 2).
  */
 final class MembershipPlan implements ReadPlan {
-  /** A longer list of members is a mistake or an attack. */
-  static final int MAX_INSTANCES = 10_000;
-
   /** A longer list of versions is a mistake or an attack. */
   static final int MAX_VERSIONS = 1_000;
 
@@ -123,7 +120,9 @@ final class MembershipPlan implements ReadPlan {
   Set<Wallet> listed(CallResults known) {
     return known.decode(
         activeInstances(),
-        hex -> new LinkedHashSet<>(AbiReader.of(hex).array(0, MAX_INSTANCES, AbiReader::wallet)));
+        hex ->
+            new LinkedHashSet<>(
+                AbiReader.of(hex).array(0, Instance.MAX_PER_LIST, AbiReader::wallet)));
   }
 
   /**
@@ -147,7 +146,9 @@ final class MembershipPlan implements ReadPlan {
   Set<BigInteger> ids(CallResults known, BigInteger version) {
     return known.decode(
         instancesOf(version),
-        hex -> new LinkedHashSet<>(AbiReader.of(hex).array(0, MAX_INSTANCES, AbiReader::number)));
+        hex ->
+            new LinkedHashSet<>(
+                AbiReader.of(hex).array(0, Instance.MAX_PER_LIST, AbiReader::number)));
   }
 
   private List<ContractRead> active(CallResults known) {
@@ -162,7 +163,7 @@ final class MembershipPlan implements ReadPlan {
     }
     return versions.stream()
         .flatMap(version -> readable(() -> ids(known, version)).orElse(Set.of()).stream())
-        .limit(MAX_INSTANCES)
+        .limit(Instance.MAX_PER_LIST)
         .map(this::instance)
         .toList();
   }

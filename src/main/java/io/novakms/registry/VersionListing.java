@@ -12,7 +12,7 @@ import java.math.BigInteger;
  * @param status its status
  */
 public record VersionListing(BigInteger id, String name, String measurement, VersionStatus status) {
-  static VersionListing translate(String hex) {
+  public static VersionListing translate(String hex) {
     VersionRecord version = VersionRecord.translate(hex);
     AppVersion image = VersionRecord.forPolicies(hex);
     return new VersionListing(

@@ -31,7 +31,7 @@ public record VersionRecord(BigInteger id, VersionStatus status) {
   }
 
   /** Decodes the name in the same struct. */
-  static String nameOf(String hex) {
+  public static String nameOf(String hex) {
     return new String(
         AbiReader.of(hex).at(0).bytes(NAME, Integer.MAX_VALUE), StandardCharsets.UTF_8);
   }

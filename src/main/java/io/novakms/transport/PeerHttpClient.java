@@ -1,6 +1,8 @@
 package io.novakms.transport;
 
+import io.novakms.config.Egress;
 import io.novakms.config.KmsConfig;
+import io.novakms.model.AddressBlock;
 import io.novakms.model.Scheduler;
 import io.novakms.peer.AsyncDeadline;
 import io.novakms.peer.PeerException;
@@ -69,13 +71,30 @@ public final class PeerHttpClient implements PeerHttp {
    */
   public static PeerHttpClient open(
       Outbound outbound, KmsConfig.Peers settings, UrlPolicy policy, Scheduler scheduler) {
+    return open(
+        outbound, settings, policy, host -> List.of(InetAddress.getAllByName(host)), scheduler);
+  }
+
+  /** Opens a client that connects to this machine, whatever the host of a URL is. */
+  public static PeerHttpClient toLoopback(
+      TrustedAuthorities tls, KmsConfig.Peers settings, Scheduler scheduler) {
+    List<InetAddress> loopback = List.of(AddressBlock.parseAddress("127.0.0.1"));
+    return open(
+        new Outbound(Egress.DIRECT, tls),
+        settings,
+        new UrlPolicy(false, true),
+        _ -> loopback,
+        scheduler);
+  }
+
+  private static PeerHttpClient open(
+      Outbound outbound,
+      KmsConfig.Peers settings,
+      UrlPolicy policy,
+      HostLookup.Resolver resolver,
+      Scheduler scheduler) {
     ExecutorService threads = HostLookup.threads();
-    HostLookup lookup =
-        new HostLookup(
-            policy,
-            host -> List.of(InetAddress.getAllByName(host)),
-            threads,
-            settings.connectTimeout());
+    HostLookup lookup = new HostLookup(policy, resolver, threads, settings.connectTimeout());
     return open(outbound, settings, lookup, threads, scheduler, AT_ONCE);
   }
 

@@ -48,7 +48,11 @@ class CommandIT {
 
   @Test
   void warContainsNothingOfTheCommand() {
-    assertThat(BuiltWar.entries("WEB-INF/classes/io/novakms/node/.+")).isNotEmpty();
+    assertThat(BuiltWar.entries("WEB-INF/classes/.+\\.class"))
+        .isNotEmpty()
+        .map(entry -> entry.replaceAll("WEB-INF/classes/([^$.]+).*", "src/main/java/$1.java"))
+        .filteredOn(source -> !Files.exists(Path.of(source)))
+        .isEmpty();
     assertThat(BuiltWar.entries(".*/io/novakms/(cli|dev|caller|registrar|custodian|tool)/.*"))
         .isEmpty();
     assertThat(BuiltWar.entries("WEB-INF/lib/(picocli|tomcat|jersey|smallrye|bcpkix).*")).isEmpty();

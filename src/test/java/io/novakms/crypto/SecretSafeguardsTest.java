@@ -6,12 +6,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.novakms.custodian.CustodianKey;
 import io.novakms.model.AppId;
 import io.novakms.model.KmsException.Kind;
 import io.novakms.model.PolicyHash;
 import io.novakms.secret.SecretFetch;
 import io.novakms.secret.TestSecrets;
-import io.novakms.secret.custody.CustodianKey;
 import io.novakms.testing.EncryptionStrength;
 import io.novakms.testing.ManualTime;
 import io.novakms.testing.Members;

@@ -12,7 +12,6 @@ import io.novakms.crypto.SecretShare;
 import io.novakms.crypto.SecretSharing;
 import io.novakms.dev.capsule.EnclaveImage;
 import io.novakms.secret.TestSecrets;
-import io.novakms.secret.custody.CustodianKey;
 import io.novakms.secret.custody.CustodyFile;
 import io.novakms.secret.custody.CustodyFileReader;
 import io.novakms.secret.custody.CustodyOrigins;

@@ -9,7 +9,7 @@ import io.novakms.devnet.CertificateAuthority;
 import io.novakms.peer.PeerHttp;
 import io.novakms.peer.UrlPolicy;
 import io.novakms.testing.LocalServer;
-import io.novakms.wiring.server.ToolWorld;
+import io.novakms.tool.ToolWorld;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;

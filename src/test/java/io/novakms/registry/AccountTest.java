@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.novakms.crypto.CryptoProviders;
 import io.novakms.crypto.WalletKey;
+import io.novakms.registrar.Account;
 import io.novakms.registry.rpc.JsonRpc;
-import io.novakms.registry.tx.Account;
 import io.novakms.registry.tx.PatientRpc;
 import io.novakms.testing.LocalServer;
 import io.novakms.testing.Members;

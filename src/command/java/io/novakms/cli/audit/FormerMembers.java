@@ -2,7 +2,6 @@ package io.novakms.cli.audit;
 
 import io.novakms.cli.ClusterOptions;
 import io.novakms.model.Wallet;
-import io.novakms.registry.FormerInstances;
 import io.novakms.registry.Instance;
 import io.novakms.registry.rpc.ChainException;
 import io.novakms.registry.rpc.JsonRpc;

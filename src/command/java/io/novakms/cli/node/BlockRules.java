@@ -2,11 +2,11 @@ package io.novakms.cli.node;
 
 import io.novakms.node.BlockFindings;
 import io.novakms.registry.rpc.ChainException;
-import io.novakms.registry.rpc.ChainPace;
 import io.novakms.registry.rpc.RpcCall;
 import io.novakms.registry.tx.PatientRpc;
-import io.novakms.safety.ChainRules;
 import io.novakms.safety.Inspection;
+import io.novakms.tool.ChainPace;
+import io.novakms.tool.ChainRules;
 import java.math.BigInteger;
 import java.time.Clock;
 import java.time.Duration;

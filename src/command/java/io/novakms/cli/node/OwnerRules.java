@@ -3,10 +3,10 @@ package io.novakms.cli.node;
 import io.novakms.model.KmsException;
 import io.novakms.model.Wallet;
 import io.novakms.node.Finding;
-import io.novakms.registry.OwnedContracts;
 import io.novakms.safety.Inspection;
 import io.novakms.safety.PublishedKeys;
 import io.novakms.tool.ClusterSettings;
+import io.novakms.tool.OwnedContracts;
 import java.math.BigInteger;
 import java.util.Optional;
 

@@ -2,8 +2,8 @@ package io.novakms.cli.node;
 
 import io.novakms.node.BlockFindings;
 import io.novakms.node.Finding;
-import io.novakms.registry.rpc.ChainPace;
 import io.novakms.safety.Inspection;
+import io.novakms.tool.ChainPace;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

@@ -2,7 +2,7 @@ package io.novakms.cli.setup;
 
 import io.novakms.config.KmsConfig;
 import io.novakms.registry.BlockInterval;
-import io.novakms.registry.rpc.ChainPace;
+import io.novakms.tool.ChainPace;
 import java.math.BigInteger;
 import java.time.Duration;
 import java.util.LinkedHashMap;

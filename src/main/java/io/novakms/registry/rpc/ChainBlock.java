@@ -21,7 +21,7 @@ public record ChainBlock(long number, String hash, Instant timestamp) {
    *
    * @throws UnreadableException where there is no such block, or it is not one
    */
-  static ChainBlock translate(JsonNode block) {
+  public static ChainBlock translate(JsonNode block) {
     if (block.isNull()) {
       throw UnreadableException.unanswered("the node does not have it");
     }

@@ -24,7 +24,7 @@ import tools.jackson.databind.JsonNode;
  */
 public final class Provider implements ChainSource {
   /** The calls that ask a development chain whether it mines on demand. */
-  static final List<RpcCall> AUTOMINE =
+  public static final List<RpcCall> AUTOMINE =
       List.of(RpcCall.of("anvil_getAutomine"), RpcCall.of("hardhat_getAutomine"));
 
   private static final System.Logger LOG = LogContext.logger("io.novakms.registry");
@@ -181,7 +181,7 @@ public final class Provider implements ChainSource {
     return rpc.call(AUTOMINE).answers().stream().anyMatch(Provider::isTrue);
   }
 
-  static boolean isTrue(RpcResponse answer) {
+  public static boolean isTrue(RpcResponse answer) {
     return answer instanceof Result reported && reported.value().asBoolean(false);
   }
 

@@ -13,18 +13,19 @@ import tools.jackson.databind.JsonNode;
  * @param priority for the block's maker
  * @param max in all; what is not needed is not paid
  */
-record Fees(BigInteger priority, BigInteger max) {
+public record Fees(BigInteger priority, BigInteger max) {
   /** The calls of {@code eth_feeHistory} that {@link #market} understands. */
-  static final RpcCall HISTORY = RpcCall.of("eth_feeHistory", "0x5", "latest", new int[] {50});
+  public static final RpcCall HISTORY =
+      RpcCall.of("eth_feeHistory", "0x5", "latest", new int[] {50});
 
   private static final BigInteger GWEI = BigInteger.TEN.pow(9);
 
   /** No transaction costs this much; a chain's node that asks for more is wrong, or lies. */
-  static final Fees CAP =
+  public static final Fees CAP =
       new Fees(GWEI.multiply(BigInteger.valueOf(100)), GWEI.multiply(BigInteger.valueOf(2_000)));
 
   /** The offer of a wallet without funds on a chain whose gas may be free. */
-  static final Fees NONE = new Fees(BigInteger.ZERO, BigInteger.ZERO);
+  public static final Fees NONE = new Fees(BigInteger.ZERO, BigInteger.ZERO);
 
   /** Where recent blocks show no priority fee at all, what makers usually ask for at least. */
   private static final BigInteger LEAST_PRIORITY = GWEI.divide(BigInteger.TEN);
@@ -39,7 +40,7 @@ record Fees(BigInteger priority, BigInteger max) {
    * @param history the result of {@link #HISTORY}
    * @throws UnreadableException where it has no base fee that can be read
    */
-  static Fees market(JsonNode history) {
+  public static Fees market(JsonNode history) {
     JsonNode baseFees = history.path("baseFeePerGas");
     if (!baseFees.isArray() || baseFees.isEmpty()) {
       throw UnreadableException.malformed("they show no base fee (EIP-1559)");
@@ -62,7 +63,7 @@ record Fees(BigInteger priority, BigInteger max) {
    * @param suggested the result of {@code eth_maxPriorityFeePerGas}, where there is one
    * @throws UnreadableException where the block has no base fee: the chain is older than EIP-1559
    */
-  static Fees market(JsonNode block, Optional<BigInteger> suggested) {
+  public static Fees market(JsonNode block, Optional<BigInteger> suggested) {
     JsonNode base = block.path("baseFeePerGas");
     if (base.isMissingNode() || base.isNull()) {
       throw UnreadableException.malformed("they show no base fee (EIP-1559)");
@@ -80,7 +81,7 @@ record Fees(BigInteger priority, BigInteger max) {
    * Returns these fees with a priority fee of at least {@code tip}, but never above {@link #CAP}.
    * Recent blocks do not show a chain's minimum if they are empty, or hold its own transactions.
    */
-  Fees withTip(BigInteger tip) {
+  public Fees withTip(BigInteger tip) {
     BigInteger more = tip.min(CAP.priority).subtract(priority).max(BigInteger.ZERO);
     return new Fees(priority.add(more), max.add(more).min(CAP.max));
   }
@@ -89,7 +90,7 @@ record Fees(BigInteger priority, BigInteger max) {
    * Returns {@link #NONE} if these market fees have no base fee, and {@code funds} do not cover the
    * tip. Providers suggest a tip even if gas is free, so only sending shows whether it is needed.
    */
-  Fees orFree(BigInteger gas, BigInteger funds) {
+  public Fees orFree(BigInteger gas, BigInteger funds) {
     return max.equals(priority) && cost(gas).compareTo(funds) > 0 ? NONE : this;
   }
 
@@ -119,7 +120,7 @@ record Fees(BigInteger priority, BigInteger max) {
   }
 
   /** What {@code gas} units cost at most, in wei. */
-  BigInteger cost(BigInteger gas) {
+  public BigInteger cost(BigInteger gas) {
     return max.multiply(gas);
   }
 

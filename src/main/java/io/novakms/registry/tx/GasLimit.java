@@ -10,7 +10,7 @@ import java.util.Optional;
  * Chooses a transaction's gas limit. After the Glamsterdam fork, deploying a contract can take most
  * of a block, and more than a provider allows for one transaction.
  */
-final class GasLimit {
+public final class GasLimit {
   /** Smaller limits are assumed to fit into a block, which saves a call. */
   private static final BigInteger LARGE = BigInteger.valueOf(1_000_000);
 
@@ -22,7 +22,7 @@ final class GasLimit {
   }
 
   /** Adds as much of the margin as fits into a block of {@code chain}. */
-  static BigInteger withinBlock(BigInteger estimate, PatientRpc chain) {
+  public static BigInteger withinBlock(BigInteger estimate, PatientRpc chain) {
     BigInteger wanted = withMargin(estimate);
     if (wanted.compareTo(LARGE) > 0
         && chain.read(RpcCall.of("eth_getBlockByNumber", "latest", false))
@@ -36,7 +36,7 @@ final class GasLimit {
   }
 
   /** Returns the cause and its remedy, if the failure is due to a limit on gas or on its cost. */
-  static Optional<String> explain(RpcResponse.Failure failure) {
+  public static Optional<String> explain(RpcResponse.Failure failure) {
     if (failure.mentions("exceeds the configured cap")) {
       return Optional.of(
           "the transaction's highest fee is above the provider's cap (geth: --rpc.txfeecap). Try"

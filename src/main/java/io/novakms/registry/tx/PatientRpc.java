@@ -86,7 +86,7 @@ public final class PatientRpc {
   }
 
   /** Makes a call, and repeats it only while it meets a rate limit. */
-  RpcResponse call(RpcCall call) {
+  public RpcResponse call(RpcCall call) {
     return RateLimitRetry.ask(provider, call, MAX_LIMITED);
   }
 
@@ -99,7 +99,7 @@ public final class PatientRpc {
    * As {@link #read}, for a method whose second parameter is a block. After a transaction it names
    * that transaction's block, because a provider's "latest" may lag behind its block number.
    */
-  RpcResponse readAfterLastTransaction(String method, Object first) {
+  public RpcResponse readAfterLastTransaction(String method, Object first) {
     if (minBlock.signum() > 0) {
       RpcCall pinned = RpcCall.of(method, first, block());
       RpcResponse answer =
@@ -115,7 +115,7 @@ public final class PatientRpc {
   }
 
   /** Repeats {@code request} while {@code isBehind}, for two minutes at most. Returns the last. */
-  <T> T awaiting(Supplier<T> request, Predicate<T> isBehind) {
+  public <T> T awaiting(Supplier<T> request, Predicate<T> isBehind) {
     long start = nanos();
     T answer = request.get();
     while (isBehind.test(answer) && nanos() - start < MAX_LAG.toNanos()) {
@@ -126,12 +126,12 @@ public final class PatientRpc {
   }
 
   /** Returns the block of the last transaction, or "latest" before the first. */
-  String block() {
+  public String block() {
     return minBlock.signum() == 0 ? "latest" : "0x" + minBlock.toString(16);
   }
 
   /** Makes later reads wait for {@code block}. */
-  void require(BigInteger block) {
+  public void require(BigInteger block) {
     minBlock = minBlock.max(block);
   }
 
@@ -154,11 +154,13 @@ public final class PatientRpc {
     }
   }
 
-  long nanos() {
+  /** Returns the time of the provider's ticker. */
+  public long nanos() {
     return provider.ticker().nanos();
   }
 
-  void pause() {
+  /** Waits for the interval between two polls. */
+  public void pause() {
     provider.pause(POLL);
   }
 }

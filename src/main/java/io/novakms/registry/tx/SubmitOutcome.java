@@ -89,19 +89,19 @@ public enum SubmitOutcome {
   }
 
   /** Returns whether an {@link #UNDERPRICED} transaction lost to a pending one with its nonce. */
-  static boolean isReplacement(RpcResponse.Failure failure) {
+  public static boolean isReplacement(RpcResponse.Failure failure) {
     return failure.mentions("replace");
   }
 
   /** Returns the priority fee in wei that a refusal demands, or zero if it names none. */
-  static BigInteger minimumTip(RpcResponse answer) {
+  public static BigInteger minimumTip(RpcResponse answer) {
     Matcher demand =
         MINIMUM_TIP.matcher(answer instanceof RpcResponse.Failure failure ? failure.message() : "");
     return demand.find() ? new BigInteger(demand.group(1)) : BigInteger.ZERO;
   }
 
   /** Whether {@code failure} says that the wallet has not enough. */
-  static boolean isUnpayable(RpcResponse.Failure failure) {
+  public static boolean isUnpayable(RpcResponse.Failure failure) {
     return failure.mentions(NOT_ENOUGH);
   }
 }

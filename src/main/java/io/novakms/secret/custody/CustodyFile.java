@@ -144,14 +144,14 @@ public record CustodyFile(
   }
 
   /** What a share of the custodian called {@code name} is sealed with. */
-  static byte[] sealingContext(ClusterIdentity cluster, String name, int index) {
+  public static byte[] sealingContext(ClusterIdentity cluster, String name, int index) {
     ObjectNode context = JsonNodeFactory.instance.objectNode();
     context.put("name", name).put("index", index).set(CLUSTER, cluster.toJson());
     return CanonicalJson.encode(context);
   }
 
   /** Returns HPKE's info for the share of the custodian called {@code name}. */
-  static byte[] hybridInfo(ClusterIdentity cluster, String name, int index) {
+  public static byte[] hybridInfo(ClusterIdentity cluster, String name, int index) {
     String context = new String(sealingContext(cluster, name, index), StandardCharsets.UTF_8);
     return ("NovaKMS:StoredShare:1:" + context).getBytes(StandardCharsets.UTF_8);
   }

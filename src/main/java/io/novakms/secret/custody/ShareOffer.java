@@ -82,7 +82,7 @@ public record ShareOffer(Purpose purpose, CustodyFile file, SecretShare share, I
   }
 
   /** Returns the JSON form, in which only {@code receiver} can open the share. */
-  ObjectNode toJson(ShareReceiver receiver, SecretSealing sealing) {
+  public ObjectNode toJson(ShareReceiver receiver, SecretSealing sealing) {
     byte[] info = ShareReceiver.info(receiver.wallet(), file, share.index(), purpose);
     ObjectNode json = JsonNodeFactory.instance.objectNode();
     json.put(TYPE_FIELD, TYPE).put(PURPOSE, purpose.word()).put(AT, at.toEpochMilli());

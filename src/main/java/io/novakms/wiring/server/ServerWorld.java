@@ -51,7 +51,7 @@ public class ServerWorld implements World {
   }
 
   /** Returns the authorities that the node's connections trust. */
-  TrustedAuthorities authorities() {
+  protected TrustedAuthorities authorities() {
     return outbound.tls();
   }
 

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.novakms.cli.Output;
 import io.novakms.node.Finding;
-import io.novakms.registry.rpc.ChainPace;
 import io.novakms.safety.Inspection;
 import io.novakms.testing.Members;
 import io.novakms.testing.TestSettings;
+import io.novakms.tool.ChainPace;
 import java.math.BigInteger;
 import java.time.Duration;
 import java.util.ArrayList;

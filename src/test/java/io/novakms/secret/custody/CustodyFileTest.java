@@ -10,6 +10,7 @@ import io.novakms.crypto.MasterSecret;
 import io.novakms.crypto.P384;
 import io.novakms.crypto.SecretShare;
 import io.novakms.crypto.SecretSharing;
+import io.novakms.custodian.CustodianKey;
 import io.novakms.model.Custodian;
 import io.novakms.model.Hex;
 import io.novakms.model.KmsException;

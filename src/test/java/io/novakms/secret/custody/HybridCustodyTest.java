@@ -9,6 +9,7 @@ import io.novakms.crypto.CanonicalJson;
 import io.novakms.crypto.MasterSecret;
 import io.novakms.crypto.SecretSharing;
 import io.novakms.crypto.Sha256;
+import io.novakms.custodian.CustodianKey;
 import io.novakms.model.Custodian;
 import io.novakms.model.KmsException;
 import io.novakms.secret.MasterSecretHolder;

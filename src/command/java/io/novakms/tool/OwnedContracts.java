@@ -1,10 +1,18 @@
-package io.novakms.registry;
+package io.novakms.tool;
 
 import io.novakms.model.AppId;
 import io.novakms.model.KmsException;
 import io.novakms.model.KmsException.Kind;
 import io.novakms.model.SecretHash;
 import io.novakms.model.Wallet;
+import io.novakms.registry.AppListing;
+import io.novakms.registry.AppRecord;
+import io.novakms.registry.ChainProbe;
+import io.novakms.registry.Instance;
+import io.novakms.registry.InstanceStatus;
+import io.novakms.registry.VersionListing;
+import io.novakms.registry.VersionRecord;
+import io.novakms.registry.Web3Chain;
 import io.novakms.registry.rpc.AbiReader;
 import io.novakms.registry.rpc.AppRegistryContract;
 import io.novakms.registry.rpc.ChainException;
@@ -13,7 +21,6 @@ import io.novakms.registry.rpc.KmsRegistryContract;
 import io.novakms.registry.rpc.RpcCall;
 import io.novakms.registry.rpc.RpcResponse;
 import io.novakms.registry.rpc.UnreadableException;
-import io.novakms.registry.tx.BulkReads;
 import io.novakms.registry.tx.PatientRpc;
 import io.novakms.registry.tx.RevertReason;
 import java.math.BigInteger;
@@ -194,7 +201,7 @@ public final class OwnedContracts {
     List<List<BigInteger>> ids =
         askAll(
             ofVersions(some, apps::getInstancesForVersion),
-            hex -> AbiReader.of(hex).array(0, MembershipPlan.MAX_INSTANCES, AbiReader::number));
+            hex -> AbiReader.of(hex).array(0, Instance.MAX_PER_LIST, AbiReader::number));
     return records(ids.stream().flatMap(List::stream).map(apps::getInstance));
   }
 
@@ -206,7 +213,7 @@ public final class OwnedContracts {
     Optional<List<Wallet>> listed =
         askUnlessRefused(
             apps.getActiveInstances(app.id()),
-            hex -> AbiReader.of(hex).array(0, MembershipPlan.MAX_INSTANCES, AbiReader::wallet));
+            hex -> AbiReader.of(hex).array(0, Instance.MAX_PER_LIST, AbiReader::wallet));
     List<Instance> candidates =
         listed
             .map(wallets -> records(wallets.stream().distinct().map(apps::getInstanceByWallet)))

@@ -1,5 +1,13 @@
-package io.novakms.registry.rpc;
+package io.novakms.tool;
 
+import io.novakms.registry.rpc.ChainBlock;
+import io.novakms.registry.rpc.ChainException;
+import io.novakms.registry.rpc.JsonRpc;
+import io.novakms.registry.rpc.Provider;
+import io.novakms.registry.rpc.Quantity;
+import io.novakms.registry.rpc.RpcCall;
+import io.novakms.registry.rpc.RpcResponse;
+import io.novakms.registry.rpc.UnreadableException;
 import java.math.BigInteger;
 import java.time.Clock;
 import java.time.Duration;

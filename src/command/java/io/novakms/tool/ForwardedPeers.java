@@ -1,21 +1,19 @@
-package io.novakms.transport;
+package io.novakms.tool;
 
-import io.novakms.config.Egress;
 import io.novakms.config.KmsConfig;
-import io.novakms.model.AddressBlock;
 import io.novakms.model.Scheduler;
 import io.novakms.peer.AsyncDeadline;
 import io.novakms.peer.PeerException;
 import io.novakms.peer.PeerException.Fault;
 import io.novakms.peer.PeerHttp;
-import io.novakms.peer.UrlPolicy;
+import io.novakms.transport.PeerHttpClient;
+import io.novakms.transport.TrustedAuthorities;
 import java.net.URI;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutorService;
 import java.util.function.ToIntFunction;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -24,14 +22,12 @@ import okhttp3.HttpUrl;
 /**
  * Lets a tool outside a Kubernetes cluster reach nodes at {@code https://SERVICE.NAMESPACE.svc} and
  * {@code https://SERVICE.NAMESPACE.svc.DOMAIN.local}, through {@code kubectl port-forward}. TLS
- * still ends at the node, whose certificate must have that name. Nodes never use this class.
+ * still ends at the node, whose certificate must have that name.
  */
-public final class ForwardedPeers implements PeerHttp {
+final class ForwardedPeers implements PeerHttp {
   /** The registry supplies the name, so no part of it may look like an option of kubectl. */
   private static final Pattern SERVICE =
       Pattern.compile("([a-z0-9][a-z0-9-]*)\\.([a-z0-9][a-z0-9-]*)\\.svc(\\.[a-z0-9.-]+\\.local)?");
-
-  private static final int MAX_CONCURRENT_REQUESTS = 64;
 
   private final String kubectl;
   private final PeerHttp others;
@@ -45,7 +41,7 @@ public final class ForwardedPeers implements PeerHttp {
    * @param kubectl the program's name or path
    * @param others carries the requests to all other URLs, and is closed with this transport
    */
-  public ForwardedPeers(
+  ForwardedPeers(
       String kubectl,
       PeerHttp others,
       TrustedAuthorities tls,
@@ -54,21 +50,7 @@ public final class ForwardedPeers implements PeerHttp {
     this.kubectl = kubectl;
     this.others = others;
     this.scheduler = scheduler;
-    ExecutorService threads = HostLookup.threads();
-    HostLookup lookup =
-        new HostLookup(
-            new UrlPolicy(false, true),
-            host -> List.of(AddressBlock.parseAddress("127.0.0.1")),
-            threads,
-            settings.connectTimeout());
-    this.loopback =
-        PeerHttpClient.open(
-            new Outbound(Egress.DIRECT, tls),
-            settings,
-            lookup,
-            threads,
-            scheduler,
-            MAX_CONCURRENT_REQUESTS);
+    this.loopback = PeerHttpClient.toLoopback(tls, settings, scheduler);
   }
 
   @Override

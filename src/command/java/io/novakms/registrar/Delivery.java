@@ -1,10 +1,12 @@
-package io.novakms.registry.tx;
+package io.novakms.registrar;
 
 import io.novakms.registry.rpc.ChainException;
 import io.novakms.registry.rpc.ProviderLimitException;
 import io.novakms.registry.rpc.RpcCall;
 import io.novakms.registry.rpc.RpcResponse;
 import io.novakms.registry.rpc.RpcResponse.Failure;
+import io.novakms.registry.tx.PatientRpc;
+import io.novakms.registry.tx.SubmitOutcome;
 import java.util.Optional;
 
 /**

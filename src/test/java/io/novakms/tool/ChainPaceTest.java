@@ -1,4 +1,4 @@
-package io.novakms.registry.rpc;
+package io.novakms.tool;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -6,9 +6,12 @@ import io.novakms.registry.ChainSettings;
 import io.novakms.registry.MemoryRegistry;
 import io.novakms.registry.ScriptedProvider;
 import io.novakms.registry.SkippedPauses;
-import io.novakms.registry.rpc.ChainPace.Production;
+import io.novakms.registry.rpc.ChainListener;
+import io.novakms.registry.rpc.JsonRpc;
+import io.novakms.registry.rpc.Quantity;
 import io.novakms.testing.ManualTicker;
 import io.novakms.testing.TestParts;
+import io.novakms.tool.ChainPace.Production;
 import java.math.BigInteger;
 import java.time.Clock;
 import java.time.Duration;

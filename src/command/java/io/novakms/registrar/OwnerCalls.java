@@ -1,4 +1,4 @@
-package io.novakms.registry.tx;
+package io.novakms.registrar;
 
 import static io.novakms.registry.rpc.ContractRead.callData;
 

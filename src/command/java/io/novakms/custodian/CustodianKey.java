@@ -1,4 +1,4 @@
-package io.novakms.secret.custody;
+package io.novakms.custodian;
 
 import io.novakms.crypto.Aes256Gcm;
 import io.novakms.crypto.CryptoProviders;
@@ -15,6 +15,12 @@ import io.novakms.model.Custodian;
 import io.novakms.model.KmsException;
 import io.novakms.model.KmsException.Kind;
 import io.novakms.model.TeePublicKey;
+import io.novakms.secret.custody.ClusterIdentity;
+import io.novakms.secret.custody.CustodyEntry;
+import io.novakms.secret.custody.CustodyFile;
+import io.novakms.secret.custody.CustodyFileReader;
+import io.novakms.secret.custody.ShareOffer;
+import io.novakms.secret.custody.ShareReceiver;
 import io.novakms.tee.EncryptedPayload;
 import io.novakms.tee.Envelope;
 import java.nio.charset.StandardCharsets;

@@ -1,10 +1,11 @@
-package io.novakms.registry.tx;
+package io.novakms.tool;
 
 import io.novakms.registry.rpc.BundledReads;
 import io.novakms.registry.rpc.ChainException;
 import io.novakms.registry.rpc.ContractRead;
 import io.novakms.registry.rpc.RetryDeadline;
 import io.novakms.registry.rpc.RpcResponse;
+import io.novakms.registry.tx.PatientRpc;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -16,7 +17,7 @@ import java.util.function.BiFunction;
  * Makes many reads of contracts for a tool, in the bundles that nodes use. A read that its bundle
  * left unanswered is repeated alone, so it waits and fails as any {@link PatientRpc#read} does.
  */
-public final class BulkReads {
+final class BulkReads {
   /** Ten full bundles, which a tool sends in one HTTP request. */
   public static final int PAGE = 240;
 

@@ -1,4 +1,4 @@
-package io.novakms.registry.tx;
+package io.novakms.registrar;
 
 import io.novakms.crypto.Keccak;
 import io.novakms.crypto.WalletKey;
@@ -13,6 +13,12 @@ import io.novakms.registry.rpc.Quantity;
 import io.novakms.registry.rpc.RpcCall;
 import io.novakms.registry.rpc.RpcResponse;
 import io.novakms.registry.rpc.UnreadableException;
+import io.novakms.registry.tx.Fees;
+import io.novakms.registry.tx.GasLimit;
+import io.novakms.registry.tx.HashSubmitter;
+import io.novakms.registry.tx.PatientRpc;
+import io.novakms.registry.tx.RevertReason;
+import io.novakms.registry.tx.SubmitOutcome;
 import io.novakms.signing.EthereumTransaction;
 import java.math.BigDecimal;
 import java.math.BigInteger;

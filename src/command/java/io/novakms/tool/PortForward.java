@@ -1,4 +1,4 @@
-package io.novakms.transport;
+package io.novakms.tool;
 
 import io.novakms.peer.PeerException;
 import io.novakms.peer.PeerException.Fault;

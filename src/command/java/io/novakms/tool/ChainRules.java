@@ -1,10 +1,9 @@
-package io.novakms.safety;
+package io.novakms.tool;
 
 import io.novakms.config.KmsConfig;
 import io.novakms.model.Wallet;
 import io.novakms.node.Finding;
 import io.novakms.registry.ChainProbe;
-import io.novakms.registry.rpc.ChainPace;
 import io.novakms.registry.tx.PatientRpc;
 import java.util.Optional;
 import java.util.stream.Stream;

@@ -1,6 +1,8 @@
-package io.novakms.registry;
+package io.novakms.tool;
 
 import io.novakms.model.AppId;
+import io.novakms.registry.AppListing;
+import io.novakms.registry.AppRecord;
 
 /**
  * One app of the registry, as the commands list it.

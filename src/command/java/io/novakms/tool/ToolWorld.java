@@ -1,9 +1,9 @@
-package io.novakms.wiring.server;
+package io.novakms.tool;
 
 import io.novakms.config.Egress;
 import io.novakms.config.TypedText;
 import io.novakms.peer.PeerHttp;
-import io.novakms.transport.ForwardedPeers;
+import io.novakms.wiring.server.ServerWorld;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;

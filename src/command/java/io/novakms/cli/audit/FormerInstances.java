@@ -1,12 +1,15 @@
-package io.novakms.registry;
+package io.novakms.cli.audit;
 
 import io.novakms.model.AppId;
 import io.novakms.model.Wallet;
+import io.novakms.registry.Instance;
+import io.novakms.registry.InstanceStatus;
 import io.novakms.registry.rpc.ChainException;
 import io.novakms.registry.rpc.Quantity;
 import io.novakms.registry.rpc.RpcCall;
 import io.novakms.registry.rpc.RpcResponse;
 import io.novakms.registry.tx.PatientRpc;
+import io.novakms.tool.OwnedContracts;
 import java.math.BigInteger;
 import java.time.Instant;
 import java.util.HashSet;
