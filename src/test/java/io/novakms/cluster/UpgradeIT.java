@@ -3,10 +3,8 @@ package io.novakms.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.novakms.crypto.StrictJson;
 import io.novakms.devnet.AppCallException;
 import io.novakms.devnet.AppClient;
-import io.novakms.devnet.DevChain;
 import io.novakms.devnet.Directories;
 import io.novakms.testing.ControlTool;
 import java.io.File;
@@ -24,7 +22,6 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import tools.jackson.databind.JsonNode;
 
 /**
  * Three nodes of release 1.11.0 are upgraded one after the other while an app works and spends a
@@ -107,50 +104,6 @@ class UpgradeIT {
         .until(() -> node.status().at("/node/reason").asString().equals("journal_unusable"));
     node.stop();
     node.run("cksum data/journal-* | diff journal.sums -");
-  }
-
-  /** The former nodes have no journals. One stays without, and the others get a directory. */
-  @Test
-  void clusterWithFormerDefaultsNeedsOnlyTheStepThatTheCheckNames() {
-    startCluster(Map.of("KMS_DATA_DIR", "", "KMS_OPERATORS", DevChain.OWNER.address()));
-    assertThat(upgradeFindings())
-        .satisfiesExactly(
-            text -> assertThat(text).startsWith("upgrade_stops_node: KMS_DATA_DIR is not set"),
-            text -> assertThat(text).contains("KMS_EMPTY_START is accept"),
-            text -> assertThat(text).contains("KMS_NEW_SECRET is accept"),
-            text -> assertThat(text).contains("KMS_POST_QUANTUM is prefer"),
-            text -> assertThat(text).contains("CHAIN_MAX_AGE_SECONDS is 0"));
-
-    CheckedLoad load = new CheckedLoad(() -> List.copyOf(serving.values()), pace);
-    try (BudgetLoad payments = new BudgetLoad(PAYERS, this::clients, pace)) {
-      for (OperatedNode node : nodes) {
-        payments.awaitPayments(PAYMENTS_PER_NODE);
-        Object data = node == nodes.get(1) ? "none" : node.file("data");
-        // The running node got its settings from the environment, and does not see this line.
-        node.run("echo 'KMS_DATA_DIR=" + data + "' >> node.env");
-        replace(node, Release.present());
-      }
-      awaitMoreAnswers(load);
-      payments.assertBudgetHeld();
-    } finally {
-      load.end();
-    }
-
-    assertThat(load.lies()).isEmpty();
-    awaitEverything(load);
-    assertThat(upgradeFindings()).isEmpty();
-  }
-
-  /** Runs this release's {@code cluster check}, and returns its findings about an upgrade. */
-  private List<String> upgradeFindings() {
-    JsonNode report = StrictJson.value(cluster.asOwner().run("cluster", "check", "--json").out());
-    assertThat(report.path("members_checked").asInt()).isEqualTo(NODES);
-    return report
-        .path("findings")
-        .valueStream()
-        .map(finding -> finding.path("code").asString() + ": " + finding.path("summary").asString())
-        .filter(text -> text.startsWith("upgrade_"))
-        .toList();
   }
 
   @Test

@@ -33,7 +33,6 @@ record BlockRules(List<MemberSafety> members, Inspection found) {
     if (pace.production() == ChainPace.Production.UNKNOWN) {
       found.skip("That the chain makes blocks while nobody sends a transaction.");
     }
-    new UpgradeRules(members, found).checkChain(pace);
     if (members.isEmpty()) {
       ChainRules.checkBlocks(pace, true, true).ifPresent(found::add);
     }

@@ -40,7 +40,7 @@ import tools.jackson.databind.node.ObjectNode;
 @Command(
     name = "check",
     description = {
-      "Check that the cluster is safe for production: each member's settings and machine, the chain's blocks, the contracts' owners, and the backups. Lists what it can't check, and what an upgrade to this release would change.",
+      "Check that the cluster is safe for production: each member's settings and machine, the chain's blocks, the contracts' owners, and the backups. Lists what it can't check.",
       "Needs a wallet in every member's KMS_OPERATORS. Exits with 1 if a finding is not waived."
     },
     footer = {
@@ -92,9 +92,6 @@ final class ClusterCheckCommand extends Subcommand {
       rules.checkRecords(addresses);
       rules.checkConnections(status);
       rules.checkReports(Duration.ofHours(maxBackupHours));
-      UpgradeRules upgrade = new UpgradeRules(members, found);
-      upgrade.checkReleases(status.view().members());
-      upgrade.check();
       OwnedContracts contracts =
           new OwnedContracts(
               new PatientRpc(provider), settings.appRegistry(), settings.kmsRegistry());

@@ -51,19 +51,9 @@ record MemberSafety(String url, JsonNode report, String problem) {
     return report.path("findings").isArray();
   }
 
-  /** Returns whether the member reports that it runs in an enclave. */
-  boolean isEnclave() {
-    return has("IN_ENCLAVE", "true");
-  }
-
   /** Returns whether the member reports a finding with this code. */
   boolean reports(String code) {
     return LenientJson.texts(report.path("findings"), "code").contains(code);
-  }
-
-  /** Returns whether the member reports this value of a shared setting. */
-  boolean has(String name, String value) {
-    return setting(name).asString("").equals(value);
   }
 
   /** Returns the value of a shared setting, which is missing if the member does not report it. */
