@@ -3,7 +3,7 @@ package io.novakms.tool;
 import io.novakms.config.KmsConfig;
 import io.novakms.model.Wallet;
 import io.novakms.node.Finding;
-import io.novakms.registry.ChainProbe;
+import io.novakms.registry.MissingContract;
 import io.novakms.registry.tx.PatientRpc;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -64,6 +64,6 @@ public final class ChainRules {
         "contract_missing",
         "The chain has no contract at " + address + ".",
         "No node opens.",
-        "Check NODE_URL and the address. " + ChainProbe.RESET_HINT + ".");
+        "Check NODE_URL and the address. " + MissingContract.RESET_HINT + ".");
   }
 }

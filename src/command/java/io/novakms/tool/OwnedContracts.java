@@ -7,9 +7,9 @@ import io.novakms.model.SecretHash;
 import io.novakms.model.Wallet;
 import io.novakms.registry.AppListing;
 import io.novakms.registry.AppRecord;
-import io.novakms.registry.ChainProbe;
 import io.novakms.registry.Instance;
 import io.novakms.registry.InstanceStatus;
+import io.novakms.registry.MissingContract;
 import io.novakms.registry.VersionListing;
 import io.novakms.registry.VersionRecord;
 import io.novakms.registry.Web3Chain;
@@ -318,7 +318,7 @@ public final class OwnedContracts {
             + " on this chain, whose id is "
             + rpc.quantity(RpcCall.of("eth_chainId"))
             + "; check the address and the provider. "
-            + ChainProbe.RESET_HINT,
+            + MissingContract.RESET_HINT,
         cause);
   }
 }

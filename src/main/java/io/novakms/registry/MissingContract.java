@@ -14,7 +14,12 @@ import java.util.Optional;
  * chain, a wrong address or a reset, but only the code at the address tells that from a provider's
  * fault.
  */
-final class MissingContract {
+public final class MissingContract {
+  /** Ends every message about a missing contract. */
+  public static final String RESET_HINT =
+      "If the contract was there before, the chain may have been reset: see"
+          + " docs/guide/chain.md#if-the-chain-was-reset";
+
   private MissingContract() {}
 
   /** Returns a failure that names the chain and the address, or else {@code failure}. */
@@ -50,7 +55,7 @@ final class MissingContract {
               + " "
               + read.contract()
               + " on that chain: correct NODE_URL or the address. "
-              + ChainProbe.RESET_HINT);
+              + RESET_HINT);
     } catch (ChainException e) {
       // The cause stays unknown, and the reading's own failure is reported.
       return Optional.empty();

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.core.domain.JavaAnnotation;
 import com.tngtech.archunit.core.domain.JavaClass;
+import jakarta.enterprise.inject.Stereotype;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashSet;
@@ -53,10 +54,11 @@ class WarDependenciesTest {
   }
 
   private boolean isCalledByServer(JavaClass type) {
-    return Stream.concat(
-            type.getAnnotations().stream().map(JavaAnnotation::getRawType),
-            type.getAllRawInterfaces().stream())
-        .anyMatch(resideInAnyPackage("jakarta.."));
+    return type.isMetaAnnotatedWith(Stereotype.class)
+        || Stream.concat(
+                type.getAnnotations().stream().map(JavaAnnotation::getRawType),
+                type.getAllRawInterfaces().stream())
+            .anyMatch(resideInAnyPackage("jakarta.."));
   }
 
   /** Returns the top-level classes that {@code roots} use, directly or not, and their own. */

@@ -1,4 +1,4 @@
-package io.novakms.registry;
+package io.novakms.tool;
 
 import io.novakms.model.Wallet;
 import io.novakms.registry.rpc.ChainException;
@@ -12,11 +12,6 @@ import java.util.Map;
  * fault, because providers may refuse these calls.
  */
 public final class ChainProbe {
-  /** Ends every message about a missing contract. */
-  public static final String RESET_HINT =
-      "If the contract was there before, the chain may have been reset: see"
-          + " docs/guide/chain.md#if-the-chain-was-reset";
-
   /** PUSH0, PUSH0, RETURN (EIP-3855). Block headers do not show the upgrade on every chain. */
   private static final String USES_PUSH0 = "0x5f5ff3";
 
