@@ -429,7 +429,7 @@ class Web3ChainReadTest extends OnMemoryRegistry {
   void listThatIsTooLongIsRefused() {
     registry.answer(
         registry.apps.getActiveInstances(KMS),
-        Structs.wallets(Collections.nCopies(MembershipPlan.MAX_INSTANCES + 1, wallet(1))));
+        Structs.wallets(Collections.nCopies(Instance.MAX_PER_LIST + 1, wallet(1))));
 
     assertReadFails("10000");
   }
