@@ -437,16 +437,6 @@ def test_opening_without_the_nodes_signature_is_discarded(alone: NovaKms, node: 
         alone.get("k")
 
 
-@pytest.mark.parametrize(("status", "code"), [(403, "unauthorized"), (405, "method_not_allowed")])
-def test_refusal_in_a_new_channel_names_a_front_that_sorts_queries(
-    alone: NovaKms, node: MockNode, status: int, code: str
-) -> None:
-    in_front(node, "/kms/data", lambda _: Reply(status, {"code": code}, {}))
-
-    with pytest.raises(Refused if status == 403 else Unavailable, match="no proxy sorts"):
-        alone.get("k")
-
-
 @pytest.mark.parametrize("key", ["k", "absent"])
 def test_response_for_another_query_names_a_front_that_sorts_queries(
     app: AppKeys, node: MockNode, one_round: None, key: str

@@ -16,10 +16,6 @@ const MAX_LIFE_SECONDS = 3600;
 const MARGIN_MS = 60_000;
 /** `Keys` do not name their wallet, so it is recovered from their signature of this text. */
 const WALLET_QUERY = 'NovaKMS:Wallet';
-/** How a node of release 1.11.0 refuses a channel's request whose query was sorted. */
-const SORTED_QUERY_CODES: unknown[] = ['unauthorized', 'method_not_allowed'];
-const REFUSED =
-  'it accepted this wallet for a channel, but not the request in it; check that no proxy sorts or changes the query';
 const BLOCKED = `a proxy may be blocking POST ${OPENING} or POST /kms/data; allow both, or set ${POST_QUANTUM}=off`;
 
 /** An open channel to one node. */
@@ -107,10 +103,7 @@ export class ChannelForm {
       const text = isObject(sealed) && cipher.open(`response:${status}:${digest}`, sealed.in_channel);
       const proven = text ? parseObject(text) : undefined;
       if (status === 200 && !proven) throw new NoAnswer('its response is not sealed for this request');
-      const answer = { ...answerOf(response, proven), isSigned: proven !== undefined };
-      if (proven || !SORTED_QUERY_CODES.includes(json.code)) return withAdvice(answer);
-      const message = `${REFUSED}. It said: ${optionalText(json.message) ?? ''}`;
-      return { ...answer, fields: { ...json, message } };
+      return withAdvice({ ...answerOf(response, proven), isSigned: proven !== undefined });
     };
     return { method, route, headers, body, read };
   }

@@ -61,7 +61,7 @@ export class OwnWrites<N> {
     const counts = new Map<N, number>();
     for (const operation of request.entries ?? [request]) {
       const write = this.#readBy(operation);
-      // A node of 1.11.0 runs the consistent reads of a batch one after another.
+      // The node that took most of a batch's writes needs the fewest consistent reads.
       if (write && (request.entries || !write.hasMajority)) {
         counts.set(write.node, (counts.get(write.node) ?? 0) + 1);
       }

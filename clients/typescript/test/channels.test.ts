@@ -223,13 +223,6 @@ test('a blocked opening refuses a write without doubt, and names the remedy', as
   await assert.rejects(kms.put('k', 'v'), { name: 'Refused', message: /proxy.*POST_QUANTUM=off/ });
 });
 
-test('a refusal in a new channel names a front that sorts queries', async (t) => {
-  const [node, kms] = await start(t);
-  node.replies.call.push(FORGOTTEN, FORGOTTEN);
-
-  await assert.rejects(kms.get('k'), /no proxy sorts or changes the query/);
-});
-
 test('a nonce that could change the signed route is never signed', async (t) => {
   const [node, kms] = await start(t);
   node.nonce = () => 'AAAA:0x00:1:GET:/kms/data/secret?x=';

@@ -44,12 +44,6 @@ _BLOCKED_CHANNEL = (
     "a front or a proxy seems to refuse channels; have it pass on every request under /kms/ "
     "unchanged, or set NOVA_KMS_CLIENT_POST_QUANTUM=off"
 )
-# How a node of release 1.11.0 refuses a channel's request whose query was sorted.
-_SORTED_QUERY_CODES = ("unauthorized", "method_not_allowed")
-_REFUSED_IN_CHANNEL = (
-    "it accepted this wallet for a channel, but not the request in it; check that no proxy sorts "
-    "or changes the query"
-)
 _NO_ENCLAVE = (
     "the key's policy needs an attestation, which only keys in an enclave can give; use "
     "CapsuleKeys, or unset NOVA_KMS_CLIENT_WALLET_KEY_FILE and NOVA_KMS_CLIENT_TEE_KEY_FILE"
@@ -329,8 +323,6 @@ async def _refusal(outgoing: Outgoing, response: Response, is_signed: bool) -> A
         except NoAnswer:
             # The plain words are then a hint, as they are without a seal.
             pass
-    elif outgoing.is_signed is None and fields.get("code") in _SORTED_QUERY_CODES:
-        fields = {**fields, "message": f"{_REFUSED_IN_CHANNEL}. It said: {fields.get('message')}"}
     elif (
         outgoing.needs_channels
         and "code" not in fields

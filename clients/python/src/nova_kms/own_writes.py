@@ -74,7 +74,7 @@ class OwnWrites:
             latest = self._latest()
             return latest.node if latest else None
         writes = filter(None, map(self._read_by, request.operations))
-        # A node of 1.11.0 runs the consistent reads of a batch one after another.
+        # The node that took most of a batch's writes needs the fewest consistent reads.
         nodes = [write.node for write in writes if request.entries or not write.has_majority]
         return Counter(nodes).most_common(1)[0][0] if nodes else None
 

@@ -94,7 +94,7 @@ final class AnswerCheck {
     boolean isSuccess = answer.status() == 200;
     JsonNode sealed = isSuccess ? answer.error() : answer.error().get("sealed");
     if (sealed == null) {
-      throw unsealed(answer, false).inOpenChannel();
+      throw unsealed(answer, false);
     }
     JsonNode content;
     try {

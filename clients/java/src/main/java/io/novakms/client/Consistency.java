@@ -25,7 +25,7 @@ enum Consistency {
     ObjectNode fields = Json.object().put("key", key);
     return switch (this) {
       case DEFAULT -> fields;
-      // Nodes take "consistent": false for the default, because release 1.11.0 sends it so.
+      // Nodes take "consistent": false for the default.
       case OWN_COPY -> fields.put("local", true);
       case CONSISTENT -> fields.put("consistent", true);
     };

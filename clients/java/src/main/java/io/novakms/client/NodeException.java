@@ -109,22 +109,6 @@ public final class NodeException extends RuntimeException {
         .in(requestId().orElse(""));
   }
 
-  /**
-   * Returns this unsealed refusal of a request in a channel, with its likely cause. A node of
-   * release 1.11.0 takes a channel's sorted query for a wrong signature or method.
-   */
-  NodeException inOpenChannel() {
-    if (!isUnauthorized() && status != 405) {
-      return this;
-    }
-    String why =
-        "it accepted this wallet for a channel, but not the request in it; check that no proxy"
-            + " sorts or changes the query. It said: "
-            + said;
-    return new NodeException(status, code, why, proof, signed, retryAfter, sent, this)
-        .in(requestId().orElse(""));
-  }
-
   /** As after any 403, the listed keys may be those of a node that has restarted since. */
   static NodeException notCertified(String clusterKey) {
     String why =

@@ -86,7 +86,7 @@ final class OwnWrites {
     if (!request.isBatch()) {
       return readBy(request).filter(write -> !write.hasMajority()).map(Receipt::node);
     }
-    // A node of 1.11.0 runs the consistent reads of a batch one after another.
+    // The node that took most of a batch's writes needs the fewest consistent reads.
     Map<Node, Integer> counts = new HashMap<>();
     for (JsonNode entry : request.operations()) {
       readBy(entry).ifPresent(write -> counts.merge(write.node(), 1, Integer::sum));

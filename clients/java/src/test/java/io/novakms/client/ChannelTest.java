@@ -320,18 +320,6 @@ class ChannelTest {
   }
 
   @Test
-  void refusalInANewChannelNamesAFrontThatSortsQueries() {
-    node.channels.openedAs =
-        response -> {
-          node.channels.forget();
-          return response;
-        };
-
-    assertThatThrownBy(() -> read(nodeClient(PostQuantum.REQUIRE), PLENTY))
-        .hasMessageContaining("no proxy sorts or changes the query");
-  }
-
-  @Test
   void proxysRefusalNamesTheWayOut() {
     node.channels.openingStatus = 403;
 
