@@ -29,10 +29,6 @@ import picocli.CommandLine.UnmatchedArgumentException;
 public final class Main {
   private static final int HELP_WIDTH = 100;
 
-  /** The options of the last release that are gone, each with the step that replaces it. */
-  private static final Map<String, String> REMOVED_OPTIONS =
-      Map.of("--for-older-nodes", "Leave it out, because every new key is hybrid.");
-
   private Main() {}
 
   /** Runs one command and exits with its {@link ExitCode}. */
@@ -142,12 +138,7 @@ public final class Main {
       command.usage(err);
     } else {
       err.println(Terminal.shown(e.getMessage()));
-      Stream.of(typed)
-          .filter(REMOVED_OPTIONS::containsKey)
-          .findFirst()
-          .ifPresentOrElse(
-              name -> err.println(name + " was removed. " + REMOVED_OPTIONS.get(name)),
-              () -> UnmatchedArgumentException.printSuggestions(e, err));
+      UnmatchedArgumentException.printSuggestions(e, err);
       err.println("See '" + command.getCommandSpec().qualifiedName() + " --help'.");
     }
     // Parsing may have stopped before it reached the option.
