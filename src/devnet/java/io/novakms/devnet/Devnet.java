@@ -302,11 +302,7 @@ public final class Devnet implements AutoCloseable {
 
   private DevnetNode withCapsule(NodePlan plan, Path war, Path serverConfig) {
     AtomicReference<CapsuleEmulator> tee = new AtomicReference<>(newTee(plan.image()));
-    Map<String, String> own = new HashMap<>(Map.of("IN_ENCLAVE", "true"));
-    // Release 1.11.0 would take the word for a directory.
-    if (war.equals(options.war())) {
-      own.put("KMS_DATA_DIR", "none");
-    }
+    Map<String, String> own = new HashMap<>(Map.of("IN_ENCLAVE", "true", "KMS_DATA_DIR", "none"));
     if (enclaves.isEmpty()) {
       own.putAll(onThisMachine());
       own.put("CAPSULE_API_URL", tee.get().url().toString());
