@@ -59,7 +59,6 @@
     <sim.nodes />
     <sim.trace />
     <sim.shrink>false</sim.shrink>
-    <sim.releases>false</sim.releases>
     <sim.native>false</sim.native>
     <sim.disks>false</sim.disks>
     <sim.channels>false</sim.channels>
@@ -317,7 +316,7 @@
                   <executable>${java.home}/bin/java</executable>
                   <classpathScope>test</classpathScope>
                   <inheritIo>true</inheritIo>
-                  <commandlineArgs>-Xmx1g -XX:+UseSerialGC -Dsim.seeds=${sim.seeds} -Dsim.seed=${sim.seed} -Dsim.first=${sim.first} -Dsim.hours=${sim.hours} -Dsim.nodes=${sim.nodes} "-Dsim.trace=${sim.trace}" -Dsim.shrink=${sim.shrink} -Dsim.releases=${sim.releases} -Dsim.native=${sim.native} -Dsim.disks=${sim.disks} "-Dsim.mutant=${sim.mutant}" -Dsim.channels=${sim.channels} -Dsim.main=${sim.main} -classpath %classpath io.novakms.simulation.SimulationMain</commandlineArgs>
+                  <commandlineArgs>-Xmx1g -XX:+UseSerialGC -Dsim.seeds=${sim.seeds} -Dsim.seed=${sim.seed} -Dsim.first=${sim.first} -Dsim.hours=${sim.hours} -Dsim.nodes=${sim.nodes} "-Dsim.trace=${sim.trace}" -Dsim.shrink=${sim.shrink} -Dsim.native=${sim.native} -Dsim.disks=${sim.disks} "-Dsim.mutant=${sim.mutant}" -Dsim.channels=${sim.channels} -Dsim.main=${sim.main} -classpath %classpath io.novakms.simulation.SimulationMain</commandlineArgs>
                 </configuration>
               </execution>
             </executions>

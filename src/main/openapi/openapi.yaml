@@ -2211,7 +2211,6 @@ components:
               type: string
               pattern: "^(0|[1-9][0-9]{0,77})$"
             key: {description: "The key, any text", type: string}
-        with_ledgers: {$ref: "#/components/schemas/WithLedgers", description: Asks for ledgers too}
         process: {$ref: "#/components/schemas/ProcessStatement", description: The sender}
         membership_digest:
           $ref: "#/components/schemas/MembershipDigest"
@@ -3259,7 +3258,7 @@ components:
         refuses_exposures:
           description: >-
             For `rotate_check`, true if `rotate_prepare` refuses the listed `exposures`, and
-            `rotate_prepare_exposed` accepts them. Release 1.11.0 omits it, and accepts them.
+            `rotate_prepare_exposed` accepts them.
           type: boolean
         generations:
           description: For `download`, the digits by which names of backups refer to this cluster.
@@ -3273,7 +3272,7 @@ components:
         Proves that the responder holds the master secret. A response has it if the request has
         `bound.query` and an HMAC.
       type: object
-      required: [mac, protocol]
+      required: [mac]
       properties:
         mac:
           description: >-
@@ -3281,10 +3280,6 @@ components:
             `NovaKMS:SyncResponse:<the responder's wallet>:<x-kms-signature as received>`.
           type: string
           pattern: "^[0-9a-f]{64}$"
-        protocol:
-          description: A fixed list, by which release 1.11.0 recognizes the responder.
-          type: array
-          items: {type: string}
         protocol_number: {description: The responder's protocol number., type: integer, minimum: 2}
         journal: {description: Whether the responder keeps a journal., type: boolean}
         vouches: {description: Whether the responder has caught up., type: boolean}
@@ -4377,7 +4372,7 @@ components:
           type: string
           enum: [ours, native, outdated, unknown]
         protocol_number:
-          description: The number that it has last stated; 1 for releases 1.9.0 to 1.11.0
+          description: The number that it has last stated
           type: [integer, "null"]
           minimum: 1
         status_endpoint_reachable:
@@ -4748,13 +4743,8 @@ components:
           description: What the sender says of each of those
           type: array
           items: {$ref: "#/components/schemas/OfferedRecord"}
-        with_ledgers: {$ref: "#/components/schemas/WithLedgers", description: Asks for ledgers too}
         key_record_digest:
-          description: The sum of the hashes of the sender's key records, which `digest` omits; default 0
-          type: string
-          pattern: "^[0-9a-f]{16}$"
-        ledger_digest:
-          description: From 1.11.0, the sum for its ledgers, which its `digest` omits; default 0
+          description: From 2.0.0, the sum for its key records, which its `digest` omits; default 0
           type: string
           pattern: "^[0-9a-f]{16}$"
         process: {$ref: "#/components/schemas/ProcessStatement", description: The sender}
@@ -4817,7 +4807,6 @@ components:
           type: [integer, "null"]
           format: int64
           minimum: 0
-        with_ledgers: {$ref: "#/components/schemas/WithLedgers", description: Ledgers are compared}
         with_key_records: {description: Key records are compared, type: boolean}
         process: {$ref: "#/components/schemas/ProcessStatement", description: The sender}
         membership_digest:
@@ -5013,7 +5002,6 @@ components:
             - members_differ
             - handover_refused
             - handover_failed
-            - former_custodian_keys
             - not_stored
         post_quantum:
           description: The receiver's `KMS_POST_QUANTUM`
@@ -5374,7 +5362,6 @@ components:
           type: [integer, "null"]
           format: int32
           minimum: 1
-        with_ledgers: {$ref: "#/components/schemas/WithLedgers", description: Asks for ledgers too}
         process: {$ref: "#/components/schemas/ProcessStatement", description: The sender}
         membership_digest:
           $ref: "#/components/schemas/MembershipDigest"
@@ -5578,7 +5565,7 @@ components:
           type: string
           enum: [default, strict]
         legacy_handover:
-          description: Always false. Release 1.11.0 requires the field
+          description: Always false. Release 2.0.0 requires the field
           type: boolean
         secret_access:
           description: >-
@@ -6058,9 +6045,6 @@ components:
       description: A word in lower case.
       type: string
       pattern: "^[a-z0-9_]+$"
-    WithLedgers:
-      description: Sent by a node that keeps the ledgers of budgets. Native nodes ignore it.
-      type: boolean
 
     WriteName:
       description: Names a write towards other nodes.

@@ -8,7 +8,6 @@ import io.novakms.devnet.AppKeys;
 import io.novakms.devnet.DevChain;
 import io.novakms.devnet.NodeContact;
 import io.novakms.model.AppId;
-import io.novakms.testing.BuiltWar;
 import io.novakms.testing.TestCaller;
 import java.net.URI;
 import java.nio.file.Path;
@@ -56,10 +55,6 @@ public final class MeasuredServer implements AutoCloseable {
    */
   public static MeasuredServer start(String name, Path war, Map<String, String> variables) {
     Map<String, String> settings = new HashMap<>(SETTINGS);
-    if (!war.toAbsolutePath().equals(BuiltWar.path().toAbsolutePath())) {
-      // Release 1.11.0 would take "none" for a directory, and be measured with a journal.
-      settings.put("KMS_DATA_DIR", "");
-    }
     variables.forEach((key, value) -> settings.merge(key, value, (one, more) -> one + " " + more));
     SingleNode node =
         SingleNode.prepare(

@@ -87,31 +87,14 @@ record ResponseCheck(
       throw CallException.refused(status, open(status, body.get("sealed")), true);
     }
     if (UNSEALED.contains(status) || !node.binds()) {
-      throw explained(
-          CallException.refused(status, body, false).provingNotAdmin(provesNotAdmin(response)),
-          response);
+      throw CallException.refused(status, body, false).provingNotAdmin(provesNotAdmin(response));
     }
     String unproven =
         "HTTP "
             + status
             + " without proof that the node sent it: "
             + body.path("message").asString("");
-    throw explained(CallException.untrusted(status, unproven, null), response);
-  }
-
-  /** A node of release 1.11.0 takes a channel's sorted query for a wrong signer or method. */
-  private CallException explained(CallException refusal, PeerHttp.Answer response) {
-    boolean namesAnotherWallet =
-        response.head().header(NotAdminException.HEADER).isPresent() && !refusal.provesNotAdmin();
-    return opener instanceof ResponseOpener.OfChannel
-            && (refusal.code().equals("unauthorized")
-                || refusal.status() == 405
-                || namesAnotherWallet)
-        ? refusal.withMessage(
-            "the node accepted this wallet for a channel, but not the request in it. Check that no"
-                + " proxy sorts or changes the query. It said: "
-                + refusal.said())
-        : refusal;
+    throw CallException.untrusted(status, unproven, null);
   }
 
   private boolean provesNotAdmin(PeerHttp.Answer response) {

@@ -105,7 +105,7 @@ final class ShareDelivery {
     NodeClient.Content response = node.getContent(ShareReceiver.ROUTE);
     if (response.status() == NOT_FOUND) {
       throw new ToolException(
-          "the node has no hybrid key for shares. Use a node of release 1.11.0 or later, whose"
+          "the node has no hybrid key for shares. Use a node of release 2.0.0 or later, whose"
               + " front passes "
               + ShareReceiver.ROUTE
               + " on: nothing was sent");

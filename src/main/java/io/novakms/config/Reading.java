@@ -36,26 +36,10 @@ record Reading(
     return new Reading(
         sources,
         values,
-        Stream.concat(formerName(sources, profiles).stream(), reader.faults().stream()).toList(),
+        reader.faults(),
         overridden,
         IgnoredSetting.in(sources, profiles, values),
         outdated(sources));
-  }
-
-  /** A warning would not do: the node would start without the authority that its peers need. */
-  private static Optional<ConfigError> formerName(Sources sources, Profiles profiles) {
-    String name = "KMS_PEER_CA_FILE";
-    return sources
-        .raw(name, profiles.names())
-        .map(TypedText::unquoted)
-        .filter(text -> !text.isEmpty())
-        .map(
-            text ->
-                new ConfigError(
-                    name,
-                    Optional.of(Settings.CA_FILE.sensitivity().show(text)),
-                    Optional.of("this name is no longer read, so rename the setting"),
-                    "only the name " + Settings.CA_FILE.name()));
   }
 
   private static List<String> outdated(Sources sources) {

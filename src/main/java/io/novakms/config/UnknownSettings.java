@@ -22,9 +22,6 @@ final class UnknownSettings {
   private static final Set<String> OF_COMMAND =
       Set.of("KMS_OWNER_PASSWORD", "KMS_CUSTODIAN_PASSWORD", "KMS_JMX_PASSWORD");
 
-  /** The settings of the last release that are gone. A similar name would be a wrong guess. */
-  private static final Set<String> REMOVED = Set.of("KMS_PEER_LEGACY_HANDOVER");
-
   /** How many letters there are to each wrong one where a name is surely meant. */
   private static final int SURE = 5;
 
@@ -122,9 +119,7 @@ final class UnknownSettings {
     }
     return name
         + " is not a setting of this node and has no effect"
-        + (REMOVED.contains(name)
-            ? "; remove it"
-            : nearest(capitals(name)).map(near -> "; did you mean " + near + "?").orElse(""));
+        + nearest(capitals(name)).map(near -> "; did you mean " + near + "?").orElse("");
   }
 
   // Some settings carry the prefix and some do not, so its presence counts for nothing.

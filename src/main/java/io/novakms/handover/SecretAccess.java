@@ -21,12 +21,10 @@ public record SecretAccess(KmsConfig.PeerAttestation policy, KmsConfig.Custody c
 
   /**
    * Returns whether the node whose {@code /status} has this {@code node} object claims to give the
-   * secret only to proven keys. A node of 1.11.0 with {@code legacy_handover} does not.
+   * secret only to proven keys.
    */
   public static boolean isRestrictedAt(JsonNode node) {
-    JsonNode attestation = node.path("attestation");
-    return attestation.path("policy").asString("").equals("require")
-        && !attestation.path("legacy_handover").asBoolean(true);
+    return node.at("/attestation/policy").asString("").equals("require");
   }
 
   /** Returns the line for a cluster in which {@code member} serves without that restriction. */

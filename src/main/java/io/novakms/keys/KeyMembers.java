@@ -9,7 +9,6 @@ import io.novakms.peer.PeerKinds;
 import io.novakms.peer.PeerSet;
 import io.novakms.secret.VerifiedSecret;
 import io.novakms.store.Change;
-import io.novakms.store.RecordScope;
 import io.novakms.sync.SyncContext;
 import io.novakms.sync.WaitingRequests;
 import java.time.Duration;
@@ -24,7 +23,7 @@ import java.util.function.Supplier;
 /** Finds out which other members keep key records. Safe for use by many threads. */
 public final class KeyMembers {
   /** The protocol number from which a node keeps key records and enforces locks. */
-  public static final int SINCE_PROTOCOL = RecordScope.ALL_SINCE_PROTOCOL;
+  public static final int SINCE_PROTOCOL = 2;
 
   private final SyncContext context;
   private final Supplier<PeerSet> members;
@@ -40,7 +39,7 @@ public final class KeyMembers {
     this.timeout = timeout;
   }
 
-  /** Returns the members that are known to be native, or of an earlier release. */
+  /** Returns the members that are known to be native. */
   public Set<Wallet> unable() {
     return kinds.below(members.get(), SINCE_PROTOCOL);
   }

@@ -128,7 +128,7 @@ public final class KeyRecords {
     }
     boolean isStarted = isStarted(secret);
     if ((isStarted || members.notStating().isEmpty()) && isStarting.compareAndSet(false, true)) {
-      // A member may have gone back to the previous release since its last statement.
+      // A member may have gone back to an outdated release since its last statement.
       CompletableFuture<Set<Wallet>> pending =
           isStarted
               ? CompletableFuture.completedFuture(Set.of())

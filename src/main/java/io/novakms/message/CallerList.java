@@ -18,7 +18,7 @@ import tools.jackson.databind.node.ObjectNode;
  * @param hasMore whether the sender has a further page; empty if its release knows no pages
  */
 public record CallerList(Map<Wallet, Duration> idleTimes, int page, Optional<Boolean> hasMore) {
-  /** The maximum number of wallets in a page. Releases before 1.11.0 refuse more. */
+  /** The maximum number of wallets in a page. Other members refuse more. */
   public static final int PAGE_SIZE = 500;
 
   /** The number of pages that hold all callers that a node can remember. */

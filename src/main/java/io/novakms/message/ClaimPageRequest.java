@@ -42,6 +42,6 @@ public record ClaimPageRequest(IncarnationView view, Optional<RecordKey> after) 
     ObjectNode body = SyncJson.request(TYPE, Optional.empty());
     IncarnationViewJson.write(body, view);
     after.ifPresent(recordKey -> recordKey.writeTo(body.putObject(AFTER)));
-    return LedgerJson.mark(body);
+    return body;
   }
 }

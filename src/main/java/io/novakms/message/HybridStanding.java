@@ -15,11 +15,11 @@ import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * What a member reports about hybrid sealing before a rotation. Nodes before 1.11.0 report nothing.
+ * What a member reports about hybrid sealing before a rotation.
  *
  * @param isRequired whether it has {@code KMS_POST_QUANTUM=require}
  * @param envelopeCallers the apps that recently called it without a channel, with the wallets that
- *     did so. Nodes of release 1.11.0 name no wallets
+ *     did so
  */
 public record HybridStanding(boolean isRequired, Map<AppId, List<Wallet>> envelopeCallers) {
   private static final String MODE = "post_quantum";

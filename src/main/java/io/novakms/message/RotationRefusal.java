@@ -16,12 +16,6 @@ public enum RotationRefusal {
           + " KMS_PEER_SIGNER on both, and first replace members that are predecessors"),
   /** The member could not fetch the candidate, or received a wrong one. */
   HANDOVER_FAILED("could not fetch the candidate from this node: see that member's log"),
-  /**
-   * A member of release 1.11.0 requires hybrid sealing, and could make no custody file for the
-   * candidate.
-   */
-  FORMER_CUSTODIAN_KEYS(
-      "has KMS_POST_QUANTUM=require, and custodians without a hybrid key: replace their keys first"),
   /** The member could not write the candidate beside its keystore. */
   NOT_STORED("could not store the candidate beside its keystore: see that member's log");
 

@@ -58,6 +58,6 @@ public record SnapshotPageRequest(
     body.put(CURSOR, cursor.orElse(null));
     limit.ifPresent(records -> body.put(LIMIT, records));
     view.ifPresent(statement -> IncarnationViewJson.write(body, statement));
-    return LedgerJson.mark(body);
+    return body;
   }
 }

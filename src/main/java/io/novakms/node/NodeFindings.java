@@ -211,9 +211,9 @@ public final class NodeFindings {
         !wallets.isEmpty(),
         Finding.critical(
             "member_outdated",
-            "These members run a release before 1.9.0: " + String.join(", ", wallets) + ".",
+            "These members run a release before 2.0.0: " + String.join(", ", wallets) + ".",
             "The node refuses them and counts them as down.",
-            "Upgrade them to 1.11.0 first, or remove them. See docs/guide/upgrade-from.md."));
+            "Upgrade them to 2.0.0 first, or remove them. See docs/guide/upgrade-from.md."));
   }
 
   private static Finding wrongUrl(String problem) {

@@ -4,7 +4,6 @@ import io.novakms.crypto.SyncMac;
 import io.novakms.model.Wallet;
 import java.util.Optional;
 import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
@@ -20,8 +19,6 @@ public final class HolderStatement {
   public static final String FIELD = "holder";
 
   private static final String MAC = "mac";
-  private static final String PROTOCOL = "protocol";
-
   private static final String JOURNAL = "journal";
   private static final String VOUCHES = "vouches";
 
@@ -55,13 +52,10 @@ public final class HolderStatement {
    * @param signature the request's {@code x-kms-signature}, as received
    */
   public static void write(ObjectNode response, SyncMac mac, Wallet responder, String signature) {
-    ArrayNode names =
-        response
-            .putObject(FIELD)
-            .put(MAC, mac.signStatement(text(responder, signature)))
-            .put(ProtocolNumber.FIELD, ProtocolNumber.CURRENT)
-            .putArray(PROTOCOL);
-    ProtocolNumber.NAMES.forEach(names::add);
+    response
+        .putObject(FIELD)
+        .put(MAC, mac.signStatement(text(responder, signature)))
+        .put(ProtocolNumber.FIELD, ProtocolNumber.CURRENT);
   }
 
   /** Returns whether {@code response} has a valid proof of {@code responder} for the request. */
@@ -72,12 +66,7 @@ public final class HolderStatement {
 
   /** Returns the protocol number that {@code response} states, or {@link ProtocolNumber#NONE}. */
   static int number(JsonNode response) {
-    int number = ProtocolNumber.in(response.path(FIELD));
-    return number == ProtocolNumber.NONE
-            && PeerStatus.names(response.path(FIELD).path(PROTOCOL))
-                .containsAll(ProtocolNumber.NAMES)
-        ? ProtocolNumber.PREVIOUS
-        : number;
+    return ProtocolNumber.in(response.path(FIELD));
   }
 
   private static String text(Wallet responder, String signature) {

@@ -6,14 +6,14 @@ public enum PeerKind {
   UNKNOWN,
   /** The platform's own node, which does not bind its responses. */
   NATIVE,
-  /** A node of this project before release 1.9.0, which members refuse. */
+  /** A node of this project before release 2.0.0, which members refuse. */
   OUTDATED,
   /** A node of this project with a {@linkplain ProtocolNumber protocol number}. */
   OURS;
 
   /** The reason why an {@link #OUTDATED} member is refused, with the step that ends it. */
   public static final String WHY_OUTDATED =
-      "it runs a release before 1.9.0: upgrade it to 1.11.0 first";
+      "it runs a release before 2.0.0: upgrade it to 2.0.0 first";
 
   /** Returns whether such a peer takes part in replication. Any other counts as down. */
   public boolean counts() {

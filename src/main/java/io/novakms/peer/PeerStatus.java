@@ -126,7 +126,7 @@ public record PeerStatus(
   }
 
   /** Returns the well-formed names in a list of extensions. */
-  static List<String> names(JsonNode list) {
+  private static List<String> names(JsonNode list) {
     return StreamSupport.stream(list.spliterator(), false)
         .flatMap(name -> word(name).stream())
         .limit(MAX_PROTOCOL_NAMES)

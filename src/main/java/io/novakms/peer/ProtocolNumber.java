@@ -12,15 +12,10 @@ public final class ProtocolNumber {
   /** The number of a peer that has stated none. */
   public static final int NONE = 0;
 
-  /** The number of releases 1.9.0 to 1.11.0, which state {@link #NAMES} in its place. */
-  public static final int PREVIOUS = 1;
-
   /** The number of this release. */
   public static final int CURRENT = 2;
 
-  /**
-   * The names by which release 1.11.0 recognizes what a node supports. The list must not change.
-   */
+  /** The extensions between nodes, which {@code /status} lists. Programs may rely on each name. */
   public static final List<String> NAMES =
       List.of(
           "snapshot_page",

@@ -138,7 +138,7 @@ final class SecretRequest {
     if (hasProvedImage) {
       // Only the hybrid form names the giver's cluster, and a native node is shown no proof.
       throw PeerException.unproven(
-          "it answered an attested request without the hybrid key. Upgrade it to release 1.11.0,"
+          "it answered an attested request without the hybrid key. Upgrade it to release 2.0.0,"
               + " or check who controls its registration");
     }
     if (candidate.isPresent() && handovers.hybrid().isRequired()) {

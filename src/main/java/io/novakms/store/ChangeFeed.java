@@ -225,7 +225,7 @@ public final class ChangeFeed {
         }
         boolean isForReader =
             LedgerKeys.isNamespace(entry.app)
-                ? scope.includes(entry.app, entry.record.key())
+                ? scope == RecordScope.ALL
                 : entry.origin == null || !leaveOut.test(entry.origin);
         if (isForReader && isWanted.test(entry.record)) {
           weight += limit.weigher().applyAsLong(entry.record);

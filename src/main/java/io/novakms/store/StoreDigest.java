@@ -55,7 +55,7 @@ public final class StoreDigest implements DigestView {
   private volatile Tables tables;
   private volatile boolean isReplaced;
 
-  /** The sums of the key records, by bucket. They are kept apart because 1.11.0 has none. */
+  /** The sums of the key records, by bucket. They are kept apart for {@link #sumForBackups}. */
   private final ConcurrentNavigableMap<Integer, Long> keyRecordSums = new ConcurrentSkipListMap<>();
 
   private final AtomicLong neededKeyRecordSum = new AtomicLong();
@@ -79,25 +79,8 @@ public final class StoreDigest implements DigestView {
     Arrays.setAll(locks, i -> new Object());
   }
 
-  /** Returns this digest as a node that keeps no key records would compute it. */
-  public DigestView withoutKeyRecords() {
-    return new DigestView() {
-      @Override
-      public long sum(int from, int to) {
-        return sumOfOthers(from, to);
-      }
-
-      @Override
-      public List<Digested> records(int bucket) {
-        return StoreDigest.this.records(bucket).stream()
-            .filter(record -> !KeyRecordName.isKeyRecord(record.app(), record.record().key()))
-            .toList();
-      }
-    };
-  }
-
   /** Returns the part of {@link #sum} that key records contribute. */
-  public long sumOfKeyRecords(int from, int to) {
+  private long sumOfKeyRecords(int from, int to) {
     return keyRecordSums.subMap(from, to).values().stream().mapToLong(Long::longValue).sum();
   }
 

@@ -29,7 +29,7 @@ public record SyncRequest(
     Optional<String> signature,
     LongConsumer memory) {
   /**
-   * Returns the protocol number that the request states; none if its sender is native or 1.11.0.
+   * Returns the protocol number that the request states; none if its sender is native or outdated.
    */
   public int protocol() {
     return ProtocolNumber.ofRequest(inner);

@@ -58,10 +58,12 @@ final class SyncHandlers {
     // A request passes the steps in this order, and its response in the opposite one.
     List<Step> steps =
         List.of(
-            // A member that runs a release before 1.9.0 is turned away.
+            // A member whose release is in doubt is asked for it.
             new Step(
                 hasHmac,
                 new MemberAdmission(node.members::current, peers.kinds, peers.health)::around),
+            // A member that runs a release before 2.0.0 is turned away.
+            new Step(type -> true, MemberAdmission::refusingOutdated),
             // So is one that cannot enforce the locks that an app has.
             new Step(type -> true, keys::fenced),
             // Both sides prove that they hold the master secret.

@@ -26,8 +26,8 @@ import java.util.concurrent.TimeUnit;
  * @param files where its {@code docs} and its {@code server-config} are
  */
 public record Release(String name, Path war, Path files) {
-  /** The commit of release 1.11.0, from which a cluster upgrades to this one. */
-  private static final String PREVIOUS = "096bd0e0";
+  /** The commit of release 2.0.0, from which a cluster upgrades to this one. */
+  private static final String PREVIOUS = "f2d71c08";
 
   private static final Duration BUILD = Duration.ofMinutes(15);
 

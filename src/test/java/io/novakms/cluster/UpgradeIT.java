@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Three nodes of release 1.11.0 are upgraded one after the other while an app works and spends a
+ * Three nodes of release 2.0.0 are upgraded one after the other while an app works and spends a
  * budget, and are taken back, as {@code docs/guide/upgrade.md} says.
  */
 @Tag("long")
@@ -32,7 +32,6 @@ class UpgradeIT {
   private static final int NODES = 3;
   private static final int PAYERS = 2;
   private static final int CLIENT_ROUNDS = 3;
-  private static final int TICKS_UNTIL_NEW_RECORDS = 4;
   private static final int PAYMENTS_PER_NODE = 20;
 
   @TempDir private static Path classes;
@@ -61,49 +60,6 @@ class UpgradeIT {
     assertThat(load.lies()).isEmpty();
     assertThat(load.answers()).isGreaterThan(1000);
     awaitEverything(load);
-  }
-
-  @Test
-  void afterTheLastUpgradeEachNodeGoesBackOnlyWithoutItsJournal() throws IOException {
-    startCluster(Map.of());
-    CheckedLoad load = new CheckedLoad(() -> List.copyOf(serving.values()), pace);
-    try (BudgetLoad payments = new BudgetLoad(PAYERS, this::clients, pace)) {
-      nodes.forEach(node -> replace(node, Release.present()));
-      for (OperatedNode node : nodes) {
-        long ticks = node.ticks() + TICKS_UNTIL_NEW_RECORDS;
-        await().atMost(Clusters.DEADLINE).until(() -> node.ticks() >= ticks);
-      }
-
-      for (OperatedNode node : nodes) {
-        payments.awaitPayments(PAYMENTS_PER_NODE);
-        drainAndStop(node);
-        node.install(Release.previous());
-        if (node == nodes.get(0)) {
-          assertJournalIsRefusedAndKept(node);
-        }
-        Files.move(node.file("data"), node.file("data-of-this-release"));
-        node.start();
-        pace.awaitBoot(node);
-        awaitReturn(node);
-      }
-      payments.assertBudgetHeld();
-    } finally {
-      load.end();
-    }
-
-    assertThat(load.lies()).isEmpty();
-    awaitEverything(load);
-  }
-
-  private void assertJournalIsRefusedAndKept(OperatedNode node) {
-    node.run("cksum data/journal-* > journal.sums");
-    node.start();
-    pace.awaitBoot(node);
-    await()
-        .atMost(Clusters.DEADLINE)
-        .until(() -> node.status().at("/node/reason").asString().equals("journal_unusable"));
-    node.stop();
-    node.run("cksum data/journal-* | diff journal.sums -");
   }
 
   @Test
@@ -215,9 +171,7 @@ class UpgradeIT {
     await().atMost(Clusters.DEADLINE).until(() -> load.answers() > enough);
   }
 
-  /**
-   * Upgrades all nodes but one and takes them back, which needs that one, and then upgrades all.
-   */
+  /** Upgrades all nodes but one and takes them back, and then upgrades all. */
   private void upgradeAfterGoingBackOnce(BiConsumer<OperatedNode, Release> replace) {
     for (Release release : List.of(Release.present(), Release.previous())) {
       nodes.subList(0, NODES - 1).forEach(node -> replace.accept(node, release));

@@ -179,13 +179,6 @@ class EgressTest {
     assertThat(egress.whyNoWay(true, "127.0.0.1", 443)).isEmpty();
   }
 
-  @Test
-  void formerNameOfTheAuthoritiesStopsTheNodeAndNamesTheNewOne() {
-    assertRefused("KMS_PEER_CA_FILE", "pom.xml")
-        .withMessageContaining("- KMS_PEER_CA_FILE is 'pom.xml'")
-        .withMessageContaining("rename the setting; allowed: only the name KMS_CA_FILE");
-  }
-
   private static String basic(String userInfo) {
     return "Basic " + Base64.getEncoder().encodeToString(userInfo.getBytes(StandardCharsets.UTF_8));
   }

@@ -64,13 +64,6 @@ class UnknownSettingsTest {
   }
 
   @Test
-  void removedSettingNamesItsStepInsteadOfAnotherSetting() {
-    assertThat(warnings("KMS_PEER_LEGACY_HANDOVER", "true"))
-        .containsExactly(
-            "KMS_PEER_LEGACY_HANDOVER is not a setting of this node and has no effect; remove it");
-  }
-
-  @Test
   void knownAndForeignNamesAreNotWarnedAbout() {
     assertThat(
             warnings(

@@ -29,7 +29,7 @@ class KubernetesDocIT {
   private static final List<String> TOOLS_FOR_PODS =
       List.of("podman", "buildah", "runc", "debootstrap");
   private static final Path CLUSTER = Path.of("src/test/kubernetes").toAbsolutePath();
-  private static final String PREVIOUS = "096bd0e0";
+  private static final String PREVIOUS = "f2d71c08";
   private static final String REMOVE = "nova-kms registry remove WALLET --yes\n";
   private static final String DERIVE = "nova-kms derive database --app-keys shop";
 

@@ -59,10 +59,8 @@ final class EnclaveCluster implements AutoCloseable {
   NodePlan plan(String name, Image image) {
     DevChain chain = devnet.chain();
     Map<String, String> arguments = new HashMap<>();
-    if (image.release().name().equals(Release.present().name())) {
-      arguments.putAll(ImageSettings.requiredArguments(custodians));
-      arguments.put("NODE_URL", HostedProviders.NODE_URL);
-    }
+    arguments.putAll(ImageSettings.requiredArguments(custodians));
+    arguments.put("NODE_URL", HostedProviders.NODE_URL);
     arguments.put("KMS_OPERATORS", DevChain.OWNER.address());
     arguments.putAll(image.arguments());
     arguments.put("NOVA_APP_REGISTRY_ADDRESS", chain.appRegistry().address().address());

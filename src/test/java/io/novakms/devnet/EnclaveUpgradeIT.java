@@ -17,10 +17,7 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/**
- * Three enclaves with the defaults of release 1.11.0 move to this release, one at a time. They have
- * no custodians, no journals, and no operator who could drain them or consent to a loss.
- */
+/** Three enclaves of the previous release move to this one, one at a time and without a drain. */
 @Tag("long")
 class EnclaveUpgradeIT {
   private static final EnclaveImage FORMER = EnclaveImage.named("former");
@@ -34,7 +31,7 @@ class EnclaveUpgradeIT {
 
   @Test
   void keysAndValuesSurviveWithoutConsent() {
-    Image old = new Image(Release.previous(), FORMER, Map.of("KMS_OPERATORS", ""));
+    Image old = new Image(Release.previous(), FORMER, Map.of());
     Image next =
         new Image(
             Release.present(),
@@ -79,7 +76,6 @@ class EnclaveUpgradeIT {
       AppClient client = cluster.client(app, node);
       assertThat(client.derive("wallet", "", 32)).isEqualTo(key);
       for (String name : written) {
-        // Release 1.11.0 reads its own copy, which may follow a moment later.
         eventually(
             () ->
                 assertThat(client.get(name).map(AppClient.Value::bytes))

@@ -21,8 +21,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * An enclave of release 1.11.0 with required attestation and former custodians' keys follows {@code
- * post-quantum.md}, and is then lost and recovered. {@code PostQuantumPageTest} is the short form.
+ * An enclave of the previous release with required attestation and former custodians' keys follows
+ * {@code post-quantum.md}, and is then lost and recovered. {@code PostQuantumPageTest} is the short
+ * form.
  */
 @Tag("long")
 class PostQuantumIT {
@@ -43,6 +44,7 @@ class PostQuantumIT {
     arguments.put("KMS_PEER_SIGNER", FORMER.pcr8().hex());
     arguments.put("KMS_CUSTODIANS", custodians.makeFormerKeys());
     arguments.put("KMS_CUSTODY_THRESHOLD", "2");
+    arguments.put("KMS_POST_QUANTUM", "prefer");
     DevnetNode old = start("old", former, FORMER);
     awaitHealthy();
     byte[] key = cluster.client(app, old).derive("wallet", "", 32);

@@ -150,20 +150,15 @@ class ChannelRouteTest extends ServedChannel {
   }
 
   @Test
-  void refusalInANewChannelNamesAFrontThatChangesQueries() {
+  void nodeNamesAFrontThatAddsToTheQueriesOfChannels() {
     front =
         request -> {
-          String changed = target(request).replace("&channel=", "&added=1&channel=");
+          String changed = target(request).replace("?digest=", "?added=1&digest=");
           return deliver(withTarget(request, request.method(), changed));
         };
 
     assertThatThrownBy(() -> send(caller, "PUT", DATA, value("k", "v")))
-        .hasMessageStartingWith("the node accepted this wallet for a channel")
-        .hasMessageContaining("no proxy sorts or changes the query");
-
-    front = request -> isRead(request) ? unsealed(405, "method_not_allowed") : deliver(request);
-    assertThatThrownBy(() -> fetch(caller, DATA))
-        .hasMessageContaining("no proxy sorts or changes the query");
+        .hasMessageContaining("Check that no proxy changes it");
   }
 
   @Test

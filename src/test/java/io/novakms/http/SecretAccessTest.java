@@ -52,13 +52,7 @@ class SecretAccessTest extends ServedNode {
   }
 
   @ParameterizedTest
-  @ValueSource(
-      strings = {
-        "{}",
-        "{\"policy\": \"require\"}",
-        "{\"policy\": \"require\", \"legacy_handover\": true}",
-        "{\"policy\": \"observe\", \"legacy_handover\": false}"
-      })
+  @ValueSource(strings = {"{}", "{\"policy\": \"observe\"}"})
   void weakerMemberOpensItWhileItServes(String attestation) {
     TestCaller peer = joinPeerThatReports(true, attestation);
     assertThat(access()).isEqualTo("any registered node, through the member " + peer.wallet());
@@ -69,7 +63,7 @@ class SecretAccessTest extends ServedNode {
 
   @Test
   void equallyStrictMemberChangesNothing() {
-    joinPeerThatReports(true, "{\"policy\": \"require\", \"legacy_handover\": false}");
+    joinPeerThatReports(true, "{\"policy\": \"require\"}");
 
     assertThat(access()).isEqualTo(SIGNED);
   }

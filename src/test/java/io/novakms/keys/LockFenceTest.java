@@ -43,8 +43,8 @@ class LockFenceTest {
 
   private final KeyNode node = KeyNode.started(new ClaimCluster(1)).get(0);
   private final KeyLocks locks = new KeyLocks(node.records, node.members, node.node.clock);
-  private PeerKind kind = PeerKind.OURS;
-  private int protocol = ProtocolNumber.PREVIOUS;
+  private PeerKind kind = PeerKind.NATIVE;
+  private int protocol = ProtocolNumber.NONE;
   private boolean awaitsRecords;
   private final LockFence fence =
       new LockFence(
@@ -65,7 +65,7 @@ class LockFenceTest {
 
   @ParameterizedTest
   @ValueSource(strings = {MasterSecretRequest.TYPE, SnapshotRequest.TYPE, LookupRequest.TYPE})
-  void olderMemberIsAnsweredOnlyWhileNoLockExists(String type) {
+  void nativeMemberIsAnsweredOnlyWhileNoLockExists(String type) {
     assertThat(isAnswered(request(type))).isFalse();
     assertThat(isAnswered(ofThisRelease(type))).isTrue();
 
@@ -75,12 +75,12 @@ class LockFenceTest {
   }
 
   @Test
-  void olderMembersWritesStillArrive() {
+  void nativeMembersWritesStillArrive() {
     assertThat(isAnswered(withRecords(DeltaRequest.TYPE))).isTrue();
   }
 
   @Test
-  void secretIsWithheldFromAnOlderMemberWhileLocksMayStillArrive() {
+  void secretIsWithheldFromANativeMemberWhileLocksMayStillArrive() {
     unlock();
 
     awaitsRecords = true;
@@ -90,7 +90,7 @@ class LockFenceTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"OURS, 1, false", "NATIVE, 0, false", "OURS, 2, true", "UNKNOWN, 0, true"})
+  @CsvSource({"NATIVE, 0, false", "OURS, 2, true", "UNKNOWN, 0, true"})
   void recordsGoToNoMemberThatIsKnownToIgnoreLocks(PeerKind known, int number, boolean isSent) {
     kind = known;
     protocol = number;
@@ -110,7 +110,7 @@ class LockFenceTest {
         SnapshotPageRequest.TYPE,
         DeltaRequest.TYPE
       })
-  void requestThatGivesNothingReachesAnOlderMember(String type) {
+  void requestThatGivesNothingReachesANativeMember(String type) {
     assertThat(isSent(request(type))).isTrue();
   }
 

@@ -60,7 +60,7 @@ class SyncExchangesFuzzTest {
       }
       SyncJson.sender(request);
       MembershipJson.digest(request);
-      LedgerJson.digest(request);
+      LedgerJson.keyRecordDigest(request);
       MembershipJson.log(response);
       MembershipJson.withoutClaims(response);
       HeldRecords.of(response);

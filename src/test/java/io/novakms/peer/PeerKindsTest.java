@@ -34,11 +34,11 @@ class PeerKindsTest {
   }
 
   @Test
-  void boundResponseWithoutTheWholeListIsOutdated() {
+  void boundResponseWithoutANumberIsOutdated() {
     kinds.learn(PEER, StrictJson.object("{\"bound\": {}}"));
     assertThat(kinds.of(PEER)).isEqualTo(PeerKind.OUTDATED);
 
-    kinds.learn(PEER, listing(ProtocolNumber.NAMES.subList(0, 18)));
+    kinds.learn(PEER, listing(ProtocolNumber.NAMES));
     assertThat(kinds.of(PEER)).isEqualTo(PeerKind.OUTDATED);
     assertThat(kinds.below(MEMBERS, 2)).as("it counts as down").isEmpty();
   }
@@ -62,9 +62,8 @@ class PeerKindsTest {
 
     kinds.learn(PEER, listing(ProtocolNumber.NAMES));
 
-    assertThat(kinds.of(PEER)).isEqualTo(PeerKind.OURS);
-    assertThat(kinds.number(PEER)).isEqualTo(1);
-    assertThat(kinds.below(MEMBERS, 2)).containsExactly(PEER.wallet());
+    assertThat(kinds.of(PEER)).isEqualTo(PeerKind.OUTDATED);
+    assertThat(kinds.notStating(MEMBERS, 2)).containsExactly(PEER.wallet());
   }
 
   @Test

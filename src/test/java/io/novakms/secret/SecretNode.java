@@ -73,7 +73,7 @@ public final class SecretNode {
 
   public Function<Wallet, Optional<String>> whyUnpayable = payer -> Optional.empty();
 
-  /** What it reports before a rotation. A node of release 1.10.0 reports nothing. */
+  /** What it reports before a rotation. */
   public Optional<HybridStanding> hybrid = Optional.of(new HybridStanding(false, Map.of()));
 
   /** How many of the next requested ticks end before they check the secret. */

@@ -107,23 +107,27 @@ class AppsAfterRotationTest {
   }
 
   @Test
-  void upgradeIsTheMomentForAClusterThatRotatedBefore() {
-    startBesidePreviousRelease();
+  void startOfKeyRecordsIsTheMomentForAClusterThatRotatedBefore() {
+    List<String> claims = List.of("ledger_claim", "ledger_accept", "claim_batch");
+    nodes.forEach(node -> node.refusedTypes().addAll(claims));
+    start();
     rotator.rotate(first);
-    AppClient beforeTheUpgrade = enroll(3);
-    assertThat(call(beforeTheUpgrade, first, DERIVE, unnamed()).isOk()).isTrue();
+    AppClient beforeTheStart = enroll(3);
+    assertThat(call(beforeTheStart, first, DERIVE, unnamed()).isOk()).isTrue();
 
-    upgrade();
+    nodes.forEach(node -> node.refusedTypes().clear());
+    cluster.pass(NOTICE.multipliedBy(3));
 
-    assertThat(call(beforeTheUpgrade, first, DERIVE, unnamed()).isOk()).isTrue();
+    assertThat(call(beforeTheStart, first, DERIVE, unnamed()).isOk()).isTrue();
     assertThat(call(enroll(4), first, DERIVE, unnamed()).code()).isEqualTo(REQUIRED);
   }
 
   @Test
-  void upgradeRecordsAnAppThatHasDataAndDoesNotCall() {
-    startBesidePreviousRelease();
+  void startOfKeyRecordsRecordsAnAppThatHasDataAndDoesNotCall() {
+    startBesideNativeMember();
     DataCalls.ok(cluster.put(last, "wallet", "x", false));
-    upgrade();
+    cluster.nodes().removeLegacyMembers();
+    cluster.pass(NOTICE.multipliedBy(5));
 
     cluster.nodes().chain().describe(AppId.of(2), "blog", 200, cluster.app().tee().wallet());
     cluster.pass(NOTICE);
@@ -132,8 +136,8 @@ class AppsAfterRotationTest {
   }
 
   @Test
-  void noIdIsRefusedWhileAMemberRunsThePreviousRelease() {
-    startBesidePreviousRelease();
+  void noIdIsRefusedWhileAMemberIsNative() {
+    startBesideNativeMember();
     rotator.derive(first, 0);
 
     cluster.nodes().chain().describe(AppId.of(2), "blog", 200, cluster.app().tee().wallet());
@@ -147,20 +151,9 @@ class AppsAfterRotationTest {
     cluster.awaitSettled();
   }
 
-  /** Takes two such members, because a single one would find that all others are upgraded. */
-  private void startBesidePreviousRelease() {
-    nodes.subList(1, 3).forEach(node -> node.runPreviousRelease(true));
-    start();
-  }
-
-  private void upgrade() {
-    for (Machine node : nodes.subList(1, 3)) {
-      node.kill();
-      node.runPreviousRelease(false);
-      node.start();
-      cluster.awaitSettled();
-    }
-    cluster.pass(NOTICE);
+  private void startBesideNativeMember() {
+    cluster.nodes().servingBesideNativeMember();
+    cluster.pass(NOTICE.multipliedBy(2));
   }
 
   private AppClient enroll(int id) {

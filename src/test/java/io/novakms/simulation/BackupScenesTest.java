@@ -178,20 +178,6 @@ class BackupScenesTest {
     assertThat(backUp(a).missing()).isEmpty();
   }
 
-  /** A member of 1.11.0 has no key records, such as an operator's consent to an app's new id. */
-  @Test
-  void inAnOutageOnlyTheMemberThatHasGoneBackMakesNoCompleteBackup() {
-    start(3, Map.of("KMS_CHAIN_GRACE_SECONDS", "3600"));
-    c.kill();
-    c.runPreviousRelease(true);
-    c.start();
-    cluster.awaitServing(c);
-    silenceChain();
-
-    assertThat(backUp(c).missing().orElseThrow()).contains("holds other records");
-    assertThat(backUp(a).missing()).isEmpty();
-  }
-
   @Test
   void inAnOutageAMemberThatLacksALockMakesNoCompleteBackup() {
     start(3, Map.of("KMS_CHAIN_GRACE_SECONDS", "3600"));

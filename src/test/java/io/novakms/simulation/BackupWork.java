@@ -112,6 +112,6 @@ final class BackupWork {
         && (plan.forgetsDeletions()
             || plan.hasSmallQuota()
             || plan.deployed()
-            || Releases.areMixed());
+            || NativeRuns.areOn());
   }
 }

@@ -58,7 +58,7 @@ final class Cluster implements LegacyMember.Surroundings {
   private final DiskFaults diskFaults;
   private final Duration lease;
   private final Watch watch = new Watch(this);
-  private final Releases releases = new Releases(this);
+  private final NativeRuns releases = new NativeRuns(this);
   private final Set<UUID> memories = new HashSet<>();
   private final AuditLines audit = new AuditLines();
   private long operations;
@@ -101,9 +101,7 @@ final class Cluster implements LegacyMember.Surroundings {
     if (plan.deployed()) {
       legacy.add(new LegacyMember(91, this, timeline, network, chance.of("deployed")));
     }
-    Releases.Mix mix = Releases.mix(plan);
-    machines.subList(0, mix.previous()).forEach(machine -> machine.runPreviousRelease(true));
-    for (int i = 0; i < mix.natives(); i++) {
+    for (int i = 0; i < NativeRuns.natives(plan); i++) {
       legacy.add(new LegacyMember(81 + i, this, timeline, network, chance.of("native " + i)));
     }
     if (plan.hasLiar()) {
@@ -155,7 +153,7 @@ final class Cluster implements LegacyMember.Surroundings {
     }
     settings.put("SYNC_BATCH_SIZE", Integer.toString(batch));
     settings.put("MAX_APP_STORAGE_BYTES", Integer.toString(plan.appBytes()));
-    settings.put("MAX_KV_VALUE_SIZE_BYTES", Releases.areMixed() ? "1048576" : "1024");
+    settings.put("MAX_KV_VALUE_SIZE_BYTES", NativeRuns.areOn() ? "1048576" : "1024");
     if (journal) {
       settings.put("KMS_DATA_DIR", "/data");
     }
@@ -195,7 +193,7 @@ final class Cluster implements LegacyMember.Surroundings {
       }
       world.after(
           Duration.ofSeconds(60), new BudgetWork(apps.get(0), this, chance.of("payments"))::begin);
-      if (Releases.areMixed()) {
+      if (NativeRuns.areOn()) {
         world.after(Duration.ofSeconds(60), new MixedWork(apps.get(0), this)::begin);
       }
       new BackupWork(this, history, world, apps.get(0)::isOver).begin();
@@ -204,7 +202,7 @@ final class Cluster implements LegacyMember.Surroundings {
       if (DiskFaults.isPartOf(plan)) {
         world.after(Duration.ofSeconds(90), diskFaults::begin);
       }
-      if (!Releases.areMixed()) {
+      if (!NativeRuns.areOn()) {
         // A member that nothing can be sent to leaves misses undecided for as long as that lasts.
         records.begin(machines);
       }

@@ -63,7 +63,7 @@ final class ClusterRuns {
   private static Plan plan(long seed) {
     String hours = System.getProperty("sim.hours", "");
     double time = hours.isEmpty() ? 1 : Double.parseDouble(hours);
-    return Releases.plan(seed, Duration.ofSeconds((long) (time * 3600)), number("sim.nodes", 0));
+    return NativeRuns.plan(seed, Duration.ofSeconds((long) (time * 3600)), number("sim.nodes", 0));
   }
 
   private void many(long first, int seeds) {

@@ -312,16 +312,16 @@ class FreshReadsTest {
   }
 
   @Test
-  void readsAreLocalWhileAMemberRunsThePreviousRelease() {
+  void readsAreFreshAgainOnceTheNativeMemberHasLeft() {
     start(JOURNALS);
-    for (boolean isPrevious : List.of(true, false)) {
-      c.runPreviousRelease(isPrevious);
-      c.kill();
-      c.start();
-      cluster.pass(Duration.ofMinutes(1));
+    cluster.nodes().addLegacyMember();
+    cluster.pass(Duration.ofMinutes(1));
+    assertThat(ok(get(a, "key=replaced")).has("fresh")).isFalse();
 
-      assertThat(ok(get(a, "key=replaced")).has("fresh")).isEqualTo(!isPrevious);
-    }
+    cluster.nodes().removeLegacyMembers();
+    cluster.pass(Duration.ofMinutes(3));
+
+    assertThat(ok(get(a, "key=replaced")).has("fresh")).isTrue();
   }
 
   private void start(Map<String, String> settings) {

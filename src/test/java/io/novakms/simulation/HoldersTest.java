@@ -5,11 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.novakms.crypto.StrictJson;
 import io.novakms.http.message.Json;
 import io.novakms.model.Reason;
-import io.novakms.peer.Peer;
 import io.novakms.peer.PeerHttp.Answer;
 import io.novakms.peer.PeerHttp.Head;
 import io.novakms.peer.PeerHttp.Request;
-import io.novakms.peer.ProtocolNumber;
 import io.novakms.secret.TestSecrets;
 import io.novakms.simulation.KeylessMember.Disguise;
 import java.nio.charset.StandardCharsets;
@@ -112,17 +110,16 @@ class HoldersTest {
 
   @Test
   void outdatedMemberCountsAsDownUntilItIsUpgraded() {
-    start(3, Map.of());
+    start(3, Map.of("KMS_DATA_DIR", "/data"));
     Machine c = cluster.machines().get(2);
     c.equipWith(SimulatedTee::outdated);
-    c.runPreviousRelease(true);
     c.kill();
     c.start();
     cluster.pass(MINUTE);
 
     assertThat(a.node().catchUp().members().orElseThrow().legacy()).isEmpty();
     assertThat(cluster.status(a).at("/node/findings").toString())
-        .contains("member_outdated", c.wallet().address(), "1.11.0 first");
+        .contains("member_outdated", c.wallet().address(), "2.0.0 first");
     DataCalls.ok(cluster.put(a, "lock", "mine", true));
     assertThat(DataCalls.ok(cluster.get(a, "lock", false)).path("fresh").asBoolean()).isTrue();
     assertThat(cluster.put(c, "outdated", "x", false).status()).isEqualTo(503);
@@ -155,15 +152,14 @@ class HoldersTest {
   }
 
   @Test
-  void idleMemberNoticesThatAnotherHasGoneBackOrWasUpgraded() {
-    start(2, Map.of("KMS_DATA_DIR", "/data"));
-    for (int number : List.of(ProtocolNumber.PREVIOUS, ProtocolNumber.CURRENT)) {
-      b.runPreviousRelease(number == ProtocolNumber.PREVIOUS);
-      restart(b);
+  void outdatedNodeIsNotTakenForANativeOneThatAsksForTheSecret() {
+    start(3, Map.of());
+    Machine outdated = cluster.add();
+    outdated.equipWith(SimulatedTee::outdated);
+    outdated.start();
+    cluster.pass(MINUTE);
 
-      Peer peer = a.node().peers().current().peer(b.wallet()).orElseThrow();
-      assertThat(a.node().kinds().number(peer)).isEqualTo(number);
-    }
+    assertThat(outdated.offeredSecret()).isEmpty();
   }
 
   @Test

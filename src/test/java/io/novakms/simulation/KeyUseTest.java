@@ -304,22 +304,17 @@ class KeyUseTest {
   }
 
   @Test
-  void memberOfThePreviousReleaseLeavesAGapAlsoAfterItsUpgrade() {
+  void nativeMemberLeavesAGapAlsoAfterItsRemoval() {
     start(Map.of());
-    stop(node(2));
-    node(2).runPreviousRelease(true);
-    node(2).start();
+    cluster.nodes().addLegacyMember();
     cluster.pass(Duration.ofMinutes(2));
-    assertIncomplete(list(node(0)), node(2), "notes no use");
+    assertThat(list(node(0)).get("unknown").toString()).contains("notes no use");
 
-    stop(node(2));
-    cluster.pass(TICKS);
-    long upgradedAt = nowMs();
-    node(2).runPreviousRelease(false);
-    node(2).start();
-    settle();
+    long removedAt = nowMs();
+    cluster.nodes().removeLegacyMembers();
+    cluster.pass(Duration.ofMinutes(5));
 
-    assertThat(completeSince(list(node(0)))).isGreaterThan(upgradedAt);
+    assertThat(completeSince(list(node(0)))).isGreaterThan(removedAt);
   }
 
   @Test

@@ -117,7 +117,7 @@ final class LegacyMember implements Network.Host {
   }
 
   @Override
-  public boolean statesNoNumber(Wallet wallet) {
+  public boolean asksAsNative(Wallet wallet) {
     return wallet.equals(tee.wallet());
   }
 
@@ -232,7 +232,8 @@ final class LegacyMember implements Network.Host {
         Binding binding = Binding.of("POST", "/sync?" + request.url().getRawQuery(), signature);
         plain.set(Binding.FIELD, binding.ofAnswer(200, clock.millis()));
         HolderStatement.write(plain, secret.syncMac(), tee.wallet(), signature);
-        plain.withObjectProperty(HolderStatement.FIELD).remove(ProtocolNumber.FIELD);
+        // A liar states a number so low that neither key records nor fresh reads start.
+        plain.withObjectProperty(HolderStatement.FIELD).put(ProtocolNumber.FIELD, 1);
       }
       return answered(200, envelopes.seal(key, plain, Envelope.field(envelope)), proof);
     } catch (KmsException e) {
@@ -241,7 +242,7 @@ final class LegacyMember implements Network.Host {
     }
   }
 
-  /** Every request has a binding, but only a member that poses as release 1.11.0 returns one. */
+  /** Every request has a binding, but only a member that poses as ours returns one. */
   private boolean bindsResponses() {
     return conduct
         .status()

@@ -16,7 +16,7 @@ import io.novakms.store.BatchLimit;
 import io.novakms.store.Change;
 import io.novakms.store.ChangeFeed;
 import io.novakms.store.DataRecord;
-import io.novakms.store.RecordScope;
+import io.novakms.store.KeyRecordName;
 import io.novakms.sync.claim.TestClaims;
 import io.novakms.tee.SealedSecrets;
 import io.novakms.tee.TeeKeys;
@@ -61,8 +61,7 @@ final class Machine implements Network.Host {
 
   private final Set<String> refusedTypes = new HashSet<>();
 
-  private boolean startsPreviousRelease;
-  private boolean isPreviousRelease;
+  private boolean asksAsNative;
   private boolean isListening = true;
 
   private int openedIn;
@@ -127,18 +126,14 @@ final class Machine implements Network.Host {
     onTaken = listener;
   }
 
-  /** Decides whether its later processes look like {@linkplain PreviousRelease release 1.11.0}. */
-  void runPreviousRelease(boolean isPrevious) {
-    startsPreviousRelease = isPrevious;
-  }
-
-  boolean isPreviousRelease() {
-    return isPreviousRelease;
+  /** Lets its requests look like a native node's. A {@link LegacyMember} asks for no secret. */
+  void askAsNative() {
+    asksAsNative = true;
   }
 
   @Override
-  public boolean statesNoNumber(Wallet wallet) {
-    return isPreviousRelease && wallet.equals(wallet());
+  public boolean asksAsNative(Wallet wallet) {
+    return asksAsNative && wallet.equals(wallet());
   }
 
   /** Has {@code change} adapt the TEE of each later process. */
@@ -387,7 +382,6 @@ final class Machine implements Network.Host {
   /** Starts a process, with nothing in its memory. */
   void start() {
     incarnations++;
-    isPreviousRelease = startsPreviousRelease;
     startedAt = timeline.now();
     Chance own = chance.of("life " + incarnations);
     process = new Process(name, timeline, own.of("threads"), slowness);
@@ -458,7 +452,7 @@ final class Machine implements Network.Host {
   /** Returns the apps' records and the ledgers that it holds, deletions included. */
   List<Change> contents() {
     return allRecords().stream()
-        .filter(change -> RecordScope.LEDGERS.includes(change.app(), change.record().key()))
+        .filter(change -> !KeyRecordName.isKeyRecord(change.app(), change.record().key()))
         .toList();
   }
 

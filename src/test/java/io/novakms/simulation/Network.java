@@ -38,8 +38,8 @@ final class Network {
     /** Answers {@code request} of the machine {@code from}, in that process. */
     void answer(String from, PeerHttp.Request request, Consumer<PeerHttp.Answer> answer);
 
-    /** Returns whether this host has {@code wallet}, and is native or of the previous release. */
-    default boolean statesNoNumber(Wallet wallet) {
+    /** Returns whether this host has {@code wallet}, and sends a native node's requests. */
+    default boolean asksAsNative(Wallet wallet) {
       return false;
     }
   }
@@ -104,9 +104,9 @@ final class Network {
         });
   }
 
-  /** Returns whether the member with {@code wallet} is native or of the previous release. */
-  boolean statesNoNumber(Wallet wallet) {
-    return hosts.values().stream().anyMatch(host -> host.statesNoNumber(wallet));
+  /** Returns whether the member with {@code wallet} sends a native node's requests. */
+  boolean asksAsNative(Wallet wallet) {
+    return hosts.values().stream().anyMatch(host -> host.asksAsNative(wallet));
   }
 
   /** Lets a name lead to {@code host} on one machine only, as an entry in its hosts file does. */

@@ -8,6 +8,7 @@ import io.novakms.crypto.RepeatableCrypto;
 import io.novakms.crypto.SyncMac;
 import io.novakms.model.AppId;
 import io.novakms.model.TeePublicKey;
+import io.novakms.model.Wallet;
 import io.novakms.peer.Failures;
 import io.novakms.peer.Peer;
 import io.novakms.peer.PeerClient;
@@ -27,6 +28,7 @@ import io.novakms.testing.TestParts;
 import io.novakms.testing.TestSettings;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -53,7 +55,7 @@ final class QuietNodes implements AutoCloseable, LegacyMember.Surroundings {
   private final Timeline timeline;
   private final Process world;
   private final Network network;
-  private int natives;
+  private final Map<LegacyMember, Chance> natives = new LinkedHashMap<>();
   private final SimulatedChain chain;
   private final SimulatedProvider[] providers;
   private final AuditLines audit = new AuditLines();
@@ -164,14 +166,36 @@ final class QuietNodes implements AutoCloseable, LegacyMember.Surroundings {
 
   /** Registers a legacy member with the cluster's secret, which responds but never pushes. */
   DeployedNode addLegacyMember() {
-    Chance own = chance.of("legacy" + "+".repeat(natives));
-    LegacyMember member = new LegacyMember(91 + natives++, this, timeline, network, own);
+    return begin(joinLegacyMember());
+  }
+
+  /** Starts all beside a native member, which has been listed first, and returns its wallet. */
+  Wallet servingBesideNativeMember() {
+    LegacyMember member = joinLegacyMember();
+    serving();
+    begin(member);
+    return member.tee().wallet();
+  }
+
+  private LegacyMember joinLegacyMember() {
+    Chance own = chance.of("legacy" + "+".repeat(natives.size()));
+    LegacyMember member = new LegacyMember(91 + natives.size(), this, timeline, network, own);
+    natives.put(member, own);
+    chain.join(member.tee().wallet(), member.tee().publicKey(), member.url());
+    return member;
+  }
+
+  private DeployedNode begin(LegacyMember member) {
     VerifiedSecret secret = machines.get(0).offeredSecret().orElseThrow();
     DeployedConduct conduct =
-        new DeployedConduct(member, secret, new History(Duration.ZERO, false), own);
+        new DeployedConduct(member, secret, new History(Duration.ZERO, false), natives.get(member));
     member.begin(secret, conduct);
-    chain.join(member.tee().wallet(), member.tee().publicKey(), member.url());
     return conduct.node();
+  }
+
+  /** Removes all native members from the registry. */
+  void removeLegacyMembers() {
+    natives.keySet().forEach(member -> chain.leave(member.tee().wallet()));
   }
 
   SimulatedChain chain() {

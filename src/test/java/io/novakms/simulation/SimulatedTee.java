@@ -38,7 +38,7 @@ final class SimulatedTee implements Tee {
   private final Optional<SealedSecrets> secrets;
   private Optional<CapsuleAttestation> attestation = Optional.empty();
   private boolean hasRealEnvelopes;
-  private boolean hidesQuery;
+  private boolean isOutdated;
 
   /** A TEE that holds {@code keys}; {@code crypto} signs, and draws nonces. */
   SimulatedTee(TeeKeys keys, CryptoProviders crypto) {
@@ -65,12 +65,9 @@ final class SimulatedTee implements Tee {
     return this;
   }
 
-  /**
-   * The same for a node that answers peers as a release before 1.9.0 does. It never sees {@code
-   * bound.query}, so it adds no statement to its responses.
-   */
+  /** The same for a node that states no protocol number, as releases before 2.0.0. */
   SimulatedTee outdated() {
-    hidesQuery = true;
+    isOutdated = true;
     return this;
   }
 
@@ -112,7 +109,8 @@ final class SimulatedTee implements Tee {
   }
 
   @Override
-  public EncryptedPayload encrypt(TeePublicKey receiver, String plaintext) {
+  public EncryptedPayload encrypt(TeePublicKey receiver, String message) {
+    String plaintext = isOutdated ? message.replaceAll(",\"protocol_number\":[0-9]+", "") : message;
     if (hasRealEnvelopes || plaintext.contains(OPENING)) {
       return real.encrypt(receiver, plaintext);
     }
@@ -124,8 +122,7 @@ final class SimulatedTee implements Tee {
 
   @Override
   public String decrypt(TeePublicKey sender, EncryptedPayload sealed) {
-    String text = hasRealEnvelopes ? real.decrypt(sender, sealed) : decryptCheaply(sender, sealed);
-    return hidesQuery ? text.replaceFirst("\"query\":\"r=[0-9a-f]*\",", "") : text;
+    return hasRealEnvelopes ? real.decrypt(sender, sealed) : decryptCheaply(sender, sealed);
   }
 
   private String decryptCheaply(TeePublicKey sender, EncryptedPayload sealed) {

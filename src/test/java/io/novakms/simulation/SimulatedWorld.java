@@ -98,8 +98,7 @@ final class SimulatedWorld implements World {
 
   @Override
   public Substitutes substitutes() {
-    return new PreviousRelease(
-        machine.isPreviousRelease(), network, new RefusedRequests(machine.refusedTypes()));
+    return new NativeRequests(network, new RefusedRequests(machine.refusedTypes()));
   }
 
   @Override

@@ -23,7 +23,7 @@ class SimulationTest {
   /** The optimizing compiler saves more time than it takes in runs of over half a minute. */
   private static final String OPTIMIZED = "-XX:TieredStopAtLevel=4";
 
-  private static final String MIXED = "-Dsim.releases=true";
+  private static final String MIXED = "-Dsim.native=true";
 
   @TempDir private Path directory;
 
@@ -93,22 +93,14 @@ class SimulationTest {
   }
 
   @Test
-  void noPromiseIsBrokenAmongMixedReleases() throws Exception {
-    assertThat(simulated(MIXED, "-Dsim.first=1", "-Dsim.seeds=1", "-Dsim.hours=0.05"))
-        .contains("violating seeds    []");
-  }
-
-  @Test
   void noPromiseIsBrokenBesideNativeNodes() throws Exception {
-    assertThat(
-            simulated(
-                MIXED, "-Dsim.native=true", "-Dsim.first=2", "-Dsim.seeds=1", "-Dsim.hours=0.05"))
+    assertThat(simulated(MIXED, "-Dsim.first=2", "-Dsim.seeds=1", "-Dsim.hours=0.05"))
         .contains("violating seeds    []");
   }
 
   @Tag("soak")
   @Test
-  void noPromiseIsBrokenInTwoHundredClustersOfMixedReleases() throws Exception {
+  void noPromiseIsBrokenInTwoHundredClustersWithNativeNodes() throws Exception {
     for (int i = 0; i < 10; i++) {
       assertThat(simulated(OPTIMIZED, MIXED, "-Dsim.seeds=20", "-Dsim.hours=0.05"))
           .contains("violating seeds    []");

@@ -200,7 +200,7 @@ class HolderProofsTest {
       assertThat(transport.sync(peer, request, Optional.of(mac), TIMEOUT))
           .failsWithin(TIMEOUT)
           .withThrowableThat()
-          .withMessageContaining("upgrade it to 1.11.0");
+          .withMessageContaining("upgrade it to 2.0.0");
     }
     assertThat(sent).isOne();
 

@@ -3,8 +3,6 @@ package io.novakms.sync;
 import static io.novakms.store.TestStores.recordsOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.novakms.message.LedgerJson;
-import io.novakms.peer.ProtocolNumber;
 import io.novakms.store.LedgerKeys;
 import io.novakms.testing.Members;
 import org.junit.jupiter.api.Test;
@@ -65,11 +63,11 @@ class LedgerReplicationTest {
   void pageOfASnapshotHasLedgers() {
     holder.putLedger(1);
 
-    assertThat(ask(LedgerJson.mark(request("snapshot_page"))).at("/data/0")).hasSize(1);
+    assertThat(ask(request("snapshot_page")).at("/data/0")).hasSize(1);
   }
 
   @Test
-  void claimsOfKeyRecordsAreNotHandedToThePreviousRelease() {
+  void pageOfClaimsHasThoseOfLedgersAndKeyRecords() {
     cluster.members.remove(other);
     cluster.acquainted().pass(Replica.INTERVAL);
     // A sole member takes part in claims from its first one on.
@@ -78,13 +76,8 @@ class LedgerReplicationTest {
     ObjectNode claim = request("ledger_claim").put("app_id", "0").put("key", key);
     ask(claim.put("promise", holder.clock.millis() + "-0000000000000001"));
     ask(claim.deepCopy().put("key", "locks/7"));
-    ObjectNode ofThisRelease = request("claim_page");
-    ofThisRelease.putObject("bound").put(ProtocolNumber.FIELD, ProtocolNumber.CURRENT);
 
-    assertThat(ask(request("claim_page")).findValuesAsString("key"))
-        .contains(key)
-        .doesNotContain("locks/7");
-    assertThat(ask(ofThisRelease).findValuesAsString("key")).contains(key, "locks/7");
+    assertThat(ask(request("claim_page")).findValuesAsString("key")).contains(key, "locks/7");
   }
 
   private ObjectNode request(String type) {

@@ -74,17 +74,22 @@ class MemberAdmissionTest {
     receive(NUMBERED);
     assertThat(probes).isOne();
 
-    receive(UNNUMBERED);
+    receive(NUMBERED.replace('2', '3'));
 
     assertThat(probes).isEqualTo(2);
     assertThat(kinds.number(PEER)).isEqualTo(2);
   }
 
   @Test
-  void outdatedMemberIsRefusedUntilItsRequestHasANumber() {
+  void boundRequestWithoutANumberIsRefusedBeforeItsSendersKindIsKnown() {
+    assertRefusedAs(Kind.FORBIDDEN, () -> receive(UNNUMBERED));
+    assertThat(receive("{}").has("handled")).as("a native node's").isTrue();
+  }
+
+  @Test
+  void upgradedMemberIsAnsweredAtOnce() {
     kinds.learn(PEER, StrictJson.object(UNNUMBERED));
 
-    assertRefusedAs(Kind.FORBIDDEN, () -> receive(UNNUMBERED));
     assertThat(receive(NUMBERED).has("handled")).isTrue();
   }
 
@@ -100,7 +105,7 @@ class MemberAdmissionTest {
   private ObjectNode receive(String json) {
     ObjectNode body = StrictJson.object(json);
     return new MemberAdmission(() -> MEMBERS, kinds, health)
-        .around(request -> body.objectNode().put("handled", true))
+        .around(MemberAdmission.refusingOutdated(request -> body.objectNode().put("handled", true)))
         .answer(
             new SyncRequest(
                 Replica.SECRET, PEER.wallet(), "", body, body, Optional.empty(), bytes -> {}));

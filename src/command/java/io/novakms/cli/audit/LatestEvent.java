@@ -17,7 +17,7 @@ import tools.jackson.databind.JsonNode;
  * @param isCertain false if the node may have come further
  */
 record LatestEvent(String source, String node, String runSha256, long seq, boolean isCertain) {
-  /** Reads a member's status. Releases before 1.9.0 do not report their latest event. */
+  /** Reads a member's status, which lacks the latest event if the member is native. */
   static Optional<LatestEvent> ofStatus(Wallet member, JsonNode status) {
     JsonNode audit = status.at("/log/audit");
     return Optional.ofNullable(audit.path("run_sha256").stringValue(null))

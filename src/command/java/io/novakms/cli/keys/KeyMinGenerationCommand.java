@@ -91,10 +91,7 @@ final class KeyMinGenerationCommand extends ManagerSubcommand {
         .progress(
             "Ciphertexts, age files and wallets of older generations will be unusable until the"
                 + " minimum is lowered. Idle ones show no use, so check them separately.");
-    output()
-        .progress(
-            "The app needs clients of 2.0.0 or later: those of 1.11.0 begin each encrypt with"
-                + " generation 0. The Capsule runtime can derive only that generation.");
+    output().progress("The Capsule runtime, and clients before 2.0.0, need generation 0.");
     if (!isConfirmed && !input().confirms("Refuse all keys below generation " + generation + "?")) {
       throw new ToolException("Not confirmed. Nothing was changed");
     }

@@ -73,11 +73,8 @@ final class RotatePrepareCommand extends NodeSubcommand {
     }
 
     output().progress("Giving the new generation to every member.");
-    // A node of 1.11.0 has only one operation, which accepts every exposure.
     AdminOperation prepare =
-        acceptsExposure && check.path("refuses_exposures").asBoolean(false)
-            ? AdminOperation.ROTATE_PREPARE_EXPOSED
-            : AdminOperation.ROTATE_PREPARE;
+        acceptsExposure ? AdminOperation.ROTATE_PREPARE_EXPOSED : AdminOperation.ROTATE_PREPARE;
     JsonNode proposal = node.call(prepare, Output.object());
     Candidate candidate = Candidate.of(proposal.path("rotation"));
     Optional<CustodyFile> file =

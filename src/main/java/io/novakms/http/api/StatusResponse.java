@@ -118,7 +118,7 @@ public final class StatusResponse {
         .with("allowed_signer", policy.signer().map(Pcr::hex))
         .with("predecessors", texts(policy.older().predecessors()))
         .with("refused_measurements", texts(policy.older().refused()))
-        // Release 1.11.0 takes a missing field for true.
+        // Release 2.0.0 takes a missing field for true.
         .with("legacy_handover", false)
         .with("secret_access", handover.access().describe(exposing))
         .with("custodian_group", handover.access().custodianGroup());

@@ -27,24 +27,20 @@ record Exposures(List<Reply> replies, List<String> formerKeys) {
 
   /** Returns a sentence for each member, custodian and app. */
   List<String> all() {
-    return Stream.of(olderMembers(), lenientMembers(), custodians(), apps())
+    return Stream.of(lenientMembers(), custodians(), apps())
         .flatMap(sentences -> sentences)
         .toList();
   }
 
-  /** Peers can't tell releases 1.9.0 and 1.10.0 from 1.11.0, so they do not refuse them. */
-  private Stream<String> olderMembers() {
-    return members(
-        replies.stream().filter(reply -> reply.response().isPresent() && standing(reply).isEmpty()),
-        "would receive the new generation under P-384 alone: upgrade it to release 1.11.0");
-  }
-
   private Stream<String> lenientMembers() {
-    return members(
-        replies.stream()
-            .filter(reply -> standing(reply).filter(is -> !is.isRequired()).isPresent()),
-        "would give the new generation to native nodes under P-384 alone: set"
-            + " KMS_POST_QUANTUM=require");
+    return replies.stream()
+        .filter(reply -> standing(reply).filter(is -> !is.isRequired()).isPresent())
+        .map(
+            reply ->
+                MemberPoll.about(
+                    reply.wallet(),
+                    "would give the new generation to native nodes under P-384 alone: set"
+                        + " KMS_POST_QUANTUM=require"));
   }
 
   private Stream<String> custodians() {
@@ -88,10 +84,6 @@ record Exposures(List<Reply> replies, List<String> formerKeys) {
             .map(Wallet::toString)
             .collect(joining(", ", " from ", ""))
         + (more > 0 ? " and " + more + " more" : "");
-  }
-
-  private static Stream<String> members(Stream<Reply> members, String predicate) {
-    return members.map(reply -> MemberPoll.about(reply.wallet(), predicate));
   }
 
   private static Optional<HybridStanding> standing(Reply reply) {

@@ -26,7 +26,6 @@ import io.novakms.quorum.MemoryState;
 import io.novakms.secret.VerifiedSecret;
 import io.novakms.store.DataRecord;
 import io.novakms.store.DataStore;
-import io.novakms.store.RecordScope;
 import io.novakms.store.RecordsUnderSecret;
 import io.novakms.sync.RecordIntake;
 import io.novakms.sync.claim.ClaimMemory.Kept;
@@ -204,12 +203,12 @@ final class ClaimMember {
   }
 
   /** Answers a member without memory with a page of what is kept here. */
-  ClaimPageResponse page(VerifiedSecret secret, ClaimPageRequest request, RecordScope scope) {
+  ClaimPageResponse page(VerifiedSecret secret, ClaimPageRequest request) {
     RecordsUnderSecret stored = current(secret);
     incarnations.learn(request.view());
     // Before the claims are read: what lets this node catch up is in them first.
     MemoryState state = recovery.state();
-    List<Map.Entry<RecordKey, Kept>> kept = memory.after(request.after(), PAGE_KEYS, scope);
+    List<Map.Entry<RecordKey, Kept>> kept = memory.after(request.after(), PAGE_KEYS);
     List<KeyClaim> page = new ArrayList<>();
     long bytes = 0;
     for (Map.Entry<RecordKey, Kept> one : kept) {

@@ -7,7 +7,6 @@ import io.novakms.message.RecordStamp;
 import io.novakms.model.AppId;
 import io.novakms.model.Ticker;
 import io.novakms.store.DataRecord;
-import io.novakms.store.RecordScope;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -211,13 +210,10 @@ final class ClaimMemory {
   }
 
   /** Up to {@code most} keys with what is kept for them, in their order. */
-  List<Map.Entry<RecordKey, Kept>> after(Optional<RecordKey> last, int most, RecordScope scope) {
+  List<Map.Entry<RecordKey, Kept>> after(Optional<RecordKey> last, int most) {
     Collection<Map.Entry<RecordKey, Kept>> rest =
         last.map(recordKey -> claims.tailMap(recordKey, false)).orElse(claims).entrySet();
-    return rest.stream()
-        .filter(kept -> scope.includes(kept.getKey().app(), kept.getKey().key()))
-        .limit(most)
-        .toList();
+    return rest.stream().limit(most).toList();
   }
 
   /**

@@ -16,7 +16,7 @@ import io.novakms.quorum.KnownIncarnations;
 import io.novakms.quorum.Quorum;
 import io.novakms.secret.VerifiedSecret;
 import io.novakms.store.DataRecord;
-import io.novakms.store.RecordScope;
+import io.novakms.store.KeyRecordName;
 import io.novakms.store.VectorClock;
 import io.novakms.sync.MemberWait;
 import io.novakms.sync.Payload;
@@ -242,10 +242,9 @@ final class ClaimNetwork implements Operation.Network {
   private void submit(Peer peer, ClaimSender.Call call) {
     PeerKind kind = context.transport().kind(peer);
     RecordKey key = call.request().recordKey();
-    boolean carriesLedger = call.isProposal() && key.isLedger();
-    boolean keepsKey =
-        RecordScope.ofProtocol(context.transport().protocol(peer)).includes(key.app(), key.key());
-    if (keepsKey && (kind == PeerKind.OURS || kind == PeerKind.UNKNOWN && !carriesLedger)) {
+    boolean isOnlyForOurs =
+        call.isProposal() && key.isLedger() || KeyRecordName.isKeyRecord(key.app(), key.key());
+    if (kind == PeerKind.OURS || kind == PeerKind.UNKNOWN && !isOnlyForOurs) {
       sender.submit(peer.wallet(), call);
     } else {
       call.operation().failed(call.round(), peer.wallet());

@@ -20,7 +20,6 @@ import io.novakms.quorum.MemoryState;
 import io.novakms.secret.VerifiedSecret;
 import io.novakms.store.DataRecord;
 import io.novakms.store.DataStore;
-import io.novakms.store.RecordScope;
 import io.novakms.store.RecordsUnderSecret;
 import io.novakms.sync.NativeMembers;
 import io.novakms.sync.RecordIntake;
@@ -161,10 +160,7 @@ public final class Claims {
         ClaimPageRequest.TYPE,
         request ->
             member
-                .page(
-                    request.secret(),
-                    ClaimPageRequest.of(request.inner(), request.caller()),
-                    RecordScope.ofProtocol(request.protocol()))
+                .page(request.secret(), ClaimPageRequest.of(request.inner(), request.caller()))
                 .toJson());
   }
 

@@ -8,7 +8,6 @@ import io.novakms.peer.Peer;
 import io.novakms.secret.VerifiedSecret;
 import io.novakms.store.DataRecord;
 import io.novakms.store.KeyRecordName;
-import io.novakms.store.RecordScope;
 import io.novakms.store.RecordsUnderSecret;
 import io.novakms.sync.SyncContext;
 import java.util.Comparator;
@@ -37,7 +36,7 @@ public final class OpenProposals {
     claims.know();
     claims
         .memory
-        .after(Optional.empty(), Integer.MAX_VALUE, RecordScope.ALL)
+        .after(Optional.empty(), Integer.MAX_VALUE)
         .forEach(kept -> note(kept.getKey(), kept.getValue().accepted()));
   }
 

@@ -107,7 +107,7 @@ public final class ProcessWatch {
 
   /**
    * Exchanges only the {@link LossReports} with {@code peer}, which works even if its journal is
-   * not open. Releases before 1.11.0 take it for a {@link #push}. Any thread may call it.
+   * not open. Any thread may call it.
    */
   public CompletableFuture<JsonNode> exchangeReports(Peer peer, VerifiedSecret secret) {
     ObjectNode request = emptyPush().put(DeltaHandler.REPORTS_ONLY, true);

@@ -183,9 +183,7 @@ final class BatchPush implements PushWindow.Push {
   }
 
   private RecordScope scope() {
-    return order.isOurs()
-        ? RecordScope.ofProtocol(tools.context().transport().protocol(order.peer()))
-        : RecordScope.APPS;
+    return order.isOurs() ? RecordScope.ALL : RecordScope.APPS;
   }
 
   private boolean takes(DataRecord record) {

@@ -1,7 +1,6 @@
 package io.novakms.sync.repair;
 
 import io.novakms.message.Hashes;
-import io.novakms.message.LedgerJson;
 import io.novakms.message.NotAcknowledgedException;
 import io.novakms.message.OfferedRecord;
 import io.novakms.message.RepairRequest;
@@ -9,7 +8,6 @@ import io.novakms.message.RepairResponse;
 import io.novakms.model.Wallet;
 import io.novakms.secret.VerifiedSecret;
 import io.novakms.store.DigestView;
-import io.novakms.store.StoreDigest;
 import io.novakms.sync.MergeStats;
 import io.novakms.sync.RecordIntake;
 import java.util.HashSet;
@@ -78,7 +76,7 @@ public final class MissingRecords {
     } else {
       asked = descent.askForSums(width);
     }
-    return LedgerJson.mark(asked.toJson());
+    return asked.toJson();
   }
 
   private Set<Long> held(int bucket) {
@@ -98,18 +96,17 @@ public final class MissingRecords {
       return merge(response.exchange().get());
     }
     if (digest == null) {
-      begin(response.comparison().orElseThrow(), LedgerJson.hasKeyRecords(json));
+      begin(response.comparison().orElseThrow());
     } else {
       descent.compareBuckets(response, digest);
     }
     return 0;
   }
 
-  private void begin(RepairResponse.Comparison comparison, boolean withKeyRecords) {
+  private void begin(RepairResponse.Comparison comparison) {
     Hashes sums =
         comparison.ranges().orElseThrow(() -> new NotAcknowledgedException("it sent no sums"));
-    StoreDigest all = intake.digest(secret);
-    digest = withKeyRecords ? all : all.withoutKeyRecords();
+    digest = intake.digest(secret);
     descent.compareRanges(sums, digest);
     int ranges = descent.rangesLeft();
     if (ranges > FEW_RANGES && ranges * RANGE_BYTES > intake.storedBytes()) {

@@ -15,7 +15,6 @@ import io.novakms.quorum.MemoryState;
 import io.novakms.store.BatchLimit;
 import io.novakms.store.ChangeFeed;
 import io.novakms.store.DigestView;
-import io.novakms.store.RecordScope;
 import io.novakms.store.StoreDigest;
 import io.novakms.store.StoreDigest.Digested;
 import io.novakms.sync.MergeStats;
@@ -83,11 +82,7 @@ public final class RepairHandler implements SyncHandler {
     if (isLoading() || received.transfers.incoming.isHeldAgainst(request.caller())) {
       TransferJson.markBusy(answer);
     }
-    return LedgerJson.mark(keepsKeyRecords(request) ? LedgerJson.markKeyRecords(answer) : answer);
-  }
-
-  private static boolean keepsKeyRecords(SyncRequest request) {
-    return RecordScope.ofProtocol(request.protocol()) == RecordScope.ALL;
+    return LedgerJson.markKeyRecords(answer);
   }
 
   private boolean isLoading() {
@@ -96,15 +91,13 @@ public final class RepairHandler implements SyncHandler {
 
   private RepairResponse answerNow(SyncRequest request) {
     RepairRequest asked = RepairRequest.of(request.inner(), request.caller());
-    StoreDigest all = received.digest(request.secret());
-    DigestView digest = keepsKeyRecords(request) ? all : all.withoutKeyRecords();
+    StoreDigest digest = received.digest(request.secret());
     if (asked.digest().isPresent()) {
       RepairRequest.Digest theirs = asked.digest().get();
       theirs.view().ifPresent(catchUp::learn);
       // Before the sum is read: what comes meanwhile is in it, too.
       MemoryState memory = catchUp.durableState(request.secret().hash());
-      long sum = theirs.sum() + LedgerJson.digest(request.inner());
-      sum += keepsKeyRecords(request) ? LedgerJson.keyRecordDigest(request.inner()) : 0;
+      long sum = theirs.sum() + LedgerJson.keyRecordDigest(request.inner());
       return compare(digest, new RepairRequest.Digest(sum, theirs.view()), request, memory);
     }
     if (!asked.buckets().isEmpty()) {

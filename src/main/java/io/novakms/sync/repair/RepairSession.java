@@ -1,7 +1,6 @@
 package io.novakms.sync.repair;
 
 import io.novakms.message.Hashes;
-import io.novakms.message.LedgerJson;
 import io.novakms.message.NotAcknowledgedException;
 import io.novakms.message.OfferedRecord;
 import io.novakms.message.RecordData;
@@ -17,7 +16,6 @@ import io.novakms.quorum.IncarnationView;
 import io.novakms.quorum.MemoryState;
 import io.novakms.secret.VerifiedSecret;
 import io.novakms.store.BatchLimit;
-import io.novakms.store.DigestView;
 import io.novakms.store.StoreDigest;
 import io.novakms.store.StoreDigest.Digested;
 import io.novakms.sync.MergeStats;
@@ -52,7 +50,7 @@ final class RepairSession {
   private final ReceivedRecords received;
   private final Peer peer;
   private final VerifiedSecret secret;
-  private final StoreDigest all;
+  private final StoreDigest digest;
   private final long incarnation;
   private final Scope scope;
   private final TransferState.Link link;
@@ -60,12 +58,10 @@ final class RepairSession {
   // Read and written by one step after the other.
   private final Descent descent = new Descent();
   private final Deque<ToSend> toSend = new ArrayDeque<>();
-  private DigestView digest;
   private int requests;
   private String process;
   private boolean isPeerBusy;
   private boolean hasYielded;
-  private long keyRecordSum;
   private boolean isSelfInDebt;
   private MemoryState memory;
   private boolean isCaughtUp;
@@ -130,8 +126,7 @@ final class RepairSession {
     this.received = received;
     this.peer = peer;
     this.secret = secret;
-    this.all = received.digest(secret);
-    this.digest = all.withoutKeyRecords();
+    this.digest = received.digest(secret);
     this.incarnation = context.catchUp().incarnation();
     this.memory = MemoryState.unknown(peer.wallet());
   }
@@ -159,7 +154,6 @@ final class RepairSession {
     isSelfInDebt = own.isInDebt();
     Optional<IncarnationView> view = Optional.of(own.view()).filter(reported -> !own.isCaughtUp());
     RepairRequest request = RepairRequest.ofDigest(Ranges.total(digest), view);
-    keyRecordSum = all.sumOfKeyRecords(0, StoreDigest.BUCKETS);
     received.awaitDurable();
     return new Step(request, this::compareRanges);
   }
@@ -188,12 +182,9 @@ final class RepairSession {
   private CompletableFuture<Result> ask(Step step) {
     requests++;
     askedAt = context.ticker().nanos();
-    ObjectNode request = LedgerJson.mark(step.request().toJson());
-    if (step.request().digest().isPresent()) {
-      LedgerJson.writeDigest(request, keyRecordSum);
-      if (isSelfInDebt) {
-        RepairRequest.markFromDebtor(request);
-      }
+    ObjectNode request = step.request().toJson();
+    if (step.request().digest().isPresent() && isSelfInDebt) {
+      RepairRequest.markFromDebtor(request);
     }
     if (!step.request().buckets().isEmpty()) {
       TransferJson.limit(request, limit().weight());
@@ -211,7 +202,6 @@ final class RepairSession {
         json -> {
           requireSameProcess(json);
           isPeerBusy = TransferJson.isBusy(json);
-          digest = LedgerJson.hasKeyRecords(json) ? all : digest;
           step.answered().accept(RepairResponse.of(json, step.request(), peer.wallet()));
           return requests == 1 ? nextIfInScope() : next();
         },

@@ -15,7 +15,6 @@ import io.novakms.secret.VerifiedSecret;
 import io.novakms.store.BatchLimit;
 import io.novakms.store.ChangeBatch;
 import io.novakms.store.ChangeFeed;
-import io.novakms.store.RecordScope;
 import io.novakms.sync.Payload;
 import io.novakms.sync.SyncHandler;
 import io.novakms.sync.SyncRequest;
@@ -68,10 +67,7 @@ public final class SnapshotPageHandler implements SyncHandler {
             Payload.batch(Math.min(asked.limit().orElse(most), most), settings.maxPayloadBytes()),
             request.inner());
     boolean isEmpty = TransferJson.isWithoutRecords(request.inner());
-    ChangeBatch page =
-        isEmpty
-            ? new ChangeBatch(List.of(), from, true)
-            : read(from, limit, RecordScope.ofProtocol(request.protocol()));
+    ChangeBatch page = isEmpty ? new ChangeBatch(List.of(), from, true) : read(from, limit);
     UUID epoch = feed.epoch();
     ObjectNode response =
         new SnapshotPageResponse(
@@ -89,12 +85,12 @@ public final class SnapshotPageHandler implements SyncHandler {
     return isEmpty ? TransferJson.markWithoutRecords(response) : response;
   }
 
-  private ChangeBatch read(long from, BatchLimit limit, RecordScope scope) {
+  private ChangeBatch read(long from, BatchLimit limit) {
     try {
       ChangeBatch page = new ChangeBatch(List.of(), from, true);
       // The peer would take an empty page that is not the last one for a lack of progress.
       while (page.changes().isEmpty() && page.more()) {
-        page = feed.after(page.position(), origin -> false, scope, limit);
+        page = feed.after(page.position(), origin -> false, limit);
       }
       return page;
     } catch (IllegalArgumentException e) {

@@ -8,13 +8,13 @@ import io.novakms.model.Reason;
 import io.novakms.model.SecretHash;
 import io.novakms.model.Wallet;
 import io.novakms.peer.Peer;
+import io.novakms.peer.PeerKind;
 import io.novakms.peer.PeerSet;
 import io.novakms.peer.PeerStatus;
 import io.novakms.quorum.CatchUp;
 import io.novakms.secret.SecretStatus;
 import io.novakms.secret.SecretStatus.Origin;
 import io.novakms.secret.VerifiedSecret;
-import io.novakms.store.RecordScope;
 import io.novakms.store.SwitchOutcome;
 import io.novakms.sync.RecordIntake;
 import io.novakms.sync.SyncContext;
@@ -395,8 +395,7 @@ public final class SnapshotPull {
 
   /** With the snapshot of such a member, this node would open without the cluster's locks. */
   private boolean lacksKeyRecords(Peer peer) {
-    return context.transport().kind(peer).counts()
-        && RecordScope.ofProtocol(context.transport().protocol(peer)) != RecordScope.ALL;
+    return context.transport().kind(peer) == PeerKind.NATIVE;
   }
 
   /** Whether {@code peer} has now given its whole snapshot. */

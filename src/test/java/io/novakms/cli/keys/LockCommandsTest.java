@@ -72,7 +72,7 @@ class LockCommandsTest {
     Result declined = shell().typing("no").run("key", "min-generation", 1, "--app", 2);
     assertThat(declined.status()).isEqualTo(2);
     assertThat(declined.err())
-        .contains("Generation 0: ", "1.11.0", "Nothing was changed")
+        .contains("Generation 0: ", "Capsule runtime", "Nothing was changed")
         .doesNotContain("Generation 1: ");
     assertThat(key("min-generation", 2, "--yes").err()).contains("from 0 to 1");
     shell().run("derive", "disk").ok();

@@ -2,7 +2,6 @@ package io.novakms.cli.node;
 
 import static io.novakms.admin.AdminOperation.ROTATE_CHECK;
 import static io.novakms.admin.AdminOperation.ROTATE_CONFIRM;
-import static io.novakms.admin.AdminOperation.ROTATE_PREPARE;
 import static io.novakms.admin.AdminOperation.ROTATE_PREPARE_EXPOSED;
 import static io.novakms.admin.AdminOperation.STATUS;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -21,21 +20,13 @@ class RotatePrepareCommandTest {
   private final ExposedNode node = new ExposedNode();
 
   @Test
-  void acceptedExposureUsesTheOnlyOperationOfRelease1110() {
-    assertThat(prepare("rotate", "prepare", "--accept-exposure")).isEqualTo(ExitCode.OK);
-    assertThat(node.calls).containsExactly(STATUS, ROTATE_CHECK, ROTATE_PREPARE, ROTATE_CONFIRM);
-  }
-
-  @Test
-  void commandRefusesAnExposureThatRelease1110WouldAccept() {
+  void exposureIsRefusedBeforeAnythingIsPrepared() {
     assertThat(prepare("rotate", "prepare")).isEqualTo(ExitCode.REFUSED);
     assertThat(node.calls).containsExactly(STATUS, ROTATE_CHECK);
   }
 
   @Test
-  void acceptedExposureIsStatedToANodeThatRefusesExposures() {
-    node.check.put("refuses_exposures", true);
-
+  void acceptedExposureIsStatedToTheNode() {
     assertThat(prepare("rotate", "prepare", "--accept-exposure")).isEqualTo(ExitCode.OK);
     assertThat(node.calls)
         .containsExactly(STATUS, ROTATE_CHECK, ROTATE_PREPARE_EXPOSED, ROTATE_CONFIRM);
@@ -45,7 +36,6 @@ class RotatePrepareCommandTest {
     return new TestShell().parse(RotatePrepareCommand.class, arguments).run(node);
   }
 
-  /** Its check has the fields of release 1.11.0, as listed in {@code released/surface/jmx.txt}. */
   private static final class ExposedNode implements NodeAccess {
     private static final String HASH = "0x" + "5a".repeat(32);
 

@@ -71,17 +71,6 @@ class PreparationSafeguardsTest {
   }
 
   @Test
-  void memberWithoutHybridSealingIsAnExposureButASilentOneIsNot() {
-    String exposure = second.wallet + " would receive the new generation under P-384 alone";
-    second.hybrid = Optional.empty();
-    assertThat(first.rotations.check().exposures()).anyMatch(text -> text.contains(exposure));
-
-    second.drops = step("status");
-
-    assertThat(first.rotations.check().exposures()).noneMatch(text -> text.contains(exposure));
-  }
-
-  @Test
   void memberWithoutRequireIsNamed() {
     first.hybrid = Optional.of(new HybridStanding(true, Map.of()));
 
@@ -113,8 +102,6 @@ class PreparationSafeguardsTest {
 
   @Test
   void exposurePreventsOnlyAPreparationThatHasNotAcceptedIt() {
-    second.hybrid = Optional.empty();
-
     assertRefused(first.rotations::prepareUnlessExposed, "under P-384 alone");
     assertRefused(first.rotations::prepareUnlessExposed, "--accept-exposure");
 

@@ -8,13 +8,11 @@ import io.novakms.message.RecordKey;
 import io.novakms.message.RecordStamp;
 import io.novakms.model.AppId;
 import io.novakms.store.DataRecord;
-import io.novakms.store.RecordScope;
 import io.novakms.store.VectorClock;
 import io.novakms.sync.claim.ClaimMemory.Taken;
 import io.novakms.testing.ManualTime;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
@@ -129,9 +127,9 @@ class ClaimMemoryTest {
     }
 
     List<RecordKey> first =
-        memory.after(Optional.empty(), 2, RecordScope.ALL).stream().map(e -> e.getKey()).toList();
+        memory.after(Optional.empty(), 2).stream().map(e -> e.getKey()).toList();
     assertThat(first).extracting(RecordKey::key).containsExactly("a", "b");
-    assertThat(memory.after(Optional.of(first.get(1)), 2, RecordScope.ALL))
+    assertThat(memory.after(Optional.of(first.get(1)), 2))
         .extracting(entry -> entry.getKey().key())
         .containsExactly("c");
   }
@@ -162,16 +160,6 @@ class ClaimMemoryTest {
     }
 
     assertThat(promise(new RecordKey(KEY.app(), "other"), 5, 1)).isEqualTo(Taken.YES);
-  }
-
-  @Test
-  void pageWithoutLedgersHasAllOtherClaims() {
-    promise(KEY, 5, 1);
-    promise(ClaimCluster.LEDGER, 5, 1);
-
-    assertThat(memory.after(Optional.empty(), 2, RecordScope.APPS))
-        .map(Map.Entry::getKey)
-        .containsExactly(KEY);
   }
 
   /** Takes over 40 MiB of one app's proposals from another member, and returns their keys. */

@@ -26,7 +26,6 @@ import io.novakms.simulation.RegisterHistory.Call;
 import io.novakms.simulation.RegisterHistory.Kind;
 import io.novakms.store.DataRecord;
 import io.novakms.store.DataStore;
-import io.novakms.store.RecordScope;
 import io.novakms.store.RecordsUnderSecret;
 import io.novakms.store.Stamping;
 import io.novakms.store.StoreLimits;
@@ -637,7 +636,7 @@ public final class RegisterExploration {
       send(
           from,
           () -> {
-            ClaimPageResponse page = from.part.page(SECRET, request, RecordScope.ALL);
+            ClaimPageResponse page = from.part.page(SECRET, request);
             from.reply(this, asked, () -> take(page, from.wallet, begun));
           });
     }

@@ -232,7 +232,7 @@ class SnapshotHandlersTest {
   }
 
   @Test
-  void nodesStillListTheNamesThatThePreviousReleaseReads() {
+  void nodesStillListTheReleasedNames() {
     assertThat(ProtocolNumber.NAMES)
         .containsExactly(
             "snapshot_page",

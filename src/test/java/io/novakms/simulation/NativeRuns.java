@@ -6,41 +6,32 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Runs of a cluster in which some members run the previous release or are native, as in the middle
- * of an upgrade: {@code -Dsim.releases=true}. Messages come twice, and the chain's providers are
- * behind, but no member loses its memory: so nothing that any member answered may be said to be
- * absent, and each node has to catch up soon.
+ * Runs of a cluster with native members: {@code -Dsim.native=true}. Messages come twice, and the
+ * chain's providers are behind, but no member loses its memory: so nothing that any member answered
+ * may be said to be absent, and each node has to catch up soon.
  */
-final class Releases {
+final class NativeRuns {
   /** How long a node may be open before it has caught up: some ticks, each with a pull. */
   private static final Duration CATCH_UP_TIME = Duration.ofSeconds(90);
 
   private final Cluster cluster;
   private final Map<Machine, Long> silent = new HashMap<>();
 
-  Releases(Cluster cluster) {
+  NativeRuns(Cluster cluster) {
     this.cluster = cluster;
   }
 
-  /**
-   * The members that do not run this release.
-   *
-   * @param previous how many machines look like release 1.11.0
-   * @param natives how many native nodes there are beside them
-   */
-  record Mix(int previous, int natives) {}
-
-  static boolean areMixed() {
-    return Boolean.getBoolean("sim.releases");
+  static boolean areOn() {
+    return Boolean.getBoolean("sim.native");
   }
 
   /**
-   * The run of {@code seed}; where releases are mixed, the next one without members that lie or
-   * forget and with room for what all members take, and without the faults that cost a memory.
+   * The run of {@code seed}; with native members, the next one without members that lie or forget
+   * and with room for what all members take, and without the faults that cost a memory.
    */
   static Plan plan(long seed, Duration time, int nodes) {
     Plan plan = Plan.of(seed, time, nodes);
-    if (!areMixed()) {
+    if (!areOn()) {
       return plan;
     }
     while (plan.hasLiar() || plan.deployed() || plan.hasSmallQuota()) {
@@ -62,20 +53,14 @@ final class Releases {
     return plan.with(Math.min(plan.nodes(), 3), plan.time(), plan.apps(), rates);
   }
 
-  /** Who is in the cluster of {@code plan} beside nodes of this build; nobody, where none is to. */
-  static Mix mix(Plan plan) {
-    if (!areMixed()) {
-      return new Mix(0, 0);
-    }
-    Chance chance = new Chance(plan.seed()).of("releases");
-    int previous = chance.below(plan.nodes());
-    boolean hasNatives = previous == 0 || Boolean.getBoolean("sim.native");
-    return new Mix(previous, hasNatives ? chance.between(1, 2) : 0);
+  /** Returns the number of native members in the cluster of {@code plan}. */
+  static int natives(Plan plan) {
+    return areOn() ? new Chance(plan.seed()).of("releases").between(1, 2) : 0;
   }
 
   /** Holds each open node to catching up. */
   void look(Machine machine) {
-    if (!areMixed() || !machine.isOpen() || machine.node().catchUp().status().isCaughtUp()) {
+    if (!areOn() || !machine.isOpen() || machine.node().catchUp().status().isCaughtUp()) {
       silent.remove(machine);
       return;
     }

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.novakms.model.AppId;
 import io.novakms.model.Reason;
+import io.novakms.model.Wallet;
 import io.novakms.node.Finding;
 import io.novakms.node.NodeFindings;
 import io.novakms.simulation.AppClient.Reply;
@@ -18,10 +19,10 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The start of key records, and locks beside members that are native or run release 1.11.0. */
+/** The start of key records, and locks beside native members. */
 @Tag("ci")
 @Tag("mutation")
-class LocksBesideOlderMembersTest {
+class LocksBesideNativeMembersTest {
   private static final Map<String, String> JOURNALS = Map.of("KMS_DATA_DIR", "/data");
   private static final Duration MINUTE = Duration.ofMinutes(1);
   private static final String FINDING = "member_ignores_locks";
@@ -35,94 +36,59 @@ class LocksBesideOlderMembersTest {
   }
 
   @Test
-  void nothingIsWrittenUntilAllMembersAreUpgradedAtOnceAndThenItStaysOn() {
+  void nothingIsWrittenUntilTheNativeMemberHasLeftAndThenItStaysOn() {
     start(0, JOURNALS);
     for (int i = 0; i < 3; i++) {
-      cluster.add().runPreviousRelease(true);
+      cluster.add();
     }
-    cluster.nodes().serving();
-    cluster.awaitSettled();
-    upgrade(node(0));
-    upgrade(node(1));
+    Wallet legacy = cluster.nodes().servingBesideNativeMember();
+    cluster.pass(MINUTE.multipliedBy(2));
 
     Reply refused = owner.disable(node(0), "agent");
     assertThat(refused.code()).isEqualTo("upgrade_pending");
-    assertThat(refused.message()).contains(node(2).wallet().address());
-
-    // The last statement that the first node has of this one is that of the new release.
-    node(1).kill();
-    upgrade(node(2));
-    node(1).runPreviousRelease(true);
-    node(1).start();
-    cluster.pass(MINUTE);
+    assertThat(refused.message()).contains(legacy.address());
     assertThat(cluster.machines()).allMatch(node -> keyRecords(node).isEmpty());
 
-    upgrade(node(1));
+    cluster.nodes().removeLegacyMembers();
+    cluster.pass(MINUTE.multipliedBy(3));
     assertThat(cluster.machines()).allMatch(node -> keyRecords(node).contains("started/0"));
+
     node(2).kill();
-    upgrade(node(0));
+    node(0).kill();
+    node(0).start();
+    cluster.pass(MINUTE);
     // A restarted member takes part in claims only once it has heard from both others.
     assertThat(owner.disable(node(0), "agent").code()).isEqualTo("undecided");
   }
 
   @Test
-  void previousReleaseServesWithoutKeyRecordsAndPreventsTheFirstLock() {
-    start(2, Map.of());
+  void nativeMemberPreventsTheFirstLock() {
+    start(3, Map.of());
     ok(owner.disable(node(0), "agent"));
     ok(owner.enable(node(0), "agent"));
-    ok(cluster.put(node(0), "key", "value", false));
-
-    Machine older = addPrevious();
-    cluster.awaitSettled();
-    ok(owner.send(node(0), "locks/list", LockCalls.object()));
+    cluster.nodes().addLegacyMember();
     cluster.pass(MINUTE.multipliedBy(3));
 
-    ok(cluster.getOwn(older, "key"));
-    assertThat(keyRecords(older)).isEmpty();
-    assertThat(node(0).node().repair().isComplete()).isTrue();
+    ok(owner.send(node(0), "locks/list", LockCalls.object()));
     assertThat(findings(node(0))).doesNotContain(FINDING);
-    Reply refused = owner.disable(node(0), "agent");
-    assertThat(refused.code()).isEqualTo("upgrade_pending");
-    assertThat(refused.message()).contains(older.wallet().address());
+    assertThat(owner.disable(node(0), "agent").code()).isEqualTo("upgrade_pending");
   }
 
   @Test
-  void previousReleaseGetsNoSecretWhileALockExists() {
+  void nativeMemberGetsNoSecretWhileALockExists() {
     start(3, Map.of());
     ok(owner.disable(node(0), "agent"));
 
-    Machine older = addPrevious();
+    Machine legacy = addAskingAsNative();
     cluster.pass(MINUTE.multipliedBy(2));
 
-    assertThat(cluster.status(older).at("/node/master_secret_initialized").asString())
+    assertThat(cluster.status(legacy).at("/node/master_secret_initialized").asString())
         .isEqualTo("false");
     assertThat(cluster.machines()).anyMatch(node -> findings(node).contains(FINDING));
     ok(owner.enable(node(0), "agent"));
-    cluster.awaitServing(older);
-    assertThat(cluster.machines()).noneMatch(node -> findings(node).contains(FINDING));
-  }
-
-  @Test
-  void memberThatGoesBackWithItsSecretGetsNoDataUntilItIsUpgraded() {
-    start(3, JOURNALS);
-    ok(owner.disable(node(0), "agent"));
-    Machine older = node(2);
-    older.kill();
-    older.disk().removeAll();
-    older.runPreviousRelease(true);
-    older.start();
+    cluster.nodes().becomes(() -> legacy.offeredSecret().isPresent());
     cluster.pass(MINUTE);
-
-    ok(cluster.put(node(0), "key", "value", false));
-    cluster.pass(MINUTE.multipliedBy(2));
-
-    assertThat(older.isOpen()).isFalse();
-    assertThat(older.allRecords()).isEmpty();
-    assertThat(findings(node(0))).contains(FINDING);
-    assertThat(pending(owner.disable(node(0), "other"))).containsExactly(older.wallet().address());
-    upgrade(older);
-    cluster.awaitServing(older);
-    assertThat(owner.derive(older, "other")).isEqualTo("key_disabled");
+    assertThat(cluster.machines()).noneMatch(node -> findings(node).contains(FINDING));
   }
 
   @Test
@@ -137,20 +103,19 @@ class LocksBesideOlderMembersTest {
     empty.start();
     cluster.nodes().becomes(() -> empty.isClosedFor(Reason.AWAITING_SNAPSHOT));
 
-    Machine older = addPrevious();
+    Machine legacy = addAskingAsNative();
     cluster.pass(MINUTE.multipliedBy(2));
 
     assertThat(keyRecords(empty)).isEmpty();
-    assertThat(cluster.status(older).at("/node/master_secret_initialized").asString())
+    assertThat(cluster.status(legacy).at("/node/master_secret_initialized").asString())
         .isEqualTo("false");
   }
 
   @Test
-  void snapshotOfThePreviousReleaseIsTheLastResort() {
+  void snapshotOfANativeMemberIsTheLastResort() {
     start(2, Map.of());
     cluster.pass(MINUTE);
-    Machine older = addPrevious();
-    cluster.awaitSettled();
+    cluster.nodes().addLegacyMember();
 
     // By then no claim carries a key record any more.
     cluster.pass(MINUTE.multipliedBy(11));
@@ -171,7 +136,6 @@ class LocksBesideOlderMembersTest {
     cluster.nodes().becomes(node(1)::isOpen);
 
     assertThat(keyRecords(node(1))).contains("started/0");
-    assertThat(keyRecords(older)).isEmpty();
   }
 
   @Test
@@ -196,18 +160,11 @@ class LocksBesideOlderMembersTest {
     owner = new LockCalls(cluster);
   }
 
-  private Machine addPrevious() {
+  private Machine addAskingAsNative() {
     Machine added = cluster.add();
-    added.runPreviousRelease(true);
+    added.askAsNative();
     added.start();
     return added;
-  }
-
-  private void upgrade(Machine node) {
-    node.kill();
-    node.runPreviousRelease(false);
-    node.start();
-    cluster.pass(MINUTE);
   }
 
   private List<String> findings(Machine node) {
