@@ -2,12 +2,12 @@ package io.novakms.registrar;
 
 import io.novakms.disk.Presence;
 import io.novakms.model.AppId;
+import io.novakms.model.ChainIds;
 import io.novakms.model.KmsException;
 import io.novakms.model.Wallet;
 import io.novakms.registrar.Account.Receipt;
 import io.novakms.registry.AppListing;
 import io.novakms.safety.PublishedKeys;
-import io.novakms.tool.ChainPace;
 import io.novakms.tool.ClusterSettings;
 import io.novakms.tool.OwnedContracts;
 import io.novakms.tool.ToolException;
@@ -85,7 +85,7 @@ final class Deployment {
 
   private void requireSecretKey() {
     Wallet wallet = owner.account().wallet();
-    if (PublishedKeys.contains(wallet) && !ChainPace.isDevelopment(owner.chainId())) {
+    if (PublishedKeys.contains(wallet) && !ChainIds.isDevelopment(owner.chainId())) {
       throw new ToolException(
           ("The private key of " + wallet + " is published, and chain " + owner.chainId())
               + " is not a development chain (id 31337 or 1337), so anyone could register a node"

@@ -52,14 +52,6 @@ public record ChainPace(BigInteger id, Production production, Optional<Duration>
     ON_DEMAND
   }
 
-  /**
-   * Returns whether {@code id} is that of a development chain: anvil's and Hardhat's, or that of
-   * geth's development mode. Every other chain counts as public.
-   */
-  public static boolean isDevelopment(BigInteger id) {
-    return id.equals(BigInteger.valueOf(31_337)) || id.equals(BigInteger.valueOf(1_337));
-  }
-
   /** Returns whether a node would wait in vain for the next block. */
   public boolean lacksBlocks() {
     return production == Production.STOPPED || production == Production.ON_DEMAND;

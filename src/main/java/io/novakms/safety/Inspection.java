@@ -9,7 +9,7 @@ import java.util.Set;
 /** Collects the findings of a check, and the items that it could not check. Not thread-safe. */
 public final class Inspection {
   /** Tells the command which rules a node has. */
-  public static final long REVISION = 5;
+  public static final long REVISION = 6;
 
   private final Set<Finding> findings = new LinkedHashSet<>();
   private final List<String> unchecked = new ArrayList<>();

@@ -1,6 +1,5 @@
 package io.novakms.store;
 
-
 /** The records that a peer keeps, and may therefore be sent. */
 public enum RecordScope {
   /** Only the apps' records: a native node. */

@@ -143,6 +143,7 @@ class KubernetesDocIT {
             page,
             "--threshold 2",
             "--threshold 2 --set KMS_BACKUP_OPERATORS=$GETH_ADDRESS --set KMS_WARM_UP_SECONDS=0"
+                + " --set KMS_ALLOW_TMPFS=true"
                 + " --set JAVA_TOOL_OPTIONS=-XX:TieredStopAtLevel=1"
                 + " --set NODE_URL=http://chain.example:8545 --set KMS_BACKUP_MAX_AGE_DAYS=30"
                 + " --set HTTP_PROXY=http://$GATEWAY:3128 --set HTTPS_PROXY=http://$GATEWAY:3128");

@@ -1,5 +1,6 @@
 package io.novakms.cli.node;
 
+import io.novakms.model.ChainIds;
 import io.novakms.node.BlockFindings;
 import io.novakms.registry.rpc.ChainException;
 import io.novakms.registry.rpc.RpcCall;
@@ -15,10 +16,16 @@ import java.util.function.Consumer;
 
 /** Checks that the chain makes the blocks that the members' settings need. */
 record BlockRules(List<MemberSafety> members, Inspection found) {
-  /** Watches the chain, and tells {@code progress} if that takes time. */
-  void check(PatientRpc rpc, Consumer<String> progress) {
+  /**
+   * Watches the chain, and tells {@code progress} if that takes time.
+   *
+   * @return whether the provider has reported the id of a development chain
+   */
+  boolean check(PatientRpc rpc, Consumer<String> progress) {
+    boolean isDevelopment = false;
     try {
       BigInteger id = rpc.quantity(RpcCall.of("eth_chainId"));
+      isDevelopment = ChainIds.isDevelopment(id);
       check(ChainPace.measure(rpc.provider(), id, rpc::read, Clock.systemUTC(), progress));
     } catch (ChainException e) {
       found.warn(
@@ -27,6 +34,7 @@ record BlockRules(List<MemberSafety> members, Inspection found) {
           "If it makes no empty blocks, nodes close or miss removals.",
           "Try again, or use a provider that returns earlier blocks.");
     }
+    return isDevelopment;
   }
 
   private void check(ChainPace pace) {

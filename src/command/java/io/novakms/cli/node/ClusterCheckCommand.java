@@ -96,7 +96,9 @@ final class ClusterCheckCommand extends Subcommand {
           new OwnedContracts(
               new PatientRpc(provider), settings.appRegistry(), settings.kmsRegistry());
       new OwnerRules(contracts, found).check(settings);
-      new BlockRules(members, found).check(new PatientRpc(provider), output()::progress);
+      boolean isDevelopmentChain =
+          new BlockRules(members, found).check(new PatientRpc(provider), output()::progress);
+      new UpgradeRules(members, found).check(!isDevelopmentChain);
       FOR_A_PERSON.forEach(found::skip);
       return report(status, members, found);
     }

@@ -2,6 +2,7 @@ package io.novakms.cli.setup;
 
 import io.novakms.cli.Output;
 import io.novakms.config.KmsConfig;
+import io.novakms.model.ChainIds;
 import io.novakms.node.BlockFindings;
 import io.novakms.node.Finding;
 import io.novakms.registry.rpc.ChainException;
@@ -119,7 +120,7 @@ final class ChainSurvey {
 
   /** Returns whether a provider has reported the id of a development chain. */
   boolean hasDevelopmentId() {
-    return pace.map(ChainPace::id).filter(ChainPace::isDevelopment).isPresent();
+    return pace.map(ChainPace::id).filter(ChainIds::isDevelopment).isPresent();
   }
 
   /** Development chains have no TLS, so a provider with TLS is taken to count calls. */
