@@ -57,6 +57,15 @@ class LockCommandsTest {
   }
 
   @Test
+  void lockOnEncryptionCoversFormat1() {
+    shell().run("derive", "nova-kms/encrypt/v1").ok();
+
+    key("disable", "nova-kms/encrypt/v2").ok();
+
+    assertThat(shell().run("derive", "nova-kms/encrypt/v1").err()).contains("was disabled by");
+  }
+
+  @Test
   void enableFailsWhileAShorterNameCoversTheKey() {
     key("disable", "agent", "--unused").ok();
 
