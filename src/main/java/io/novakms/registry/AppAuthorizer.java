@@ -212,6 +212,8 @@ public final class AppAuthorizer {
     } catch (KmsException e) {
       if (isRefusal(e)) {
         permissions.remove(wallet);
+      }
+      if (isAboutWallet(e)) {
         refusals.put(wallet, e);
         formerRefusals.put(wallet, true);
       }
@@ -226,7 +228,7 @@ public final class AppAuthorizer {
       if (!(e.getCause() instanceof KmsException failure)) {
         throw new IllegalStateException("a wallet can't be looked up", e.getCause());
       }
-      throw isRefusal(failure)
+      throw isAboutWallet(failure)
           ? again(failure)
           : unavailable("the registry can't be asked", failure);
     } catch (TimeoutException e) {
@@ -240,6 +242,11 @@ public final class AppAuthorizer {
   /** Whether the registry refused, rather than failed. */
   static boolean isRefusal(KmsException failure) {
     return failure.kind() == Kind.FORBIDDEN || failure.kind() == Kind.UNAUTHORIZED;
+  }
+
+  /** Returns whether another reading would fail in the same way, and only for this wallet. */
+  private static boolean isAboutWallet(KmsException failure) {
+    return isRefusal(failure) || failure instanceof MissingBlockException;
   }
 
   /** An exception belongs to one thread, and a refusal may be for many. */

@@ -2,7 +2,9 @@ package io.novakms.registry;
 
 import io.novakms.model.AppId;
 import io.novakms.model.KmsException;
+import io.novakms.model.Wallet;
 import java.util.List;
+import java.util.Optional;
 
 /** Remembers the removals that look-ups have shown. No method waits. */
 public interface RemovalLog {
@@ -10,7 +12,10 @@ public interface RemovalLog {
   RemovalLog NONE =
       new RemovalLog() {
         @Override
-        public void note(Removal removal, State state) {}
+        public void note(Removal removal, boolean hasEnded) {}
+
+        @Override
+        public void judged(Wallet wallet, Optional<Removal> lost) {}
 
         @Override
         public List<Removal> of(AppId app) {
@@ -23,18 +28,20 @@ public interface RemovalLog {
         }
       };
 
-  /** What a reading has shown about a removal. */
-  enum State {
-    /** The subject is removed. */
-    IN_FORCE,
-    /** The subject was reinstated after that block, or registered anew. */
-    ENDED,
-    /** The subject may call, and the chain has lost that block. */
-    UNDONE
-  }
+  /**
+   * Takes a removal that a reading has shown.
+   *
+   * @param hasEnded true if the subject was reinstated after that block, or registered anew
+   */
+  void note(Removal removal, boolean hasEnded);
 
-  /** Takes the result of a reading. */
-  void note(Removal removal, State state);
+  /**
+   * Takes the outcome of a look-up.
+   *
+   * @param lost the lost removal for which {@code wallet} is refused; empty if the registry itself
+   *     admits or refuses it
+   */
+  void judged(Wallet wallet, Optional<Removal> lost);
 
   /**
    * Returns the removals in {@code app} that have not ended.

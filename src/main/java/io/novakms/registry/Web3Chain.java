@@ -336,6 +336,11 @@ public final class Web3Chain
     removals = log;
   }
 
+  /** Returns how often the chain has gone back by more than a few blocks. Sends no request. */
+  public long setbacks() {
+    return reads.setbacks();
+  }
+
   @Override
   public AppCaller find(Wallet wallet) {
     return findAll(List.of(wallet)).get(0).get();
@@ -378,9 +383,7 @@ public final class Web3Chain
   private AppCaller admit(Wallet wallet, Reading reading, RemovalCheck check) {
     renewal.forget(wallet);
     CallerPlan plan = new CallerPlan(apps, wallet);
-    check.note(plan);
-    AppCaller caller = judge(plan, reading);
-    check.require(plan, caller);
+    AppCaller caller = check.admit(plan, () -> judge(plan, reading));
     renewal.remember(wallet, reading.answers());
     return caller;
   }

@@ -21,8 +21,13 @@ final class RemovalGraph {
                 // Until it first opens, a node may lack its journal and the members' records.
                 () -> node.gate.lastVerifiedSecret().filter(_ -> node.gate.openings() > 0),
                 node.tee::wallet,
-                () -> node.members.current().peers().isEmpty()));
-    this.upkeep = new RemovalUpkeep(removals, registry.chain, node.scheduler, node.ticker);
+                // Several providers have to agree, so none can invent a removal.
+                () ->
+                    node.config.chain().urls().size() > 1
+                        || node.members.current().peers().isEmpty()));
+    this.upkeep =
+        new RemovalUpkeep(
+            removals, registry.chain, registry.chain::setbacks, node.scheduler, node.ticker);
     registry.chain.follow(removals);
   }
 }

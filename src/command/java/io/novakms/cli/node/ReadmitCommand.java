@@ -15,7 +15,8 @@ import tools.jackson.databind.node.ObjectNode;
     name = "readmit",
     description =
         "Serve an instance, version or app again whose removal the chain has lost. The nodes refuse"
-            + " it until then. This applies to every member.",
+            + " it until then. This applies to every member, unless one is native or older than 2.0.0:"
+            + " then repeat it at each node.",
     footer = {
       "  nova-kms node readmit 7 0x5aAeb6053F3E94C9b9A09f33669435E7Ef1BeAed --dir node-1",
       "  nova-kms node readmit 7 version-2 --node https://kms-1.example.org --key operator.json"

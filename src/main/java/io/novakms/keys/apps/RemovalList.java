@@ -3,7 +3,6 @@ package io.novakms.keys.apps;
 import io.novakms.model.Wallet;
 import io.novakms.registry.Removal;
 import io.novakms.registry.rpc.ChainBlock;
-import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -13,8 +12,11 @@ import java.util.stream.Stream;
 record RemovalList(List<SeenRemoval> entries) {
   static final RemovalList EMPTY = new RemovalList(List.of());
 
-  /** An entry follows the newest block this often, so that refused calls cause few writes. */
-  private static final Duration RENEWAL = Duration.ofMinutes(1);
+  /** The time comes first, because a restored chain has later blocks of a lower height. */
+  static final Comparator<Removal> BY_BLOCK =
+      Comparator.comparing(
+          Removal::block,
+          Comparator.comparing(ChainBlock::timestamp).thenComparingLong(ChainBlock::number));
 
   /** Versions and the app come first, because each stands for many instances. */
   static final Comparator<Removal> KEPT_FIRST =
@@ -37,16 +39,15 @@ record RemovalList(List<SeenRemoval> entries) {
   /**
    * Adds what a member has seen. A lagging provider's older block never replaces a newer one.
    *
-   * @param witness that member; empty if the cluster has no other
-   * @param isUrgent whether the entry's block is known to be lost
+   * @param witness that member; empty if its word is enough
    */
-  RemovalList with(Removal seen, Optional<Wallet> witness, boolean isUrgent) {
+  RemovalList with(Removal seen, Optional<Wallet> witness) {
     SeenRemoval next =
         find(seen.subject())
             .map(
                 old ->
                     new SeenRemoval(
-                        supersedes(seen, old.removal(), isUrgent) ? seen : old.removal(),
+                        BY_BLOCK.compare(seen, old.removal()) > 0 ? seen : old.removal(),
                         old.soleWitness().equals(witness) ? witness : Optional.empty()))
             .orElse(new SeenRemoval(seen, witness));
     return new RemovalList(
@@ -58,7 +59,7 @@ record RemovalList(List<SeenRemoval> entries) {
   /** Drops the entry of {@code ended}, unless a member has seen the subject removed since. */
   RemovalList ending(Removal ended) {
     return find(ended.subject())
-        .filter(old -> !old.removal().block().timestamp().isAfter(ended.block().timestamp()))
+        .filter(old -> BY_BLOCK.compare(old.removal(), ended) <= 0)
         .map(_ -> without(ended.subject()))
         .orElse(this);
   }
@@ -72,13 +73,15 @@ record RemovalList(List<SeenRemoval> entries) {
     return new RemovalList(entries.stream().limit(max).toList());
   }
 
-  private static boolean supersedes(Removal seen, Removal old, boolean isUrgent) {
-    ChainBlock now = seen.block();
-    Duration later = Duration.between(old.block().timestamp(), now.timestamp());
-    boolean hasGoneBack = later.isPositive() && now.number() <= old.block().number();
-    return isUrgent
-        || hasGoneBack
-        || later.compareTo(RENEWAL) >= 0
-        || seen.since().compareTo(old.since()) > 0;
+  /** Returns whether the lists differ at most in the entries' blocks. */
+  boolean hasSameSubjects(RemovalList other) {
+    return entries.size() == other.entries.size()
+        && entries.stream()
+            .allMatch(
+                entry ->
+                    other
+                        .find(entry.removal().subject())
+                        .filter(same -> same.soleWitness().equals(entry.soleWitness()))
+                        .isPresent());
   }
 }

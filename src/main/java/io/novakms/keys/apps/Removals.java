@@ -24,7 +24,6 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * Keeps the removals that members have seen in the key records {@code removals/APP}
@@ -41,6 +40,7 @@ public final class Removals implements RemovalLog {
 
   private static final int MAX_IF_CROWDED = 8;
   private static final int MAX_UNSTORED_APPS = 1_000;
+  private static final int MAX_REFUSED = 1_000;
   private static final String KIND = "removals";
   private static final System.Logger LOG = LogContext.logger("io.novakms.registry");
 
@@ -53,18 +53,20 @@ public final class Removals implements RemovalLog {
       new ConcurrentSkipListMap<>(Comparator.comparing(AppId::value));
 
   private final Set<AppId> writing = ConcurrentHashMap.newKeySet();
-  private final Set<Removal> undone = ConcurrentHashMap.newKeySet();
+
+  /** The wallets that this node refuses although the registry admits them. */
+  private final Map<Wallet, Removal> refused = new ConcurrentSkipListMap<>();
 
   /**
    * What the records need to know about this node.
    *
    * @param secret returns the master secret; empty while the node may lack its records
-   * @param isAlone returns whether the cluster has no other member
+   * @param isConclusive returns whether what this node sees needs no second member
    */
   public record Node(
       Supplier<Optional<VerifiedSecret>> secret,
       Supplier<Wallet> wallet,
-      BooleanSupplier isAlone) {}
+      BooleanSupplier isConclusive) {}
 
   private record Note(Removal removal, boolean hasEnded) {}
 
@@ -76,20 +78,25 @@ public final class Removals implements RemovalLog {
   }
 
   @Override
-  public void note(Removal removal, State state) {
-    switch (state) {
-      case IN_FORCE, ENDED -> remember(new Note(removal, state == State.ENDED));
-      case UNDONE -> {
-        if (undone.add(removal)) {
-          LOG.log(
-              Level.ERROR,
-              "{0}: the chain has lost the removal of {1}, which stays refused. Repeat the removal,"
-                  + " or run ''{2}''",
-              UNDONE,
-              removal.describe(),
-              removal.consent());
-        }
-      }
+  public void note(Removal removal, boolean hasEnded) {
+    if (unstored.containsKey(removal.app()) || unstored.size() < MAX_UNSTORED_APPS) {
+      Map<String, Note> added = Map.of(removal.subject(), new Note(removal, hasEnded));
+      unstored.merge(removal.app(), added, Removals::newest);
+    }
+  }
+
+  @Override
+  public void judged(Wallet wallet, Optional<Removal> lost) {
+    if (lost.isEmpty()) {
+      refused.remove(wallet);
+    } else if (refused.size() < MAX_REFUSED && refused.put(wallet, lost.get()) == null) {
+      LOG.log(
+          Level.ERROR,
+          "{0}: the chain has lost the removal of {1}, which stays refused. Repeat the removal, or"
+              + " run ''{2}''",
+          UNDONE,
+          lost.get().describe(),
+          lost.get().consent());
     }
   }
 
@@ -108,7 +115,7 @@ public final class Removals implements RemovalLog {
 
   /** Returns whether this node has refused a caller because the chain lost a removal. */
   public boolean hasUndone() {
-    return !undone.isEmpty();
+    return !refused.isEmpty();
   }
 
   /**
@@ -124,55 +131,52 @@ public final class Removals implements RemovalLog {
           secret, name(app), value -> value.map(_ -> decoded(value).without(subject).encode()));
     }
     drop(app, note -> note.removal().subject().equals(subject));
-    undone.removeIf(removal -> removal.app().equals(app) && removal.subject().equals(subject));
+    refused
+        .values()
+        .removeIf(removal -> removal.app().equals(app) && removal.subject().equals(subject));
     return isKnown;
   }
 
-  /** Starts to store this node's notes, and waits for nothing. */
-  void tick(VerifiedSecret secret) {
+  /**
+   * Starts to store this node's notes, and waits for nothing.
+   *
+   * @param movesBlocks whether a later block alone is worth a write
+   */
+  void tick(VerifiedSecret secret, boolean movesBlocks) {
     // An unreadable record refuses its own app, and must not stop the tick.
-    undone.removeIf(it -> !Attempt.of(() -> isKept(secret, it)).result().orElse(true));
+    refused.values().removeIf(it -> !Attempt.of(() -> binds(it)).result().orElse(true));
     if (records.isStarted(secret)) {
-      unstored.forEach((app, notes) -> store(secret, app, notes));
+      unstored.forEach((app, notes) -> store(secret, app, notes, movesBlocks));
     }
   }
 
-  /** Returns the removals that this node has found undone. */
-  List<Removal> undone() {
-    return undone.stream().sorted(Comparator.comparing(Removal::wallet)).toList();
+  /** Returns the wallets that this node refuses although the registry admits them. */
+  List<Wallet> refused() {
+    return List.copyOf(refused.keySet());
   }
 
-  /** Returns the removals that only one other member has seen. */
-  List<Removal> hearsay(VerifiedSecret secret) {
+  /** Returns the entries of all readable records. */
+  List<SeenRemoval> all(VerifiedSecret secret) {
     return records.names(secret, KIND).stream()
         .flatMap(name -> Attempt.of(() -> current(secret, name.app())).result().stream())
         .flatMap(list -> list.entries().stream())
-        .filter(this::isHearsay)
-        .map(SeenRemoval::removal)
         .toList();
   }
 
-  /** A lost block stays known until the record has its successor, which is therefore urgent. */
-  private boolean isKept(VerifiedSecret secret, Removal removal) {
-    return Stream.of(current(secret, removal.app()), local(secret, removal.app()))
-        .flatMap(list -> list.entries().stream())
-        .anyMatch(entry -> entry.removal().equals(removal));
-  }
-
-  private boolean isHearsay(SeenRemoval entry) {
+  /** Returns whether only one other member has seen {@code entry}. */
+  boolean isHearsay(SeenRemoval entry) {
     return entry.soleWitness().filter(member -> !member.equals(node.wallet().get())).isPresent();
-  }
-
-  private void remember(Note note) {
-    AppId app = note.removal().app();
-    if (unstored.containsKey(app) || unstored.size() < MAX_UNSTORED_APPS) {
-      unstored.merge(app, Map.of(note.removal().subject(), note), Removals::newest);
-    }
   }
 
   private static Map<String, Note> newest(Map<String, Note> former, Map<String, Note> added) {
     Map<String, Note> all = new HashMap<>(former);
-    all.putAll(added);
+    added.forEach(
+        (subject, note) ->
+            all.merge(
+                subject,
+                note,
+                (old, _) ->
+                    RemovalList.BY_BLOCK.compare(old.removal(), note.removal()) > 0 ? old : note));
     return all.values().stream()
         .sorted(Comparator.comparing(Note::removal, RemovalList.KEPT_FIRST))
         .limit(MAX_PER_APP)
@@ -189,11 +193,16 @@ public final class Removals implements RemovalLog {
         });
   }
 
-  private void store(VerifiedSecret secret, AppId app, Map<String, Note> notes) {
+  private void store(
+      VerifiedSecret secret, AppId app, Map<String, Note> notes, boolean movesBlocks) {
     Optional<RemovalList> own = Attempt.of(() -> local(secret, app)).result();
-    if (own.filter(list -> apply(list, notes).limit(MAX_PER_APP).equals(list)).isPresent()) {
+    if (own.isEmpty()) {
+      return;
+    }
+    RemovalList next = apply(own.get(), notes).limit(MAX_PER_APP);
+    if (next.equals(own.get())) {
       drop(app, notes::containsValue);
-    } else if (own.isPresent() && writing.add(app)) {
+    } else if ((movesBlocks || !next.hasSameSubjects(own.get())) && writing.add(app)) {
       int room = isCrowded(secret) ? MAX_IF_CROWDED : MAX_PER_APP;
       KeyRecords.Change change =
           value -> {
@@ -231,18 +240,13 @@ public final class Removals implements RemovalLog {
     RemovalList result = list;
     for (Note note : notes.values()) {
       Removal removal = note.removal();
-      boolean isUrgent =
-          list.find(removal.subject())
-              .map(SeenRemoval::removal)
-              .filter(undone::contains)
-              .isPresent();
-      result = note.hasEnded() ? result.ending(removal) : result.with(removal, witness(), isUrgent);
+      result = note.hasEnded() ? result.ending(removal) : result.with(removal, witness());
     }
     return result;
   }
 
   private Optional<Wallet> witness() {
-    return node.isAlone().getAsBoolean() ? Optional.empty() : Optional.of(node.wallet().get());
+    return node.isConclusive().getAsBoolean() ? Optional.empty() : Optional.of(node.wallet().get());
   }
 
   private RemovalList local(VerifiedSecret secret, AppId app) {

@@ -21,8 +21,8 @@ import tools.jackson.databind.node.ObjectNode;
  * An entry of an app's record of removals, and its stored form, which later releases must be able
  * to read.
  *
- * @param soleWitness the only member that has seen it; empty once a second one has, or if the
- *     cluster had no other
+ * @param soleWitness the only member that has seen it; empty once a second one has, or if that
+ *     member had several providers or no other member
  */
 record SeenRemoval(Removal removal, Optional<Wallet> soleWitness) {
   private static final String REMOVALS = "removals";

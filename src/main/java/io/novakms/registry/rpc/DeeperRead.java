@@ -7,9 +7,14 @@ import java.util.Set;
  *
  * @param number its height; below 0 where nothing is asked
  * @param reads what is read there
+ * @param isExpected whether every provider should have the block, so that a miss is retried
  */
-record DeeperRead(long number, Set<ContractRead> reads) {
+record DeeperRead(long number, Set<ContractRead> reads, boolean isExpected) {
   static final DeeperRead NONE = new DeeperRead(-1, Set.of());
+
+  DeeperRead(long number, Set<ContractRead> reads) {
+    this(number, reads, true);
+  }
 
   boolean isAsked() {
     return number >= 0;

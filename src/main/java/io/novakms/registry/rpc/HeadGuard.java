@@ -44,6 +44,9 @@ public final class HeadGuard {
   /** Since when, on the ticker, each head has been a doubt; empty where the last one was none. */
   private OptionalLong doubtingSince = OptionalLong.empty();
 
+  private boolean hasGoneBack;
+  private long setbacks;
+
   /**
    * A guard without a head.
    *
@@ -68,7 +71,7 @@ public final class HeadGuard {
     age.check(head);
     Optional<String> doubt = highest == null ? Optional.empty() : compared(head);
     if (doubt.isEmpty()) {
-      doubtingSince = OptionalLong.empty();
+      endDoubt();
       return doubt;
     }
     long now = ticker.nanos();
@@ -79,13 +82,26 @@ public final class HeadGuard {
           "{0}, and this persists: the node assumes that the chain was reset",
           doubt.get());
       highest = head;
-      doubtingSince = OptionalLong.empty();
+      hasGoneBack = true;
+      endDoubt();
       return Optional.empty();
     }
     if (isFarBehind(head)) {
+      hasGoneBack = true;
       throw new ChainException(doubt.get(), null);
     }
     return doubt;
+  }
+
+  /** Returns how often heads have counted again after a reset, or after being far behind. */
+  synchronized long setbacks() {
+    return setbacks;
+  }
+
+  private void endDoubt() {
+    setbacks += hasGoneBack ? 1 : 0;
+    hasGoneBack = false;
+    doubtingSince = OptionalLong.empty();
   }
 
   /** A lower block with a later timestamp belongs to a chain that was reset. */

@@ -142,9 +142,18 @@ public final class PinnedReads {
       return Optional.of(block).filter(_ -> number == block.number());
     }
     return source
-        .at(block, Set.of(), new DeeperRead(number, Set.of()), RetryDeadline.of(ticker, time))
+        .at(
+            block,
+            Set.of(),
+            new DeeperRead(number, Set.of(), false),
+            RetryDeadline.of(ticker, time))
         .deep()
         .map(Round::block);
+  }
+
+  /** See {@link HeadGuard#setbacks}. */
+  public long setbacks() {
+    return guard.setbacks();
   }
 
   private record Look(Round newest, Optional<String> doubt) {

@@ -168,7 +168,7 @@ public final class Provider implements ChainSource {
     beside.add(block(number, answer -> found(answer).filter(pin::equals).isPresent()));
     if (deep.isAsked()) {
       String below = Quantity.of(deep.number());
-      beside.add(block(below, answer -> found(answer).isPresent()));
+      beside.add(block(below, answer -> !deep.isExpected() || found(answer).isPresent()));
       // A node without the state of that block, or a contract that is younger, is no fault.
       deep.reads().forEach(read -> beside.add(RetryableCall.once(read.at(below))));
     }

@@ -176,6 +176,7 @@ public final class ProviderQuorum implements ChainSource {
     return askForBlock(
         head,
         reads,
+        false,
         provider -> {
           Round there = provider.at(head, reads, DeeperRead.NONE, patience);
           if (!maxAge.isZero()) {
@@ -204,18 +205,20 @@ public final class ProviderQuorum implements ChainSource {
       ChainBlock pin, Set<ContractRead> reads, DeeperRead deep, RetryDeadline patience) {
     // If only the earlier block itself is asked for, one provider must not be able to hide it.
     boolean needsDeep = deep.isAsked() && deep.reads().isEmpty();
-    List<Reply<Round>> replies =
-        poll.ask(
-            provider -> provider.at(pin, reads, deep, patience),
-            some ->
-                isEnough(some, reads)
-                    && (!needsDeep || agreed(some, reads).flatMap(Round::deep).isPresent()));
-    return agreed(replies, reads).orElseThrow(() -> disagreement("block " + pin.number(), replies));
+    return askForBlock(pin, reads, needsDeep, provider -> provider.at(pin, reads, deep, patience));
   }
 
   private Round askForBlock(
-      ChainBlock pin, Set<ContractRead> reads, Function<Provider, Round> question) {
-    List<Reply<Round>> replies = poll.ask(question, some -> isEnough(some, reads));
+      ChainBlock pin,
+      Set<ContractRead> reads,
+      boolean needsDeep,
+      Function<Provider, Round> question) {
+    List<Reply<Round>> replies =
+        poll.ask(
+            question,
+            some ->
+                isEnough(some, reads)
+                    && (!needsDeep || agreed(some, reads).flatMap(Round::deep).isPresent()));
     return agreed(replies, reads).orElseThrow(() -> disagreement("block " + pin.number(), replies));
   }
 

@@ -10,10 +10,11 @@ import io.novakms.model.AppId;
 import io.novakms.model.KmsException;
 import io.novakms.model.KmsException.Kind;
 import io.novakms.model.Wallet;
+import io.novakms.registry.AppAuthorizer;
+import io.novakms.registry.AppDirectory;
 import io.novakms.registry.ChainSettings;
 import io.novakms.registry.MemoryRegistry;
 import io.novakms.registry.Removal;
-import io.novakms.registry.RemovalLog.State;
 import io.novakms.registry.ScriptedProvider;
 import io.novakms.registry.Structs;
 import io.novakms.registry.Web3Chain;
@@ -21,6 +22,7 @@ import io.novakms.registry.rpc.ChainBlock;
 import io.novakms.sync.claim.ClaimCluster;
 import io.novakms.sync.lookup.UndecidedException;
 import io.novakms.testing.ManualTicker;
+import io.novakms.testing.TestParts;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.nio.file.Files;
@@ -31,7 +33,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -99,9 +103,124 @@ class RemovalsTest {
     seeRemoved(Subject.INSTANCE, first, chain);
     goBack(chain);
 
-    chain.instance(instance(0).with(it -> it.registeredAt = it.registeredAt.add(BigInteger.ONE)));
+    chain.instance(
+        instance(0)
+            .with(it -> it.registeredAt = it.registeredAt.add(BigInteger.valueOf(chain.head))));
 
     assertAdmitted(first);
+  }
+
+  @Test
+  void registrationThatAReorganizationDelayedIsNotANewOne() {
+    seeRemoved(Subject.INSTANCE, first, chain);
+    goBack(chain);
+
+    chain.instance(instance(0).with(it -> it.registeredAt = it.registeredAt.add(BigInteger.TEN)));
+
+    assertRefused(first, Kind.FORBIDDEN, "lost");
+  }
+
+  @Test
+  void restoredChainThatIsStillShorterHasLostTheRemoval() {
+    seeRemoved(Subject.INSTANCE, first, chain);
+    MemoryRegistry restored = activeChain();
+    restored.head = 50;
+    restored.blockMillis = 10_000;
+
+    assertRefused(reader(logs.get(0), restored), Kind.FORBIDDEN, "lost");
+    assertThat(logs.get(0).hasUndone()).isTrue();
+  }
+
+  @Test
+  void blockThatTheProviderLacksIsAskedForOnceAndTheCallerLearnsTheRemedy() {
+    ScriptedProvider light = ScriptedProvider.answering(chain);
+    Web3Chain reader = reader(logs.get(0), List.of(light));
+    seeRemoved(Subject.INSTANCE, reader, chain);
+    String height = "\"0x" + Long.toHexString(chain.head) + "\"";
+    show(chain, Subject.INSTANCE, 0);
+    light.changeEach(
+        (call, answer) -> call.toString().contains(height) ? answer.putNull("result") : answer);
+    light.forget();
+    Duration minute = Duration.ofMinutes(1);
+    AppAuthorizer apps =
+        new AppAuthorizer(
+            reader,
+            minute,
+            minute,
+            new ManualTicker(),
+            TestParts.scheduler(ForkJoinPool.commonPool()));
+
+    for (int call = 0; call < 3; call++) {
+      assertThatThrownBy(() -> apps.authorize(INSTANCE))
+          .hasMessageContaining("node readmit")
+          .extracting("kind")
+          .isEqualTo(Kind.UNAVAILABLE);
+    }
+
+    assertThat(light.calls("eth_getBlockByNumber"))
+        .filteredOn(call -> call.toString().contains(height))
+        .hasSize(1);
+  }
+
+  @Test
+  void laterBlockCountsAtOnceButIsStoredOnlyWhenDue() {
+    logs.get(0).note(removal("app", INSTANCE, 100), false);
+    settle();
+
+    logs.get(0).note(removal("app", INSTANCE, 110), false);
+    logs.get(0).tick(SECRET, false);
+    cluster.loop.pass(Duration.ofMinutes(1));
+
+    assertThat(logs.get(0).of(SHOP)).containsExactly(removal("app", INSTANCE, 110));
+    assertThat(logs.get(1).of(SHOP)).containsExactly(removal("app", INSTANCE, 100));
+  }
+
+  @Test
+  void findingEndsOnceTheRegistryRefusesTheWalletForAnotherReason() {
+    seeRemoved(Subject.INSTANCE, first, chain);
+    goBack(chain);
+    assertRefused(first, Kind.FORBIDDEN, "lost");
+
+    seeRemoved(Subject.APP, first, chain);
+
+    assertThat(logs.get(0).hasUndone()).isFalse();
+  }
+
+  @Test
+  void setbackOfTheChainIsCountedOnceItsHeadsCountAgain() {
+    first.read();
+    chain.head -= 50;
+    assertThatThrownBy(first::read).hasMessageContaining("behind");
+    assertThat(first.setbacks()).isZero();
+
+    chain.head += 60;
+    first.read();
+    first.read();
+
+    assertThat(first.setbacks()).isOne();
+  }
+
+  @Test
+  void upkeepLooksAtEachRemovalOnceAfterAStartAndOnceAfterEachSetback() {
+    logs.get(0).note(removal("app", INSTANCE, 100), false);
+    settle();
+    List<Wallet> asked = new ArrayList<>();
+    AppDirectory registry =
+        wallet -> {
+          asked.add(wallet);
+          throw new KmsException(Kind.FORBIDDEN, "removed");
+        };
+    AtomicLong setbacks = new AtomicLong();
+    RemovalUpkeep upkeep =
+        new RemovalUpkeep(logs.get(0), registry, setbacks::get, cluster.loop, cluster.loop.time);
+
+    for (int round = 0; round < 6; round++) {
+      setbacks.set(round / 3);
+      upkeep.tick(SECRET);
+      settle();
+    }
+
+    assertThat(asked).containsExactly(INSTANCE, INSTANCE);
   }
 
   @Test
@@ -146,14 +265,14 @@ class RemovalsTest {
     chain.head += 10;
 
     assertAdmitted(first);
-    assertThat(logs.get(0).hearsay(SECRET)).hasSize(1);
+    assertThat(logs.get(0).all(SECRET)).singleElement().matches(logs.get(0)::isHearsay);
   }
 
   @Test
   void removalThatALoneMemberSawOutlastsItsWallet() {
     Removals alone = log(nodes.get(1), true);
     seeRemoved(Subject.INSTANCE, reader(alone, chain), chain);
-    alone.tick(SECRET);
+    alone.tick(SECRET, true);
     settle();
 
     goBack(chain);
@@ -219,7 +338,7 @@ class RemovalsTest {
   @Test
   void laterRemovalReplacesAnEarlierOneButNotTheOtherWayRound() {
     for (long block : List.of(100L, 200L, 130L)) {
-      logs.get(0).note(removal(INSTANCE.address(), INSTANCE, block), State.IN_FORCE);
+      logs.get(0).note(removal(INSTANCE.address(), INSTANCE, block), false);
       settle();
     }
 
@@ -228,10 +347,10 @@ class RemovalsTest {
 
   @Test
   void recordKeepsVersionsAndTheNewestInstances() {
-    logs.get(0).note(removal("version-1", INSTANCE, 1), State.IN_FORCE);
+    logs.get(0).note(removal("version-1", INSTANCE, 1), false);
     for (int i = 1; i <= 2 * Removals.MAX_PER_APP; i++) {
       Wallet wallet = Structs.wallet(1_000 + i);
-      logs.get(0).note(removal(wallet.address(), wallet, i), State.IN_FORCE);
+      logs.get(0).note(removal(wallet.address(), wallet, i), false);
       if (i % Removals.MAX_PER_APP == 0) {
         settle();
       }
@@ -273,10 +392,10 @@ class RemovalsTest {
     return new Removal(SHOP, subject, BigInteger.TEN, wallet, at);
   }
 
-  private static Removals log(KeyNode node, boolean isAlone) {
+  private static Removals log(KeyNode node, boolean isConclusive) {
     return new Removals(
         node.records,
-        new Removals.Node(() -> Optional.of(SECRET), () -> node.wallet, () -> isAlone));
+        new Removals.Node(() -> Optional.of(SECRET), () -> node.wallet, () -> isConclusive));
   }
 
   private Web3Chain reader(Removals log, MemoryRegistry... registries) {
@@ -340,8 +459,8 @@ class RemovalsTest {
   }
 
   private void settle() {
-    logs.forEach(log -> log.tick(SECRET));
+    logs.forEach(log -> log.tick(SECRET, true));
     cluster.loop.pass(Duration.ofMinutes(1));
-    logs.forEach(log -> log.tick(SECRET));
+    logs.forEach(log -> log.tick(SECRET, true));
   }
 }
