@@ -196,7 +196,7 @@ paths:
                restore_older, read_older_journal, rotate_check, rotate_prepare, rotate_confirm,
                rotate_abort, use_secret, app_usage, check_app_deletion, delete_app_data,
                backup_and_prune, check_backup, restore_app, check_safety, restore_reviving,
-               restore_app_with_erased, check_app, accept_app, rotate_prepare_exposed]
+               restore_app_with_erased, check_app, accept_app, rotate_prepare_exposed, readmit]
       requestBody:
         content:
           application/json:
@@ -3189,11 +3189,14 @@ components:
           type: string
         app:
           description: >-
-            For `check_app`, `accept_app`, `check_app_deletion`, `delete_app_data` and `restore_app`, the
-            app's id in decimal. It makes `upload` act like `restore_app`.
+            For `check_app`, `accept_app`, `readmit`, `check_app_deletion`, `delete_app_data` and
+            `restore_app`, the app's id in decimal. It makes `upload` act like `restore_app`.
           type: string
         created_at:
           description: For `accept_app`, the `present.created_at` that `check_app` returned.
+          type: string
+        subject:
+          description: For `readmit`, the instance's wallet, `version-ID` or `app`, as the refusal names it.
           type: string
         older_generation:
           description: >-
