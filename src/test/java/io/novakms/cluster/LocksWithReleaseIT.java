@@ -30,7 +30,7 @@ class LocksWithReleaseIT {
     OperatedNode last = cluster.nodes().get(2);
     byte[] key = derive(last);
 
-    eventually(() -> key("disable", KEY).ok());
+    eventually(() -> key("disable", KEY, "--unused").ok());
     for (OperatedNode node : cluster.nodes()) {
       assertThatThrownBy(() -> derive(node)).hasMessageContaining("was disabled by");
     }
