@@ -395,6 +395,9 @@
         <directory>src/main/resources</directory>
       </resource>
       <resource>
+        <directory>src/command/resources</directory>
+      </resource>
+      <resource>
         <filtering>true</filtering>
         <directory>src/main/filtered</directory>
       </resource>
