@@ -29,4 +29,13 @@ public final class CommandException extends RuntimeException {
   String jsonCode() {
     return jsonCode;
   }
+
+  /** Refuses a list that the node could not confirm, because a missing name would look absent. */
+  public static void requireCompleteList(boolean isComplete) {
+    if (!isComplete) {
+      throw new CommandException(
+          ExitCode.UNAVAILABLE,
+          "The node could not confirm that the list is complete. Try again, or accept the node's own list with --no-consistent");
+    }
+  }
 }

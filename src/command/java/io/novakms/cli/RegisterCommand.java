@@ -79,7 +79,10 @@ final class RegisterCommand extends RegistryCommand.Change {
               + " this or --app.")
   private boolean asNode;
 
-  @Option(names = "--force", description = RegistryCommand.FORCE)
+  @Option(
+      names = "--force",
+      description =
+          "Go on even if another member has the same URL, or if this adds several members to a running cluster.")
   private boolean force;
 
   @Override

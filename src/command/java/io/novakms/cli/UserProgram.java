@@ -91,10 +91,12 @@ public final class UserProgram {
     if (isMissing(words.get(0), variables.getOrDefault("PATH", System.getenv("PATH")))) {
       return notStarted();
     }
-    for (String name : launcher.lostVariables()) {
-      String warning =
-          "WARNING: the shell drops the variable %s. Install GNU coreutils 8.30 or newer.";
-      NovaKmsCommand.of(spec).output().progress(warning.formatted(name));
+    List<String> lost = launcher.lostVariables();
+    if (!lost.isEmpty()) {
+      throw new ToolException(
+          "The shell would drop these variables: "
+              + String.join(", ", lost)
+              + ". Install GNU coreutils 8.30 or newer, or remove them with 'env -u NAME'. The program was not started");
     }
     launcher.send(variables);
     return 0;

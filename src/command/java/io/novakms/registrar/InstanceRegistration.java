@@ -181,13 +181,18 @@ record InstanceRegistration(
                   + " KMS_NODE_TICK_SECONDS longer. Move one node at a time"
               : "nodes may refuse a wallet between its two transactions, and for up to 10 seconds"
                   + " longer");
-    } else if (changesSeveralNodes && contracts.masterSecretHash().isPresent()) {
-      owner.warn(
-          "this adds "
+    } else if (changesSeveralNodes && !options.isForced() && hasMembersWithASecret(app)) {
+      throw new ToolException(
+          "Adding "
               + steps.size()
-              + " members at once. If the cluster is running, that can stop writes or lose the"
-              + " latest ones, so add one node at a time (docs/guide/members.md)");
+              + " members at once can stop writes or lose the latest ones, so add one node at a time (docs/guide/members.md). If no member runs, add --force. Nothing was sent");
     }
+  }
+
+  /** A recovery removes the lost members first, and may then register all new ones together. */
+  private boolean hasMembersWithASecret(AppId app) {
+    return contracts.masterSecretHash().isPresent()
+        && !contracts.activeInstances(contracts.app(app)).isEmpty();
   }
 
   private boolean send(List<Step> steps) {

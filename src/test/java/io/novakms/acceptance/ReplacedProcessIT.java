@@ -127,11 +127,13 @@ class ReplacedProcessIT {
     launcher.with("NOVA_KMS_JAVA_OPTIONS", "-Dnova-kms.env-expands=false").with("home", "a");
     String run = "nova-kms run --secret S0 -- sh -c 'cat; printf \"|%s\" $$ $home \"$S0\"'";
 
-    Result result = launcher.run("printf input | env a.b=c " + CONTAINER + run);
+    Result result = launcher.run("printf input | " + CONTAINER + run);
+    Result dotted = launcher.run("printf input | env a.b=c " + CONTAINER + run);
 
     assertThat(result.out()).as(result.err()).isEqualTo("input|1|a|" + SECRETS.get("S0"));
     boolean shellDropsDots = launcher.run("env a.b=c /bin/sh -c 'printenv a.b'").status() != 0;
-    assertThat(result.err().contains("drops the variable a.b")).isEqualTo(shellDropsDots);
+    assertThat(dotted.err().contains("would drop these variables: a.b")).isEqualTo(shellDropsDots);
+    assertThat(dotted.out().isEmpty()).isEqualTo(shellDropsDots);
   }
 
   @Test

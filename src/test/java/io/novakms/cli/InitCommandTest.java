@@ -265,11 +265,14 @@ class InitCommandTest {
   }
 
   @Test
-  void serverWarnsAboutLinesThatOnlyTheOtherServersFollow() throws IOException {
-    assertThat(serverWith("HTTPS_ADDRESS=127.0.0.1\nJAVA_MAX_HEAP=12g\n"))
-        .contains("HTTPS_ADDRESS", "all addresses", "JAVA_MAX_HEAP", "--heap");
-    assertThat(serverWith("HTTPS_ADDRESS=0.0.0.0\nJAVA_MAX_HEAP=1G\n")).doesNotContain("WARNING");
-    assertThat(serverWith("HTTPS_ADDRESS=\n")).doesNotContain("WARNING");
+  void serverRefusesLinesThatOnlyTheOtherServersFollow() throws IOException {
+    assertThat(serverWith("HTTPS_ADDRESS=127.0.0.1\n"))
+        .contains("HTTPS_ADDRESS", "all addresses")
+        .doesNotContain("absent.jar");
+    assertThat(serverWith("JAVA_MAX_HEAP=12g\n")).contains("JAVA_MAX_HEAP", "--heap");
+    assertThat(serverWith("HTTPS_ADDRESS=0.0.0.0\nJAVA_MAX_HEAP=1G\n"))
+        .doesNotContain("does not follow");
+    assertThat(serverWith("HTTPS_ADDRESS=\n")).doesNotContain("does not follow");
   }
 
   @Test

@@ -58,20 +58,13 @@ class AttestedEndorserTest {
   }
 
   @Test
-  void rejectsAGenuineEndorserIfTheOriginIsDemandedAndNotProven() {
+  void rejectsAGenuineEndorserIfTheOriginIsNotProven() {
     ObjectNode known = ProofCases.named("all members endorse");
     known.withObject("/members/2").put("image", "genuine");
     cluster.arrange(known, servers::serve);
 
     assertInvalid(
-        cluster.command(
-            known,
-            "--measurement",
-            GENUINE,
-            "--origin-measurement",
-            GENUINE,
-            "--root",
-            MemberServers.AUTHORITY.root()),
+        cluster.command(known, "--measurement", GENUINE, "--root", MemberServers.AUTHORITY.root()),
         "NOT PROVEN");
   }
 
@@ -120,7 +113,13 @@ class AttestedEndorserTest {
   private Result verify(JsonNode known) {
     cluster.arrange(known, servers::serve);
     return cluster.command(
-        known, "--measurement", GENUINE, "--root", MemberServers.AUTHORITY.root(), "--json");
+        known,
+        "--measurement",
+        GENUINE,
+        "--root",
+        MemberServers.AUTHORITY.root(),
+        "--allow-unproven-origin",
+        "--json");
   }
 
   private static void assertInvalid(Result result, String reason) {

@@ -186,8 +186,8 @@ public final class KvCommand {
         isComplete &= page.path("complete").asBoolean(false);
         after = page.path("next").asString("");
       } while (!after.isEmpty());
-      if (!isComplete) {
-        output().progress("The node could not confirm that this list is complete.");
+      if (read.consistent().orElse(true)) {
+        CommandException.requireCompleteList(isComplete);
       }
       result.put("complete", isComplete);
       output().result(result, () -> keys.forEach(key -> output().line(key.asString(""))));

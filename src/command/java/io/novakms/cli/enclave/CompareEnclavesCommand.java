@@ -10,6 +10,7 @@ import io.novakms.model.Measurement;
 import java.nio.file.Path;
 import java.util.Optional;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code nova-kms compare-enclaves}. */
@@ -29,6 +30,9 @@ public final class CompareEnclavesCommand extends Subcommand {
   @Parameters(index = "1", paramLabel = "PUBLISHED", description = "The file to check.")
   private Path publishedFile;
 
+  @Option(names = "--allow-identical", description = "Accept two files with the same measurement.")
+  private boolean allowsIdentical;
+
   @Override
   protected ExitCode run() {
     EnclaveFile rebuilt = EnclaveFile.read(rebuiltFile);
@@ -45,12 +49,12 @@ public final class CompareEnclavesCommand extends Subcommand {
     }
 
     Measurement measurement = published.measurement();
-    if (measurement.equals(rebuilt.measurement())) {
-      output()
-          .progress(
-              "Warning: even the file times are equal. Check that "
-                  + rebuiltFile
-                  + " is your own build.");
+    if (measurement.equals(rebuilt.measurement()) && !allowsIdentical) {
+      throw new CommandException(
+          ExitCode.REFUSED,
+          "Even the file times are equal, so "
+              + rebuiltFile
+              + " may be a copy of the published file. If it is your own build, add --allow-identical");
     }
     String hash = "0x" + Hex.encode(Attestation.codeMeasurement(measurement));
     output().progress("The enclaves have the same content.");

@@ -108,7 +108,7 @@ final class KeyVerifyCommand extends Subcommand {
           statement.policyHash().equals(Optional.of(expected.hash())),
           "the key does not have the policy in " + policyFile);
     }
-    Optional<Wallet> pinned = pin.of(cluster);
+    Optional<Wallet> pinned = pin.ofChecked(cluster);
     pinned.ifPresent(clusterKey -> requireSigner(key, clusterKey));
     AcceptedGenerations generations = new AcceptedGenerations(Optional.ofNullable(minGeneration));
     Optional<String> tooOld = generations.objection(statement.generation());
@@ -189,20 +189,11 @@ final class KeyVerifyCommand extends Subcommand {
         .put("measurement", witness.image().toString());
     OriginCheck.Finding origin = image.get().originOf(key, endorsements);
     json.put("origin_proven", origin.isProven()).put("origin", origin.text());
-    if (!origin.isProven()) {
-      refuseOrWarn(origin);
-    }
-    return List.of(endorsements.toString(), "the endorser " + witness.node() + " proves the image");
-  }
-
-  private void refuseOrWarn(OriginCheck.Finding origin) {
-    if (!allowsUnprovenOrigin && (!originMeasurements.isEmpty() || cluster.settings().isStrict())) {
+    if (!origin.isProven() && !allowsUnprovenOrigin) {
       String reason = "the master secret's origin is " + origin.text() + ".\n" + OriginCheck.ADVICE;
       throw origin.isUndecided() ? Endorsements.undecided(reason) : PublishedKey.invalid(reason);
     }
-    output()
-        .progress(
-            "Warning: the master secret's origin is NOT PROVEN, so someone may know this key and the cluster key.");
+    return List.of(endorsements.toString(), "the endorser " + witness.node() + " proves the image");
   }
 
   /** Contains only what was verified, and no other member of the file. */

@@ -1,11 +1,13 @@
 package io.novakms.cli.secret;
 
+import io.novakms.cli.CommandException;
 import io.novakms.cli.ExitCode;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 import tools.jackson.databind.JsonNode;
 
 /** {@code nova-kms secret list}. */
@@ -16,14 +18,17 @@ import tools.jackson.databind.JsonNode;
             + " instance's keys can, for example with 'kv get'.",
     footer = "  nova-kms secret list --app 2 --key owner.json")
 final class ListCommand extends SecretSubcommand {
+  @Option(names = "--no-consistent", description = "Accept a list that may lack names.")
+  private boolean takesOwnCopy;
+
   @Override
   protected ExitCode run() {
     JsonNode list;
     try (RemoteSecrets secrets = open()) {
       list = secrets.list();
     }
-    if (!list.path("complete").asBoolean(false)) {
-      output().progress("The node is still catching up, so the list may be incomplete.");
+    if (!takesOwnCopy) {
+      CommandException.requireCompleteList(list.path("complete").asBoolean(false));
     }
     List<List<String>> rows = new ArrayList<>(List.of(List.of("NAME", "UPDATED", "VERSION")));
     for (JsonNode secret : list.path("secrets")) {

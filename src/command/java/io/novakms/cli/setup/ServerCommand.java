@@ -110,12 +110,12 @@ public final class ServerCommand extends Subcommand {
     UserProgram.PASSWORDS.forEach(environment::remove);
     environment.remove(NodeFile.DIRECTORY);
     Map<String, String> settings = new HashMap<>(SettingsFile.read(file));
-    warnIfOther(
+    refuseOther(
         settings,
         "HTTPS_ADDRESS",
         "0.0.0.0",
         "Payara Micro listens on all addresses, so limit access to its port in the firewall");
-    warnIfOther(settings, "JAVA_MAX_HEAP", heap, "The heap is " + heap + "; set it with --heap");
+    refuseOther(settings, "JAVA_MAX_HEAP", heap, "The heap is " + heap + "; set it with --heap");
     settings.keySet().removeIf(name -> nodeReadsFile && NodeFile.isForNode(name));
     environment.putAll(settings);
     environment.put("JAVA_HOME", System.getProperty("java.home"));
@@ -123,12 +123,12 @@ public final class ServerCommand extends Subcommand {
   }
 
   /** A directory that comes from another server may have lines that only configure.sh reads. */
-  private void warnIfOther(
+  private static void refuseOther(
       Map<String, String> settings, String name, String actual, String advice) {
     String wanted = settings.getOrDefault(name, "");
     if (!wanted.isEmpty() && !wanted.equalsIgnoreCase(actual)) {
-      output()
-          .progress("WARNING: nova-kms server ignores " + name + " in node.env. " + advice + ".");
+      throw new ToolException(
+          "nova-kms server does not follow " + name + ", so remove it from node.env. " + advice);
     }
   }
 

@@ -55,10 +55,15 @@ class CompareEnclavesCommandTest {
   }
 
   @Test
-  void warnsIfThePublishedEnclaveIsComparedWithACopyOfItself() throws IOException {
+  void copyOfThePublishedEnclaveIsAcceptedOnlyOnRequest() throws IOException {
     Path copy = write(Files.readAllBytes(PUBLISHED));
 
-    assertThat(compare(copy, PUBLISHED).ok().err()).contains("Warning", "your own build");
+    Result refused = compare(copy, PUBLISHED);
+
+    assertThat(refused.status()).isEqualTo(1);
+    assertThat(refused.out()).isEmpty();
+    assertThat(refused.err()).contains("your own build", "--allow-identical");
+    new TestShell().run("compare-enclaves", copy, PUBLISHED, "--allow-identical").ok();
   }
 
   @ParameterizedTest
