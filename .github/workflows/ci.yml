@@ -68,5 +68,5 @@ jobs:
       - name: Run the README's example, with and without a data directory
         run: |
           awk '/^```/ { shown = /python/; next } shown' README.md > app.py
-          java -jar target/lib/nova-kms-command.jar dev -- python app.py
-          java -jar target/lib/nova-kms-command.jar dev --data data -- python app.py
+          java -XX:-UseBASE64Intrinsics -jar target/lib/nova-kms-command.jar dev -- python app.py
+          java -XX:-UseBASE64Intrinsics -jar target/lib/nova-kms-command.jar dev --data data -- python app.py

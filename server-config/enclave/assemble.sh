@@ -27,8 +27,8 @@ mkdir -p "$node/server-config/enclave"
   --add-modules java.se,jdk.charsets,jdk.crypto.ec,jdk.management,jdk.naming.dns,jdk.net,jdk.unsupported,jdk.xml.dom,jdk.zipfs
 # Debian's modules contain 700 MiB of debug symbols, and an enclave keeps its whole image in memory.
 find "$java" -name '*.debuginfo' -delete
-"$jdk/bin/java" "$config/enclave/AuthorityList.java" "$jdk/lib/security/cacerts" "$java/lib/security/cacerts" \
-  "$node/ca-certificates.crt"
+"$jdk/bin/java" -XX:-UseBASE64Intrinsics "$config/enclave/AuthorityList.java" "$jdk/lib/security/cacerts" \
+  "$java/lib/security/cacerts" "$node/ca-certificates.crt"
 
 # Not the files with pins, so that the image is the same whether a digest is committed or passed as an argument.
 for script in as-user.sh check-settings.sh inputs.sh limits.sh start.sh; do

@@ -79,7 +79,7 @@ else
 fi
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
-"$java" -jar "$jar" --rootdir "$home" --outputlauncher > "$work/log" 2>&1 || {
+"$java" -XX:-UseBASE64Intrinsics -jar "$jar" --rootdir "$home" --outputlauncher > "$work/log" 2>&1 || {
   cat "$work/log" >&2
   fail "the server could not be unpacked"
 }

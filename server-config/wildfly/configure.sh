@@ -67,7 +67,8 @@ mkdir -p "$work/standalone/data"
 cp -Rp "$configuration" "$work/standalone"
 [ ! -d "$wildfly/standalone/data/content" ] ||
   cp -Rp "$wildfly/standalone/data/content" "$work/standalone/data"
-"$wildfly/bin/jboss-cli.sh" -Djboss.server.base.dir="$work/standalone" --file="$work/server.cli" \
+JAVA_OPTS="${JAVA_OPTS:-} -XX:-UseBASE64Intrinsics" \
+  "$wildfly/bin/jboss-cli.sh" -Djboss.server.base.dir="$work/standalone" --file="$work/server.cli" \
   > "$work/output" 2>&1 || {
   cat "$work/output" >&2
   ! grep -q WFLYCTL0367 "$work/output" ||

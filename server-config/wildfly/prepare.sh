@@ -47,7 +47,8 @@ $(bind_commands public 127.0.0.1)
 deploy --force "$war"
 stop-embedded-server
 END
-"$wildfly/bin/jboss-cli.sh" -Djboss.server.base.dir="$work/standalone" --file="$work/prepare.cli" \
+JAVA_OPTS="${JAVA_OPTS:-} -XX:-UseBASE64Intrinsics" \
+  "$wildfly/bin/jboss-cli.sh" -Djboss.server.base.dir="$work/standalone" --file="$work/prepare.cli" \
   > "$work/output" 2>&1 || {
   cat "$work/output" >&2
   fail "jboss-cli refused a command, see above"
