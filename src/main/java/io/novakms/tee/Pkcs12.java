@@ -145,9 +145,16 @@ final class Pkcs12 {
       return;
     }
     try {
-      write(unprotected.get());
+      // Replacing a symbolic link would leave its target without a password.
+      DurableFiles.replace(path.toRealPath(), encode(unprotected.get()));
     } catch (IOException e) {
-      throw unreachable(e);
+      throw new TeeException(
+          "the password can't be added to "
+              + path
+              + ": "
+              + DiskFault.reason(e)
+              + ". The node must be able to replace that file, so mount its directory writable",
+          e);
     }
     LOG.log(
         System.Logger.Level.INFO,

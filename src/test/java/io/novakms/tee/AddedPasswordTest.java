@@ -69,6 +69,19 @@ class AddedPasswordTest {
   }
 
   @Test
+  void targetOfALinkGetsThePassword(@TempDir Path volume) throws IOException {
+    TeeKeys keys = createFiles("");
+    Path target = Files.move(keystore, volume.resolve("keys.p12"));
+    Files.createSymbolicLink(keystore, target);
+
+    assertThat(start(PASSWORD).wallet()).isEqualTo(keys.walletKey().wallet());
+
+    assertThat(keystore).isSymbolicLink();
+    assertThatThrownBy(() -> KeyStore.getInstance(target.toFile(), new char[0]))
+        .isInstanceOf(IOException.class);
+  }
+
+  @Test
   void interruptedChangeIsFinishedOnlyWithTheSamePassword() throws IOException {
     createFiles("");
     Path copy = Files.copy(secrets, secrets.resolveSibling("copy"));
