@@ -29,6 +29,9 @@ class JsonUseTest {
     noClasses()
         .should()
         .accessTargetWhere(describe("an accessor has no default", JsonUseTest::lacksDefault))
+        .orShould()
+        .callMethodWhere(
+            describe("values are coerced", call -> call.getName().equals("findValuesAsString")))
         .because("it throws for a field of another type, and quotes the value, which may be secret")
         .check(Product.WITH_COMMAND);
   }

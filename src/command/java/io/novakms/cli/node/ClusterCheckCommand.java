@@ -7,6 +7,7 @@ import io.novakms.cli.ExitCode;
 import io.novakms.cli.Output;
 import io.novakms.cli.Subcommand;
 import io.novakms.cli.WalletOptions;
+import io.novakms.crypto.LenientJson;
 import io.novakms.crypto.WalletKey;
 import io.novakms.registry.rpc.JsonRpc;
 import io.novakms.registry.tx.PatientRpc;
@@ -144,7 +145,7 @@ final class ClusterCheckCommand extends Subcommand {
             .filter(code -> !code.isEmpty())
             .collect(Collectors.toCollection(TreeSet::new));
     ArrayNode waived = findings.waive(codes);
-    waived.findValuesAsString("code").forEach(codes::remove);
+    LenientJson.texts(waived, "code").forEach(codes::remove);
     codes.forEach(code -> output().progress("Warning: --waive " + code + " matches no finding."));
     return waived;
   }
@@ -174,7 +175,7 @@ final class ClusterCheckCommand extends Subcommand {
         "Not checked (see docs/guide/deploy.md#checklist-for-operators):",
         json.path("not_checked"),
         "item");
-    Set<String> open = new LinkedHashSet<>(json.path("findings").findValuesAsString("code"));
+    Set<String> open = new LinkedHashSet<>(LenientJson.texts(json.path("findings"), "code"));
     out.line("");
     out.line(
         open.isEmpty()
