@@ -809,7 +809,7 @@
                 </includes>
                 <googleJavaFormat>
                   <!-- Version 2 would indent most lambdas anew. -->
-                  <version>1.37.0</version>
+                  <version>1.36.1</version>
                 </googleJavaFormat>
               </java>
               <pom>
