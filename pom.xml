@@ -808,7 +808,7 @@
                   <include>clients/java/**/*.java</include>
                 </includes>
                 <googleJavaFormat>
-                  <!-- Version 2 would indent most lambdas anew. -->
+                  <!-- Spotless fails with 1.37.0, and version 2 would indent most lambdas anew. -->
                   <version>1.36.1</version>
                 </googleJavaFormat>
               </java>
