@@ -2,12 +2,10 @@ package io.novakms.registrar;
 
 import io.novakms.disk.Presence;
 import io.novakms.model.AppId;
-import io.novakms.model.ChainIds;
 import io.novakms.model.KmsException;
 import io.novakms.model.Wallet;
 import io.novakms.registrar.Account.Receipt;
 import io.novakms.registry.AppListing;
-import io.novakms.safety.PublishedKeys;
 import io.novakms.tool.ClusterSettings;
 import io.novakms.tool.OwnedContracts;
 import io.novakms.tool.ToolException;
@@ -67,7 +65,7 @@ final class Deployment {
       throw new ToolException("--app requires --app-registry, the registry that has the app");
     }
     DeploymentLog log = new DeploymentLog(file, plan());
-    requireSecretKey();
+    owner.requireUnpublishedKey(owner.account().wallet());
     owner.requireShanghai();
     List<String> changes = registry.map(this::changesBeside).orElseGet(Deployment::allChanges);
     if (log.isResumed()) {
@@ -81,17 +79,6 @@ final class Deployment {
           e.kind(), e.getMessage() + ". Run the same command again to continue", e);
     }
     log.delete();
-  }
-
-  private void requireSecretKey() {
-    Wallet wallet = owner.account().wallet();
-    if (PublishedKeys.contains(wallet) && !ChainIds.isDevelopment(owner.chainId())) {
-      throw new ToolException(
-          ("The private key of " + wallet + " is published, and chain " + owner.chainId())
-              + " is not a development chain (id 31337 or 1337), so anyone could register a node"
-              + " and fetch the master secret. Create a key with 'nova-kms registry new-key"
-              + " owner.json', fund it, and name it with --key. Nothing was sent");
-    }
   }
 
   private String plan() {

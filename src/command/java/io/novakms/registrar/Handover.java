@@ -37,6 +37,7 @@ final class Handover {
           "ADDRESS must be the new owner's wallet or multisig, and not zero or one of the"
               + " contracts. To withdraw an offer, use --cancel");
     }
+    owner.requireUnpublishedKey(receiver);
     if (contracts.isContract(receiver)) {
       owner.warn(
           receiver

@@ -71,6 +71,14 @@ record InstanceRegistration(
             .map(Instance::url)
             .orElse("");
     String url = added.url().orElse(kept);
+    if (active.isEmpty() && url.isEmpty() && app.equals(cluster.app()) && !options.isNode()) {
+      throw new ToolException(
+          "App "
+              + app
+              + " is the KMS itself, so "
+              + added.wallet()
+              + " would be a member, and could fetch the master secret. Name another app, or a node's --url. Nothing was sent");
+    }
     if (active.isEmpty() || namesVersion() && !active.get().versionId().equals(version.id())) {
       Change register = registration(app, version, added.identity(), url);
       return Optional.of(new Step(added.wallet(), url, active.map(this::stop), register));

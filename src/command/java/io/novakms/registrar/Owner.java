@@ -2,12 +2,14 @@ package io.novakms.registrar;
 
 import io.novakms.crypto.CryptoProviders;
 import io.novakms.crypto.WalletKey;
+import io.novakms.model.ChainIds;
 import io.novakms.model.Wallet;
 import io.novakms.registrar.Account.Receipt;
 import io.novakms.registry.rpc.RpcCall;
 import io.novakms.registry.rpc.RpcResponse;
 import io.novakms.registry.tx.PatientRpc;
 import io.novakms.registry.tx.RevertReason;
+import io.novakms.safety.PublishedKeys;
 import io.novakms.tool.ChainProbe;
 import io.novakms.tool.Machine;
 import io.novakms.tool.OwnedContracts;
@@ -292,6 +294,16 @@ final class Owner implements AutoCloseable {
     agree(changes.stream().map(Change::what).toList());
     changes.forEach(this::send);
     return true;
+  }
+
+  /** Refuses an owner whose private key is published, except on a development chain. */
+  void requireUnpublishedKey(Wallet wallet) {
+    if (PublishedKeys.contains(wallet) && !ChainIds.isDevelopment(chainId())) {
+      throw new ToolException(
+          ("The private key of " + wallet + " is published, and chain " + chainId())
+              + " is not a development chain (id 31337 or 1337), so anyone could act as the owner."
+              + " Create a key with 'nova-kms registry new-key owner.json', fund it, and use it instead. Nothing was sent");
+    }
   }
 
   /** Shows one fact. */

@@ -210,12 +210,12 @@ class InitOnChainsTest {
   }
 
   @Test
-  void confirmationsWithoutEmptyBlocksAreSaidToHideRemovals() {
+  void confirmationsThatWouldHideRemovalsAreRefused() {
     chain.minesOnDemand = true;
 
-    assertThat(init("--set=" + CONFIRMATIONS + "=3").ok().err())
-        .contains("A removed instance keeps its access without limit")
-        .doesNotContain("takes up to");
+    assertThat(init("--set=" + CONFIRMATIONS + "=3").err())
+        .contains("would keep its access without limit", CONFIRMATIONS + "=0");
+    assertThat(directory).isEmptyDirectory();
   }
 
   @Test

@@ -29,6 +29,14 @@ class RegisterSeveralTest extends WithAppOnAnvil {
   }
 
   @Test
+  void appsInstanceDoesNotBecomeAMemberThroughTheIdOfTheKms() {
+    change("enroll", "1.0").ok();
+
+    assertThat(change("register", "--app=1", "--identity", instance("temporary")).err())
+        .contains("is the KMS itself", "Nothing was sent");
+  }
+
+  @Test
   void registeredWalletIsSkippedAndMovesOnlyIfAVersionIsNamed() {
     Path added = instance("added");
 

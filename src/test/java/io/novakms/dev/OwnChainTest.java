@@ -36,6 +36,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.web3j.crypto.Credentials;
+import org.web3j.crypto.Hash;
 
 /** Commands and real nodes on the chains that a company may run itself. */
 @Tag("ci")
@@ -271,6 +273,19 @@ class OwnChainTest {
     assertThat(shell.run("registry", "deploy", "--rpc", anvil.url(), "--yes").err())
         .contains("is published", "registry new-key", "Nothing was sent");
     assertThat(file("cluster.env")).doesNotExist();
+  }
+
+  @Test
+  void registryOnAPublicChainIsNotTransferredToAPublishedKey() throws IOException {
+    anvil = Anvil.start(Anvil.Options.DEFAULT.withChainId(8_453));
+    String key = Hash.sha3String("an owner whose key is not published");
+    Files.writeString(file("owner.key"), key);
+    new RpcClient(anvil.url())
+        .call("anvil_setBalance", Credentials.create(key).getAddress(), "0xde0b6b3a7640000");
+    shell.run("registry", "deploy", "--rpc", anvil.url(), "--yes").ok();
+
+    assertThat(shell.run("registry", "transfer", DevChain.OWNER, "--yes").err())
+        .contains("is published", "Nothing was sent");
   }
 
   private void deploy(URI chain) {

@@ -13,6 +13,7 @@ import io.novakms.safety.SettingRules;
 import io.novakms.tool.ChainPace;
 import io.novakms.tool.ChainRules;
 import io.novakms.tool.Machine;
+import io.novakms.tool.ToolException;
 import io.novakms.wiring.World;
 import java.math.BigDecimal;
 import java.math.BigInteger;
@@ -170,8 +171,20 @@ final class ChainSurvey {
     return lines;
   }
 
+  /** Refuses settings under which a node would serve and never learn of a removal. */
+  void requireRemovalsToCount(KmsConfig.Chain chain) {
+    if (awaitsMissingBlocks(chain) && chain.maxAge().isZero()) {
+      throw new ToolException(
+          "The chain makes no empty blocks, so with CHAIN_CONFIRMATIONS above 0 a removed instance would keep its access without limit. Have the chain make blocks, or set CHAIN_CONFIRMATIONS=0. Nothing was created");
+    }
+  }
+
+  private boolean awaitsMissingBlocks(KmsConfig.Chain chain) {
+    return chain.confirmations() > 0 && pace.filter(ChainPace::lacksBlocks).isPresent();
+  }
+
   private String revocation(KmsConfig.Chain chain) {
-    if (chain.confirmations() > 0 && pace.filter(ChainPace::lacksBlocks).isPresent()) {
+    if (awaitsMissingBlocks(chain)) {
       return "Revoking an app takes effect only when further blocks are made.";
     }
     Duration confirmation = effectiveInterval().multipliedBy(chain.confirmations());

@@ -150,6 +150,7 @@ public final class InitCommand extends Subcommand {
       output().progress("This trial is in memory (tmpfs), and is lost when the machine stops.");
     }
     List<NodeDirectory> nodes = plan(trusted.isPresent(), derived);
+    chain.requireRemovalsToCount(nodes.getFirst().config().chain());
     Optional<TlsIdentity> existing =
         Optional.ofNullable(tls.existing)
             .map(files -> TlsIdentity.read(files.chain, files.key).requireVerifiable());

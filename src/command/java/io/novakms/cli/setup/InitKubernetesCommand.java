@@ -105,6 +105,7 @@ public final class InitKubernetesCommand extends Subcommand {
             .forProviders(config.chain().urls());
     InitCommand.requireStatedProviders(chain, config);
     settings = settings.orElse(chain.settings(config, InitCommand.hasOwnPace(chosen)));
+    chain.requireRemovalsToCount(settings.config().chain());
     Optional<char[]> password =
         settings.has(PodSettings.OPERATORS)
             ? Optional.empty()
