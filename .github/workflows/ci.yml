@@ -32,9 +32,11 @@ jobs:
           init-shell: none
       - name: Install Maven, Node.js and Python
         run: |
-          .ci/maven >> "$GITHUB_PATH"
-          .ci/conda nodejs 26 >> "$GITHUB_PATH"
-          .ci/conda python "$(cat .python-version)" >> "$GITHUB_PATH"
+          {
+            .ci/maven
+            .ci/conda nodejs 26
+            .ci/conda python "$(cat .python-version)"
+          } >> "$GITHUB_PATH"
       - name: Run CI
         run: |
           git config --global --add safe.directory "$GITHUB_WORKSPACE"

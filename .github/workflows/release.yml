@@ -29,9 +29,11 @@ jobs:
           init-shell: none
       - name: Install Maven, Node.js and Python
         run: |
-          .ci/maven >> "$GITHUB_PATH"
-          .ci/conda nodejs 26 >> "$GITHUB_PATH"
-          .ci/conda python "$(cat .python-version)" >> "$GITHUB_PATH"
+          {
+            .ci/maven
+            .ci/conda nodejs 26
+            .ci/conda python "$(cat .python-version)"
+          } >> "$GITHUB_PATH"
       - name: Build twice, and compare
         run: .ci/release "$GITHUB_REF_NAME"
       - name: Record the images for the enclave
