@@ -28,7 +28,7 @@ class FailingDisksRunTest {
 
   /** The first run has one node, and the second has three. */
   @ParameterizedTest(name = "seed {0}")
-  @ValueSource(longs = {7, 41})
+  @ValueSource(longs = {7, 47})
   void everyKindOfFaultOccursAndBreaksNoPromise(long seed) {
     assertThat(run(seed).faults().keySet()).containsAll(DiskFaults.KINDS);
   }
