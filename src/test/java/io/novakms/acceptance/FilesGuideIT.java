@@ -267,6 +267,7 @@ class FilesGuideIT {
     return new Launcher(directory)
         .with("HOME", directory)
         .with("NOVA_KMS_SETTINGS", DevSetup.settingsFile(dev))
+        .with("NOVA_KMS_CLIENT_CLUSTER_KEY", "none")
         .with("NOVA_KMS_APP_KEYS", dev.apps().get(index).files().directory());
   }
 
