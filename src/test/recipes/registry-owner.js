@@ -73,7 +73,8 @@ export default () =>
     it('registers, moves, funds and removes a node, and resets its hash', ONLY_LONG, async () => {
       const { wallet } = await json('init-app', file('node'));
       await bySafe('enroll', 'first');
-      await bySafe('register', '--app', '1', '--identity', file('node'));
+      const url = 'https://node.example';
+      await bySafe('register', '--app', '1', '--identity', file('node'), '--url', url);
       await bySafe('enroll', 'second');
       await bySafe('register', '--wallet', wallet, '--version', 'second');
       await bySafe('fund', 'all', '0.05');

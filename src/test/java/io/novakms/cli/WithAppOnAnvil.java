@@ -26,7 +26,8 @@ abstract class WithAppOnAnvil extends OnAnvil {
   String register(String name, int app, Object version) {
     Path more = directory.resolve(name);
     String added = shell.run("init-app", more, "--json").json().path("wallet").asString();
-    change("register", "--app", app, "--identity", more, "--version", version).ok();
+    String url = "https://" + name + ".example";
+    change("register", "--app", app, "--identity", more, "--version", version, "--url", url).ok();
     return added;
   }
 
