@@ -13,7 +13,7 @@ public final class ProtocolNumber {
   public static final int NONE = 0;
 
   /** The number of this release. */
-  public static final int CURRENT = 2;
+  public static final int CURRENT = 3;
 
   /** The extensions between nodes, which {@code /status} lists. Programs may rely on each name. */
   public static final List<String> NAMES =
