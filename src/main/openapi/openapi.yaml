@@ -5455,13 +5455,22 @@ components:
       required: [service, headline, keys, reads, writes, caution]
       properties:
         service:
-          description: Whether all, some or none of the three kinds of request are served
+          description: Whether all, some or none of the kinds of request are served
           type: string
           enum: [full, limited, none]
         headline: {description: The verdict in one or two words, type: string}
         keys: {$ref: "#/components/schemas/Verdict.Outcome", description: Keys and signatures}
         reads: {$ref: "#/components/schemas/Verdict.Outcome", description: Default reads and lists}
         writes: {$ref: "#/components/schemas/Verdict.Outcome", description: Writes}
+        conditional_writes:
+          $ref: "#/components/schemas/Verdict.Outcome"
+          description: Writes with a condition or an id. Since 3.0.0
+        payments:
+          $ref: "#/components/schemas/Verdict.Outcome"
+          description: Signatures that charge a budget. Since 3.0.0
+        locks:
+          $ref: "#/components/schemas/Verdict.Outcome"
+          description: Storing a lock, without its confirmation by every member. Since 3.0.0
         caution:
           description: What an operator must know before stopping any node
           type: [string, "null"]
@@ -5472,7 +5481,7 @@ components:
       properties:
         served: {description: Whether it is, type: boolean}
         code:
-          description: The reason of a closed gate, or the code of a finding
+          description: The reason of a closed gate, the code of a finding, or another cause
           type: [string, "null"]
         why: {description: The cause in words, type: [string, "null"]}
     Finding:
@@ -5844,6 +5853,12 @@ components:
           type: boolean
         awaited_members:
           description: The wallets of the members that it waits for before it has caught up
+          type: array
+          items: {type: string}
+        counts_in:
+          description: >-
+            The fields of `verdict` in whose majorities it counts now, of `reads`,
+            `conditional_writes`, `payments` and `locks`. Since 3.0.0
           type: array
           items: {type: string}
         awaits_claims:

@@ -4,9 +4,16 @@ import { $, attr, icon, make, reicon, show, text } from './dom.js';
 import { place } from './format.js';
 
 /** @typedef {{served: boolean, code: ?string, why: ?string}} Outcome */
-/** @typedef {{service: string, headline: string, keys: Outcome, reads: Outcome, writes: Outcome, caution: ?string}} Verdict */
+/** @typedef {{service: string, headline: string, keys: Outcome, reads: Outcome, writes: Outcome, conditional_writes: ?Outcome, payments: ?Outcome, locks: ?Outcome, caution: ?string}} Verdict */
 
-const KINDS = { keys: 'Keys', reads: 'Reads', writes: 'Writes' };
+const KINDS = {
+  keys: 'Keys',
+  reads: 'Reads',
+  writes: 'Writes',
+  conditional_writes: 'Conditional writes',
+  payments: 'Payments',
+  locks: 'Locks',
+};
 
 /** The tab's icon and the gate's bars for each extent of service. */
 const PICTURES = { full: ['open', 'up'], limited: ['limited', 'half'], none: ['closed', 'down'] };
@@ -22,13 +29,13 @@ fetch(unknownIcon)
   .catch(() => { /* The icon's address remains. */ });
 
 /**
- * Returns why requests fail, each cause once.
+ * Returns why requests fail, each cause once. A member of release 2.0.0 judges only three kinds.
  *
  * @param {Verdict} verdict
  * @returns {string}
  */
 export const causes = (verdict) =>
-  [...new Set(Object.keys(KINDS).map((kind) => verdict[kind].why).filter(Boolean))].join(' ');
+  [...new Set(Object.keys(KINDS).map((kind) => verdict[kind]?.why).filter(Boolean))].join(' ');
 
 /**
  * Shows the node's verdict.

@@ -1,9 +1,11 @@
 package io.novakms.budget;
 
+import io.novakms.peer.ServiceVerdict.Refusal;
 import io.novakms.sync.lookup.UndecidedException;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Optional;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
@@ -63,6 +65,16 @@ public final class LedgerClock {
       throw tooFarAhead("newest block", "check its chain provider");
     }
     return now;
+  }
+
+  /** Returns why {@link #checked} refuses the present time. */
+  public Optional<Refusal> obstacle() {
+    try {
+      checked(majorityMs.getAsLong());
+      return Optional.empty();
+    } catch (UndecidedException e) {
+      return Optional.of(new Refusal("clock_skew", e.getMessage()));
+    }
   }
 
   private static UndecidedException tooFarAhead(String source, String remedy) {

@@ -6,6 +6,7 @@ import io.novakms.model.AppId;
 import io.novakms.model.KmsException;
 import io.novakms.model.KmsException.Kind;
 import io.novakms.model.Wallet;
+import io.novakms.peer.ServiceVerdict.Refusal;
 import io.novakms.secret.VerifiedSecret;
 import io.novakms.store.KeyRecordName;
 import io.novakms.sync.lookup.UndecidedException;
@@ -203,17 +204,29 @@ public final class KeyLocks {
     return change(secret, app, manager, locks -> locks.next(lifted, Optional.empty()));
   }
 
-  /** The first lock would cut off members that can't enforce it, which no app's admin may do. */
+  /** Returns why this node refuses a new lock, however many members take part. */
+  public Optional<Refusal> obstacle(VerifiedSecret secret) {
+    Set<Wallet> lacking = records.isStarted(secret) ? members.unable() : members.notStating();
+    // The first lock would cut off members that can't enforce it, which no app's admin may do.
+    if (lacking.isEmpty() || !lockedApps(secret).isEmpty()) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        new Refusal(
+            KeyRecords.UPGRADE_PENDING,
+            ("these members cannot enforce a lock: " + lacking)
+                + ". Upgrade them to release 2.0.0 or later, start them, or remove them"));
+  }
+
   private Changed set(
       VerifiedSecret secret, AppId app, Manager manager, UnaryOperator<AppLocks> change) {
     records.requireStarted(secret);
-    Set<Wallet> unable = members.unable();
-    if (!unable.isEmpty() && lockedApps(secret).isEmpty()) {
+    Optional<Refusal> obstacle = obstacle(secret);
+    if (obstacle.isPresent()) {
       throw new KmsException(
           Kind.CONFLICT,
-          KeyRecords.UPGRADE_PENDING,
-          ("these members cannot enforce a lock: " + unable)
-              + ". Upgrade them to release 2.0.0 or later, or remove them. Nothing was changed",
+          obstacle.get().code(),
+          obstacle.get().why() + ". Nothing was changed",
           null);
     }
     return change(secret, app, manager, change);

@@ -10,6 +10,7 @@ import io.novakms.peer.PeerCache;
 import io.novakms.peer.PeerHealthMonitor;
 import io.novakms.peer.PeerKinds;
 import io.novakms.peer.PeerSet;
+import io.novakms.peer.Service;
 import io.novakms.quorum.KnownIncarnations;
 import io.novakms.secret.SecretStanding;
 import io.novakms.secret.SecretStatus;
@@ -59,7 +60,8 @@ public final class NodeObserver {
       PeerKinds kinds,
       PeerHealthMonitor health,
       DeltaPush push,
-      Supplier<ReplicationSnapshot> replication) {}
+      Supplier<ReplicationSnapshot> replication,
+      ServiceRules rules) {}
 
   private final Self node;
   private final Secret secret;
@@ -150,12 +152,20 @@ public final class NodeObserver {
    */
   public void renewProbes(NodeSnapshot now, Duration maxAge) {
     for (PeerSnapshot peer : now.cluster().peers()) {
-      boolean counts = now.cluster().participation(peer) == Participation.FULL && peer.isCaughtUp();
+      boolean counts =
+          now.cluster().participation(peer) == Participation.FULL
+              && peer.countsIn(Service.READS)
+              && peer.countsIn(Service.PAYMENTS);
       Instant oldest = now.takenAt().minus(counts ? maxAge : PROBE_PAUSE);
       if (peer.probe().filter(last -> last.checkedAt().isBefore(oldest)).isPresent()) {
         cluster.health().renew(peer.peer());
       }
     }
+  }
+
+  /** Returns the checks by which this node decides requests. */
+  public ServiceRules rules() {
+    return cluster.rules();
   }
 
   /** Returns what the node's page shows first. */

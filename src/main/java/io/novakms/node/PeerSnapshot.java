@@ -3,6 +3,7 @@ package io.novakms.node;
 import io.novakms.model.Measurement;
 import io.novakms.peer.Peer;
 import io.novakms.peer.Probe;
+import io.novakms.peer.Service;
 import java.util.Optional;
 
 /**
@@ -54,9 +55,12 @@ public record PeerSnapshot(Peer peer, Optional<Probe> probe) {
         .isPresent();
   }
 
-  /** Returns false if the peer says that it may still lack acknowledged writes. */
-  boolean isCaughtUp() {
-    return probe.flatMap(Probe::status).flatMap(told -> told.details().isCaughtUp()).orElse(true);
+  /** Returns false if the peer says that it does not count in majorities for {@code service}. */
+  boolean countsIn(Service service) {
+    return probe
+        .flatMap(Probe::status)
+        .map(told -> told.details().countsIn().contains(service))
+        .orElse(true);
   }
 
   /** What the last probe found. */

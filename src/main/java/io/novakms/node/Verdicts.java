@@ -2,25 +2,35 @@ package io.novakms.node;
 
 import io.novakms.model.Reason;
 import io.novakms.model.Wallet;
+import io.novakms.model.WriteConcern;
 import io.novakms.node.GateState.Unavailable;
+import io.novakms.peer.PeerKind;
+import io.novakms.peer.Service;
 import io.novakms.peer.ServiceVerdict;
 import io.novakms.peer.ServiceVerdict.Refusal;
+import io.novakms.tee.TeeIdentity;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** Works out what apps get from this node now. Reads only memory. */
+/**
+ * Works out what apps get from this node now. It estimates which members would answer, and leaves
+ * the decision to the {@link ServiceRules}. Reads only memory.
+ */
 public final class Verdicts {
   private static final Refusal NO_CHAIN =
       new Refusal(Reason.CHAIN_UNREACHABLE.code(), "No member can read the chain.");
 
+  private final ServiceRules rules;
   private final NodeSnapshot now;
   private final List<Finding> findings;
   private final MajoritySnapshot majority;
 
-  private Verdicts(NodeSnapshot now, List<Finding> findings) {
+  private Verdicts(ServiceRules rules, NodeSnapshot now, List<Finding> findings) {
+    this.rules = rules;
     this.now = now;
     this.findings = findings;
     this.majority = now.majority();
@@ -31,10 +41,21 @@ public final class Verdicts {
    *
    * @param findings must include those of {@link NodeFindings}
    */
-  public static ServiceVerdict of(NodeSnapshot now, List<Finding> findings) {
-    Verdicts node = new Verdicts(now, findings);
+  public static ServiceVerdict of(ServiceRules rules, NodeSnapshot now, List<Finding> findings) {
+    Verdicts node = new Verdicts(rules, now, findings);
     Optional<Refusal> all = node.ofEverything();
-    return new ServiceVerdict(all, all.or(node::ofReads), all.or(node::ofWrites), node.caution());
+    return new ServiceVerdict(
+        all,
+        all.or(() -> node.ofMajority(Service.READS, "can confirm a read")),
+        all.or(() -> node.ofStoring(now.replication().concern())).or(node::ofRoom),
+        Map.of(
+            Service.CONDITIONAL_WRITES,
+            all.or(() -> node.ofClaims(Service.CONDITIONAL_WRITES)).or(node::ofRoom),
+            Service.PAYMENTS,
+            all.or(() -> node.ofClaims(Service.PAYMENTS)),
+            Service.LOCKS,
+            all.or(() -> node.ofClaims(Service.LOCKS))),
+        node.caution());
   }
 
   private Optional<Refusal> ofEverything() {
@@ -46,7 +67,7 @@ public final class Verdicts {
                 critical("certificate_expired", "certificate_not_yet_valid", "audit_not_written"));
   }
 
-  private Optional<Refusal> ofWrites() {
+  private Optional<Refusal> ofStoring(WriteConcern concern) {
     if (now.gate().graceLeft().isPresent()) {
       return Optional.of(NO_CHAIN);
     }
@@ -54,59 +75,67 @@ public final class Verdicts {
       return critical("disk_stalled", "journal_not_writing")
           .or(() -> Optional.of(new Refusal("journal_not_writing", "The journal is not open.")));
     }
-    if (majority.allows(now.replication().concern())) {
-      return critical("store_full");
+    if (majority.allows(concern)) {
+      return Optional.empty();
     }
     return critical("writes_blocked")
         .or(() -> Optional.of(tooFew("no_majority", majority.reachable(), "can store a write")));
   }
 
-  private Optional<Refusal> ofReads() {
-    ReplicationSnapshot own = now.replication();
-    if (!own.readsFresh()) {
-      return Optional.empty();
+  /** Ledgers and locks have their own room. */
+  private Optional<Refusal> ofRoom() {
+    return critical("store_full");
+  }
+
+  /** A claim needs a majority whatever the write concern is, and only a value may need more. */
+  private Optional<Refusal> ofClaims(Service service) {
+    WriteConcern concern =
+        service == Service.CONDITIONAL_WRITES
+            ? now.replication().concern().atLeast(WriteConcern.MAJORITY)
+            : WriteConcern.MAJORITY;
+    return ofStoring(concern).or(() -> ofMajority(service, "can take part in a claim"));
+  }
+
+  private Optional<Refusal> ofMajority(Service service, String ability) {
+    List<PeerSnapshot> answering =
+        now.cluster().peers().stream().filter(peer -> answers(peer, service)).toList();
+    Set<Wallet> counting = new HashSet<>();
+    answering.stream()
+        .filter(peer -> peer.countsIn(service))
+        .forEach(peer -> counting.add(peer.peer().wallet()));
+    if (rules.counts(service)) {
+      now.identity().map(TeeIdentity::wallet).ifPresent(counting::add);
     }
-    Set<Wallet> confirming = new HashSet<>();
-    int answering = own.hasLostData() ? 0 : 1;
-    boolean areOthersLost = now.members().unknown().isEmpty();
-    for (PeerSnapshot peer : now.cluster().peers()) {
-      boolean answers = answersReads(peer);
-      answering += answers ? 1 : 0;
-      if (answers && peer.isCaughtUp()) {
-        confirming.add(peer.peer().wallet());
-      } else {
-        areOthersLost &= own.catchUp().lost().contains(peer.peer().wallet());
-      }
+    Optional<Refusal> obstacle = rules.obstacle(service);
+    if (obstacle.isPresent() || rules.isEnough(service, counting)) {
+      return obstacle.map(one -> new Refusal(one.code(), NodeFindings.sentence(one.why())));
     }
-    if (own.catchUp().isCaughtUp()) {
-      now.identity().ifPresent(self -> confirming.add(self.wallet()));
-      if (areOthersLost && !own.catchUp().lost().isEmpty()) {
-        return Optional.empty();
-      }
+    if (counting.size() >= majority.needed()) {
+      return Optional.of(new Refusal("no_majority", NodeFindings.UNFINISHED_CHANGE));
     }
-    if (answering < majority.needed()) {
-      return Optional.of(tooFew("no_majority", answering, "can confirm a read"));
-    }
-    if (confirming.size() < majority.needed()) {
-      return Optional.of(tooFew("not_caught_up", confirming.size(), "can confirm a read"));
-    }
-    return own.membership().quorum().isReached(confirming)
-        ? Optional.empty()
-        : Optional.of(new Refusal("no_majority", NodeFindings.UNFINISHED_CHANGE));
+    int running = answering.size() + (now.replication().hasLostData() ? 0 : 1);
+    return Optional.of(
+        running < majority.needed()
+            ? tooFew("no_majority", running, ability)
+            : tooFew("not_caught_up", counting.size(), ability));
   }
 
   /** In the grace period, members refuse pushes and still answer reads. */
-  private boolean answersReads(PeerSnapshot peer) {
-    return switch (now.cluster().participation(peer)) {
-      case FULL, DISK_FAULT -> true;
-      case REFUSING -> now.gate().graceLeft().isPresent();
-      case EXCLUDED, SILENT -> false;
-    };
+  private boolean answers(PeerSnapshot peer, Service service) {
+    PeerKind kind = now.cluster().kinds().of(peer.peer());
+    return (kind == PeerKind.OURS || kind == PeerKind.UNKNOWN)
+        && switch (now.cluster().participation(peer)) {
+          case FULL -> true;
+          case DISK_FAULT -> service == Service.READS;
+          case REFUSING -> now.gate().graceLeft().isPresent();
+          case EXCLUDED, SILENT -> false;
+        };
   }
 
   private Refusal tooFew(String code, int count, String ability) {
-    String members = "Only " + count + " of " + majority.members() + " members ";
-    return new Refusal(code, members + ability + ", which needs " + majority.needed() + ".");
+    String members = "only " + count + " of " + majority.members() + " members ";
+    String cause = members + ability + ", which needs " + majority.needed() + rules.remedy().get();
+    return new Refusal(code, NodeFindings.sentence(cause.replaceFirst("\\.$", "")));
   }
 
   private Optional<String> caution() {

@@ -4,6 +4,7 @@ import io.novakms.crypto.LenientJson;
 import io.novakms.handover.SecretAccess;
 import io.novakms.model.Measurement;
 import io.novakms.model.Wallet;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -34,6 +35,7 @@ import tools.jackson.databind.JsonNode;
  * @param hasDiskFault whether it says that its journal's disk is full, has failed or hangs
  * @param isInGrace whether it reports a {@code node.grace_left_ms}
  * @param verdict {@code node.verdict}: what apps get from it; empty before release 2.0.0
+ * @param countsIn {@code node.counts_in}: the services in whose majorities it counts
  */
 public record PeerDetails(
     Optional<String> reason,
@@ -50,7 +52,8 @@ public record PeerDetails(
     boolean isStarting,
     boolean hasDiskFault,
     boolean isInGrace,
-    Optional<ServiceVerdict> verdict) {
+    Optional<ServiceVerdict> verdict,
+    Set<Service> countsIn) {
   /** The longest list of members that is written and read; a longer one is left out. */
   public static final int MAX_SEEN = 256;
 
@@ -71,11 +74,13 @@ public record PeerDetails(
           false,
           false,
           false,
-          Optional.empty());
+          Optional.empty(),
+          Set.of());
 
   /** Takes a copy that can't change. */
   public PeerDetails {
     seen = seen.map(Set::copyOf);
+    countsIn = Set.copyOf(countsIn);
   }
 
   /** Reads the fields that have a known form, and ignores the others. */
@@ -99,7 +104,23 @@ public record PeerDetails(
         node.path("starting").asBoolean(false),
         hasDiskFault(node),
         node.path("grace_left_ms").isNumber(),
-        ServiceVerdict.parse(node.path("verdict")));
+        ServiceVerdict.parse(node.path("verdict")),
+        countsIn(node));
+  }
+
+  /** Release 2.0.0 says only whether it has caught up with the records, and with the claims. */
+  private static Set<Service> countsIn(JsonNode node) {
+    Set<Service> services = EnumSet.allOf(Service.class);
+    if (node.path("counts_in").isArray()) {
+      List<String> named =
+          node.path("counts_in").valueStream().map(one -> one.asString("")).toList();
+      services.removeIf(service -> !named.contains(service.field()));
+    } else if (!node.path("vouches").asBoolean(true)) {
+      services.clear();
+    } else if (node.path("awaits_claims").asBoolean(false)) {
+      services.retainAll(Set.of(Service.READS));
+    }
+    return services;
   }
 
   private static boolean hasDiskFault(JsonNode node) {

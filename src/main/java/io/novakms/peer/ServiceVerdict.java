@@ -1,6 +1,8 @@
 package io.novakms.peer;
 
 import io.novakms.model.Reason;
+import java.util.EnumMap;
+import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -15,20 +17,22 @@ import tools.jackson.databind.node.ObjectNode;
  * @param keys why the node derives no keys and makes no signatures; empty if it does
  * @param reads why default reads fail; empty if they succeed
  * @param writes why writes fail; empty if they succeed
+ * @param claims the same for each service that needs a claim. Release 2.0.0 states none of these
  * @param caution what an operator must know before stopping any node
  */
 public record ServiceVerdict(
     Optional<Refusal> keys,
     Optional<Refusal> reads,
     Optional<Refusal> writes,
+    Map<Service, Optional<Refusal>> claims,
     Optional<String> caution) {
-  private static final int MAX_TEXT = 400;
+  private static final int MAX_TEXT = 800;
   private static final Pattern INVISIBLE = Pattern.compile("\\p{C}");
 
   /**
    * Why a kind of request fails.
    *
-   * @param code the reason of a closed gate, or the code of a finding
+   * @param code the reason of a closed gate, the code of a finding, or another cause
    * @param why the cause in whole sentences. It may quote others, so it is shortened, and
    *     characters that can't be seen are replaced
    */
@@ -41,6 +45,7 @@ public record ServiceVerdict(
 
   /** Makes {@code caution} safe to display. */
   public ServiceVerdict {
+    claims = Map.copyOf(claims);
     caution = caution.map(ServiceVerdict::displayable);
   }
 
@@ -49,11 +54,16 @@ public record ServiceVerdict(
     if (!Stream.of("keys", "reads", "writes").allMatch(name -> isOutcome(json.path(name)))) {
       return Optional.empty();
     }
+    Map<Service, Optional<Refusal>> claims = new EnumMap<>(Service.class);
+    Stream.of(Service.CONDITIONAL_WRITES, Service.PAYMENTS, Service.LOCKS)
+        .filter(service -> isOutcome(json.path(service.field())))
+        .forEach(service -> claims.put(service, refusal(json.path(service.field()))));
     return Optional.of(
         new ServiceVerdict(
             refusal(json.path("keys")),
             refusal(json.path("reads")),
             refusal(json.path("writes")),
+            claims,
             Optional.ofNullable(json.path("caution").stringValue(null))));
   }
 
@@ -67,9 +77,17 @@ public record ServiceVerdict(
         .map(code -> new Refusal(code, json.path("why").asString("")));
   }
 
-  /** Returns the first refusal in the order keys, reads, writes; empty if apps get everything. */
+  /** Returns the refusal of each service that the node has judged, in the order of services. */
+  public Map<Service, Optional<Refusal>> outcomes() {
+    Map<Service, Optional<Refusal>> all =
+        new EnumMap<>(Map.of(Service.KEYS, keys, Service.READS, reads, Service.WRITES, writes));
+    all.putAll(claims);
+    return all;
+  }
+
+  /** Returns the first refusal in the order of services; empty if apps get everything. */
   public Optional<Refusal> firstRefusal() {
-    return keys.or(() -> reads).or(() -> writes);
+    return outcomes().values().stream().flatMap(Optional::stream).findFirst();
   }
 
   /** Returns the verdict in one or two words. */
@@ -80,7 +98,10 @@ public record ServiceVerdict(
     if (reads.isPresent()) {
       return writes.isPresent() ? "Keys only" : "No reads";
     }
-    return writes.isPresent() ? "No writes" : "Serving";
+    if (writes.isPresent()) {
+      return "No writes";
+    }
+    return firstRefusal().isPresent() ? "Limited" : "Serving";
   }
 
   /** Returns the verdict as {@code /status} has it. */
@@ -89,9 +110,7 @@ public record ServiceVerdict(
     json.put(
         "service", keys.isPresent() ? "none" : firstRefusal().isPresent() ? "limited" : "full");
     json.put("headline", headline());
-    describe(keys, json.putObject("keys"));
-    describe(reads, json.putObject("reads"));
-    describe(writes, json.putObject("writes"));
+    outcomes().forEach((service, refusal) -> describe(refusal, json.putObject(service.field())));
     return json.put("caution", caution.orElse(null));
   }
 

@@ -35,6 +35,11 @@ public final class Quorum {
     return hasMajorities(now, responders) && isContinuous(now) || !memberships.isCoordinated();
   }
 
+  /** As {@link #isReached(Set)}, with a majority of the {@code members} that this node counts. */
+  public boolean isReached(Set<Wallet> responders, int members) {
+    return responders.size() >= new Majority(members).size() && isReached(responders);
+  }
+
   /** Returns whether every majority of each membership includes one of {@code wallets}. */
   public boolean isMetBy(Set<Wallet> wallets) {
     return !memberships.isCoordinated()

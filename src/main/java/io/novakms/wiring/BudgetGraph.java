@@ -16,14 +16,16 @@ import java.time.Duration;
 final class BudgetGraph {
   @Produces @Singleton final Ledgers ledgers;
   final LedgerSweeper sweeper;
+  final LedgerRegisters registers;
+  final LedgerClock clock;
 
   @Inject
   BudgetGraph(LocalGraph node, StorageGraph storage, RegistryBean registry, QuorumGraph quorum) {
     KmsConfig config = node.config;
     Duration timeout = config.writes().timeout();
-    LedgerRegisters registers =
+    this.registers =
         new LedgerRegisters(quorum.keptClaims, quorum.writes, node.files.hasDirectory(), timeout);
-    LedgerClock clock =
+    this.clock =
         new LedgerClock(
             node.clock,
             storage.agreed::majorityMillis,

@@ -30,6 +30,7 @@ final class QuorumGraph {
   @Produces @Singleton final AbsentReads absent;
   @Produces @Singleton final FreshReads fresh;
   final Claims keptClaims;
+  final ClaimedWrites claimed;
   final CreateOnlyKeys createOnly;
   final MembershipChange change;
 
@@ -56,8 +57,7 @@ final class QuorumGraph {
             store.clock(),
             node.world.random());
     this.keptClaims = new Claims(context, store, replication.intake, push, around, node.config);
-    ClaimedWrites claimed =
-        new ClaimedWrites(keptClaims, decided, node.files.hasDirectory(), settings);
+    this.claimed = new ClaimedWrites(keptClaims, decided, node.files.hasDirectory(), settings);
     this.claims = claimed;
     this.writes = decided.respecting(claimed);
     this.createOnly = new CreateOnlyKeys(settings, claims);

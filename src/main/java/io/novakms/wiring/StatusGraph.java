@@ -8,11 +8,17 @@ import io.novakms.node.LockFindings;
 import io.novakms.node.NodeFindings;
 import io.novakms.node.NodeObserver;
 import io.novakms.node.NodeVitals;
+import io.novakms.node.ServiceRules;
+import io.novakms.node.ServiceRules.Checks;
 import io.novakms.node.WalletBalance;
+import io.novakms.peer.Service;
 import io.novakms.safety.ProviderRules;
+import io.novakms.sync.claim.Claims;
 import jakarta.enterprise.inject.Produces;
 import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
+import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /** The parts of a node that show its state in health checks, its page, JMX and metrics. */
@@ -32,6 +38,8 @@ public final class StatusGraph {
       PeerGraph peers,
       ProcessGraph processes,
       ReplicationGraph replication,
+      QuorumGraph quorum,
+      BudgetGraph budgets,
       CallerGraph access,
       KeyGraph keys,
       RemovalGraph removals,
@@ -49,13 +57,44 @@ public final class StatusGraph {
                 opening.trust,
                 replication.pull::progress),
             new NodeObserver.Cluster(
-                node.members, peers.kinds, peers.health, replication.push, sync::snapshot),
+                node.members,
+                peers.kinds,
+                peers.health,
+                replication.push,
+                sync::snapshot,
+                rules(peers, quorum, budgets, keys)),
             vitals(node, registry, files.backups, access.audit, keys, removals.removals),
             node.clock);
     node.metrics.watch(observer, node.gate).watchLog("general", () -> LogContext.output().status());
     if (node.world.hasOwnJvm()) {
       node.metrics.watchJvm();
     }
+  }
+
+  private static ServiceRules rules(
+      PeerGraph peers, QuorumGraph quorum, BudgetGraph budgets, KeyGraph keys) {
+    Claims claims = quorum.keptClaims;
+    return new ServiceRules(
+        peers.proofs::secret,
+        Map.of(
+            Service.READS,
+            new Checks(quorum.fresh::counts, quorum.fresh::isEnough, _ -> Optional.empty()),
+            Service.CONDITIONAL_WRITES,
+            new Checks(
+                secret -> claims.takesPart(secret, false),
+                claims::isEnough,
+                _ -> quorum.claimed.obstacle()),
+            Service.PAYMENTS,
+            new Checks(
+                secret -> claims.takesPart(secret, true),
+                claims::isEnough,
+                _ -> budgets.registers.obstacle().or(budgets.clock::obstacle)),
+            Service.LOCKS,
+            new Checks(
+                secret -> claims.takesPart(secret, true),
+                claims::isEnough,
+                secret -> keys.locks.obstacle(secret).or(budgets.registers::obstacle))),
+        quorum.claimed::awaitedConsent);
   }
 
   private static NodeVitals vitals(

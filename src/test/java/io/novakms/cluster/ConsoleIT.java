@@ -84,7 +84,9 @@ class ConsoleIT {
         .contains("awaiting_bootstrap")
         .contains("The chain has no hash")
         .contains("start one node with KMS_BOOTSTRAP=generate");
-    assertThat(spokenThen).isEqualTo("Serving. Keys work. Reads work. Writes work.");
+    assertThat(spokenThen)
+        .isEqualTo(
+            "Serving. Keys work. Reads work. Writes work. Conditional writes work. Payments work. Locks work.");
     browser.screenshot("cluster-open");
   }
 

@@ -216,7 +216,9 @@ class ConsolePageIT {
   @Test
   void onlyChangesOfTheVerdictAreSpoken() {
     visit("Serving");
-    assertThat(spoken()).isEqualTo("Serving. Keys work. Reads work. Writes work.");
+    assertThat(spoken())
+        .isEqualTo(
+            "Serving. Keys work. Reads work. Writes work. Conditional writes work. Payments work. Locks work.");
     browser.run(
         "window.changes = [];new MutationObserver(all => window.changes.push(...all.map(m =>"
             + " m.target.textContent))).observe(document.getElementById('spoken'),  {childList:"

@@ -310,7 +310,8 @@ class ConsoleRouteTest extends ServedNode {
             false,
             false,
             false,
-            Optional.empty());
+            Optional.empty(),
+            Set.of());
     Optional<Wallet> wallet = Optional.of(peer.wallet());
     PeerStatus closed =
         new PeerStatus(

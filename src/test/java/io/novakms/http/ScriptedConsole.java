@@ -6,6 +6,7 @@ import io.novakms.node.ClusterFindings;
 import io.novakms.node.ClusterFindings.Member;
 import io.novakms.node.ClusterFindings.State;
 import io.novakms.node.Finding;
+import io.novakms.peer.Service;
 import io.novakms.peer.ServiceVerdict;
 import io.novakms.peer.ServiceVerdict.Refusal;
 import io.novakms.testing.ConsoleServer;
@@ -15,6 +16,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
@@ -151,7 +153,12 @@ final class ScriptedConsole implements AutoCloseable {
 
   private ServiceVerdict verdict(boolean isOpen) {
     Optional<Refusal> all = isOpen ? Optional.empty() : Optional.of(new Refusal(reason, detail));
-    return new ServiceVerdict(all, all, all, Optional.empty());
+    return new ServiceVerdict(
+        all,
+        all,
+        all,
+        Map.of(Service.CONDITIONAL_WRITES, all, Service.PAYMENTS, all, Service.LOCKS, all),
+        Optional.empty());
   }
 
   private List<Finding> findings() {

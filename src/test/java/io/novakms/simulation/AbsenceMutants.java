@@ -32,7 +32,7 @@ public final class AbsenceMutants implements Callable<String> {
                     ""),
                 new Mutant.Edit(
                     "sync/read/Poll.java",
-                    "return areMany(members) && quorum.isReached(members);",
+                    "return quorum.isReached(members, others.size() + 1);",
                     "return true;"),
                 new Mutant.Edit(
                     "sync/read/Poll.java",

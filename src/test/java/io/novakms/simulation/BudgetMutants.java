@@ -11,9 +11,9 @@ final class BudgetMutants {
         mutant(
             "budgets: a signature is released before a majority holds its charge",
             "sync/claim/Operation.java",
-            "if (counted.size() < asked.majority() || !asked.quorum.isReached(counted)) {",
+            "if (!asked.quorum.isReached(counted, asked.members.size())) {",
             "if (!(recordKey.isLedger() && asked.proposal.isPresent())"
-                + " && (counted.size() < asked.majority() || !asked.quorum.isReached(counted))) {"),
+                + " && !asked.quorum.isReached(counted, asked.members.size())) {"),
         mutant(
             "budgets: a replacement with a higher amount is free",
             "budget/Ledger.java",

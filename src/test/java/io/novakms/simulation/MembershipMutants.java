@@ -25,13 +25,13 @@ public final class MembershipMutants implements Callable<String> {
         mutant(
             "a claim needs a majority of only one membership",
             "sync/claim/Operation.java",
-            "!asked.quorum.isReached(counted)",
-            "asked.quorum == null"),
+            "!asked.quorum.isReached(counted, asked.members.size())",
+            "counted.size() < asked.majority()"),
         mutant(
             "a read needs a majority of only one membership",
             "sync/read/Poll.java",
-            "quorum.isReached(members)",
-            "quorum != null"),
+            "quorum.isReached(members, others.size() + 1)",
+            "areMany(members)"),
         mutant(
             "the memberships in a response are ignored",
             "sync/membership/MembershipGossip.java",

@@ -53,6 +53,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Random;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.Executor;
 import java.util.function.LongConsumer;
@@ -379,7 +380,8 @@ public final class Replica implements FakeNetwork.Host {
         false,
         false,
         false,
-        Optional.empty());
+        Optional.empty(),
+        Set.of());
   }
 
   /** Answers a request as the HTTP entry would, behind the gate. */

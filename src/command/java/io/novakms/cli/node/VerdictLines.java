@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Words the members' verdicts. Members with the same verdict share its lines. */
@@ -32,9 +33,17 @@ final class VerdictLines {
     return lines;
   }
 
+  /** Returns the services that fail, in the words of the node's page, and then each cause once. */
   private static Stream<String> causes(ServiceVerdict verdict) {
-    return Stream.of(verdict.keys(), verdict.reads(), verdict.writes())
-        .flatMap(refusal -> refusal.map(Refusal::why).stream())
-        .distinct();
+    String failing =
+        verdict.outcomes().entrySet().stream()
+            .filter(outcome -> outcome.getValue().isPresent() && verdict.keys().isEmpty())
+            .map(outcome -> outcome.getKey().label() + " fail.")
+            .collect(Collectors.joining(" "));
+    return Stream.concat(
+        Stream.of(failing).filter(text -> !text.isEmpty()),
+        verdict.outcomes().values().stream()
+            .flatMap(refusal -> refusal.map(Refusal::why).stream())
+            .distinct());
   }
 }

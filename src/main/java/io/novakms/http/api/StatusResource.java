@@ -25,6 +25,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Optional;
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /** {@code GET /status}: what this node knows and does, for peers and for people. */
@@ -68,10 +69,11 @@ public class StatusResource {
     NodeSnapshot now = observer.snapshot();
     JsonNode status = StatusResponse.of(now, config.chain()).with("log", logs).json();
     List<Finding> findings = NodeFindings.of(observer, now, config);
-    status.withObjectProperty("node").set("verdict", Verdicts.of(now, findings).json());
-    status
-        .withObjectProperty("node")
-        .put("url_problem", observer.urlProblem().orElse(null))
+    ObjectNode node = status.withObjectProperty("node");
+    node.set("verdict", Verdicts.of(observer.rules(), now, findings).json());
+    ArrayNode countsIn = node.putArray("counts_in");
+    observer.rules().countsIn().forEach(service -> countsIn.add(service.field()));
+    node.put("url_problem", observer.urlProblem().orElse(null))
         .put("data_problem", observer.dataProblem().orElse(null))
         .put("backup_age_ms", backupAgeMs(now).orElse(null))
         .putArray("findings")

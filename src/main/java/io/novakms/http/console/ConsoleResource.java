@@ -134,7 +134,7 @@ public class ConsoleResource {
     NodeSnapshot now = observer.snapshot();
     KmsConfig live = observer.settings().current();
     List<Finding> findings = CurrentFindings.of(observer, now, live, DisplayText::text);
-    ServiceVerdict verdict = Verdicts.of(now, findings);
+    ServiceVerdict verdict = Verdicts.of(observer.rules(), now, findings);
     return ConsoleResponse.of(now, verdict, live, metrics, maintenance.drainProgress())
         .with("findings", findings)
         .with(

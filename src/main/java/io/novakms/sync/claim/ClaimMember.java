@@ -107,16 +107,18 @@ final class ClaimMember {
   ClaimResponse answer(VerifiedSecret secret, ClaimRequest request) {
     RecordsUnderSecret stored = current(secret);
     incarnations.learn(request.view());
-    boolean hasClaims =
-        request.recordKey().isLedger()
-            ? recovery.hasClaimsOfLedgers()
-            : recovery.state().isCaughtUp();
-    if (!hasClaims || records.caughtUpView(secret.hash()).isEmpty()) {
+    if (!takesPart(secret, request.recordKey().isLedger())) {
       throw new KmsException(Kind.UNAVAILABLE, "this node has not caught up with the others yet");
     }
     return request.proposal().isPresent()
         ? accept(secret, request.recordKey(), request.proposal().get())
         : promise(stored, request);
+  }
+
+  /** Returns whether this member answers claims: of ledgers and key records, or of apps' keys. */
+  boolean takesPart(VerifiedSecret secret, boolean isLedger) {
+    boolean hasClaims = isLedger ? recovery.hasClaimsOfLedgers() : recovery.state().isCaughtUp();
+    return hasClaims && records.caughtUpView(secret.hash()).isPresent();
   }
 
   private ClaimResponse promise(RecordsUnderSecret stored, ClaimRequest request) {

@@ -9,6 +9,7 @@ import io.novakms.model.KmsException;
 import io.novakms.model.Majority;
 import io.novakms.model.Wallet;
 import io.novakms.model.WriteConcern;
+import io.novakms.peer.ServiceVerdict.Refusal;
 import io.novakms.secret.VerifiedSecret;
 import io.novakms.store.DataRecord;
 import io.novakms.store.RecordsUnderSecret;
@@ -266,25 +267,37 @@ public final class ClaimedWrites implements ConditionalWrites, ClaimedKeys {
         claims.recovery.state().isCaughtUp());
   }
 
-  private void requireNoNativeMember() {
-    Set<Wallet> lacking = unable();
-    if (!lacking.isEmpty()) {
-      throw lost("these members run a release without conditional writes: " + lacking);
-    }
+  /** Returns why this node refuses conditional writes, however many members take part. */
+  public Optional<Refusal> obstacle() {
+    claims.know();
+    String changing =
+        "several members left at once; conditional writes wait until all nodes know it";
+    return nativeMembers()
+        .or(
+            () ->
+                Optional.of(new Refusal("members_left", changing))
+                    .filter(_ -> claims.recovery.isChanging()));
+  }
+
+  private Optional<Refusal> nativeMembers() {
+    return Optional.of(unable())
+        .filter(lacking -> !lacking.isEmpty())
+        .map(lacking -> "these members run a release without conditional writes: " + lacking)
+        .map(why -> new Refusal("native_members", why));
   }
 
   private void requireAble() {
-    requireNoNativeMember();
-    claims.know();
-    if (claims.recovery.isChanging()) {
-      throw lost("several members left at once; conditional writes wait until all nodes know it");
-    }
+    obstacle().ifPresent(this::refuse);
   }
 
   private void decide(VerifiedSecret secret, List<Turn> all) {
     turns.run(secret, all);
     // The members' responses may have named a native member that this node cannot reach.
-    requireNoNativeMember();
+    nativeMembers().ifPresent(this::refuse);
+  }
+
+  private void refuse(Refusal obstacle) {
+    throw lost(obstacle.why());
   }
 
   private UndecidedException lost(String why) {

@@ -32,6 +32,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -226,6 +227,16 @@ public final class Claims {
   /** Returns the incarnation of this process, and whether it has forgotten no claim. */
   public MemoryState memoryState() {
     return recovery.state();
+  }
+
+  /** See {@link ClaimMember#takesPart}. */
+  public boolean takesPart(VerifiedSecret secret, boolean isLedger) {
+    return member.takesPart(secret, isLedger);
+  }
+
+  /** Returns whether a claim is decided if exactly the members in {@code counting} take part. */
+  public boolean isEnough(Set<Wallet> counting) {
+    return network.quorum().isReached(counting, network.members().size());
   }
 
   /** Takes over the members, where no tick has told them here yet, but other parts know them. */

@@ -5,6 +5,7 @@ import io.novakms.model.KmsException;
 import io.novakms.model.Majority;
 import io.novakms.model.Wallet;
 import io.novakms.model.WriteConcern;
+import io.novakms.peer.ServiceVerdict.Refusal;
 import io.novakms.secret.VerifiedSecret;
 import io.novakms.store.DataRecord;
 import io.novakms.store.KeyRecordName;
@@ -161,20 +162,32 @@ public final class LedgerRegisters {
     }
   }
 
-  private void requireMajority(String key) {
+  /** Returns why this node refuses every update, however many members take part. */
+  public Optional<Refusal> obstacle() {
     Registers.Participants participants = registers.participants();
     if (participants.isChanging()) {
-      throw undecided(key, "several members left at once, and not all nodes know it yet");
+      return Optional.of(
+          new Refusal(
+              "members_left", "several members left at once, and not all nodes know it yet"));
     }
     int members = participants.count();
     Set<Wallet> lacking = participants.withoutLedgers();
-    if (members - lacking.size() < new Majority(members).size()) {
+    if (members - lacking.size() >= new Majority(members).size()) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        new Refusal(
+            "native_members",
+            "budgets and key records need a majority of the members, and these are native nodes without them: "
+                + lacking));
+  }
+
+  private void requireMajority(String key) {
+    Optional<String> why = obstacle().map(Refusal::why);
+    if (why.isPresent()) {
       throw isKeyRecord(key)
-          ? undecided(key, "these members keep no key records: " + lacking)
-          : new UndecidedException(
-              "budgets need a majority of the members, and these are native nodes without them: "
-                  + lacking
-                  + ". Nothing was charged or signed");
+          ? undecided(key, why.get())
+          : new UndecidedException(why.get() + ". Nothing was charged or signed");
     }
   }
 

@@ -358,7 +358,7 @@ final class Operation {
   /** What follows from the answers so far; under the lock. */
   private Runnable next(Round asked) {
     Set<Wallet> counted = asked.counted();
-    if (counted.size() < asked.majority() || !asked.quorum.isReached(counted)) {
+    if (!asked.quorum.isReached(counted, asked.members.size())) {
       return asked.isLost(counted.size()) ? again(asked) : () -> {};
     }
     // What is still to come belongs to a round that is over.

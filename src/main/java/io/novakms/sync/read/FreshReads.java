@@ -2,6 +2,9 @@ package io.novakms.sync.read;
 
 import io.novakms.message.ReadRequest;
 import io.novakms.model.Attempt;
+import io.novakms.model.Wallet;
+import io.novakms.quorum.CatchUp;
+import io.novakms.secret.VerifiedSecret;
 import io.novakms.store.DataRecord;
 import io.novakms.sync.ClaimedKeys;
 import io.novakms.sync.MemberWait;
@@ -65,6 +68,23 @@ public final class FreshReads {
   /** Returns whether every write waits for a majority, and no member is known to lack reads. */
   public boolean isAvailable() {
     return isAvailable.getAsBoolean();
+  }
+
+  /** Returns whether this member counts in default reads, at whichever node. */
+  public boolean counts(VerifiedSecret secret) {
+    return node.copies().standing(secret).memory().isCaughtUp();
+  }
+
+  /** Returns whether a default read succeeds if exactly the members in {@code counting} count. */
+  public boolean isEnough(Set<Wallet> counting) {
+    CatchUp catchUp = node.context().catchUp();
+    Wallet self = node.context().self().get();
+    Set<Wallet> others = node.peers().get().wallets();
+    others.remove(self);
+    return !isAvailable()
+        || catchUp.memberships().quorum().isReached(counting, others.size() + 1)
+        || others.stream().anyMatch(catchUp::isGone)
+            && Poll.areAllBut(catchUp::isGone, counting, self, others);
   }
 
   /** Returns the handler of the other members' {@link ReadRequest}s. */

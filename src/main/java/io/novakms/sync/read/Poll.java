@@ -24,6 +24,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.Predicate;
 
 /**
  * One request's poll of the members: whom it asks, whose answers count, and how long it waits. The
@@ -209,7 +210,7 @@ final class Poll implements AutoCloseable {
   }
 
   private boolean wouldBeMajority(Set<Wallet> members) {
-    return areMany(members) && quorum.isReached(members);
+    return quorum.isReached(members, others.size() + 1);
   }
 
   private boolean areMany(Set<Wallet> members) {
@@ -217,8 +218,13 @@ final class Poll implements AutoCloseable {
   }
 
   private boolean areAllButTheLost(Set<Wallet> members) {
-    return members.contains(self)
-        && others.stream().allMatch(one -> members.contains(one) || lost.contains(one));
+    return areAllBut(lost::contains, members, self, others);
+  }
+
+  /** Returns whether {@code members} are this node and all {@code others} that are not lost. */
+  static boolean areAllBut(
+      Predicate<Wallet> isLost, Set<Wallet> members, Wallet self, Set<Wallet> others) {
+    return members.contains(self) && others.stream().allMatch(isLost.or(members::contains));
   }
 
   /** Returns whether so many members have failed that further answers can't end a read. */

@@ -54,7 +54,8 @@ class BrokenLinksTest {
         .withObject("/node")
         .set(
             "verdict",
-            new ServiceVerdict(Optional.empty(), refusal, Optional.empty(), Optional.empty())
+            new ServiceVerdict(
+                    Optional.empty(), refusal, Optional.empty(), Map.of(), Optional.empty())
                 .json());
 
     links(member(1), outdated, member(2));

@@ -8,6 +8,7 @@ import io.novakms.crypto.CryptoProviders;
 import io.novakms.devnet.DevChain;
 import io.novakms.model.TeePublicKey;
 import io.novakms.node.Finding;
+import io.novakms.peer.Service;
 import io.novakms.peer.ServiceVerdict;
 import io.novakms.peer.ServiceVerdict.Refusal;
 import io.novakms.safety.Inspection;
@@ -17,6 +18,7 @@ import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -145,13 +147,22 @@ class ClusterCheckTest {
   void failsOnlyIfEveryMemberRefusesWrites() {
     Optional<Refusal> full = Optional.of(new Refusal("store_full", "It is full.\u001b[2J"));
     JsonNode verdict =
-        new ServiceVerdict(Optional.empty(), Optional.empty(), full, Optional.empty()).json();
+        new ServiceVerdict(
+                Optional.empty(),
+                Optional.empty(),
+                full,
+                Map.of(Service.CONDITIONAL_WRITES, full, Service.LOCKS, Optional.empty()),
+                Optional.empty())
+            .json();
     node(0).set("verdict", verdict);
     node(1).set("verdict", verdict);
 
     assertThat(check.isHealthy()).isTrue();
     assertThat(VerdictLines.of(members))
-        .containsExactly("No writes at https://node-0, https://node-1:", "  It is full.?[2J");
+        .containsExactly(
+            "No writes at https://node-0, https://node-1:",
+            "  Writes fail. Conditional writes fail.",
+            "  It is full.?[2J");
 
     node(2).set("verdict", verdict);
 

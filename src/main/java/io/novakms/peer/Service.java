@@ -1,0 +1,29 @@
+package io.novakms.peer;
+
+import java.util.Locale;
+
+/** A kind of request that a {@link ServiceVerdict} covers. */
+public enum Service {
+  /** Derived keys, and signatures without a budget. */
+  KEYS,
+  /** Default reads and lists. */
+  READS,
+  /** Plain writes and deletions. */
+  WRITES,
+  /** Writes with a condition or an id. */
+  CONDITIONAL_WRITES,
+  /** Signatures that charge a budget. */
+  PAYMENTS,
+  /** Storing a lock. Its confirmation needs every member, and is not covered. */
+  LOCKS;
+
+  /** Returns its name in {@code /status}. */
+  public String field() {
+    return name().toLowerCase(Locale.ROOT);
+  }
+
+  /** Returns its name at the start of a sentence. */
+  public String label() {
+    return name().charAt(0) + field().substring(1).replace('_', ' ');
+  }
+}
