@@ -100,6 +100,44 @@ final class FrameCodec {
   }
 
   /**
+   * Returns how many bytes of the bad frame in {@code source} at {@code at} precede its first
+   * aligned word of zeros. Returns -1 if it has none, or if anything shows that it was complete.
+   *
+   * @param size the result of {@link #sizeAt}. If that is -1, the frame counts as the shortest one
+   */
+  int bytesBeforeZeros(byte[] source, int at, long offset, int size) {
+    ByteBuffer frame = ByteBuffer.wrap(source, at, Math.max(size, Frame.MARK_BYTES)).slice();
+    int end = size < 0 ? Frame.MARK_BYTES : Frame.HEAD_BYTES + frame.getInt(LENGTH_AT);
+    // Four bytes of ciphertext are zero as rarely as a checksum is right by chance. Fewer are not.
+    for (int word = 0; word + Integer.BYTES <= end; word += Frame.ALIGNMENT) {
+      if (frame.getLong(word) == 0) {
+        return hasOnlyAWrongLength(frame, offset, word) ? -1 : word;
+      }
+      boolean beginsFrame =
+          frame.getShort(word + MAGIC_AT) == MAGIC
+              && FrameKind.isKnown(frame.getShort(word + KIND_AT));
+      if (beginsFrame != (word == 0)) {
+        return -1;
+      }
+    }
+    return -1;
+  }
+
+  /** A damaged length lets a complete frame reach into the zeros that follow it. */
+  private boolean hasOnlyAWrongLength(ByteBuffer frame, long offset, int written) {
+    ByteBuffer copy = ByteBuffer.allocate(written + Frame.ALIGNMENT).put(0, frame, 0, written);
+    int first = Math.max(Frame.MARK_BYTES, written - Frame.ALIGNMENT + 1);
+    for (int end = first; end < written + Integer.BYTES; end++) {
+      int length = end - Frame.HEAD_BYTES;
+      copy.putInt(LENGTH_AT, length);
+      if (copy.getInt(0) == crc(offset, copy.array(), 0, Frame.sizeOfSealed(length))) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /**
    * What is sealed in {@code frame}.
    *
    * @throws DamagedException where it was not written under this file's key, at this place

@@ -17,7 +17,7 @@ enum FrameKind {
   OPENED,
   /** The incarnation of the node ({@link IncarnationMark}). */
   INCARNATION,
-  /** As {@link #CLOSED}, in the place of a torn tail, which was cut. */
+  /** As {@link #CLOSED}, in the place of a tail that was cut, and may have been acknowledged. */
   CUT,
   /** The completion mark: this journal replaces those of older generations. Only in format 2. */
   REWRITTEN;

@@ -8,6 +8,9 @@ import java.util.Arrays;
 final class FrameReader {
   private static final int WINDOW_BYTES = 1 << 18;
 
+  /** The smallest unit that a disk writes completely or not at all. */
+  private static final int SECTOR_BYTES = 512;
+
   private final DiskFile file;
   private final FrameCodec codec;
   private final long limit;
@@ -69,6 +72,27 @@ final class FrameReader {
       }
     }
     return null;
+  }
+
+  /**
+   * Returns whether the bad frame at {@code offset} was never written in full: it is undamaged as
+   * far as can be seen, up to a sector that still has the zeros with which the file was filled.
+   */
+  boolean isUnfinished(long offset) throws IOException {
+    if (limit - offset < Frame.MARK_BYTES) {
+      return false;
+    }
+    load(offset, Frame.HEAD_BYTES);
+    int size = FrameCodec.sizeAt(window, index(offset), offset, limit - offset);
+    load(offset, Math.max(size, Frame.MARK_BYTES));
+    int written = codec.bytesBeforeZeros(window, index(offset), offset, size);
+    long hole = offset + written;
+    if (written < 0 || written > 0 && hole % SECTOR_BYTES != 0) {
+      return false;
+    }
+    int rest = (int) Math.min(SECTOR_BYTES - hole % SECTOR_BYTES, limit - hole);
+    load(hole, rest);
+    return isZero(index(hole), rest);
   }
 
   /** Whether the first byte is zero, and each equals the next: the JVM compares many at once. */

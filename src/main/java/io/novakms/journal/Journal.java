@@ -172,7 +172,7 @@ public final class Journal {
 
   /**
    * Whether everything is there that {@link #formerIncarnation} acknowledged: no start since had to
-   * cut a torn tail, which may have been a batch that was damaged later.
+   * cut a tail that may have been a damaged batch. An unfinished write was never acknowledged.
    */
   public boolean isWhole() {
     return loaded.isWhole();

@@ -49,8 +49,8 @@ final class JournalLoader {
 
   /**
    * Brings the last segment to an orderly end. What was read may be in memory only, where a former
-   * process could not sync it, so all of it is written again before anything relies on it. A torn
-   * tail goes only once a seal says that there was one: a later start has to know.
+   * process could not sync it, so all of it is written again before anything relies on it. A tail
+   * goes only once the seal says whether it may have been acknowledged: a later start has to know.
    *
    * @return see {@link LoadedSegments#seal}
    */

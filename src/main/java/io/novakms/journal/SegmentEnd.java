@@ -4,7 +4,7 @@ package io.novakms.journal;
  * How a segment ends.
  *
  * @param kind how
- * @param isCut whether the last batch was torn: just now, or by an earlier crash
+ * @param isCut whether this start or an earlier one found a tail that may have been acknowledged
  * @param offset behind the last ordinary frame: where the frame begins that ends it, or should
  * @param keptEnd behind the last byte that counts
  * @param bytesEnd behind the last byte that is not zero, or {@code keptEnd}

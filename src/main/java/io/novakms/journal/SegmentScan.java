@@ -9,7 +9,8 @@ import java.io.IOException;
  * <p>A batch is synced before the next one is written. So a crash can harm one batch only, the last
  * one. Each frame says where its batch began: where a frame is bad and one of a later batch is
  * behind it, or the end of the segment was written, the bad one had been synced, and was damaged
- * since.
+ * since. Otherwise an unwritten sector in the bad frame shows that its batch was never synced. A
+ * tail without one may have been damaged later, and counts as cut.
  */
 final class SegmentScan {
   /** What is done with each frame. */
@@ -83,7 +84,8 @@ final class SegmentScan {
     }
     boolean unused = offset == SegmentHeader.BYTES && tornEnd == offset;
     Kind kind = unused ? Kind.UNUSED : Kind.UNFINISHED;
-    return new SegmentEnd(kind, tornEnd > offset, offset, offset, tornEnd);
+    boolean isCut = tornEnd > offset && !reader.isUnfinished(offset);
+    return new SegmentEnd(kind, isCut, offset, offset, tornEnd);
   }
 
   private void requireLength(long bytes) throws IOException {

@@ -2,12 +2,13 @@ package io.novakms.journal;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
-import java.util.function.Consumer;
 
 /** A simulated file: what processes read, what is on the disk, and the changes between the two. */
 final class Inode {
-  private static final int SECTOR_BYTES = 64;
+  static final int SECTOR_BYTES = 512;
+  private static final int PIECE_BYTES = 64;
 
   final FileContent seen;
   final FileContent durable;
@@ -16,7 +17,7 @@ final class Inode {
   String name;
 
   /** Each change asks, for each of its parts, whether that part reaches the disk. */
-  private final List<Consumer<BooleanSupplier>> unsynced = new ArrayList<>();
+  private final List<BiConsumer<BooleanSupplier, Boolean>> unsynced = new ArrayList<>();
 
   Inode(FileContent content) {
     seen = content.copy();
@@ -34,30 +35,35 @@ final class Inode {
       later(() -> durable.resize(Math.max(end, durable.length())));
     }
     seen.write(position, bytes, 0, bytes.length);
-    unsynced.add(isKept -> writeSectors(position, bytes, isKept));
+    unsynced.add((isKept, tears) -> writeSectors(position, bytes, isKept, tears));
   }
 
   /** Writes some of the unsynced changes to the disk. The others never reach it. */
   void settle(BooleanSupplier isKept) {
-    unsynced.forEach(change -> change.accept(isKept));
+    settle(isKept, true);
+  }
+
+  /** As above. Unless it {@code tears} sectors, each is written completely or not at all. */
+  void settle(BooleanSupplier isKept, boolean tears) {
+    unsynced.forEach(change -> change.accept(isKept, tears));
     unsynced.clear();
   }
 
   private void later(Runnable change) {
     unsynced.add(
-        isKept -> {
+        (isKept, _) -> {
           if (isKept.getAsBoolean()) {
             change.run();
           }
         });
   }
 
-  private void writeSectors(long position, byte[] bytes, BooleanSupplier isKept) {
+  private void writeSectors(long position, byte[] bytes, BooleanSupplier isKept, boolean tears) {
     int from = 0;
     while (from < bytes.length) {
       long at = position + from;
-      // Even a sector is sometimes torn.
-      int piece = at % 7 == 0 ? 8 : SECTOR_BYTES - (int) (at % SECTOR_BYTES);
+      int unit = tears ? PIECE_BYTES : SECTOR_BYTES;
+      int piece = tears && at % 7 == 0 ? 8 : unit - (int) (at % unit);
       if (isKept.getAsBoolean()) {
         durable.write(at, bytes, from, Math.min(piece, bytes.length - from));
       }

@@ -156,8 +156,13 @@ public final class SimulatedDisk implements Disk {
     }
   }
 
-  /** What the power failure left, and power again. */
+  /** What the power failure left, and power again. Even single sectors can be torn. */
   public synchronized void powerFails(Random outcome) {
+    powerFails(outcome, true);
+  }
+
+  /** As above. Unless it {@code tearsSectors}, the disk writes each completely or not at all. */
+  public synchronized void powerFails(Random outcome, boolean tearsSectors) {
     processEnds();
     // Now and then all, or nothing, so that orders between files are met, too.
     double kept = new double[] {0, 0.5, 0.5, 0.9, 1}[outcome.nextInt(5)];
@@ -167,7 +172,9 @@ public final class SimulatedDisk implements Disk {
       }
     }
     nameChanges.clear();
-    durableNames.values().forEach(inode -> settle(inode, kept, outcome));
+    durableNames
+        .values()
+        .forEach(inode -> inode.settle(() -> outcome.nextDouble() < kept, tearsSectors));
     durableNames.replaceAll((name, inode) -> new Inode(inode.durable));
     names.clear();
     names.putAll(durableNames);
@@ -186,6 +193,14 @@ public final class SimulatedDisk implements Disk {
     Inode inode = names.get(name);
     inode.resize(0);
     inode.write(0, bytes);
+    inode.settle(() -> true);
+  }
+
+  /** Fills a file with zeros on the disk, from the sector that has this byte to its end. */
+  public synchronized void zeroSectorsFrom(String name, int index) {
+    Inode inode = names.get(name);
+    int from = index - index % Inode.SECTOR_BYTES;
+    inode.write(from, new byte[(int) inode.durable.length() - from]);
     inode.settle(() -> true);
   }
 

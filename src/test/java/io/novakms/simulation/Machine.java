@@ -432,7 +432,7 @@ final class Machine implements Network.Host {
     timeline.trace(name + " has no power");
     ends();
     process.kill();
-    disk.powerFails(diskFaults);
+    disk.powerFails(diskFaults, false);
   }
 
   /** Ends the process as an operator does; it pushes what it has, and ends by itself. */

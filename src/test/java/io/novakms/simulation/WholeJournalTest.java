@@ -1,0 +1,122 @@
+package io.novakms.simulation;
+
+import static io.novakms.simulation.DataCalls.ok;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.novakms.journal.Forgery;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** While one of three members is down, the others count if their journals are whole. */
+@Tag("ci")
+@Tag("mutation")
+class WholeJournalTest {
+  private static final String LARGE = "v".repeat(20_000);
+  private static final int TICK_SECONDS = 15;
+  private static final int RETENTION_SECONDS = 240;
+
+  @AutoClose private ChangingCluster cluster;
+  private Remedies operator;
+  private Machine a;
+  private Machine b;
+  private Machine c;
+
+  @BeforeEach
+  void start() {
+    cluster =
+        new ChangingCluster(
+            16,
+            3,
+            Map.of(
+                "KMS_DATA_DIR",
+                "/data",
+                "KMS_EMPTY_START",
+                "ask",
+                "KMS_NODE_TICK_SECONDS",
+                Integer.toString(TICK_SECONDS),
+                "TOMBSTONE_RETENTION_MS",
+                RETENTION_SECONDS + "000"));
+    operator = new Remedies(cluster);
+    a = cluster.machines().get(0);
+    b = cluster.machines().get(1);
+    c = cluster.machines().get(2);
+    ok(cluster.put(a, "old", "v", false));
+    pass(20);
+  }
+
+  @Test
+  void memberCountsAfterAPowerCutDuringAWrite() {
+    c.kill();
+    for (int cut = 0; cut < 8 && tornBytes(b) == 0; cut++) {
+      b.delays().hang("sync journal-.*");
+      cluster
+          .nodes()
+          .begin(
+              cluster.app().process(),
+              Duration.ZERO,
+              () -> cluster.sendPut(b, "last", LARGE, false));
+      pass(1);
+      b.cutPower();
+      b.delays().end();
+      open(b);
+    }
+
+    assertThat(tornBytes(b)).isPositive();
+    assertServed();
+  }
+
+  /** The disk zeroes the end of an acknowledged write, which then looks unfinished. */
+  @ParameterizedTest(name = "the note has the position: {0}")
+  @ValueSource(booleans = {false, true})
+  void zeroedSectorBeforeANotedOrReportedPositionIsALoss(boolean isNoted) {
+    c.kill();
+    ok(cluster.put(a, "last", LARGE, false));
+    pass(isNoted ? 2 * TICK_SECONDS : 0);
+    b.kill();
+    if (isNoted) {
+      a.kill();
+    }
+    String name = b.disk().segments().getFirst();
+    int last = Forgery.framesOver(LARGE.length(), b.disk().content(name)).getFirst();
+    b.disk().zeroSectorsFrom(name, last + 999);
+
+    b.start();
+    if (isNoted) {
+      c.start();
+    }
+    pass(4 * TICK_SECONDS);
+
+    assertThat(tornBytes(b)).isPositive();
+    assertThat(operator.reportsLoss(b)).isTrue();
+    assertThat(cluster.get(b, "last", false).status()).isEqualTo(503);
+  }
+
+  private void assertServed() {
+    pass(2 * TICK_SECONDS);
+    for (Machine node : List.of(a, b)) {
+      ok(cluster.put(node, "plain", "v", false));
+      ok(cluster.get(node, "old", false));
+      assertThat(cluster.get(node, "never", false).status()).isEqualTo(404);
+    }
+  }
+
+  private void open(Machine... nodes) {
+    List.of(nodes).forEach(Machine::start);
+    cluster.nodes().becomes(() -> List.of(nodes).stream().allMatch(Machine::isOpen));
+  }
+
+  private static long tornBytes(Machine node) {
+    return node.node().journal().orElseThrow().status().orElseThrow().tornBytes();
+  }
+
+  private void pass(int seconds) {
+    cluster.pass(Duration.ofSeconds(seconds));
+  }
+}
