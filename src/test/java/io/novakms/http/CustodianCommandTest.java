@@ -398,7 +398,7 @@ class CustodianCommandTest extends ServedNode {
         .filter(line -> line.matches("[A-Z_]+=.*"))
         .forEach(line -> printed.put(line.split("=")[0], line.split("=", 2)[1]));
 
-    KmsConfig config = TestSettings.with(TestSettings.defaultsAnd(printed));
+    KmsConfig config = TestSettings.shipped(printed);
 
     assertThat(config.secret().requiresHybrid()).isEqualTo(hybrid == 3);
   }

@@ -1,5 +1,6 @@
 package io.novakms.simulation;
 
+import static io.novakms.simulation.SimulatedSettings.NO_JOURNAL;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.novakms.message.ClaimBatch;
@@ -66,7 +67,7 @@ class BackupScenesTest {
 
   @Test
   void conditionalWriteThatOnlyADeadNodeHadStoredIsInTheBackup() {
-    start(3, Map.of());
+    start(3, NO_JOURNAL);
     claimAndLoseTheOnlyStore();
 
     Backup backup = backUp(c);
@@ -77,7 +78,7 @@ class BackupScenesTest {
 
   @Test
   void conditionalWriteThatCannotBeDecidedMakesTheBackupIncomplete() {
-    start(3, Map.of());
+    start(3, NO_JOURNAL);
     claimAndLoseTheOnlyStore();
     List.of(b, c)
         .forEach(node -> node.refusedTypes().addAll(List.of(ClaimRequest.CLAIM, ClaimBatch.TYPE)));
@@ -87,7 +88,7 @@ class BackupScenesTest {
 
   @Test
   void memberThatHasItsRecordsButNotItsProposalsDoesNotCompleteAMajority() {
-    start(3, Map.of());
+    start(3, NO_JOURNAL);
     a.refusedTypes().add(ClaimPageRequest.TYPE);
     c.kill();
     c.start();
@@ -99,7 +100,7 @@ class BackupScenesTest {
 
   @Test
   void memberThatRestartsDuringTheCopyDoesNotCount() {
-    start(2, Map.of());
+    start(2, NO_JOURNAL);
     List<Runnable> delayed = delaySecondRequest(b);
     CompletableFuture<Backup> backup =
         cluster.nodes().begin(a.process(), Duration.ZERO, () -> BackupCalls.download(a.node()));
@@ -193,7 +194,7 @@ class BackupScenesTest {
 
   @Test
   void noteOfUseThatCannotBeDecidedLeavesTheBackupComplete() {
-    start(3, Map.of());
+    start(3, NO_JOURNAL);
     b.refusedTypes().add(ClaimRequest.LEDGER_ACCEPT);
     c.refusedTypes().add(ClaimRequest.LEDGER_ACCEPT);
     assertThat(new LockCalls(cluster).derive(a, "agent")).isEmpty();

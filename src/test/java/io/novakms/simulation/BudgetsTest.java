@@ -1,6 +1,8 @@
 package io.novakms.simulation;
 
 import static io.novakms.simulation.DataCalls.ok;
+import static io.novakms.simulation.SimulatedSettings.ANY_BLOCK_AGE;
+import static io.novakms.simulation.SimulatedSettings.NO_JOURNAL;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.novakms.simulation.AppClient.Reply;
@@ -25,7 +27,6 @@ import tools.jackson.databind.node.ObjectNode;
 /** Budgets in clusters of whole nodes, in virtual time. */
 @Tag("ci")
 class BudgetsTest {
-  private static final Map<String, String> JOURNALS = Map.of("KMS_DATA_DIR", "/data");
   private static final Payments DAILY = new Payments("agent", 100, 86_400);
   private static final Payments SHORT = new Payments("agent", 100, 60);
   private static final Payments LARGE = new Payments("agent", 1_000_000, 86_400);
@@ -41,7 +42,7 @@ class BudgetsTest {
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void ofNinetyRacingPaymentsExactlyThoseThatFitAreSigned(boolean hasJournals) {
-    start(hasJournals ? JOURNALS : Map.of());
+    start(hasJournals ? Map.of() : NO_JOURNAL);
     List<CompletableFuture<Reply>> replies = new ArrayList<>();
     for (int i = 0; i < 90; i++) {
       replies.add(begin(node(i % 3), "/kms/sign", DAILY.pay(i, 4)));
@@ -59,7 +60,7 @@ class BudgetsTest {
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void contentionFailsNoCallerAndChargesEachPaymentOnce(boolean hasJournals) {
-    start(hasJournals ? JOURNALS : Map.of());
+    start(hasJournals ? Map.of() : NO_JOURNAL);
 
     pay(32, 12);
 
@@ -121,7 +122,7 @@ class BudgetsTest {
 
   @Test
   void chargeSurvivesAPowerCutOfAllNodesWithJournals() {
-    start(JOURNALS);
+    start(Map.of());
     ok(sign(node(0), DAILY.pay(1, 60)));
 
     cluster.machines().forEach(Machine::cutPower);
@@ -134,9 +135,9 @@ class BudgetsTest {
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void nodeWithoutAJournalAcknowledgesOnlyWhatTheOthersHaveInTheirs(boolean isConditionalWrite) {
-    Map<String, String> settings = new HashMap<>(JOURNALS);
+    Map<String, String> settings = new HashMap<>();
     start(settings);
-    settings.clear();
+    settings.putAll(NO_JOURNAL);
     Machine inMemory = cluster.add();
     inMemory.start();
     cluster.awaitSettled();
@@ -168,7 +169,7 @@ class BudgetsTest {
 
   @Test
   void nodeWithAFullDiskStillRefusesAndReadsButReleasesNoSignature() {
-    start(JOURNALS);
+    start(Map.of());
     node(0).disk().setFull(true);
     ok(sign(node(1), DAILY.pay(1, 30)));
     cluster.pass(Duration.ofSeconds(1));
@@ -182,7 +183,7 @@ class BudgetsTest {
 
   @Test
   void chargeSurvivesARestartOfEachNodeWithoutJournals() {
-    start(Map.of());
+    start(NO_JOURNAL);
     ok(sign(node(0), DAILY.pay(1, 60)));
     // By then the members have forgotten the claim, and only the record is left.
     cluster.pass(Duration.ofMinutes(11));
@@ -198,7 +199,7 @@ class BudgetsTest {
 
   @Test
   void chargesSurviveTheReplacementOfEveryNode() {
-    start(Map.of());
+    start(NO_JOURNAL);
     for (int i = 0; i < 3; i++) {
       ok(sign(node(i), DAILY.pay(i, 30)));
       cluster.add().start();
@@ -212,7 +213,7 @@ class BudgetsTest {
 
   @Test
   void chargeSurvivesARotation() {
-    start(JOURNALS);
+    start(Map.of());
     ok(sign(node(0), DAILY.pay(1, 60)));
 
     new Rotator(cluster).rotate(node(0));
@@ -239,7 +240,7 @@ class BudgetsTest {
 
   @Test
   void nodeWithAStalledProviderRefillsNothingAndSendsTheClientElsewhere() {
-    start(Map.of());
+    start(ANY_BLOCK_AGE);
     ok(sign(node(0), SHORT.pay(1, 100)));
     cluster.stall(node(1), Duration.ofMinutes(5));
 

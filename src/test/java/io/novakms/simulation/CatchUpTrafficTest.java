@@ -7,7 +7,6 @@ import io.novakms.crypto.StoredValues;
 import io.novakms.model.AppId;
 import io.novakms.model.WriteConcern;
 import io.novakms.store.TestStores;
-import io.novakms.testing.TestSettings;
 import java.time.Duration;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
@@ -111,7 +110,7 @@ class CatchUpTrafficTest {
     Map<String, String> settings = SimulatedChain.settings();
     settings.putAll(SETTINGS);
     settings.put("KMS_BOOTSTRAP", "wait");
-    return nodes.add(TestSettings.with(settings));
+    return nodes.add(SimulatedSettings.load(settings));
   }
 
   /** Stores the values at all members, and returns the bytes of pushing them to one. */

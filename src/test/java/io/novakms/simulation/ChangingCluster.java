@@ -3,7 +3,6 @@ package io.novakms.simulation;
 import io.novakms.model.Wallet;
 import io.novakms.node.NodeSnapshot;
 import io.novakms.sync.membership.MembershipStatus;
-import io.novakms.testing.TestSettings;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Base64;
@@ -59,13 +58,11 @@ final class ChangingCluster implements AutoCloseable {
     Map<String, String> own = new HashMap<>(SimulatedChain.settings());
     own.put("NODE_URL", "http://chain-" + number + ":8545");
     own.put("KMS_BOOTSTRAP", number == 1 ? "generate" : "wait");
-    own.put("KMS_WRITE_CONCERN", "majority");
     own.put("KMS_NODE_TICK_SECONDS", "5");
-    own.put("CHAIN_TIMEOUT_SECONDS", "5");
     own.put("RATE_LIMIT_PER_MINUTE", "1000000");
     own.put("NONCE_RATE_LIMIT_PER_MINUTE", "1000000");
     own.putAll(settings);
-    Machine added = nodes.add(TestSettings.with(own));
+    Machine added = nodes.add(SimulatedSettings.load(own));
     isolated.forEach(other -> cut(added, other));
     return added;
   }

@@ -1,5 +1,7 @@
 package io.novakms.simulation;
 
+import static io.novakms.simulation.SimulatedSettings.NO_JOURNAL;
+
 import io.novakms.config.KmsConfig;
 import io.novakms.crypto.InsecureSecretAccess;
 import io.novakms.crypto.MasterSecret;
@@ -12,7 +14,6 @@ import io.novakms.secret.TestSecrets;
 import io.novakms.secret.VerifiedSecret;
 import io.novakms.store.DataRecord;
 import io.novakms.store.StoreStats;
-import io.novakms.testing.TestSettings;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -139,7 +140,6 @@ final class Cluster implements LegacyMember.Surroundings {
       providers.add("http://chain-" + i + ":8545");
     }
     settings.put("NODE_URL", String.join(",", providers));
-    settings.put("CHAIN_TIMEOUT_SECONDS", "5");
     settings.put("KMS_CHAIN_GRACE_SECONDS", Long.toString(plan.grace().toSeconds()));
     settings.put("KMS_BOOTSTRAP", number == 1 ? "generate" : "wait");
     settings.put("KMS_NODE_TICK_SECONDS", Integer.toString(plan.tickSeconds()));
@@ -154,12 +154,12 @@ final class Cluster implements LegacyMember.Surroundings {
     settings.put("SYNC_BATCH_SIZE", Integer.toString(batch));
     settings.put("MAX_APP_STORAGE_BYTES", Integer.toString(plan.appBytes()));
     settings.put("MAX_KV_VALUE_SIZE_BYTES", NativeRuns.areOn() ? "1048576" : "1024");
-    if (journal) {
-      settings.put("KMS_DATA_DIR", "/data");
+    if (!journal) {
+      settings.putAll(NO_JOURNAL);
     }
     settings.put("NONCE_RATE_LIMIT_PER_MINUTE", "600");
     settings.put("RATE_LIMIT_PER_MINUTE", "600");
-    return TestSettings.with(settings);
+    return SimulatedSettings.load(settings);
   }
 
   /** What came of a run. */

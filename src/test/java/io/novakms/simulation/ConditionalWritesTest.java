@@ -1,5 +1,7 @@
 package io.novakms.simulation;
 
+import static io.novakms.simulation.SimulatedSettings.NO_JOURNAL;
+import static io.novakms.simulation.SimulatedSettings.and;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
@@ -21,11 +23,16 @@ import tools.jackson.databind.node.ObjectNode;
 class ConditionalWritesTest {
   private static final String WALLET = "wallet/eth/app/main";
 
-  private final QuietNodes nodes =
-      new QuietNodes(3, 3, Map.of("RATE_LIMIT_PER_MINUTE", "100000")).serving();
-  private final AppClient app = nodes.app();
+  private QuietNodes nodes;
+  private AppClient app;
 
   ConditionalWritesTest() {
+    start(Map.of());
+  }
+
+  private void start(Map<String, String> relaxed) {
+    nodes = new QuietNodes(3, 3, and(relaxed, Map.of("RATE_LIMIT_PER_MINUTE", "100000"))).serving();
+    app = nodes.app();
     // Each node asks the others first what they are.
     nodes.pass(Duration.ofMinutes(1));
   }
@@ -82,6 +89,9 @@ class ConditionalWritesTest {
   }
 
   private void repeatAfterRestarts(int keys, int bytes) {
+    // Without journals, only the other members' pages can return the ids.
+    nodes.close();
+    start(NO_JOURNAL);
     List<ObjectNode> creations =
         IntStream.range(0, keys)
             .mapToObj(i -> value("k" + (1000 + i), new byte[bytes]).put("if_absent", true))

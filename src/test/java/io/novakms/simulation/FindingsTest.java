@@ -91,7 +91,7 @@ class FindingsTest {
   }
 
   private void start(int size, Map<String, String> more) {
-    Map<String, String> settings = new HashMap<>(new TestCustodians().asSettings());
+    Map<String, String> settings = new HashMap<>(new TestCustodians(3).asSettings());
     settings.put("KMS_DATA_DIR", "/data");
     settings.putAll(more);
     cluster = new ChangingCluster(77, size, settings);

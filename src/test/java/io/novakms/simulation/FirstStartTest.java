@@ -1,5 +1,7 @@
 package io.novakms.simulation;
 
+import static io.novakms.simulation.SimulatedSettings.NO_JOURNAL;
+import static io.novakms.simulation.SimulatedSettings.and;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.novakms.http.api.StatusResource;
@@ -11,7 +13,6 @@ import io.novakms.node.Finding;
 import io.novakms.node.GateState;
 import io.novakms.peer.PeerStatus;
 import io.novakms.testing.TestCustodians;
-import io.novakms.testing.TestSettings;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -35,7 +36,7 @@ import tools.jackson.databind.JsonNode;
 class FirstStartTest {
   private static final Duration STEP = Duration.ofMillis(500);
   private static final Duration PATIENCE = Duration.ofMinutes(15);
-  private static final Map<String, String> CUSTODIANS = new TestCustodians().asSettings();
+  private static final Map<String, String> CUSTODIANS = new TestCustodians(3).asSettings();
 
   /** The reasons for which the manual says to wait. */
   private static final Set<String> WAITING_REASONS =
@@ -97,7 +98,9 @@ class FirstStartTest {
 
   @Test
   void secretIsReportedAsLostIfItsOnlyHolderForgetsItBeforeItsConfirmations() {
-    nodes = new QuietNodes(1, 3, Map.of("KMS_BOOTSTRAP", "generate", "CHAIN_CONFIRMATIONS", "2"));
+    nodes =
+        new QuietNodes(
+            1, 3, and(NO_JOURNAL, Map.of("KMS_BOOTSTRAP", "generate", "CHAIN_CONFIRMATIONS", "2")));
     nodes.machines().forEach(Machine::start);
     nodes.becomes(() -> nodes.chain().nextHash().isPresent());
 
@@ -130,8 +133,8 @@ class FirstStartTest {
     settings.put("KMS_CHAIN_GRACE_SECONDS", "3600");
     settings.put("KMS_NEW_SECRET", isFromInit || chance.once(0.5) ? "ask" : "accept");
     settings.put("KMS_EMPTY_START", isFromInit || chance.once(0.5) ? "ask" : "accept");
-    if (isFromInit || chance.once(0.5)) {
-      settings.put("KMS_DATA_DIR", "/data");
+    if (!isFromInit && !chance.once(0.5)) {
+      settings.putAll(NO_JOURNAL);
     }
     nodes = new QuietNodes(seed, 0, Map.of());
     int size = chance.oneOf(List.of(1, 2, 3, 3, 3, 4, 5));
@@ -141,7 +144,7 @@ class FirstStartTest {
       nodes.provider(i).lag(chance.below(2));
       Map<String, String> own = new HashMap<>(CUSTODIANS);
       own.putAll(settings);
-      nodes.add(TestSettings.with(own));
+      nodes.add(SimulatedSettings.load(own));
     }
     return new ArrayList<>(nodes.machines());
   }

@@ -2,6 +2,7 @@ package io.novakms.simulation;
 
 import static io.novakms.simulation.DataCalls.ok;
 import static io.novakms.simulation.DataCalls.text;
+import static io.novakms.simulation.SimulatedSettings.NO_JOURNAL;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.novakms.journal.SimulatedDisk;
@@ -105,7 +106,7 @@ class FreshReadsTest {
   @ParameterizedTest
   @ValueSource(strings = {"key=lock", "prefix=lock"})
   void conditionalWriteThatOnlyExistsAsAProposalIsShown(String query) {
-    start(Map.of());
+    start(NO_JOURNAL);
     cluster.isolate(List.of(c));
     // The writer's push, which follows its decision, is lost.
     cluster
@@ -221,7 +222,7 @@ class FreshReadsTest {
 
   @Test
   void memberDoesNotAwaitTheClaimsOfANativeOne() {
-    start(Map.of());
+    start(NO_JOURNAL);
     cluster.nodes().addLegacyMember();
     cluster.nodes().addLegacyMember();
     cluster.pass(Duration.ofMinutes(1));

@@ -1,5 +1,6 @@
 package io.novakms.simulation;
 
+import static io.novakms.simulation.SimulatedSettings.NO_JOURNAL;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.novakms.crypto.StrictJson;
@@ -66,7 +67,7 @@ class HoldersTest {
   @ParameterizedTest
   @EnumSource(Disguise.class)
   void restartedNodeDoesNotCatchUpFromAMemberWithoutTheSecret(Disguise disguise) {
-    start(2, Map.of());
+    start(2, NO_JOURNAL);
     KeylessMember keyless = keyless(disguise);
     a.kill();
     a.start();

@@ -1,7 +1,6 @@
 package io.novakms.simulation;
 
 import io.novakms.simulation.KeylessMember.Disguise;
-import io.novakms.testing.TestSettings;
 import io.novakms.tool.ChannelUse;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -59,7 +58,7 @@ final class HostileRun {
       nodes.serving();
       awaitCaughtUp(nodes, holders);
       if (chance.once(0.7)) {
-        Machine shell = nodes.add(TestSettings.with(SimulatedChain.settings()));
+        Machine shell = nodes.add(SimulatedSettings.load(SimulatedChain.settings()));
         shell.equipWith(SimulatedTee::real);
         new KeylessMember(shell, nodes, chance.oneOf(List.of(Disguise.values())), chance.of("lie"));
       }

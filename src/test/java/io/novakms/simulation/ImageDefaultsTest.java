@@ -1,5 +1,6 @@
 package io.novakms.simulation;
 
+import static io.novakms.simulation.SimulatedSettings.NO_JOURNAL;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.novakms.config.KmsConfig;
@@ -57,7 +58,7 @@ class ImageDefaultsTest {
   void registeredOrdinaryMachineGetsNoSecretAndIsToldWhy() {
     serving(1, image(Map.of()));
 
-    Machine ordinary = refused(TestSettings.with(SimulatedChain.settings()));
+    Machine ordinary = refused(SimulatedSettings.load(SimulatedChain.settings()));
 
     assertThat(reasonOf(ordinary)).contains("only to enclaves").doesNotContain("KMS_PEER_SIGNER");
   }
@@ -97,7 +98,7 @@ class ImageDefaultsTest {
   void enclaveBesideOrdinaryMachinesIsToldToObserve() {
     Map<String, String> settings = SimulatedChain.settings();
     settings.put("KMS_BOOTSTRAP", "generate");
-    serving(1, TestSettings.with(settings));
+    serving(1, SimulatedSettings.load(settings));
 
     assertThat(reasonOf(refused(image(Map.of()))))
         .contains("KMS_PEER_ATTESTATION=observe")
@@ -111,8 +112,7 @@ class ImageDefaultsTest {
     Map<String, String> image =
         new HashMap<>(ImageSettings.of(Path.of("server-config"), arguments));
     image.put("KMS_ATTESTATION_ROOT", SimulatedEnclaves.AUTHORITY.root());
-    KmsConfig plain =
-        SimulatedEnclaves.trusting(TestSettings.defaultsAnd(Map.of("KMS_DATA_DIR", "none")));
+    KmsConfig plain = SimulatedEnclaves.trusting(NO_JOURNAL);
     return TestSettings.replacing(
         plain, NodeSettings.load(image).config().secret(), plain.sync(), plain.store());
   }

@@ -1,6 +1,7 @@
 package io.novakms.simulation;
 
 import static io.novakms.simulation.DataCalls.ok;
+import static io.novakms.simulation.SimulatedSettings.NO_JOURNAL;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.novakms.debt.StoreTrust;
@@ -30,7 +31,6 @@ import tools.jackson.databind.node.ObjectNode;
 @Tag("ci")
 @Tag("mutation")
 class KeyUseTest {
-  private static final Map<String, String> JOURNALS = Map.of("KMS_DATA_DIR", "/data");
   private static final AppId APP = AppId.of(2);
   private static final Duration TICKS = Duration.ofSeconds(20);
   private static final String LAST_USE = "last_used_hour_ms";
@@ -78,7 +78,7 @@ class KeyUseTest {
 
   @Test
   void concurrentNotesOfAllNodesSurviveAPowerCut() {
-    start(JOURNALS);
+    start(Map.of());
     cluster.machines().forEach(node -> derive(node, node.name()));
     cluster.pass(TICKS);
 
@@ -95,7 +95,7 @@ class KeyUseTest {
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void orderlyRestartsLoseNoUseAndLeaveNoGap(boolean hasJournals) {
-    start(hasJournals ? JOURNALS : Map.of());
+    start(hasJournals ? Map.of() : NO_JOURNAL);
 
     for (Machine node : cluster.machines()) {
       derive(node, node.name());
@@ -111,7 +111,7 @@ class KeyUseTest {
 
   @Test
   void replacementOfEveryDrainedNodeLosesNoUseAndLeavesNoGap() {
-    start(Map.of());
+    start(NO_JOURNAL);
 
     for (Machine old : cluster.machines()) {
       cluster.add().start();
@@ -131,7 +131,7 @@ class KeyUseTest {
   @ParameterizedTest
   @ValueSource(ints = {1, 2})
   void membersThatAreDownButHaveAllValuesDelayNoDrain(int down) {
-    start(JOURNALS);
+    start(Map.of());
     ok(cluster.put(node(0), "key", "value", false));
     cluster.pass(TICKS);
     cluster.machines().subList(1, 1 + down).forEach(this::stop);
@@ -146,7 +146,7 @@ class KeyUseTest {
 
   @Test
   void lastMemberThatHasDeliveredAllValuesStopsWithoutWaitingForAMajority() {
-    start(JOURNALS);
+    start(Map.of());
     ok(cluster.put(node(0), "key", "value", false));
     cluster.pass(TICKS);
     cluster.machines().subList(1, 3).forEach(this::stop);
@@ -161,7 +161,7 @@ class KeyUseTest {
 
   @Test
   void useBeforeARotationStaysListedBesideThatOfTheNewGeneration() {
-    start(JOURNALS);
+    start(Map.of());
     derive(node(0), "written");
     cluster.pass(TICKS);
     Rotator rotator = new Rotator(cluster);
@@ -187,7 +187,7 @@ class KeyUseTest {
 
   @Test
   void olderBackupHidesNoLaterUse() {
-    start(JOURNALS);
+    start(Map.of());
     BackupCalls.Backup backup = backUpAfterUseOf("before");
     derive(node(1), "after");
     cluster.pass(TICKS);
@@ -205,7 +205,7 @@ class KeyUseTest {
 
   @Test
   void restoredClusterListsTheBackupsUseAndClaimsNothingAboutTheTimeBefore() {
-    start(JOURNALS);
+    start(Map.of());
     BackupCalls.Backup backup = backUpAfterUseOf("before");
     derive(node(1), "lost");
     cluster.pass(TICKS);
@@ -241,7 +241,7 @@ class KeyUseTest {
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void crashBeforeANoteIsWrittenLeavesAGap(boolean hasJournals) {
-    start(hasJournals ? JOURNALS : Map.of());
+    start(hasJournals ? Map.of() : NO_JOURNAL);
 
     assertGapAfterLostUse(node(2));
   }
@@ -258,7 +258,7 @@ class KeyUseTest {
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void crashInTheMomentOfOpeningLeavesAGap(boolean hasJournals) {
-    start(hasJournals ? JOURNALS : Map.of());
+    start(hasJournals ? Map.of() : NO_JOURNAL);
     stop(node(2));
     node(2).start();
     while (!node(2).isOpen()) {
@@ -275,7 +275,7 @@ class KeyUseTest {
 
   @Test
   void orderlyStopWithoutAMajorityLeavesAGap() {
-    start(JOURNALS);
+    start(Map.of());
     cluster.isolate(List.of(node(2)));
     derive(node(2), "lost");
     long usedAt = nowMs();
@@ -319,7 +319,7 @@ class KeyUseTest {
 
   @Test
   void acceptedLossOfDataLeavesAGapEvenAfterAnOrderlyStop() {
-    start(JOURNALS);
+    start(Map.of());
     stop(node(1));
     cluster.isolate(List.of(node(1)));
     node(1).removeJournal();

@@ -3,6 +3,7 @@ package io.novakms.simulation;
 import static io.novakms.simulation.DataCalls.ok;
 import static io.novakms.simulation.LockCalls.keyRecords;
 import static io.novakms.simulation.LockCalls.pending;
+import static io.novakms.simulation.SimulatedSettings.NO_JOURNAL;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.novakms.model.AppId;
@@ -23,7 +24,6 @@ import org.junit.jupiter.api.Test;
 @Tag("ci")
 @Tag("mutation")
 class LocksBesideNativeMembersTest {
-  private static final Map<String, String> JOURNALS = Map.of("KMS_DATA_DIR", "/data");
   private static final Duration MINUTE = Duration.ofMinutes(1);
   private static final String FINDING = "member_ignores_locks";
 
@@ -37,7 +37,7 @@ class LocksBesideNativeMembersTest {
 
   @Test
   void nothingIsWrittenUntilTheNativeMemberHasLeftAndThenItStaysOn() {
-    start(0, JOURNALS);
+    start(0, Map.of());
     for (int i = 0; i < 3; i++) {
       cluster.add();
     }
@@ -93,7 +93,7 @@ class LocksBesideNativeMembersTest {
 
   @Test
   void nodeThatLacksItsSnapshotDoesNotHandOutTheSecret() {
-    start(3, Map.of());
+    start(3, NO_JOURNAL);
     ok(owner.disable(node(0), "agent"));
     for (Machine node : cluster.machines()) {
       node.refusedTypes().addAll(List.of("snapshot_page", "repair", "delta"));
@@ -113,7 +113,7 @@ class LocksBesideNativeMembersTest {
 
   @Test
   void snapshotOfANativeMemberIsTheLastResort() {
-    start(2, Map.of());
+    start(2, NO_JOURNAL);
     cluster.pass(MINUTE);
     cluster.nodes().addLegacyMember();
 

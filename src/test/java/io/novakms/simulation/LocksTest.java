@@ -3,6 +3,7 @@ package io.novakms.simulation;
 import static io.novakms.simulation.DataCalls.ok;
 import static io.novakms.simulation.LockCalls.object;
 import static io.novakms.simulation.LockCalls.pending;
+import static io.novakms.simulation.SimulatedSettings.NO_JOURNAL;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.novakms.model.AppId;
@@ -30,7 +31,6 @@ import tools.jackson.databind.node.ObjectNode;
 @Tag("ci")
 @Tag("mutation")
 class LocksTest {
-  private static final Map<String, String> JOURNALS = Map.of("KMS_DATA_DIR", "/data");
   private static final String DISABLED = "key_disabled";
   private static final String ADMINS = "nova-kms/admins";
 
@@ -84,7 +84,7 @@ class LocksTest {
 
   @Test
   void memberWhoseDiskFailsIsNamed() {
-    start(3, JOURNALS);
+    start(3, Map.of());
     node(2).failDisk(1);
     ok(cluster.put(node(0), "key", "value", false));
     cluster.pass(Duration.ofSeconds(1));
@@ -95,7 +95,7 @@ class LocksTest {
 
   @Test
   void lockSurvivesAPowerCutARotationAndTheSweepOfLedgers() {
-    start(3, JOURNALS);
+    start(3, Map.of());
     ok(owner.disable(node(0), "agent"));
 
     cluster.machines().forEach(Machine::cutPower);
@@ -110,7 +110,7 @@ class LocksTest {
 
   @Test
   void eachReplacementEnforcesTheLockFromItsFirstRequest() {
-    start(3, Map.of());
+    start(3, NO_JOURNAL);
     ok(owner.disable(node(0), "agent"));
 
     for (int i = 0; i < 3; i++) {
@@ -146,7 +146,7 @@ class LocksTest {
 
   @Test
   void olderBackupLiftsNoLaterLock() {
-    start(3, JOURNALS);
+    start(3, Map.of());
     ok(owner.disable(node(0), "agent"));
     ok(owner.enable(node(0), "agent"));
     Backup backup = backUp();
@@ -160,7 +160,7 @@ class LocksTest {
 
   @Test
   void backupBringsLocksBackAfterTheLossOfAllData() {
-    start(1, JOURNALS);
+    start(1, Map.of());
     assertThat(backUp().records()).as("the backup of an empty cluster").isEmpty();
     ok(owner.disable(node(0), "agent"));
     Backup backup = backUp();
@@ -178,7 +178,7 @@ class LocksTest {
   @ParameterizedTest
   @ValueSource(ints = {1, 3})
   void locksThatAreSetAfterALossJoinThoseOfTheBackupOnce(int size) {
-    start(size, JOURNALS);
+    start(size, Map.of());
     ok(owner.disable(node(0), "first"));
     Backup older = backUp();
     ok(owner.disable(node(0), "second"));
@@ -206,7 +206,7 @@ class LocksTest {
 
   @Test
   void newerBackupAddsItsLockToOneThatWasSetAfterTheRestoreOfAnOlderBackup() {
-    start(1, JOURNALS);
+    start(1, Map.of());
     ok(owner.disable(node(0), "first"));
     Backup older = backUp();
     ok(owner.disable(node(0), "second"));
@@ -222,7 +222,7 @@ class LocksTest {
 
   @Test
   void backupsLocksWaitUntilTheRecordHasRoomForThem() {
-    start(1, JOURNALS);
+    start(1, Map.of());
     List<String> lost = disableLongNames("lost");
     Backup backup = backUp();
     loseAllData();
@@ -246,7 +246,7 @@ class LocksTest {
 
   @Test
   void olderBackupBringsBackNoLockThatWasLifted() {
-    start(1, JOURNALS);
+    start(1, Map.of());
     ok(owner.disable(node(0), "agent"));
     Backup backup = backUp();
     ok(owner.enable(node(0), "agent"));
@@ -258,7 +258,7 @@ class LocksTest {
 
   @Test
   void backupStaysEmptyUntilSomethingIsStored() {
-    start(3, JOURNALS);
+    start(3, Map.of());
     new Rotator(cluster).rotate(node(0));
     assertThat(owner.derive(node(0), "disk", 1)).isEmpty();
     cluster.pass(Duration.ofSeconds(20));

@@ -1,5 +1,8 @@
 package io.novakms.simulation;
 
+import static io.novakms.simulation.SimulatedSettings.NO_JOURNAL;
+import static io.novakms.simulation.SimulatedSettings.OPENS_EMPTY;
+import static io.novakms.simulation.SimulatedSettings.and;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -25,10 +28,8 @@ import tools.jackson.databind.node.ObjectNode;
 @Tag("ci")
 class LostClusterTest {
   private static final Duration TICKS = Duration.ofSeconds(25);
-  private static final Map<String, String> ASK = Map.of("KMS_EMPTY_START", "ask");
-  private static final Map<String, String> JOURNAL = Map.of("KMS_DATA_DIR", "/data");
 
-  private final TestCustodians custodians = new TestCustodians();
+  private final TestCustodians custodians = new TestCustodians(3);
   private ChangingCluster cluster;
   private Remedies operator;
   private List<Machine> all;
@@ -43,7 +44,7 @@ class LostClusterTest {
 
   @Test
   void clusterWithoutJournalsStaysClosedUntilOneNodeGetsACompleteBackup() {
-    start(3, ASK);
+    start(3, NO_JOURNAL);
     loseEverything();
     giveShares();
 
@@ -60,7 +61,7 @@ class LostClusterTest {
 
   @Test
   void consentAtOneNodeOpensAClusterThatStartedEmpty() {
-    start(3, ASK);
+    start(3, NO_JOURNAL);
     loseEverything();
     giveShares();
 
@@ -72,7 +73,7 @@ class LostClusterTest {
 
   @Test
   void earlierSettingsOpenEmptyButNoBackupIsCompleteBefore() {
-    start(3, Map.of());
+    start(3, and(NO_JOURNAL, OPENS_EMPTY));
     loseEverything();
     all.forEach(operator::drain);
     giveShares();
@@ -87,7 +88,7 @@ class LostClusterTest {
   @ParameterizedTest
   @CsvSource({"accept, true", "ask, false"})
   void drainedClusterCatchesUpOnlyIfItMayOpenEmpty(String emptyStart, boolean catchesUp) {
-    start(3, Map.of("KMS_EMPTY_START", emptyStart));
+    start(3, and(NO_JOURNAL, Map.of("KMS_EMPTY_START", emptyStart)));
     loseEverything();
     all.forEach(operator::drain);
     giveShares();
@@ -99,7 +100,7 @@ class LostClusterTest {
 
   @Test
   void nodeThatOpensEmptyConfirmsAnAbsenceWhileTheOthersStayDrained() {
-    start(5, Map.of());
+    start(5, and(NO_JOURNAL, OPENS_EMPTY));
     loseEverything();
     all.forEach(operator::drain);
     giveShares();
@@ -112,7 +113,7 @@ class LostClusterTest {
 
   @Test
   void drainedNodesThatMayOpenEmptyDoNotMakeUpForALostJournal() {
-    start(3, JOURNAL);
+    start(3, OPENS_EMPTY);
     all.subList(1, 3).forEach(Machine::forgetSecrets);
     all.forEach(Machine::kill);
     all.forEach(node -> node.disk().removeAll());
@@ -126,7 +127,7 @@ class LostClusterTest {
 
   @Test
   void oneSurvivorSparesTheOthersAnyConsent() {
-    start(3, ASK);
+    start(3, NO_JOURNAL);
     List<Machine> two = all.subList(0, 2);
 
     two.forEach(Machine::kill);
@@ -136,9 +137,9 @@ class LostClusterTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"KMS_DATA_DIR, /data", "KMS_EMPTY_START, ask", "KMS_EMPTY_START, accept"})
-  void releasedStepsWithADrainStillRecoverTheCluster(String setting, String value) {
-    start(3, Map.of(setting, value));
+  @CsvSource({"/data, ask", "/data, accept", "none, ask", "none, accept"})
+  void releasedStepsWithADrainStillRecoverTheCluster(String directory, String emptyStart) {
+    start(3, Map.of("KMS_DATA_DIR", directory, "KMS_EMPTY_START", emptyStart));
     all.stream().filter(Machine::keepsJournal).forEach(node -> Keystore.of(node).loseSecrets());
     restart(all, node -> node.disk().removeAll());
     all.forEach(operator::drain);
@@ -153,7 +154,7 @@ class LostClusterTest {
 
   @Test
   void restoreFailsUntilAMajorityHasIt() {
-    start(2, JOURNAL);
+    start(2, Map.of());
     restart(all, node -> node.disk().removeAll());
     all.get(1).kill();
 
@@ -167,7 +168,7 @@ class LostClusterTest {
 
   @Test
   void restoreDoesNotEndTheLossOfAMemberThatRefusesARecord() {
-    Map<String, String> settings = new HashMap<>(JOURNAL);
+    Map<String, String> settings = new HashMap<>();
     cluster = new ChangingCluster(77, 2, settings);
     settings.put("MAX_KV_VALUE_SIZE_BYTES", "1024");
     Machine refusing = cluster.add();
@@ -200,7 +201,7 @@ class LostClusterTest {
 
   @Test
   void declaringTheAwaitedMembersLostDoesNotAcceptTheNodesOwnLoss() {
-    start(1, JOURNAL);
+    start(1, Map.of());
     restart(all, node -> node.disk().removeAll());
 
     assertThatThrownBy(() -> operator.lost(first, "awaited")).hasMessageContaining("lost self");
@@ -211,7 +212,7 @@ class LostClusterTest {
 
   @Test
   void twoOldMachinesConfirmNoAbsenceAndSpendNoBudgetUntilTheOperatorConsents() {
-    start(3, JOURNAL);
+    start(3, Map.of());
     Machine second = all.get(1);
     Map<Machine, Machine> snapshots =
         Map.of(second, second.copy(4), all.get(2), all.get(2).copy(5));
@@ -237,7 +238,7 @@ class LostClusterTest {
 
   @Test
   void oldMachineLearnsOfItsLossBeforeItsServerListens() {
-    start(3, JOURNAL);
+    start(3, Map.of());
     Machine snapshot = first.copy(4);
     write(first, "later");
     all.get(2).kill();
@@ -259,7 +260,7 @@ class LostClusterTest {
 
   @Test
   void oneOldMachineHealsByItself() {
-    start(3, JOURNAL);
+    start(3, Map.of());
     Machine snapshot = first.copy(4);
     write(first, "later");
 

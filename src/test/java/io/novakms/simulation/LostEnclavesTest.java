@@ -29,7 +29,7 @@ class LostEnclavesTest {
   private static final int VALUES = 12;
   private static final Duration RETENTION = Duration.ofMinutes(10);
 
-  private final TestCustodians custodians = new TestCustodians();
+  private final TestCustodians custodians = new TestCustodians(3);
   private final QuietNodes nodes = new QuietNodes(1, NODES, settings());
   private final List<Machine> machines = nodes.machines();
   private final AppClient app = nodes.app();

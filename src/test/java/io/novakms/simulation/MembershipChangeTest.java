@@ -1,5 +1,7 @@
 package io.novakms.simulation;
 
+import static io.novakms.simulation.SimulatedSettings.ANY_BLOCK_AGE;
+import static io.novakms.simulation.SimulatedSettings.and;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.novakms.metrics.ScrapeFormat;
@@ -53,7 +55,7 @@ class MembershipChangeTest {
 
   @Test
   void nodeWithAStalledProviderClosesAfterTheClusterHasGrownAndOpensWhenItRecovers() {
-    start(Map.of());
+    start(ANY_BLOCK_AGE);
     cluster.stall(a, FOREVER);
     cluster.add().start();
     cluster.pass(MINUTE);
@@ -70,7 +72,7 @@ class MembershipChangeTest {
 
   @Test
   void nodeThatHasNotClosedYetCannotWriteWithAMajorityOfTheFormerMembership() {
-    start(Map.of("KMS_GATE_LEASE_SECONDS", "600"));
+    start(and(ANY_BLOCK_AGE, Map.of("KMS_GATE_LEASE_SECONDS", "600")));
     cluster.stall(a, FOREVER);
     cluster.awaitServing(join());
     Machine e = join();
@@ -86,7 +88,7 @@ class MembershipChangeTest {
 
   @Test
   void newMembershipDoesNotCountWhileAMajorityOfTheFormerOneHasNotHeardOfIt() {
-    start(Map.of());
+    start(ANY_BLOCK_AGE);
     cluster.stall(a, FOREVER);
     cluster.stall(b, FOREVER);
     cluster.isolate(List.of(a, b));
@@ -110,7 +112,7 @@ class MembershipChangeTest {
 
   @Test
   void removedMembersWithAStalledProviderAreToldAndClose() {
-    start(Map.of());
+    start(ANY_BLOCK_AGE);
     cluster.stall(a, FOREVER);
     cluster.stall(b, FOREVER);
     cluster.remove(a);

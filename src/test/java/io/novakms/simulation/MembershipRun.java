@@ -1,5 +1,9 @@
 package io.novakms.simulation;
 
+import static io.novakms.simulation.SimulatedSettings.ANY_BLOCK_AGE;
+import static io.novakms.simulation.SimulatedSettings.NO_JOURNAL;
+import static io.novakms.simulation.SimulatedSettings.and;
+
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -13,7 +17,6 @@ import java.util.Map;
 final class MembershipRun {
   private static final int STEPS = 9;
   private static final int MAX_NODES = 7;
-  private static final Map<String, String> MAX_AGE = Map.of("CHAIN_MAX_AGE_SECONDS", "120");
   private static final Duration FOREVER = Duration.ofDays(1);
 
   /** Long enough for a block and two ticks. */
@@ -40,7 +43,7 @@ final class MembershipRun {
 
   /** The cluster grows while a majority of its members is cut off and sees no new blocks. */
   private List<String> growthBehindAPartition() {
-    try (ChangingCluster cluster = new ChangingCluster(seed, 3, Map.of())) {
+    try (ChangingCluster cluster = new ChangingCluster(seed, 3, settings(ANY_BLOCK_AGE))) {
       MembershipProbe probe = new MembershipProbe(cluster, chance.of("probe"));
       List<Machine> pair = cluster.members().subList(0, 2);
       pair.forEach(node -> cluster.stall(node, FOREVER));
@@ -59,7 +62,8 @@ final class MembershipRun {
    */
   private List<String> growthWithAStalledProvider() {
     try (ChangingCluster cluster =
-        new ChangingCluster(seed, 3, Map.of("KMS_GATE_LEASE_SECONDS", "600"))) {
+        new ChangingCluster(
+            seed, 3, settings(and(ANY_BLOCK_AGE, Map.of("KMS_GATE_LEASE_SECONDS", "600"))))) {
       MembershipProbe probe = new MembershipProbe(cluster, chance.of("probe"));
       List<Machine> pair = cluster.members().subList(0, 2);
       cluster.stall(pair.get(0), FOREVER);
@@ -74,7 +78,7 @@ final class MembershipRun {
 
   /** Two of three members are removed while they are cut off and see no new blocks. */
   private List<String> removalOfAStalledMajority() {
-    try (ChangingCluster cluster = new ChangingCluster(seed, 3, MAX_AGE)) {
+    try (ChangingCluster cluster = new ChangingCluster(seed, 3, settings(Map.of()))) {
       MembershipProbe probe = new MembershipProbe(cluster, chance.of("probe"));
       List<Machine> pair = cluster.members().subList(0, 2);
       pair.forEach(node -> cluster.stall(node, FOREVER));
@@ -88,6 +92,11 @@ final class MembershipRun {
     }
   }
 
+  /** Returns {@code stated}. In one run of three, the nodes also keep no journals. */
+  private Map<String, String> settings(Map<String, String> stated) {
+    return new Chance(seed).of("journals").below(3) == 0 ? and(NO_JOURNAL, stated) : stated;
+  }
+
   private void grow(ChangingCluster cluster) {
     for (int added = chance.between(2, 3); added > 0; added--) {
       cluster.add().start();
@@ -99,7 +108,7 @@ final class MembershipRun {
   /** Draws additions, removals, stalls, lags and partitions in any order. */
   private List<String> randomChanges() {
     int size = chance.oneOf(List.of(3, 3, 4, 5));
-    try (ChangingCluster cluster = new ChangingCluster(seed, size, MAX_AGE)) {
+    try (ChangingCluster cluster = new ChangingCluster(seed, size, settings(Map.of()))) {
       MembershipProbe probe = new MembershipProbe(cluster, chance.of("probe"));
       // If a majority is removed, its values are lost with it.
       int removals = (size - 1) / 2;
@@ -134,7 +143,7 @@ final class MembershipRun {
    * version belongs to a node that never starts. Each old record is removed last.
    */
   private List<String> upgrade() {
-    try (ChangingCluster cluster = new ChangingCluster(seed, 3, Map.of())) {
+    try (ChangingCluster cluster = new ChangingCluster(seed, 3, settings(Map.of()))) {
       MembershipProbe probe = new MembershipProbe(cluster, chance.of("probe"));
       cluster.enrollVersion();
       Machine phantom = cluster.add();

@@ -1,11 +1,11 @@
 package io.novakms.simulation;
 
+import static io.novakms.simulation.SimulatedSettings.and;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.novakms.dev.capsule.EnclaveImage;
 import io.novakms.model.Reason;
 import io.novakms.secret.SecretStatus.Origin;
-import io.novakms.secret.TestSecrets;
 import io.novakms.secret.custody.CustodyFile;
 import io.novakms.secret.rotation.Candidate;
 import io.novakms.secret.rotation.Proposal;
@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 class NextImageTest {
   private static final String NEXT = EnclaveImage.named("whichever").measurement().toString();
 
-  private final TestCustodians custodians = new TestCustodians();
+  private final TestCustodians custodians = new TestCustodians(3);
   private final QuietNodes nodes = new QuietNodes(1, 0, Map.of());
 
   @AfterEach
@@ -96,10 +96,7 @@ class NextImageTest {
 
   /** A node that has the secret, and demands proofs. */
   private Machine serving(Map<String, String> policy) {
-    Map<String, String> seeded = new HashMap<>(policy);
-    seeded.put("MASTER_SECRET_HEX", "03".repeat(32));
-    nodes.chain().setHash(TestSecrets.secret(3).hash());
-    Machine machine = start(seeded);
+    Machine machine = start(and(policy, Map.of("KMS_BOOTSTRAP", "generate")));
     nodes.becomes(machine::isOpen);
     return machine;
   }

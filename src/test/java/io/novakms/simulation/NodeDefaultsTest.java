@@ -6,8 +6,8 @@ import io.novakms.journal.SimulatedDisk;
 import io.novakms.model.Reason;
 import io.novakms.secret.custody.CustodyFile;
 import io.novakms.testing.TestCustodians;
-import io.novakms.testing.TestSettings;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AutoClose;
@@ -106,7 +106,7 @@ class NodeDefaultsTest {
   }
 
   private void start(String dataDirectory) {
-    Map<String, String> settings = TestSettings.defaultsAnd(custodians.asSettings());
+    Map<String, String> settings = new HashMap<>(custodians.asSettings());
     settings.put("KMS_DATA_DIR", dataDirectory);
     cluster = new ChangingCluster(1, 3, settings);
     first = cluster.machines().get(0);

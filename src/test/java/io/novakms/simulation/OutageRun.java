@@ -1,5 +1,7 @@
 package io.novakms.simulation;
 
+import static io.novakms.simulation.SimulatedSettings.NO_JOURNAL;
+
 import io.novakms.simulation.AppClient.Reply;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -52,8 +54,8 @@ final class OutageRun implements AutoCloseable {
     Map<String, String> settings = new HashMap<>();
     settings.put("KMS_CHAIN_GRACE_SECONDS", Long.toString(grace.toSeconds()));
     settings.put("CHAIN_MAX_AGE_SECONDS", Long.toString(MAX_BLOCK_AGE.toSeconds()));
-    if (chance.once(0.5)) {
-      settings.put("KMS_DATA_DIR", "/data");
+    if (!chance.once(0.5)) {
+      settings.putAll(NO_JOURNAL);
     }
     this.cluster = new ChangingCluster(seed, chance.once(0.2) ? 5 : 3, settings);
     this.nodes = cluster.machines();

@@ -101,7 +101,7 @@ record Plan(
         chance.once(size == 1 ? 0.5 : 0.1) ? SMALL_QUOTA : 10_000_000,
         chance.once(0.7) ? WriteConcern.MAJORITY : chance.oneOf(List.of(WriteConcern.values())),
         chance.once(0.3),
-        chance.once(0.4),
+        chance.once(0.7),
         Duration.ofMillis((long) chance.spread(10, 10_000)),
         chance.once(0.75),
         rates);

@@ -25,7 +25,6 @@ import io.novakms.testing.DeployedNode;
 import io.novakms.testing.Members;
 import io.novakms.testing.TestCustodians;
 import io.novakms.testing.TestParts;
-import io.novakms.testing.TestSettings;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -85,7 +84,7 @@ final class QuietNodes implements AutoCloseable, LegacyMember.Surroundings {
       providers[i] = new SimulatedProvider(chain, timeline, world, faults, own);
     }
     for (int i = 1; i <= count; i++) {
-      add(TestSettings.with(settings(i, settings)));
+      add(SimulatedSettings.load(settings(i, settings)));
     }
   }
 
@@ -108,7 +107,6 @@ final class QuietNodes implements AutoCloseable, LegacyMember.Surroundings {
   private static Map<String, String> settings(int number, Map<String, String> more) {
     Map<String, String> settings = SimulatedChain.settings();
     settings.put("KMS_BOOTSTRAP", number == 1 ? "generate" : "wait");
-    settings.put("KMS_WRITE_CONCERN", "majority");
     settings.putAll(more);
     return settings;
   }

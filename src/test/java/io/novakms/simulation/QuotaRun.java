@@ -3,7 +3,6 @@ package io.novakms.simulation;
 import io.novakms.config.KmsConfig;
 import io.novakms.model.AppId;
 import io.novakms.simulation.AppClient.Reply;
-import io.novakms.testing.TestSettings;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -100,15 +99,13 @@ final class QuotaRun {
   private static KmsConfig settings(boolean isFirst, int quota) {
     Map<String, String> settings = SimulatedChain.settings();
     settings.put("KMS_BOOTSTRAP", isFirst ? "generate" : "wait");
-    settings.put("KMS_WRITE_CONCERN", "majority");
     settings.put("KMS_DATA_DIR", "/data");
     settings.put("KMS_NODE_TICK_SECONDS", "5");
-    settings.put("CHAIN_TIMEOUT_SECONDS", "5");
     settings.put("RATE_LIMIT_PER_MINUTE", "100000");
     settings.put("MAX_KV_VALUE_SIZE_BYTES", "1000");
     settings.put("KMS_MAX_STORE_BYTES", Integer.toString(STORE_BYTES));
     settings.put("MAX_APP_STORAGE_BYTES", Integer.toString(USUAL_QUOTA));
     settings.put("KMS_APP_STORAGE_EXCEPTIONS", "2=" + quota);
-    return TestSettings.with(settings);
+    return SimulatedSettings.load(settings);
   }
 }

@@ -1,5 +1,7 @@
 package io.novakms.simulation;
 
+import static io.novakms.simulation.SimulatedSettings.NO_JOURNAL;
+
 import io.novakms.crypto.InsecureSecretAccess;
 import io.novakms.crypto.MasterSecret;
 import io.novakms.crypto.RepeatableCrypto;
@@ -107,8 +109,8 @@ final class RecoveryRun {
     this.alwaysInherits = alwaysInherits;
     this.hasJournals = chance.once(0.7) || alwaysInherits;
     Map<String, String> settings = new HashMap<>(Map.of("KMS_EMPTY_START", "ask"));
-    if (hasJournals) {
-      settings.put("KMS_DATA_DIR", "/data");
+    if (!hasJournals) {
+      settings.putAll(NO_JOURNAL);
     }
     int size = alwaysInherits ? 1 : chance.oneOf(List.of(1, 2, 3, 3, 3, 3, 5));
     this.cluster = new ChangingCluster(seed, size, settings);

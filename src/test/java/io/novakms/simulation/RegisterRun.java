@@ -1,5 +1,6 @@
 package io.novakms.simulation;
 
+import static io.novakms.simulation.SimulatedSettings.NO_JOURNAL;
 import static io.novakms.store.TestStores.recordsOf;
 
 import io.novakms.config.KmsConfig;
@@ -23,7 +24,6 @@ import io.novakms.sync.claim.Outcome;
 import io.novakms.sync.claim.WriteIdentity;
 import io.novakms.sync.push.ReplicatedWrites.Replicated;
 import io.novakms.testing.TestParts;
-import io.novakms.testing.TestSettings;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.ByteBuffer;
@@ -184,15 +184,13 @@ final class RegisterRun {
     settings.put("KMS_REGISTRY_ADDRESS", SimulatedChain.KMS_REGISTRY.address());
     settings.put("KMS_APP_ID", SimulatedChain.KMS.toString());
     settings.put("KMS_BOOTSTRAP", number == 1 ? "generate" : "wait");
-    // Some providers take half a second for each call.
-    settings.put("CHAIN_TIMEOUT_SECONDS", "5");
     settings.put("KMS_NODE_TICK_SECONDS", "5");
     settings.put("SYNC_INTERVAL_SECONDS", "10");
     settings.put("KMS_ALLOW_PRIVATE_PEERS", "true");
-    if (hasJournal) {
-      settings.put("KMS_DATA_DIR", "/data");
+    if (!hasJournal) {
+      settings.putAll(NO_JOURNAL);
     }
-    return TestSettings.with(settings);
+    return SimulatedSettings.load(settings);
   }
 
   private boolean isWell() {

@@ -5,6 +5,8 @@ import static io.novakms.simulation.DataCalls.ok;
 import static io.novakms.simulation.DataCalls.retry;
 import static io.novakms.simulation.DataCalls.text;
 import static io.novakms.simulation.DataCalls.value;
+import static io.novakms.simulation.SimulatedSettings.NO_JOURNAL;
+import static io.novakms.simulation.SimulatedSettings.and;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.novakms.message.RecentWrites;
@@ -29,7 +31,7 @@ class RequestIdsTest {
 
   @Test
   void repetitionIsRecognizedWhileTheHistoryLastsAndUndecidedAfterwards() {
-    calls = new DataCalls(3);
+    calls = new DataCalls(3, 3, and(NO_JOURNAL, Map.of("RATE_LIMIT_PER_MINUTE", "100000")));
     JsonNode zero = ok(calls.send(0, create("0", "zero")));
     ObjectNode mine = value("k", "1").put("id", "mine").set("if_version", zero.path("version"));
     JsonNode written = ok(calls.send(0, mine));

@@ -1,5 +1,6 @@
 package io.novakms.simulation;
 
+import static io.novakms.simulation.SimulatedSettings.NO_JOURNAL;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.novakms.crypto.CryptoProviders;
@@ -36,10 +37,9 @@ final class RestartTraffic implements AutoCloseable {
 
   RestartTraffic(int members, boolean hasJournals) {
     Map<String, String> settings = new HashMap<>();
-    settings.put("CHAIN_TIMEOUT_SECONDS", "5");
     settings.put("SYNC_BATCH_SIZE", Integer.toString(PAGE_RECORDS));
-    if (hasJournals) {
-      settings.put("KMS_DATA_DIR", "/data");
+    if (!hasJournals) {
+      settings.putAll(NO_JOURNAL);
     }
     calls = new DataCalls(3, members, settings);
     nodes = calls.nodes;

@@ -1,5 +1,7 @@
 package io.novakms.simulation;
 
+import static io.novakms.simulation.SimulatedSettings.NO_JOURNAL;
+
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -34,10 +36,8 @@ final class RetryRun {
   Optional<String> run(int keys) {
     boolean hasJournal = chance.once(0.3);
     Map<String, String> settings = new HashMap<>(Map.of("RATE_LIMIT_PER_MINUTE", "100000"));
-    // Some seeds draw a provider that is too slow for the time-out that other tests use.
-    settings.put("CHAIN_TIMEOUT_SECONDS", "5");
-    if (hasJournal) {
-      settings.put("KMS_DATA_DIR", "/data");
+    if (!hasJournal) {
+      settings.putAll(NO_JOURNAL);
     }
     QuietNodes nodes = new QuietNodes(seed, chance.oneOf(List.of(3, 3, 3, 4, 5)), settings);
     try (DataCalls calls = new DataCalls(nodes)) {

@@ -1,5 +1,7 @@
 package io.novakms.simulation;
 
+import static io.novakms.simulation.SimulatedSettings.NO_JOURNAL;
+
 import io.novakms.journal.NodeJournal;
 import io.novakms.model.KmsException;
 import io.novakms.model.Reason;
@@ -70,8 +72,8 @@ final class RotationRun {
   List<String> run() {
     Map<String, String> settings = new HashMap<>();
     settings.put("PEER_REQUEST_TIMEOUT_SECONDS", Long.toString(PUSH_TIMEOUT.toSeconds()));
-    if (hasDisks) {
-      settings.put("KMS_DATA_DIR", "/data");
+    if (!hasDisks) {
+      settings.putAll(NO_JOURNAL);
     }
     try (ChangingCluster started =
         new ChangingCluster(seed, chance.oneOf(List.of(3, 3, 4, 5)), settings)) {

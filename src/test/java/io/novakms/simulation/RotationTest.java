@@ -1,5 +1,8 @@
 package io.novakms.simulation;
 
+import static io.novakms.simulation.SimulatedSettings.NO_JOURNAL;
+import static io.novakms.simulation.SimulatedSettings.OPENS_EMPTY;
+import static io.novakms.simulation.SimulatedSettings.and;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -27,7 +30,6 @@ import org.junit.jupiter.api.Test;
 /** Single scenes of a rotation, in a simulated cluster. */
 @Tag("ci")
 class RotationTest {
-  private static final Map<String, String> DISKS = Map.of("KMS_DATA_DIR", "/data");
 
   private ChangingCluster cluster;
   private Rotator rotator;
@@ -121,7 +123,7 @@ class RotationTest {
 
   @Test
   void prepareAndCommitNameAMemberWithoutSpaceForTheRewrite() {
-    start(DISKS);
+    start(Map.of());
     third.disk().setFull(true);
     assertThatThrownBy(() -> rotator.prepare(first))
         .hasMessageContainingAll(third.wallet() + " lacks", "MiB in KMS_DATA_DIR");
@@ -139,7 +141,7 @@ class RotationTest {
 
   @Test
   void rotationThatAReorganizationRemovesNeedsOnlyAnotherReset() {
-    start(DISKS);
+    start(Map.of());
     SecretHash rotated = rotator.rotate(first);
     cluster.nodes().chain().setHash(old);
     allClose(Reason.SECRET_ROLLED_BACK);
@@ -163,7 +165,7 @@ class RotationTest {
   void prepareRefusesIfAMemberHasOtherCustodians() {
     Map<String, String> settings = new HashMap<>();
     start(settings);
-    settings.putAll(new TestCustodians().asSettings());
+    settings.putAll(new TestCustodians(3).asSettings());
     Machine other = join();
 
     assertThatThrownBy(() -> rotator.prepare(first))
@@ -172,8 +174,8 @@ class RotationTest {
 
   @Test
   void savedCustodyFileRecoversTheRotatedSecret() {
-    TestCustodians custodians = new TestCustodians();
-    start(custodians.asSettings());
+    TestCustodians custodians = new TestCustodians(3);
+    start(and(custodians.asSettings(), and(NO_JOURNAL, OPENS_EMPTY)));
     Proposal proposal = rotator.prepare(first);
     rotator.awaitServing(rotator.reset());
     String newKey = rotator.derive(first, 1);
@@ -207,7 +209,7 @@ class RotationTest {
 
   @Test
   void abortedRotationIsNotOfferedAndANewOneHasAnotherCandidate() {
-    start(DISKS);
+    start(Map.of());
     SecretHash aborted = rotator.prepare(first).candidate().hash();
 
     assertThat(rotator.abort(second)).isEmpty();
@@ -240,7 +242,7 @@ class RotationTest {
 
   @Test
   void cancelledCandidateIsStillServedIfItsHashLands() {
-    start(DISKS);
+    start(Map.of());
     SecretHash cancelled = rotator.prepare(first).candidate().hash();
     rotator.abort(first);
     restartAll();
@@ -293,7 +295,7 @@ class RotationTest {
 
   @Test
   void memberThatLostTheCandidateReceivesTheSameOneAgain() {
-    start(Map.of());
+    start(NO_JOURNAL);
     SecretHash candidate = rotator.prepare(first).candidate().hash();
     third.kill();
     third.start();
@@ -328,7 +330,7 @@ class RotationTest {
 
   @Test
   void preparedRotationSurvivesARestartOfAllNodesAfterTheReset() {
-    start(DISKS);
+    start(Map.of());
     SecretHash candidate = rotator.prepare(first).candidate().hash();
     cluster.members().forEach(Machine::cutPower);
     cluster.nodes().chain().resetHash();
@@ -342,7 +344,7 @@ class RotationTest {
 
   @Test
   void membersThatWaitForAnUnreadJournalNameTheNodeAndTheCommand() {
-    start(DISKS);
+    start(Map.of());
     DataCalls.ok(cluster.put(second, "kept", "x", false));
     rotator.prepare(first);
     cluster.members().forEach(Machine::kill);
@@ -370,7 +372,7 @@ class RotationTest {
 
   @Test
   void oldSeedIsNeitherServedNorOfferedAfterARotation() {
-    Map<String, String> settings = new HashMap<>(DISKS);
+    Map<String, String> settings = new HashMap<>();
     settings.put("MASTER_SECRET_HEX", "03".repeat(32));
     start(settings);
     assertThat(old).isEqualTo(TestSecrets.secret(3).hash());
@@ -387,7 +389,7 @@ class RotationTest {
 
   @Test
   void cancelledCandidateCannotReplaceALaterRotation() {
-    start(DISKS);
+    start(Map.of());
     SecretHash cancelled = rotator.prepare(first).candidate().hash();
     rotator.abort(first);
     SecretHash rotated = rotator.prepare(first).candidate().hash();

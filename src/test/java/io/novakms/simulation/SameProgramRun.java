@@ -1,5 +1,10 @@
 package io.novakms.simulation;
 
+import static io.novakms.simulation.SimulatedSettings.ANY_KEY;
+import static io.novakms.simulation.SimulatedSettings.NO_JOURNAL;
+import static io.novakms.simulation.SimulatedSettings.OPENS_EMPTY;
+import static io.novakms.simulation.SimulatedSettings.and;
+
 import io.novakms.config.KmsConfig;
 import io.novakms.model.SecretHash;
 import io.novakms.model.Wallet;
@@ -140,7 +145,9 @@ final class SameProgramRun {
 
   private static KmsConfig settings(boolean seeded, boolean demands) {
     Map<String, String> seed = seeded ? Map.of("MASTER_SECRET_HEX", "03".repeat(32)) : Map.of();
-    KmsConfig config = SimulatedEnclaves.trusting(seed);
+    // The thief has a P-384 key, which must not be the reason why it gets nothing.
+    Map<String, String> relaxed = and(ANY_KEY, and(NO_JOURNAL, OPENS_EMPTY));
+    KmsConfig config = SimulatedEnclaves.trusting(and(relaxed, seed));
     return demands ? SimulatedEnclaves.demanding(config) : config;
   }
 }

@@ -1,5 +1,6 @@
 package io.novakms.simulation;
 
+import static io.novakms.simulation.SimulatedSettings.ANY_SECRET;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.novakms.journal.SimulatedDisk;
@@ -21,7 +22,6 @@ class SameSecretTest {
   private static final Duration LONG = Duration.ofMinutes(3);
   private static final Map<String, String> ALL_GENERATE = Map.of("KMS_BOOTSTRAP", "generate");
   private static final SecretHash UNRELATED = TestSecrets.secret(9).hash();
-  private static final Map<String, String> ASK = Map.of("KMS_NEW_SECRET", "ask");
 
   private ChangingCluster cluster;
   private Rotator rotator;
@@ -165,7 +165,7 @@ class SameSecretTest {
 
   @Test
   void withAskAnEmptyMajorityWaitsForTheLastMember() {
-    start(ASK);
+    start(Map.of());
     cutPowerAndReset();
     List.of(first, second).forEach(this::wipe);
 
@@ -181,7 +181,7 @@ class SameSecretTest {
 
   @Test
   void withAskNodesRefuseAnUnrelatedSecretAndSetTheirOwnAfterAReset() {
-    Machine stranger = plantUnrelatedSecret(start(ASK));
+    Machine stranger = plantUnrelatedSecret(start(Map.of()));
 
     assertThat(List.of(first, second, third))
         .allMatch(node -> node.isClosedFor(Reason.SECRET_NEEDS_CONSENT));
@@ -200,7 +200,7 @@ class SameSecretTest {
 
   @Test
   void withAskNodesServeAnUnrelatedSecretOnceTheOperatorConsents() {
-    plantUnrelatedSecret(start(ASK));
+    plantUnrelatedSecret(start(Map.of()));
 
     cluster.members().forEach(node -> node.node().secretChoice().use(UNRELATED));
 
@@ -210,7 +210,7 @@ class SameSecretTest {
 
   @Test
   void withAcceptATakeoverIsReportedAndTheOperatorUndoesItEvenAfterARestart() {
-    plantUnrelatedSecret(start(Map.of()));
+    plantUnrelatedSecret(start(ANY_SECRET));
     assertThat(Rotator.serves(first, UNRELATED)).isTrue();
     assertThat(replaced(first)).contains(old.toString());
     List.of(second, third).forEach(Machine::cutPower);
@@ -302,7 +302,6 @@ class SameSecretTest {
   /** Returns the settings of nodes that are added later. */
   private Map<String, String> start(Map<String, String> more) {
     Map<String, String> settings = new HashMap<>(more);
-    settings.put("KMS_DATA_DIR", "/data");
     cluster = new ChangingCluster(1, 3, settings);
     rotator = new Rotator(cluster);
     chain = cluster.nodes().chain();

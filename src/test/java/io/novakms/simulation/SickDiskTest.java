@@ -45,7 +45,7 @@ class SickDiskTest {
   private final Machine healthy = cluster.machines().get(1);
 
   private static Map<String, String> settings() {
-    Map<String, String> settings = new HashMap<>(new TestCustodians().asSettings());
+    Map<String, String> settings = new HashMap<>(new TestCustodians(3).asSettings());
     settings.put("KMS_DATA_DIR", "/data");
     settings.put("TOMBSTONE_RETENTION_MS", "600000");
     return settings;

@@ -73,9 +73,8 @@ final class SimulatedEnclaves {
   /** The settings of a node that trusts this authority, with {@code more}. */
   static KmsConfig trusting(Map<String, String> more) {
     Map<String, String> settings = SimulatedChain.settings();
-    settings.put("CHAIN_TIMEOUT_SECONDS", "5");
     settings.put("KMS_ATTESTATION_ROOT", AUTHORITY.root());
     settings.putAll(more);
-    return TestSettings.with(settings);
+    return SimulatedSettings.load(settings);
   }
 }

@@ -1,5 +1,6 @@
 package io.novakms.simulation;
 
+import static io.novakms.simulation.SimulatedSettings.ANY_KEY;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -24,7 +25,6 @@ import io.novakms.tee.SealedSecrets;
 import java.time.Duration;
 import java.util.Base64;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -41,8 +41,7 @@ class StolenSecretTest {
   private static final int OK = 200;
   private static final int FORBIDDEN = 403;
 
-  private final ChangingCluster cluster =
-      new ChangingCluster(1, 4, Map.of("KMS_DATA_DIR", "/data"));
+  private final ChangingCluster cluster = new ChangingCluster(1, 4, ANY_KEY);
   private final Rotator rotator = new Rotator(cluster);
   private final Machine member = cluster.members().get(0);
   private final Machine removed = cluster.members().get(3);

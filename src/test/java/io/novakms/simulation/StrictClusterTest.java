@@ -83,7 +83,7 @@ class StrictClusterTest {
     settings.put("IN_ENCLAVE", "true");
     settings.put("KMS_PEER_ATTESTATION", "require");
     settings.put("KMS_PEER_SIGNER", SimulatedEnclaves.SIGNER);
-    KmsConfig.Secret secret = TestSettings.with(settings).secret();
+    KmsConfig.Secret secret = SimulatedSettings.load(settings).secret();
     KmsConfig.PeerAttestation policy = secret.attestation();
     KmsConfig machine = SimulatedEnclaves.trusting(Map.of());
     return TestSettings.replacing(

@@ -1,5 +1,6 @@
 package io.novakms.simulation;
 
+import static io.novakms.simulation.SimulatedSettings.NO_JOURNAL;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -158,7 +159,7 @@ class VerdictPageIT {
 
   @Test
   void restartedMemberThatCannotCatchUpStopsOnlyReads() {
-    start(Map.of("KMS_DATA_DIR", "none"));
+    start(NO_JOURNAL);
     third.kill();
     second.kill();
     second.start();
@@ -286,7 +287,7 @@ class VerdictPageIT {
   }
 
   private void startEmpty(Map<String, String> more) {
-    Map<String, String> settings = new HashMap<>(new TestCustodians().asSettings());
+    Map<String, String> settings = new HashMap<>(new TestCustodians(3).asSettings());
     settings.put("KMS_DATA_DIR", "/data");
     settings.putAll(more);
     cluster = new ChangingCluster(7, 3, settings);

@@ -32,9 +32,7 @@ public final class TestSettings {
           "KMS_APP_ID", Members.KMS.toString(),
           "NODE_URL", "http://127.0.0.1:18545",
           "KMS_ALLOW_SINGLE_PROVIDER", "true",
-          "KMS_ALLOW_HTTP_PROVIDER", "true",
-          "CHAIN_TIMEOUT_SECONDS", "1",
-          "KMS_WRITE_CONCERN", "local");
+          "KMS_ALLOW_HTTP_PROVIDER", "true");
 
   /**
    * The settings of tests that are about something else: their nodes start empty, with a given
@@ -51,18 +49,18 @@ public final class TestSettings {
 
   private TestSettings() {}
 
-  /** Returns {@code others}, and blank values that turn {@link #LENIENT} into the defaults. */
-  public static Map<String, String> defaultsAnd(Map<String, String> others) {
-    Map<String, String> settings = new HashMap<>(others);
-    LENIENT.keySet().forEach(name -> settings.putIfAbsent(name, ""));
-    settings.putIfAbsent("KMS_WRITE_CONCERN", "");
-    return settings;
-  }
-
   /** The needed settings, the lenient ones and {@code others}. */
   public static KmsConfig with(Map<String, String> others) {
+    Map<String, String> settings = new HashMap<>(LENIENT);
+    settings.put("CHAIN_TIMEOUT_SECONDS", "1");
+    settings.put("KMS_WRITE_CONCERN", "local");
+    settings.putAll(others);
+    return shipped(settings);
+  }
+
+  /** The shipped defaults, the needed settings and {@code others}. */
+  public static KmsConfig shipped(Map<String, String> others) {
     Map<String, String> settings = new HashMap<>(NEEDED);
-    settings.putAll(LENIENT);
     settings.putAll(others);
     try {
       return KmsConfigLoader.load(
