@@ -65,11 +65,6 @@ public record ReadRequest(IncarnationView view, List<Question> questions, Record
       }
     }
 
-    /** Returns the same question with another digest. */
-    public OfList with(Optional<String> other) {
-      return new OfList(app, prefix, after, limit, other);
-    }
-
     @Override
     public String toString() {
       return "OfList[app " + app + ", keys hidden]";

@@ -13,6 +13,7 @@ import io.novakms.sync.lookup.LookupListener.Result;
 import io.novakms.sync.lookup.UndecidedException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -132,10 +133,7 @@ public final class FreshReads {
     Optional<String> from = after;
     do {
       requireTime(begun);
-      int wanted = Math.min(limit - keys.size(), ReadRequest.OfList.MAX_LIMIT);
-      PagePoll.Result page =
-          poll(
-              reader, new ReadRequest.OfList(reader.app(), prefix, from, wanted, Optional.empty()));
+      PagePoll.Result page = poll(reader, prefix, from, limit - keys.size(), begun);
       Listed live = live(reader, page.keys(), begun);
       keys.addAll(live.keys());
       isConfirmed &= page.isConfirmed() && live.isConfirmed();
@@ -144,11 +142,15 @@ public final class FreshReads {
     return new Listed(keys.subList(0, Math.min(limit, keys.size())), isConfirmed);
   }
 
-  private PagePoll.Result poll(Reader reader, ReadRequest.OfList question) {
+  private PagePoll.Result poll(
+      Reader reader, String prefix, Optional<String> after, int limit, long begun) {
+    Duration left = Collections.max(List.of(node.timeout(), timeLeft(begun)));
     try (Poll poll = new Poll(node, links, reader, Set.of())) {
-      PagePoll page = new PagePoll(node, poll, question);
+      PagePoll page = new PagePoll(node, poll, reader.app(), prefix, after, limit);
       Optional<PagePoll.Result> result = page.advance();
-      while (result.isEmpty() && !poll.isHopeless() && poll.await(Long.MAX_VALUE, node.timeout())) {
+      while (result.isEmpty()
+          && !poll.isHopeless()
+          && poll.await(Long.MAX_VALUE, page.movesKeys() ? left : node.timeout())) {
         result = page.advance();
       }
       return result.orElseThrow(() -> undecided(poll.whyUndecided()));
@@ -172,8 +174,12 @@ public final class FreshReads {
         agreed.keySet().stream().filter(key -> !absent.contains(key)).toList(), isConfirmed);
   }
 
+  private Duration timeLeft(long begun) {
+    return node.timeout().multipliedBy(MemberWait.MAX_TIMEOUTS).minusNanos(node.nanos() - begun);
+  }
+
   private void requireTime(long begun) {
-    if (node.nanos() - begun >= MemberWait.MAX_TIMEOUTS * node.timeout().toNanos()) {
+    if (!timeLeft(begun).isPositive()) {
       throw undecided("the members' lists differ too much to compare them in time");
     }
   }

@@ -6,12 +6,17 @@ import io.novakms.crypto.Sha256;
 import io.novakms.message.ReadRequest.OfList;
 import io.novakms.message.ReadResponse;
 import io.novakms.message.ReadResponse.Page;
+import io.novakms.message.RecordKey;
+import io.novakms.model.AppId;
 import io.novakms.secret.VerifiedSecret;
 import io.novakms.store.KeyText;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Lists this member's keys for a fresh list. */
+/** Lists this member's keys for one fresh list, or one request of a member. Not thread-safe. */
 final class OwnPages {
   /** Maximum length of the keys of a list that is sent, in characters, beyond its first key. */
   static final int MAX_SENT_CHARS = 64 << 10;
@@ -19,37 +24,69 @@ final class OwnPages {
   /** The same for a list of which only the digest is sent. */
   static final int MAX_COMPARED_CHARS = 1 << 20;
 
-  private OwnPages() {}
+  private final ReadParts node;
+  private final VerifiedSecret secret;
 
-  static ReadResponse.Answer answer(ReadParts node, VerifiedSecret secret, OfList question) {
-    if (question.digest().isEmpty()) {
-      return page(node, secret, question, MAX_SENT_CHARS);
-    }
-    Page own = page(node, secret, question, MAX_COMPARED_CHARS);
-    return new ReadResponse.Comparison(digest(own).equals(question.digest().get()));
+  /** By app and prefix. Finding them walks all claims, so the ranges of a list share the result. */
+  private final Map<RecordKey, List<String>> openKeys = new HashMap<>();
+
+  OwnPages(ReadParts node, VerifiedSecret secret) {
+    this.node = node;
+    this.secret = secret;
   }
 
-  static Page page(ReadParts node, VerifiedSecret secret, OfList question, int maxChars) {
+  ReadResponse.Answer answer(OfList question) {
+    int maxChars = question.digest().isEmpty() ? MAX_SENT_CHARS : MAX_COMPARED_CHARS;
+    Page own =
+        first(
+            list(question.app(), question.prefix(), question.after(), question.limit()), maxChars);
+    return question.digest().isEmpty()
+        ? own
+        : new ReadResponse.Comparison(digest(own).equals(question.digest().get()));
+  }
+
+  /** Returns the first {@code limit} keys that have a live value or an open proposal. */
+  Page list(AppId app, String prefix, Optional<String> after, int limit) {
     List<String> open =
-        node.copies().openKeys(secret, question.app(), question.prefix()).stream()
-            .filter(key -> question.after().map(after -> isBefore(after, key)).orElse(true))
+        openKeys
+            .computeIfAbsent(
+                new RecordKey(app, prefix), _ -> node.copies().openKeys(secret, app, prefix))
+            .stream()
+            .filter(key -> after.map(start -> isBefore(start, key)).orElse(true))
             .toList();
     List<String> keys =
         node.store()
             .under(secret.hash())
-            .keys(question.app(), question.prefix(), question.after(), question.limit() + 1);
+            .keys(app, prefix, after, Math.clamp(limit + 1L, 1, Integer.MAX_VALUE));
     if (!open.isEmpty()) {
       keys = Stream.concat(keys.stream(), open.stream()).distinct().sorted(KeyText.ORDER).toList();
     }
-    int count = 0;
-    for (long chars = 0; count < Math.min(keys.size(), question.limit()) && chars < maxChars; ) {
-      chars += keys.get(count++).length();
+    return part(new Page(keys, open, false), 0, Math.min(limit, keys.size()));
+  }
+
+  private static Page first(Page page, int maxChars) {
+    return part(page, 0, end(page, 0, maxChars));
+  }
+
+  /** Returns the end of the longest part from {@code start} that one question can ask for. */
+  static int end(Page page, int start, long maxChars) {
+    int max = start + Math.min(page.keys().size() - start, OfList.MAX_LIMIT);
+    int end = start;
+    for (long chars = 0; end < max && chars < maxChars; ) {
+      chars += page.keys().get(end++).length();
     }
-    List<String> page = keys.subList(0, count);
+    return end;
+  }
+
+  /** Returns the keys of {@code page} from the index {@code start} to before {@code end}. */
+  static Page part(Page page, int start, int end) {
+    List<String> keys = page.keys().subList(start, end);
     return new Page(
-        page,
-        open.stream().filter(key -> !isBefore(page.get(page.size() - 1), key)).toList(),
-        count < keys.size());
+        keys,
+        page.open().stream()
+            .filter(key -> !isBefore(key, keys.getFirst()) && !isBefore(keys.getLast(), key))
+            .toList(),
+        page.hasMore() || end < page.keys().size());
   }
 
   static String digest(Page page) {

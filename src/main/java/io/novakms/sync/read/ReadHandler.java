@@ -34,6 +34,7 @@ final class ReadHandler implements SyncHandler {
         node.offers(secret, asked.data(), request.caller());
 
     Records records = new Records();
+    OwnPages pages = new OwnPages(node, secret);
     List<ReadResponse.Answer> answers = new ArrayList<>();
     for (ReadRequest.Question question : asked.questions()) {
       switch (question) {
@@ -44,7 +45,7 @@ final class ReadHandler implements SyncHandler {
           records.add(one, held);
           answers.add(held.copy());
         }
-        case ReadRequest.OfList list -> answers.add(OwnPages.answer(node, secret, list));
+        case ReadRequest.OfList list -> answers.add(pages.answer(list));
       }
     }
     return new ReadResponse(

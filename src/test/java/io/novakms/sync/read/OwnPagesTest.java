@@ -4,7 +4,6 @@ import static io.novakms.sync.Replica.APP;
 import static io.novakms.sync.Replica.SECRET;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.novakms.message.ReadRequest.OfList;
 import io.novakms.message.ReadResponse.Page;
 import io.novakms.message.RecordKey;
 import io.novakms.sync.claim.ClaimCluster;
@@ -37,7 +36,7 @@ class OwnPagesTest {
   }
 
   private Page page(String after, int limit, int maxChars) {
-    OfList question = new OfList(APP, "", Optional.of(after), limit, Optional.empty());
-    return OwnPages.page(node.readParts, SECRET, question, maxChars);
+    Page all = new OwnPages(node.readParts, SECRET).list(APP, "", Optional.of(after), limit);
+    return OwnPages.part(all, 0, OwnPages.end(all, 0, maxChars));
   }
 }
