@@ -21,6 +21,7 @@ public final class HolderStatement {
   private static final String MAC = "mac";
   private static final String JOURNAL = "journal";
   private static final String VOUCHES = "vouches";
+  private static final String AGREED = "agreed";
 
   private HolderStatement() {}
 
@@ -35,6 +36,18 @@ public final class HolderStatement {
         .withObjectProperty(FIELD)
         .put(JOURNAL, state.keepsJournal())
         .put(VOUCHES, state.isCaughtUp());
+  }
+
+  /** Adds the protocol {@code number} that all members have stated, if there is one. */
+  public static void addAgreedNumber(ObjectNode response, int number) {
+    if (number != ProtocolNumber.NONE) {
+      response.withObjectProperty(FIELD).put(AGREED, number);
+    }
+  }
+
+  /** Returns the number of {@link #addAgreedNumber}, or {@link ProtocolNumber#NONE}. */
+  static int agreedNumber(JsonNode response) {
+    return response.path(FIELD).path(AGREED).intValue(ProtocolNumber.NONE);
   }
 
   /** Returns the state in {@code response}; empty if its sender is native. */

@@ -6,6 +6,7 @@ import io.novakms.auth.Binding;
 import io.novakms.model.Wallet;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
 import tools.jackson.databind.JsonNode;
 
@@ -23,6 +24,12 @@ public final class PeerKinds {
   private final Cache<Registration, Stated> stated =
       Caffeine.newBuilder().maximumSize(MAX_PEERS).executor(Runnable::run).build();
 
+  /** The members that have fallen silent or restarted since their latest statement. */
+  private final Cache<Registration, Boolean> doubted =
+      Caffeine.newBuilder().maximumSize(MAX_PEERS).executor(Runnable::run).build();
+
+  private final AtomicInteger agreed = new AtomicInteger(ProtocolNumber.NONE);
+
   /**
    * Records what a sealed {@code response} to a request with an HMAC shows.
    *
@@ -36,6 +43,48 @@ public final class PeerKinds {
     if (!shown.equals(stated(peer))) {
       stated.put(Registration.of(peer), shown);
     }
+    setCurrent(peer, true);
+    assumeAllStated(Math.min(shown.number(), HolderStatement.agreedNumber(response)));
+  }
+
+  /** Notes whether the process that made the latest statement of {@code peer} still answers. */
+  public void setCurrent(Peer peer, boolean isCurrent) {
+    if (!isCurrent) {
+      doubted.put(Registration.of(peer), true);
+    } else if (isDoubted(peer)) {
+      doubted.invalidate(Registration.of(peer));
+    }
+  }
+
+  private boolean isDoubted(Peer peer) {
+    return doubted.getIfPresent(Registration.of(peer)) != null;
+  }
+
+  /**
+   * Returns whether a feature of the protocol {@code number} may start for good: all other members
+   * state it now, or this node or another one has seen that before. A silent member's statement
+   * neither starts the feature nor holds it back, because the member may run another release by
+   * now.
+   */
+  public boolean haveAllStated(PeerSet members, int number) {
+    if (!members.isAlone()
+        && notStating(members, number).isEmpty()
+        && members.peers().stream().noneMatch(this::isDoubted)) {
+      assumeAllStated(number);
+    }
+    return agreedNumber() >= number;
+  }
+
+  /** Notes that all members have once stated {@code number}, as this node's files may show. */
+  public void assumeAllStated(int number) {
+    if (number > agreed.get()) {
+      agreed.accumulateAndGet(number, Math::max);
+    }
+  }
+
+  /** Returns the highest number that all members have stated, which this node tells the others. */
+  public int agreedNumber() {
+    return agreed.get();
   }
 
   /** Returns the kind of the sender of a sealed {@code response} to a request with an HMAC. */
@@ -65,7 +114,7 @@ public final class PeerKinds {
 
   /**
    * Returns the other members that have not stated at least {@code number}, including those of
-   * which nothing is known. A feature may start once there is none.
+   * which nothing is known.
    */
   public Set<Wallet> notStating(PeerSet members, int number) {
     Set<Wallet> wallets = matching(members, peer -> !hasStated(peer, number));

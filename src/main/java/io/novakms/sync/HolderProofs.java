@@ -76,6 +76,7 @@ public final class HolderProofs {
       if (Binding.coversQuery(request.inner())) {
         HolderStatement.write(response, mac, self.get(), request.proof());
         HolderStatement.add(response, state.apply(request.secret()));
+        HolderStatement.addAgreedNumber(response, kinds().agreedNumber());
       }
       return response;
     };

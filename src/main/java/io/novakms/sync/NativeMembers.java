@@ -48,9 +48,10 @@ public final class NativeMembers {
   public synchronized Set<Wallet> seenOrTold(PeerSet members) {
     Set<Wallet> all = seen(members);
     toldBy.keySet().removeIf(wallet -> !members.mayBePeer(wallet));
+    // A wallet that has left the registry may return as one of ours, while the teller is silent.
+    toldBy.values().forEach(told -> told.removeIf(wallet -> !members.mayBePeer(wallet)));
     toldBy.values().stream()
         .flatMap(Set::stream)
-        .filter(members::mayBePeer)
         .filter(
             wallet -> members.peer(wallet).map(kinds).orElse(PeerKind.UNKNOWN) == PeerKind.UNKNOWN)
         .forEach(all::add);
@@ -59,6 +60,6 @@ public final class NativeMembers {
 
   /** Notes a sealed response in which {@code peer} named the native members that it has seen. */
   public synchronized void told(Peer peer, Set<Wallet> natives) {
-    toldBy.put(peer.wallet(), natives);
+    toldBy.put(peer.wallet(), new TreeSet<>(natives));
   }
 }

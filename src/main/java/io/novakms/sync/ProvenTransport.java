@@ -72,17 +72,23 @@ public final class ProvenTransport implements PeerTransport {
     return steps.result(
         steps
             .step(() -> client.status(peer))
+            .whenComplete(
+                (status, failure) ->
+                    kinds.setCurrent(peer, failure == null && isKnown(peer, status)))
             .thenCompose(
                 status ->
                     steps.step(() -> identify(peer, status)).handle((done, failure) -> status)));
   }
 
+  private boolean isKnown(Peer peer, PeerStatus status) {
+    return kind(peer).counts()
+        && status.bootEpoch().equals(identifiedIn.getIfPresent(Registration.of(peer)));
+  }
+
   private CompletableFuture<?> identify(Peer peer, PeerStatus status) {
     Optional<SyncMac> mac = proofs.secret().map(VerifiedSecret::syncMac);
     Registration registration = Registration.of(peer);
-    boolean isKnown =
-        kind(peer).counts() && status.bootEpoch().equals(identifiedIn.getIfPresent(registration));
-    if (mac.isEmpty() || !status.hasSecret() || isKnown) {
+    if (mac.isEmpty() || !status.hasSecret() || isKnown(peer, status)) {
       return CompletableFuture.completedFuture(null);
     }
     ObjectNode question = emptyPush(self.get()).put(DeltaHandler.REPORTS_ONLY, true);

@@ -67,6 +67,51 @@ class PeerKindsTest {
   }
 
   @Test
+  void featureStartsOnceAllStateItsNumberAndThenStaysOn() {
+    assertThat(kinds.haveAllStated(Members.peers(), 3)).as("alone").isFalse();
+    kinds.learn(PEER, stating(2, 0));
+    assertThat(kinds.haveAllStated(MEMBERS, 3)).isFalse();
+    kinds.learn(PEER, stating(3, 0));
+    assertThat(kinds.haveAllStated(MEMBERS, 3)).isTrue();
+
+    kinds.setCurrent(PEER, false);
+
+    assertThat(kinds.haveAllStated(MEMBERS, 3)).isTrue();
+  }
+
+  @Test
+  void statementOfASilentMemberStartsNoFeature() {
+    kinds.learn(PEER, stating(3, 0));
+    kinds.setCurrent(PEER, false);
+    assertThat(kinds.haveAllStated(MEMBERS, 3)).isFalse();
+
+    kinds.learn(PEER, stating(3, 0));
+
+    assertThat(kinds.haveAllStated(MEMBERS, 3)).isTrue();
+  }
+
+  @Test
+  void formerNumberOfASilentMemberYieldsToAMemberThatHasHeardAll() {
+    Peer silent =
+        RegisteredAnew.peer(Members.peer(Members.wallet(3), Members.KEY, "http://node-3:8080"));
+    PeerSet both = Members.peers(PEER, silent);
+    kinds.learn(silent, stating(2, 0));
+    kinds.learn(PEER, stating(2, 3));
+    assertThat(kinds.haveAllStated(both, 3)).as("above the teller's own number").isFalse();
+
+    kinds.learn(PEER, stating(3, 3));
+
+    assertThat(kinds.haveAllStated(both, 3)).isTrue();
+  }
+
+  private static ObjectNode stating(int number, int agreed) {
+    ObjectNode response = listing(List.of());
+    response.withObjectProperty("holder").put("protocol_number", number);
+    HolderStatement.addAgreedNumber(response, agreed);
+    return response;
+  }
+
+  @Test
   void requestStatesItsNumberInBound() {
     assertThat(ProtocolNumber.ofRequest(StrictJson.object("{\"bound\":{\"protocol_number\":2}}")))
         .isEqualTo(2);

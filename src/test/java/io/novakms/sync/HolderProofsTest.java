@@ -13,10 +13,12 @@ import io.novakms.peer.HolderStatement;
 import io.novakms.peer.Lie;
 import io.novakms.peer.Peer;
 import io.novakms.peer.PeerClient;
+import io.novakms.peer.PeerException;
 import io.novakms.peer.PeerHttp;
 import io.novakms.peer.PeerKind;
 import io.novakms.peer.PeerProof;
 import io.novakms.peer.PeerServer;
+import io.novakms.peer.PeerSet;
 import io.novakms.peer.UrlPolicy;
 import io.novakms.secret.HolderChallenge;
 import io.novakms.secret.MasterSecretHolder;
@@ -59,6 +61,8 @@ class HolderProofsTest {
 
   private String stated = OURS;
   private String epoch = "1";
+  private boolean isSilent;
+  private boolean isRefusing;
   private int sent;
   private final MasterSecretHolder own = new MasterSecretHolder();
   private final VerifiedSecret secret = TestSecrets.serve(own, TestSecrets.secret(1));
@@ -222,17 +226,44 @@ class HolderProofsTest {
     assertThat(sent).isEqualTo(2);
   }
 
+  @Test
+  void numberOfAMemberThatHasRestartedOrIsSilentStartsNoFeature() {
+    ProvenTransport transport = scripted();
+    PeerSet members = Members.peers(peer);
+    transport.status(peer).join();
+
+    isSilent = true;
+    assertThat(transport.status(peer)).failsWithin(TIMEOUT);
+    assertThat(proofs.kinds().haveAllStated(members, 2)).as("silent").isFalse();
+
+    isSilent = false;
+    epoch = "2";
+    isRefusing = true;
+    transport.status(peer).join();
+    assertThat(proofs.kinds().haveAllStated(members, 2)).as("restarted").isFalse();
+
+    isRefusing = false;
+    transport.status(peer).join();
+    assertThat(proofs.kinds().haveAllStated(members, 2)).isTrue();
+  }
+
   /** Returns a transport to a proven member that responds with {@link #stated}. */
   private ProvenTransport scripted() {
     receiveFrom(peer);
     ScriptedPeers client =
         new ScriptedPeers(
             to ->
-                CompletableFuture.completedFuture(
-                    ReportedStatus.serving(true).epoch(epoch).status()),
+                isSilent
+                    ? CompletableFuture.failedFuture(
+                        new PeerException(PeerException.Fault.TIMED_OUT, "silent"))
+                    : CompletableFuture.completedFuture(
+                        ReportedStatus.serving(true).epoch(epoch).status()),
             (to, body, key, time) -> {
               sent++;
-              return CompletableFuture.completedFuture(StrictJson.object(stated));
+              return isRefusing
+                  ? CompletableFuture.failedFuture(
+                      new PeerException(PeerException.Fault.UNTRUSTED, "refused"))
+                  : CompletableFuture.completedFuture(StrictJson.object(stated));
             });
     return new ProvenTransport(client, proofs, tee::wallet, loop, TIMEOUT);
   }

@@ -36,4 +36,16 @@ class NativeMembersTest {
     assertThat(natives.seen(unreadable)).containsExactly(PEER.wallet());
     assertThat(natives.seen(Members.peers())).isEmpty();
   }
+
+  @Test
+  void memberThatAnotherCalledNativeIsUnknownOnceItHasLeftAndReturned() {
+    NativeMembers told = new NativeMembers(peer -> PeerKind.UNKNOWN);
+    Peer teller = Members.peer(Members.wallet(3), Members.KEY, "https://teller");
+    told.told(teller, Set.of(PEER.wallet()));
+    assertThat(told.seenOrTold(Members.peers(teller, PEER))).containsExactly(PEER.wallet());
+
+    told.seenOrTold(Members.peers(teller));
+
+    assertThat(told.seenOrTold(Members.peers(teller, PEER))).isEmpty();
+  }
 }
