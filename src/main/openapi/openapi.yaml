@@ -3284,6 +3284,10 @@ components:
           type: string
           pattern: "^[0-9a-f]{64}$"
         protocol_number: {description: The responder's protocol number., type: integer, minimum: 2}
+        agreed:
+          description: The highest number that all members have stated, if the responder knows one.
+          type: integer
+          minimum: 3
         journal: {description: Whether the responder keeps a journal., type: boolean}
         vouches: {description: Whether the responder has caught up., type: boolean}
     KeyListRequest:

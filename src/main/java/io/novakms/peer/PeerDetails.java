@@ -118,7 +118,8 @@ public record PeerDetails(
     } else if (!node.path("vouches").asBoolean(true)) {
       services.clear();
     } else if (node.path("awaits_claims").asBoolean(false)) {
-      services.retainAll(Set.of(Service.READS));
+      boolean hasJournal = !node.path("journal_state").asString("").equals("off");
+      services.retainAll(hasJournal ? Set.of(Service.READS) : Set.of());
     }
     return services;
   }

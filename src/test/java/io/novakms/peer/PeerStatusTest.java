@@ -15,6 +15,26 @@ import tools.jackson.core.JacksonException;
 import tools.jackson.databind.ObjectMapper;
 
 class PeerStatusTest {
+  /** Release 2.0.0 has no {@code counts_in}. */
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '"',
+      value = {
+        "'vouches':false,'counts_in':['reads','later'] | true | false",
+        "'vouches':true,'counts_in':[] | false | false",
+        "'vouches':true,'awaits_claims':false | true | true",
+        "'vouches':true,'awaits_claims':true,'journal_state':'open' | true | false",
+        "'vouches':true,'awaits_claims':true,'journal_state':'off' | false | false",
+        "'vouches':false | false | false"
+      })
+  void memberCountsInTheServicesThatItsStatusShows(String fields, boolean reads, boolean payments) {
+    PeerDetails details = read("{'node':{" + fields + "}}").details();
+
+    assertThat(details.countsIn().contains(Service.READS)).isEqualTo(reads);
+    assertThat(details.countsIn().contains(Service.PAYMENTS)).isEqualTo(payments);
+  }
+
   @Test
   void fieldsAreRead() {
     PeerStatus status =

@@ -129,7 +129,7 @@ final class RangePoll {
 
   private void take(Wallet member, Ask ask, ReadResponse.Answer answer) {
     if (answer instanceof Page page) {
-      if (endsEarly(last(page)) && !ask.equals(fullFetch())) {
+      if (endsEarly(last(page)) && !ask.question().equals(fullFetch().question())) {
         dueFetches.put(member, fullFetch());
       } else {
         pages.put(member, page);

@@ -53,6 +53,18 @@ class LongListsTest {
     assertThat(roundTripsOfWholeList()).isEqualTo(roundTrips);
   }
 
+  @Test
+  void fullPageIsFetchedOnlyOnce() {
+    fill(20);
+    put(others, key(3) + "-missed");
+    cluster.delay(ROUND_TRIP);
+    long before = cluster.nowMs();
+
+    assertThat(list(Optional.empty(), 10)).contains(key(3) + "-missed").hasSize(10);
+
+    assertThat(cluster.nowMs() - before).isLessThan(4 * ROUND_TRIP.toMillis());
+  }
+
   /** The shorter run needs a second fetch, and the longer one fits into no answer. */
   @ParameterizedTest
   @CsvSource({"100, 5", "600, 23"})
