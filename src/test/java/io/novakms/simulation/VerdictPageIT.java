@@ -46,6 +46,7 @@ class VerdictPageIT {
   /** A verdict, with its colour and the tab's icon. */
   private enum Shown {
     SERVING("Serving", "full", "open"),
+    LIMITED("Limited", "limited", "limited"),
     NO_WRITES("No writes", "limited", "limited"),
     NO_READS("No reads", "limited", "limited"),
     KEYS_ONLY("Keys only", "limited", "limited"),
@@ -116,7 +117,7 @@ class VerdictPageIT {
   void memberWhoseDiskHangsIsNotCalledUnreachable() {
     start(Map.of());
     third.delays().hang(".*");
-    write(node);
+    write(node, false);
     cluster.pass(MINUTE);
 
     expect(node, Shown.SERVING, "member-hangs");
@@ -132,7 +133,7 @@ class VerdictPageIT {
   void memberThatHasReturnedIsShownSoWithoutAnotherWrite() {
     start(Map.of());
     third.kill();
-    write(node);
+    write(node, false);
     cluster.pass(MINUTE);
     third.start();
     cluster.pass(MINUTE.multipliedBy(2));
@@ -175,7 +176,7 @@ class VerdictPageIT {
     third.kill();
     cluster.pass(MINUTE);
 
-    expect(node, Shown.SERVING, "local");
+    expect(node, Shown.LIMITED, "local");
   }
 
   @Test
@@ -237,7 +238,7 @@ class VerdictPageIT {
             "KMS_MAX_STORE_BYTES", "200000",
             "MAX_APP_STORAGE_BYTES", "200000",
             "MAX_KV_VALUE_SIZE_BYTES", "10000"));
-    for (int i = 0; i < 50 && write(node); i++) {
+    for (int i = 0; i < 50 && write(node, false); i++) {
       cluster.pass(Duration.ofSeconds(1));
     }
     cluster.pass(MINUTE);
@@ -304,9 +305,8 @@ class VerdictPageIT {
     cluster.pass(MINUTE.multipliedBy(2));
   }
 
-  private boolean write(Machine at) {
-    return cluster.put(at, "key-" + cluster.nodes().now(), "x".repeat(8_000), false).status()
-        == 200;
+  private boolean write(Machine at, boolean ifAbsent) {
+    return cluster.put(at, "key-" + cluster.nodes().now(), "x".repeat(8_000), ifAbsent).isOk();
   }
 
   /** Checks the page, and then that an app gets what the page has said. */
@@ -329,9 +329,12 @@ class VerdictPageIT {
             " ",
             outcome("Keys", key.status() == 200),
             outcome("Reads", cluster.get(at, "kept", false).status() == 200),
-            outcome("Writes", write(at)));
+            outcome("Writes", write(at, false)),
+            outcome("Conditional writes", write(at, true)));
     assertThat(spoken()).startsWith(shown.headline + ". " + outcomes);
-    assertThat(browser.text("#outcomes")).isEqualToIgnoringWhitespace(outcomes.replace(".", ""));
+    assertThat(browser.text("#outcomes").replaceAll("\\s", ""))
+        .startsWith(outcomes.replaceAll("[. ]", ""))
+        .contains("Payments", "Locks");
   }
 
   private void show(Machine at, Shown shown, String picture) {
