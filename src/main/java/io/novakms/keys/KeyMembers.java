@@ -7,6 +7,7 @@ import io.novakms.model.Wallet;
 import io.novakms.peer.Peer;
 import io.novakms.peer.PeerKinds;
 import io.novakms.peer.PeerSet;
+import io.novakms.quorum.Roster;
 import io.novakms.secret.VerifiedSecret;
 import io.novakms.store.Change;
 import io.novakms.sync.SyncContext;
@@ -17,7 +18,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 
 /** Finds out which other members keep key records. Safe for use by many threads. */
@@ -52,17 +53,29 @@ public final class KeyMembers {
   /**
    * Sends {@code records} to each member that keeps key records, and an empty push to the others.
    *
-   * @return the members that did not both take them and state the protocol number; never fails
+   * @return the members that did not both take them and state the protocol number, including those
+   *     that only another member knows; never fails
    */
   CompletableFuture<Set<Wallet>> confirm(VerifiedSecret secret, List<Change> records) {
     PeerSet now = members.get();
-    Set<Wallet> pending = new ConcurrentSkipListSet<>(now.unknown().keySet());
-    now.peers().forEach(peer -> pending.add(peer.wallet()));
+    Set<Wallet> confirmed = ConcurrentHashMap.newKeySet();
     CompletableFuture<?>[] calls =
         now.peers().stream()
-            .map(peer -> confirm(secret, peer, records, pending))
+            .map(peer -> confirm(secret, peer, records, confirmed))
             .toArray(CompletableFuture<?>[]::new);
-    return CompletableFuture.allOf(calls).handle((done, failure) -> new TreeSet<>(pending));
+    return CompletableFuture.allOf(calls).handle((done, failure) -> pending(now, confirmed));
+  }
+
+  /**
+   * Each response has brought its sender's memberships, as of after it took the records. A member
+   * that none of them lists gets the records with its snapshot.
+   */
+  private Set<Wallet> pending(PeerSet asked, Set<Wallet> confirmed) {
+    Set<Wallet> pending = new TreeSet<>(asked.wallets());
+    context.catchUp().memberships().log().newest().map(Roster::members).ifPresent(pending::addAll);
+    pending.removeAll(confirmed);
+    pending.remove(context.self().get());
+    return pending;
   }
 
   /**
@@ -89,7 +102,7 @@ public final class KeyMembers {
   }
 
   private CompletableFuture<Void> confirm(
-      VerifiedSecret secret, Peer peer, List<Change> records, Set<Wallet> pending) {
+      VerifiedSecret secret, Peer peer, List<Change> records, Set<Wallet> confirmed) {
     CompletableFuture<Boolean> isAble =
         kinds.hasStated(peer, SINCE_PROTOCOL)
             ? CompletableFuture.completedFuture(true)
@@ -100,7 +113,7 @@ public final class KeyMembers {
         .thenAccept(
             isConfirmed -> {
               if (isConfirmed) {
-                pending.remove(peer.wallet());
+                confirmed.add(peer.wallet());
               }
             });
   }

@@ -9,8 +9,10 @@ import io.novakms.model.KmsException;
 import io.novakms.model.KmsException.Kind;
 import io.novakms.model.Reason;
 import io.novakms.model.SecretHash;
+import io.novakms.model.Wallet;
 import io.novakms.quorum.CatchUp;
 import io.novakms.quorum.MemoryState;
+import io.novakms.quorum.Roster;
 import io.novakms.secret.VerifiedSecret;
 import io.novakms.store.BatchLimit;
 import io.novakms.store.ChangeBatch;
@@ -57,6 +59,7 @@ public final class SnapshotPageHandler implements SyncHandler {
   @Override
   public ObjectNode answer(SyncRequest request) {
     requireComplete(isComplete, request.secret());
+    requireKnown(request.caller());
     SnapshotPageRequest asked = SnapshotPageRequest.of(request.inner(), request.caller());
     asked.view().ifPresent(catchUp::learn);
     MemoryState memory = catchUp.durableState(request.secret().hash());
@@ -83,6 +86,15 @@ public final class SnapshotPageHandler implements SyncHandler {
                                 && reported.view().incarnation() == catchUp.incarnation()))
             .toJson();
     return isEmpty ? TransferJson.markWithoutRecords(response) : response;
+  }
+
+  /** A lock that this node confirms later must name every member that has its snapshot. */
+  private void requireKnown(Wallet caller) {
+    Optional<Roster> newest = catchUp.memberships().log().newest();
+    if (newest.filter(roster -> !roster.members().contains(caller)).isPresent()) {
+      throw new KmsException(
+          Kind.UNAVAILABLE, "this node does not count the sender as a member yet: try again");
+    }
   }
 
   private ChangeBatch read(long from, BatchLimit limit) {

@@ -1,0 +1,70 @@
+package io.novakms.simulation;
+
+import static io.novakms.simulation.LockCalls.pending;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** The promise {@code locked}, and what nodes must serve nevertheless. */
+@Tag("ci")
+class ConfirmedLocksTest {
+  private static final String KEY = "agent";
+  private static final String DISABLED = "key_disabled";
+
+  private ChangingCluster cluster;
+  private LockCalls owner;
+  private Machine a;
+  private Machine b;
+  private Machine c;
+
+  @AfterEach
+  void stop() {
+    cluster.close();
+  }
+
+  @Test
+  void memberThatOnlyOthersKnowIsPendingUntilTheNodeHasSeenIt() {
+    start(3, Map.of());
+    cluster.stall(a, Duration.ofSeconds(30));
+    Machine added = cluster.add();
+    added.start();
+    awaitOpen(added);
+
+    assertThat(pending(owner.disable(a, KEY))).containsExactly(added.wallet().address());
+
+    pass(45);
+    assertThat(pending(owner.disable(a, KEY))).isEmpty();
+    assertEnforcesOnlyTheLock(added);
+  }
+
+  private void assertEnforcesOnlyTheLock(Machine node) {
+    assertThat(owner.derive(node, KEY)).isEqualTo(DISABLED);
+    assertThat(owner.derive(node, "other")).isEmpty();
+  }
+
+  private void start(int size, Map<String, String> settings) {
+    Map<String, String> all = new HashMap<>(settings);
+    all.put("KMS_DATA_DIR", "/data");
+    all.put("KMS_EMPTY_START", "ask");
+    all.put("CHAIN_MAX_AGE_SECONDS", "120");
+    cluster = new ChangingCluster(1, size, all);
+    owner = new LockCalls(cluster);
+    a = cluster.machines().get(0);
+    b = cluster.machines().get(1 % size);
+    c = cluster.machines().get(2 % size);
+    pass(10);
+  }
+
+  private void awaitOpen(Machine node) {
+    cluster.nodes().becomes(node::isOpen);
+  }
+
+  private void pass(int seconds) {
+    cluster.pass(Duration.ofSeconds(seconds));
+  }
+}
