@@ -137,9 +137,14 @@ public final class AppLocks {
         history);
   }
 
-  /** Returns these locks with a history, which begins at {@code now} if they have none yet. */
-  AppLocks begunBy(Instant now) {
-    return new AppLocks(revision, all, history.begunBy(now));
+  /** Returns these locks as a change of {@code previous} that belongs to {@code branch}. */
+  AppLocks inBranch(long branch, AppLocks previous) {
+    return new AppLocks(revision, all, history.continuedIn(branch, previous.revision));
+  }
+
+  /** Returns the latest revision of {@code branch} that this record has seen; 0 if none. */
+  long seenOf(long branch) {
+    return branch == history.branch() ? revision : history.seenOf(branch);
   }
 
   /**
@@ -148,11 +153,11 @@ public final class AppLocks {
    * @return empty if this record has seen {@code other}, so that the locks it lacks were lifted
    */
   Optional<AppLocks> recovering(AppLocks other) {
-    // Two copies of one record differ if locks were set after the restore of an older backup.
-    boolean isAncestor =
-        history.beganWith(other.history)
-            && (other.revision < revision || other.revision == revision && all.equals(other.all));
-    if (isAncestor || history.hasRecovered(other.history, other.revision)) {
+    long branch = other.history.branch();
+    // Release 2.0.0 continues any branch, so one revision of it can have two contents.
+    boolean isTwin =
+        other.revision == revision && branch == history.branch() && !all.equals(other.all);
+    if (!isTwin && seenOf(branch) >= other.revision) {
       return Optional.empty();
     }
     long next = Math.max(revision, other.revision) + 1;

@@ -1,6 +1,7 @@
 package io.novakms.keys;
 
 import io.novakms.diagnostics.LogContext;
+import io.novakms.model.AppId;
 import io.novakms.model.KmsException;
 import io.novakms.peer.Failures;
 import io.novakms.secret.VerifiedSecret;
@@ -44,7 +45,7 @@ public final class DisplacedLocks {
     Optional<AppLocks> joined = locks.local(secret, name.app()).recovering(displaced);
     if (joined.isEmpty()) {
       records.unmark(secret, name);
-    } else if (encodeIfItFits(joined.get()).isEmpty()) {
+    } else if (joined.get().encode().length > KeyRecords.MAX_BYTES - LockHistory.MAX_ENTRY_BYTES) {
       if (withoutRoom.add(name)) {
         LOG.log(
             Level.WARNING,
@@ -57,10 +58,7 @@ public final class DisplacedLocks {
           .updateInBackground(
               secret,
               KeyRecordName.of(KeyRecordName.LOCKS_KIND, name.app()),
-              decided ->
-                  KeyLocks.decode(decided)
-                      .recovering(displaced)
-                      .flatMap(DisplacedLocks::encodeIfItFits))
+              decided -> joined(name.app(), KeyLocks.decode(decided), displaced))
           .whenComplete(
               (done, failure) -> {
                 underWay.remove(name);
@@ -71,8 +69,11 @@ public final class DisplacedLocks {
     }
   }
 
-  private static Optional<byte[]> encodeIfItFits(AppLocks locks) {
-    return Optional.of(locks.encode()).filter(value -> value.length <= KeyRecords.MAX_BYTES);
+  private Optional<byte[]> joined(AppId app, AppLocks present, AppLocks displaced) {
+    return present
+        .recovering(displaced)
+        .map(next -> locks.branches().assign(app, present, next).encode())
+        .filter(value -> value.length <= KeyRecords.MAX_BYTES);
   }
 
   private static void logDelay(Throwable failure) {

@@ -38,6 +38,7 @@ public final class KeyLocks {
   private final KeyRecords records;
   private final KeyMembers members;
   private final Clock clock;
+  private final LockBranches branches;
   private final KeyRecords.View<AppLocks> view;
 
   /**
@@ -61,6 +62,7 @@ public final class KeyLocks {
     this.records = records;
     this.members = members;
     this.clock = clock;
+    this.branches = new LockBranches(clock);
     this.view = records.view(KeyLocks::decode);
   }
 
@@ -236,8 +238,7 @@ public final class KeyLocks {
       VerifiedSecret secret, AppId app, Manager manager, UnaryOperator<AppLocks> change) {
     KeyRecordName name = KeyRecordName.of(KIND, app);
     int maxBytes = maxBytes(secret, manager);
-    Instant now = now();
-    KeyRecords.Change update = present -> next(decode(present).begunBy(now), maxBytes, change);
+    KeyRecords.Change update = present -> next(app, decode(present), maxBytes, change);
     AppLocks locks = decode(records.update(secret, name, update));
     // The members get this node's copy, which lacks the change if its disk is full.
     if (local(secret, app).revision() < locks.revision()) {
@@ -261,14 +262,19 @@ public final class KeyLocks {
     return manager.liftsAny() ? room : room / 5 * 4;
   }
 
-  private static Optional<byte[]> next(
-      AppLocks present, int maxBytes, UnaryOperator<AppLocks> change) {
+  LockBranches branches() {
+    return branches;
+  }
+
+  private Optional<byte[]> next(
+      AppId app, AppLocks present, int maxBytes, UnaryOperator<AppLocks> change) {
     AppLocks next = change.apply(present);
     if (next.all().equals(present.all())) {
       return Optional.empty();
     }
-    byte[] value = next.encode();
-    if (value.length > maxBytes && value.length > present.encode().length) {
+    byte[] value = branches.assign(app, present, next).encode();
+    boolean grows = next.toJson().toString().length() > present.toJson().toString().length();
+    if (value.length > (grows ? maxBytes : KeyRecords.MAX_BYTES)) {
       throw new KmsException(
           Kind.STORAGE_FULL,
           ("the app's " + present.all().size() + " locks leave no room for another: lift some, or")

@@ -1,57 +1,73 @@
 package io.novakms.keys;
 
 import io.novakms.crypto.LenientJson;
-import java.time.Instant;
-import java.util.Map;
-import java.util.TreeMap;
+import java.util.LinkedHashMap;
+import java.util.SequencedMap;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
  * The changes that a record of locks has seen. It tells a lock that was lifted from one that was
- * lost, because an app's record begins anew after a loss of data.
+ * lost. Changes belong to <em>branches</em>, within which each has seen all earlier ones ({@link
+ * LockBranches}).
  *
- * @param begunMs the time of the record's first change, which identifies it; 0 before that
- * @param recovered for each lost record by its {@code begunMs}, the revision whose locks were added
+ * @param branch the branch of the record's latest change; 0 before the first one
+ * @param others the latest revision seen of each other branch, the most recently added last
  */
-record LockHistory(long begunMs, Map<Long, Long> recovered) {
-  static final LockHistory NONE = new LockHistory(0, Map.of());
+record LockHistory(long branch, SequencedMap<Long, Long> others) {
+  static final LockHistory NONE = new LockHistory(0, new LinkedHashMap<>());
 
-  private static final String BEGUN_MS = "begun_ms";
-  private static final String RECOVERED = "recovered";
+  /** Forgetting a branch loses no lock. A backup from that branch only brings its locks back. */
+  static final int MAX_OTHERS = 64;
+
+  /** The room that a further branch takes in a record. */
+  static final int MAX_ENTRY_BYTES = 48;
+
+  private static final String BRANCH = "begun_ms";
+  private static final String OTHERS = "recovered";
 
   /** Reads the result of {@link #addTo}, or throws {@link IllegalArgumentException}. */
   static LockHistory of(JsonNode json) {
-    Map<Long, Long> recovered = new TreeMap<>();
-    json.path(RECOVERED)
+    SequencedMap<Long, Long> others = new LinkedHashMap<>();
+    json.path(OTHERS)
         .forEachEntry(
-            (begun, revision) -> recovered.put(Long.valueOf(begun), LenientJson.coerced(revision)));
-    return new LockHistory(LenientJson.coerced(json.path(BEGUN_MS)), recovered);
+            (branch, revision) -> others.put(Long.valueOf(branch), LenientJson.coerced(revision)));
+    return new LockHistory(LenientJson.coerced(json.path(BRANCH)), others);
   }
 
   ObjectNode addTo(ObjectNode json) {
-    ObjectNode lost = json.put(BEGUN_MS, begunMs).putObject(RECOVERED);
-    recovered.forEach((begun, revision) -> lost.put(begun.toString(), revision));
+    ObjectNode seen = json.put(BRANCH, branch).putObject(OTHERS);
+    others.forEach((other, revision) -> seen.put(other.toString(), revision));
     return json;
   }
 
-  LockHistory begunBy(Instant now) {
-    return begunMs == 0 ? new LockHistory(now.toEpochMilli(), recovered) : this;
+  /** Returns the latest revision seen of another branch than the record's own; 0 if none. */
+  long seenOf(long other) {
+    return others.getOrDefault(other, 0L);
   }
 
-  boolean beganWith(LockHistory other) {
-    return begunMs == other.begunMs;
+  /** Returns the history of a change in {@code next}, to a record that had {@code revision}. */
+  LockHistory continuedIn(long next, long revision) {
+    SequencedMap<Long, Long> seen = new LinkedHashMap<>(others);
+    if (revision > 0) {
+      add(seen, branch, revision);
+    }
+    seen.remove(next);
+    while (seen.size() > MAX_OTHERS) {
+      seen.pollFirstEntry();
+    }
+    return new LockHistory(next, seen);
   }
 
-  /** Returns whether the locks of {@code revision} of the {@code other} record have been added. */
-  boolean hasRecovered(LockHistory other, long revision) {
-    return recovered.getOrDefault(other.begunMs, 0L) >= revision;
-  }
-
+  /** Returns this history together with that of another record, which has {@code revision}. */
   LockHistory including(LockHistory other, long revision) {
-    Map<Long, Long> all = new TreeMap<>(recovered);
-    other.recovered.forEach((begun, seen) -> all.merge(begun, seen, Math::max));
-    all.merge(other.begunMs, revision, Math::max);
-    return new LockHistory(begunMs, all);
+    SequencedMap<Long, Long> seen = new LinkedHashMap<>(other.others);
+    others.forEach((known, latest) -> add(seen, known, latest));
+    add(seen, other.branch, revision);
+    return new LockHistory(branch, seen);
+  }
+
+  private static void add(SequencedMap<Long, Long> seen, long branch, long revision) {
+    seen.putLast(branch, Math.max(revision, seen.getOrDefault(branch, 0L)));
   }
 }

@@ -105,7 +105,7 @@ class AppLocksTest {
   }
 
   private static AppLocks record(long begunMs, Lock... locks) {
-    AppLocks record = AppLocks.NONE.begunBy(Instant.ofEpochMilli(begunMs));
+    AppLocks record = AppLocks.NONE.inBranch(begunMs, AppLocks.NONE);
     for (Lock lock : locks) {
       record = record.next(any -> false, Optional.of(lock));
     }

@@ -1,8 +1,10 @@
 package io.novakms.simulation;
 
+import static io.novakms.simulation.DataCalls.ok;
 import static io.novakms.simulation.LockCalls.pending;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.novakms.model.Reason;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -40,6 +42,33 @@ class ConfirmedLocksTest {
     pass(45);
     assertThat(pending(owner.disable(a, KEY))).isEmpty();
     assertEnforcesOnlyTheLock(added);
+  }
+
+  @Test
+  void newerBackupBringsItsLockBackAfterAnyNumberOfChanges() {
+    start(1, Map.of());
+    Remedies operator = new Remedies(cluster);
+    ok(owner.disable(a, "first"));
+    BackupCalls.Backup older = operator.backUp(a);
+    ok(owner.disable(a, KEY));
+    BackupCalls.Backup newer = operator.backUp(a);
+    a.kill();
+    a.disk().removeAll();
+    a.start();
+    cluster.nodes().becomes(() -> a.isClosedFor(Reason.JOURNAL_LOST));
+    assertThat(operator.restore(a, older)).isTrue();
+    awaitOpen(a);
+    ok(owner.disable(a, "other"));
+    ok(owner.enable(a, "other"));
+
+    assertThat(operator.restore(a, newer)).isTrue();
+    pass(15);
+
+    assertEnforcesOnlyTheLock(a);
+    ok(owner.enable(a, KEY));
+    assertThat(operator.restore(a, newer)).isTrue();
+    pass(15);
+    assertThat(owner.derive(a, KEY)).isEmpty();
   }
 
   private void assertEnforcesOnlyTheLock(Machine node) {
