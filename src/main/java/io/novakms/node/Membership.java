@@ -23,8 +23,32 @@ import java.util.function.Supplier;
  *     nobody
  * @param isEmptied whether it gave up what it had, as others have everything, and has not got that
  *     yet
+ * @param registration when the registration was made under which it last opened; or {@link
+ *     #UNKNOWN}, or {@link #INTERRUPTED}
  */
-record Membership(long lastMs, Phase phase, long usedMs, boolean isEmptied) {
+record Membership(long lastMs, Phase phase, long usedMs, boolean isEmptied, long registration) {
+  /** The node has not opened under this release and wallet. */
+  static final long UNKNOWN = 0;
+
+  /** Since the node last opened, the registry has listed other members without it. */
+  static final long INTERRUPTED = -1;
+
+  /** Creates a membership whose registration is unknown. */
+  Membership(long lastMs, Phase phase, long usedMs, boolean isEmptied) {
+    this(lastMs, phase, usedMs, isEmptied, UNKNOWN);
+  }
+
+  Membership withRegistration(long next) {
+    return new Membership(lastMs, phase, usedMs, isEmptied, next);
+  }
+
+  private boolean differsOnlyInTimesFrom(Membership other) {
+    return other != null
+        && phase == other.phase
+        && isEmptied == other.isEmptied
+        && registration == other.registration;
+  }
+
   /** What the registry says. */
   enum Phase {
     /** This node is a member. */
@@ -48,6 +72,7 @@ record Membership(long lastMs, Phase phase, long usedMs, boolean isEmptied) {
 
     private static final int FORMAT_AT = 4;
     private static final int WALLET_AT = 5;
+    private static final int REGISTRATION_AT = 6;
 
     private final FileLane lane;
     private final SmallFile file;
@@ -77,10 +102,7 @@ record Membership(long lastMs, Phase phase, long usedMs, boolean isEmptied) {
      * Begins to write {@code now}. The journal waits for that unless only the times have changed.
      */
     void update(Membership now) {
-      boolean mayLag =
-          submitted != null
-              && submitted.phase() == now.phase()
-              && submitted.isEmptied() == now.isEmptied();
+      boolean mayLag = now.differsOnlyInTimesFrom(submitted);
       submitted = now;
       lane.update(mayLag ? FileLane.Order.ANY : FileLane.Order.BEFORE_JOURNAL, () -> store(now));
     }
@@ -101,9 +123,7 @@ record Membership(long lastMs, Phase phase, long usedMs, boolean isEmptied) {
      * @return whether it is there; a disk that takes no file is notified of once
      */
     private boolean store(Membership now) {
-      if (written != null
-          && written.phase() == now.phase()
-          && written.isEmptied() == now.isEmptied()
+      if (now.differsOnlyInTimesFrom(written)
           && isNear(now.lastMs(), written.lastMs())
           && isNear(now.usedMs(), written.usedMs())
           && !file.isMissing()) {
@@ -113,13 +133,14 @@ record Membership(long lastMs, Phase phase, long usedMs, boolean isEmptied) {
         String line =
             String.format(
                 Locale.ROOT,
-                "%d %s %d %b %d %s\n",
+                "%d %s %d %b %d %s%s\n",
                 now.lastMs(),
                 now.phase(),
                 now.usedMs(),
                 now.isEmptied(),
                 FORMAT,
-                self.get());
+                self.get(),
+                now.registration() == UNKNOWN ? "" : " " + now.registration());
         file.write(line.getBytes(StandardCharsets.US_ASCII));
         written = now;
         isOfOther = false;
@@ -171,7 +192,9 @@ record Membership(long lastMs, Phase phase, long usedMs, boolean isEmptied) {
       formerWriter =
           words.length > WALLET_AT ? Optional.of(new Wallet(words[WALLET_AT])) : Optional.empty();
       isOfOther = formerWriter.filter(wallet -> !wallet.equals(self.get())).isPresent();
-      return found;
+      return words.length > REGISTRATION_AT && !isOfOther
+          ? found.withRegistration(Long.parseLong(words[REGISTRATION_AT]))
+          : found;
     }
 
     private boolean isNear(long oneMs, long otherMs) {

@@ -47,6 +47,9 @@ import java.util.stream.Stream;
  * Where the others can't replace what it has, it keeps that: to lose a value is worse than to have
  * one back.
  *
+ * <p>After a shorter absence the node keeps its data, but {@linkplain SnapshotPull#noteAbsence
+ * needs a snapshot} too, because the others may have confirmed a lock without it.
+ *
  * <p>What was not found out changes nothing: a node was out only where the chain was seen to say so
  * while it listed other members that stayed, or where this node was registered anew since. Where
  * the whole cluster was out, no node has forgotten anything.
@@ -70,6 +73,7 @@ public final class StaleData {
   private boolean hasLeft;
   private boolean hasReturned;
   private boolean hasServed;
+  private boolean isAbsenceNoted;
 
   /**
    * What the decision is about.
@@ -123,9 +127,12 @@ public final class StaleData {
     hasReturned = false;
     hasOldJournal = false;
     hasServed = true;
-    if (isCurrent) {
-      become(member(clock.millis(), false));
+    isAbsenceNoted = false;
+    long registration = members.self().map(StaleData::registeredAtMs).orElse(Membership.UNKNOWN);
+    if (isCurrent || last == null) {
+      become(new Membership(clock.millis(), Phase.MEMBER, clock.millis(), false, registration));
     } else {
+      last = last.withRegistration(registration);
       stay();
     }
   }
@@ -144,7 +151,12 @@ public final class StaleData {
     if (before.phase() == Phase.MEMBER) {
       boolean goesOn = goesOnWithout(others, before.lastMs());
       Phase phase = goesOn ? Phase.REMOVED : Phase.ALL_REMOVED;
-      become(new Membership(before.lastMs(), phase, before.usedMs(), before.isEmptied()));
+      become(
+          new Membership(
+              before.lastMs(), phase, before.usedMs(), before.isEmptied(), before.registration()));
+    }
+    if (!others.isAlone()) {
+      noteAbsence();
     }
     if (wasOut(others) && !hasLeft) {
       hasLeft = true;
@@ -163,6 +175,9 @@ public final class StaleData {
    * @return why it can't go on; empty where it can
    */
   public Optional<NotReady> missing(VerifiedSecret secret, PeerSet members) {
+    if (!isAbsenceNoted && wasAbsent(members)) {
+      noteAbsence();
+    }
     if (hasReturned) {
       return Optional.empty();
     }
@@ -184,6 +199,7 @@ public final class StaleData {
     String since = "out of the registry since " + since();
     PeerReports others = reported(members);
     if (members.isAlone() || parts.catchUp().isLost(members.wallets())) {
+      parts.pull().waiveAbsence();
       return keep(since + "; this node keeps its data, because no other member has any");
     }
     if (!others.areAsked()) {
@@ -328,6 +344,29 @@ public final class StaleData {
     parts.store().setAside();
   }
 
+  /** Returns whether the others went on without this node, for however short a time. */
+  private boolean wasAbsent(PeerSet members) {
+    Membership now = last();
+    if (now == null || hasNewWallet()) {
+      return false;
+    }
+    boolean isRegisteredAnew =
+        now.registration() != Membership.UNKNOWN
+            && members
+                .self()
+                .filter(self -> registeredAtMs(self) != now.registration())
+                .isPresent();
+    return now.phase() == Phase.REMOVED
+        || now.registration() == Membership.INTERRUPTED
+        || isRegisteredAnew && goesOnWithout(members, now.lastMs());
+  }
+
+  private void noteAbsence() {
+    isAbsenceNoted = true;
+    parts.pull().noteAbsence();
+    become(last.withRegistration(Membership.INTERRUPTED));
+  }
+
   /** Whether the registry did not have this node for so long that others may have forgotten. */
   private boolean wasOut(PeerSet members) {
     Membership now = last();
@@ -394,7 +433,7 @@ public final class StaleData {
   }
 
   private Membership member(long lastMs, boolean isEmptied) {
-    return new Membership(lastMs, Phase.MEMBER, clock.millis(), isEmptied);
+    return new Membership(lastMs, Phase.MEMBER, clock.millis(), isEmptied, last.registration());
   }
 
   private void become(Membership now) {

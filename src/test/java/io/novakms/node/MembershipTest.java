@@ -74,6 +74,18 @@ class MembershipTest {
   }
 
   @Test
+  void registrationFollowsTheWordsOfEarlierReleasesAndBelongsToItsWallet() throws IOException {
+    Membership interrupted = NOW.withRegistration(Membership.INTERRUPTED);
+
+    restarted().write(interrupted);
+
+    assertThat(directory.resolve("membership"))
+        .hasContent("100000 MEMBER 200000 false 1 " + Members.wallet(1) + " -1\n");
+    assertThat(restarted().read()).contains(interrupted);
+    assertThat(restarted(Members.wallet(2)).read()).contains(NOW);
+  }
+
+  @Test
   void releasedFileWithAWalletIsRead() throws IOException {
     Path released = Path.of("src/test/resources/released/membership-with-wallet/membership");
     Files.copy(released, directory.resolve("membership"), StandardCopyOption.REPLACE_EXISTING);

@@ -194,8 +194,8 @@ class StaleDataTest {
     out(RETENTION.dividedBy(4));
     a.serving = false;
     b.serving = false;
-    comeBack();
-    stale.member(cluster.peersOf(c));
+    cluster.members.add(c);
+    assertThat(missing()).isEmpty();
     c.put(APP, "only here", "3");
     cluster.time.advance(RETENTION.multipliedBy(3));
     a.serving = true;

@@ -7,10 +7,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.novakms.model.Reason;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The promise {@code locked}, and what nodes must serve nevertheless. */
 @Tag("ci")
@@ -44,6 +47,74 @@ class ConfirmedLocksTest {
     assertEnforcesOnlyTheLock(added);
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void returningMemberStaysClosedUntilItReachesOneThatStayed(boolean restarts) {
+    start(3, Map.of());
+    lockWithout(List.of(c));
+
+    cluster.nodes().chain().comeBack(c.wallet());
+    pass(30);
+    if (restarts) {
+      c.kill();
+      c.start();
+      pass(60);
+    }
+
+    assertThat(c.isClosedFor(Reason.AWAITING_SNAPSHOT)).isTrue();
+    b.kill();
+    cluster.reconnect();
+    awaitOpen(c);
+    assertEnforcesOnlyTheLock(c);
+
+    a.kill();
+    c.kill();
+    c.start();
+    awaitOpen(c);
+  }
+
+  @Test
+  void memberThatWasRegisteredAnewWhileItWasDownStaysClosed() {
+    start(3, Map.of());
+    c.kill();
+    lockWithout(List.of(c));
+
+    cluster.nodes().register(c);
+    pass(10);
+    c.start();
+    pass(60);
+
+    assertThat(c.isClosedFor(Reason.AWAITING_SNAPSHOT)).isTrue();
+  }
+
+  @Test
+  void returningMembersOpenWithoutOneThatStayedOnlyIfItIsDeclaredLost() {
+    start(3, Map.of());
+    lockWithout(List.of(b, c));
+
+    List.of(b, c).forEach(node -> cluster.nodes().chain().comeBack(node.wallet()));
+    pass(60);
+
+    assertThat(List.of(b, c)).allMatch(node -> node.isClosedFor(Reason.AWAITING_SNAPSHOT));
+    new Remedies(cluster).lost(b, a.wallet().address());
+    awaitOpen(b);
+    awaitOpen(c);
+  }
+
+  @Test
+  void returningMemberIsNotOpenedByANativeOne() {
+    start(3, Map.of());
+    lockWithout(List.of(c));
+    cluster.reconnect();
+    cluster.nodes().addLegacyMember();
+    List.of(a, b).forEach(Machine::kill);
+
+    cluster.nodes().chain().comeBack(c.wallet());
+    pass(60);
+
+    assertThat(c.isClosedFor(Reason.AWAITING_SNAPSHOT)).isTrue();
+  }
+
   @Test
   void newerBackupBringsItsLockBackAfterAnyNumberOfChanges() {
     start(1, Map.of());
@@ -69,6 +140,14 @@ class ConfirmedLocksTest {
     assertThat(operator.restore(a, newer)).isTrue();
     pass(15);
     assertThat(owner.derive(a, KEY)).isEmpty();
+  }
+
+  /** Cuts off and removes the members, and has the others confirm a lock. */
+  private void lockWithout(List<Machine> removed) {
+    cluster.isolate(removed);
+    removed.forEach(cluster::remove);
+    pass(removed.size() == 1 ? 30 : 240);
+    assertThat(pending(owner.disable(a, KEY))).isEmpty();
   }
 
   private void assertEnforcesOnlyTheLock(Machine node) {

@@ -301,6 +301,9 @@ final class SimulatedChain {
     fields.url = url.getBytes(StandardCharsets.UTF_8);
     Structs.InstanceFields former = instances.put(wallet, fields);
     fields.id = former == null ? fields.id : former.id;
+    if (former != null) {
+      fields.registeredAt = former.registeredAt.add(BigInteger.ONE);
+    }
     set(next(), apps.getInstanceByWallet(wallet), fields.encoded());
     set(next(), apps.getInstance(fields.id), fields.encoded());
   }

@@ -55,12 +55,17 @@ import java.util.function.Supplier;
  * </ul>
  *
  * <p>One that {@linkplain #relyOnOthers gave up its data} or {@linkplain Trust#needsData lost it}
- * may do so only by an operator's word, or with a restored backup.
+ * may do so only by an operator's word, or with a restored backup. One that {@linkplain
+ * #noteAbsence was out of the registry} counts as one that fetched its secret.
  */
 public final class SnapshotPull {
   private static final System.Logger LOG = LogContext.logger("io.novakms.sync");
 
   private static final int MOST_FORMER = 64;
+
+  private static final String WHY_RETURNING =
+      ". This node was out of the registry, and may lack a lock on a key. It needs a member that"
+          + " stayed. If all of those are gone, run 'nova-kms node lost WALLET...' here";
 
   /** How many attempts one peer may fill before the others are asked. */
   private static final int ATTEMPTS_PER_TURN = 60;
@@ -81,7 +86,9 @@ public final class SnapshotPull {
   private volatile boolean mayCompare = true;
   private volatile Optional<Wallet> giver = Optional.empty();
   private volatile boolean findsNoSource;
-  private SecretHash under;
+  private volatile boolean isReturning;
+  private volatile boolean wasRestoredBeforeAbsence;
+  private volatile SecretHash under;
 
   /**
    * A pull that has not begun.
@@ -140,6 +147,25 @@ public final class SnapshotPull {
   }
 
   /**
+   * Notes that the registry has listed other members without this node, which may therefore lack a
+   * confirmed lock. The node keeps its data, but needs a snapshot again, and gives none until then.
+   */
+  public void noteAbsence() {
+    isReturning = true;
+    wasRestoredBeforeAbsence = context.catchUp().trust().isRestored();
+    alone(
+        () -> {
+          forgetSources();
+          return Optional.empty();
+        });
+  }
+
+  /** Ends the effect of {@link #noteAbsence}, because no other member is left. */
+  public void waiveAbsence() {
+    isReturning = false;
+  }
+
+  /**
    * Whether this node gave up what it had because others have everything. Then it opens with a
    * snapshot, or by an operator's word, and not because no other member serves.
    */
@@ -189,7 +215,7 @@ public final class SnapshotPull {
 
   private Optional<NotReady> missingNow(VerifiedSecret secret, PeerSet peers) {
     beginUnlessUnder(secret);
-    if (completeUnder != null) {
+    if (completeUnder != null && !isReturning) {
       return Optional.empty();
     }
     if (peers.isAlone() && !lacksData(context.catchUp().trust())) {
@@ -204,20 +230,20 @@ public final class SnapshotPull {
       return open(Level.INFO, "took " + what + " of peer " + source.get().wallet());
     }
     Trust own = context.catchUp().trust();
-    if (own.isRestored()) {
+    if (own.isRestored() && !wasRestoredBeforeAbsence) {
       return open(Level.INFO, "no snapshot is needed: a complete backup was restored");
     }
     if (context.settings().openWithoutSnapshot()) {
       return open(Level.WARNING, "opens without a snapshot, by KMS_OPEN_WITHOUT_SNAPSHOT");
     }
-    if (!peers.isAlone() && context.catchUp().isLost(peers.wallets())) {
+    if (!peers.isAlone() && areLost(peers)) {
       return open(
           Level.WARNING, "opens without a snapshot: an operator declared the other members lost");
     }
     findsNoSource =
         !reliesOnOthers
             && sources.noneServes(peers)
-            && (hasOwnSecret() || sources.allWait(peers) || sources.someLostData());
+            && (mayOpenFirst() || sources.allWait(peers) || sources.someLostData());
     if (lacksData(own)) {
       return peers.isAlone()
           ? awaiting(
@@ -226,14 +252,33 @@ public final class SnapshotPull {
                   + " (docs/guide/recover.md, Data was set aside as stale)")
           : Optional.of(sources.endOfAttempt(peers));
     }
-    if (sources.noneServes(peers) && hasOwnSecret()) {
+    if (sources.noneServes(peers) && mayOpenFirst()) {
       return open(Level.INFO, "no snapshot is available: no other member serves yet");
     }
     // An empty snapshot must not open the members that wait for their lost data.
-    if (sources.allWait(peers) && (own.debt().isEmpty() || !sources.someLostData())) {
+    if (allWait(peers) && (own.debt().isEmpty() || !sources.someLostData())) {
       return open(Level.WARNING, "no snapshot is available: all other members wait for one, too");
     }
-    return Optional.of(sources.endOfAttempt(peers));
+    NotReady missing = sources.endOfAttempt(peers);
+    return Optional.of(
+        isReturning ? new NotReady(missing.reason(), missing.detail() + WHY_RETURNING) : missing);
+  }
+
+  /** A member that has answered since its declaration may have confirmed a lock. */
+  private boolean areLost(PeerSet peers) {
+    return isReturning
+        ? peers.wallets().stream().allMatch(context.catchUp()::isGone)
+        : context.catchUp().isLost(peers.wallets());
+  }
+
+  private boolean allWait(PeerSet peers) {
+    return isReturning
+        ? sources.noneServes(peers) && peers.wallets().stream().allMatch(this::waitsOrIsGone)
+        : sources.allWait(peers);
+  }
+
+  private boolean waitsOrIsGone(Wallet member) {
+    return sources.isWaiting(member) || context.catchUp().isGone(member);
   }
 
   private boolean lacksData(Trust own) {
@@ -249,7 +294,7 @@ public final class SnapshotPull {
    * then may its snapshot count as complete for others.
    */
   public boolean isComplete(SecretHash hash) {
-    return hash.equals(completeUnder);
+    return hash.equals(completeUnder) && !isReturning;
   }
 
   private void end() {
@@ -336,12 +381,15 @@ public final class SnapshotPull {
   private Optional<NotReady> open(Level level, String why) {
     LOG.log(level, why);
     completeUnder = under;
+    isReturning = false;
+    wasRestoredBeforeAbsence = false;
     forgetSources();
     return Optional.empty();
   }
 
-  private boolean hasOwnSecret() {
-    return origin.get().origin() != Origin.SYNCED;
+  /** Returns whether this node may open without a snapshot if no other member serves. */
+  private boolean mayOpenFirst() {
+    return origin.get().origin() != Origin.SYNCED && !isReturning;
   }
 
   /** Tries the peers until one has given its whole snapshot, or the time is over. */
@@ -384,6 +432,10 @@ public final class SnapshotPull {
         }
       }
     }
+    if (isReturning && !lastResort.isEmpty() && mayOthersHaveLocks(peers)) {
+      lastResort.forEach(answer -> sources.failed(answer.peer(), "a native node has no locks"));
+      return Optional.empty();
+    }
     for (StatusPoll.Answer answer : lastResort) {
       boolean isTurn = sources.current(peers).isEmpty() && end - context.ticker().nanos() > 0;
       if (isTurn && gives(secret, answer.peer(), answer.status(), end)) {
@@ -391,6 +443,12 @@ public final class SnapshotPull {
       }
     }
     return Optional.empty();
+  }
+
+  private boolean mayOthersHaveLocks(PeerSet peers) {
+    return !peers.unknown().isEmpty()
+        || peers.peers().stream()
+            .anyMatch(peer -> !lacksKeyRecords(peer) && !waitsOrIsGone(peer.wallet()));
   }
 
   /** With the snapshot of such a member, this node would open without the cluster's locks. */
@@ -410,7 +468,7 @@ public final class SnapshotPull {
         .filter(Reason.AWAITING_SNAPSHOT.code()::equals)
         .ifPresent(reason -> sources.waits(peer));
     status.filter(PeerStatus::awaitsLostData).ifPresent(lost -> sources.lostData(peer));
-    if (status.isEmpty() || !serves && hasOwnSecret()) {
+    if (status.isEmpty() || !serves && mayOpenFirst()) {
       sources.failed(peer, status.isEmpty() ? "no status" : "it does not serve");
       return false;
     }

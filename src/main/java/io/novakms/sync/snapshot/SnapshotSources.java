@@ -100,6 +100,11 @@ final class SnapshotSources {
     waiting.add(peer.wallet());
   }
 
+  /** Returns whether {@code member} has said in this round that it waits for a snapshot. */
+  boolean isWaiting(Wallet member) {
+    return waiting.contains(member);
+  }
+
   /** Records that {@code peer} waits for a snapshot because its data was lost. */
   void lostData(Peer peer) {
     waits(peer);
