@@ -1423,14 +1423,15 @@ paths:
         `ClaimRequest` or `ClaimBatchRequest` or
         `ClaimPageRequest` or
         `MembershipRequest` or `RotationRequest` or `OutageRequest` or `CallersRequest` or
-        `OriginRequest` or `UsageRequest` or
+        `OriginRequest` or `UsageRequest` or `LockPageRequest` or
         `MasterSecretRequest`.
         In that of the answer: `DeltaResponse` or `SnapshotResponse` or
         `SnapshotPageResponse` or `RepairResponse` or `LookupResponse` or `ReadResponse` or
         `ClaimResponse` or
         `ClaimBatchResponse` or
         `ClaimPageResponse` or `MembershipResponse` or `RotationResponse` or `OutageResponse` or
-        `CallersResponse` or `OriginResponse` or `UsageResponse` or `MasterSecretResponse`.
+        `CallersResponse` or `OriginResponse` or `UsageResponse` or `LockPageResponse` or
+        `MasterSecretResponse`.
         These schemas describe whole messages. Section 7 of the protocol says how the extensions
         `packed` and `value_references` shorten them.
       security: [{x-kms-signature: [], x-kms-nonce: [], x-kms-timestamp: []}]
@@ -1473,6 +1474,7 @@ paths:
                 - {$ref: "#/components/schemas/CallersRequest"}
                 - {$ref: "#/components/schemas/OriginRequest"}
                 - {$ref: "#/components/schemas/UsageRequest"}
+                - {$ref: "#/components/schemas/LockPageRequest"}
                 - {$ref: "#/components/schemas/MasterSecretRequest"}
         required: true
       responses:
@@ -1498,6 +1500,7 @@ paths:
                   - {$ref: "#/components/schemas/CallersResponse"}
                   - {$ref: "#/components/schemas/OriginResponse"}
                   - {$ref: "#/components/schemas/UsageResponse"}
+                  - {$ref: "#/components/schemas/LockPageResponse"}
                   - {$ref: "#/components/schemas/MasterSecretResponse"}
           headers:
             <<: *always
@@ -4685,6 +4688,7 @@ components:
         - duplicate_node
         - awaiting_copy
         - awaiting_snapshot
+        - awaiting_locks
         - snapshot_too_large
         - warming_up
         - clock_skew
@@ -6033,6 +6037,46 @@ components:
           description: The number of its record in decimal; null if the record can't be read
           type: [string, "null"]
         url: {description: Its registered URL, type: [string, "null"]}
+    LockPageRequest:
+      description: Asks for a page of the member's records of locks.
+      type: object
+      required: [type]
+      properties:
+        type: {description: "`locks`", type: string, const: locks}
+        after: {description: The `after` of the previous page, type: string}
+        process: {$ref: "#/components/schemas/ProcessStatement", description: The sender}
+        membership_digest:
+          $ref: "#/components/schemas/MembershipDigest"
+          description: Identifies the sender's memberships
+        bound:
+          $ref: "#/components/schemas/BoundRequest"
+          description: What the message belongs to.
+    LockPageResponse:
+      description: A page of the responder's records of locks.
+      type: object
+      required: [status, copy, data]
+      properties:
+        status: {description: "`ok`", type: string, const: ok}
+        copy:
+          description: >-
+            `loading` until the responder has read its journal, `behind` if it may lack a lock, and
+            otherwise `whole`. Only a whole copy counts towards a majority
+          type: string
+          enum: [loading, behind, whole]
+        data: {description: The records of app 0, $ref: "#/components/schemas/RecordsByApp"}
+        after: {description: Where the next page begins; missing on the last one, type: string}
+        process: {$ref: "#/components/schemas/ProcessStatement", description: The sender}
+        membership_digest:
+          $ref: "#/components/schemas/MembershipDigest"
+          description: Identifies the sender's memberships
+        memberships:
+          $ref: "#/components/schemas/MembershipLog"
+          description: The memberships that the sender knows of
+        without_claims:
+          $ref: "#/components/schemas/MembersWithoutClaims"
+          description: Members that take no part in conditional writes
+        bound: {$ref: "#/components/schemas/BoundAnswer", description: What the message belongs to.}
+        holder: {$ref: "#/components/schemas/Holder", description: The responder's proof.}
     UsageRequest:
       description: Asks what the member knows about the use of keys.
       type: object

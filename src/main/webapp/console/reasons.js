@@ -102,6 +102,10 @@ export const REASONS = {
     means: 'this node has the secret, but no member has sent it the data yet',
     todo: 'wait until another member serves; if this stays, start one, or see \'Most nodes are lost\' in docs/guide/recover.md',
   },
+  awaiting_locks: {
+    means: 'this node may lack a lock on a key, and members that may have it are still starting',
+    todo: 'wait; the node opens after five minutes at the latest',
+  },
   snapshot_too_large: {
     means: 'the members send their data only in one piece, which is larger than this node or its TEE accepts',
     todo: 'see \'A snapshot is too large\' in docs/guide/recover.md',

@@ -29,7 +29,7 @@ const OUTCOMES = {
 /** The reasons that a start without faults shows, and for how long. Reason.java has the same. */
 const START_STEPS = new Set([
   'starting', 'awaiting_bootstrap', 'awaiting_chain', 'awaiting_secret', 'awaiting_copy',
-  'journal_loading', 'awaiting_snapshot', 'warming_up',
+  'journal_loading', 'awaiting_snapshot', 'awaiting_locks', 'warming_up',
 ]);
 const MAX_START_MS = 15 * 60 * 1000;
 

@@ -67,6 +67,8 @@ public enum Reason {
   AWAITING_COPY("awaiting_copy"),
   /** No peer gave a snapshot of the data yet. */
   AWAITING_SNAPSHOT("awaiting_snapshot"),
+  /** This node may lack a lock, and members that may have it are still starting. */
+  AWAITING_LOCKS("awaiting_locks"),
   /** The only snapshots that are to be had are longer than this node, or its TEE, can take. */
   SNAPSHOT_TOO_LARGE("snapshot_too_large"),
   /** The node answers requests of its own first, so that it is quick when it opens. */
@@ -96,6 +98,7 @@ public enum Reason {
           AWAITING_COPY,
           JOURNAL_LOADING,
           AWAITING_SNAPSHOT,
+          AWAITING_LOCKS,
           WARMING_UP);
 
   private final String code;

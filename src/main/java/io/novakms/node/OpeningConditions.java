@@ -7,13 +7,14 @@ import io.novakms.secret.SecondHolder;
 import io.novakms.secret.VerifiedSecret;
 import io.novakms.sync.legacy.LegacyMembers;
 import io.novakms.sync.process.ProcessWatch;
+import io.novakms.sync.snapshot.LockPull;
 import io.novakms.sync.snapshot.SnapshotPull;
 import java.util.List;
 import java.util.Optional;
 
 /**
  * The conditions that a node with a verified secret must meet before its gate opens. {@link
- * #missing} lists the eight steps in their order. Not thread-safe: for the tick alone.
+ * #missing} lists the nine steps in their order. Not thread-safe: for the tick alone.
  */
 public final class OpeningConditions {
   private final LegacyMembers members;
@@ -21,6 +22,7 @@ public final class OpeningConditions {
   private final Optional<JournalReading> journal;
   private final SecondHolder second;
   private final SnapshotPull pull;
+  private final LockPull locks;
   private final TrustDuties trust;
   private final ProcessWatch process;
   private final WarmUp warmUp;
@@ -37,6 +39,7 @@ public final class OpeningConditions {
       Optional<JournalReading> journal,
       SecondHolder second,
       SnapshotPull pull,
+      LockPull locks,
       TrustDuties trust,
       ProcessWatch process,
       WarmUp warmUp) {
@@ -45,6 +48,7 @@ public final class OpeningConditions {
     this.journal = journal;
     this.second = second;
     this.pull = pull;
+    this.locks = locks;
     this.trust = trust;
     this.process = process;
     this.warmUp = warmUp;
@@ -62,6 +66,7 @@ public final class OpeningConditions {
             () -> journal.flatMap(JournalReading::unfinishedSalvage),
             () -> second.missing(secret, peers),
             () -> trust.missingSnapshot(secret, peers),
+            () -> locks.missing(secret, peers),
             warmUp::missing));
   }
 }

@@ -35,6 +35,7 @@ public enum Participation {
           Reason.WARMING_UP,
           Reason.AWAITING_COPY,
           Reason.AWAITING_SNAPSHOT,
+          Reason.AWAITING_LOCKS,
           Reason.CLOCK_SKEW,
           Reason.REGISTRY_BEHIND);
 

@@ -65,6 +65,7 @@ final class OpeningGraph {
             journal,
             secret.secondHolder,
             pull,
+            replication.locks,
             trustDuties,
             process,
             warmUp);

@@ -2,11 +2,13 @@ package io.novakms.wiring;
 
 import io.novakms.config.KmsConfig;
 import io.novakms.message.DeltaRequest;
+import io.novakms.message.LockPage;
 import io.novakms.message.LookupRequest;
 import io.novakms.message.MembershipReport;
 import io.novakms.message.ReadRequest;
 import io.novakms.message.RepairRequest;
 import io.novakms.message.SnapshotPageRequest;
+import io.novakms.node.GateState.Unavailable;
 import io.novakms.quorum.CatchUp;
 import io.novakms.store.BatchLimit;
 import io.novakms.store.ChangeFeed;
@@ -18,6 +20,7 @@ import io.novakms.sync.claim.Claims;
 import io.novakms.sync.legacy.LegacyMembers;
 import io.novakms.sync.lookup.LookupHandler;
 import io.novakms.sync.repair.RepairHandler;
+import io.novakms.sync.snapshot.LockPageHandler;
 import io.novakms.sync.snapshot.SnapshotPageHandler;
 import io.novakms.sync.snapshot.SnapshotPull;
 import jakarta.inject.Inject;
@@ -61,6 +64,15 @@ final class RecordHandlers {
         RepairRequest.TYPE,
         new RepairHandler(
             replication.repaired, feed, settings, replication.repair::equal, catchUp));
+    all.put(
+        LockPage.TYPE,
+        new LockPageHandler(
+            store,
+            pull,
+            replication.locks,
+            batch,
+            () -> storage.journal.filter(journal -> journal.status().isEmpty()).isPresent(),
+            () -> node.gate.snapshot().closed().map(Unavailable::reason)));
     all.putAll(LegacyMembers.handlers(feed, onePiece, pull::isComplete, store.clock()));
     all.put(MembershipReport.TYPE, quorum.change::answer);
     this.byType = Collections.unmodifiableMap(all);

@@ -11,12 +11,14 @@ import io.novakms.sync.repair.ReceivedRecords;
 import io.novakms.sync.repair.RefusedRecords;
 import io.novakms.sync.repair.Repair;
 import io.novakms.sync.repair.TransferState;
+import io.novakms.sync.snapshot.LockPull;
 import io.novakms.sync.snapshot.SnapshotOnDemand;
 import io.novakms.sync.snapshot.SnapshotPull;
 import jakarta.enterprise.inject.Produces;
 import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
 import java.time.Clock;
+import java.time.Duration;
 import java.util.Optional;
 
 /** The parts of a node that exchange records with other members. Building them sends nothing. */
@@ -24,6 +26,7 @@ import java.util.Optional;
 public final class ReplicationGraph {
   @Produces @Singleton final DeltaPush push;
   @Produces @Singleton final Repair repair;
+  final LockPull locks;
 
   // Tests of other packages run these step by step.
   public final RecordIntake intake;
@@ -73,6 +76,7 @@ public final class ReplicationGraph {
             transfers,
             secret.holder::status,
             config.tick().timeout().dividedBy(2));
+    this.locks = new LockPull(context, intake, pull, () -> node.ticks.tickWithin(Duration.ZERO));
     this.snapshots = new SnapshotOnDemand(context, intake);
     node.metrics.watch(repair, repaired, refused);
     node.shutdown.register(NodeShutdown.Part.PUSH, push::stop);

@@ -1,10 +1,14 @@
 package io.novakms.simulation;
 
 import static io.novakms.simulation.DataCalls.ok;
+import static io.novakms.simulation.LockCalls.keyRecords;
 import static io.novakms.simulation.LockCalls.pending;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.novakms.model.AppId;
 import io.novakms.model.Reason;
+import io.novakms.store.KeyRecordName;
+import io.novakms.store.RecordsUnderSecret;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -20,6 +24,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ConfirmedLocksTest {
   private static final String KEY = "agent";
   private static final String DISABLED = "key_disabled";
+
+  /** A journal then takes about 20 seconds to open. */
+  private static final Duration SLOW_READ = Duration.ofMillis(100);
 
   private ChangingCluster cluster;
   private LockCalls owner;
@@ -115,6 +122,111 @@ class ConfirmedLocksTest {
     assertThat(c.isClosedFor(Reason.AWAITING_SNAPSHOT)).isTrue();
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void oldCopyWaitsForAMemberThatReadsItsJournal(boolean givesOnlySnapshots) {
+    start(3, Map.of());
+    Machine copy = c.copy(9);
+    assertThat(pending(owner.disable(a, KEY))).isEmpty();
+    pass(10);
+    if (givesOnlySnapshots) {
+      a.refusedTypes().add("locks");
+    }
+    c.refusedTypes().addAll(List.of("delta", "repair"));
+    cluster.machines().forEach(Machine::kill);
+    c.restoreFrom(copy);
+
+    a.delays().slow("read journal-.*", SLOW_READ);
+    List.of(a, c).forEach(Machine::start);
+    pass(3);
+    a.setListening(false);
+    pass(8);
+    a.setListening(true);
+
+    awaitOpen(c);
+    assertEnforcesOnlyTheLock(c);
+  }
+
+  @Test
+  void memberThatWasDownGetsEveryPageOfLocksBeforeItOpens() {
+    start(3, Map.of("SYNC_BATCH_SIZE", "1"));
+    c.kill();
+    assertThat(pending(owner.disable(a, KEY))).containsExactly(c.wallet().address());
+    RecordsUnderSecret stored = a.node().store().under(a.offeredSecret().orElseThrow().hash());
+    byte[] locks = stored.get(AppId.CLUSTER, "locks/2").orElseThrow().ciphertext();
+    List.of(1, 3)
+        .forEach(app -> stored.putKeyRecord(KeyRecordName.of("locks", AppId.of(app)), locks));
+    pass(10);
+    List.of(a, b).forEach(Machine::kill);
+    List.of(a, b).forEach(node -> node.refusedTypes().add("snapshot_page"));
+    c.refusedTypes().addAll(List.of("delta", "repair"));
+
+    startAllWithSlowJournals(List.of(a, b), SLOW_READ);
+
+    awaitOpen(c);
+    assertThat(keyRecords(c)).contains("locks/1", "locks/2", "locks/3");
+    assertEnforcesOnlyTheLock(c);
+  }
+
+  @Test
+  void oldCopyDoesNotCountTwiceThroughAMemberThatTookItsSnapshot() {
+    start(3, Map.of());
+    Machine copy = c.copy(9);
+    assertThat(pending(owner.disable(a, KEY))).isEmpty();
+    cluster.machines().forEach(Machine::kill);
+    c.restoreFrom(copy);
+    b.disk().removeAll();
+    b.forgetSecrets();
+
+    startAllWithSlowJournals(List.of(a), SLOW_READ);
+
+    for (Machine node : List.of(b, c)) {
+      awaitOpen(node);
+      assertEnforcesOnlyTheLock(node);
+    }
+  }
+
+  @Test
+  void majorityOpensWithoutAMemberThatStillStarts() {
+    start(3, Map.of());
+    ok(owner.disable(a, KEY));
+    cluster.machines().forEach(Machine::kill);
+
+    startAllWithSlowJournals(List.of(c), Duration.ofSeconds(15));
+    pass(8);
+
+    assertThat(c.isClosedFor(Reason.JOURNAL_LOADING)).isTrue();
+    assertEnforcesOnlyTheLock(a);
+    assertEnforcesOnlyTheLock(b);
+  }
+
+  @Test
+  void nodeWhosePeersAreSilentServesKeys() {
+    start(3, Map.of());
+    ok(owner.disable(a, KEY));
+    cluster.isolate(List.of(a));
+    a.kill();
+
+    a.start();
+    pass(19);
+
+    assertEnforcesOnlyTheLock(a);
+  }
+
+  @Test
+  void waitForAStartingMemberEndsAfterFiveMinutes() {
+    start(2, Map.of());
+    ok(owner.disable(a, KEY));
+    cluster.machines().forEach(Machine::kill);
+
+    startAllWithSlowJournals(List.of(b), Duration.ofMinutes(10));
+    pass(290);
+
+    assertThat(cluster.status(a).toString()).contains("still starting: [" + b.wallet());
+    pass(20);
+    assertEnforcesOnlyTheLock(a);
+  }
+
   @Test
   void newerBackupBringsItsLockBackAfterAnyNumberOfChanges() {
     start(1, Map.of());
@@ -148,6 +260,11 @@ class ConfirmedLocksTest {
     removed.forEach(cluster::remove);
     pass(removed.size() == 1 ? 30 : 240);
     assertThat(pending(owner.disable(a, KEY))).isEmpty();
+  }
+
+  private void startAllWithSlowJournals(List<Machine> slow, Duration delay) {
+    slow.forEach(node -> node.delays().slow("read journal-.*", delay));
+    cluster.machines().forEach(Machine::start);
   }
 
   private void assertEnforcesOnlyTheLock(Machine node) {

@@ -5,6 +5,7 @@ import io.novakms.journal.JournalPosition;
 import io.novakms.message.ClaimBatch;
 import io.novakms.message.ClaimPageRequest;
 import io.novakms.message.ClaimRequest;
+import io.novakms.message.LockPage;
 import io.novakms.message.LookupRequest;
 import io.novakms.message.MembershipReport;
 import io.novakms.message.ReadRequest;
@@ -50,6 +51,7 @@ public final class ProcessFence extends AmendingTransport {
   private static final Set<String> CATCHING_UP =
       Set.of(
           SnapshotRequest.TYPE,
+          LockPage.TYPE,
           SnapshotPageRequest.TYPE,
           RepairRequest.TYPE,
           ClaimPageRequest.TYPE,

@@ -27,7 +27,9 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 
 /**
@@ -89,6 +91,11 @@ public final class SnapshotPull {
   private volatile boolean isReturning;
   private volatile boolean wasRestoredBeforeAbsence;
   private volatile SecretHash under;
+  private final AtomicLong round = new AtomicLong();
+  private volatile Optional<Wallet> source = Optional.empty();
+  private volatile boolean isSkipped;
+  private volatile boolean wasBehind;
+  private final Set<Wallet> silent = ConcurrentHashMap.newKeySet();
 
   /**
    * A pull that has not begun.
@@ -120,6 +127,7 @@ public final class SnapshotPull {
   public Optional<NotReady> missing(VerifiedSecret secret, PeerSet peers) {
     giver = Optional.empty();
     findsNoSource = false;
+    silent.clear();
     return alone(() -> missingNow(secret, peers));
   }
 
@@ -152,6 +160,7 @@ public final class SnapshotPull {
    */
   public void noteAbsence() {
     isReturning = true;
+    round.incrementAndGet();
     wasRestoredBeforeAbsence = context.catchUp().trust().isRestored();
     alone(
         () -> {
@@ -201,6 +210,44 @@ public final class SnapshotPull {
     return findsNoSource;
   }
 
+  /** Returns a number that changes whenever this node needs a snapshot anew. */
+  long round() {
+    return round.get();
+  }
+
+  /** Returns the member without debt whose snapshot has completed this round, if any. */
+  Optional<Wallet> source() {
+    return source;
+  }
+
+  /** Returns whether this node began the round without a copy of its own that it can trust. */
+  boolean wasBehind() {
+    return wasBehind;
+  }
+
+  /** Returns whether {@code member} gave no status during the latest call of {@link #missing}. */
+  boolean foundSilent(Wallet member) {
+    return silent.contains(member);
+  }
+
+  /** Returns whether the store has the records of the secret with this hash. */
+  boolean isUnder(SecretHash hash) {
+    return hash.equals(under);
+  }
+
+  /** Returns whether this node still needs a snapshot after an absence from the registry. */
+  boolean isReturning() {
+    return isReturning;
+  }
+
+  /** Asks for a snapshot again if none was available, and returns whether that was so. */
+  boolean repeatIfSkipped() {
+    if (isSkipped) {
+      completeUnder = null;
+    }
+    return isSkipped;
+  }
+
   private Optional<NotReady> alone(Supplier<Optional<NotReady>> work) {
     if (!attempts.tryAcquire(attemptTime)) {
       boolean isInterrupted = Thread.currentThread().isInterrupted();
@@ -218,16 +265,20 @@ public final class SnapshotPull {
     if (completeUnder != null && !isReturning) {
       return Optional.empty();
     }
+    source = Optional.empty();
+    isSkipped = false;
+    wasBehind |= isReturning || reliesOnOthers || context.catchUp().trust().debt().isPresent();
     if (peers.isAlone() && !lacksData(context.catchUp().trust())) {
       return open(Level.INFO, "no snapshot is needed: the registry lists no other member");
     }
     sources.retain(peers);
-    Optional<Peer> source = attempt(secret, peers);
-    if (source.isPresent()) {
-      SnapshotTransfer done = sources.transfer(source.get()).orElseThrow();
-      giver = source.map(Peer::wallet).filter(any -> !done.isFromDebtor());
+    Optional<Peer> peer = attempt(secret, peers);
+    if (peer.isPresent()) {
+      SnapshotTransfer done = sources.transfer(peer.get()).orElseThrow();
+      giver = peer.map(Peer::wallet).filter(any -> !done.isFromDebtor());
+      source = giver;
       String what = done.isComparison() ? done.records() + " missing records" : "the snapshot";
-      return open(Level.INFO, "took " + what + " of peer " + source.get().wallet());
+      return open(Level.INFO, "took " + what + " of peer " + peer.get().wallet());
     }
     Trust own = context.catchUp().trust();
     if (own.isRestored() && !wasRestoredBeforeAbsence) {
@@ -253,10 +304,12 @@ public final class SnapshotPull {
           : Optional.of(sources.endOfAttempt(peers));
     }
     if (sources.noneServes(peers) && mayOpenFirst()) {
+      isSkipped = true;
       return open(Level.INFO, "no snapshot is available: no other member serves yet");
     }
     // An empty snapshot must not open the members that wait for their lost data.
     if (allWait(peers) && (own.debt().isEmpty() || !sources.someLostData())) {
+      isSkipped = true;
       return open(Level.WARNING, "no snapshot is available: all other members wait for one, too");
     }
     NotReady missing = sources.endOfAttempt(peers);
@@ -302,6 +355,8 @@ public final class SnapshotPull {
       completeBefore.add(completeUnder);
     }
     completeUnder = null;
+    wasBehind = false;
+    round.incrementAndGet();
     forgetSources();
     context.catchUp().end();
   }
@@ -421,7 +476,7 @@ public final class SnapshotPull {
         Optional<StatusPoll.Answer> next = poll.next(end - context.ticker().nanos());
         if (next.isEmpty()) {
           poll.silentFor(attemptTime.dividedBy(2))
-              .forEach(peer -> sources.failed(peer, "no status in time"));
+              .forEach(peer -> failedSilently(peer, "no status in time"));
           break;
         }
         Peer peer = next.get().peer();
@@ -443,6 +498,11 @@ public final class SnapshotPull {
       }
     }
     return Optional.empty();
+  }
+
+  private void failedSilently(Peer peer, String why) {
+    silent.add(peer.wallet());
+    sources.failed(peer, why);
   }
 
   private boolean mayOthersHaveLocks(PeerSet peers) {
@@ -468,15 +528,19 @@ public final class SnapshotPull {
         .filter(Reason.AWAITING_SNAPSHOT.code()::equals)
         .ifPresent(reason -> sources.waits(peer));
     status.filter(PeerStatus::awaitsLostData).ifPresent(lost -> sources.lostData(peer));
-    if (status.isEmpty() || !serves && mayOpenFirst()) {
-      sources.failed(peer, status.isEmpty() ? "no status" : "it does not serve");
+    if (status.isEmpty()) {
+      failedSilently(peer, "no status");
       return false;
     }
-    SnapshotTransfer.Source source =
+    if (!serves && mayOpenFirst()) {
+      sources.failed(peer, "it does not serve");
+      return false;
+    }
+    SnapshotTransfer.Source from =
         new SnapshotTransfer.Source(
             peer, status.get(), mayCompare, attemptTime.multipliedBy(ATTEMPTS_PER_TURN));
     sources.prepare(
-        peer, () -> new SnapshotTransfer(context, intake, secret, source, Optional.empty()));
+        peer, () -> new SnapshotTransfer(context, intake, secret, from, Optional.empty()));
     return completes(peer, end);
   }
 
