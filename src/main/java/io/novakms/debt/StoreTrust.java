@@ -4,6 +4,7 @@ import io.novakms.diagnostics.LogContext;
 import io.novakms.disk.FileLane;
 import io.novakms.disk.NodeFiles;
 import io.novakms.journal.FoundJournals;
+import io.novakms.journal.IncarnationMark.Basis;
 import io.novakms.journal.JournalListener;
 import io.novakms.journal.JournalPosition;
 import io.novakms.model.SecretHash;
@@ -132,11 +133,26 @@ public final class StoreTrust implements TrustKeeper, JournalListener {
   @Override
   public void apply(TrustEvent event) {
     long lostBytes = lostBytes();
+    long incarnation = parts.incarnations().incarnation();
+    long loss = state.currentLoss();
     if (step(event)) {
       parts.incarnations().end();
-    } else if (lostBytes() != lostBytes) {
+    } else if (event.isConsent() && loss != 0 && state.currentLoss() == 0) {
+      parts.incarnations().relyOn(Basis.CONSENT, incarnation);
+    }
+    if (lostBytes() != lostBytes) {
       // The journal's last incarnation says whether this debt lasts.
       parts.incarnations().saveAgain();
+    }
+  }
+
+  /**
+   * Waits until a restart would remember a consent, which can't be repeated once it has ended the
+   * debt. Throws as {@link KnownIncarnations#durable} does.
+   */
+  public void awaitConsentStored() {
+    if (parts.incarnations().basis() != Basis.NONE) {
+      parts.incarnations().durable();
     }
   }
 
@@ -165,9 +181,7 @@ public final class StoreTrust implements TrustKeeper, JournalListener {
     if (after.isLost() && !before.isLost()) {
       LOG.log(Level.ERROR, "{0}", problem().orElseThrow());
     } else if (before.isLost() && after.debt().isEmpty()) {
-      if (event == TrustEvent.Simple.LOSS_ACCEPTED
-          || event instanceof TrustEvent.DamageAccepted
-          || event instanceof TrustEvent.Restored) {
+      if (event.isConsent()) {
         acceptedLosses++;
       }
       LOG.log(

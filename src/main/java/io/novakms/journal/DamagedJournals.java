@@ -91,7 +91,13 @@ final class DamagedJournals {
       long nowMs = setup.clock().millis();
       copy.addIncarnation(
           new IncarnationMark(
-              Math.max(nowMs, last + 1), false, Map.of(), nowMs, lostBytes, salvages, false));
+              Math.max(nowMs, last + 1),
+              false,
+              Map.of(),
+              nowMs,
+              lostBytes,
+              salvages,
+              IncarnationMark.Basis.NONE));
       copy.addRecords(store);
       copy.seal(all.stream().anyMatch(JournalRemains::isRewritten));
       // Before the files are set aside: a crash in between must not look like an empty start.

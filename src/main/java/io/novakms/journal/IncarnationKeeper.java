@@ -10,19 +10,28 @@ import java.util.function.Function;
  * Decides which incarnation a node is in, once its journal was read. Safe for use by many threads.
  */
 public interface IncarnationKeeper {
+  /** How the last process left its journal. */
+  enum Ending {
+    /** The journal may lack something that its last incarnation acknowledged. */
+    DOUBTFUL,
+    /** The journal is whole, as after a crash, or in a copy of a running machine. */
+    UNSEALED,
+    /** The journal is whole, and was closed in order. */
+    SEALED
+  }
+
   /**
    * The journal under that secret was read, and is about to be used.
    *
    * @param former what it says of the incarnation that wrote to it last; empty where it says
    *     nothing
-   * @param isWhole whether nothing had to be cut since that incarnation began
    * @param journal takes the incarnation from now on, before anything else; as {@link
    *     IncarnationLog#append}
    */
   void begin(
       SecretHash secret,
       Optional<IncarnationMark> former,
-      boolean isWhole,
+      Ending ending,
       Function<IncarnationMark, CompletableFuture<Void>> journal);
 
   /**

@@ -4,6 +4,7 @@ import io.novakms.model.Wallet;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
@@ -19,8 +20,7 @@ import java.util.TreeMap;
  * @param lostBytes about how much of a damaged journal the node could not use, while that debt
  *     lasts; otherwise 0
  * @param isSalvage whether that debt lasts and the journal may hold records of the damaged one
- * @param staysWhole whether the node has not caught up, but has lost nothing since an earlier
- *     incarnation that had
+ * @param basis what the node can rely on if it is not complete
  */
 public record IncarnationMark(
     long incarnation,
@@ -29,7 +29,26 @@ public record IncarnationMark(
     long atMs,
     long lostBytes,
     boolean isSalvage,
-    boolean staysWhole) {
+    Basis basis) {
+  /** What a node that has not caught up can rely on. */
+  public enum Basis {
+    /** Nothing: it needs the data of the other members. */
+    NONE,
+    /** An operator has ended its debt, but it has yet to merge the running members' data. */
+    CONSENT,
+    /** It has done so after a {@link #CONSENT}, and has given up the data of the others. */
+    ACCEPTED_LOSS,
+    /** It had caught up before a long downtime, and has lost nothing since. */
+    WHOLE_JOURNAL,
+    /** As {@link #WHOLE_JOURNAL}, and it had stopped in order and was a member throughout. */
+    ORDERLY_STOP;
+
+    /** Returns whether the node holds every write that it has acknowledged. */
+    public boolean isWhole() {
+      return this == WHOLE_JOURNAL || this == ORDERLY_STOP;
+    }
+  }
+
   private static final byte FORMAT = 1;
   private static final byte COMPLETE = 1;
   private static final int FIXED_BYTES = 2 + 2 * Long.BYTES;
@@ -41,11 +60,15 @@ public record IncarnationMark(
   /**
    * Says that no record comes from the damaged journal. Release 1.10.0 salvaged without saying so,
    * which is why the absence of this entry means a salvage. Its value is the incarnation, so that
-   * the entry does not apply if an earlier release repeats it in a later incarnation.
+   * the entry does not apply if an earlier release repeats it in a later incarnation. Without lost
+   * bytes, its value is the index of a basis in {@link #NUMBERED}, and release 2.0.0 skips it.
    */
   private static final Wallet DISCARDED = new Wallet("0x" + "fe".repeat(Wallet.BYTES));
 
-  /** Stands for {@link #staysWhole}. Its value is the incarnation, as for {@link #DISCARDED}. */
+  private static final List<Basis> NUMBERED =
+      List.of(Basis.NONE, Basis.CONSENT, Basis.ACCEPTED_LOSS, Basis.ORDERLY_STOP);
+
+  /** Stands for {@link Basis#isWhole}. Its value is the incarnation. */
   private static final Wallet WHOLE = new Wallet("0x" + "fd".repeat(Wallet.BYTES));
 
   /** Copies the map, and checks the incarnations. */
@@ -58,24 +81,18 @@ public record IncarnationMark(
 
   /** Creates the mark of a node that has no debt from a damaged journal. */
   public IncarnationMark(long incarnation, boolean isComplete, Map<Wallet, Long> known, long atMs) {
-    this(incarnation, isComplete, known, atMs, 0, false, false);
+    this(incarnation, isComplete, known, atMs, 0, false, Basis.NONE);
   }
 
   IncarnationMark afterDamage(long bytes, boolean holdsSalvage) {
-    return new IncarnationMark(
-        incarnation, isComplete, known, atMs, bytes, holdsSalvage, staysWhole);
-  }
-
-  /** Returns whether the journal held every write that the node had acknowledged. */
-  public boolean isWhole() {
-    return isComplete || staysWhole;
+    return new IncarnationMark(incarnation, isComplete, known, atMs, bytes, holdsSalvage, basis);
   }
 
   /** The plaintext of a frame that says it (docs/design/journal.md). */
   byte[] encoded() {
     Map<Wallet, Long> entries = new TreeMap<>(known);
     // Release 1.11.0 would take the entry for a member of a node that has none.
-    if (staysWhole && !known.isEmpty()) {
+    if (basis.isWhole() && !known.isEmpty()) {
       entries.put(WHOLE, incarnation);
     }
     if (lostBytes > 0) {
@@ -83,6 +100,8 @@ public record IncarnationMark(
       if (!isSalvage) {
         entries.put(DISCARDED, incarnation);
       }
+    } else if (NUMBERED.indexOf(basis) > 0) {
+      entries.put(DISCARDED, (long) NUMBERED.indexOf(basis));
     }
     ByteBuffer buffer = ByteBuffer.allocate(FIXED_BYTES + entries.size() * MEMBER_BYTES);
     buffer.put(FORMAT).put(isComplete ? COMPLETE : 0).putLong(incarnation).putLong(atMs);
@@ -112,13 +131,17 @@ public record IncarnationMark(
         known.put(Wallet.of(wallet), buffer.getLong());
       }
       long lostBytes = known.getOrDefault(LOST_BYTES, 0L);
-      boolean isSalvage = lostBytes > 0 && known.getOrDefault(DISCARDED, 0L) != incarnation;
-      boolean staysWhole = known.getOrDefault(WHOLE, 0L) == incarnation;
+      long discarded = known.getOrDefault(DISCARDED, 0L);
+      boolean isSalvage = lostBytes > 0 && discarded != incarnation;
+      Basis basis = known.getOrDefault(WHOLE, 0L) == incarnation ? Basis.WHOLE_JOURNAL : Basis.NONE;
+      if (lostBytes == 0 && discarded > 0 && discarded < NUMBERED.size()) {
+        basis = NUMBERED.get((int) discarded);
+      }
       known.remove(WHOLE);
       known.remove(LOST_BYTES);
       known.remove(DISCARDED);
       return new IncarnationMark(
-          incarnation, complete == COMPLETE, known, atMs, lostBytes, isSalvage, staysWhole);
+          incarnation, complete == COMPLETE, known, atMs, lostBytes, isSalvage, basis);
     } catch (BufferUnderflowException e) {
       throw new IllegalArgumentException("an incarnation that is too short", e);
     }

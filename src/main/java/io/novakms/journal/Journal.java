@@ -178,6 +178,11 @@ public final class Journal {
     return loaded.isWhole();
   }
 
+  /** Returns whether the journal had been closed in order. */
+  boolean wasSealed() {
+    return loaded.wasSealed();
+  }
+
   /** Completes once all that was appended before this call is on the disk; fails as that does. */
   public CompletableFuture<Void> durable() {
     return writer.durable().copy();

@@ -43,6 +43,7 @@ final class JournalLoader {
         history.incarnation(),
         history.incarnationSegment(),
         history.isWhole(),
+        history.end() != null && history.end().kind() == SegmentEnd.Kind.CLOSED,
         history.isRewritten(),
         history.found().map(FoundJournals.Found::position));
   }

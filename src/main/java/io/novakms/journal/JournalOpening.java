@@ -4,6 +4,7 @@ import io.novakms.crypto.MasterSecret;
 import io.novakms.diagnostics.LogContext;
 import io.novakms.journal.FoundJournals.Found;
 import io.novakms.journal.FoundJournals.Reading;
+import io.novakms.journal.IncarnationKeeper.Ending;
 import io.novakms.journal.JournalException.Problem;
 import io.novakms.journal.JournalRewrite.Source;
 import io.novakms.model.AppId;
@@ -128,9 +129,11 @@ final class JournalOpening {
     return source == Source.MEMBERS && !read.isRewritten();
   }
 
-  /** Returns whether {@code read} has everything that its last incarnation acknowledged. */
-  boolean isWhole(Journal read) {
-    return read.isWhole() && (source == null || read.isRewritten());
+  Ending ending(Journal read) {
+    if (!read.isWhole() || source != null && !read.isRewritten()) {
+      return Ending.DOUBTFUL;
+    }
+    return read.wasSealed() ? Ending.SEALED : Ending.UNSEALED;
   }
 
   /**

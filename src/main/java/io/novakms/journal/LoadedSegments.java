@@ -17,6 +17,7 @@ import java.util.TreeMap;
  * @param incarnation the last incarnation that wrote to it; empty where none did
  * @param incarnationSegment the segment that says so; 0 where none does
  * @param isWhole whether nothing was cut since that incarnation began
+ * @param wasSealed whether it ended with a seal before it was loaded
  * @param isRewritten whether it has the completion mark of a rewrite
  * @param position how far it reaches; empty if no incarnation wrote to it
  */
@@ -30,5 +31,6 @@ record LoadedSegments(
     Optional<IncarnationMark> incarnation,
     long incarnationSegment,
     boolean isWhole,
+    boolean wasSealed,
     boolean isRewritten,
     Optional<JournalPosition> position) {}

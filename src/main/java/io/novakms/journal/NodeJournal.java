@@ -539,7 +539,7 @@ public final class NodeJournal {
         incarnations.abandon();
       }
       incarnations.begin(
-          opening.hash(), journal.formerIncarnation(), opening.isWhole(journal), journal::append);
+          opening.hash(), journal.formerIncarnation(), opening.ending(journal), journal::append);
     }
     openLog(journal, opening);
   }

@@ -12,6 +12,7 @@ import io.novakms.model.KmsException;
 import io.novakms.model.Majority;
 import io.novakms.model.Wallet;
 import io.novakms.model.WriteConcern;
+import io.novakms.peer.HolderStatement;
 import io.novakms.peer.Peer;
 import io.novakms.peer.PeerKind;
 import io.novakms.peer.PeerSet;
@@ -296,7 +297,9 @@ public final class BackupPreparation {
               json -> {
                 MemoryState memory = LookupResponse.of(json, request, peer.wallet()).memory();
                 catchUp.learn(memory.view());
-                if (!memory.isCaughtUp()) {
+                // A member that only votes by consent lacks the data of members that are down.
+                if (!memory.isCaughtUp()
+                    || HolderStatement.state(json).filter(own -> !own.isCaughtUp()).isPresent()) {
                   throw new NotAcknowledgedException("it has not caught up");
                 }
                 return memory.view();

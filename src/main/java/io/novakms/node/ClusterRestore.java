@@ -120,6 +120,7 @@ public final class ClusterRestore {
       delivery = maintenance.pushNow(left(end));
     }
     recoverMembers(end);
+    trust.awaitConsentStored();
     return new Result(delivery, trust.problem().or(this::waitingMembers));
   }
 

@@ -75,11 +75,15 @@ final class ClusterSalvage {
 
   /** Salvages this node's journal, if it is damaged. */
   void salvageOwn() {
+    boolean isReading = trust.current().isDamaged();
     ownLoss = trust.current().currentLoss();
     trust.apply(new TrustEvent.SalvageAllowed(ownLoss));
     local.journal().ifPresent(JournalReading::salvageIfAllowed);
+    // A consent applies to the incarnation, which begins only after the reading.
     awaitOwn(
-        () -> !trust.current().hasUnreadDamage(),
+        () ->
+            !trust.current().hasUnreadDamage()
+                && (!isReading || context.catchUp().reported().isPresent()),
         "this node has not yet read the intact records of its journal");
   }
 

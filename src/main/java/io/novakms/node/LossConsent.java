@@ -40,6 +40,7 @@ public final class LossConsent {
     } else {
       local.trust().apply(TrustEvent.Simple.LOSS_ACCEPTED);
     }
+    local.trust().awaitConsentStored();
   }
 
   /** Begins a salvage whose steps may take {@code time} together. */

@@ -1,5 +1,6 @@
 package io.novakms.quorum;
 
+import io.novakms.journal.IncarnationMark.Basis;
 import io.novakms.model.KmsException;
 import io.novakms.model.KmsException.Kind;
 import io.novakms.model.SecretHash;
@@ -15,6 +16,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 
 /**
  * Whether this node has caught up: whether it holds everything that a majority can have
@@ -41,6 +43,9 @@ import java.util.TreeSet;
  * <p>A node with a debt ({@link Trust}) does not catch up, and its data counts for no other node:
  * every majority must contain a member without debt whose data is here ({@link Coverage}).
  *
+ * <p>After a long orderly stop, or an operator's consent to a loss, a node is {@link #voting}
+ * before it has caught up. Until then, no other node gives up a journal or ends a debt on its word.
+ *
  * <p>A member that was never seen is waited for like one that is away: it may hold something. An
  * operator's word ends that, {@link #lost}. Legacy members can't be asked: each has to be pulled
  * from in full. A member that joins later changes nothing for a memory that has caught up.
@@ -64,6 +69,8 @@ public final class CatchUp {
   private final Set<Wallet> pulled = new HashSet<>();
   private final Set<Wallet> mergedInDebt = new HashSet<>();
   private final Set<Wallet> lost = new HashSet<>();
+  private final Set<Wallet> givenUp = new HashSet<>();
+  private Predicate<Wallet> isDown = _ -> false;
   private Optional<SecretHash> under = Optional.empty();
   private Optional<Members> members = Optional.empty();
   private MemoryRecovery recovery = new MemoryRecovery();
@@ -90,6 +97,11 @@ public final class CatchUp {
   public CatchUp(KnownIncarnations incarnations, TrustKeeper trust) {
     this.incarnations = incarnations;
     this.trust = trust;
+  }
+
+  /** Sets the test of whether a member is known to be down, which must return at once. */
+  public synchronized void watch(Predicate<Wallet> test) {
+    isDown = test;
   }
 
   /** Returns whether this node's store can be trusted. */
@@ -213,13 +225,46 @@ public final class CatchUp {
   }
 
   /**
+   * As {@link #state}, for the quorums of reads, absences and claims. In those, a node also counts
+   * if it holds everything that it has acknowledged, apart from what an operator has given up.
+   */
+  public synchronized MemoryState voting(SecretHash hash) {
+    MemoryState own = state(hash);
+    Basis basis = incarnations.basis();
+    boolean votes =
+        (basis == Basis.ORDERLY_STOP || basis == Basis.ACCEPTED_LOSS)
+            && under.equals(Optional.of(hash))
+            && !own.isInDebt()
+            && own.view().incarnation() == incarnations.incarnation();
+    return votes ? new MemoryState(own.view(), true) : own;
+  }
+
+  /** Returns whether this node is {@link #voting} under its present secret. */
+  public synchronized boolean isVoting() {
+    return under.map(this::voting).filter(MemoryState::isCaughtUp).isPresent();
+  }
+
+  /**
+   * Returns whether this process began to vote without the data of {@code member}, by an operator's
+   * consent. A later process does not know, because the member may have taken part since.
+   */
+  public synchronized boolean isGivenUp(Wallet member) {
+    settle();
+    return givenUp.contains(member);
+  }
+
+  /**
    * As {@link #state}, to be reported to a member that may count it in a quorum: returns once a
    * restart of this node does not forget what it states.
    *
    * @throws KmsException UNAVAILABLE where the journal is not read, or does not take it
    */
   public MemoryState durableState(SecretHash hash) {
-    MemoryState stated = state(hash);
+    return durable(state(hash));
+  }
+
+  /** As {@link #durableState}, for a statement that has just been made. */
+  public MemoryState durable(MemoryState stated) {
     // Not under the lock: it waits for the disk.
     incarnations.durable();
     return stated;
@@ -296,6 +341,21 @@ public final class CatchUp {
     }
     if (isCaughtUp) {
       incarnations.complete(incarnation);
+    } else if (under.isPresent() && incarnations.basis() == Basis.CONSENT) {
+      members.ifPresent(this::giveUpThoseThatAreDown);
+    }
+  }
+
+  /**
+   * A consent covers only the writes that no running member has. A node that reaches no majority
+   * may itself be cut off, and then can't tell which members run.
+   */
+  private void giveUpThoseThatAreDown(Members known) {
+    Set<Wallet> waiting = waitingFor(known);
+    int reached = recovery.mergedMembers(incarnations.own()).size() + 1;
+    if (reached >= known.majority().size() && waiting.stream().allMatch(isDown)) {
+      givenUp.addAll(waiting);
+      incarnations.relyOn(Basis.ACCEPTED_LOSS, incarnation);
     }
   }
 
@@ -359,6 +419,7 @@ public final class CatchUp {
     pulled.clear();
     mergedInDebt.clear();
     lost.clear();
+    givenUp.clear();
     isCaughtUp = false;
     created = false;
   }

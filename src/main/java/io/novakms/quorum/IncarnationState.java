@@ -1,6 +1,7 @@
 package io.novakms.quorum;
 
 import io.novakms.journal.IncarnationMark;
+import io.novakms.journal.IncarnationMark.Basis;
 import java.util.Optional;
 import java.util.UUID;
 
@@ -14,7 +15,7 @@ import java.util.UUID;
  * @param isComplete whether the memory has all that a majority acknowledged before the incarnation
  * @param isDecided whether this is the incarnation that the node is in; no while its journal is
  *     read
- * @param staysWhole whether the memory is not complete, but has lost nothing since one that was
+ * @param basis what the node can rely on if the memory is not complete
  */
 record IncarnationState(
     UUID memory,
@@ -23,7 +24,7 @@ record IncarnationState(
     Incarnations others,
     boolean isComplete,
     boolean isDecided,
-    boolean staysWhole) {
+    Basis basis) {
   /**
    * After others are known: an incarnation that one of them knows to be over is not gone on with.
    */
@@ -36,11 +37,15 @@ record IncarnationState(
         known,
         isComplete && !isOver,
         isDecided,
-        staysWhole && !isOver);
+        isOver ? Basis.NONE : basis);
   }
 
   IncarnationState complete() {
-    return new IncarnationState(memory, incarnation, named, others, true, isDecided, false);
+    return new IncarnationState(memory, incarnation, named, others, true, isDecided, Basis.NONE);
+  }
+
+  IncarnationState relyingOn(Basis next) {
+    return new IncarnationState(memory, incarnation, named, others, false, isDecided, next);
   }
 
   /** The incarnation of {@code former} goes on. */
@@ -52,20 +57,19 @@ record IncarnationState(
         join(former),
         former.isComplete(),
         true,
-        former.staysWhole());
+        former.basis());
   }
 
   /** An incarnation of its own, above the former one. */
-  IncarnationState decided(Optional<IncarnationMark> former, boolean isWhole) {
+  IncarnationState decided(Optional<IncarnationMark> former) {
     long least = former.map(IncarnationMark::incarnation).map(over -> over + 1).orElse(1L);
     Incarnations known = former.map(this::join).orElse(others);
     return new IncarnationState(
-        memory, Math.max(incarnation, least), named, known, false, true, isWhole);
+        memory, Math.max(incarnation, least), named, known, false, true, Basis.NONE);
   }
 
   IncarnationMark mark(long atMs) {
-    return new IncarnationMark(
-        incarnation, isComplete, others.byWallet(), atMs, 0, false, staysWhole);
+    return new IncarnationMark(incarnation, isComplete, others.byWallet(), atMs, 0, false, basis);
   }
 
   private Incarnations join(IncarnationMark former) {

@@ -3,6 +3,7 @@ package io.novakms.quorum;
 import io.novakms.journal.IncarnationKeeper;
 import io.novakms.journal.IncarnationLog;
 import io.novakms.journal.IncarnationMark;
+import io.novakms.journal.IncarnationMark.Basis;
 import io.novakms.model.KmsException;
 import io.novakms.model.KmsException.Kind;
 import io.novakms.model.SecretHash;
@@ -15,6 +16,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
+import java.util.function.LongPredicate;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
@@ -25,11 +27,11 @@ import java.util.function.Supplier;
  * for this node's wallet: a node whose clock was set back over a restart is not taken for its
  * former incarnation.
  *
- * <p>With a journal, the incarnation goes on where that journal was read whole, and the node was
- * not away for too long: all that it ever reported of what it stores is true of what was read. So
- * what decides that is written to the journal: the incarnation, the incarnations known, and whether
- * the memory is complete. Before the journal was read there is no incarnation, and nothing may be
- * stated.
+ * <p>With a journal, the incarnation goes on where that journal was read whole, and the node had
+ * stopped in order or was not away for long: all that it ever reported of what it stores is true of
+ * what was read. So what decides that is written to the journal: the incarnation, the incarnations
+ * known, and whether the memory is complete. Before the journal was read there is no incarnation,
+ * and nothing may be stated.
  *
  * <p>Only reports of authenticated members count. Incarnations of wallets that are no members are
  * dropped, so that it never holds more than there are members. Safe for use by many threads.
@@ -53,6 +55,7 @@ public final class KnownIncarnations implements IncarnationKeeper {
   private final Optional<IncarnationLog> log;
   private final Optional<Duration> longestAway;
 
+  private volatile LongPredicate isMemberSince = _ -> false;
   private final Set<Wallet> silent = ConcurrentHashMap.newKeySet();
 
   // Changed under the lock of this object.
@@ -70,8 +73,8 @@ public final class KnownIncarnations implements IncarnationKeeper {
    * @param isOtherMember whether a wallet is that of another member
    * @param clock gives the number of an incarnation
    * @param log where the incarnation is kept; empty where memory is all there is
-   * @param longestAway for how long the node may have been away and go on with its incarnation;
-   *     empty where it never does: in an enclave the host can show an old journal
+   * @param longestAway for how long the node may have been away and remain caught up; empty if it
+   *     never continues an incarnation: in an enclave the host can show an old journal
    */
   public KnownIncarnations(
       Supplier<Wallet> self,
@@ -87,6 +90,11 @@ public final class KnownIncarnations implements IncarnationKeeper {
     this.log = log;
     this.longestAway = longestAway;
     this.state = born(memory.get(), Math.max(1, clock.millis()), 0, Incarnations.NONE);
+  }
+
+  /** Sets the test of whether this node's registration dates from before a Unix millisecond. */
+  public void watchRegistration(LongPredicate test) {
+    isMemberSince = test;
   }
 
   /** The number of this node's incarnation; one that may not come to be, before that is decided. */
@@ -184,18 +192,15 @@ public final class KnownIncarnations implements IncarnationKeeper {
   public synchronized void begin(
       SecretHash secret,
       Optional<IncarnationMark> former,
-      boolean isWhole,
+      Ending ending,
       Function<IncarnationMark, CompletableFuture<Void>> journal) {
     IncarnationState now = current();
-    Optional<IncarnationMark> latest =
-        former.filter(mark -> !hasBegun && isWhole && isLatest(mark, now));
-    hasBegun = true;
     state =
-        latest
-            .filter(this::isRecent)
-            .map(now::resumed)
-            .orElseGet(
-                () -> now.decided(former, latest.filter(IncarnationMark::isWhole).isPresent()));
+        former
+            .filter(mark -> !hasBegun && ending != Ending.DOUBTFUL && isLatest(mark, now))
+            .map(mark -> following(mark, ending, now))
+            .orElseGet(() -> now.decided(former));
+    hasBegun = true;
     save(journal);
   }
 
@@ -250,12 +255,18 @@ public final class KnownIncarnations implements IncarnationKeeper {
     return isComplete(incarnation());
   }
 
-  /**
-   * Returns whether this node has not caught up, but still holds every write that it has
-   * acknowledged, because only a long downtime ended an incarnation that had caught up.
-   */
-  public boolean staysWhole() {
-    return current().staysWhole();
+  /** Returns what this node can rely on while it has not caught up. */
+  public Basis basis() {
+    IncarnationState now = current();
+    return now.isDecided() ? now.basis() : Basis.NONE;
+  }
+
+  /** Records {@code basis} for {@code incarnation}, unless that is over or has caught up. */
+  public synchronized void relyOn(Basis basis, long incarnation) {
+    IncarnationState now = current();
+    if (now.incarnation() == incarnation && !now.isComplete()) {
+      become(now.relyingOn(basis));
+    }
   }
 
   @Override
@@ -286,8 +297,21 @@ public final class KnownIncarnations implements IncarnationKeeper {
     return now.named() <= former.incarnation() && longestAway.isPresent();
   }
 
-  private boolean isRecent(IncarnationMark former) {
-    return Math.abs(clock.millis() - former.atMs()) <= longestAway.orElseThrow().toMillis();
+  /**
+   * After a long downtime, the node must catch up again. Otherwise the last member to return would
+   * set its equally old journal aside, on the word of those that came before it. It votes meanwhile
+   * unless the journal may be an old image of a running machine, or the members went on without it.
+   */
+  private IncarnationState following(IncarnationMark former, Ending ending, IncarnationState now) {
+    if (Math.abs(clock.millis() - former.atMs()) <= longestAway.orElseThrow().toMillis()) {
+      return now.resumed(former);
+    }
+    if (ending == Ending.SEALED && isMemberSince.test(former.atMs())) {
+      return now.resumed(former)
+          .relyingOn(former.isComplete() ? Basis.ORDERLY_STOP : former.basis());
+    }
+    boolean isWhole = former.isComplete() || former.basis().isWhole();
+    return now.decided(Optional.of(former)).relyingOn(isWhole ? Basis.WHOLE_JOURNAL : Basis.NONE);
   }
 
   private IncarnationView statement(IncarnationState now) {
@@ -312,7 +336,7 @@ public final class KnownIncarnations implements IncarnationKeeper {
   }
 
   private IncarnationState born(UUID now, long incarnation, long named, Incarnations others) {
-    return new IncarnationState(now, incarnation, named, others, false, log.isEmpty(), false);
+    return new IncarnationState(now, incarnation, named, others, false, log.isEmpty(), Basis.NONE);
   }
 
   private void become(IncarnationState next) {

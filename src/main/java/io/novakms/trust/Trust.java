@@ -144,11 +144,6 @@ public record Trust(
     return outcome == Outcome.RESTORED && debt.isEmpty();
   }
 
-  /** Returns whether this process has had a debt whose data was then replaced or given up. */
-  public boolean hasSettledLoss() {
-    return outcome != Outcome.OPEN && mayVouch();
-  }
-
   /** Returns the number of the present debt; 0 if there is none. */
   public long currentLoss() {
     return debt.isPresent() ? number : 0;

@@ -6,6 +6,13 @@ import java.util.Optional;
 
 /** Everything that can change whether a store is trusted. */
 public sealed interface TrustEvent {
+  /** Returns whether a debt that ends with this event ends by an operator's consent to the loss. */
+  default boolean isConsent() {
+    return this == Simple.LOSS_ACCEPTED
+        || this instanceof DamageAccepted
+        || this instanceof Restored;
+  }
+
   /** The node has read its data directory, and has not yet begun an incarnation in it. */
   record Read(Directory directory) implements TrustEvent {}
 

@@ -41,6 +41,14 @@ final class MembershipGraph {
     this.natives = new NativeMembers(peers.transport::kind);
     this.journals =
         new MemberJournals(node.members::current, peers.health::of, storage.trust::isLost);
+    catchUp.watch(journals::isDown);
+    storage.incarnations.watchRegistration(
+        atMs ->
+            node.members
+                .current()
+                .self()
+                .filter(own -> own.instance().registeredAt().toEpochMilli() <= atMs)
+                .isPresent());
     this.gossip = new MembershipGossip(processes.fence, known, natives, journals);
     this.context =
         new SyncContext(

@@ -29,10 +29,12 @@ final class RecordingKeeper implements IncarnationKeeper {
   public void begin(
       SecretHash secret,
       Optional<IncarnationMark> former,
-      boolean isWhole,
+      Ending ending,
       Function<IncarnationMark, CompletableFuture<Void>> journal) {
     this.former = former;
-    begun.add(former.map(IncarnationMark::incarnation).orElse(0L) + (isWhole ? " whole" : " cut"));
+    begun.add(
+        former.map(IncarnationMark::incarnation).orElse(0L)
+            + (ending == Ending.DOUBTFUL ? " cut" : " whole"));
     journal.apply(
         new IncarnationMark(
             incarnation, true, Map.of(JournaledNode.PEER, incarnation + 10), Fixtures.NOW_MS));

@@ -70,7 +70,7 @@ class ReleasedRecordsTest {
     IncarnationMark mark = read(frozen, data, "b", change -> {}).formerIncarnation().orElseThrow();
 
     assertThat(mark.isComplete()).isFalse();
-    assertThat(mark.isWhole()).isTrue();
+    assertThat(mark.basis()).isEqualTo(IncarnationMark.Basis.WHOLE_JOURNAL);
     assertThat(mark.known()).containsOnlyKeys(frozen.wallet("a"));
   }
 

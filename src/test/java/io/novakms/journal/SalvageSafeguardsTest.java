@@ -366,7 +366,14 @@ class SalvageSafeguardsTest extends ThreeValues {
     JournalSetup setup = Fixtures.setup(disk, Runnable::run, 1);
     Journal older = Journal.open(setup, Fixtures.wallet(9), TestGenerations.secret(0), any -> {});
     older.append(
-        new IncarnationMark(Fixtures.NOW_MS, false, Map.of(), Fixtures.NOW_MS, 77, true, false));
+        new IncarnationMark(
+            Fixtures.NOW_MS,
+            false,
+            Map.of(),
+            Fixtures.NOW_MS,
+            77,
+            true,
+            IncarnationMark.Basis.NONE));
     older.append(Fixtures.APP, Fixtures.value("salvaged", 1, "1"));
     older.close();
     start();

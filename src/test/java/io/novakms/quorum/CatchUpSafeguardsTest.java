@@ -4,6 +4,7 @@ import static io.novakms.registry.Structs.wallet;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.novakms.journal.FoundJournals;
+import io.novakms.journal.IncarnationMark.Basis;
 import io.novakms.journal.JournalPosition;
 import io.novakms.model.SecretHash;
 import io.novakms.model.Wallet;
@@ -51,6 +52,70 @@ class CatchUpSafeguardsTest {
     loseJournal();
 
     assertThat(catchUp.state(SECRET)).isEqualTo(new MemoryState(catchUp.own(), false, true));
+  }
+
+  @Test
+  void nodeWithConsentVotesOnceItHasMergedEveryRunningMemberButHasNotCaughtUp() {
+    startBeside(B, C, D, wallet(5));
+    catchUp.watch(wallet(5)::equals);
+    incarnations.relyOn(Basis.CONSENT, catchUp.incarnation());
+    merge(B, true);
+    merge(C, true);
+    assertThat(catchUp.isVoting()).isFalse();
+
+    merge(D, false);
+    catchUp.watch(_ -> false);
+
+    assertThat(catchUp.isVoting()).isTrue();
+    assertThat(catchUp.voting(OTHER).isCaughtUp()).isFalse();
+    assertThat(catchUp.state(SECRET).isCaughtUp()).isFalse();
+    assertThat(List.of(B, C, D, wallet(5))).filteredOn(catchUp::isGivenUp).containsOnly(wallet(5));
+  }
+
+  @Test
+  void nodeThatIsCutOffGivesUpNoMember() {
+    startBeside(B, C);
+    incarnations.relyOn(Basis.CONSENT, catchUp.incarnation());
+    catchUp.watch(_ -> true);
+    assertThat(catchUp.isVoting()).isFalse();
+
+    catchUp.watch(_ -> false);
+    merge(B, true);
+
+    assertThat(catchUp.isVoting()).isFalse();
+  }
+
+  @Test
+  void nodeWithoutConsentGivesUpNoMember() {
+    startBeside(B, C);
+    catchUp.watch(C::equals);
+
+    merge(B, true);
+
+    assertThat(catchUp.isVoting()).isFalse();
+  }
+
+  @Test
+  void lossThatAnEarlierProcessAcceptedWaivesNoMembersClaims() {
+    startBeside(B, C);
+    catchUp.watch(C::equals);
+    incarnations.relyOn(Basis.ACCEPTED_LOSS, catchUp.incarnation());
+
+    merge(B, true);
+
+    assertThat(catchUp.isVoting()).isTrue();
+    assertThat(catchUp.isGivenUp(C)).isFalse();
+  }
+
+  @Test
+  void debtorDoesNotVoteWhateverItsJournalSays() {
+    startBeside(B, C);
+    incarnations.relyOn(Basis.ORDERLY_STOP, catchUp.incarnation());
+    assertThat(catchUp.isVoting()).isTrue();
+
+    loseJournal();
+
+    assertThat(catchUp.isVoting()).isFalse();
   }
 
   @Test

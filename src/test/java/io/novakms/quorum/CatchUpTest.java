@@ -4,6 +4,7 @@ import static io.novakms.testing.Members.wallet;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.novakms.journal.IncarnationKeeper.Ending;
 import io.novakms.journal.IncarnationLog;
 import io.novakms.journal.IncarnationMark;
 import io.novakms.model.KmsException;
@@ -195,7 +196,7 @@ class CatchUpTest {
     }
 
     void readJournal() {
-      incarnations.begin(SECRET, Optional.of(former), true, new NoDisk()::append);
+      incarnations.begin(SECRET, Optional.of(former), Ending.SEALED, new NoDisk()::append);
     }
   }
 

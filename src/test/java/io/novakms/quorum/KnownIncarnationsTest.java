@@ -3,8 +3,10 @@ package io.novakms.quorum;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.novakms.journal.IncarnationKeeper.Ending;
 import io.novakms.journal.IncarnationLog;
 import io.novakms.journal.IncarnationMark;
+import io.novakms.journal.IncarnationMark.Basis;
 import io.novakms.model.KmsException;
 import io.novakms.model.KmsException.Kind;
 import io.novakms.model.SecretHash;
@@ -139,17 +141,40 @@ class KnownIncarnationsTest {
   @Test
   void anotherIncarnationBeginsWhereTheNodeWasAwayForTooLong() {
     time.advance(Duration.ofDays(1));
-    assertThat(afterwards(DAY, seventh, true).incarnation()).isEqualTo(7);
+    assertThat(afterwards(DAY, seventh, true).isComplete(7)).isTrue();
 
     time.advance(Duration.ofMillis(1));
-    assertThat(afterwards(DAY, seventh, true).incarnation()).isEqualTo(time.millis());
+    KnownIncarnations next = afterwards(DAY, seventh, true);
+    assertThat(next.incarnation()).isEqualTo(time.millis());
+  }
+
+  @Test
+  void incarnationContinuesAfterAnOrderlyStopOfAnyLengthButMustCatchUpAgain() {
+    time.advance(Duration.ofDays(400));
+
+    KnownIncarnations next = afterAnOrderlyStop(seventh, born);
+
+    assertThat(next.incarnation()).isEqualTo(7);
+    assertThat(next.hasCaughtUp()).isFalse();
+    assertThat(next.basis()).isEqualTo(Basis.ORDERLY_STOP);
+  }
+
+  @Test
+  void orderlyStopDoesNotCountIfTheNodeWasRegisteredAgainMeanwhile() {
+    time.advance(Duration.ofDays(2));
+
+    assertThat(afterAnOrderlyStop(seventh, born + 1).basis()).isEqualTo(Basis.WHOLE_JOURNAL);
+
+    IncarnationMark later = journal.reported();
+    time.advance(Duration.ofDays(2));
+    assertThat(afterAnOrderlyStop(later, born + 1).basis()).isEqualTo(Basis.WHOLE_JOURNAL);
   }
 
   @Test
   void anotherIncarnationBeginsWhereAMemberKnowsThatThisOneIsOver() {
     KnownIncarnations next = kept(DAY);
     next.learn(new IncarnationView(PEER, 5, Incarnations.NONE.with(SELF, 8)));
-    next.begin(SECRET, Optional.of(seventh), true, journal::append);
+    next.begin(SECRET, Optional.of(seventh), Ending.UNSEALED, journal::append);
     assertThat(next.incarnation()).isEqualTo(born);
 
     KnownIncarnations later = afterwards(DAY, seventh, true);
@@ -167,7 +192,7 @@ class KnownIncarnationsTest {
     next.learn(new IncarnationView(PEER, 5, Incarnations.NONE.with(SELF, 8)));
     next.learn(new IncarnationView(OTHER, 5, Incarnations.NONE.with(SELF, 7)));
 
-    next.begin(SECRET, Optional.of(seventh), true, journal::append);
+    next.begin(SECRET, Optional.of(seventh), Ending.UNSEALED, journal::append);
 
     assertThat(next.incarnation()).isEqualTo(born);
     assertThat(next.hasCaughtUp()).isFalse();
@@ -179,7 +204,7 @@ class KnownIncarnationsTest {
     memory = new UUID(0, 2);
     assertThat(next.reported()).isEmpty();
 
-    next.begin(SECRET, Optional.of(journal.reported()), true, journal::append);
+    next.begin(SECRET, Optional.of(journal.reported()), Ending.UNSEALED, journal::append);
 
     assertThat(next.incarnation()).isGreaterThanOrEqualTo(born);
     assertThat(journal.reported().isComplete()).isFalse();
@@ -194,7 +219,7 @@ class KnownIncarnationsTest {
     assertThatThrownBy(next::durable).isInstanceOf(KmsException.class);
     assertThat(journal.reported).isEmpty();
 
-    next.begin(SECRET, Optional.empty(), true, journal::append);
+    next.begin(SECRET, Optional.empty(), Ending.UNSEALED, journal::append);
     assertThat(next.durable().known().of(PEER)).isEqualTo(5);
     assertThat(journal.reported().known()).containsEntry(PEER, 5L);
   }
@@ -217,7 +242,7 @@ class KnownIncarnationsTest {
   @Test
   void memoryThatBecameCompleteIsCompleteAfterARestart() {
     KnownIncarnations next = kept(DAY);
-    next.begin(SECRET, Optional.empty(), true, journal::append);
+    next.begin(SECRET, Optional.empty(), Ending.UNSEALED, journal::append);
     next.complete(born - 1);
     assertThat(journal.reported().isComplete()).isFalse();
 
@@ -299,7 +324,7 @@ class KnownIncarnationsTest {
   void endedIncarnationIsNotContinuedByThisProcessOrTheNext() {
     KnownIncarnations next = kept(DAY);
     next.end();
-    next.begin(SECRET, Optional.of(seventh), true, journal::append);
+    next.begin(SECRET, Optional.of(seventh), Ending.UNSEALED, journal::append);
     assertThat(next.hasCaughtUp()).isFalse();
     long ended = next.incarnation();
 
@@ -345,7 +370,7 @@ class KnownIncarnationsTest {
   }
 
   @Test
-  void journalFromTheFarFutureContinuesNoIncarnation() {
+  void journalFromTheFarFutureMustCatchUpAgain() {
     IncarnationMark ahead =
         new IncarnationMark(7, true, Map.of(), born + Duration.ofDays(2).toMillis());
 
@@ -356,13 +381,44 @@ class KnownIncarnationsTest {
   @Test
   void nodeStaysWholeOverALongDowntimeOnlyWithAnUncutJournalThatWasWhole() {
     IncarnationMark behind = new IncarnationMark(7, false, Map.of(), born);
-    IncarnationMark restarted = new IncarnationMark(7, false, Map.of(), born, 0, false, true);
+    IncarnationMark restarted =
+        new IncarnationMark(7, false, Map.of(), born, 0, false, Basis.WHOLE_JOURNAL);
     time.advance(Duration.ofDays(2));
 
-    assertThat(afterwards(DAY, seventh, true).staysWhole()).isTrue();
-    assertThat(afterwards(DAY, restarted, true).staysWhole()).isTrue();
-    assertThat(afterwards(DAY, seventh, false).staysWhole()).isFalse();
-    assertThat(afterwards(DAY, behind, true).staysWhole()).isFalse();
+    assertThat(afterwards(DAY, seventh, true).basis()).isEqualTo(Basis.WHOLE_JOURNAL);
+    assertThat(afterwards(DAY, restarted, true).basis()).isEqualTo(Basis.WHOLE_JOURNAL);
+    assertThat(afterwards(DAY, seventh, false).basis()).isEqualTo(Basis.NONE);
+    assertThat(afterwards(DAY, behind, true).basis()).isEqualTo(Basis.NONE);
+  }
+
+  @Test
+  void consentLastsAsLongAsItsIncarnation() {
+    KnownIncarnations next = afterwards(DAY, new IncarnationMark(7, false, Map.of(), born), true);
+    next.relyOn(Basis.CONSENT, 6);
+    assertThat(next.basis()).isEqualTo(Basis.NONE);
+
+    next.relyOn(Basis.CONSENT, 7);
+
+    IncarnationMark stored = journal.reported();
+    assertThat(afterwards(DAY, stored, true).basis()).isEqualTo(Basis.CONSENT);
+    assertThat(afterwards(DAY, stored, false).basis()).isEqualTo(Basis.NONE);
+    assertThat(afterwards(Optional.empty(), stored, true).basis()).isEqualTo(Basis.NONE);
+    time.advance(Duration.ofDays(2));
+    assertThat(afterAnOrderlyStop(stored, born).basis()).isEqualTo(Basis.CONSENT);
+    assertThat(afterwards(DAY, stored, true).basis()).isEqualTo(Basis.NONE);
+    next.end();
+    assertThat(next.basis()).isEqualTo(Basis.NONE);
+  }
+
+  @Test
+  void consentBeforeTheJournalIsReadDoesNotApplyToIt() {
+    KnownIncarnations next = kept(DAY);
+    next.relyOn(Basis.CONSENT, next.incarnation());
+    assertThat(next.basis()).isEqualTo(Basis.NONE);
+
+    next.begin(SECRET, Optional.of(seventh), Ending.DOUBTFUL, journal::append);
+
+    assertThat(next.basis()).isEqualTo(Basis.NONE);
   }
 
   private static Incarnations known(long self, long peer) {
@@ -378,7 +434,15 @@ class KnownIncarnationsTest {
   private KnownIncarnations afterwards(
       Optional<Duration> longestAway, IncarnationMark former, boolean isWhole) {
     KnownIncarnations next = kept(longestAway);
-    next.begin(SECRET, Optional.of(former), isWhole, journal::append);
+    next.begin(
+        SECRET, Optional.of(former), isWhole ? Ending.UNSEALED : Ending.DOUBTFUL, journal::append);
+    return next;
+  }
+
+  private KnownIncarnations afterAnOrderlyStop(IncarnationMark former, long registeredAtMs) {
+    KnownIncarnations next = kept(DAY);
+    next.watchRegistration(atMs -> registeredAtMs <= atMs);
+    next.begin(SECRET, Optional.of(former), Ending.SEALED, journal::append);
     return next;
   }
 

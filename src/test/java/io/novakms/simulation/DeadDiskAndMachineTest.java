@@ -204,12 +204,6 @@ class DeadDiskAndMachineTest {
   private void assertWritesResumeWith(int saved, int latest) {
     cluster.pass(LEASE);
     DataCalls.ok(cluster.put(healthy, "new", "a", false));
-    if (!dead.isRunning() && cluster.members().contains(dead)) {
-      // The restarted member can't copy the promises of the dead one.
-      assertThat(cluster.put(healthy, "early lock", "a", true).status()).isEqualTo(503);
-      cluster.remove(dead);
-      cluster.pass(LEASE);
-    }
     DataCalls.ok(cluster.put(healthy, "lock", "a", true));
     assertThat(List.of("everywhere", "saved", "latest"))
         .map(key -> cluster.get(healthy, key, true).status())

@@ -98,12 +98,115 @@ class WholeJournalTest {
     assertThat(cluster.get(b, "last", false).status()).isEqualTo(503);
   }
 
+  @Test
+  void membersCountAfterAnOrderlyStopThatOutlastsTheRetention() {
+    stopForLong(a, b, c);
+
+    open(a, b);
+
+    assertServed();
+  }
+
+  @Test
+  void oldImageOfARunningMachineDoesNotVote() {
+    Machine image = a.copy(9);
+    stopForLong(b);
+    ok(cluster.put(c, "late", "v", false));
+    List.of(a, c).forEach(Machine::kill);
+    a.restoreFrom(image);
+
+    open(a, b);
+    pass(2 * TICK_SECONDS);
+
+    assertThat(cluster.get(b, "late", false).status()).isEqualTo(503);
+  }
+
+  @Test
+  void lastMemberToReturnFromALongStopKeepsItsJournal() {
+    stopForLong(a, b, c);
+    open(a, b);
+    pass(2 * TICK_SECONDS);
+
+    open(c);
+    pass(4 * TICK_SECONDS);
+
+    assertThat(c.disk().files()).noneMatch(name -> name.startsWith("former-"));
+    assertThat(cluster.isSettled()).isTrue();
+  }
+
+  @Test
+  void restoreIsRememberedAcrossRestarts() {
+    BackupCalls.Backup backup = operator.backUp(a);
+    cluster.machines().forEach(Machine::kill);
+    for (Machine node : List.of(a, b)) {
+      node.disk().removeAll();
+      node.start();
+    }
+    pass(60);
+    assertThat(operator.restore(a, backup)).isTrue();
+    assertServed();
+    ok(cluster.put(a, "claimed", "v", true));
+
+    List.of(a, b).forEach(Machine::cutPower);
+    open(a, b);
+
+    assertServed();
+  }
+
+  @Test
+  void consentIsRememberedEvenIfTheNodeHadReachedNoMemberYet() {
+    List.of(a, c).forEach(Machine::kill);
+    loseDisk(b);
+    operator.lost(b, "self");
+    b.cutPower();
+
+    open(a, b);
+
+    assertServed();
+  }
+
+  /** B and C held a value that A lacks. The consent at B must not make anyone forget it. */
+  @Test
+  void memberThatWasGivenUpStillBringsItsValuesBack() {
+    cluster.isolate(List.of(a));
+    ok(cluster.put(b, "late", "v", false));
+    c.kill();
+    b.kill();
+    cluster.reconnect();
+    loseDisk(b);
+    operator.lost(b, "self");
+    assertServed();
+    ok(cluster.put(b, "claimed", "v", true));
+    assertThat(operator.backUp(a).missing()).isPresent();
+    pass(RETENTION_SECONDS + 60);
+
+    open(c);
+    pass(4 * TICK_SECONDS);
+
+    ok(cluster.get(a, "late", false));
+  }
+
+  private void stopForLong(Machine... nodes) {
+    List.of(nodes).forEach(node -> node.stop(() -> {}));
+    pass(RETENTION_SECONDS + 60);
+  }
+
+  private void loseDisk(Machine node) {
+    if (node.isRunning()) {
+      node.kill();
+    }
+    node.disk().removeAll();
+    node.start();
+    pass(4 * TICK_SECONDS);
+  }
+
   private void assertServed() {
     pass(2 * TICK_SECONDS);
     for (Machine node : List.of(a, b)) {
       ok(cluster.put(node, "plain", "v", false));
       ok(cluster.get(node, "old", false));
       assertThat(cluster.get(node, "never", false).status()).isEqualTo(404);
+      assertThat(cluster.getOwn(node, "never").status()).isEqualTo(404);
     }
   }
 

@@ -83,6 +83,12 @@ record ModelCluster(
     ModelNode old = ModelNode.first(number, number < nodes.size());
     ModelNode hit = node.beforeAccident();
     next.accept("unmount", hit.restart(List.of(), generation));
+    if (node.hasWrite()) {
+      next.accept("zeroed tail", hit.restartWithoutTheWrite());
+    }
+    if (node.trust().outcome() != Trust.Outcome.OPEN) {
+      next.accept("restart after a debt", node.restart(node.disk(), generation));
+    }
     if (old.wallet().equals(node.wallet())) {
       next.accept("old copy", hit.restart(old.disk(), generation));
       next.accept("foreign copy", hit.restart(ModelNode.first(9, true).disk(), generation));

@@ -133,7 +133,13 @@ record ModelNode(
                 Found::wallet,
                 found ->
                     new IncarnationMark(
-                        found.position().incarnation(), false, Map.of(), 0, 1, false, false),
+                        found.position().incarnation(),
+                        false,
+                        Map.of(),
+                        0,
+                        1,
+                        false,
+                        IncarnationMark.Basis.NONE),
                 (earlier, later) -> later));
   }
 
@@ -147,6 +153,17 @@ record ModelNode(
     files.removeIf(log -> log.found().position().generation() == generation);
     files.add(new Log(inUse().found(), false, false, true));
     return restart(files, generation);
+  }
+
+  /** Restarts with a journal whose last batch is zeroed, and so looks like an unfinished write. */
+  ModelNode restartWithoutTheWrite() {
+    JournalPosition at = position();
+    Log last = inUse();
+    JournalPosition cut = new JournalPosition(at.incarnation(), at.generation(), at.segment(), 0);
+    Found found = new Found(wallet(), cut, last.found().isRewritten());
+    List<Log> files = new ArrayList<>(disk);
+    files.set(disk.size() - 1, new Log(found, last.isMarked(), false, last.followsDamage()));
+    return restart(files, at.generation());
   }
 
   boolean hasBegunJournal() {

@@ -367,7 +367,8 @@ class TrustTest {
   }
 
   private static TrustEvent readAfterDamage(boolean isSalvage) {
-    IncarnationMark mark = new IncarnationMark(NOW, false, Map.of(), NOW, 77, isSalvage, false);
+    IncarnationMark mark =
+        new IncarnationMark(NOW, false, Map.of(), NOW, 77, isSalvage, IncarnationMark.Basis.NONE);
     FoundJournals found =
         new FoundJournals(Reading.COMPLETE, 0, List.of(TEMPORARY), Map.of(SELF, mark));
     return new TrustEvent.Read(new Directory(found, Set.of(), NOW));

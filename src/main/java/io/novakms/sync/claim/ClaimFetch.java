@@ -143,7 +143,7 @@ final class ClaimFetch {
       } else if (!answers || context.transport().kind(peer) != PeerKind.OURS) {
         // It may answer in a moment.
         again();
-      } else if (awaitsRecords && context.catchUp().caughtUpView(secret.hash()).isEmpty()) {
+      } else if (awaitsRecords && !context.catchUp().voting(secret.hash()).isCaughtUp()) {
         // Nothing is lost by waiting, because a node answers no claim before it has caught up.
         again();
       } else {

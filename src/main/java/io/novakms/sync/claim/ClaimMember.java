@@ -118,7 +118,7 @@ final class ClaimMember {
   /** Returns whether this member answers claims: of ledgers and key records, or of apps' keys. */
   boolean takesPart(VerifiedSecret secret, boolean isLedger) {
     boolean hasClaims = isLedger ? recovery.hasClaimsOfLedgers() : recovery.state().isCaughtUp();
-    return hasClaims && records.caughtUpView(secret.hash()).isPresent();
+    return hasClaims && records.voting(secret.hash()).isCaughtUp();
   }
 
   private ClaimResponse promise(RecordsUnderSecret stored, ClaimRequest request) {

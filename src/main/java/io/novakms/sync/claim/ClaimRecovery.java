@@ -32,6 +32,7 @@ final class ClaimRecovery {
   private final Ticker ticker;
   private final Duration lease;
   private final long forgottenUntilMs;
+  private final long forgottenUntilNanos;
 
   // Guarded by the lock of this object.
   private final Map<Wallet, Long> left = new HashMap<>();
@@ -64,6 +65,7 @@ final class ClaimRecovery {
     this.ticker = ticker;
     this.lease = lease;
     this.forgottenUntilMs = clock.millis() + ahead.toMillis();
+    this.forgottenUntilNanos = ticker.nanos() + ahead.toNanos();
   }
 
   /** The members now; for each tick. */
@@ -165,7 +167,11 @@ final class ClaimRecovery {
       isCaughtUp =
           others.stream().allMatch(one -> merged.contains(one) || records.isLost(Set.of(one)));
     } else {
-      others.stream().filter(one -> records.isLost(Set.of(one))).forEach(recovery::lost);
+      // A member that was given up may still run, and rely on a promise that this one forgot.
+      boolean haveBallotsEnded = ticker.nanos() - forgottenUntilNanos > 0;
+      others.stream()
+          .filter(one -> records.isLost(Set.of(one)) || haveBallotsEnded && records.isGivenUp(one))
+          .forEach(recovery::lost);
       isCaughtUp =
           records.isFirst()
               || recovery.waitingFor(incarnations.own(), others).isEmpty()

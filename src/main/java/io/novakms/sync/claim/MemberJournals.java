@@ -64,7 +64,7 @@ public final class MemberJournals {
   }
 
   /** Returns whether the latest probe of {@code member} got no status. */
-  boolean isDown(Wallet member) {
+  public boolean isDown(Wallet member) {
     return lastProbe.apply(member).filter(probe -> probe.status().isEmpty()).isPresent();
   }
 

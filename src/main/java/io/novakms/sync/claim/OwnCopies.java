@@ -6,7 +6,6 @@ import io.novakms.message.RecordStamp;
 import io.novakms.model.AppId;
 import io.novakms.model.KmsException;
 import io.novakms.model.Wallet;
-import io.novakms.quorum.CatchUp;
 import io.novakms.quorum.MemoryState;
 import io.novakms.secret.VerifiedSecret;
 import io.novakms.store.DataRecord;
@@ -74,22 +73,12 @@ public final class OwnCopies {
   public Standing standing(VerifiedSecret secret) {
     claims.know();
     boolean hasClaims = claims.recovery.state().isCaughtUp();
-    MemoryState records = claims.context.catchUp().state(secret.hash());
+    MemoryState records = claims.context.catchUp().voting(secret.hash());
     boolean counts =
-        records.isCaughtUp()
-            ? hasClaims || hasJournal && member.haveForgottenClaimsEnded()
-            : records.view().incarnation() > 0 && hasGivenUpWhatItLacks();
+        records.isCaughtUp() && (hasClaims || hasJournal && member.haveForgottenClaimsEnded());
     return new Standing(
         new MemoryState(records.view(), counts, records.isInDebt()),
         hasClaims && records.isCaughtUp());
-  }
-
-  /** An operator who accepts a loss gives up the writes that no running member has. */
-  private boolean hasGivenUpWhatItLacks() {
-    CatchUp catchUp = claims.context.catchUp();
-    return catchUp.trust().hasSettledLoss()
-        && member.haveForgottenClaimsEnded()
-        && catchUp.status().waitingFor().stream().allMatch(claims.journals::isDown);
   }
 
   /**

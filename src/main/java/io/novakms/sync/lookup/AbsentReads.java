@@ -14,6 +14,7 @@ import io.novakms.peer.PeerSet;
 import io.novakms.quorum.CatchUp;
 import io.novakms.quorum.IncarnationView;
 import io.novakms.quorum.Members;
+import io.novakms.quorum.MemoryState;
 import io.novakms.quorum.Quorum;
 import io.novakms.secret.VerifiedSecret;
 import io.novakms.store.DataRecord;
@@ -309,7 +310,10 @@ public final class AbsentReads {
     for (KeyLookup question : questions) {
       try {
         // Before the store is read: what lets this node catch up is in the store first.
-        Optional<IncarnationView> self = catchUp.caughtUpView(question.secret().hash());
+        Optional<IncarnationView> self =
+            Optional.of(catchUp.voting(question.secret().hash()))
+                .filter(MemoryState::isCaughtUp)
+                .map(MemoryState::view);
         RecordKey recordKey = question.recordKey();
         Optional<DataRecord> held =
             store.under(question.secret().hash()).get(recordKey.app(), recordKey.key());
@@ -321,7 +325,7 @@ public final class AbsentReads {
   }
 
   private UndecidedException undecided(KeyLookup question) {
-    boolean isCaughtUp = catchUp.caughtUpView(question.secret().hash()).isPresent();
+    boolean isCaughtUp = catchUp.voting(question.secret().hash()).isCaughtUp();
     String consent = claimed.awaitedConsent();
     synchronized (this) {
       return new UndecidedException(question.describe(isCaughtUp, catchUp.members()) + consent);

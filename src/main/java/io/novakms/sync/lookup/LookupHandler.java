@@ -45,7 +45,7 @@ public final class LookupHandler implements SyncHandler {
     LookupRequest asked = LookupRequest.of(request.inner(), request.caller());
     // The sender's incarnation first, then whether this node has caught up, then what it holds.
     catchUp.learn(asked.memory().view());
-    MemoryState memory = catchUp.durableState(request.secret().hash());
+    MemoryState memory = catchUp.durable(catchUp.voting(request.secret().hash()));
     RecordsUnderSecret stored = store.under(request.secret().hash());
     List<Change> found = new ArrayList<>();
     long weight = 0;

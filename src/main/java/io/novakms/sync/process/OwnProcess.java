@@ -255,7 +255,7 @@ public final class OwnProcess {
         position.map(trust::announced),
         trust.owesJournal() && trust.awaitsJournal(),
         trust.debtPhase(),
-        parts.incarnations().staysWhole(),
+        parts.incarnations().basis().isWhole(),
         trust.debt().isPresent() ? progress() : 0);
   }
 }

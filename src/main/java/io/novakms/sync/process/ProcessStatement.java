@@ -17,7 +17,7 @@ import tools.jackson.databind.node.ObjectNode;
  * @param isOwed whether the position is one that the sender owes. It then replaces any later one
  *     that the sender stated before it knew of its debt
  * @param phase the sender's {@link io.novakms.trust.Trust#debtPhase}
- * @param staysWhole see {@link io.novakms.quorum.KnownIncarnations#staysWhole}
+ * @param staysWhole see {@link io.novakms.journal.IncarnationMark.Basis#isWhole}
  * @param progress a number that changes while a debtor reads its journal or receives records; 0
  *     without a debt
  */
