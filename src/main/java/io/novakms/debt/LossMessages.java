@@ -13,7 +13,9 @@ final class LossMessages {
   private static final String NEWER =
       "The former journal alone would not end this, because it may lack writes made since. ";
   private static final String REMEDY =
-      ". If that is impossible, see 'The journal is lost' in docs/guide/recover.md";
+      ". If that is impossible, "
+          + LossRemedies.CONSENT
+          + ". See 'The journal is lost' in docs/guide/recover.md";
 
   private LossMessages() {}
 

@@ -87,8 +87,9 @@ public interface ClaimedKeys {
   Optional<DataRecord> read(VerifiedSecret secret, AppId app, String key);
 
   /**
-   * Returns the sentences to append to a 503's message if members have lost data, or need consent
-   * to read their journals; otherwise an empty text. Neither may end without an operator.
+   * Returns the sentences to append to a 503's message if members have lost data, need consent to
+   * read their journals, or wait for one that is down; otherwise an empty text. They name the
+   * command that ends the wait.
    */
   String awaitedConsent();
 }

@@ -37,6 +37,7 @@ public final class StatusGraph {
       SyncBean sync,
       PeerGraph peers,
       ProcessGraph processes,
+      MembershipGraph membership,
       ReplicationGraph replication,
       QuorumGraph quorum,
       BudgetGraph budgets,
@@ -44,6 +45,13 @@ public final class StatusGraph {
       KeyGraph keys,
       RemovalGraph removals,
       OpeningGraph opening) {
+    membership.journals.watch(
+        () ->
+            peers
+                .proofs
+                .secret()
+                .filter(now -> !quorum.keptClaims.takesPart(now, true))
+                .isPresent());
     this.observer =
         new NodeObserver(
             new NodeObserver.Self(

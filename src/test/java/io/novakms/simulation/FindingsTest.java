@@ -42,8 +42,7 @@ class FindingsTest {
     assertThat(only("journal_lost").summary()).endsWith("acknowledged values may be missing.");
     assertThat(only("journal_lost").nextStep())
         .startsWith("Mount the volume")
-        .contains("'The journal is lost'")
-        .doesNotContain("lost self");
+        .contains("'nova-kms node lost self'", "'The journal is lost'");
   }
 
   @Test

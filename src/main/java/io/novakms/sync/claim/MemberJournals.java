@@ -8,6 +8,7 @@ import io.novakms.peer.PeerDetails;
 import io.novakms.peer.PeerSet;
 import io.novakms.peer.PeerStatus;
 import io.novakms.peer.Probe;
+import io.novakms.peer.Service;
 import io.novakms.trust.LossRemedies;
 import java.util.List;
 import java.util.Optional;
@@ -17,6 +18,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
 
 /**
@@ -36,6 +38,8 @@ public final class MemberJournals {
   /** Remembered, so that a member that is down does not slow down a cluster without journals. */
   private final Set<Wallet> withoutJournal = ConcurrentHashMap.newKeySet();
 
+  private volatile BooleanSupplier isSelfBehind = () -> false;
+
   /** Creates the knowledge of a node that no member has answered yet. */
   public MemberJournals(
       Supplier<PeerSet> peers,
@@ -44,6 +48,11 @@ public final class MemberJournals {
     this.peers = peers;
     this.lastProbe = lastProbe;
     this.isSelfLost = isSelfLost;
+  }
+
+  /** Sets the test of whether this member lacks the records or promises that claims need. */
+  public void watch(BooleanSupplier test) {
+    isSelfBehind = test;
   }
 
   /** Returns true unless every other member has said that it keeps no journal. */
@@ -86,7 +95,52 @@ public final class MemberJournals {
                     + " read-older-journal --node "
                     + peer.url()
                     + "'")
-        .collect(Collectors.joining("", "", isAnyLost ? LOST + remedy() : ""));
+        .collect(Collectors.joining("", "", isAnyLost ? LOST + remedy() : awaitedMembers()));
+  }
+
+  /**
+   * Names the command for members that can't rely on their disks, and wait for one that is down.
+   */
+  private String awaitedMembers() {
+    PeerSet members = peers.get();
+    List<String> down =
+        members.wallets().stream().filter(this::isAway).sorted().map(Wallet::toString).toList();
+    if (down.isEmpty()) {
+      return "";
+    }
+    List<String> commands =
+        Stream.concat(
+                members.self().filter(_ -> isSelfBehind.getAsBoolean()).stream()
+                    .map(self -> self.instance().url()),
+                members.peers().stream().filter(this::isBehind).map(Peer::shownUrl))
+            .map(url -> "'nova-kms node lost " + String.join(" ", down) + " --node " + url + "'")
+            .toList();
+    return commands.isEmpty()
+        ? ""
+        : ". A restarted member needs the data of members that are down or closed. If this lasts, bring them back,"
+            + " which loses nothing. If they are gone, give up the writes that only they hold with "
+            + String.join(" and ", commands);
+  }
+
+  private boolean isAway(Wallet member) {
+    return lastProbe
+        .apply(member)
+        .filter(
+            probe ->
+                probe
+                    .status()
+                    .filter(now -> now.servesPeers() || now.details().isStarting())
+                    .isEmpty())
+        .isPresent();
+  }
+
+  private boolean isBehind(Peer peer) {
+    return lastProbe
+        .apply(peer.wallet())
+        .flatMap(Probe::status)
+        .filter(status -> status.servesPeers() && !status.details().hasDiskFault())
+        .filter(status -> !status.details().countsIn().contains(Service.PAYMENTS))
+        .isPresent();
   }
 
   private String remedy() {
