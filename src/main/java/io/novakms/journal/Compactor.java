@@ -1,8 +1,11 @@
 package io.novakms.journal;
 
+import io.novakms.store.Change;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.HashSet;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.ReentrantLock;
 
@@ -18,9 +21,11 @@ final class Compactor {
 
   private final SegmentFiles files;
   private final JournalWriter writer;
+  private final ClaimLog claims;
   private final ReentrantLock lock = new ReentrantLock();
 
   // All but the problem guarded by the lock.
+  private final Set<ClaimEntry.Name> carried = new HashSet<>();
   private Segment segment;
   private FrameReader reader;
   private long offset;
@@ -29,9 +34,10 @@ final class Compactor {
   private volatile long releasingNumber;
   private volatile JournalException problem;
 
-  Compactor(SegmentFiles files, JournalWriter writer) {
+  Compactor(SegmentFiles files, JournalWriter writer, ClaimLog claims) {
     this.files = files;
     this.writer = writer;
+    this.claims = claims;
   }
 
   /** Returns the number of the last segment that it has begun to release; 0 if there is none. */
@@ -85,7 +91,7 @@ final class Compactor {
 
   private boolean hasSegment(CurrentRecords current, long maxAgeMs) throws IOException {
     if (segment == null) {
-      long wasteful = writer.toClean(current.journalBytes());
+      long wasteful = writer.toClean(current.journalBytes() + claims.bytes());
       long number = wasteful != 0 ? wasteful : writer.retireAged(maxAgeMs);
       if (number == 0) {
         return false;
@@ -126,7 +132,20 @@ final class Compactor {
     segment
         .codec()
         .decode(frame, plaintext, EntryCodec::decodeAny)
-        .deliverTo(change -> current.ifCurrent(change.app(), change.record(), copy));
+        .deliverTo(
+            new JournalReader() {
+              @Override
+              public void stored(Change change) {
+                current.ifCurrent(change.app(), change.record(), copy);
+              }
+
+              @Override
+              public void claimed(ClaimEntry entry) {
+                if (!carried.contains(entry.name()) && claims.carry(entry)) {
+                  carried.add(entry.name());
+                }
+              }
+            });
   }
 
   private void release() throws IOException {
@@ -151,6 +170,7 @@ final class Compactor {
   private void closeSegment() throws IOException {
     Segment read = segment;
     segment = null;
+    carried.clear();
     if (read != null) {
       read.close();
     }

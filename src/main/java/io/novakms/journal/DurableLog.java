@@ -34,6 +34,7 @@ public final class DurableLog implements RecordLog, IncarnationLog {
   private final Supplier<Optional<String>> stall;
   private final AtomicLong refusals = new AtomicLong();
   private volatile Journal open;
+  private volatile Runnable opened = () -> {};
 
   private DurableLog(boolean isKept, Scheduler scheduler, Supplier<Optional<String>> stall) {
     this.stall = stall;
@@ -71,6 +72,21 @@ public final class DurableLog implements RecordLog, IncarnationLog {
   /** From now on, records go to {@code journal}, which holds all that the store does. */
   void open(Journal journal) {
     open = journal;
+    opened.run();
+  }
+
+  /** Runs {@code listener}, which must take no lock, whenever a journal has been opened. */
+  public void whenOpened(Runnable listener) {
+    opened = listener;
+  }
+
+  /**
+   * Returns the claim entries of the open journal.
+   *
+   * @throws KmsException UNAVAILABLE if a journal is kept, and none is open
+   */
+  public ClaimLog claims() {
+    return isKept ? journal().claims() : ClaimLog.NONE;
   }
 
   /** Returns how often the disk has refused a record, or has not confirmed one in time. */

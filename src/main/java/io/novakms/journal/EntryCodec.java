@@ -23,6 +23,9 @@ final class EntryCodec {
   /** The same layout, for a key record. Release 1.11.0 would ignore a lock, so it must refuse. */
   private static final byte KEY_RECORD_FORMAT = 2;
 
+  /** Another layout, for a {@link ClaimEntry}. Release 2.0.0 refuses it. */
+  private static final byte CLAIM_FORMAT = 3;
+
   private static final byte VALUE = 0;
   private static final byte TOMBSTONE = 1;
   private static final int CLOCK_ENTRY_BYTES = Wallet.BYTES + Long.BYTES;
@@ -41,7 +44,7 @@ final class EntryCodec {
   private static final DataRecord FORGOTTEN_COVER =
       DataRecord.tombstone("forgotten", VectorClock.EMPTY, 0);
 
-  /** The content of an entry: a record that was stored, or one that was forgotten. */
+  /** The content of an entry: a record that was stored or forgotten, or a change of the claims. */
   @FunctionalInterface
   interface Content {
     void deliverTo(JournalReader reader);
@@ -70,6 +73,21 @@ final class EntryCodec {
       return entry;
     }
     return covered(encodePlain(owner.get(), LEDGER_COVER), entry);
+  }
+
+  static byte[] encode(ClaimEntry entry) {
+    // Without a record, a tombstone carries the key.
+    DataRecord record =
+        entry.record().orElseGet(() -> DataRecord.tombstone(entry.key(), VectorClock.EMPTY, 0));
+    byte[] rest = encodePlain(entry.app(), record);
+    return ByteBuffer.allocate(3 + Integer.BYTES + entry.content().length + rest.length)
+        .put(CLAIM_FORMAT)
+        .put((byte) entry.kind().ordinal())
+        .put((byte) (entry.record().isPresent() ? 1 : 0))
+        .putInt(entry.content().length)
+        .put(entry.content())
+        .put(rest)
+        .array();
   }
 
   private static byte[] covered(byte[] cover, byte[] entry) {
@@ -116,6 +134,10 @@ final class EntryCodec {
   /** Reads any entry of a journal, and throws as {@link #decode} does. */
   static Content decodeAny(byte[] plaintext) {
     ByteBuffer buffer = ByteBuffer.wrap(plaintext);
+    if (buffer.remaining() > 3 + Integer.BYTES && plaintext[0] == CLAIM_FORMAT) {
+      ClaimEntry entry = decodeClaim(buffer.position(1));
+      return reader -> reader.claimed(entry);
+    }
     Change first = decodePlain(buffer);
     if (buffer.hasRemaining() && first.record().equals(FORGOTTEN_COVER)) {
       Change second = decodePlain(buffer);
@@ -125,6 +147,19 @@ final class EntryCodec {
     }
     Change change = uncovered(first, buffer);
     return reader -> reader.stored(change);
+  }
+
+  private static ClaimEntry decodeClaim(ByteBuffer buffer) {
+    ClaimEntry.Kind[] kinds = ClaimEntry.Kind.values();
+    int kind = Byte.toUnsignedInt(buffer.get());
+    int records = Byte.toUnsignedInt(buffer.get());
+    if (kind >= kinds.length || records > 1) {
+      throw new IllegalArgumentException("a claim entry of a later version");
+    }
+    byte[] content = take(buffer, buffer.getInt());
+    Change named = decodePlain(buffer);
+    Optional<DataRecord> record = Optional.of(named.record()).filter(_ -> records == 1);
+    return new ClaimEntry(kinds[kind], named.app(), named.record().key(), content, record);
   }
 
   private static Change uncovered(Change first, ByteBuffer buffer) {

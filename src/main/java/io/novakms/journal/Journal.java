@@ -39,6 +39,7 @@ public final class Journal {
   private final List<String> others;
   private final LoadedSegments loaded;
   private final JournalWriter writer;
+  private final ClaimLog claims;
   private final Compactor compactor;
   private final SegmentFiles files;
   private final AtomicReference<Closeable> diskLock;
@@ -46,7 +47,12 @@ public final class Journal {
   private volatile Optional<JournalException> decay = Optional.empty();
   private volatile UnaryOperator<IncarnationMark> damage = UnaryOperator.identity();
 
-  private Journal(JournalSetup setup, SegmentFiles files, Closeable diskLock, LoadedSegments loaded)
+  private Journal(
+      JournalSetup setup,
+      SegmentFiles files,
+      Closeable diskLock,
+      LoadedSegments loaded,
+      LoadedClaims claimed)
       throws IOException {
     this.others = files.underOtherSecrets();
     this.loaded = loaded;
@@ -54,7 +60,12 @@ public final class Journal {
     this.diskLock = new AtomicReference<>(diskLock);
     this.isRewritten = loaded.isRewritten();
     this.writer = new JournalWriter(setup, files, loaded, this::letGo);
-    this.compactor = new Compactor(files, writer);
+    this.claims =
+        new ClaimLog(
+            claimed,
+            (entry, maintenance) ->
+                writer.append(FrameKind.ENTRY, EntryCodec.encode(entry), maintenance).copy());
+    this.compactor = new Compactor(files, writer, claims);
   }
 
   /**
@@ -91,7 +102,9 @@ public final class Journal {
    */
   static Journal open(JournalSetup setup, SegmentFiles files, Closeable lock, JournalReader records)
       throws IOException {
-    Journal journal = new Journal(setup, files, lock, new JournalLoader(files).load(records));
+    LoadedClaims claimed = new LoadedClaims(records);
+    LoadedSegments loaded = new JournalLoader(files).load(claimed);
+    Journal journal = new Journal(setup, files, lock, loaded, claimed);
     journal.writer.begin();
     return journal;
   }
@@ -138,6 +151,11 @@ public final class Journal {
   public CompletableFuture<Void> append(IncarnationMark incarnation) {
     byte[] mark = damage.apply(incarnation).encoded();
     return writer.append(FrameKind.INCARNATION, mark, true).copy();
+  }
+
+  /** Returns the claim entries of this journal. */
+  public ClaimLog claims() {
+    return claims;
   }
 
   /** Lets {@code addition} add the debt of a damaged journal to all further incarnations. */

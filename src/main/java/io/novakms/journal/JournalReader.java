@@ -24,4 +24,7 @@ public interface JournalReader {
 
   /** Receives a record that the journal's writer forgot. */
   default void forgot(Forgotten record) {}
+
+  /** Receives a change of the writer's claims. They mean nothing to another wallet. */
+  default void claimed(ClaimEntry entry) {}
 }

@@ -207,6 +207,14 @@ public final class NodeJournal {
     return state.latest().flatMap(JournalOpening::damage).map(Throwable::getMessage);
   }
 
+  /** Returns whether the attempt to open the journal has ended, and left it unused. */
+  public boolean isUnusable() {
+    return state
+        .latest()
+        .filter(opening -> opening.done().isDone() && opening.journal().filter(log::isOf).isEmpty())
+        .isPresent();
+  }
+
   /** Returns how many files of damaged journals are still set aside. Does no I/O. */
   public int damagedFiles() {
     return maintenance.damagedFiles();
@@ -447,6 +455,7 @@ public final class NodeJournal {
     }
     history = history.completeIn(epoch);
     try {
+      used.get().claims().end();
       incarnations.leave(used.get()::append);
     } catch (KmsException e) {
       LOG.log(

@@ -17,8 +17,7 @@ import tools.jackson.databind.JsonNode;
  * @param envelope the body as it was sent, which {@code signature} is over
  * @param inner the decrypted body
  * @param signature the header {@code x-sync-signature}
- * @param memory reserves memory for a long answer, of so many bytes at most, until it is sent;
- *     throws a {@link KmsException} of kind UNAVAILABLE where there is none now
+ * @param resources what the answer may reserve
  */
 public record SyncRequest(
     VerifiedSecret secret,
@@ -27,7 +26,20 @@ public record SyncRequest(
     JsonNode envelope,
     JsonNode inner,
     Optional<String> signature,
-    LongConsumer memory) {
+    Resources resources) {
+  /** What an answer reserves until it is sent. Throws a {@link KmsException} if there is none. */
+  @FunctionalInterface
+  public interface Resources extends LongConsumer {
+    /** Reserves memory for a long answer of at most {@code bytes}. */
+    @Override
+    void accept(long bytes);
+
+    /**
+     * Reserves the request's thread while a vote waits long for the disk, if threads are limited.
+     */
+    default void reserveWaitForVote() {}
+  }
+
   /**
    * Returns the protocol number that the request states; none if its sender is native or outdated.
    */

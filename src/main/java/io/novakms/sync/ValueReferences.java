@@ -91,7 +91,7 @@ public final class ValueReferences extends AmendingTransport {
   public SyncHandler around(SyncHandler handler) {
     return request -> {
       JsonNode body = request.inner();
-      if (!receive(request.caller(), body, body, request.memory()).isEmpty()) {
+      if (!receive(request.caller(), body, body, request.resources()).isEmpty()) {
         return JsonNodeFactory.instance.objectNode().put("status", MISSING);
       }
       ObjectNode response = handler.answer(request);

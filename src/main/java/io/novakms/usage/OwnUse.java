@@ -39,7 +39,7 @@ public final class OwnUse implements SyncHandler {
         read(request.secret(), app)
             .orElseThrow(() -> new KmsException(Kind.UNAVAILABLE, "this node has not caught up"))
             .toJson();
-    request.memory().accept(response.toString().length());
+    request.resources().accept(response.toString().length());
     return response;
   }
 

@@ -1,6 +1,7 @@
 package io.novakms.wiring;
 
 import io.novakms.config.KmsConfig;
+import io.novakms.journal.NodeJournal;
 import io.novakms.message.ReadRequest;
 import io.novakms.model.WriteConcern;
 import io.novakms.store.DataStore;
@@ -19,6 +20,7 @@ import io.novakms.sync.read.ReadParts;
 import jakarta.enterprise.inject.Produces;
 import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
+import java.util.function.Predicate;
 
 /**
  * The parts of a node that need a majority: writes, reads of absent keys, and membership changes.
@@ -39,6 +41,7 @@ final class QuorumGraph {
       LocalGraph node,
       StorageGraph storage,
       PeerGraph peers,
+      ProcessGraph processes,
       MembershipGraph membership,
       ReplicationGraph replication) {
     KmsConfig.Writes settings = node.config.writes();
@@ -55,7 +58,8 @@ final class QuorumGraph {
             membership.natives,
             membership.journals,
             store.clock(),
-            node.world.random());
+            node.world.random(),
+            durability(node, storage, peers, processes));
     this.keptClaims = new Claims(context, store, replication.intake, push, around, node.config);
     this.claimed = new ClaimedWrites(keptClaims, decided, node.files.hasDirectory(), settings);
     this.claims = claimed;
@@ -86,6 +90,24 @@ final class QuorumGraph {
     return node.config.writes().concern().compareTo(WriteConcern.MAJORITY) >= 0
         && peers.kinds.below(node.members.current(), ReadRequest.SINCE_PROTOCOL).isEmpty()
         && claims.unable().isEmpty();
+  }
+
+  /** An enclave journals no claims, because its host can present an old journal. */
+  private static Claims.Durability durability(
+      LocalGraph node, StorageGraph storage, PeerGraph peers, ProcessGraph processes) {
+    if (storage.journal.isEmpty() || node.config.inEnclave()) {
+      return Claims.Durability.none(node.scheduler);
+    }
+    NodeJournal journal = storage.journal.orElseThrow();
+    Predicate<Boolean> mayWrite =
+        hasEntries -> {
+          if (hasEntries) {
+            peers.kinds.assumeAllStated(Claims.JOURNAL_SINCE_PROTOCOL);
+          }
+          return peers.kinds.haveAllStated(node.members.current(), Claims.JOURNAL_SINCE_PROTOCOL);
+        };
+    return new Claims.Durability(
+        storage.log, mayWrite, processes.fence::isIntroduced, journal::isUnusable);
   }
 
   private static AbsentReads newAbsentReads(

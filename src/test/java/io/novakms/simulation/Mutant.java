@@ -202,8 +202,8 @@ record Mutant(String name, List<Edit> edits) {
         new Mutant(
             "a member that restarted takes over no proposal",
             CLAIM + "ClaimMemory.java",
-            "isLater ? accepted : kept.accepted(),",
-            "kept.accepted(),"),
+            "isLater ? accepting(proposal, true) : this",
+            "this"),
         new Mutant(
             "a member that restarted asks nobody before it takes part",
             CLAIM + "ClaimRecovery.java",

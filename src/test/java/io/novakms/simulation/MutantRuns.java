@@ -55,6 +55,7 @@ public final class MutantRuns {
         new Group(AccidentMutants.all(), AccidentMutants.class),
         new Group(RecoveryMutants.all(), RecoveryMutants.class),
         new Group(Mutant.ofClaims(), RegisterSearch.class),
+        new Group(ClaimJournalMutants.all(), ClaimJournalMutants.class),
         new Group(Mutant.ofHandovers(), HandoverSearch.class),
         new Group(MembershipMutants.all(), MembershipMutants.class),
         new Group(HostileMutants.all(), HostileMutants.class),

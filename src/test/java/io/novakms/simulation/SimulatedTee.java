@@ -38,7 +38,7 @@ final class SimulatedTee implements Tee {
   private final Optional<SealedSecrets> secrets;
   private Optional<CapsuleAttestation> attestation = Optional.empty();
   private boolean hasRealEnvelopes;
-  private boolean isOutdated;
+  private Optional<String> statedNumber = Optional.empty();
 
   /** A TEE that holds {@code keys}; {@code crypto} signs, and draws nonces. */
   SimulatedTee(TeeKeys keys, CryptoProviders crypto) {
@@ -67,7 +67,13 @@ final class SimulatedTee implements Tee {
 
   /** The same for a node that states no protocol number, as releases before 2.0.0. */
   SimulatedTee outdated() {
-    isOutdated = true;
+    statedNumber = Optional.of("");
+    return this;
+  }
+
+  /** The same for a node that states the protocol {@code number}. */
+  SimulatedTee stating(int number) {
+    statedNumber = Optional.of(",\"protocol_number\":" + number);
     return this;
   }
 
@@ -110,7 +116,10 @@ final class SimulatedTee implements Tee {
 
   @Override
   public EncryptedPayload encrypt(TeePublicKey receiver, String message) {
-    String plaintext = isOutdated ? message.replaceAll(",\"protocol_number\":[0-9]+", "") : message;
+    String plaintext =
+        statedNumber
+            .map(field -> message.replaceAll(",\"protocol_number\":[0-9]+", field))
+            .orElse(message);
     if (hasRealEnvelopes || plaintext.contains(OPENING)) {
       return real.encrypt(receiver, plaintext);
     }

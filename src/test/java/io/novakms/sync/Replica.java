@@ -406,7 +406,7 @@ public final class Replica implements FakeNetwork.Host {
                 envelope,
                 inner,
                 Optional.of(mac.sign(envelope)),
-                responseMemory));
+                responseMemory::accept));
   }
 
   private final class ReplicaWorld extends OfflineWorld {

@@ -67,7 +67,7 @@ public class SyncResource {
   /** The requests that are answered in the grace period. */
   private static final Set<String> IN_GRACE = Set.of(OutageReport.TYPE, ReadRequest.TYPE);
 
-  /** The requests whose responses wait for this node's journal. */
+  /** The requests whose responses always wait for this node's journal. */
   private static final Set<String> STORING = Set.of(DeltaRequest.TYPE, RepairRequest.TYPE);
 
   private final RequestGuard guard;
@@ -112,12 +112,24 @@ public class SyncResource {
                 request.envelope(),
                 request.body(),
                 request.header(SIGNATURE),
-                request::reserveAnswer));
+                new Reserved(request)));
     if (type.equals(MasterSecretRequest.TYPE)
         && MasterSecretResponse.of(answer).sealed() instanceof SealedSecret) {
       request.audit().detail("protected by P-384 alone");
     }
     return answer;
+  }
+
+  private record Reserved(AuthenticatedRequest<Peer> request) implements SyncRequest.Resources {
+    @Override
+    public void accept(long bytes) {
+      request.reserveAnswer(bytes);
+    }
+
+    @Override
+    public void reserveWaitForVote() {
+      request.reserveWaitForVote();
+    }
   }
 
   /** Changes and reads are audited where an app made them; here, which peer asks for what. */

@@ -112,6 +112,11 @@ public final class AuthenticatedRequest<C> {
     place.take();
   }
 
+  /** As {@link #reserveWait}, for a member's claim, which must not displace its pushes. */
+  public void reserveWaitForVote() {
+    place.takeForVote();
+  }
+
   /** Returns the refusal of this request; see {@link MemoryBudget.Reservation#overload}. */
   public RuntimeException overload(String why, Duration retryAfter) {
     return request.memory().overload(why, retryAfter);

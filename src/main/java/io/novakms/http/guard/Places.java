@@ -87,6 +87,15 @@ final class Places {
     }
   }
 
+  /** As {@link #take}, but only if more than half of the places are free, and without waiting. */
+  synchronized boolean takeIfMostAreFree(Object owner) {
+    boolean areFree = taken < limits.all() / 2;
+    if (areFree) {
+      add(owner, 1);
+    }
+    return areFree;
+  }
+
   /** Gives a place back, and admits the queued calls that may have one now. */
   void release(Object owner) {
     List<Queued> admitted = new ArrayList<>();

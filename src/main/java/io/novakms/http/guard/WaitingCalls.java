@@ -69,10 +69,10 @@ public class WaitingCalls {
   }
 
   /** The place that one request takes if it has to wait. Used by the request's thread. */
-  public static final class Place implements AutoCloseable {
-    private final Places places;
+  public final class Place implements AutoCloseable {
     private final Object owner;
     private final Supplier<KmsException> refusal;
+    private Places places;
     private boolean isTaken;
 
     private Place(Places places, Object owner, Supplier<KmsException> refusal) {
@@ -87,6 +87,16 @@ public class WaitingCalls {
       if (!isTaken) {
         throw refusal.get();
       }
+    }
+
+    /**
+     * As {@link #take}, for a member's vote on a claim. A member can have more votes than pushes in
+     * flight, so the votes leave half of the members' places, and then share those of the apps.
+     */
+    void takeForVote() {
+      isTaken = isTaken || places.takeIfMostAreFree(owner);
+      places = isTaken ? places : ofApps;
+      take();
     }
 
     @Override

@@ -47,6 +47,7 @@ final class ClaimFetch {
   private final ClaimMember member;
   private final ClaimMemory memory;
   private final ClaimRecovery recovery;
+  private final ClaimJournal journal;
   private final KnownIncarnations incarnations;
   private final Function<Wallet, Optional<Probe>> lastProbe;
   private final Set<Wallet> asked = ConcurrentHashMap.newKeySet();
@@ -59,12 +60,14 @@ final class ClaimFetch {
       ClaimMember member,
       ClaimMemory memory,
       ClaimRecovery recovery,
+      ClaimJournal journal,
       KnownIncarnations incarnations,
       Function<Wallet, Optional<Probe>> lastProbe) {
     this.context = context;
     this.member = member;
     this.memory = memory;
     this.recovery = recovery;
+    this.journal = journal;
     this.incarnations = incarnations;
     this.lastProbe = lastProbe;
   }
@@ -79,9 +82,10 @@ final class ClaimFetch {
     }
   }
 
-  /** Merges all claims of {@code peer}, once. The future fails if a request does. */
+  /** Merges and journals all claims of {@code peer}, once. The future fails if a step does. */
   CompletableFuture<Void> copy(VerifiedSecret secret, Peer peer) {
-    return copy(secret, peer, Optional.empty(), 0);
+    return copy(secret, peer, Optional.empty(), 0)
+        .thenComposeAsync(_ -> memory.writer.durable(), context.scheduler());
   }
 
   private CompletableFuture<Void> copy(
@@ -96,7 +100,7 @@ final class ClaimFetch {
             json -> {
               ClaimPageResponse page = ClaimPageResponse.of(json, peer.wallet());
               incarnations.learn(page.memory().view());
-              Optional<RecordKey> last = merge(secret, peer, page);
+              Optional<RecordKey> last = merge(secret, peer, page, false);
               return page.more() && last.isPresent()
                   ? copy(secret, peer, last, taken + page.claims().size())
                   : CompletableFuture.completedFuture(null);
@@ -104,17 +108,24 @@ final class ClaimFetch {
             context.scheduler());
   }
 
-  /** Merges one page, and returns its last key. */
-  private Optional<RecordKey> merge(VerifiedSecret secret, Peer peer, ClaimPageResponse page) {
+  /**
+   * Merges one page, and returns its last key.
+   *
+   * @param isRestored whether a key stays untouched unless the page has something later. A merge
+   *     would keep reads from counting this member for its record
+   */
+  private Optional<RecordKey> merge(
+      VerifiedSecret secret, Peer peer, ClaimPageResponse page, boolean isRestored) {
     Optional<RecordKey> last = Optional.empty();
     // The records first: what was decided is in one of both.
     member.take(secret, page, peer.wallet());
     for (KeyClaim claim : page.claims()) {
       RecordKey recordKey = claim.recordKey();
-      memory.merge(
-          recordKey,
-          claim.promisedMs(),
-          claim.accepted().map(data -> member.read(secret, recordKey, data)).orElse(Proposal.NONE));
+      Proposal accepted =
+          claim.accepted().map(data -> member.read(secret, recordKey, data)).orElse(Proposal.NONE);
+      if (!isRestored || !memory.of(recordKey).covers(claim.promisedMs(), accepted)) {
+        memory.merge(recordKey, claim.promisedMs(), accepted);
+      }
       last = Optional.of(recordKey);
     }
     return last;
@@ -191,11 +202,12 @@ final class ClaimFetch {
       if (taken > 2 * ClaimMemory.MOST_KEYS) {
         throw new NotAcknowledgedException("it reports more claims than the limit allows");
       }
-      last = merge(secret, peer, page).or(() -> last);
+      last = merge(secret, peer, page, recovery.outlastsRestart()).or(() -> last);
       if (page.more() && !claims.isEmpty()) {
         next();
       } else {
         recovery.merged(begun, first.orElseThrow());
+        journal.tryToKeep(secret);
         asked.remove(peer.wallet());
       }
     }

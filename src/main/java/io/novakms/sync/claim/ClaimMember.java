@@ -62,9 +62,9 @@ final class ClaimMember {
 
   final ShownRecords shown;
   final SettledRecords settled;
+  final WriteTraces traces;
 
   private final DataStore store;
-  private final WriteTraces traces;
   private final RecordIntake intake;
   private final CatchUp records;
   private final KnownIncarnations incarnations;
@@ -86,7 +86,7 @@ final class ClaimMember {
       Clock clock,
       Duration ahead) {
     this.store = store;
-    this.traces = new WriteTraces(store.replaced(), clock, memory.ticker());
+    this.traces = new WriteTraces(store.replaced(), clock, memory.ticker(), memory.writer);
     this.shown = new ShownRecords(clock, traces::startMs);
     this.settled = new SettledRecords(memory.ticker());
     this.intake = intake;

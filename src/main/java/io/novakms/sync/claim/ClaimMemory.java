@@ -5,6 +5,7 @@ import io.novakms.message.RecentWrites;
 import io.novakms.message.RecordKey;
 import io.novakms.message.RecordStamp;
 import io.novakms.model.AppId;
+import io.novakms.model.KmsException;
 import io.novakms.model.Ticker;
 import io.novakms.store.DataRecord;
 import java.util.ArrayList;
@@ -14,14 +15,21 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentNavigableMap;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.Future;
+import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 
 /**
  * What a member keeps for the keys that conditional writes use: the latest ballot that it promised,
  * and the latest proposal that it accepted. Both are kept for {@link RecentWrites#KEPT} after their
  * last use, and a proposal until the store has its record; none is dropped earlier.
+ *
+ * <p>Each change is written to the journal first. If the journal refuses it, the method throws a
+ * {@link KmsException} and nothing changes.
  *
  * <p>Of the room for keys and bytes an app may take as much as is left free. So one app alone takes
  * half of it at most, and each further one finds room. Safe for use by many threads; those that
@@ -44,6 +52,8 @@ final class ClaimMemory {
       Comparator.comparing((RecordKey recordKey) -> recordKey.app().value())
           .thenComparing(RecordKey::key);
 
+  final ClaimWriter writer;
+
   private final Ticker ticker;
   private final ConcurrentNavigableMap<RecordKey, Kept> claims = new ConcurrentSkipListMap<>(ORDER);
 
@@ -58,13 +68,45 @@ final class ClaimMemory {
    * @param preceding a record that was stored before every promise with a later time
    * @param isCopied whether {@code accepted} was copied from another member. This one may have
    *     promised a later ballot without showing it, so the copy is no vote for the proposal
+   * @param durable completes once {@code accepted} is on the disk
    */
   record Kept(
-      Ballot promised, Proposal accepted, long usedAt, RecordStamp preceding, boolean isCopied) {
-    static final Kept NOTHING = new Kept(Ballot.NONE, Proposal.NONE, 0, RecordStamp.NONE, false);
+      Ballot promised,
+      Proposal accepted,
+      long usedAt,
+      RecordStamp preceding,
+      boolean isCopied,
+      CompletableFuture<Void> durable) {
+    static final Kept NOTHING =
+        new Kept(Ballot.NONE, Proposal.NONE, 0, RecordStamp.NONE, false, ClaimWriter.DONE);
 
-    private Kept with(Proposal proposal, long nanos) {
-      return new Kept(promised, proposal, nanos, preceding, false);
+    Kept promising(Ballot ballot, RecordStamp stored) {
+      return new Kept(ballot, accepted, usedAt, stored, isCopied, durable);
+    }
+
+    Kept accepting(Proposal proposal, boolean isCopy) {
+      return new Kept(promised, proposal, usedAt, preceding, isCopy, durable);
+    }
+
+    /** Returns this with a copy of another promise and proposal, as far as those are later. */
+    Kept merged(long promisedMs, Proposal proposal) {
+      Ballot latest = promisedMs > promised.timeMs() ? new Ballot(promisedMs, -1) : promised;
+      boolean isLater = proposal.ballot().compareTo(accepted.ballot()) > 0;
+      return (isLater ? accepting(proposal, true) : this).promising(latest, RecordStamp.NONE);
+    }
+
+    /** Returns whether the promise and the proposal here are at least as late as these. */
+    boolean covers(long promisedMs, Proposal proposal) {
+      return promisedMs <= promised.timeMs() && proposal.ballot().compareTo(accepted.ballot()) <= 0;
+    }
+
+    private Kept used(long nanos, CompletableFuture<Void> written) {
+      return new Kept(promised, accepted, nanos, preceding, isCopied, written);
+    }
+
+    /** Returns whether a read may count this member among those that have accepted the proposal. */
+    boolean isVote() {
+      return !isCopied && durable.state() == Future.State.SUCCESS;
     }
 
     /**
@@ -76,7 +118,7 @@ final class ClaimMemory {
       return this == NOTHING || promised.timeMs() < stored.atMs() || preceding.equals(stored);
     }
 
-    private long bytes(RecordKey recordKey) {
+    long bytes(RecordKey recordKey) {
       return BASE_BYTES
           + 2L * recordKey.key().length()
           + (long) EFFECT_BYTES * accepted.past().writes().size()
@@ -110,7 +152,8 @@ final class ClaimMemory {
   /** How a request for a promise was taken, and the time of the latest one before. */
   record Promise(Taken taken, long formerMs) {}
 
-  ClaimMemory(Ticker ticker) {
+  ClaimMemory(Ticker ticker, ClaimWriter writer) {
+    this.writer = writer;
     this.ticker = ticker;
   }
 
@@ -147,8 +190,13 @@ final class ClaimMemory {
       return new Promise(Taken.LATER, former);
     }
     RecordStamp preceding = kept.isPrecededBy(stored) ? stored : kept.preceding();
-    Kept next = new Kept(ballot, kept.accepted(), ticker.nanos(), preceding, kept.isCopied());
-    return new Promise(put(recordKey, next), former);
+    Kept next = kept.promising(ballot, preceding);
+    if (!hasRoom(recordKey, next)) {
+      return new Promise(Taken.FULL, former);
+    }
+    writer.write(() -> ClaimCodec.promised(recordKey, next));
+    use(recordKey, next, kept.durable());
+    return new Promise(Taken.YES, former);
   }
 
   /**
@@ -169,22 +217,35 @@ final class ClaimMemory {
     if (!proposal.ballot().equals(kept.promised())) {
       return Taken.LATER;
     }
-    return put(recordKey, kept.with(proposal, ticker.nanos()));
+    Kept next = kept.accepting(proposal, false);
+    if (!hasRoom(recordKey, next)) {
+      return Taken.FULL;
+    }
+    use(recordKey, next, writer.write(() -> ClaimCodec.accepted(recordKey, next)));
+    return Taken.YES;
   }
 
   /** Takes over what another member keeps; whatever room there is. */
   synchronized void merge(RecordKey recordKey, long promisedMs, Proposal accepted) {
     Kept kept = of(recordKey);
-    Ballot theirs = new Ballot(promisedMs, -1);
-    boolean isLater = accepted.ballot().compareTo(kept.accepted().ballot()) > 0;
-    store(
-        recordKey,
-        new Kept(
-            theirs.timeMs() > kept.promised().timeMs() ? theirs : kept.promised(),
-            isLater ? accepted : kept.accepted(),
-            ticker.nanos(),
-            RecordStamp.NONE,
-            isLater || kept.isCopied()));
+    Kept next = kept.merged(promisedMs, accepted);
+    if (!next.promised().equals(kept.promised()) || kept.preceding().exists()) {
+      writer.write(() -> ClaimCodec.promised(recordKey, next));
+    }
+    if (next.accepted() != kept.accepted()) {
+      writer.write(() -> ClaimCodec.accepted(recordKey, next));
+    }
+    use(recordKey, next, kept.durable());
+  }
+
+  /** Takes back what the journal has for a key. */
+  synchronized void restore(RecordKey recordKey, UnaryOperator<Kept> change) {
+    use(recordKey, change.apply(of(recordKey)), ClaimWriter.DONE);
+  }
+
+  /** Gives {@code action} what is kept for a key, if anything is, while that can't change. */
+  synchronized void whileUnchanged(RecordKey recordKey, Consumer<Kept> action) {
+    Optional.ofNullable(claims.get(recordKey)).ifPresent(action);
   }
 
   /**
@@ -203,14 +264,14 @@ final class ClaimMemory {
     synchronized (this) {
       Kept now = of(recordKey);
       if (now.accepted() == kept.accepted()) {
-        store(recordKey, now.with(now.accepted().stored(), now.usedAt()));
+        store(recordKey, now.accepting(now.accepted().stored(), false));
       }
     }
     return true;
   }
 
-  /** Up to {@code most} keys with what is kept for them, in their order. */
-  List<Map.Entry<RecordKey, Kept>> after(Optional<RecordKey> last, int most) {
+  /** Returns up to {@code most} keys in their order, including any that is just being added. */
+  synchronized List<Map.Entry<RecordKey, Kept>> after(Optional<RecordKey> last, int most) {
     Collection<Map.Entry<RecordKey, Kept>> rest =
         last.map(recordKey -> claims.tailMap(recordKey, false)).orElse(claims).entrySet();
     return rest.stream().limit(most).toList();
@@ -228,7 +289,7 @@ final class ClaimMemory {
         (recordKey, kept) -> {
           long unused = ticker.nanos() - kept.usedAt();
           if (settle(recordKey, stored.apply(recordKey))) {
-            forget(recordKey);
+            tryToForget(recordKey);
           } else if (unused >= staleNanos) {
             left.add(recordKey);
           }
@@ -236,10 +297,20 @@ final class ClaimMemory {
     return left;
   }
 
+  private void tryToForget(RecordKey recordKey) {
+    try {
+      forget(recordKey);
+    } catch (KmsException e) {
+      // The journal reports its problem itself, and keeping a key for longer is safe.
+    }
+  }
+
   private synchronized void forget(RecordKey recordKey) {
     Kept kept = of(recordKey);
     boolean isOver = ticker.nanos() - kept.usedAt() > RecentWrites.KEPT.toNanos();
-    if (isOver && kept.accepted().record().isEmpty() && claims.remove(recordKey) != null) {
+    if (isOver && kept.accepted().record().isEmpty() && kept != Kept.NOTHING) {
+      writer.write(() -> ClaimCodec.forgotten(recordKey));
+      claims.remove(recordKey);
       count(recordKey, -1, -kept.bytes(recordKey));
     }
   }
@@ -251,18 +322,18 @@ final class ClaimMemory {
     bytes = 0;
   }
 
-  private Taken put(RecordKey recordKey, Kept next) {
+  private boolean hasRoom(RecordKey recordKey, Kept next) {
     Kept former = claims.get(recordKey);
     int keys = former == null ? 1 : 0;
     long growth = next.bytes(recordKey) - (former == null ? 0 : former.bytes(recordKey));
     Usage after = apps.getOrDefault(Account.of(recordKey), Usage.NONE).plus(keys, growth);
     boolean hasKeys = keys == 0 || after.keys() <= MOST_KEYS - claims.size() - keys;
     boolean hasBytes = growth <= 0 || after.bytes() <= MOST_BYTES - bytes - growth;
-    if (!hasKeys || !hasBytes) {
-      return Taken.FULL;
-    }
-    store(recordKey, next);
-    return Taken.YES;
+    return hasKeys && hasBytes;
+  }
+
+  private void use(RecordKey recordKey, Kept next, CompletableFuture<Void> durable) {
+    store(recordKey, next.used(ticker.nanos(), durable));
   }
 
   private void store(RecordKey recordKey, Kept next) {

@@ -22,6 +22,7 @@ import io.novakms.sync.MemberWait;
 import io.novakms.sync.Payload;
 import io.novakms.sync.SyncContext;
 import io.novakms.sync.SyncHandler;
+import io.novakms.sync.claim.ClaimWriter.Written;
 import io.novakms.sync.claim.Found.Answer;
 import io.novakms.sync.claim.Operation.Reply;
 import io.novakms.sync.claim.Operation.Round;
@@ -232,10 +233,29 @@ final class ClaimNetwork implements Operation.Network {
       return;
     }
     try {
-      take(operation, round, self, answer(operation.secret(), request));
+      Written<ClaimResponse> vote = memory.writer.run(() -> answer(operation.secret(), request));
+      if (vote.durable().isDone()) {
+        takeOwn(operation, round, vote);
+      } else {
+        vote.durable()
+            .whenCompleteAsync((_, _) -> takeOwn(operation, round, vote), context.scheduler());
+      }
     } catch (KmsException e) {
       operation.failed(round, self);
     }
+  }
+
+  /** Counts this node's answer like that of a peer: only if the journal has it. */
+  private void takeOwn(Operation operation, Round round, Written<ClaimResponse> vote) {
+    try {
+      if (!vote.durable().isCompletedExceptionally()) {
+        take(operation, round, self(), vote.result());
+        return;
+      }
+    } catch (KmsException e) {
+      // A record in the answer was rejected, or the master secret has changed.
+    }
+    operation.failed(round, self());
   }
 
   /** A member of unknown kind is asked for a promise, whose response shows whether it is ours. */

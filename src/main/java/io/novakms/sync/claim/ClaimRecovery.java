@@ -4,10 +4,12 @@ import io.novakms.model.Ticker;
 import io.novakms.model.Wallet;
 import io.novakms.peer.PeerSet;
 import io.novakms.quorum.CatchUp;
+import io.novakms.quorum.ChainPosition;
 import io.novakms.quorum.IncarnationView;
 import io.novakms.quorum.KnownIncarnations;
 import io.novakms.quorum.MemoryRecovery;
 import io.novakms.quorum.MemoryState;
+import io.novakms.quorum.Roster;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.HashMap;
@@ -15,12 +17,13 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.BooleanSupplier;
 
 /**
- * Whether this member forgot no promise and no proposal. It begins with nothing, also where the
- * journal gives back its records, and has all once it has taken over what enough others keep, by
- * the rules for records ({@link MemoryRecovery}). Its incarnations are those of processes, so that
- * nothing counts that a former process accepted.
+ * Whether this member forgot no promise and no proposal. It has all once {@link ClaimJournal} has
+ * restored them, or it has taken over what enough others keep, by the rules for records ({@link
+ * MemoryRecovery}). A restored member still asks the others, in case its journal is an old copy.
+ * Its incarnations are those of processes, so that nothing counts that a former process accepted.
  *
  * <p>Beside native members: if more than one member left within a lease, majorities before and
  * after may share none. It begins anew then, and needs what every other member keeps. Safe for use
@@ -29,6 +32,7 @@ import java.util.TreeSet;
 final class ClaimRecovery {
   private final KnownIncarnations incarnations;
   private final CatchUp records;
+  private final BooleanSupplier isIntroduced;
   private final Ticker ticker;
   private final Duration lease;
   private final long forgottenUntilMs;
@@ -43,6 +47,9 @@ final class ClaimRecovery {
   private boolean isKnown;
   private boolean needsAll;
   private long incarnation;
+  private long restoredIn;
+  private ChainPosition restoredMembership = ChainPosition.START;
+  private boolean hasMerged;
   private volatile boolean isCaughtUp;
 
   /**
@@ -50,18 +57,21 @@ final class ClaimRecovery {
    *
    * @param incarnations of this process, kept nowhere
    * @param records whether this node has all records
+   * @param isIntroduced whether the members could object to this process's journal
    * @param ahead how far a ballot may be ahead of this node's clock
    * @param lease how long a node may go without hearing that a member left
    */
   ClaimRecovery(
       KnownIncarnations incarnations,
       CatchUp records,
+      BooleanSupplier isIntroduced,
       Clock clock,
       Ticker ticker,
       Duration ahead,
       Duration lease) {
     this.incarnations = incarnations;
     this.records = records;
+    this.isIntroduced = isIntroduced;
     this.ticker = ticker;
     this.lease = lease;
     this.forgottenUntilMs = clock.millis() + ahead.toMillis();
@@ -93,6 +103,27 @@ final class ClaimRecovery {
   /** Notes the members that this process has itself seen to be native. */
   synchronized void knowWithoutClaims(Set<Wallet> members) {
     withoutClaims = Set.copyOf(members);
+  }
+
+  /**
+   * Returns whether the next process may rely on this one's claims. Beside native members it may
+   * not, because it would not know who has left.
+   */
+  synchronized boolean outlastsRestart() {
+    settle();
+    return (hasMerged || restoredIn == records.incarnation()) && withoutClaims.isEmpty();
+  }
+
+  /**
+   * Notes that the journal had all claims. That holds until the records' incarnation ends.
+   *
+   * @param membership where the former process had seen its newest membership
+   */
+  synchronized void restored(long recordsIncarnation, ChainPosition membership) {
+    settle();
+    restoredIn = recordsIncarnation;
+    restoredMembership = membership;
+    settle();
   }
 
   /**
@@ -136,7 +167,7 @@ final class ClaimRecovery {
   /** The members from which that is still to be taken over; none where this one has all. */
   synchronized Set<Wallet> missing() {
     settle();
-    Set<Wallet> missing = new TreeSet<>(isCaughtUp ? Set.of() : others);
+    Set<Wallet> missing = new TreeSet<>(hasMerged ? Set.of() : others);
     // A member that has restarted since it was merged no longer counts, and is asked again.
     missing.removeAll(needsAll ? merged : recovery.mergedMembers(incarnations.own()));
     return missing;
@@ -160,23 +191,31 @@ final class ClaimRecovery {
     if (incarnations.incarnation() != incarnation) {
       startOver();
     }
-    if (isCaughtUp || !isKnown) {
-      return;
-    }
+    hasMerged = hasMerged || isKnown && hasMergedEnough();
+    isCaughtUp = hasMerged || restoredIn == records.incarnation() && mayUseRestored();
+  }
+
+  /**
+   * The members must have had their chance to report an old copy. And a member whose claims were
+   * copied for a new membership must not vote without knowing that membership.
+   */
+  private boolean mayUseRestored() {
+    ChainPosition seen =
+        records.memberships().log().newest().map(Roster::seenAt).orElse(ChainPosition.START);
+    return isIntroduced.getAsBoolean() && !seen.isBefore(restoredMembership);
+  }
+
+  private boolean hasMergedEnough() {
     if (needsAll) {
-      isCaughtUp =
-          others.stream().allMatch(one -> merged.contains(one) || records.isLost(Set.of(one)));
-    } else {
-      // A member that was given up may still run, and rely on a promise that this one forgot.
-      boolean haveBallotsEnded = ticker.nanos() - forgottenUntilNanos > 0;
-      others.stream()
-          .filter(one -> records.isLost(Set.of(one)) || haveBallotsEnded && records.isGivenUp(one))
-          .forEach(recovery::lost);
-      isCaughtUp =
-          records.isFirst()
-              || recovery.waitingFor(incarnations.own(), others).isEmpty()
-                  && hasRecoveredInChange();
+      return others.stream().allMatch(one -> merged.contains(one) || records.isLost(Set.of(one)));
     }
+    // A member that was given up may still run, and rely on a promise that this one forgot.
+    boolean haveBallotsEnded = ticker.nanos() - forgottenUntilNanos > 0;
+    others.stream()
+        .filter(one -> records.isLost(Set.of(one)) || haveBallotsEnded && records.isGivenUp(one))
+        .forEach(recovery::lost);
+    return records.isFirst()
+        || recovery.waitingFor(incarnations.own(), others).isEmpty() && hasRecoveredInChange();
   }
 
   private boolean hasRecoveredInChange() {
@@ -187,6 +226,8 @@ final class ClaimRecovery {
     incarnation = incarnations.incarnation();
     recovery = new MemoryRecovery();
     merged.clear();
+    restoredIn = 0;
+    hasMerged = false;
     isCaughtUp = false;
     needsAll = false;
   }

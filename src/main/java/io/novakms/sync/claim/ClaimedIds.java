@@ -21,6 +21,8 @@ final class ClaimedIds {
   /** Number of ids in all, about 16 MiB, from which a key's new id displaces its oldest one. */
   private static final int MAX_IDS = 200_000;
 
+  private final ClaimWriter writer;
+
   // Guarded by the lock of this object.
   private final Map<RecordKey, OfKey> keys = new HashMap<>();
   private int count;
@@ -28,6 +30,10 @@ final class ClaimedIds {
   private static final class OfKey {
     private final Map<Long, Long> firstClaims = new LinkedHashMap<>(2);
     private long sinceMs;
+  }
+
+  ClaimedIds(ClaimWriter writer) {
+    this.writer = writer;
   }
 
   /** Returns the time of the first promise to {@code id}, or {@link WriteTrace#NEVER}. */
@@ -42,8 +48,12 @@ final class ClaimedIds {
     return ids == null ? 0 : ids.sinceMs;
   }
 
-  /** Records a promise to {@code id} for a ballot of {@code timeMs}. */
-  synchronized void add(RecordKey recordKey, long id, long timeMs) {
+  /** Records a promise to {@code id} for a ballot of {@code timeMs}; as {@link #merge}. */
+  void add(RecordKey recordKey, long id, long timeMs) {
+    merge(recordKey, new KeyIds(0, Map.of(id, timeMs)));
+  }
+
+  private void put(RecordKey recordKey, long id, long timeMs) {
     OfKey ids = keys.computeIfAbsent(recordKey, none -> new OfKey());
     count -= ids.firstClaims.size();
     ids.firstClaims.merge(id, timeMs, Math::min);
@@ -62,9 +72,28 @@ final class ClaimedIds {
     return ids == null ? KeyIds.NONE : new KeyIds(ids.sinceMs, ids.firstClaims);
   }
 
-  /** Takes over the ids that another member keeps. */
+  /** Adds ids. If the journal does not take them, it throws and nothing changes. */
   synchronized void merge(RecordKey recordKey, KeyIds theirs) {
-    theirs.firstClaims().forEach((id, timeMs) -> add(recordKey, id, timeMs));
+    boolean isNew =
+        theirs.sinceMs() > sinceMs(recordKey)
+            || theirs.firstClaims().entrySet().stream()
+                .anyMatch(id -> id.getValue() < firstClaimMs(recordKey, id.getKey()));
+    if (isNew) {
+      writer.write(() -> ClaimCodec.ids(recordKey, theirs));
+      restore(recordKey, theirs, Long.MIN_VALUE);
+    }
+  }
+
+  /** Takes back ids from the journal, except those from before {@code overMs}. */
+  synchronized void restore(RecordKey recordKey, KeyIds theirs, long overMs) {
+    theirs
+        .firstClaims()
+        .forEach(
+            (id, timeMs) -> {
+              if (timeMs >= overMs) {
+                put(recordKey, id, timeMs);
+              }
+            });
     if (theirs.sinceMs() > 0) {
       OfKey ids = keys.computeIfAbsent(recordKey, none -> new OfKey());
       ids.sinceMs = Math.max(ids.sinceMs, theirs.sinceMs());

@@ -2,15 +2,18 @@ package io.novakms.sync.claim;
 
 import io.novakms.config.KmsConfig;
 import io.novakms.diagnostics.LogContext;
+import io.novakms.journal.DurableLog;
 import io.novakms.journal.JournalException;
 import io.novakms.message.ClaimBatch;
 import io.novakms.message.ClaimPageRequest;
+import io.novakms.message.ClaimPageResponse;
 import io.novakms.message.ClaimRequest;
 import io.novakms.message.LookupRequest;
 import io.novakms.message.LookupResponse;
 import io.novakms.message.Predecessor;
 import io.novakms.message.RecordKey;
 import io.novakms.model.KmsException;
+import io.novakms.model.Scheduler;
 import io.novakms.model.Wallet;
 import io.novakms.peer.Peer;
 import io.novakms.peer.PeerSet;
@@ -25,6 +28,9 @@ import io.novakms.sync.NativeMembers;
 import io.novakms.sync.RecordIntake;
 import io.novakms.sync.SyncContext;
 import io.novakms.sync.SyncHandler;
+import io.novakms.sync.SyncRequest;
+import io.novakms.sync.WaitingRequests;
+import io.novakms.sync.claim.ClaimWriter.Written;
 import io.novakms.sync.push.DeltaPush;
 import java.lang.System.Logger.Level;
 import java.time.Clock;
@@ -34,7 +40,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import tools.jackson.databind.node.ObjectNode;
@@ -44,6 +53,9 @@ import tools.jackson.databind.node.ObjectNode;
  * each tick. Safe for use by many threads.
  */
 public final class Claims {
+  /** The protocol number from which nodes read journals that have claims. */
+  public static final int JOURNAL_SINCE_PROTOCOL = 3;
+
   private static final System.Logger LOG = LogContext.logger("io.novakms.sync");
 
   /** After which time without use a proposal is decided by the members that have it. */
@@ -54,6 +66,9 @@ public final class Claims {
 
   /** How far a ballot may be ahead of a member's clock. */
   private static final Duration MOST_AHEAD = Duration.ofSeconds(10);
+
+  /** A wait this short holds a thread no longer than busy processors do. */
+  private static final Duration MOMENT = Duration.ofMillis(100);
 
   // Shared with ClaimedWrites.
   final SyncContext context;
@@ -68,7 +83,11 @@ public final class Claims {
 
   private final DataStore store;
   private final DeltaPush push;
+  private final ClaimJournal journal;
+  private final BooleanSupplier isUnusable;
   private final ClaimFetch fetch;
+  private final WaitingRequests waiting;
+  private final Duration timeout;
   private volatile Optional<VerifiedSecret> latest = Optional.empty();
   private volatile boolean areAllAble;
 
@@ -87,7 +106,27 @@ public final class Claims {
       NativeMembers natives,
       MemberJournals journals,
       Clock clock,
-      RandomGenerator random) {}
+      RandomGenerator random,
+      Durability durability) {}
+
+  /**
+   * How claims outlast this process.
+   *
+   * @param log has no journal if they do not
+   * @param mayWrite tells whether claim entries may be written, given whether the journal has some
+   * @param isIntroduced whether the members could object to this process's journal
+   * @param isUnusable whether the journal was read, or found unreadable, and stays closed
+   */
+  public record Durability(
+      DurableLog log,
+      Predicate<Boolean> mayWrite,
+      BooleanSupplier isIntroduced,
+      BooleanSupplier isUnusable) {
+    /** Returns that of a node whose claims end with its process. */
+    public static Durability none(Scheduler scheduler) {
+      return new Durability(DurableLog.none(scheduler), _ -> false, () -> false, () -> false);
+    }
+  }
 
   /**
    * A node that keeps nothing yet.
@@ -116,37 +155,54 @@ public final class Claims {
             clock,
             Optional.empty(),
             Optional.empty());
-    this.memory = new ClaimMemory(context.ticker());
+    Durability durability = around.durability();
+    this.isUnusable = durability.isUnusable();
+    this.timeout = config.writes().timeout();
+    this.waiting = new WaitingRequests(context.scheduler(), context.ticker());
+    this.memory = new ClaimMemory(context.ticker(), new ClaimWriter(durability.log()));
     this.recovery =
         new ClaimRecovery(
-            incarnations, context.catchUp(), clock, context.ticker(), ahead, config.tick().lease());
+            incarnations,
+            context.catchUp(),
+            durability.isIntroduced(),
+            clock,
+            context.ticker(),
+            ahead,
+            config.tick().lease());
     this.member =
         new ClaimMember(
             store, intake, context.catchUp(), incarnations, memory, recovery, clock, ahead);
     this.journals = around.journals();
     this.network =
         new ClaimNetwork(
-            context,
-            member,
-            memory,
-            incarnations,
-            around.peers(),
-            config.writes().timeout(),
-            clock,
-            around.random());
+            context, member, memory, incarnations, around.peers(), timeout, clock, around.random());
 
     this.natives = around.natives();
+    this.journal =
+        new ClaimJournal(
+            context.catchUp(),
+            context.scheduler(),
+            member,
+            memory,
+            recovery,
+            incarnations,
+            durability.mayWrite());
     this.fetch =
-        new ClaimFetch(context, member, memory, recovery, incarnations, around.lastProbe());
+        new ClaimFetch(
+            context, member, memory, recovery, journal, incarnations, around.lastProbe());
+    durability
+        .log()
+        .whenOpened(() -> context.scheduler().execute(() -> latest.ifPresent(journal::tryToKeep)));
   }
 
   /** The handlers of peers' requests, by type. */
   public Map<String, SyncHandler> handlers() {
     SyncHandler claims =
-        request ->
-            network
-                .answer(request.secret(), ClaimRequest.of(request.inner(), request.caller()))
-                .toJson();
+        durably(
+            request ->
+                network
+                    .answer(request.secret(), ClaimRequest.of(request.inner(), request.caller()))
+                    .toJson());
     return Map.of(
         ClaimRequest.CLAIM,
         claims,
@@ -157,12 +213,51 @@ public final class Claims {
         ClaimRequest.LEDGER_ACCEPT,
         claims,
         ClaimBatch.TYPE,
-        network.batchHandler(),
+        durably(network.batchHandler()),
         ClaimPageRequest.TYPE,
-        request ->
-            member
-                .page(request.secret(), ClaimPageRequest.of(request.inner(), request.caller()))
-                .toJson());
+        this::page);
+  }
+
+  /** Answers once the journal has what {@code votes} has promised or accepted. */
+  private SyncHandler durably(SyncHandler votes) {
+    return request -> {
+      Written<ObjectNode> answer = memory.writer.run(() -> votes.answer(request));
+      await(request, answer.durable());
+      return answer.result();
+    };
+  }
+
+  private ObjectNode page(SyncRequest request) {
+    VerifiedSecret secret = request.secret();
+    // The page must include what the journal has.
+    keepUnlessUnusable(secret);
+    ClaimPageResponse page =
+        member.page(secret, ClaimPageRequest.of(request.inner(), request.caller()));
+    // A restart must not forget the caller's incarnation, or the membership that it copies for.
+    await(request, keepUnlessUnusable(secret));
+    return page.toJson();
+  }
+
+  /** A member that can't use its journal has no claims, and the others need to hear that. */
+  private CompletableFuture<Void> keepUnlessUnusable(VerifiedSecret secret) {
+    return isUnusable.getAsBoolean() ? ClaimWriter.DONE : journal.keep(secret);
+  }
+
+  private void await(SyncRequest request, CompletableFuture<Void> durable) {
+    if (durable.state() == Future.State.SUCCESS) {
+      return;
+    }
+    CompletableFuture<Boolean> isDone = durable.thenApply(_ -> true);
+    if (waiting.await(isDone, MOMENT).isEmpty()) {
+      request.resources().reserveWaitForVote();
+      waiting
+          .await(isDone, timeout)
+          .orElseThrow(
+              () ->
+                  new KmsException(
+                      KmsException.Kind.UNAVAILABLE,
+                      "this node's disk did not store the claim in time"));
+    }
   }
 
   /** Answers deltas, and says which records don't count as held here. */
@@ -203,6 +298,7 @@ public final class Claims {
     recovery.know(members, context.self().get());
     try {
       RecordsUnderSecret stored = member.current(secret);
+      journal.tryToKeep(secret);
       fetch.begin(secret, members);
       member.sweep();
       network.turns.sweep();

@@ -151,7 +151,7 @@ public final class LedgerRegisters {
         () -> undecided(operation.recordKey().key(), operation.whyUndecided()));
   }
 
-  /** Waits for the journals, because members keep what they accepted in memory only. */
+  /** Waits for the journals, because some members keep what they accepted in memory only. */
   private void hold(
       VerifiedSecret secret, RecordKey recordKey, DataRecord record, Duration maxWait) {
     Runnable store = () -> registers.commitForAcknowledgement(secret, recordKey, record);

@@ -115,7 +115,7 @@ public final class OwnCopies {
             Optional.of(forgotten.filter(one -> record.isEmpty()).orElse(stamp))
                 .filter(one -> counts),
             RecordStamp.of(open),
-            open.isPresent() && before.isCopied(),
+            open.isPresent() && !before.isVote(),
             RecordStamp.of(settled),
             rivals(record, settled, named.orElse(stamp)).stream()
                 .mapToInt(DataRecord::chargedBytes)

@@ -1,6 +1,8 @@
 package io.novakms.sync.claim;
 
 import io.novakms.message.ClaimRequest;
+import io.novakms.message.KeyIds;
+import io.novakms.message.RecentWrites;
 import io.novakms.message.RecordKey;
 import io.novakms.message.WriteName;
 import io.novakms.message.WriteTrace;
@@ -16,7 +18,7 @@ import java.util.Optional;
  * which records it held. Safe for use by many threads.
  */
 final class WriteTraces {
-  final ClaimedIds ids = new ClaimedIds();
+  final ClaimedIds ids;
 
   private final ReplacedRecords replaced;
   private final Clock clock;
@@ -26,7 +28,8 @@ final class WriteTraces {
   // Guarded by the lock of this object; negative until it is first needed.
   private long memorySinceMs = -1;
 
-  WriteTraces(ReplacedRecords replaced, Clock clock, Ticker ticker) {
+  WriteTraces(ReplacedRecords replaced, Clock clock, Ticker ticker, ClaimWriter writer) {
+    this.ids = new ClaimedIds(writer);
     this.replaced = replaced;
     this.clock = clock;
     this.ticker = ticker;
@@ -49,6 +52,11 @@ final class WriteTraces {
   /** Notes that this member has taken over claims that were kept since {@code sinceMs}. */
   synchronized void inherit(long sinceMs) {
     memorySinceMs = Math.max(0, Math.min(memorySinceMs(), sinceMs));
+  }
+
+  /** Takes back ids from the journal. Those that have expired would displace others. */
+  void restore(RecordKey recordKey, KeyIds journaled) {
+    ids.restore(recordKey, journaled, clock.millis() - RecentWrites.KEPT.toMillis());
   }
 
   /**

@@ -65,7 +65,7 @@ final class SnapshotHandler implements SyncHandler {
   @Override
   public ObjectNode answer(SyncRequest request) {
     SnapshotPageHandler.requireComplete(isComplete, request.secret());
-    return new SnapshotResponse(RecordData.of(everything(request.memory()))).toJson();
+    return new SnapshotResponse(RecordData.of(everything(request.resources()))).toJson();
   }
 
   /**

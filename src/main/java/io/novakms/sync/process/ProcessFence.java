@@ -171,7 +171,7 @@ public final class ProcessFence extends AmendingTransport {
   }
 
   /** Returns whether the members have had their chance to object to this process's journal. */
-  boolean isIntroduced() {
+  public boolean isIntroduced() {
     return isIntroduced;
   }
 

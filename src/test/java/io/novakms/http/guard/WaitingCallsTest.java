@@ -42,6 +42,15 @@ class WaitingCallsTest {
     assertThat(takeAllPlaces()).isZero();
   }
 
+  @Test
+  void votesLeaveHalfOfThePlacesOfMembersToPushes() {
+    for (int i = 0; i < 18; i++) {
+      calls.ofMember(wallet(1 + i % 2)).takeForVote();
+    }
+
+    assertThat(takeAllPlaces()).isEqualTo(PLACES_OF_MEMBERS / 2);
+  }
+
   /** Returns how many places of members were free, or one too many if none is refused. */
   private int takeAllPlaces() {
     int taken = 0;

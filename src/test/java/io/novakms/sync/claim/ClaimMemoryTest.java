@@ -21,7 +21,7 @@ class ClaimMemoryTest {
   private static final Duration STALE = Duration.ofSeconds(5);
 
   private final ManualTime time = new ManualTime();
-  private final ClaimMemory memory = new ClaimMemory(time);
+  private final ClaimMemory memory = new ClaimMemory(time, TestClaims.withoutJournal());
 
   @Test
   void promisesOnlyWhatIsLater() {

@@ -338,7 +338,8 @@ public final class ClaimNode {
             new NativeMembers(context.transport()::kind),
             new MemberJournals(() -> peers, cluster::probe, () -> false),
             clock,
-            random);
+            random,
+            Claims.Durability.none(context.scheduler()));
     claims = new Claims(context, store, intake, push, around, config);
     handlers.putAll(claims.handlers());
     handlers.put(

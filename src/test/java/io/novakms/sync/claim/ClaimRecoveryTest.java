@@ -46,7 +46,13 @@ class ClaimRecoveryTest {
           Optional.empty());
   private final ClaimRecovery recovery =
       new ClaimRecovery(
-          incarnations, new CatchUp(incarnations, new MemoryTrust()), time, time, AHEAD, LEASE);
+          incarnations,
+          new CatchUp(incarnations, new MemoryTrust()),
+          () -> true,
+          time,
+          time,
+          AHEAD,
+          LEASE);
 
   @Test
   void oneOfThreeNeedsBothOthers() {

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 class ClaimedIdsTest {
   private static final RecordKey KEY = new RecordKey(AppId.of(2), "key");
 
-  private final ClaimedIds ids = new ClaimedIds();
+  private final ClaimedIds ids = new ClaimedIds(TestClaims.withoutJournal());
 
   @Test
   void keepsTheFirstClaimOfAnIdForTenMinutes() {
@@ -33,7 +33,7 @@ class ClaimedIdsTest {
     for (int id = 1; id <= ClaimedIds.MAX_PER_KEY + 1; id++) {
       ids.add(KEY, id, 1_000 + id);
     }
-    ClaimedIds restarted = new ClaimedIds();
+    ClaimedIds restarted = new ClaimedIds(TestClaims.withoutJournal());
 
     restarted.merge(KEY, ids.of(KEY));
 

@@ -3,6 +3,9 @@ package io.novakms.sync.claim;
 import static io.novakms.sync.Replica.SECRET;
 import static io.novakms.testing.Members.KEY;
 
+import io.novakms.journal.ClaimDisk;
+import io.novakms.journal.JournalException;
+import io.novakms.journal.JournalException.Problem;
 import io.novakms.message.ClaimPageRequest;
 import io.novakms.message.ClaimPageResponse;
 import io.novakms.message.ClaimPageResponse.KeyClaim;
@@ -67,6 +70,9 @@ import tools.jackson.databind.node.ObjectNode;
  * of them take as long as one simulated cluster. Messages are lost, doubled and reordered, links
  * are cut, members lose their memory, clocks differ, values expire, and repair carries records. In
  * the end a majority is left, and says what the value is.
+ *
+ * <p>Members with journals also restart in any number, and lose the claim entries that were not
+ * synced. Their journals are compacted, fill up and refuse entries. Records are durable at once.
  */
 public final class RegisterExploration {
   private static final RecordKey RECORD_KEY = new RecordKey(AppId.of(2), "key");
@@ -100,6 +106,7 @@ public final class RegisterExploration {
   private final int crashes;
   private final boolean moves;
   private final int patience;
+  private final boolean hasJournals;
   private boolean sendsIds;
   private int latency;
   private long time = 1_000_000;
@@ -107,7 +114,8 @@ public final class RegisterExploration {
 
   private record Timer(long due, Runnable task) {}
 
-  private RegisterExploration(long seed, int size, int patience) {
+  private RegisterExploration(long seed, int size, int patience, boolean hasJournals) {
+    this.hasJournals = hasJournals;
     this.chance = new Random(seed);
     this.patience = patience;
     for (int i = 0; i < size; i++) {
@@ -137,8 +145,18 @@ public final class RegisterExploration {
    * @return the first that no order explains; empty where there is none
    */
   public static String search(long first, int histories) {
+    return search(first, histories, false);
+  }
+
+  /** As {@link #search(long, int)}, among members of which most journal their claims. */
+  public static String searchWithJournals(long first, int histories) {
+    return search(first, histories, true);
+  }
+
+  private static String search(long first, int histories, boolean hasJournals) {
     for (long seed = first; seed < first + histories; seed++) {
-      RegisterExploration one = new RegisterExploration(seed, seed % 4 == 0 ? 4 : 3, PATIENCE);
+      RegisterExploration one =
+          new RegisterExploration(seed, seed % 4 == 0 ? 4 : 3, PATIENCE, hasJournals);
       one.sendsIds = seed % 2 == 0;
       if (!one.isExplained()) {
         return "history " + seed + ", no order explains " + one.history;
@@ -155,7 +173,7 @@ public final class RegisterExploration {
    * @return what came of it; all operations are over
    */
   static RegisterHistory race(long seed, int size, int writers, int latencyMs, int patienceMs) {
-    RegisterExploration race = new RegisterExploration(seed, size, patienceMs);
+    RegisterExploration race = new RegisterExploration(seed, size, patienceMs, false);
     race.latency = latencyMs;
     race.lost = 0;
     for (Member member : race.members.subList(0, writers)) {
@@ -172,7 +190,7 @@ public final class RegisterExploration {
   }
 
   private boolean isExplained() {
-    int steps = (30 + chance.nextInt(70)) * members.size();
+    int steps = (30 + chance.nextInt(70)) * members.size() * (hasJournals ? 2 : 1);
     for (int i = 0; i < steps; i++) {
       step(true);
     }
@@ -207,6 +225,10 @@ public final class RegisterExploration {
 
   private void step(boolean acts) {
     pass();
+    if (hasJournals && chance.nextInt(3) == 0) {
+      oneOf(members).useDisk(acts);
+      return;
+    }
     if (!mail.isEmpty() && chance.nextDouble() < pace) {
       int at = chance.nextInt(mail.size());
       Runnable next = mail.get(at);
@@ -274,11 +296,14 @@ public final class RegisterExploration {
     private int incarnation;
     private DataStore store;
     private KnownIncarnations incarnations;
+    private KnownIncarnations ofRecords;
     private CatchUp records;
     private ClaimMemory memory;
     private ClaimRecovery recovery;
     private ClaimMember part;
     private ClaimNetwork network;
+    private ClaimDisk disk;
+    private ClaimJournal journal;
 
     /** An operation that was asked for here, and is not over. */
     private final class Pending {
@@ -407,14 +432,26 @@ public final class RegisterExploration {
     void begin(boolean isFirst) {
       store = TestStores.inMemory(wallet, StoreLimits.of(Replica.LIMITS), clock, chance);
       store.switchTo(SECRET.hash());
-      incarnations = newIncarnations();
-      records = new CatchUp(newIncarnations(), new MemoryTrust());
+      ofRecords = newIncarnations();
+      records = new CatchUp(ofRecords, new MemoryTrust());
       records.begin(SECRET.hash(), true, isFirst);
       records.know(new io.novakms.quorum.Members(peers.byWallet().keySet(), Set.of()));
-      memory = new ClaimMemory(this::nanos);
+      disk = new ClaimDisk();
+      beginClaims(hasJournals && chance.nextInt(8) != 0);
+    }
+
+    private void beginClaims(boolean mayWrite) {
+      incarnations = newIncarnations();
+      memory = new ClaimMemory(this::nanos, new ClaimWriter(disk::log, Runnable::run, () -> {}));
       recovery =
           new ClaimRecovery(
-              incarnations, records, clock, this::nanos, STARTED, Duration.ofSeconds(1));
+              incarnations,
+              records,
+              () -> true,
+              clock,
+              this::nanos,
+              STARTED,
+              Duration.ofSeconds(1));
       recovery.know(peers, wallet);
       RecordIntake intake =
           new RecordIntake(
@@ -439,6 +476,55 @@ public final class RegisterExploration {
               Duration.ofMillis(patience),
               clock,
               chance);
+      journal =
+          new ClaimJournal(
+              records, this, part, memory, recovery, incarnations, has -> has || mayWrite);
+      journal.tryToKeep(SECRET);
+    }
+
+    void useDisk(boolean fails) {
+      int act = fails ? chance.nextInt(40) : 0;
+      if (act < 30) {
+        journal.tryToKeep(SECRET);
+        disk.sync();
+      } else if (act < 35) {
+        restart();
+      } else if (act < 37) {
+        tolerating(disk::compact);
+      } else {
+        boolean isRefusing = act == 37 && chance.nextInt(3) == 0;
+        disk.refuse(
+            Optional.of(oneOf(List.of(Problem.FULL, Problem.BUSY))).filter(_ -> isRefusing));
+      }
+    }
+
+    /** Any number of members may restart, if their journals say that they have all claims. */
+    private void restart() {
+      boolean isComplete =
+          disk.durable()
+                  .standing()
+                  .map(ClaimCodec::readStanding)
+                  .filter(one -> one.incarnation() > 0)
+                  .isPresent()
+              && disk.log().isFollowing();
+      if (isComplete && isWell()) {
+        pending.clear();
+        incarnation++;
+        disk.restart(chance.nextBoolean() ? disk.unsynced() : chance.nextInt(disk.unsynced() + 1));
+        // The incarnation of the records continues, but this process has not made the secret.
+        records = new CatchUp(ofRecords, new MemoryTrust());
+        records.begin(SECRET.hash(), true, false);
+        records.know(new io.novakms.quorum.Members(peers.byWallet().keySet(), Set.of()));
+        beginClaims(true);
+      }
+    }
+
+    private void tolerating(Runnable work) {
+      try {
+        work.run();
+      } catch (JournalException e) {
+        // The disk refuses entries, and the work is repeated later.
+      }
     }
 
     private KnownIncarnations newIncarnations() {
@@ -637,7 +723,9 @@ public final class RegisterExploration {
           from,
           () -> {
             ClaimPageResponse page = from.part.page(SECRET, request);
-            from.reply(this, asked, () -> take(page, from.wallet, begun));
+            Runnable take = () -> tolerating(() -> take(page, from.wallet, begun));
+            tolerating(
+                () -> from.journal.keep(SECRET).thenRun(() -> from.reply(this, asked, take)));
           });
     }
 
@@ -676,8 +764,12 @@ public final class RegisterExploration {
           to,
           () -> {
             try {
-              ObjectNode answer = to.part.answer(SECRET, ClaimRequest.of(body, wallet)).toJson();
-              to.reply(this, asked, () -> result.complete(answer));
+              ClaimWriter.Written<ObjectNode> answer =
+                  to.memory.writer.run(
+                      () -> to.part.answer(SECRET, ClaimRequest.of(body, wallet)).toJson());
+              answer
+                  .durable()
+                  .thenRun(() -> to.reply(this, asked, () -> result.complete(answer.result())));
             } catch (KmsException e) {
               to.reply(this, asked, () -> result.completeExceptionally(e));
             }

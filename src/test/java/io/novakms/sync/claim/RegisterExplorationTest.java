@@ -14,10 +14,16 @@ class RegisterExplorationTest {
     assertThat(RegisterExploration.search(1, 200)).isEmpty();
   }
 
+  @Test
+  void oneOrderExplainsHistoriesInWhichAllMembersRestartWithTheirJournals() {
+    assertThat(RegisterExploration.searchWithJournals(1, 200)).isEmpty();
+  }
+
   @Tag("long")
   @Test
   void oneOrderExplainsEachOfSomeThousandHistories() {
     assertThat(RegisterExploration.search(201, 2_800)).isEmpty();
+    assertThat(RegisterExploration.searchWithJournals(201, 2_800)).isEmpty();
   }
 
   /** In this history a read finds a value expired, while one member has accepted its successor. */

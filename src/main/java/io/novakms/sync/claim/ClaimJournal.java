@@ -1,0 +1,244 @@
+package io.novakms.sync.claim;
+
+import io.novakms.diagnostics.LogContext;
+import io.novakms.journal.ClaimEntry;
+import io.novakms.journal.ClaimLog;
+import io.novakms.journal.LoadedClaims;
+import io.novakms.message.KeyIds;
+import io.novakms.message.RecordKey;
+import io.novakms.model.AppId;
+import io.novakms.model.KmsException;
+import io.novakms.quorum.CatchUp;
+import io.novakms.quorum.ChainPosition;
+import io.novakms.quorum.IncarnationView;
+import io.novakms.quorum.Incarnations;
+import io.novakms.quorum.KnownIncarnations;
+import io.novakms.quorum.Roster;
+import io.novakms.secret.VerifiedSecret;
+import io.novakms.store.RecordsUnderSecret;
+import io.novakms.sync.claim.ClaimMemory.Kept;
+import java.lang.System.Logger.Level;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+
+/**
+ * Lets a member's claims outlast its process (docs/design/replication.md). It restores them from
+ * the first journal, and copies them into every other one.
+ *
+ * <p>A journal whose last {@link Standing} names an incarnation has every promise, proposal and id
+ * that the member has answered with. Thread-safe; waits for nothing.
+ */
+final class ClaimJournal implements ClaimLog.Keeper {
+  private static final System.Logger LOG = LogContext.logger("io.novakms.sync");
+
+  // The copy waits for the disk after this much, so that the journal has room for other writes.
+  private static final int STEP_KEYS = 1024;
+  private static final long STEP_BYTES = 1 << 20;
+
+  private final CatchUp records;
+  private final Executor executor;
+  private final ClaimMember member;
+  private final ClaimMemory memory;
+  private final ClaimRecovery recovery;
+  private final KnownIncarnations incarnations;
+  private final Predicate<Boolean> mayWrite;
+
+  // Guarded by the lock of this object.
+  private ClaimLog lastOpened;
+  private Optional<Copy> copy = Optional.empty();
+  private Roster newest;
+
+  /**
+   * What a restart needs beside the entries of the keys.
+   *
+   * @param incarnation that of the records, which a process must continue to rely on the entries; 0
+   *     if the member may have forgotten a claim
+   * @param sinceMs see {@link WriteTraces#memorySinceMs}
+   * @param membership where the newest known membership was seen
+   * @param known the incarnations of the members' claims, this member's included
+   */
+  record Standing(long incarnation, long sinceMs, ChainPosition membership, Incarnations known) {
+    static final Standing INCOMPLETE = new Standing(0, 0, ChainPosition.START, Incarnations.NONE);
+  }
+
+  /** The claims in one journal, since they were begun or restored there. */
+  private static final class Copy {
+    final ClaimLog log;
+    boolean isFilled;
+    Standing standing = Standing.INCOMPLETE;
+    CompletableFuture<Void> durable = ClaimWriter.DONE;
+
+    Copy(ClaimLog log) {
+      this.log = log;
+    }
+  }
+
+  /**
+   * Creates the link between a member's claims and its journals.
+   *
+   * @param incarnations those of claims
+   * @param mayWrite tells whether claim entries may be written, given whether the journal has some
+   */
+  ClaimJournal(
+      CatchUp records,
+      Executor executor,
+      ClaimMember member,
+      ClaimMemory memory,
+      ClaimRecovery recovery,
+      KnownIncarnations incarnations,
+      Predicate<Boolean> mayWrite) {
+    this.records = records;
+    this.executor = executor;
+    this.member = member;
+    this.memory = memory;
+    this.recovery = recovery;
+    this.incarnations = incarnations;
+    this.mayWrite = mayWrite;
+  }
+
+  /**
+   * Takes back the entries of a journal that has been opened, and brings it up to date.
+   *
+   * @return completes once the journal has this member's present standing, or none
+   * @throws KmsException if the journal is not open, or does not take an entry
+   */
+  synchronized CompletableFuture<Void> keep(VerifiedSecret secret) {
+    RecordsUnderSecret stored = member.current(secret);
+    ClaimLog log = memory.writer.log();
+    if (log != lastOpened) {
+      restore(log, stored, lastOpened == null);
+      lastOpened = log;
+    }
+    copy = copy.filter(open -> open.log == log && log.isFollowing());
+    if (mayWrite.test(log.loaded().hadAny()) && copy.isEmpty()) {
+      log.begin(this);
+      copy = Optional.of(new Copy(log));
+      fill(copy.get(), Optional.empty());
+    }
+    copy.filter(open -> open.isFilled).ifPresent(this::writeStanding);
+    return copy.map(open -> open.durable).orElse(ClaimWriter.DONE);
+  }
+
+  /** As {@link #keep}, for upkeep that the next tick repeats if it fails. */
+  void tryToKeep(VerifiedSecret secret) {
+    try {
+      keep(secret);
+    } catch (KmsException e) {
+      LOG.log(Level.DEBUG, "the journal can't take the claims now: {0}", e.getMessage());
+    }
+  }
+
+  /** Entries that may be incomplete still count as copies, like those of another member. */
+  private void restore(ClaimLog log, RecordsUnderSecret stored, boolean isFirst) {
+    LoadedClaims loaded = log.loaded();
+    Standing former = loaded.standing().map(ClaimCodec::readStanding).orElse(Standing.INCOMPLETE);
+    boolean isComplete = isFirst && former.incarnation() == records.incarnation();
+    for (ClaimEntry entry : loaded.entries()) {
+      RecordKey key = new RecordKey(entry.app(), entry.key());
+      if (entry.kind() == ClaimEntry.Kind.IDS) {
+        member.traces.restore(key, ClaimCodec.readIds(entry));
+      } else {
+        memory.restore(
+            key, kept -> isComplete ? ClaimCodec.applied(entry, kept) : copied(entry, kept));
+        memory.settle(key, stored.record(key.app(), key.key()));
+      }
+    }
+    incarnations.learn(new IncarnationView(incarnations.own().member(), 0, former.known()));
+    if (isComplete) {
+      member.traces.inherit(former.sinceMs());
+      log.resume(this);
+      recovery.restored(former.incarnation(), former.membership());
+      copy = Optional.of(new Copy(log));
+      copy.get().isFilled = true;
+      copy.get().standing = former;
+    }
+  }
+
+  private static Kept copied(ClaimEntry entry, Kept kept) {
+    Kept journaled = ClaimCodec.applied(entry, Kept.NOTHING);
+    return kept.merged(journaled.promised().timeMs(), journaled.accepted());
+  }
+
+  /** Copies the keys after {@code last}. The changes of all keys are already being journaled. */
+  private synchronized void fill(Copy open, Optional<RecordKey> last) {
+    if (!copy.equals(Optional.of(open))) {
+      return;
+    }
+    // If an entry is refused, the next call of keep begins again.
+    copy = Optional.empty();
+    List<Map.Entry<RecordKey, Kept>> step =
+        open.log.isFollowing() ? memory.after(last, STEP_KEYS) : List.of();
+    Optional<RecordKey> reached = last;
+    long bytes = 0;
+    int keys = 0;
+    for (; keys < step.size() && bytes < STEP_BYTES; keys++) {
+      RecordKey key = step.get(keys).getKey();
+      describe(key.app(), key.key(), entry -> memory.writer.write(() -> entry));
+      bytes += step.get(keys).getValue().bytes(key);
+      reached = Optional.of(key);
+    }
+    CompletableFuture<Void> written = memory.writer.durable();
+    copy = Optional.of(open);
+    open.isFilled = keys == step.size() && keys < STEP_KEYS;
+    if (open.isFilled) {
+      writeStanding(open);
+    } else {
+      Optional<RecordKey> next = reached;
+      written.whenCompleteAsync((_, _) -> fill(open, next), executor);
+    }
+  }
+
+  private void writeStanding(Copy open) {
+    Standing now = standing(open.standing.membership());
+    if (!now.equals(open.standing)) {
+      open.durable = open.log.append(() -> ClaimCodec.standing(now)).orElse(ClaimWriter.DONE);
+      open.standing = now;
+    }
+  }
+
+  private Standing standing(ChainPosition journaled) {
+    // First, because restored claims count only until this incarnation ends.
+    long incarnation = records.incarnation();
+    if (!recovery.outlastsRestart()) {
+      return Standing.INCOMPLETE;
+    }
+    // A membership is seen again at every tick, which must not cause a write.
+    records
+        .memberships()
+        .log()
+        .newest()
+        .filter(seen -> newest == null || !newest.hasSameMembers(seen))
+        .ifPresent(seen -> newest = seen);
+    ChainPosition membership =
+        newest == null || newest.seenAt().isBefore(journaled) ? journaled : newest.seenAt();
+    return new Standing(
+        incarnation, member.traces.memorySinceMs(), membership, incarnations.own().known());
+  }
+
+  @Override
+  public void describe(AppId app, String key, Consumer<ClaimEntry> to) {
+    RecordKey recordKey = new RecordKey(app, key);
+    memory.whileUnchanged(
+        recordKey,
+        kept -> {
+          to.accept(ClaimCodec.promised(recordKey, kept));
+          if (!kept.accepted().equals(Proposal.NONE)) {
+            to.accept(ClaimCodec.accepted(recordKey, kept));
+          }
+          KeyIds ids = member.traces.ids.of(recordKey);
+          if (!ids.equals(KeyIds.NONE)) {
+            to.accept(ClaimCodec.ids(recordKey, ids));
+          }
+        });
+  }
+
+  @Override
+  public long bytes() {
+    return memory.bytes();
+  }
+}

@@ -1,0 +1,236 @@
+package io.novakms.simulation;
+
+import static io.novakms.simulation.DataCalls.ok;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.novakms.journal.JournalStatus.State;
+import io.novakms.journal.NodeJournal;
+import io.novakms.model.Reason;
+import io.novakms.sync.claim.TestClaims;
+import io.novakms.testing.Payments;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
+
+/** One of three members is down, and the others restart with their journals. */
+@Tag("ci")
+class DurableClaimsTest {
+  private static final Duration TWO_TICKS = Duration.ofSeconds(10);
+  private static final Payments KEY = new Payments("budgeted", 100, 3_600);
+
+  private static final Map<String, String> SOON_COMPACTED =
+      Map.of("TOMBSTONE_RETENTION_MS", "40000", "SYNC_INTERVAL_SECONDS", "20");
+
+  @AutoClose private ChangingCluster cluster;
+  private LockCalls calls;
+  private Machine a;
+  private Machine b;
+  private Machine c;
+  private int names;
+
+  @Test
+  void claimsPaymentsAndLocksWorkAfterRestartsInAnyOrder() {
+    start(Map.of());
+    c.kill();
+    ok(cluster.put(a, "once", "first", true));
+
+    for (List<Machine> restarted : List.of(List.of(b), List.of(a), List.of(a, b))) {
+      restart(restarted);
+
+      assertThat(cluster.put(b, "once", "second", true).status()).isEqualTo(409);
+      ok(calls.use(a, "/kms/sign", KEY.pay(++names, 30)));
+      ok(calls.disable(b, "agent-" + names));
+      assertClaimsWork();
+    }
+    assertThat(calls.use(b, "/kms/sign", KEY.pay(++names, 30)).code()).isEqualTo("budget_exceeded");
+  }
+
+  @Test
+  void interruptedClaimsAreFinishedByTheRemainingMajority() {
+    start(Map.of());
+    AppClient app = cluster.app();
+    for (int i = 0; i < 12; i++) {
+      String prefix = "job-" + i + "-";
+      cluster
+          .nodes()
+          .begin(
+              app.process(),
+              Duration.ofMillis(7L * i),
+              () -> {
+                for (int n = 0; c.isRunning(); n++) {
+                  cluster.sendPut(a, prefix + n, "v", true);
+                }
+                return null;
+              });
+    }
+    cluster.pass(Duration.ofMillis(400));
+    c.kill();
+    b.kill();
+    cluster.pass(TWO_TICKS);
+
+    restart(List.of(b));
+
+    ok(cluster.nodes().within(app.process(), () -> app.get(a, "/kms/data?limit=10000")));
+  }
+
+  @Test
+  void memberVotesOnlyWithWhatItsDiskHas() {
+    start(Map.of());
+    c.kill();
+    for (Machine hanging : List.of(a, b)) {
+      Machine other = hanging == a ? b : a;
+      String key = "at-" + hanging.name();
+      hanging.delays().hang("sync journal-.*");
+
+      assertThat(cluster.put(a, key, "v", true).status()).isEqualTo(503);
+
+      assertThat(other.allRecords()).noneMatch(change -> change.record().key().equals(key));
+      hanging.delays().end();
+      cluster.pass(TWO_TICKS.multipliedBy(3));
+    }
+  }
+
+  @Test
+  void outcomesOfRequestsOutlastARestartOfAllMembers() {
+    start(Map.of());
+    ObjectNode write =
+        LockCalls.object()
+            .put("key", "k")
+            .put("value", "AA==")
+            .put("if_absent", true)
+            .put("id", "1");
+    JsonNode first = ok(put(write));
+    ok(cluster.put(a, "k", "replaced", false));
+
+    restart(cluster.machines());
+
+    assertThat(ok(put(write)).required("version")).isEqualTo(first.required("version"));
+  }
+
+  @Test
+  void claimsAreInTheJournalThatReplacesAFailedOne() {
+    start(Map.of());
+    c.kill();
+    b.disk().failNext("sync journal-.*");
+    cluster.put(a, "fails", "v", false);
+    cluster.pass(TWO_TICKS);
+
+    restart(List.of(b));
+
+    assertClaimsWork();
+  }
+
+  @Test
+  void claimsAreInTheJournalOfARotatedSecret() {
+    start(Map.of());
+    new Rotator(cluster).rotate(a);
+    cluster.pass(Rotator.NOTICE);
+    c.kill();
+
+    restart(List.of(a, b));
+
+    assertClaimsWork();
+  }
+
+  @Test
+  void claimsOutlastCompaction() {
+    start(SOON_COMPACTED);
+    c.kill();
+    String first = b.disk().segments().getFirst();
+    cluster.nodes().becomes(() -> !b.disk().segments().contains(first));
+
+    restart(List.of(b));
+
+    assertClaimsWork();
+  }
+
+  @Test
+  void refusalIsDecidedOnAFullDisk() {
+    start(SOON_COMPACTED);
+    ok(cluster.put(a, "taken", "v", false));
+    c.kill();
+    fillDisk(b);
+
+    assertThat(cluster.put(a, "taken", "w", true).status()).isEqualTo(409);
+  }
+
+  @Test
+  void memberWithADamagedJournalDoesNotHoldUpOneThatCopiesClaims() {
+    start(SOON_COMPACTED);
+    fillDisk(b);
+    ok(cluster.put(a, "voids the entries", "v", true));
+    c.stop(() -> {});
+    cluster.pass(TWO_TICKS);
+    c.disk().segments().forEach(segment -> c.disk().flip(segment, 20));
+    b.kill();
+    b.disk().setFull(false);
+
+    b.start();
+    cluster.pass(TWO_TICKS);
+    assertThat(b.node().claims().counts().isCaughtUp()).isFalse();
+    cluster.isolate(List.of(a));
+    c.start();
+    cluster.pass(TWO_TICKS.multipliedBy(2));
+
+    assertThat(c.isClosedFor(Reason.JOURNAL_DAMAGED)).isTrue();
+    assertThat(b.node().claims().counts().isCaughtUp()).isTrue();
+  }
+
+  @Test
+  void noJournalHasClaimsWhileAMemberRunsThePreviousRelease() {
+    cluster = new ChangingCluster(3, 1, Map.of());
+    a = cluster.machines().getFirst();
+    ok(cluster.put(a, "alone", "v", true));
+    b = cluster.add();
+    b.equipWith(tee -> tee.stating(2));
+    b.start();
+    cluster.awaitSettled();
+    ok(cluster.put(a, "mixed", "v", true));
+    cluster.pass(TWO_TICKS);
+    assertThat(TestClaims.areJournaled(a.node().keptClaims())).isFalse();
+
+    b.equipWith(tee -> tee);
+    restart(List.of(b));
+
+    assertThat(TestClaims.areJournaled(a.node().keptClaims())).isTrue();
+  }
+
+  private void start(Map<String, String> settings) {
+    cluster = new ChangingCluster(3, 3, settings);
+    calls = new LockCalls(cluster);
+    a = cluster.machines().get(0);
+    b = cluster.machines().get(1);
+    c = cluster.machines().get(2);
+    // The first lock needs every member.
+    cluster.pass(TWO_TICKS.multipliedBy(3));
+  }
+
+  private void restart(List<Machine> nodes) {
+    nodes.stream().filter(Machine::isRunning).forEach(Machine::cutPower);
+    nodes.forEach(Machine::start);
+    cluster.nodes().becomes(() -> nodes.stream().allMatch(Machine::isOpen));
+    cluster.pass(TWO_TICKS);
+  }
+
+  private void fillDisk(Machine node) {
+    node.disk().setFull(true);
+    NodeJournal journal = node.node().journal().orElseThrow();
+    cluster.nodes().becomes(() -> journal.status().orElseThrow().state() == State.FULL);
+  }
+
+  private void assertClaimsWork() {
+    for (Machine node : List.of(a, b)) {
+      ok(cluster.put(node, "new-" + ++names, "v", true));
+    }
+  }
+
+  private AppClient.Reply put(ObjectNode body) {
+    AppClient app = cluster.app();
+    return cluster.nodes().within(app.process(), () -> app.call(a, "PUT", "/kms/data", body));
+  }
+}
