@@ -21,6 +21,7 @@ import java.util.stream.Stream;
  * the decision to the {@link ServiceRules}. Reads only memory.
  */
 public final class Verdicts {
+  private static final String CAN_CLAIM = "can decide a conditional write, payment or lock";
   private static final Refusal NO_CHAIN =
       new Refusal(Reason.CHAIN_UNREACHABLE.code(), "No member can read the chain.");
 
@@ -78,8 +79,9 @@ public final class Verdicts {
     if (majority.allows(concern)) {
       return Optional.empty();
     }
+    String ability = majority.allows(now.replication().concern()) ? CAN_CLAIM : "can store a write";
     return critical("writes_blocked")
-        .or(() -> Optional.of(tooFew("no_majority", majority.reachable(), "can store a write")));
+        .or(() -> Optional.of(tooFew("no_majority", majority.reachable(), ability)));
   }
 
   /** Ledgers and locks have their own room. */
@@ -93,7 +95,7 @@ public final class Verdicts {
         service == Service.CONDITIONAL_WRITES
             ? now.replication().concern().atLeast(WriteConcern.MAJORITY)
             : WriteConcern.MAJORITY;
-    return ofStoring(concern).or(() -> ofMajority(service, "can take part in a claim"));
+    return ofStoring(concern).or(() -> ofMajority(service, CAN_CLAIM));
   }
 
   private Optional<Refusal> ofMajority(Service service, String ability) {
