@@ -35,6 +35,11 @@ class OwnPagesTest {
     assertThat(page("a", 9, 2)).isEqualTo(new Page(List.of("b", "c"), List.of("c"), true));
   }
 
+  @Test
+  void partOfAListEqualsThePageThatAMemberListsForIt() {
+    assertThat(OwnPages.part(page("", 9, 100), 1, 4)).isEqualTo(page("a", 3, 100));
+  }
+
   private Page page(String after, int limit, int maxChars) {
     Page all = new OwnPages(node.readParts, SECRET).list(APP, "", Optional.of(after), limit);
     return OwnPages.part(all, 0, OwnPages.end(all, 0, maxChars));
