@@ -8,7 +8,9 @@ import io.novakms.crypto.CryptoProviders;
 import io.novakms.crypto.P384;
 import io.novakms.crypto.SecretSealing;
 import io.novakms.message.DeltaRequest;
+import io.novakms.message.LockPage;
 import io.novakms.message.MasterSecretRequest;
+import io.novakms.message.RecordData;
 import io.novakms.message.SnapshotPageRequest;
 import io.novakms.message.SnapshotRequest;
 import io.novakms.model.AppId;
@@ -28,6 +30,7 @@ import io.novakms.testing.TestCaller;
 import io.novakms.testing.TestHandovers;
 import io.novakms.testing.TestNode;
 import io.novakms.testing.TestSettings;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -117,6 +120,18 @@ class SyncMessagesTest {
     assertThat(acknowledged.path("rejected").longValue()).isEqualTo(1);
     assertThat(acknowledged.path("epoch").isString()).isTrue();
     assertThat(acknowledged.path("lives").path(peer.wallet().address()).longValue()).isEqualTo(7);
+  }
+
+  @Test
+  void pageOfLocks() {
+    ObjectNode request = LockPage.request(Optional.of("locks/1"));
+    LockPage page =
+        new LockPage(LockPage.Copy.BEHIND, RecordData.of(List.of()), Optional.of("locks/2"));
+
+    answers.opened("POST", "/sync", request.toString(), page.toJson());
+
+    assertThat(LockPage.after(request)).contains("locks/1");
+    assertThat(LockPage.of(page.toJson())).isEqualTo(page);
   }
 
   @Test

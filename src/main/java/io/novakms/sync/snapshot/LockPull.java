@@ -40,8 +40,8 @@ public final class LockPull {
   private static final Duration MAX_WAIT = Duration.ofMinutes(5);
   private static final Duration ATTEMPT_TIME = Duration.ofSeconds(6);
 
-  /** For how long a member that was starting may miss its status, as in a pause of its JVM. */
-  private static final Duration MAX_SILENCE = Duration.ofSeconds(30);
+  /** How many attempts in a row a starting member may miss, as in a pause of its JVM. */
+  private static final int MAX_MISSES = 2;
 
   private final SyncContext context;
   private final RecordIntake intake;
@@ -56,7 +56,7 @@ public final class LockPull {
     final Set<Wallet> counted = ConcurrentHashMap.newKeySet();
     final Set<Wallet> callers = ConcurrentHashMap.newKeySet();
     final Map<Wallet, Cursor> cursors = new ConcurrentHashMap<>();
-    final Map<Wallet, Long> seenStarting = new ConcurrentHashMap<>();
+    final Map<Wallet, Integer> misses = new ConcurrentHashMap<>();
     volatile boolean isOver;
   }
 
@@ -170,11 +170,11 @@ public final class LockPull {
     }
 
     private void awaitBrieflySilent() {
-      long now = context.ticker().nanos();
-      round.seenStarting.keySet().removeAll(heard);
-      round.seenStarting.values().removeIf(seen -> now - seen > MAX_SILENCE.toNanos());
-      awaited.forEach(member -> round.seenStarting.put(member, now));
-      awaited.addAll(round.seenStarting.keySet());
+      round.misses.keySet().removeAll(heard);
+      round.misses.replaceAll((_, count) -> count + 1);
+      round.misses.values().removeIf(count -> count > MAX_MISSES);
+      awaited.forEach(member -> round.misses.put(member, 0));
+      awaited.addAll(round.misses.keySet());
     }
 
     private boolean hasMajority() {

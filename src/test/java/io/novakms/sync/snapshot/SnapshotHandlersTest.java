@@ -11,7 +11,10 @@ import io.novakms.model.KmsException;
 import io.novakms.model.KmsException.Kind;
 import io.novakms.peer.ProtocolNumber;
 import io.novakms.quorum.CatchUp;
+import io.novakms.quorum.ChainPosition;
 import io.novakms.quorum.KnownIncarnations;
+import io.novakms.quorum.MembershipLog;
+import io.novakms.quorum.Roster;
 import io.novakms.secret.SecretStatus.Origin;
 import io.novakms.store.TestStores;
 import io.novakms.sync.FakeNetwork;
@@ -78,6 +81,15 @@ class SnapshotHandlersTest {
 
     assertRefusedAs(Kind.UNAVAILABLE, () -> ask("{'type': '" + type + "'}"))
         .hasMessageContaining("awaiting_snapshot");
+  }
+
+  @Test
+  void callerThatTheNewestMembershipLacksGetsNoPage() {
+    Roster withoutCaller = new Roster(Set.of(Members.wallet(77)), ChainPosition.START);
+    replica.catchUp.memberships().merge(MembershipLog.EMPTY.with(withoutCaller));
+
+    assertRefusedAs(Kind.UNAVAILABLE, () -> ask("{'type': 'snapshot_page'}"))
+        .hasMessageContaining("as a member yet");
   }
 
   @Test
