@@ -239,11 +239,6 @@ public final class CatchUp {
     return votes ? new MemoryState(own.view(), true) : own;
   }
 
-  /** Returns whether this node is {@link #voting} under its present secret. */
-  public synchronized boolean isVoting() {
-    return under.map(this::voting).filter(MemoryState::isCaughtUp).isPresent();
-  }
-
   /**
    * Returns whether this process began to vote without the data of {@code member}, by an operator's
    * consent. A later process does not know, because the member may have taken part since.

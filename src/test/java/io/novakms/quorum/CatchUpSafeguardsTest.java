@@ -61,12 +61,12 @@ class CatchUpSafeguardsTest {
     incarnations.relyOn(Basis.CONSENT, catchUp.incarnation());
     merge(B, true);
     merge(C, true);
-    assertThat(catchUp.isVoting()).isFalse();
+    assertThat(isVoting()).isFalse();
 
     merge(D, false);
     catchUp.watch(_ -> false);
 
-    assertThat(catchUp.isVoting()).isTrue();
+    assertThat(isVoting()).isTrue();
     assertThat(catchUp.voting(OTHER).isCaughtUp()).isFalse();
     assertThat(catchUp.state(SECRET).isCaughtUp()).isFalse();
     assertThat(List.of(B, C, D, wallet(5))).filteredOn(catchUp::isGivenUp).containsOnly(wallet(5));
@@ -77,12 +77,12 @@ class CatchUpSafeguardsTest {
     startBeside(B, C);
     incarnations.relyOn(Basis.CONSENT, catchUp.incarnation());
     catchUp.watch(_ -> true);
-    assertThat(catchUp.isVoting()).isFalse();
+    assertThat(isVoting()).isFalse();
 
     catchUp.watch(_ -> false);
     merge(B, true);
 
-    assertThat(catchUp.isVoting()).isFalse();
+    assertThat(isVoting()).isFalse();
   }
 
   @Test
@@ -92,7 +92,7 @@ class CatchUpSafeguardsTest {
 
     merge(B, true);
 
-    assertThat(catchUp.isVoting()).isFalse();
+    assertThat(isVoting()).isFalse();
   }
 
   @Test
@@ -103,7 +103,7 @@ class CatchUpSafeguardsTest {
 
     merge(B, true);
 
-    assertThat(catchUp.isVoting()).isTrue();
+    assertThat(isVoting()).isTrue();
     assertThat(catchUp.isGivenUp(C)).isFalse();
   }
 
@@ -111,11 +111,11 @@ class CatchUpSafeguardsTest {
   void debtorDoesNotVoteWhateverItsJournalSays() {
     startBeside(B, C);
     incarnations.relyOn(Basis.ORDERLY_STOP, catchUp.incarnation());
-    assertThat(catchUp.isVoting()).isTrue();
+    assertThat(isVoting()).isTrue();
 
     loseJournal();
 
-    assertThat(catchUp.isVoting()).isFalse();
+    assertThat(isVoting()).isFalse();
   }
 
   @Test
@@ -381,6 +381,10 @@ class CatchUpSafeguardsTest {
 
   private boolean isCaughtUp() {
     return catchUp.status().isCaughtUp();
+  }
+
+  private boolean isVoting() {
+    return catchUp.voting(SECRET).isCaughtUp();
   }
 
   private void startBeside(Wallet... others) {
