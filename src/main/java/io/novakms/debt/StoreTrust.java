@@ -139,8 +139,7 @@ public final class StoreTrust implements TrustKeeper, JournalListener {
       parts.incarnations().end();
     } else if (event.isConsent() && loss != 0 && state.currentLoss() == 0) {
       parts.incarnations().relyOn(Basis.CONSENT, incarnation);
-    }
-    if (lostBytes() != lostBytes) {
+    } else if (lostBytes() != lostBytes) {
       // The journal's last incarnation says whether this debt lasts.
       parts.incarnations().saveAgain();
     }

@@ -12,8 +12,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.novakms.disk.DiskStalledException;
 import io.novakms.journal.FoundJournals;
 import io.novakms.journal.FoundJournals.Reading;
+import io.novakms.journal.IncarnationKeeper.Ending;
 import io.novakms.journal.IncarnationLog;
 import io.novakms.journal.IncarnationMark;
+import io.novakms.journal.IncarnationMark.Basis;
 import io.novakms.journal.JournalPosition;
 import io.novakms.model.Wallet;
 import io.novakms.testing.LogLines;
@@ -161,7 +163,7 @@ class StoreTrustSafeguardsTest {
         };
     node.incarnationLog = Optional.of(journal);
     startAfterDamage(SELF, NOTED);
-    node.incarnations.begin(ORIGIN, Optional.empty(), true, journal::append);
+    node.incarnations.begin(ORIGIN, Optional.empty(), Ending.SEALED, journal::append);
 
     node.trust.apply(TrustEvent.Simple.READY);
     node.trust.apply(TrustEvent.Simple.LOSS_ACCEPTED);
@@ -322,7 +324,7 @@ class StoreTrustSafeguardsTest {
     node.startUnder(ORIGIN);
     IncarnationMark mark =
         new IncarnationMark(
-            at.position().incarnation(), false, Map.of(), 0, LOST_BYTES, false, false);
+            at.position().incarnation(), false, Map.of(), 0, LOST_BYTES, false, Basis.NONE);
     node.trust.found(
         ORIGIN, new FoundJournals(Reading.COMPLETE, 0, List.of(NOTED), Map.of(wallet, mark)));
     return node.trust.current();
