@@ -10,6 +10,7 @@ import io.novakms.peer.PeerSet;
 import io.novakms.quorum.Roster;
 import io.novakms.secret.VerifiedSecret;
 import io.novakms.store.Change;
+import io.novakms.sync.NativeMembers;
 import io.novakms.sync.SyncContext;
 import io.novakms.sync.WaitingRequests;
 import java.time.Duration;
@@ -29,6 +30,7 @@ public final class KeyMembers {
   private final SyncContext context;
   private final Supplier<PeerSet> members;
   private final PeerKinds kinds;
+  private final NativeMembers natives;
   private final Duration timeout;
 
   /** Creates an instance that waits {@code timeout} for the members' responses. */
@@ -37,12 +39,13 @@ public final class KeyMembers {
     this.context = context;
     this.members = members;
     this.kinds = kinds;
+    this.natives = new NativeMembers(kinds::of);
     this.timeout = timeout;
   }
 
   /** Returns the members that are known to be native. */
   public Set<Wallet> unable() {
-    return kinds.below(members.get(), SINCE_PROTOCOL);
+    return natives.seen(members.get());
   }
 
   /** Returns the members of {@link #unable}, and those whose release is unknown. */

@@ -23,9 +23,6 @@ public record ReadRequest(IncarnationView view, List<Question> questions, Record
   /** The value of {@code type}. */
   public static final String TYPE = "read";
 
-  /** The first protocol number that has this request. */
-  public static final int SINCE_PROTOCOL = 2;
-
   /** Maximum number of questions in one request. */
   public static final int MAX_QUESTIONS = 128;
 

@@ -7,7 +7,6 @@ import io.novakms.model.Wallet;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.Predicate;
 import tools.jackson.databind.JsonNode;
 
 /**
@@ -117,22 +116,11 @@ public final class PeerKinds {
    * which nothing is known.
    */
   public Set<Wallet> notStating(PeerSet members, int number) {
-    Set<Wallet> wallets = matching(members, peer -> !hasStated(peer, number));
-    wallets.addAll(members.unknown().keySet());
-    return wallets;
-  }
-
-  /**
-   * Returns the other members that are known to be native, or to be below {@code number}. An
-   * unknown or outdated member counts as down, and is not among them.
-   */
-  public Set<Wallet> below(PeerSet members, int number) {
-    return matching(members, peer -> of(peer).counts() && !hasStated(peer, number));
-  }
-
-  private static Set<Wallet> matching(PeerSet members, Predicate<Peer> condition) {
-    Set<Wallet> wallets = new TreeSet<>();
-    members.peers().stream().filter(condition).map(Peer::wallet).forEach(wallets::add);
+    Set<Wallet> wallets = new TreeSet<>(members.unknown().keySet());
+    members.peers().stream()
+        .filter(peer -> !hasStated(peer, number))
+        .map(Peer::wallet)
+        .forEach(wallets::add);
     return wallets;
   }
 

@@ -26,7 +26,7 @@ public record ServiceVerdict(
     Optional<Refusal> writes,
     Map<Service, Optional<Refusal>> claims,
     Optional<String> caution) {
-  private static final int MAX_TEXT = 800;
+  private static final int MAX_TEXT = 1600;
   private static final Pattern INVISIBLE = Pattern.compile("\\p{C}");
 
   /**

@@ -2,7 +2,6 @@ package io.novakms.wiring;
 
 import io.novakms.config.KmsConfig;
 import io.novakms.journal.NodeJournal;
-import io.novakms.message.ReadRequest;
 import io.novakms.model.WriteConcern;
 import io.novakms.store.DataStore;
 import io.novakms.sync.ClaimedKeys;
@@ -81,14 +80,15 @@ final class QuorumGraph {
                 settings.timeout(),
                 node.metrics.lookups()),
             claimed,
-            () -> canReadFresh(node, peers, claimed));
+            () -> canReadFresh(node, claimed));
     node.metrics.watch(writes).watch(absent, fresh, membership.catchUp).watch(claims);
   }
 
-  /** A member that is not known yet counts as one that is down, and weakens nothing. */
-  private static boolean canReadFresh(LocalGraph node, PeerGraph peers, ConditionalWrites claims) {
+  /**
+   * No stated number weakens reads, because it may be outdated. An unknown member counts as down.
+   */
+  private static boolean canReadFresh(LocalGraph node, ConditionalWrites claims) {
     return node.config.writes().concern().compareTo(WriteConcern.MAJORITY) >= 0
-        && peers.kinds.below(node.members.current(), ReadRequest.SINCE_PROTOCOL).isEmpty()
         && claims.unable().isEmpty();
   }
 

@@ -19,10 +19,9 @@ class PeerKindsTest {
   private final PeerKinds kinds = new PeerKinds();
 
   @Test
-  void peerThatHasNotRespondedNeitherStatesANumberNorIsBelowIt() {
+  void peerThatHasNotRespondedStatesNoNumber() {
     assertThat(kinds.of(PEER)).isEqualTo(PeerKind.UNKNOWN);
     assertThat(kinds.notStating(MEMBERS, 1)).containsExactly(PEER.wallet());
-    assertThat(kinds.below(MEMBERS, 1)).isEmpty();
   }
 
   @Test
@@ -30,7 +29,6 @@ class PeerKindsTest {
     kinds.learn(PEER, StrictJson.object("{}"));
 
     assertThat(kinds.of(PEER)).isEqualTo(PeerKind.NATIVE);
-    assertThat(kinds.below(MEMBERS, 1)).containsExactly(PEER.wallet());
   }
 
   @Test
@@ -40,7 +38,7 @@ class PeerKindsTest {
 
     kinds.learn(PEER, listing(ProtocolNumber.NAMES));
     assertThat(kinds.of(PEER)).isEqualTo(PeerKind.OUTDATED);
-    assertThat(kinds.below(MEMBERS, 2)).as("it counts as down").isEmpty();
+    assertThat(kinds.of(PEER).counts()).as("it counts as down").isFalse();
   }
 
   @Test
