@@ -27,6 +27,7 @@ class WholeJournalTest {
   private Machine a;
   private Machine b;
   private Machine c;
+  private int claims;
 
   @BeforeEach
   void start() {
@@ -145,20 +146,24 @@ class WholeJournalTest {
     pass(60);
     assertThat(operator.restore(a, backup)).isTrue();
     assertServed();
-    ok(cluster.put(a, "claimed", "v", true));
 
     List.of(a, b).forEach(Machine::cutPower);
     open(a, b);
 
-    assertServed();
+    assertReadsAndPlainWrites();
+    // No running member has heard C state its release, so none has journaled its claims.
+    assertThat(cluster.put(a, "claimed", "v", true).message())
+        .contains("'nova-kms node lost " + c.wallet() + " --node " + b.url());
   }
 
   @Test
   void consentIsRememberedEvenIfTheNodeHadReachedNoMemberYet() {
     List.of(a, c).forEach(Machine::kill);
     loseDisk(b);
+    b.delays().slow("write journal-.*", Duration.ofSeconds(5));
     operator.lost(b, "self");
     b.cutPower();
+    b.delays().end();
 
     open(a, b);
 
@@ -176,7 +181,9 @@ class WholeJournalTest {
     loseDisk(b);
     operator.lost(b, "self");
     assertServed();
-    ok(cluster.put(b, "claimed", "v", true));
+    b.kill();
+    open(b);
+    assertServed();
     assertThat(operator.backUp(a).missing()).isPresent();
     pass(RETENTION_SECONDS + 60);
 
@@ -201,6 +208,13 @@ class WholeJournalTest {
   }
 
   private void assertServed() {
+    assertReadsAndPlainWrites();
+    for (Machine node : List.of(a, b)) {
+      ok(cluster.put(node, "claim-" + ++claims, "v", true));
+    }
+  }
+
+  private void assertReadsAndPlainWrites() {
     pass(2 * TICK_SECONDS);
     for (Machine node : List.of(a, b)) {
       ok(cluster.put(node, "plain", "v", false));

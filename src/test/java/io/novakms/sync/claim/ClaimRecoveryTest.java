@@ -3,13 +3,16 @@ package io.novakms.sync.claim;
 import static io.novakms.testing.Members.wallet;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.novakms.journal.IncarnationMark.Basis;
 import io.novakms.model.Wallet;
 import io.novakms.peer.PeerSet;
 import io.novakms.quorum.CatchUp;
 import io.novakms.quorum.IncarnationView;
 import io.novakms.quorum.Incarnations;
 import io.novakms.quorum.KnownIncarnations;
+import io.novakms.quorum.Members;
 import io.novakms.quorum.MemoryState;
+import io.novakms.secret.TestSecrets;
 import io.novakms.testing.ManualTime;
 import io.novakms.testing.MemoryTrust;
 import java.time.Duration;
@@ -44,15 +47,9 @@ class ClaimRecoveryTest {
           time,
           Optional.empty(),
           Optional.empty());
+  private final CatchUp records = new CatchUp(incarnations, new MemoryTrust());
   private final ClaimRecovery recovery =
-      new ClaimRecovery(
-          incarnations,
-          new CatchUp(incarnations, new MemoryTrust()),
-          () -> true,
-          time,
-          time,
-          AHEAD,
-          LEASE);
+      new ClaimRecovery(incarnations, records, () -> true, time, time, AHEAD, LEASE);
 
   @Test
   void oneOfThreeNeedsBothOthers() {
@@ -62,6 +59,24 @@ class ClaimRecoveryTest {
     assertThat(isCaughtUp()).isFalse();
     assertThat(recovery.missing()).containsExactly(C);
     merge(C, true);
+    assertThat(isCaughtUp()).isTrue();
+  }
+
+  @Test
+  void memberThatWasGivenUpIsAwaitedUntilForgottenBallotsHaveEnded() {
+    records.begin(TestSecrets.secret(1).hash(), true, false);
+    records.know(new Members(Set.of(B, C), Set.of()));
+    records.watch(C::equals);
+    incarnations.relyOn(Basis.CONSENT, incarnations.incarnation());
+    Incarnations known = Incarnations.NONE.with(SELF, incarnations.incarnation());
+    records.merged(records.incarnation(), new MemoryState(new IncarnationView(B, 5, known), true));
+    know(B, C);
+    merge(B, true);
+    time.advance(AHEAD);
+    assertThat(isCaughtUp()).isFalse();
+
+    time.advance(Duration.ofMillis(1));
+
     assertThat(isCaughtUp()).isTrue();
   }
 
