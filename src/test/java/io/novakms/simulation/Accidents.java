@@ -60,12 +60,11 @@ final class Accidents {
         Faults.Kind.JOURNAL_MISSING, () -> withJournal().ifPresent(this::startWithoutJournal));
   }
 
-  /** Stops the clone, mounts the volume, and accepts the losses that nodes still report. */
+  /** Stops the clone and mounts the volume. */
   void end() {
     over = true;
     retireClone();
     mount();
-    consent();
   }
 
   /** Returns the machines that apps call, which include a clone. */
@@ -263,7 +262,8 @@ final class Accidents {
         });
   }
 
-  private void consent() {
+  /** Accepts the losses that nodes still report, from now on. */
+  void consent() {
     for (Machine machine : cluster.machines()) {
       if (touched.contains(machine) && machine.isRunning() && machine.node().trust().isLost()) {
         cluster.trace("the operator accepts the loss at " + machine.name());

@@ -37,6 +37,9 @@ final class Cluster implements LegacyMember.Surroundings {
   private static final Duration MONITORED = Duration.ofSeconds(10);
   private static final int MOST_VIOLATIONS = 5;
 
+  /** The number of the instance that calls in the pauses, which owns an app of its own. */
+  private static final int PROBE = 11;
+
   private final Plan plan;
   private final Promises promises;
   private final Chance chance;
@@ -57,6 +60,8 @@ final class Cluster implements LegacyMember.Surroundings {
   private final Disturbances disturbances;
   private final Accidents accidents;
   private final DiskFaults diskFaults;
+  private final AppClient probe;
+  private final Pauses pauses;
   private final Duration lease;
   private final Watch watch = new Watch(this);
   private final NativeRuns releases = new NativeRuns(this);
@@ -117,6 +122,8 @@ final class Cluster implements LegacyMember.Surroundings {
     this.accidents = new Accidents(this, faults, world, chance.of("accidents"));
     this.diskFaults = new DiskFaults(this, faults, world, chance.of("disks"));
     this.records = new MistypedRecords(chain, world, chance.of("records"));
+    this.probe = new AppClient(PROBE, timeline, network, chance.of("probe"));
+    this.pauses = new Pauses(this, timeline, network, probe, chance.of("pauses"));
     machines.forEach(machine -> machine.onTaken(disturbances::answered));
   }
 
@@ -146,7 +153,7 @@ final class Cluster implements LegacyMember.Surroundings {
     settings.put("SYNC_INTERVAL_SECONDS", Integer.toString(sync));
     settings.put("KMS_WRITE_CONCERN", plan.writeConcern().code());
     if (plan.forgetsDeletions()) {
-      settings.put("TOMBSTONE_RETENTION_MS", "120000");
+      settings.put("TOMBSTONE_RETENTION_MS", Long.toString(Plan.SHORT_RETENTION.toMillis()));
     }
     if (plan.hasSmallStore()) {
       settings.put("KMS_MAX_STORE_BYTES", Integer.toString(8 * plan.appBytes()));
@@ -170,6 +177,7 @@ final class Cluster implements LegacyMember.Surroundings {
       long done,
       long lost,
       long misses,
+      long owedCalls,
       Map<Faults.Kind, Long> faults,
       Duration time) {}
 
@@ -191,6 +199,7 @@ final class Cluster implements LegacyMember.Surroundings {
         chain.app(app.client().app(), app.client().tee().wallet(), app.client().tee().publicKey());
         world.after(Duration.ofSeconds(60), app::begin);
       }
+      chain.app(probe.app(), probe.tee().wallet(), probe.tee().publicKey());
       world.after(
           Duration.ofSeconds(60), new BudgetWork(apps.get(0), this, chance.of("payments"))::begin);
       if (NativeRuns.areOn()) {
@@ -213,6 +222,7 @@ final class Cluster implements LegacyMember.Surroundings {
       machines.stream().filter(Machine::isRunning).forEach(machine -> machine.process().kill());
       accidents.stopClone();
       apps.forEach(app -> app.client().process().kill());
+      probe.process().kill();
       legacy.forEach(member -> member.process().kill());
       world.kill();
       timeline.run(Duration.ofSeconds(1));
@@ -226,6 +236,7 @@ final class Cluster implements LegacyMember.Surroundings {
         history.done(),
         history.lost(),
         misses,
+        pauses.owedCalls(),
         faults.counts(),
         plan.time());
   }
@@ -257,12 +268,16 @@ final class Cluster implements LegacyMember.Surroundings {
     records.end();
     network.mendAll();
     machines.forEach(machine -> machine.clock().setOffset(Duration.ZERO));
-    machines.stream().filter(machine -> !machine.isRunning()).forEach(Machine::start);
     machines.stream()
         .map(Machine::wallet)
         .filter(wallet -> !chain.members().contains(wallet))
         .toList()
         .forEach(chain::comeBack);
+    pauses.run(promises.recovery(plan));
+    trace("all members are back");
+    network.mendAll();
+    disturbances.startAll();
+    accidents.consent();
     if (!becomes(this::allOpen, promises.recovery(plan))) {
       machines.stream().filter(machine -> !machine.isOpen()).forEach(this::notOpen);
       return;
@@ -279,7 +294,7 @@ final class Cluster implements LegacyMember.Surroundings {
     // Legacy members are asked for snapshots even while nothing changes.
     if (legacy.isEmpty()
         && !IdleTraffic.isReached(
-            network.lines(), machines.size(), timeline::run, promises.convergence(plan))) {
+            network.lines(), machines.size(), timeline::run, promises.rest(plan))) {
       broken("steady", "the traffic between the nodes does not come to rest");
     }
   }

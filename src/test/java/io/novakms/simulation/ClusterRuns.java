@@ -33,6 +33,7 @@ final class ClusterRuns {
   private long done;
   private long lost;
   private long misses;
+  private long owedCalls;
 
   private ClusterRuns() {}
 
@@ -129,6 +130,7 @@ final class ClusterRuns {
     done += result.done();
     lost += result.lost();
     misses += result.misses();
+    owedCalls += result.owedCalls();
     result.faults().forEach((kind, count) -> faults.merge(kind, count, Long::sum));
     if (!result.violations().isEmpty()) {
       violations.put(plan.seed(), result.violations());
@@ -152,6 +154,7 @@ final class ClusterRuns {
     System.out.printf(
         "operations         %d (%d writes answered with 200, %d of them lost; %d false misses)%n",
         operations, done, lost, misses);
+    System.out.printf("owed by a majority %d calls%n", owedCalls);
     System.out.printf("faults             %s%n", faults);
     System.out.printf("violating seeds    %s%n", violations.keySet());
   }

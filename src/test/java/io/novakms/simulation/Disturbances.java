@@ -4,10 +4,12 @@ import io.novakms.model.SecretHash;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /** The faults that are events: kills, restarts, pauses, partitions, steps of clocks. */
 final class Disturbances {
@@ -34,6 +36,8 @@ final class Disturbances {
 
   /** Until when a machine may take itself for no member. */
   private final Map<Machine, Long> strangerUntil = new HashMap<>();
+
+  private final Set<Machine> keptDown = new HashSet<>();
 
   private Optional<SecretHash> formerHash = Optional.empty();
   private boolean upgrading;
@@ -191,7 +195,8 @@ final class Disturbances {
     end(machine, how, Duration.ofMillis((long) chance.spread(100, 300_000)));
   }
 
-  private void end(Machine machine, Faults.Kind how, Duration down) {
+  /** Ends the process of {@code machine}, and starts another after {@code down}. */
+  void end(Machine machine, Faults.Kind how, Duration down) {
     faults.count(how);
     weaken(machine, down);
     if (how == Faults.Kind.STOP) {
@@ -222,13 +227,23 @@ final class Disturbances {
 
   private void ended(Machine machine, Duration down) {
     cluster.memoryLost();
-    world.after(
-        down,
-        () -> {
-          if (!machine.isRunning()) {
-            machine.start();
-          }
-        });
+    world.after(down, () -> start(machine));
+  }
+
+  private void start(Machine machine) {
+    if (!machine.isRunning() && !keptDown.contains(machine)) {
+      machine.start();
+    }
+  }
+
+  /** Starts no further process of {@code machine} until {@link #startAll}. */
+  void keepDown(Machine machine) {
+    keptDown.add(machine);
+  }
+
+  void startAll() {
+    keptDown.clear();
+    cluster.machines().forEach(this::start);
   }
 
   private void fill() {
@@ -340,7 +355,7 @@ final class Disturbances {
       Process process = machine.process();
       double before = process.slow(chance.spread(10_000, 1_000_000));
       cluster.trace(machine.name() + " gets slow");
-      world.after(some(1_000), () -> process.slow(before));
+      world.after(some(1_000), () -> process.slow(over ? plan.slowness() : before));
     }
   }
 
@@ -535,9 +550,7 @@ final class Disturbances {
                 () -> {
                   cluster.memoryLost();
                   machine.reconfigure();
-                  if (!machine.isRunning()) {
-                    machine.start();
-                  }
+                  start(machine);
                   world.after(Duration.ofSeconds(10), () -> upgrade(rest));
                 }));
   }

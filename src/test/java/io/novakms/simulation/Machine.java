@@ -27,6 +27,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
@@ -73,6 +74,8 @@ final class Machine implements Network.Host {
   private Entry entry;
   private int incarnations;
   private long startedAt;
+  private OptionalLong crashedAt = OptionalLong.empty();
+  private long longestCrash;
 
   /** Whether the files of the present process's journal were removed while it ran. */
   private boolean wasJournalRemoved;
@@ -374,6 +377,11 @@ final class Machine implements Network.Host {
     return node.store().feed().epoch();
   }
 
+  /** Returns the longest time from a kill or a power cut to the next start. */
+  Duration longestCrash() {
+    return Duration.ofNanos(longestCrash);
+  }
+
   /** How many processes it has had. */
   int incarnations() {
     return incarnations;
@@ -383,6 +391,8 @@ final class Machine implements Network.Host {
   void start() {
     incarnations++;
     startedAt = timeline.now();
+    longestCrash = Math.max(longestCrash, startedAt - crashedAt.orElse(startedAt));
+    crashedAt = OptionalLong.empty();
     Chance own = chance.of("life " + incarnations);
     process = new Process(name, timeline, own.of("threads"), slowness);
     SimulatedWorld world =
@@ -422,6 +432,7 @@ final class Machine implements Network.Host {
   /** Ends the process, wherever it is. */
   void kill() {
     timeline.trace(name + " is killed");
+    crashedAt = OptionalLong.of(timeline.now());
     ends();
     process.kill();
     disk.processEnds();
@@ -430,6 +441,7 @@ final class Machine implements Network.Host {
   /** As {@link #kill}, and the disk loses what was not synced. */
   void cutPower() {
     timeline.trace(name + " has no power");
+    crashedAt = OptionalLong.of(timeline.now());
     ends();
     process.kill();
     disk.powerFails(diskFaults, false);

@@ -61,6 +61,9 @@ record Plan(
   /** The longer of two intervals. */
   static final int LONG_SYNC_SECONDS = 60;
 
+  /** {@code TOMBSTONE_RETENTION_MS} in the runs that forget deletions. */
+  static final Duration SHORT_RETENTION = Duration.ofMinutes(2);
+
   /** What an app's keys fill, but those of two apps cut off from each other don't fill twice. */
   private static final int SMALL_QUOTA = 3_000;
 
