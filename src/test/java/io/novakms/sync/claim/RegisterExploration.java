@@ -190,7 +190,7 @@ public final class RegisterExploration {
   }
 
   private boolean isExplained() {
-    int steps = (30 + chance.nextInt(70)) * members.size() * (hasJournals ? 2 : 1);
+    int steps = (30 + chance.nextInt(70)) * members.size() * (hasJournals ? 3 : 1);
     for (int i = 0; i < steps; i++) {
       step(true);
     }
@@ -339,6 +339,9 @@ public final class RegisterExploration {
       }
 
       private void decided(Operation from, Decided decided) {
+        if (hasJournals && decided.result() instanceof Written && chance.nextBoolean()) {
+          leaveTheOthersToRestart();
+        }
         decided.record().ifPresent(Member.this::commit);
         if (from != operation) {
           return;
@@ -487,7 +490,7 @@ public final class RegisterExploration {
       if (act < 30) {
         journal.tryToKeep(SECRET);
         disk.sync();
-      } else if (act < 35) {
+      } else if (act < 32) {
         restart();
       } else if (act < 37) {
         tolerating(disk::compact);
@@ -516,6 +519,18 @@ public final class RegisterExploration {
         records.begin(SECRET.hash(), true, false);
         records.know(new io.novakms.quorum.Members(peers.byWallet().keySet(), Set.of()));
         beginClaims(true);
+      }
+    }
+
+    /** Only the votes in the others' journals are then left of what this member has decided. */
+    private void leaveTheOthersToRestart() {
+      cut.clear();
+      for (Member other : members) {
+        if (other != this) {
+          cut.add(List.of(number, other.number));
+          cut.add(List.of(other.number, number));
+          other.restart();
+        }
       }
     }
 
