@@ -7,8 +7,10 @@ import io.novakms.store.Forgotten;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /** The encoded claim entries of a journal in memory. They are durable only after {@link #sync}. */
@@ -70,14 +72,14 @@ public final class ClaimDisk {
   /** Replaces the older half of the entries, as compaction replaces a segment. */
   public void compact() {
     int count = (entries.size() + 1) / 2;
-    JournalReader carrier = new Carrier(log);
+    JournalReader carrier = new Carrier(log, new HashSet<>());
     List.copyOf(entries.subList(0, count))
         .forEach(old -> EntryCodec.decodeAny(old).deliverTo(carrier));
     sync();
     entries.subList(0, count).clear();
   }
 
-  private record Carrier(ClaimLog log) implements JournalReader {
+  private record Carrier(ClaimLog log, Set<ClaimEntry.Name> carried) implements JournalReader {
     @Override
     public void stored(Change change) {
       throw new IllegalStateException("this journal has no records");
@@ -85,7 +87,9 @@ public final class ClaimDisk {
 
     @Override
     public void claimed(ClaimEntry entry) {
-      log.carry(entry);
+      if (!carried.contains(entry.name()) && log.carry(entry)) {
+        carried.add(entry.name());
+      }
     }
   }
 

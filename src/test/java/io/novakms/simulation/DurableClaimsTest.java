@@ -9,8 +9,10 @@ import io.novakms.model.Reason;
 import io.novakms.sync.claim.TestClaims;
 import io.novakms.testing.Payments;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -93,6 +95,44 @@ class DurableClaimsTest {
       hanging.delays().end();
       cluster.pass(TWO_TICKS.multipliedBy(3));
     }
+  }
+
+  @Test
+  void plainWriteTakesOneSyncAndAClaimThree() {
+    start(Map.of());
+    // An app's first call writes key records.
+    syncsOfAWrite(false);
+
+    assertThat(syncsOfAWrite(false)).containsOnly(1L);
+    assertThat(syncsOfAWrite(true)).containsOnly(3L);
+  }
+
+  @Test
+  void manyClaimsOnSlowDisksStopNeitherEachOtherNorPlainWrites() {
+    start(Map.of());
+    c.kill();
+    List.of(a, b).forEach(node -> node.delays().slow("sync journal-.*", Duration.ofMillis(200)));
+    List<Integer> statuses = new ArrayList<>();
+
+    for (int i = 0; i < 24; i++) {
+      String prefix = "job-" + i + "-";
+      Machine node = i % 2 == 0 ? a : b;
+      boolean isClaim = i >= 4;
+      cluster
+          .nodes()
+          .begin(
+              cluster.app().process(),
+              Duration.ofMillis(17L * i),
+              () -> {
+                for (int n = 0; n < 3; n++) {
+                  statuses.add(cluster.sendPut(node, prefix + n, "v", isClaim).status());
+                }
+                return null;
+              });
+    }
+
+    cluster.nodes().becomes(() -> statuses.size() == 72);
+    assertThat(statuses).containsOnly(200);
   }
 
   @Test
@@ -215,6 +255,20 @@ class DurableClaimsTest {
     nodes.forEach(Machine::start);
     cluster.nodes().becomes(() -> nodes.stream().allMatch(Machine::isOpen));
     cluster.pass(TWO_TICKS);
+  }
+
+  /** Returns how many syncs one write causes at each member. */
+  private List<Long> syncsOfAWrite(boolean isClaim) {
+    List<Long> before = cluster.machines().stream().map(DurableClaimsTest::syncs).toList();
+    ok(cluster.put(a, "counted-" + ++names, "v", isClaim));
+    cluster.pass(Duration.ofSeconds(1));
+    return IntStream.range(0, before.size())
+        .mapToObj(i -> syncs(cluster.machines().get(i)) - before.get(i))
+        .toList();
+  }
+
+  private static long syncs(Machine node) {
+    return node.node().journal().orElseThrow().status().orElseThrow().syncs();
   }
 
   private void fillDisk(Machine node) {

@@ -58,7 +58,10 @@ class RequestIdsTest {
 
   @Test
   void repetitionAfterARestartOfAllNodesIsNeitherRefusedNorAppliedAgain() {
-    calls = new DataCalls(3, 3, Map.of("KMS_DATA_DIR", "/data"));
+    // Nodes that journal their claims keep the outcomes; see DurableClaimsTest.
+    QuietNodes nodes = new QuietNodes(3, 3, Map.of());
+    nodes.machines().forEach(node -> node.equipWith(tee -> tee.stating(2)));
+    calls = new DataCalls(nodes);
     ObjectNode released = value("released", "mine").put("if_absent", true).put("id", "a");
     ObjectNode held = calls.once(value("held", "mine").put("if_absent", true));
     ok(calls.send(0, create("mine", "a")));

@@ -40,6 +40,10 @@ final class RetryRun {
       settings.putAll(NO_JOURNAL);
     }
     QuietNodes nodes = new QuietNodes(seed, chance.oneOf(List.of(3, 3, 3, 4, 5)), settings);
+    if (seed % 2 == 0) {
+      // These nodes journal no claims, so a restart of all of them loses every history.
+      nodes.machines().forEach(node -> node.equipWith(tee -> tee.stating(2)));
+    }
     try (DataCalls calls = new DataCalls(nodes)) {
       if (sendsBatches) {
         calls.sendBatches();

@@ -16,14 +16,14 @@ class RegisterExplorationTest {
 
   @Test
   void oneOrderExplainsHistoriesInWhichAllMembersRestartWithTheirJournals() {
-    assertThat(RegisterExploration.searchWithJournals(1, 200)).isEmpty();
+    assertThat(RegisterExploration.searchWithJournals(1, 100)).isEmpty();
   }
 
   @Tag("long")
   @Test
   void oneOrderExplainsEachOfSomeThousandHistories() {
     assertThat(RegisterExploration.search(201, 2_800)).isEmpty();
-    assertThat(RegisterExploration.searchWithJournals(201, 2_800)).isEmpty();
+    assertThat(RegisterExploration.searchWithJournals(101, 2_900)).isEmpty();
   }
 
   /** In this history a read finds a value expired, while one member has accepted its successor. */
