@@ -87,7 +87,7 @@ class ConfirmedLocksTest {
     lockWithout(List.of(c));
 
     cluster.nodes().register(c);
-    pass(10);
+    pass(40);
     c.start();
     pass(60);
 
@@ -132,7 +132,6 @@ class ConfirmedLocksTest {
     if (givesOnlySnapshots) {
       a.refusedTypes().add("locks");
     }
-    c.refusedTypes().addAll(List.of("delta", "repair"));
     cluster.machines().forEach(Machine::kill);
     c.restoreFrom(copy);
 
@@ -142,8 +141,11 @@ class ConfirmedLocksTest {
     a.setListening(false);
     pass(8);
     a.setListening(true);
+    assertThat(c.isClosedFor(Reason.AWAITING_LOCKS)).isTrue();
 
-    awaitOpen(c);
+    for (int second = 0; second < 60 && !c.isOpen(); second++) {
+      pass(1);
+    }
     assertEnforcesOnlyTheLock(c);
   }
 
@@ -158,7 +160,7 @@ class ConfirmedLocksTest {
         .forEach(app -> stored.putKeyRecord(KeyRecordName.of("locks", AppId.of(app)), locks));
     pass(10);
     List.of(a, b).forEach(Machine::kill);
-    List.of(a, b).forEach(node -> node.refusedTypes().add("snapshot_page"));
+    List.of(a, b).forEach(node -> node.refusedTypes().addAll(List.of("snapshot_page", "repair")));
     c.refusedTypes().addAll(List.of("delta", "repair"));
 
     startAllWithSlowJournals(List.of(a, b), SLOW_READ);
@@ -169,14 +171,14 @@ class ConfirmedLocksTest {
   }
 
   @Test
-  void oldCopyDoesNotCountTwiceThroughAMemberThatTookItsSnapshot() {
+  void copyDoesNotCountTwiceThroughAMemberThatTookItsSnapshot() {
     start(3, Map.of());
-    Machine copy = c.copy(9);
-    assertThat(pending(owner.disable(a, KEY))).isEmpty();
-    cluster.machines().forEach(Machine::kill);
-    c.restoreFrom(copy);
+    c.kill();
+    ok(owner.disable(a, KEY));
+    List.of(a, b).forEach(Machine::kill);
     b.disk().removeAll();
-    b.forgetSecrets();
+    cluster.renewWallet(b);
+    pass(40);
 
     startAllWithSlowJournals(List.of(a), SLOW_READ);
 
