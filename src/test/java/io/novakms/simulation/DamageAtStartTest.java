@@ -153,7 +153,7 @@ class DamageAtStartTest extends EightValues {
 
   @Test
   void intactRecordsAreKeptIfTheirOnlyOtherHolderWasRemoved() {
-    start(3, Map.of());
+    start(3, SimulatedSettings.ANY_BLOCK_AGE);
     cluster.isolate(List.of(all.get(2)));
     DataCalls.ok(cluster.put(first, "acknowledged", "a", false));
     first.kill();

@@ -25,7 +25,7 @@ class DeadDiskAndMachineTest {
   private static final Duration TICKS = Duration.ofSeconds(20);
 
   /** Removed members can no longer serve after this time. */
-  private static final Duration LEASE = Duration.ofSeconds(100);
+  private static final Duration LEASE = Duration.ofSeconds(220);
 
   @AutoClose private ChangingCluster cluster;
   private Remedies operator;
@@ -91,7 +91,14 @@ class DeadDiskAndMachineTest {
     debtor.kill();
     debtor.disk().overwriteWith(volume);
     debtor.start();
+    cluster.pass(LEASE);
 
+    DataCalls.ok(cluster.put(healthy, "early", "a", false));
+    assertThat(cluster.get(healthy, "latest", false).status()).isEqualTo(503);
+    // The debt has ended the incarnation, so the member must catch up with the dead one.
+    assertThat(cluster.put(healthy, "early lock", "a", true).message())
+        .contains("'nova-kms node lost " + dead.wallet());
+    cluster.remove(dead);
     assertWritesResumeWith(200, 200);
   }
 
