@@ -2,6 +2,8 @@ package io.novakms.simulation;
 
 import static io.novakms.simulation.DataCalls.ok;
 import static io.novakms.simulation.DataCalls.value;
+import static io.novakms.simulation.SimulatedSettings.NO_JOURNAL;
+import static io.novakms.simulation.SimulatedSettings.and;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.novakms.simulation.AppClient.Reply;
@@ -27,7 +29,8 @@ class FullClusterTest {
   @ParameterizedTest
   @CsvSource({"10000000, 50000", "50000, 100000"})
   void clusterThatWasFilledThroughAllNodesAtOnceCanBeBackedUpAndRestarted(int quota, int store) {
-    try (DataCalls calls = cluster(quota, store)) {
+    // Without journals, each node admits its whole batch before the first push arrives.
+    try (DataCalls calls = cluster(quota, store, NO_JOURNAL)) {
       List<CompletableFuture<Reply>> batches =
           IntStream.range(0, 3).mapToObj(node -> fill(calls, node)).toList();
       List<Integer> statuses =
@@ -55,7 +58,7 @@ class FullClusterTest {
 
   @Test
   void expiredValuesBlockNoWriteAndBecomeTheSameTombstonesAtAllNodes() {
-    try (DataCalls calls = cluster(5_000, 1_000_000)) {
+    try (DataCalls calls = cluster(5_000, 1_000_000, Map.of())) {
       for (int i = 0; i < 30; i++) {
         ok(calls.send(i % 3, value("session/" + i, TEXT).put("ttl_ms", 1000)));
         calls.nodes.pass(Duration.ofSeconds(5));
@@ -79,10 +82,8 @@ class FullClusterTest {
         () -> calls.app.call(calls.node(node), "POST", "/kms/batch", body));
   }
 
-  private static DataCalls cluster(int quota, int store) {
-    return new DataCalls(
-        3,
-        3,
+  private static DataCalls cluster(int quota, int store, Map<String, String> relaxed) {
+    Map<String, String> limits =
         Map.of(
             "MAX_APP_STORAGE_BYTES",
             Integer.toString(quota),
@@ -90,10 +91,8 @@ class FullClusterTest {
             Integer.toString(store),
             "MAX_KV_VALUE_SIZE_BYTES",
             "1000",
-            // The seed's provider has a rate limit, which a look-up may share with a tick.
-            "CHAIN_TIMEOUT_SECONDS",
-            "5",
             "RATE_LIMIT_PER_MINUTE",
-            "100000"));
+            "100000");
+    return new DataCalls(3, 3, and(relaxed, limits));
   }
 }

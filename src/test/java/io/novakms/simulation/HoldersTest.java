@@ -1,6 +1,8 @@
 package io.novakms.simulation;
 
 import static io.novakms.simulation.SimulatedSettings.NO_JOURNAL;
+import static io.novakms.simulation.SimulatedSettings.OPENS_EMPTY;
+import static io.novakms.simulation.SimulatedSettings.and;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.novakms.crypto.StrictJson;
@@ -142,7 +144,7 @@ class HoldersTest {
   void underRequiredAttestationANativeMemberIsNotAskedForTheSecretAndDoesNotCount() {
     cluster = new ChangingCluster(1, 0, Map.of());
     cluster.nodes().chain().setHash(TestSecrets.secret(3).hash());
-    a = enclave(Map.of("MASTER_SECRET_HEX", "03".repeat(32)));
+    a = enclave(and(OPENS_EMPTY, Map.of("MASTER_SECRET_HEX", "03".repeat(32))));
     a.start();
     cluster.nodes().becomes(a::isOpen);
 
