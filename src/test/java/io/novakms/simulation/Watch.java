@@ -83,6 +83,11 @@ final class Watch {
     }
   }
 
+  /** A node that starts without data of its own waits for a member that has the cluster's. */
+  private boolean mayBeEmpty(Machine machine) {
+    return !machine.keepsJournal() || cluster.plan().togglesJournal() || !machine.hasOpenedSince(0);
+  }
+
   private boolean mayBeUnread(Machine machine) {
     return machine.startedAfter(cluster.now() - READ.toNanos())
         || cluster.plan().rates().keySet().stream().anyMatch(AGAINST_READING::contains);
@@ -107,7 +112,9 @@ final class Watch {
               cluster.plan().rates().containsKey(Faults.Kind.CLOCK_JUMP)
                   || cluster.plan().rates().containsKey(Faults.Kind.CLOCK_DRIFT);
           case TEE_KEY_MISMATCH, TEE_UNREACHABLE, INTERNAL_ERROR, DUPLICATE_NODE -> false;
-          case JOURNAL_LOST, JOURNAL_DAMAGED -> cluster.accidents().hasTouchedJournalOf(machine);
+          case JOURNAL_LOST ->
+              mayBeEmpty(machine) || cluster.accidents().hasTouchedJournalOf(machine);
+          case JOURNAL_DAMAGED -> cluster.accidents().hasTouchedJournalOf(machine);
           case DISK_STALLED -> cluster.diskFaults().wasSick(machine, READ) || mayBeUnread(machine);
           case HASH_REFUSED ->
               cluster.plan().rates().containsKey(Faults.Kind.HASH_RESET) || wasHashJustSet();
