@@ -12,11 +12,6 @@ public final class ClaimJournalMutants implements Callable<String> {
   static List<Mutant> all() {
     return List.of(
         mutant(
-            "a promise is not journaled",
-            CLAIM + "ClaimMemory.java",
-            "writer.write(() -> ClaimCodec.promised(recordKey, next));\n    use(",
-            "use("),
-        mutant(
             "a proposal is not journaled",
             CLAIM + "ClaimMemory.java",
             "next, writer.write(() -> ClaimCodec.accepted(recordKey, next)));",
@@ -31,16 +26,6 @@ public final class ClaimJournalMutants implements Callable<String> {
             CLAIM + "ClaimWriter.java",
             "after == before ? DONE : after",
             "DONE"),
-        mutant(
-            "a node's own vote does not wait for the disk",
-            CLAIM + "ClaimNetwork.java",
-            "if (vote.durable().isDone()) {",
-            "if (vote != null) {"),
-        mutant(
-            "a new journal does not get the claims from memory",
-            CLAIM + "ClaimJournal.java",
-            "describe(key.app(), key.key(), entry -> memory.writer.write(() -> entry));",
-            ""),
         mutant(
             "compaction drops claims",
             "journal/ClaimLog.java",

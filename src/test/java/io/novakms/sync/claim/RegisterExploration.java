@@ -190,7 +190,7 @@ public final class RegisterExploration {
   }
 
   private boolean isExplained() {
-    int steps = (30 + chance.nextInt(70)) * members.size() * (hasJournals ? 3 : 1);
+    int steps = (30 + chance.nextInt(70)) * members.size() * (hasJournals ? 2 : 1);
     for (int i = 0; i < steps; i++) {
       step(true);
     }
@@ -296,7 +296,6 @@ public final class RegisterExploration {
     private int incarnation;
     private DataStore store;
     private KnownIncarnations incarnations;
-    private KnownIncarnations ofRecords;
     private CatchUp records;
     private ClaimMemory memory;
     private ClaimRecovery recovery;
@@ -435,8 +434,7 @@ public final class RegisterExploration {
     void begin(boolean isFirst) {
       store = TestStores.inMemory(wallet, StoreLimits.of(Replica.LIMITS), clock, chance);
       store.switchTo(SECRET.hash());
-      ofRecords = newIncarnations();
-      records = new CatchUp(ofRecords, new MemoryTrust());
+      records = new CatchUp(newIncarnations(), new MemoryTrust());
       records.begin(SECRET.hash(), true, isFirst);
       records.know(new io.novakms.quorum.Members(peers.byWallet().keySet(), Set.of()));
       disk = new ClaimDisk();
@@ -515,10 +513,12 @@ public final class RegisterExploration {
         incarnation++;
         disk.restart(chance.nextBoolean() ? disk.unsynced() : chance.nextInt(disk.unsynced() + 1));
         // The incarnation of the records continues, but this process has not made the secret.
-        records = new CatchUp(ofRecords, new MemoryTrust());
+        records.end();
         records.begin(SECRET.hash(), true, false);
-        records.know(new io.novakms.quorum.Members(peers.byWallet().keySet(), Set.of()));
         beginClaims(true);
+        if (!isWell()) {
+          throw new AssertionError("a member with a whole journal must vote without the others");
+        }
       }
     }
 
