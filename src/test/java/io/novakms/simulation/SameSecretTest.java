@@ -1,6 +1,7 @@
 package io.novakms.simulation;
 
 import static io.novakms.simulation.SimulatedSettings.ANY_SECRET;
+import static io.novakms.simulation.SimulatedSettings.OPENS_EMPTY;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.novakms.journal.SimulatedDisk;
@@ -200,7 +201,7 @@ class SameSecretTest {
 
   @Test
   void withAskNodesServeAnUnrelatedSecretOnceTheOperatorConsents() {
-    plantUnrelatedSecret(start(Map.of()));
+    plantUnrelatedSecret(start(OPENS_EMPTY));
 
     cluster.members().forEach(node -> node.node().secretChoice().use(UNRELATED));
 
@@ -210,7 +211,7 @@ class SameSecretTest {
 
   @Test
   void withAcceptATakeoverIsReportedAndTheOperatorUndoesItEvenAfterARestart() {
-    plantUnrelatedSecret(start(ANY_SECRET));
+    plantUnrelatedSecret(start(SimulatedSettings.and(ANY_SECRET, OPENS_EMPTY)));
     assertThat(Rotator.serves(first, UNRELATED)).isTrue();
     assertThat(replaced(first)).contains(old.toString());
     List.of(second, third).forEach(Machine::cutPower);
