@@ -261,7 +261,7 @@ record Mutant(String name, List<Edit> edits) {
         new Mutant(
             "a plain write that met a promise is written anew, whatever became of it",
             CLAIM + "ChangeFunction.java",
-            ".ofPlainWrite(record.updatedAtMs(), true);",
+            ".ofPlainWrite(record.updatedAtMs(), !isUnseen);",
             ".ofPlainWrite(Long.MAX_VALUE, false);"),
         new Mutant(
             "one clock decides that a value has expired",

@@ -4,6 +4,7 @@ import io.novakms.crypto.Sha256;
 import io.novakms.message.RecentWrites;
 import io.novakms.message.RecentWrites.Effect;
 import io.novakms.message.WriteName;
+import io.novakms.message.WriteTrace;
 import io.novakms.store.DataRecord;
 import io.novakms.store.VectorClock;
 import io.novakms.sync.EarlierSeals;
@@ -261,8 +262,29 @@ interface ChangeFunction {
     }
   }
 
-  /** Goes on with the plain write {@code record}, which members did not count. */
-  record Replace(DataRecord record, EarlierSeals earlier) implements ChangeFunction {
+  /**
+   * Goes on with this node's plain write {@code record}, which members did not count.
+   *
+   * @param isUnseen whether a majority has confirmed the record to no read, and never will
+   */
+  record Replace(DataRecord record, EarlierSeals earlier, boolean isUnseen)
+      implements ChangeFunction {
+    Replace(DataRecord record, EarlierSeals earlier) {
+      this(record, earlier, false);
+    }
+
+    /** Returns this write for a round that has found it to be unseen. */
+    Replace unseen() {
+      return new Replace(record, earlier, true);
+    }
+
+    /** Returns whether the member that gave {@code trace} is known not to have stored it. */
+    boolean wasNeverHeld(WriteTrace trace) {
+      return record.mark() != 0
+          && trace.heldMs() == 0
+          && trace.heldSinceMs() < record.updatedAtMs();
+    }
+
     @Override
     public WriteName name() {
       return new WriteName(0, record.mark(), List.of());
@@ -291,8 +313,8 @@ interface ChangeFunction {
       PlainAttempt plain =
           past.of(KeyHistory.refusal(name)).isPresent()
               ? PlainAttempt.UNKNOWN
-              : new EarlierAttempts(history, found.trace(), timeMs)
-                  .ofPlainWrite(record.updatedAtMs(), true);
+              : new EarlierAttempts(history, isUnseen ? WriteTrace.NONE : found.trace(), timeMs)
+                  .ofPlainWrite(record.updatedAtMs(), !isUnseen);
       if (plain != PlainAttempt.INEFFECTIVE) {
         return replaced(plain, found, timeMs, clock, record, earlier);
       }

@@ -123,7 +123,7 @@ final class ClaimMember {
 
   private ClaimResponse promise(RecordsUnderSecret stored, ClaimRequest request) {
     RecordKey recordKey = request.recordKey();
-    Promise promise = new Promise(Taken.YES, memory.of(recordKey).promised().timeMs());
+    Promise promise = new Promise(Taken.YES, 0);
     if (request.ballot().isPresent()) {
       Ballot ballot = request.ballot().get();
       if (ballot.timeMs() > latestBallotMs()) {
@@ -133,7 +133,9 @@ final class ClaimMember {
       if (ballot.timeMs() <= held.atMs()) {
         return refusal(Taken.LATER, held.atMs());
       }
-      promise = memory.promise(recordKey, ballot, held);
+      // A write in progress here may take effect at a later time, so reads must not count it.
+      promise =
+          memory.promise(recordKey, ballot, shown.isWriting(recordKey) ? RecordStamp.NONE : held);
     }
     if (promise.taken() != Taken.YES) {
       return refusal(promise.taken(), promise.formerMs());
@@ -145,10 +147,15 @@ final class ClaimMember {
     if (request.ballot().filter(ballot -> ballot.timeMs() <= latest).isPresent()) {
       return refusal(Taken.LATER, latest);
     }
+    // The write before the promise, because a write's claim is promised before the write ends.
+    long writingMs = shown.isWriting(recordKey) ? latest + 1 : 0;
+    Ballot promised = memory.of(recordKey).promised();
+    boolean isOwn = request.ballot().filter(promised::equals).isPresent();
     return new ClaimResponse(
         incarnations.own(),
         Verdict.DONE,
-        promise.formerMs(),
+        // A time after the record's keeps the caller from returning it without a proposal.
+        Math.max(writingMs, isOwn ? promise.formerMs() : promised.timeMs()),
         record.map(StoredRecord::toJson),
         Optional.of(accepted).filter(one -> one != Proposal.NONE).map(Proposal::toData),
         traces.trace(request, record));

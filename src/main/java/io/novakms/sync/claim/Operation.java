@@ -14,6 +14,7 @@ import io.novakms.store.DataRecord;
 import io.novakms.store.VectorClock;
 import io.novakms.sync.claim.ChangeFunction.End;
 import io.novakms.sync.claim.ChangeFunction.Propose;
+import io.novakms.sync.claim.ChangeFunction.Replace;
 import io.novakms.sync.claim.ChangeFunction.Result;
 import io.novakms.sync.claim.ChangeFunction.Step;
 import io.novakms.sync.claim.Found.Answer;
@@ -141,6 +142,14 @@ final class Operation {
 
     private Set<Wallet> counted() {
       return CrashConsistentQuorum.members(done.values().stream().map(Reply::view).toList());
+    }
+
+    private boolean awaits(Wallet member) {
+      return !done.containsKey(member) && !against.contains(member);
+    }
+
+    private boolean isReachedBy(Set<Wallet> responders) {
+      return quorum.isReached(responders, members.size());
     }
 
     private int majority() {
@@ -361,6 +370,17 @@ final class Operation {
     if (!asked.quorum.isReached(counted, asked.members.size())) {
       return asked.isLost(counted.size()) ? again(asked) : () -> {};
     }
+    ChangeFunction wish = change;
+    if (change instanceof Replace write && asked.ballot.isPresent()) {
+      Set<Wallet> blind = blindTo(write, asked, counted);
+      if (asked.isReachedBy(blind)) {
+        wish = write.unseen();
+      } else if (asked.awaits(network.self())
+          && blind.add(network.self())
+          && asked.isReachedBy(blind)) {
+        return () -> {};
+      }
+    }
     // What is still to come belongs to a round that is over.
     round = null;
     against = Set.copyOf(asked.against);
@@ -373,7 +393,21 @@ final class Operation {
         counted.stream().map(member -> asked.done.get(member).answer().orElseThrow()).toList();
     long first = firstSentMs;
     long last = lastSentMs;
-    return () -> decide(Found.among(answers, last), asked.ballot, first);
+    ChangeFunction informed = wish;
+    return () -> decide(informed, Found.among(answers, last), asked.ballot, first);
+  }
+
+  /**
+   * Returns the members of {@code counted} that have confirmed {@code write} to no read, and never
+   * will after their promise: those that did not store it, and this node, which is writing it.
+   */
+  private Set<Wallet> blindTo(Replace write, Round asked, Set<Wallet> counted) {
+    Set<Wallet> blind = new HashSet<>(counted);
+    blind.removeIf(
+        member ->
+            !member.equals(network.self())
+                && !write.wasNeverHeld(asked.done.get(member).answer().orElseThrow().trace()));
+    return blind;
   }
 
   private Runnable again(Round asked) {
@@ -386,11 +420,11 @@ final class Operation {
     return () -> network.later(recordKey, now, next);
   }
 
-  private void decide(Found answered, Optional<Ballot> ballot, long sent) {
+  private void decide(ChangeFunction wish, Found answered, Optional<Ballot> ballot, long sent) {
     long timeMs = ballot.map(Ballot::timeMs).orElseGet(network::nowMs);
     Found found = answered.asOf(Math.min(timeMs, network.nowMs()));
     boolean mayEnd = ballot.isPresent() || found.isSettled();
-    Step step = change.decide(found, timeMs, network.clock(found.clock(), timeMs), sent);
+    Step step = wish.decide(found, timeMs, network.clock(found.clock(), timeMs), sent);
     if (step instanceof End end && mayEnd) {
       // Else it is what one member accepted, maybe: nobody may see that yet.
       Optional<DataRecord> decided = found.isSettled() ? found.record() : Optional.empty();

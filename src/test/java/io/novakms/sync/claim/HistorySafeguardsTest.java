@@ -8,9 +8,12 @@ import static io.novakms.sync.claim.TestWrite.put;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.novakms.message.ClaimRequest;
+import io.novakms.message.DeltaRequest;
 import io.novakms.store.DataRecord;
 import io.novakms.store.VectorClock;
 import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -88,13 +91,63 @@ class HistorySafeguardsTest {
   }
 
   @Test
-  void replacedPlainWriteIsNotSettledAgainEvenIfNoRespondingMemberHeldIt() {
-    DataRecord plain = cluster.record(KEY, "first");
-    cluster.deliver();
+  void replacedDeletionWithoutAMarkIsNotSettledAgain() {
+    DataRecord plain = tombstone();
+    cluster.storeEverywhere(plain);
     cluster.storeEverywhere(cluster.record(KEY, "second"));
 
     assertUndecided(() -> a.settle(plain));
     assertThat(a.read()).contains("second");
+  }
+
+  @Test
+  void replacedPlainWriteThatAMajorityCannotHaveConfirmedIsApplied() {
+    DataRecord plain = writeAtAAndB();
+    c.merge(cluster.record(KEY, "second"));
+    b.isReachable = false;
+    cluster.drop();
+
+    a.settle(plain);
+
+    assertThat(a.read()).contains("first");
+  }
+
+  @Test
+  void plainWriteThatAClaimHasReadIsNotAppliedAgain() {
+    DataRecord plain = writeAtAAndB();
+    c.isReachable = false;
+    assertThat(b.read()).contains("first");
+    cluster.loop.pass(Duration.ofMillis(10));
+    c.isReachable = true;
+    c.merge(cluster.record(KEY, "second"));
+    b.isReachable = false;
+    cluster.drop();
+
+    a.settle(plain);
+
+    assertThat(a.read()).contains("second");
+  }
+
+  @Test
+  void writerConfirmsItsWriteToNoReadAfterAPromise() {
+    writeAtAAndB();
+    a.prepare(KEY, cluster.nowMs());
+
+    a.writes.endWrite(KEY.app(), KEY.key(), Optional.empty());
+
+    OwnCopies.Held held = a.writes.copies().look(a.secret, KEY, Optional.empty(), List.of());
+    assertThat(held.copy().confirmed()).isEmpty();
+  }
+
+  /** Begins a plain write at the first node, which reaches only the second one. */
+  private DataRecord writeAtAAndB() {
+    cluster.drop(DeltaRequest.TYPE);
+    DataRecord plain = cluster.record(KEY, "first");
+    a.writes.beginWrite(KEY.app(), KEY.key());
+    a.merge(plain);
+    b.merge(plain);
+    cluster.deliver();
+    return plain;
   }
 
   @Test

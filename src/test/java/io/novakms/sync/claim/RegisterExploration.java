@@ -318,6 +318,9 @@ public final class RegisterExploration {
 
       void end(int answer) {
         if (pending.remove(this)) {
+          if (call.kind == Kind.PUT || call.kind == Kind.DELETE) {
+            part.shown.countWrite(RECORD_KEY, -1);
+          }
           call.answered(answer, time);
           if (call.expires && answer == RegisterHistory.DONE) {
             // The clocks of who stamps it and of who reads it may differ.
@@ -358,6 +361,7 @@ public final class RegisterExploration {
       }
 
       void write() {
+        part.shown.countWrite(RECORD_KEY, 1);
         plain =
             call.kind == Kind.PUT
                 ? stored()
