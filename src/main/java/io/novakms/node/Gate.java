@@ -335,6 +335,11 @@ public final class Gate {
       }
     }
 
+    /** See {@link Gate#isReady}. */
+    boolean isOpen() {
+      return isReady();
+    }
+
     /** Whether the latest ticks, as far as they found out, verified the secret. */
     boolean isVerified() {
       return verified != null;

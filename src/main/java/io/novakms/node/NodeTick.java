@@ -74,6 +74,7 @@ public final class NodeTick {
   private final Clock clock;
   private final Ticker ticker;
   private volatile boolean wasRegistered;
+  private volatile boolean hasPostponed;
 
   /**
    * Creates the tick of a node.
@@ -217,10 +218,18 @@ public final class NodeTick {
         gate.closeToApps(Reason.CLOCK_SKEW, wrong.get());
         return stopped(Reason.CLOCK_SKEW, wrong.get());
       }
+      long begun = ticker.nanos();
       Optional<NotReady> missing = prepareToServe();
       if (missing.isPresent()) {
         gate.closeToApps(missing.get().reason(), missing.get().detail());
         return stopped(missing.get().reason(), missing.get().detail());
+      }
+      // After a long wait for silent members, the lease would end before the next tick renews it.
+      // That tick is due already, and opens however long it takes.
+      boolean isLate = ticker.nanos() - begun > lease.multipliedBy(2).dividedBy(3).toNanos();
+      hasPostponed = isLate && !hasPostponed && !gate.isOpen();
+      if (hasPostponed) {
+        return new Ended(Outcome.STOPPED, "ready; the next tick opens the gate with a new lease");
       }
       // This node's former record counts as long as it would have without this tick.
       Duration rest = lease.minus(snapshot.age(tee.wallet()));

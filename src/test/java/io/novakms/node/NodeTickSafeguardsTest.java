@@ -46,6 +46,7 @@ class NodeTickSafeguardsTest {
   private final FakeTee tee = new FakeTee(SELF, Members.KEY);
   private final List<String> work = new ArrayList<>();
   private Duration age = Duration.ZERO;
+  private Duration catchUpTime = Duration.ZERO;
   private Map<Wallet, String> unknown = Map.of();
   private Map<Wallet, String> contradicted = Map.of();
   private String abandonedAt = "";
@@ -71,6 +72,29 @@ class NodeTickSafeguardsTest {
     tick();
 
     assertThat(gate.leaseLeft(gate.serving())).hasSeconds(5);
+  }
+
+  @Test
+  void tickThatHasWaitedForMostOfALeaseLeavesTheOpeningToTheNext() {
+    catchUpTime = LEASE.minusSeconds(1);
+    NodeTick tick = nodeTick();
+
+    tick.run(1, gate.takeControl());
+    assertThat(gate.openings()).isZero();
+
+    tick.run(2, gate.takeControl());
+    assertOpen(gate);
+  }
+
+  @Test
+  void slowTickRenewsTheLeaseOfAnOpenGate() {
+    tick();
+    time.advance(Duration.ofSeconds(5));
+    catchUpTime = LEASE.minusSeconds(10);
+
+    tick();
+
+    assertThat(gate.leaseLeft(gate.serving())).hasSeconds(10);
   }
 
   @ParameterizedTest
@@ -142,6 +166,10 @@ class NodeTickSafeguardsTest {
   }
 
   private void tick() {
+    nodeTick().run(1, gate.takeControl());
+  }
+
+  private NodeTick nodeTick() {
     PeerCache peers =
         new PeerCache(() -> SELF, Members.KMS, new UrlPolicy(true, false), time, time, LEASE);
     RecordedSteps steps =
@@ -152,16 +180,18 @@ class NodeTickSafeguardsTest {
             return super.joinMembers(secret, members, guard).or(() -> membershipFault);
           }
         };
-    new NodeTick(
-            steps.with(new ListingChain(), tee, peers, (block, members) -> clockFault),
-            LEASE,
-            time,
-            time)
-        .run(1, gate.takeControl());
+    return new NodeTick(
+        steps.with(new ListingChain(), tee, peers, (block, members) -> clockFault),
+        LEASE,
+        time,
+        time);
   }
 
   private void did(String name) {
     work.add(name);
+    if (name.equals("catchUp")) {
+      time.advance(catchUpTime);
+    }
     if (name.equals(abandonedAt)) {
       gate.takeControl();
     }
