@@ -2,11 +2,13 @@ package io.novakms.node;
 
 import io.novakms.model.Majority;
 import io.novakms.model.Reason;
+import io.novakms.model.WriteConcern;
 import io.novakms.peer.PeerDetails;
 import io.novakms.peer.PeerStatus;
 import io.novakms.trust.LossRemedies;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -20,11 +22,10 @@ public final class ClusterFindings {
   private static final int MAX_NAMED = 5;
   private static final String HEALS =
       "Start any member that is down. A member that has lost its data copies it from the others.";
-  private static final String NEED_CATCHING_UP =
-      "Reads, conditional writes and budgets need a majority that has caught up.";
 
   private final List<Member> members;
   private final int needed;
+  private final Optional<WriteConcern> concern;
 
   /** What an observer knows about a member. */
   public enum State {
@@ -134,14 +135,20 @@ public final class ClusterFindings {
     }
   }
 
-  private ClusterFindings(List<Member> members) {
+  private ClusterFindings(List<Member> members, Optional<WriteConcern> concern) {
+    this.concern = concern;
     this.members = members;
     this.needed = new Majority(members.size()).size();
   }
 
-  /** Returns the findings about a cluster of exactly these members. */
+  /** Returns the findings about exactly these members, whose write concern is unknown. */
   public static List<Finding> of(List<Member> members) {
-    return members.isEmpty() ? List.of() : new ClusterFindings(members).all();
+    return members.isEmpty() ? List.of() : new ClusterFindings(members, Optional.empty()).all();
+  }
+
+  /** Returns the findings of a node with {@code concern}, which is one of {@code members}. */
+  static List<Finding> of(List<Member> members, WriteConcern concern) {
+    return new ClusterFindings(members, Optional.of(concern)).all();
   }
 
   private List<Finding> all() {
@@ -155,7 +162,7 @@ public final class ClusterFindings {
     List<Member> awaited = Stream.concat(failed.stream(), behind.stream()).toList();
     boolean areStarting = awaited.stream().allMatch(Member::isStarting);
     if (areStarting && (!failed.isEmpty() || isBehind)) {
-      found.add(starting(awaited, isBehind ? NEED_CATCHING_UP : consequence(spare)));
+      found.add(starting(awaited, isBehind ? needCatchingUp() : consequence(spare)));
     } else if (!failed.isEmpty()) {
       found.add(failed(failed, spare));
     }
@@ -173,7 +180,7 @@ public final class ClusterFindings {
           Finding.critical(
               "not_caught_up",
               "Too few members have caught up. Still waiting: " + list(behind, Member::name) + ".",
-              NEED_CATCHING_UP,
+              needCatchingUp(),
               "Start every member, and restart none. If this stays, see docs/guide/recover.md."));
     }
     return found;
@@ -254,9 +261,32 @@ public final class ClusterFindings {
     return spareForWrites + in(State.DISK_FAULT).size();
   }
 
+  /** Returns whether plain writes and default reads do without a majority. */
+  private boolean isWeak() {
+    return concern.filter(known -> known.compareTo(WriteConcern.MAJORITY) < 0).isPresent();
+  }
+
+  private String needCatchingUp() {
+    return assuming(
+        (isWeak() ? "Conditional writes" : "Reads, conditional writes")
+            + " and budgets need a majority that has caught up.");
+  }
+
+  private String assuming(String consequence) {
+    return consequence + (concern.isEmpty() ? " That assumes the default write concern." : "");
+  }
+
   private String margin(int spare) {
+    return concern.equals(Optional.of(WriteConcern.ALL)) && spare >= 0
+        ? "Writes fail, because the write concern is 'all'."
+        : assuming(marginOfMajority(spare));
+  }
+
+  private String marginOfMajority(int spare) {
+    String writes = isWeak() ? "conditional writes and payments" : "writes";
     if (spare < 0) {
-      return (forReads(spare) < 0 ? "Writes and reads" : "Writes")
+      String plain = forReads(spare) < 0 ? "Writes and reads" : "Writes";
+      return (isWeak() ? "Conditional writes and payments" : plain)
           + " fail, because they need "
           + needed
           + " of "
@@ -264,8 +294,10 @@ public final class ClusterFindings {
           + " members.";
     }
     return spare == 0
-        ? "One more failure stops writes" + (forReads(spare) == 0 ? " and reads." : ".")
-        : spare + 1 + " more failures stop writes.";
+        ? "One more failure stops "
+            + writes
+            + (forReads(spare) == 0 && !isWeak() ? " and reads." : ".")
+        : spare + 1 + " more failures stop " + writes + ".";
   }
 
   private List<Member> in(State... states) {

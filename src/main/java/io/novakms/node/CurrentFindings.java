@@ -27,7 +27,7 @@ public final class CurrentFindings {
     List<Finding> found = new ArrayList<>();
     // The gate already says all there is to say about a node that is alone or not a member.
     if (now.isOperator() && now.majority().members() > 1) {
-      found.addAll(ClusterFindings.of(members(now, config, shown)));
+      found.addAll(ClusterFindings.of(members(now, config, shown), config.writes().concern()));
     }
     found.addAll(NodeFindings.of(node, now, config));
     found.sort(Finding.BY_URGENCY);

@@ -2,10 +2,12 @@ package io.novakms.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.novakms.model.WriteConcern;
 import io.novakms.node.ClusterFindings.Member;
 import io.novakms.node.ClusterFindings.State;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -46,9 +48,36 @@ class ClusterFindingsTest {
         .containsOnlyOnce("docs/");
   }
 
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '"',
+      textBlock =
+          """
+          LOCAL    | SERVING SERVING DOWN            | One more failure stops conditional writes and payments.
+          LOCAL    | SERVING DOWN DOWN               | Conditional writes and payments fail, because they need 2 of 3 members.
+          ONE      | SERVING CATCHING_UP CATCHING_UP | Conditional writes and budgets need a majority that has caught up.
+          MAJORITY | SERVING SERVING DOWN            | One more failure stops writes and reads.
+          ALL      | SERVING SERVING DOWN            | Writes fail, because the write concern is 'all'.
+          """)
+  void consequenceFollowsTheWriteConcern(WriteConcern concern, String states, String consequence) {
+    assertThat(ClusterFindings.of(members(states), concern))
+        .map(Finding::consequence)
+        .containsExactly(consequence);
+  }
+
+  @Test
+  void observerThatDoesNotKnowTheWriteConcernSaysWhichItAssumes() {
+    assertThat(findings("SERVING DOWN DOWN").get(0).consequence())
+        .endsWith("That assumes the default write concern.");
+  }
+
   private static List<Finding> findings(String states) {
-    return ClusterFindings.of(
-        Stream.of(states.split(" ")).map(ClusterFindingsTest::member).toList());
+    return ClusterFindings.of(members(states));
+  }
+
+  private static List<Member> members(String states) {
+    return Stream.of(states.split(" ")).map(ClusterFindingsTest::member).toList();
   }
 
   private static Member member(String state) {
