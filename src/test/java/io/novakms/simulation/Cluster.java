@@ -133,6 +133,12 @@ final class Cluster implements LegacyMember.Surroundings {
     return this;
   }
 
+  /** Lets the owner reset the hash a second before the faults end, and returns this cluster. */
+  Cluster withLateReset() {
+    world.after(plan.time().minusSeconds(1), disturbances::reset);
+    return this;
+  }
+
   /**
    * The settings of a node, as they are at first, or as an upgrade changes them. One upgrade in
    * three begins, or ends, keeping a journal.

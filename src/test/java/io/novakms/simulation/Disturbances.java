@@ -555,7 +555,8 @@ final class Disturbances {
                 }));
   }
 
-  private void reset() {
+  /** Lets the owner reset the hash, if all nodes are open. */
+  void reset() {
     if (cluster.machines().stream().allMatch(Machine::isOpen)) {
       faults.count(Faults.Kind.HASH_RESET);
       cluster.trace("the owner resets the hash");

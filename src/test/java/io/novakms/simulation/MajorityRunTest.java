@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.novakms.model.WriteConcern;
 import java.time.Duration;
+import java.util.Map;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -22,6 +23,19 @@ class MajorityRunTest {
 
     assertThat(result.owedCalls())
         .isGreaterThanOrEqualTo(3 * 2 * ServiceProbe.Call.values().length);
+  }
+
+  @Tag("long")
+  @Test
+  void noPromiseIsBrokenIfTheOwnerResetsTheHashJustBeforeTheFaultsEnd() {
+    // The rate only tells the checks that a reset can happen.
+    Plan plan = Plan.of(10, TIME, 3).with(3, TIME, 1, Map.of(Faults.Kind.HASH_RESET, 0.001));
+
+    Cluster.Result result =
+        new Cluster(plan, Promises.TODAY, new Trace(null)).withLateReset().run();
+
+    assertThat(result.faults()).containsEntry(Faults.Kind.HASH_RESET, 1L);
+    assertThat(result.violations()).isEmpty();
   }
 
   @Tag("long")

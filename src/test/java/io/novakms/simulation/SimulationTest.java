@@ -74,8 +74,7 @@ class SimulationTest {
   @ParameterizedTest(name = "{1}")
   @CsvSource({
     "43, seven nodes with a small quota",
-    "163, a provider denies a transaction that it has mined",
-    "704, the owner resets the hash just before the faults end"
+    "163, a provider denies a transaction that it has mined"
   })
   void noPromiseIsBrokenInRareCases(String seed, String situation) throws Exception {
     assertThat(simulated("-Dsim.first=" + seed, "-Dsim.seeds=1", "-Dsim.hours=0.25"))
