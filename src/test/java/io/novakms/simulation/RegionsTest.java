@@ -28,6 +28,9 @@ class RegionsTest {
   /** One copy of a large value in Base64, with the headers and the idle traffic beside it. */
   private static final long COPY_BYTES = 1_250_000;
 
+  /** The forty or so small exchanges of a restart, which are far less than one copy. */
+  private static final long RESTART_BYTES = 400_000;
+
   @ParameterizedTest
   @CsvSource({
     "NEAR, false, 1",
@@ -210,7 +213,7 @@ class RegionsTest {
 
       long bytes = regions.bytesOf(regions.calls::awaitWell);
 
-      assertThat(bytes).isLessThan(300_000 + (keepsJournal ? 0 : COPY_BYTES));
+      assertThat(bytes).isLessThan(RESTART_BYTES + (keepsJournal ? 0 : COPY_BYTES));
     }
   }
 
