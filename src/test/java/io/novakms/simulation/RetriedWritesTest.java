@@ -118,7 +118,7 @@ class RetriedWritesTest {
   void retryDoesNotShortenTheTtlOfThePresentValue() {
     // A node's first look-up of the app can take longer than the lease.
     List.of(0, 1, 2).forEach(node -> calls.read(node, "k"));
-    ObjectNode put = calls.once(value("k", "old"));
+    ObjectNode put = calls.once(value("k", "old").put("write_concern", "all"));
     ok(calls.send(0, put));
     ok(calls.send(0, value("k", "lease").put("ttl_ms", 1_000)));
 
