@@ -2,6 +2,7 @@ package io.novakms.simulation;
 
 import static io.novakms.simulation.SimulatedSettings.NO_JOURNAL;
 
+import io.novakms.store.Change;
 import io.novakms.config.KmsConfig;
 import io.novakms.crypto.InsecureSecretAccess;
 import io.novakms.crypto.MasterSecret;
@@ -300,9 +301,26 @@ final class Cluster implements LegacyMember.Surroundings {
     // Legacy members are asked for snapshots even while nothing changes.
     if (legacy.isEmpty()
         && !IdleTraffic.isReached(
-            network.lines(), machines.size(), timeline::run, promises.rest(plan))) {
+            network.lines(), machines.size(), timeline::run, timeToRest())) {
       broken("steady", "the traffic between the nodes does not come to rest");
     }
+  }
+
+  /**
+   * Returns how long the traffic may take to come to rest. If a returning member's value is
+   * replaced by a tombstone that is past its retention, that member keeps the tombstone for one
+   * more retention. The others forget it, so comparisons find a difference for that long.
+   */
+  private Duration timeToRest() {
+    boolean isRenewed = plan.forgetsDeletions() && machines.stream().anyMatch(Cluster::keepsOverdue);
+    return promises.convergence(plan).plus(isRenewed ? Plan.SHORT_RETENTION : Duration.ZERO);
+  }
+
+  private static boolean keepsOverdue(Machine machine) {
+    long overMs = machine.clock().millis() - Plan.SHORT_RETENTION.toMillis();
+    return machine.allRecords().stream()
+        .map(Change::record)
+        .anyMatch(one -> one.isTombstone() ? one.updatedAtMs() < overMs : one.isExpired(overMs));
   }
 
   /** A member that lies gives nothing that counts, so an operator has to end the waiting for it. */

@@ -23,14 +23,6 @@ record Promises(boolean isAbsenceProven) {
         .plus(plan.skew());
   }
 
-  /**
-   * How long it may take until the traffic comes to rest. After a member was away for longer than
-   * the retention, comparisons can find differences for one more retention period.
-   */
-  Duration rest(Plan plan) {
-    return convergence(plan).plus(plan.forgetsDeletions() ? Plan.SHORT_RETENTION : Duration.ZERO);
-  }
-
   /** How long it may take until all nodes know of each key whether it has a value. */
   Duration knowledge(Plan plan) {
     return Duration.ofSeconds(180 + 4L * plan.longestSyncSeconds() + 4L * plan.tickSeconds());
