@@ -2,7 +2,6 @@ package io.novakms.simulation;
 
 import static io.novakms.simulation.SimulatedSettings.NO_JOURNAL;
 
-import io.novakms.store.Change;
 import io.novakms.config.KmsConfig;
 import io.novakms.crypto.InsecureSecretAccess;
 import io.novakms.crypto.MasterSecret;
@@ -13,6 +12,7 @@ import io.novakms.node.GateState;
 import io.novakms.quorum.CatchUp;
 import io.novakms.secret.TestSecrets;
 import io.novakms.secret.VerifiedSecret;
+import io.novakms.store.Change;
 import io.novakms.store.DataRecord;
 import io.novakms.store.StoreStats;
 import java.nio.charset.StandardCharsets;
@@ -300,8 +300,7 @@ final class Cluster implements LegacyMember.Surroundings {
     readAll();
     // Legacy members are asked for snapshots even while nothing changes.
     if (legacy.isEmpty()
-        && !IdleTraffic.isReached(
-            network.lines(), machines.size(), timeline::run, timeToRest())) {
+        && !IdleTraffic.isReached(network.lines(), machines.size(), timeline::run, timeToRest())) {
       broken("steady", "the traffic between the nodes does not come to rest");
     }
   }
@@ -312,7 +311,8 @@ final class Cluster implements LegacyMember.Surroundings {
    * more retention. The others forget it, so comparisons find a difference for that long.
    */
   private Duration timeToRest() {
-    boolean isRenewed = plan.forgetsDeletions() && machines.stream().anyMatch(Cluster::keepsOverdue);
+    boolean isRenewed =
+        plan.forgetsDeletions() && machines.stream().anyMatch(Cluster::keepsOverdue);
     return promises.convergence(plan).plus(isRenewed ? Plan.SHORT_RETENTION : Duration.ZERO);
   }
 
