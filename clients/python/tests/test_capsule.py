@@ -5,6 +5,7 @@ from __future__ import annotations
 import json
 import threading
 from collections.abc import Callable, Iterator
+from concurrent.futures import ThreadPoolExecutor
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from typing import Any
 
@@ -19,6 +20,7 @@ from nova_kms import (
     Unavailable,
     Undecided,
 )
+from nova_kms.request import MAX_IN_FLIGHT
 
 # From nova-enclave-capsule 1.8.1, the handlers of /v1/kms/kv/*.
 NO_VALUE = (404, '{"found": false, "value": null}')
@@ -78,6 +80,25 @@ def test_runtime_derives_writes_reads_and_deletes(kms: NovaKms, runtime: Runtime
         ("/v1/kms/kv/delete", {"key": "k"}),
         ("/v1/kms/kv/get", {"key": "k"}),
     ]
+
+
+def test_waiting_reads_hold_up_no_derivation(kms: NovaKms, runtime: Runtime) -> None:
+    arrived, over = threading.Semaphore(0), threading.Event()
+
+    def hold() -> tuple[int, str]:
+        arrived.release()
+        over.wait(60)
+        return 200, '{"found": true, "value": "AQ=="}'
+
+    runtime.answer = hold
+    with ThreadPoolExecutor(MAX_IN_FLIGHT) as threads:
+        reads = [threads.submit(kms.get, "k", timeout=120) for _ in range(MAX_IN_FLIGHT)]
+        assert all(arrived.acquire(timeout=60) for _ in reads)
+        runtime.answer = lambda: (200, '{"key": "AQ=="}')
+        try:
+            assert kms.derive("p") == b"\x01"
+        finally:
+            over.set()
 
 
 def test_runtimes_word_that_there_is_no_value_is_a_guess(kms: NovaKms, runtime: Runtime) -> None:

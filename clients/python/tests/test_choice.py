@@ -8,6 +8,7 @@ import socket
 import threading
 import time
 from collections.abc import Callable, Iterator
+from concurrent.futures import ThreadPoolExecutor
 from typing import Any
 
 import pytest
@@ -17,8 +18,8 @@ from programs import REPOSITORY
 
 from nova_kms import AppKeys, AsyncNovaKms, Node, NovaKms, Unavailable, choice, own_writes, race
 from nova_kms.exchange import NodeClient
-from nova_kms.operations import Get, Put
-from nova_kms.request import BATCH, DATA, Deadline, Request
+from nova_kms.operations import Derive, Get, Put
+from nova_kms.request import BATCH, DATA, MAX_IN_FLIGHT, Deadline, Lane, Request
 from nova_kms.runtime import TimeUp
 from nova_kms.transport import Http
 
@@ -49,8 +50,11 @@ def test_rule_is_that_of_all_clients(case: Any, clock: Clock) -> None:
                 rule.failed(nodes, is_overtaken=True)
             case "probes":
                 assert ("".join(rule.take_probes()) or "-") == nodes
-            case "early":
-                assert rule.early_attempt_at(nodes) - clock.now == pytest.approx(seconds)
+            case "read":
+                rule.took(nodes, Lane.READ, seconds)
+            case "early" | "overdue":
+                lane = Lane.KEY if verb == "early" else Lane.READ
+                assert rule.early_attempt_at(nodes, lane) - clock.now == pytest.approx(seconds)
             case "burst":
                 assert [rule.take_early_attempt(0) for _ in range(99)].count(0) == int(number)
             case _:
@@ -209,6 +213,45 @@ def test_client_leaves_a_stand_in_that_answers_only_plain_reads(
     assert kms.get("k") == b"new"
 
 
+def test_read_teaches_the_client_its_usual_time(
+    kms: NovaKms, nodes: list[MockNode], clock: Clock, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(choice, "_UNTIMED_READ", HOUR)
+    rule = kms._client._way._choice
+
+    kms.get("k")
+
+    due = [rule.early_attempt_at(node.node, Lane.READ) - clock.now for node in nodes]
+    assert [seconds < HOUR for seconds in due] == [True, False, False]
+
+
+def test_waiting_reads_hold_up_no_other_kind_of_call(app: AppKeys, nodes: list[MockNode]) -> None:
+    arrived, over = threading.Semaphore(0), threading.Event()
+
+    def hold(asked: Asked) -> None:
+        if asked.fields.get("key") == "slow":
+            arrived.release()
+            over.wait(60)
+
+    nodes[0].refuse = hold
+    with NovaKms.nodes([nodes[0].node], app) as kms, ThreadPoolExecutor(MAX_IN_FLIGHT) as threads:
+        reads = [threads.submit(kms.get, "slow", timeout=HOUR) for _ in range(MAX_IN_FLIGHT)]
+        assert all(arrived.acquire(timeout=60) for _ in reads)
+        try:
+            kms.derive("p")
+            kms.put("k", b"v")
+            assert kms.get("k", consistent=False) == b"v"
+        finally:
+            over.set()
+
+
+def test_batch_has_the_lane_of_the_operation_that_waits_most() -> None:
+    others = [Derive("p"), Get("k", consistent=False), Get("k"), Put("k", b"v")]
+    batches = [[(one.op, one.request()) for one in (Derive("p"), other)] for other in others]
+
+    assert [Request("POST", BATCH, {}, entries=entries).lane for entries in batches] == list(Lane)
+
+
 def test_batch_with_a_plain_get_is_a_plain_read() -> None:
     get, put = Get("k").request(), Put("k", b"v").request()
     batches = [[("put", put), ("get", get)], [("put", put), ("get", get.as_consistent())]]
@@ -351,7 +394,9 @@ def test_large_response_stops_other_attempts_and_earns_limited_time(
     async def keep(node: Any, attempt: race.Attempt) -> race.Attempt:
         return attempt
 
-    attempts: Any = race.Race("abc", Deadline(3 * HOUR), None, keep, lambda _: False)
+    attempts: Any = race.Race(
+        "abc", Deadline(3 * HOUR), None, keep, lambda _: False, lane=Lane.READ
+    )
     first, second = (asyncio.run(attempts.outcome(position)) for position in (0, 1))
     first.received(2_000_000)
     with pytest.raises(TimeUp):

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import asyncio
 from typing import Any
+from unittest import mock
 
 import pytest
 from mock_node import MockNode
@@ -49,6 +50,19 @@ def test_current_ciphertext_is_returned_without_fetching_its_key() -> None:
 
     assert kms.reencrypt(bytearray(current)) == current
     assert kms.reencrypt_many([current, current], generation=0) == [current, current]
+
+
+def test_old_ciphertext_takes_one_request_for_each_of_its_keys() -> None:
+    kms = FakeKms()
+    old = kms.encrypt(b"data")
+    kms.rotate()
+    kms.reencrypt(old)
+    kms.rotate()
+
+    with mock.patch.object(kms._node, "ask", wraps=kms._node.ask) as ask:
+        new = kms.reencrypt(old)
+
+    assert (ciphertext_generation(new), ask.call_count) == (2, 2)
 
 
 def test_format_1_of_the_latest_generation_is_not_current() -> None:

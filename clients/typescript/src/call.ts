@@ -3,7 +3,8 @@ import { NotReplicated, Unavailable, Undecided, type NovaKmsError } from './erro
 import type { NodeClient } from './exchange.js';
 import { wayTo } from './http.js';
 import type { Json } from './json.js';
-import { doubtsOf, isInDoubt, isPlainGet, isPlainRead, transferMs, type Request } from './request.js';
+import { laneOf, type Lane } from './lanes.js';
+import { isInDoubt, isPlainGet, isPlainRead, transferMs, type Request } from './request.js';
 
 /** Why one node did not help, although another one may. */
 export interface Failure {
@@ -30,6 +31,7 @@ export class Call {
   readonly withoutValue = new Set<string>();
   /** The nodes that have failed, and were not just slower than another one. */
   readonly failedNodes = new Set<NodeClient>();
+  readonly lane: Lane;
   readonly transferMs: number;
   isFirstRound = true;
   /** Whether an attempt of this round has made a plain read consistent. */
@@ -41,13 +43,14 @@ export class Call {
   readonly #withoutChain = new Set<string>();
 
   constructor(readonly request: Request) {
+    this.lane = laneOf(request);
     this.transferMs = transferMs(request);
     this.isGuarded = isPlainRead(request);
   }
 
   /** Whether the next round may have several attempts at once. */
   get mayOverlap(): boolean {
-    return this.isFirstRound && this.transferMs === 0 && doubtsOf(this.request).length === 0;
+    return this.isFirstRound && this.transferMs === 0 && this.lane !== 'change';
   }
 
   add(client: NodeClient, { error, isLate, isOvertaken, isOutage }: Failure): void {

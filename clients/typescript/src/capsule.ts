@@ -4,8 +4,8 @@ import { TimeUp, type Deadline } from './deadline.js';
 import { Refused, Unavailable, Undecided } from './errors.js';
 import { Http, NoAnswer, type Response } from './http.js';
 import { defined, optionalText, parseObject, type Json } from './json.js';
+import { newQueues, type Lane } from './lanes.js';
 import { BATCH, NoBatches, withGeneration, type Request, type Way } from './request.js';
-import { MAX_IN_FLIGHT, Slots } from './slots.js';
 import { readUrl } from './urls.js';
 
 const OPERATIONS = ['derive', 'get', 'put', 'delete'];
@@ -29,7 +29,7 @@ export class Capsule implements Way {
   readonly #url: URL;
   readonly #trustsAbsence: boolean;
   readonly #http = new Http();
-  readonly #slots = new Slots(MAX_IN_FLIGHT);
+  readonly #queues = newQueues();
 
   constructor(url: string, trustsAbsence: boolean) {
     this.#url = readUrl('url', url);
@@ -63,10 +63,11 @@ export class Capsule implements Way {
   /** Returns the runtime's response, or undefined if it reports a 404. */
   async #call(op: string, body: Json, deadline: Deadline): Promise<Json | undefined> {
     const route = op === 'derive' ? '/v1/kms/derive' : `/v1/kms/kv/${op}`;
+    const lane = op === 'derive' ? 'key' : op === 'get' ? 'read' : 'change';
     for (;;) {
       let error, mayHaveActed;
       try {
-        const response = await this.#send(route, body, deadline);
+        const response = await this.#send(route, body, lane, deadline);
         const answer = answerOf(route, response);
         if (answer.status === 200) return answer.fields;
         if (answer.status === 404) return undefined;
@@ -78,7 +79,7 @@ export class Capsule implements Way {
         error = new Unavailable(`the Capsule runtime at ${this.#url.origin}: ${cause.message}`);
         mayHaveActed = !(cause instanceof NoAnswer) || cause.mayHaveActed;
       }
-      if (mayHaveActed && (op === 'put' || op === 'delete')) {
+      if (mayHaveActed && lane === 'change') {
         // The runtime gives writes no identity, so a repetition could take effect twice.
         error.message += '; the write may still take effect';
         throw error;
@@ -88,8 +89,8 @@ export class Capsule implements Way {
     }
   }
 
-  #send(route: string, body: Json, deadline: Deadline): Promise<Response> {
-    return this.#slots.use(async (slot) => {
+  #send(route: string, body: Json, lane: Lane, deadline: Deadline): Promise<Response> {
+    return this.#queues[lane].use(async (slot) => {
       if (!(await slot.take(deadline)))
         throw new NoAnswer('the time-out passed in the queue', false);
       return deadline.run((signal) =>

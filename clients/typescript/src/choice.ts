@@ -1,4 +1,5 @@
 // Chooses the node for a call, by the rule in docs/reference/clients.md.
+import type { Lane } from './lanes.js';
 
 /** The time limit of a probe. */
 export const PROBE_MS = 5000;
@@ -16,6 +17,9 @@ const FORGIVEN_AFTER_MS = 300_000;
 const EARLY_DELAY_MS = 300;
 const EARLY_INTERVAL_MS = 1000;
 const EARLY_BURST = 32;
+const UNTIMED_READ_MS = 300;
+const MAX_USUAL_MS = 1000;
+const SAMPLE_WEIGHT = 0.25;
 
 /** What the client knows about one node. Times are in milliseconds. */
 class Standing {
@@ -27,6 +31,8 @@ class Standing {
   passedAt = -Infinity;
   rest = 0;
   samples = 0;
+  /** Moving averages of the times of whole attempts. */
+  readonly usual = new Map<Lane, number>();
   // The least response times of two periods, so that a short stall does not count.
   periodStart = -Infinity;
   least = Infinity;
@@ -129,6 +135,15 @@ export class Choice<N> {
     this.#reconsider();
   }
 
+  /** Records the time of an attempt that ended its call. */
+  took(node: N, lane: Lane, ms: number): void {
+    const times = this.#nodes.get(node)?.usual;
+    // With a maximum, a node that was slow and then hangs is still left soon.
+    const sample = Math.min(ms, MAX_USUAL_MS);
+    const usual = times?.get(lane) ?? sample;
+    times?.set(lane, usual + SAMPLE_WEIGHT * (sample - usual));
+  }
+
   /** Records whether a node has shown that it reaches a majority, as a probe requires. */
   probed(node: N, hasPassed: boolean): void {
     const standing = this.#nodes.get(node);
@@ -191,11 +206,14 @@ export class Choice<N> {
   }
 
   /** Returns when an attempt that starts now at `node` is overdue. */
-  earlyAttemptAt(node: N): number {
-    const latency = this.#nodes.get(node)?.latency ?? Infinity;
+  earlyAttemptAt(node: N, lane: Lane): number {
+    const standing = this.#nodes.get(node) ?? new Standing(0);
     // A first call is slow at any node, which must not override the app's order.
-    const unmeasured = this.#isOrdered ? EARLY_DELAY_MS : 0;
-    return performance.now() + EARLY_DELAY_MS + (latency < Infinity ? 2 * latency : unmeasured);
+    const unmeasured = this.#isOrdered ? EARLY_DELAY_MS / 2 : 0;
+    const latency = standing.latency < Infinity ? standing.latency : 0;
+    const untimed = lane === 'read' ? UNTIMED_READ_MS : latency || unmeasured;
+    const usual = Math.max(standing.usual.get(lane) ?? untimed, latency);
+    return performance.now() + EARLY_DELAY_MS + 2 * usual;
   }
 
   /** Returns 0 if an early attempt may start now, or else the milliseconds until it may. */

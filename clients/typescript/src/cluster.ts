@@ -18,6 +18,7 @@ import { Fallback } from './fallback.js';
 import { NoAnswer, type Http } from './http.js';
 import type { Json } from './json.js';
 import type { Keys } from './keys.js';
+import { newQueues } from './lanes.js';
 import { OwnWrites } from './own-writes.js';
 import { NoChannels } from './passes.js';
 import { NOT_CERTIFIED, NotCertified } from './pin.js';
@@ -35,7 +36,7 @@ import {
   type Request,
   type Way,
 } from './request.js';
-import { MAX_IN_FLIGHT, Slots, type Slot } from './slots.js';
+import type { Slot } from './slots.js';
 
 const FIRST_PAUSE_MS = 100;
 const LONGEST_PAUSE_MS = 2000;
@@ -51,7 +52,7 @@ export class Cluster implements Way {
   readonly #http: Http;
   readonly #clusterKey?: Hex;
   readonly #postQuantum: PostQuantum;
-  readonly #slots = new Slots(MAX_IN_FLIGHT);
+  readonly #queues = newQueues();
   readonly #choice: Choice<NodeClient>;
   readonly #writes = new OwnWrites<NodeClient>();
   #clients = new Map<string, NodeClient>();
@@ -78,7 +79,7 @@ export class Cluster implements Way {
     const limit = deadline.atMost(
       Math.min(...writesOf(request).map((write) => write.remainingMs())),
     );
-    return this.#slots.use((slot) => this.#rounds(call, limit, slot));
+    return this.#queues[call.lane].use((slot) => this.#rounds(call, limit, slot));
   }
 
   async close(): Promise<void> {
@@ -141,7 +142,7 @@ export class Cluster implements Way {
     const order = this.#choice.order(clients, isPlainRead(call.request));
     order.sort((a, b) => Number(b === holder) - Number(a === holder));
     const choice = call.mayOverlap && order[0] !== holder ? this.#choice : undefined;
-    const race = new Race(order, deadline, choice, (client, attempt) =>
+    const race = new Race(order, call.lane, deadline, choice, (client, attempt) =>
       this.#attempt(call, order, client, attempt),
     );
     const failures: Failure[] = [];
@@ -226,7 +227,9 @@ export class Cluster implements Way {
         }
         attempt.shareMs += call.transferMs;
         const answer = await client.ask(request, signal, (bytes) => attempt.received(bytes));
-        return outcomeOf(answer, client, call, order.length, signal);
+        const outcome = await outcomeOf(answer, client, call, order.length, signal);
+        if ('response' in outcome) this.#choice.took(client, call.lane, attempt.elapsedMs);
+        return outcome;
       });
     } catch (error) {
       if (error instanceof TimeUp) return { error, isLate: true, isOvertaken: attempt.isOvertaken };

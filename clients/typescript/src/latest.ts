@@ -22,7 +22,12 @@ export class LatestKeys {
   /** Asks for the latest generation, with a path that nodes never lock or count. */
   async ask(deadline: Deadline): Promise<number> {
     const request = op.derive(PROBE_PATH, { generation: this.#highest }).request();
-    return this.#note([(await this.#way.ask(request, deadline)) ?? {}]);
+    return this.note([(await this.#way.ask(request, deadline)) ?? {}]);
+  }
+
+  /** Returns the latest generation, or without a request a known one above all of `used`. */
+  async above(used: number[], deadline: Deadline): Promise<number> {
+    return used.every((generation) => generation < this.#highest) ? this.#highest : this.ask(deadline);
   }
 
   /** Returns the derivations of the latest generation. Only a rotation costs a second fetch. */
@@ -35,7 +40,7 @@ export class LatestKeys {
       const generation = this.#highest;
       try {
         const fetched = await fetchKeys(generation);
-        if (this.#note(fetched.map(({ response }) => response)) === generation) return fetched;
+        if (this.note(fetched.map(({ response }) => response)) === generation) return fetched;
       } catch (error) {
         if (!(error instanceof GenerationRetired) || (await this.ask(deadline)) === generation)
           throw error;
@@ -43,9 +48,10 @@ export class LatestKeys {
     }
   }
 
-  #note(responses: Json[]): number {
+  /** Learns from responses with a key, and returns the latest generation that is known. */
+  note(responses: Json[]): number {
     this.#highest = Math.max(this.#highest, ...responses.map(latestOf));
-    this.#reportedAt = performance.now();
+    if (responses.length > 0) this.#reportedAt = performance.now();
     return this.#highest;
   }
 }

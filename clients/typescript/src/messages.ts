@@ -113,24 +113,10 @@ export class MessageCipher {
   }
 
   /** Decrypts each message with the format and the generation that it names. */
-  async decrypt(
-    messages: (Message<Secret> | NovaKmsError)[],
-    deadline = this.newDeadline(),
-  ): Promise<(Secret | NovaKmsError)[]> {
+  async decrypt(messages: (Message<Secret> | NovaKmsError)[]): Promise<(Secret | NovaKmsError)[]> {
     const valid = messages.filter((message) => 'apply' in message);
-    const keyOf = await this.#fetch(valid, deadline);
-    return messages.map((message) => {
-      if (!('apply' in message)) return message;
-      const derived = keyOf(message);
-      if ('key' in derived) return this.#apply(message, derived.key);
-      // Rows can share a key, and each needs an error of its own for its index.
-      if (derived instanceof GenerationRetired) return new GenerationRetired(derived.message);
-      if (!(derived instanceof Refused && derived.code === UNKNOWN_GENERATION)) throw derived;
-      return new Refused(
-        `the ciphertext names generation ${message.generation}, which the cluster does not have; it is damaged, or belongs to another cluster (${derived.message})`,
-        UNKNOWN_GENERATION,
-      );
-    });
+    const keyOf = await this.#fetch(valid, this.newDeadline());
+    return messages.map((one) => ('apply' in one ? this.#open(one, keyOf(one)) : one));
   }
 
   /** Moves each ciphertext to the `chosen` generation, or else to the latest, unless it is there. */
@@ -139,12 +125,17 @@ export class MessageCipher {
     renewals: (Renewal | NovaKmsError)[],
   ): Promise<(Bytes | NovaKmsError)[]> {
     const deadline = this.newDeadline();
-    const target = chosen ?? (await this.latest.ask(deadline));
+    const valid = renewals.filter((one) => 'associatedData' in one);
+    const used = valid.flatMap(({ unchanged, message }) => (unchanged ? message.generation : []));
+    const target = chosen ?? (await this.latest.above(used, deadline));
     // A generation beyond the latest may be damage, which only decryption shows.
     const isCurrent = ({ unchanged, message: { generation } }: Renewal) =>
       unchanged && (chosen === undefined ? generation === target : generation >= target);
-    const old = renewals.flatMap((one) => (one instanceof NovaKmsError || isCurrent(one) ? [] : one));
-    const opened = await this.decrypt(old.map(({ message }) => message), deadline);
+    const old = valid.filter((one) => !isCurrent(one));
+    const keyOf = await this.#fetch(old.map(({ message }) => message), deadline);
+    const oldKeys = old.map(({ message }) => keyOf(message)).filter((one) => 'key' in one);
+    if (chosen === undefined) this.latest.note(oldKeys.map(({ response }) => response));
+    const opened = old.map(({ message }) => this.#open(message, keyOf(message)));
     const results = new Map<Renewal, Bytes | NovaKmsError>();
     const plain = new Map<Renewal, Message<Bytes>>();
     old.forEach((renewal, i) => {
@@ -158,6 +149,17 @@ export class MessageCipher {
     [...plain.keys()].forEach((renewal, i) => results.set(renewal, sealed[i] as Bytes));
     return renewals.map((one) =>
       one instanceof NovaKmsError ? one : (results.get(one) ?? (one.unchanged as Bytes)),
+    );
+  }
+
+  #open(message: Message<Secret>, derived: Derived | NovaKmsError): Secret | NovaKmsError {
+    if ('key' in derived) return this.#apply(message, derived.key);
+    // Rows can share a key, and each needs an error of its own for its index.
+    if (derived instanceof GenerationRetired) return new GenerationRetired(derived.message);
+    if (!(derived instanceof Refused && derived.code === UNKNOWN_GENERATION)) throw derived;
+    return new Refused(
+      `the ciphertext names generation ${message.generation}, which the cluster does not have; it is damaged, or belongs to another cluster (${derived.message})`,
+      UNKNOWN_GENERATION,
     );
   }
 

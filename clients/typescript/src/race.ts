@@ -2,6 +2,7 @@
 import type { Outcome } from './call.js';
 import type { Choice } from './choice.js';
 import { MAX_TIMER_MS, TimeUp, type Deadline } from './deadline.js';
+import type { Lane } from './lanes.js';
 
 const LARGE_RESPONSE_BYTES = 32_000;
 const RESPONSE_BYTES_PER_MS = 64;
@@ -27,10 +28,15 @@ export class Attempt {
     this.#onLarge = onLarge;
   }
 
+  /** The milliseconds since the attempt began. */
+  get elapsedMs(): number {
+    return performance.now() - this.#start;
+  }
+
   /** Returns the milliseconds that are left now. */
   remaining(): number {
     const growth = Math.min(this.#bytes / RESPONSE_BYTES_PER_MS, this.#maxGrowthMs);
-    return this.#start + this.shareMs + growth - performance.now();
+    return this.shareMs + growth - this.elapsedMs;
   }
 
   /** Records that `count` bytes of a response have arrived. */
@@ -74,6 +80,7 @@ export class Attempt {
  */
 export class Race<N> {
   readonly #nodes: readonly N[];
+  readonly #lane: Lane;
   readonly #deadline: Deadline;
   readonly #ask: (node: N, attempt: Attempt) => Promise<Outcome>;
   readonly #attempts: Attempt[] = [];
@@ -84,11 +91,13 @@ export class Race<N> {
   /** @param choice says when an attempt starts early. Without it, none does */
   constructor(
     nodes: readonly N[],
+    lane: Lane,
     deadline: Deadline,
     choice: Choice<N> | undefined,
     ask: (node: N, attempt: Attempt) => Promise<Outcome>,
   ) {
     this.#nodes = nodes;
+    this.#lane = lane;
     this.#deadline = deadline;
     this.#choice = choice;
     this.#ask = ask;
@@ -123,7 +132,9 @@ export class Race<N> {
       (result) => 'response' in result && this.stop(attempt),
       () => this.stop(attempt),
     );
-    if (this.#choice && next) this.#startAt(this.#choice, next, this.#choice.earlyAttemptAt(node));
+    if (this.#choice && next) {
+      this.#startAt(this.#choice, next, this.#choice.earlyAttemptAt(node, this.#lane));
+    }
     return outcome;
   }
 

@@ -1,6 +1,6 @@
 import { TimeUp, type Deadline } from './deadline.js';
 
-/** Requests of one client at once. A node takes 32 from all instances of an app together. */
+/** Requests of one client at once in each lane. */
 export const MAX_IN_FLIGHT = 8;
 
 /** One call's place among `Slots`. */

@@ -6,6 +6,8 @@ import type { Outcome } from '../dist/call.js';
 import { Choice } from '../dist/choice.js';
 import { Deadline } from '../dist/deadline.js';
 import { NodeClient } from '../dist/exchange.js';
+import { laneOf } from '../dist/lanes.js';
+import { op } from '../dist/operations.js';
 import { OwnWrites } from '../dist/own-writes.js';
 import { Race, type Attempt } from '../dist/race.js';
 import { asConsistent, isPlainRead, type Request } from '../dist/request.js';
@@ -45,7 +47,9 @@ for (const { name, steps } of CASES) {
       missed: (node) => choice.probed(node, false),
       order: (nodes) => assert.equal(choice.order(NODES).join(''), nodes),
       probes: (nodes) => assert.equal(choice.takeProbes().join('') || '-', nodes),
-      early: (node, ms) => assert.equal(choice.earlyAttemptAt(node) - performance.now(), ms),
+      read: (node, ms) => choice.took(node, 'read', ms),
+      early: (node, ms) => assert.equal(choice.earlyAttemptAt(node, 'key') - performance.now(), ms),
+      overdue: (node, ms) => assert.equal(choice.earlyAttemptAt(node, 'read') - performance.now(), ms),
       burst: (_, count) => assert.equal(burst().filter((wait) => wait === 0).length, count),
     };
     for (const [verb = '', nodes = '', number] of steps.map((step) => step.split(' '))) {
@@ -70,8 +74,8 @@ function cluster(t: TestContext, timeoutMs?: number) {
   const probes = t.mock.method(Choice.prototype, 'takeProbes', () => []);
   t.mock.method(NodeClient.prototype, 'ask', async function (this: NodeClient, request: Request) {
     const name = new URL(this.node.url).pathname.slice(1);
-    const op = request.op ?? (request.method === 'GET' && !request.fields.key ? 'list' : 'probe');
-    const call = `${name} ${op}${request.fields.consistent ? ' consistent' : ''}`;
+    const kind = request.op ?? (request.method === 'GET' && !request.fields.key ? 'list' : 'probe');
+    const call = `${name} ${kind}${request.fields.consistent ? ' consistent' : ''}`;
     asked.push(call);
     if (delays[call]) await new Promise((resolve) => setTimeout(resolve, delays[call]));
     if (refusals.has(call)) return { status: 503, isProven: true, fields: { code: 'undecided' } };
@@ -89,7 +93,7 @@ test('a read overtakes a silent node, and still sees an own write', async (t) =>
   const { kms, delays, asked, pass } = cluster(t);
   await kms.put('k', 'v');
   delays['a get'] = 9000;
-  await Promise.all([kms.get('k'), pass(600)]);
+  await Promise.all([kms.get('k'), pass(900)]);
   await kms.get('k');
   await kms.get('other');
   assert.deepEqual(asked, ['a put', 'a get', 'b get consistent', 'b get consistent', 'b get']);
@@ -97,17 +101,47 @@ test('a read overtakes a silent node, and still sees an own write', async (t) =>
 
 test('a slow node still wins against a silent second one', async (t) => {
   const { kms, delays, asked, pass } = cluster(t);
-  Object.assign(delays, { 'a get': 700, 'b get consistent': 9000 });
-  await Promise.all([kms.get('k'), pass(600).then(() => pass(100))]);
+  Object.assign(delays, { 'a get': 1000, 'b get consistent': 9000 });
+  await Promise.all([kms.get('k'), pass(900).then(() => pass(100))]);
   await kms.put('k', 'v');
   assert.deepEqual(asked, ['a get', 'b get consistent', 'a put']);
+});
+
+test('reads that take their usual time cause no early attempt, and a hung node is left', async (t) => {
+  const { kms, delays, asked, pass } = cluster(t);
+  for (const ms of [800, 1200]) {
+    delays['a get'] = ms;
+    await Promise.all([kms.get('k'), pass(ms - 1).then(() => pass(1))]);
+  }
+  delays['a get'] = 9000;
+  await Promise.all([kms.get('k'), pass(2000)]);
+  assert.deepEqual(asked, ['a get', 'a get', 'a get', 'b get consistent']);
+});
+
+test('waiting reads hold up no other kind of call', async (t) => {
+  const { kms, delays, asked, pass } = cluster(t);
+  delays['a get consistent'] = 200;
+  const reads = Array.from({ length: 9 }, () => kms.get('k', { consistent: true }));
+  const others = [kms.derive('p'), kms.put('l', 'v'), kms.get('k', { consistent: false })];
+  await pass(0);
+  assert.deepEqual(asked.slice(7), ['a get consistent', 'a derive', 'a put', 'a get']);
+  await Promise.all([...reads, ...others, pass(200).then(() => pass(200))]);
+});
+
+test('a batch has the lane of the operation that waits most', () => {
+  const others = [op.derive('p'), op.get('k', { consistent: false }), op.get('k'), op.put('k', 'v')];
+  const lanes = others.map((other) => {
+    const entries = [op.derive('p').request(), other.request()];
+    return laneOf({ method: 'POST', path: '', fields: {}, entries });
+  });
+  assert.deepEqual(lanes, ['key', 'ownCopy', 'read', 'change']);
 });
 
 test('a get never overtakes at a node that is cut off', async (t) => {
   const { kms, delays, refusals, asked, pass } = cluster(t);
   delays['a get'] = 9000;
   refusals.add('b get consistent');
-  await Promise.all([kms.get('k'), pass(600).then(() => pass(600))]);
+  await Promise.all([kms.get('k'), pass(900).then(() => pass(900))]);
   await kms.get('k');
   assert.deepEqual(asked, ['a get', 'b get consistent', 'c get consistent', 'c get']);
 });
@@ -116,7 +150,7 @@ test('a list never overtakes at a node that is cut off', async (t) => {
   const { kms, delays, refusals, asked, pass } = cluster(t);
   delays['a list'] = 9000;
   refusals.add('b get consistent');
-  await Promise.all([kms.keys(), pass(600).then(() => pass(600))]);
+  await Promise.all([kms.keys(), pass(900).then(() => pass(900))]);
   assert.deepEqual(asked, ['a list', 'b get consistent', 'c get consistent', 'c list']);
 });
 
@@ -131,7 +165,7 @@ test('a slow derivation does not move reads', async (t) => {
 test('a read stops waiting for a majority once its node has failed', async (t) => {
   const { kms, delays, asked, pass } = cluster(t);
   Object.assign(delays, { 'a get': 99_000, 'b get consistent': 99_000, 'c get consistent': 99_000 });
-  await Promise.all([kms.get('k'), pass(600).then(() => pass(600)).then(() => pass(8800))]);
+  await Promise.all([kms.get('k'), pass(900).then(() => pass(900)).then(() => pass(8200))]);
   assert.deepEqual(asked, ['a get', 'b get consistent', 'c get consistent', 'b get']);
 });
 
@@ -253,7 +287,7 @@ test('a large response stops other attempts, and earns limited time', async (t) 
   const pass = stopTime(t);
   const attempts: Attempt[] = [];
   const hold = (_: string, attempt: Attempt) => new Promise<Outcome>(() => attempts.push(attempt));
-  void new Race(NODES, new Deadline(30_000), new Choice(true), hold).outcome('a');
+  void new Race(NODES, 'key', new Deadline(30_000), new Choice(true), hold).outcome('a');
   await pass(600);
   attempts[0]?.received(64_000);
   attempts[1]?.received(64_000);

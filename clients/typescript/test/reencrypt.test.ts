@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import { test, type TestContext } from 'node:test';
 import { ciphertextGeneration, KeyErased, NovaKms, op, Undecided } from 'nova-kms';
 import { FakeKms } from 'nova-kms/testing';
+import { FakeNode } from '../dist/testing/node.js';
 import { ChannelNode, newKeys } from './channel-node.js';
 import { vectors } from './programs.js';
 
@@ -40,6 +41,17 @@ test('a current ciphertext is copied at once, and its key is not fetched', async
 
   assert.deepEqual(await moving, current);
   assert.deepEqual(await kms.reencryptMany([current], { generation: 0 }), [current]);
+});
+
+test('an old ciphertext takes one request for each of its keys', async (t) => {
+  const kms = new FakeKms();
+  const old = await kms.encrypt('data');
+  kms.rotate();
+  await kms.reencrypt(old);
+  kms.rotate();
+  const ask = t.mock.method(FakeNode.prototype, 'ask');
+
+  assert.deepEqual([ciphertextGeneration(await kms.reencrypt(old)), ask.mock.callCount()], [2, 2]);
 });
 
 test('format 1 of the latest generation is not current', async () => {

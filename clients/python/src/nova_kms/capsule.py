@@ -9,7 +9,7 @@ from typing import Any
 from .answer import FINAL, NOT_FOUND, OK, UNAVAILABLE, Answer
 from .errors import Refused, Unavailable, Undecided
 from .network_errors import NoAnswer
-from .request import BATCH, MAX_IN_FLIGHT, Deadline, NoBatches, Request
+from .request import BATCH, MAX_IN_FLIGHT, Deadline, Lane, NoBatches, Request
 from .runtime import Slot, Slots, TimeUp, sleep, within
 from .transport import Http, Response, check_url, parse_object
 
@@ -56,14 +56,14 @@ class Capsule:
         self._url = check_url("url", url).rstrip("/")
         self._trusts_absence = trusts_absence
         self._http = Http()
-        self._slots = Slots(MAX_IN_FLIGHT)
+        self._slots = {lane: Slots(MAX_IN_FLIGHT) for lane in Lane}
 
     async def close(self) -> None:
         await self._http.close()
 
     async def ask(self, request: Request, deadline: Deadline) -> Mapping[str, Any] | None:
         route, fields = _translate(request)
-        answer = await self._call(route, fields, deadline)
+        answer = await self._call(route, fields, request.lane, deadline)
         if answer.status == OK:
             # The runtime derives generation 0 only, and does not say whether there is a later one.
             return {**answer.fields, "generation": 0, "latest_generation": None}
@@ -78,17 +78,18 @@ class Capsule:
             raise Undecided(f"{_FAILED_WRITE.format('delete')}. Perhaps there was no value")
         # A failed delete looks like one of a missing key, so a read must tell them apart.
         if not _UNREADABLE_KEY.search(fields["key"]):
-            read = await self._call(_ROUTES["GET", request.path], fields, deadline)
+            read = await self._call(_ROUTES["GET", request.path], fields, Lane.READ, deadline)
             if read.status == NOT_FOUND:
                 return None
         raise Undecided(_FAILED_WRITE.format("delete"))
 
-    async def _call(self, route: str, fields: Mapping[str, Any], deadline: Deadline) -> Answer:
+    async def _call(
+        self, route: str, fields: Mapping[str, Any], lane: Lane, deadline: Deadline
+    ) -> Answer:
         """Asks until the runtime has done it, or says that there is no value."""
-        is_write = route.endswith(("/put", "/delete"))
         while True:
             try:
-                response = await self._send(route, fields, deadline)
+                response = await self._send(route, fields, lane, deadline)
                 answer = _answer(route, response)
                 if answer.status in (OK, NOT_FOUND):
                     return answer
@@ -98,15 +99,17 @@ class Capsule:
                 words = str(e) or "no answer in time"
                 error = Unavailable(f"the Capsule runtime at {self._url}: {words}")
                 may_have_acted = not isinstance(e, NoAnswer) or e.may_have_acted
-            if is_write and may_have_acted and not isinstance(error, FINAL):
+            if lane is Lane.CHANGE and may_have_acted and not isinstance(error, FINAL):
                 # The runtime gives writes no identity, so a repetition could take effect twice.
                 raise type(error)(f"{error}; the write may still take effect")
             if isinstance(error, FINAL) or deadline.remaining() <= _PAUSE:
                 raise error
             await sleep(_PAUSE)
 
-    async def _send(self, route: str, fields: Mapping[str, Any], deadline: Deadline) -> Response:
-        with Slot(self._slots) as slot:
+    async def _send(
+        self, route: str, fields: Mapping[str, Any], lane: Lane, deadline: Deadline
+    ) -> Response:
+        with Slot(self._slots[lane]) as slot:
             if not await slot.take(deadline.remaining()):
                 raise NoAnswer("the time-out passed in the queue", may_have_acted=False)
             sent = self._http.send("POST", self._url + route, body=fields)

@@ -6,10 +6,10 @@ import math
 import random
 import threading
 from collections.abc import Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from time import monotonic
 
-from .request import Node
+from .request import Lane, Node
 from .runtime import PerProcess
 
 PROBE_SECONDS = 5.0
@@ -27,6 +27,9 @@ _MAX_REST = 80.0
 _FORGIVEN_AFTER = 300.0
 _EARLY_DELAY = 0.3
 _EARLY_BURST = 32
+_UNTIMED_READ = 0.3
+_MAX_USUAL = 1.0
+_SAMPLE_WEIGHT = 0.25
 
 
 @dataclass(slots=True, eq=False)
@@ -42,6 +45,8 @@ class _Standing:
     passed_at: float = -math.inf
     rest: float = 0
     samples: int = 0
+    # Moving averages of the times of whole attempts.
+    usual: dict[Lane, float] = field(default_factory=dict)
     # The least response times of two periods, so that a short stall does not count.
     period_start: float = -math.inf
     least: float = math.inf
@@ -127,6 +132,15 @@ class Choice:
                 self._add_sample(standing, seconds)
                 self._reconsider()
 
+    def took(self, node: Node, lane: Lane, seconds: float) -> None:
+        """Records the time of an attempt that ended its call."""
+        # With a maximum, a node that was slow and then hangs is still left soon.
+        sample = min(seconds, _MAX_USUAL)
+        with self._lock.get():
+            if standing := self._nodes.get(node):
+                usual = standing.usual.get(lane, sample)
+                standing.usual[lane] = usual + _SAMPLE_WEIGHT * (sample - usual)
+
     def probed(self, node: Node, has_passed: bool) -> None:
         """Records whether a node has shown that it reaches a majority, as a probe requires."""
         with self._lock.get():
@@ -186,13 +200,14 @@ class Choice:
                     due.append(node)
             return due
 
-    def early_attempt_at(self, node: Node) -> float:
+    def early_attempt_at(self, node: Node, lane: Lane) -> float:
         """Returns when an attempt that starts now at ``node`` is overdue."""
-        standing = self._nodes.get(node)
-        if standing is not None and standing.latency < math.inf:
-            return monotonic() + _EARLY_DELAY + 2 * standing.latency
+        standing = self._nodes.get(node) or _Standing(0, 0)
         # A first call is slow at any node, which must not override the app's order.
-        return monotonic() + _EARLY_DELAY * (2 if self._is_ordered else 1)
+        unmeasured = _EARLY_DELAY / 2 if self._is_ordered else 0
+        latency = standing.latency if standing.latency < math.inf else 0
+        untimed = _UNTIMED_READ if lane is Lane.READ else latency or unmeasured
+        return monotonic() + _EARLY_DELAY + 2 * max(standing.usual.get(lane, untimed), latency)
 
     def take_early_attempt(self, due_at: float) -> float:
         """Returns 0 if an early attempt may start now, or else the seconds until it may."""

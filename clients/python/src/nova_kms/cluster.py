@@ -42,7 +42,7 @@ from .own_writes import OwnWrites
 from .pin import NOT_CERTIFIED, NotCertified
 from .race import Attempt, Race
 from .registry import Registry
-from .request import BATCH, MAX_IN_FLIGHT, Deadline, NoBatches, Node, Request
+from .request import BATCH, MAX_IN_FLIGHT, Deadline, Lane, NoBatches, Node, Request
 from .runtime import Slot, Slots, TimeUp, sleep, watched, within
 from .transport import Http, way_to
 
@@ -109,6 +109,7 @@ class _Call:
 
     def __init__(self, request: Request) -> None:
         self.request = request
+        self.lane = request.lane
         self.transfer_seconds = request.transfer_seconds()
         self.is_first_round = True
         self.is_adapted = False
@@ -120,7 +121,7 @@ class _Call:
     @property
     def may_overlap(self) -> bool:
         """Whether the next round may have several attempts at once."""
-        return self.is_first_round and not (self.transfer_seconds or self.request.changes)
+        return self.is_first_round and not self.transfer_seconds and self.lane is not Lane.CHANGE
 
     @property
     def failed_nodes(self) -> set[Node]:
@@ -213,7 +214,7 @@ class Cluster:
         self._choice = Choice(is_ordered=self._registry is None)
         self._writes = OwnWrites()
         self._probes: list[Job[None]] = []
-        self._slots = Slots(MAX_IN_FLIGHT)
+        self._slots = {lane: Slots(MAX_IN_FLIGHT) for lane in Lane}
 
     async def close(self) -> None:
         await Job.stop(self._probes)
@@ -229,7 +230,7 @@ class Cluster:
         )
         if 0 < (delay := self._writes.delay(request)) < deadline.remaining() / 2:
             await sleep(delay)
-        with Slot(self._slots) as slot:
+        with Slot(self._slots[call.lane]) as slot:
             try:
                 return await self._rounds(call, deadline, slot)
             except CONCLUSIVE:
@@ -288,6 +289,7 @@ class Cluster:
             self._choice if call.may_overlap and holder not in order else None,
             functools.partial(self._attempt, call, order),
             lambda result: isinstance(result, _Failure),
+            lane=call.lane,
         )
         failures = []
         try:
@@ -377,7 +379,7 @@ class Cluster:
                 # A silent node must not get the time that the other nodes would need.
                 await watched(attempt, client.serves())
             attempt.share += call.transfer_seconds
-            return await watched(attempt, self._ask(client, request, call, len(order)))
+            result = await watched(attempt, self._ask(client, request, call, len(order)))
         except NotCertified as e:
             # As after a 403, the listed keys may be those of a node that has restarted since.
             return _Failure(node, Refused, str(e), is_forbidden=True, code=NOT_CERTIFIED)
@@ -390,6 +392,9 @@ class Cluster:
             return _Failure(
                 node, Unavailable, words, is_late=True, is_overtaken=attempt.is_overtaken
             )
+        if not isinstance(result, _Failure):
+            self._choice.took(node, call.lane, attempt.elapsed)
+        return result
 
     async def _ask(
         self, client: NodeClient, request: Request, call: _Call, members: int

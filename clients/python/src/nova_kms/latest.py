@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import math
-from collections.abc import Awaitable, Callable
+from collections.abc import Awaitable, Callable, Iterable
 from time import monotonic
 
 from .capsule import USE_NODES
@@ -28,7 +28,12 @@ class LatestKeys:
     async def ask(self, deadline: Deadline) -> int:
         """Asks for the latest generation, with a path that nodes never lock or count."""
         probe = Derive(PROBE_PATH, generation=self._highest())
-        return self._note([await self._way.ask(probe.request(), deadline)])
+        return self.note([await self._way.ask(probe.request(), deadline)])
+
+    async def above(self, used: Iterable[int], deadline: Deadline) -> int:
+        """Returns the latest generation, or without a request a known one above all of ``used``."""
+        known = self._highest()
+        return known if all(generation < known for generation in used) else await self.ask(deadline)
 
     async def derive(
         self, fetch: Callable[[int], Awaitable[list[Response]]], deadline: Deadline
@@ -44,15 +49,17 @@ class LatestKeys:
                 if await self.ask(deadline) == generation:
                     raise
             else:
-                if self._note(responses) == generation:
+                if self.note(responses) == generation:
                     return responses
 
     def _highest(self) -> int:
         return max(self._reported.copy())
 
-    def _note(self, responses: list[Response]) -> int:
-        self._reported.update({_latest_of(response) for response in responses})
-        self._reported_at = monotonic()
+    def note(self, responses: Iterable[Response]) -> int:
+        """Learns from responses with a key, and returns the latest generation that is known."""
+        for response in responses:
+            self._reported.add(_latest_of(response))
+            self._reported_at = monotonic()
         return self._highest()
 
 

@@ -101,12 +101,10 @@ class MessageCipher:
             for response, header, message in zip(responses, headers, messages, strict=True)
         ]
 
-    async def decrypt(
-        self, messages: Sequence[Message | InvalidCiphertext], deadline: Deadline | None = None
-    ) -> list[RowResult]:
+    async def decrypt(self, messages: Sequence[Message | InvalidCiphertext]) -> list[RowResult]:
         """Decrypts each message with the format and the generation that it names."""
         headers = [message.header for message in messages if isinstance(message, Message)]
-        responses = iter(await self._fetch(headers, deadline or self._new_deadline()))
+        responses = iter(await self._fetch(headers, self._new_deadline()))
         return [self._open(m, next(responses)) if isinstance(m, Message) else m for m in messages]
 
     async def reencrypt(
@@ -115,8 +113,10 @@ class MessageCipher:
         """Moves each ciphertext to ``generation``, or else to the latest, unless it is there."""
         deadline = self._new_deadline()
         if generation is None:
+            headers = (message.header for message in messages if isinstance(message, Message))
+            used = (header.generation for header in headers if header.format != 1)
+            latest = await self._latest.above(used, deadline)
             # A generation beyond the latest may be damage, which only decryption shows.
-            latest = await self._latest.ask(deadline)
             current = range(latest, latest + 1)
         else:
             current = range(check_generation("generation", generation), MAX_GENERATION + 1)
@@ -129,7 +129,11 @@ class MessageCipher:
                 results[index] = bytes(message.data)
             else:
                 old[index] = message
-        results.update(zip(old, await self.decrypt(list(old.values()), deadline), strict=True))
+        responses = await self._fetch([message.header for message in old.values()], deadline)
+        if generation is None:
+            self._latest.note(r for r in responses if not isinstance(r, Exception))
+        for (index, message), response in zip(old.items(), responses, strict=True):
+            results[index] = self._open(message, response)
         plain = {
             index: to_encrypt(Row(opened, message.associated_data, message.header.erasable_key))
             for index, message in old.items()

@@ -9,7 +9,7 @@ from time import monotonic
 
 from .choice import Choice
 from .jobs import Job
-from .request import Deadline, Node
+from .request import Deadline, Lane, Node
 from .runtime import TimeUp
 
 _POLL = 0.02
@@ -73,9 +73,12 @@ class Race[T]:
         choice: Choice | None,
         ask: Callable[[Node, Attempt], Awaitable[T]],
         is_failure: Callable[[T], bool],
+        *,
+        lane: Lane,
     ) -> None:
         """Starts attempts early if it is given a ``choice``, which says when."""
         self._nodes = nodes
+        self._lane = lane
         self._deadline = deadline
         self._choice = choice if len(nodes) > 1 else None
         self._ask = ask
@@ -122,7 +125,9 @@ class Race[T]:
             position = len(self._attempts)
             if self._choice and position < len(self._nodes):
                 if self._due_at is None:
-                    self._due_at = self._choice.early_attempt_at(self._nodes[position - 1])
+                    self._due_at = self._choice.early_attempt_at(
+                        self._nodes[position - 1], self._lane
+                    )
                 wait = self._choice.take_early_attempt(self._due_at)
             attempt = self._add(lambda: _POLL) if wait == 0 else None
         if attempt is not None:

@@ -8,6 +8,7 @@ import secrets
 import time
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field, replace
+from enum import IntEnum, auto
 from typing import Any, Protocol
 from urllib.parse import quote, urlencode, urlsplit
 
@@ -21,12 +22,25 @@ SIGN = "/kms/sign"
 PROBE_PATH = "nova-kms/version"
 """A path that the client derives only to learn about the node."""
 MAX_IN_FLIGHT = 8
-"""Requests of one client at once. A node takes 32 from all instances of an app together."""
+"""Requests of one client at once in each :class:`Lane`."""
 
 _WALLET = re.compile("0x[0-9a-f]{40}")
 _NAMES_NONE = "default_generation"
 _RANDOM_BYTES = 16
 _REQUEST_BYTES_A_SECOND = 32_000
+
+
+class Lane(IntEnum):
+    """The kinds of calls, by what a node waits for. Each has its own queue and usual time."""
+
+    KEY = auto()
+    """Uses a key, for which a node needs nobody."""
+    OWN_COPY = auto()
+    """Reads a node's own copy. Only an absence needs other nodes."""
+    READ = auto()
+    """Reads what a majority confirms."""
+    CHANGE = auto()
+    """Writes a value or charges a budget."""
 
 
 @dataclass(slots=True)
@@ -107,6 +121,17 @@ class Request:
     def is_plain_read(self) -> bool:
         """Whether it is a list or has a plain get, which a cut-off node may answer too."""
         return self.is_list or any(operation.is_plain_get for operation in self.operations)
+
+    @property
+    def lane(self) -> Lane:
+        """The kind of the request. A batch has the last lane of any of its operations."""
+        if self.entries:
+            return max(entry.lane for _, entry in self.entries)
+        if self.changes:
+            return Lane.CHANGE
+        if self.method == "GET":
+            return Lane.OWN_COPY if self.fields.get("consistent") == "false" else Lane.READ
+        return Lane.READ if "usage" in self.fields else Lane.KEY
 
     def as_consistent(self) -> Request:
         """Returns this get as one that sees every acknowledged write."""

@@ -92,7 +92,7 @@ final class CapsuleApi {
   }
 
   /** Returns a place in the queue of calls to the KMS routes. */
-  Slots.Slot slot() {
-    return slots.forCall();
+  Slots.Slot slot(Lane lane) {
+    return slots.forCall(lane);
   }
 }

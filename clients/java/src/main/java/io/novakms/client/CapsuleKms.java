@@ -121,7 +121,7 @@ final class CapsuleKms implements NovaKms {
     ObjectNode request =
         Json.object().put("path", path).put("context", context).put("length", length);
     return base64(
-        call("/v1/kms/derive", request, false, Deadline.in(deadline))
+        call("/v1/kms/derive", request, Lane.KEY, Deadline.in(deadline))
             .orElseThrow(() -> new Unavailable("the Capsule runtime got 404 for derive", null)),
         "key");
   }
@@ -136,7 +136,7 @@ final class CapsuleKms implements NovaKms {
   }
 
   private Optional<Value> read(String key, Deadline end) {
-    return call("/v1/kms/kv/get", Json.object().put("key", key), false, end)
+    return call("/v1/kms/kv/get", Json.object().put("key", key), Lane.READ, end)
         .filter(response -> Json.asBoolean(response.path("found"), true))
         .map(response -> new Value(base64(response, "value"), 0, ""));
   }
@@ -152,7 +152,7 @@ final class CapsuleKms implements NovaKms {
     ObjectNode request = Json.object().put("key", readable(key)).put("ttl_ms", write.ttlMs());
     request.put("value", Base64.getEncoder().encodeToString(value));
     requireSuccess(
-        call("/v1/kms/kv/put", request, true, Deadline.in(deadline))
+        call("/v1/kms/kv/put", request, Lane.CHANGE, Deadline.in(deadline))
             .orElseThrow(
                 () ->
                     new Unavailable(
@@ -167,7 +167,7 @@ final class CapsuleKms implements NovaKms {
     requirePlain(write);
     Deadline end = Deadline.in(deadline);
     Optional<ObjectNode> response =
-        call("/v1/kms/kv/delete", Json.object().put("key", key), true, end);
+        call("/v1/kms/kv/delete", Json.object().put("key", key), Lane.CHANGE, end);
     if (response.isPresent()) {
       requireSuccess(response.get());
       return true;
@@ -262,19 +262,19 @@ final class CapsuleKms implements NovaKms {
   }
 
   /** Returns the runtime's response, or empty if it reports a 404 of a node. */
-  private Optional<ObjectNode> call(
-      String path, ObjectNode request, boolean isWrite, Deadline end) {
-    return api.lifetime().call(() -> callRepeatedly(path, request, isWrite, end));
+  private Optional<ObjectNode> call(String path, ObjectNode request, Lane lane, Deadline end) {
+    return api.lifetime().call(() -> callRepeatedly(path, request, lane, end));
   }
 
   private Optional<ObjectNode> callRepeatedly(
-      String path, ObjectNode request, boolean isWrite, Deadline end) {
+      String path, ObjectNode request, Lane lane, Deadline end) {
     Pauses pauses = retries.apply(end);
+    boolean isWrite = lane == Lane.CHANGE;
     while (true) {
       NovaKmsException failure;
       boolean mayRepeat;
       Duration wait = Duration.ZERO;
-      try (Slots.Slot slot = api.slot()) {
+      try (Slots.Slot slot = api.slot(lane)) {
         if (!slot.take(end)) {
           throw Slots.notSent();
         }

@@ -37,6 +37,7 @@ final class Cluster implements Requests {
   /** One call of the app, over all nodes and rounds. */
   private static final class Call {
     private final Request request;
+    private final Lane lane;
     private final int transferSeconds;
     private final Failures failures;
 
@@ -54,12 +55,13 @@ final class Cluster implements Requests {
     Call(Request request) {
       this.isGuarded = request.isPlainRead();
       this.request = request;
+      this.lane = Lane.of(request);
       this.transferSeconds = request.transferSeconds();
       this.failures = new Failures(request);
     }
 
     boolean mayOverlap() {
-      return isFirstRound && transferSeconds == 0 && !request.hasEffect();
+      return isFirstRound && transferSeconds == 0 && lane != Lane.CHANGE;
     }
   }
 
@@ -112,7 +114,7 @@ final class Cluster implements Requests {
     if (!delay.isZero() && delay.compareTo(deadline.left().dividedBy(2)) < 0) {
       pauses.await(delay);
     }
-    try (Slots.Slot slot = slots.forCall()) {
+    try (Slots.Slot slot = slots.forCall(call.lane)) {
       if (!slot.take(deadline)) {
         throw Slots.notSent();
       }
@@ -162,7 +164,8 @@ final class Cluster implements Requests {
         call.mayOverlap() && holder.isEmpty() ? Optional.of(choice) : Optional.empty();
     call.failures.begin(order.size());
     boolean startsAgain = false;
-    try (Race race = new Race(order, deadline, early, clock, background, at -> send(call, at))) {
+    try (Race race =
+        new Race(order, call.lane, deadline, early, clock, background, at -> send(call, at))) {
       for (int i = 0; i < order.size() && !startsAgain && !deadline.hasPassed(); i++) {
         if (Thread.currentThread().isInterrupted() || call.failures.isMajorityWithoutChain()) {
           break;
@@ -171,6 +174,7 @@ final class Cluster implements Requests {
         if (outcome.isPresent()) {
           Node node = order.get(i);
           choice.answered(node);
+          choice.took(node, call.lane, race.at(i).elapsed());
           nodes.answered();
           if (call.isGuarded && i > 0) {
             choice.probed(node, true);

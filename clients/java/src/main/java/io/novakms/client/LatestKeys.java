@@ -8,6 +8,7 @@ import java.util.OptionalInt;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.function.IntFunction;
+import java.util.stream.IntStream;
 
 /**
  * Derives keys of the latest generation. It starts with the highest generation that it has seen, so
@@ -33,6 +34,12 @@ final class LatestKeys {
     return note(List.of(cluster.ask(probe.newRequest(OptionalInt.of(highestSeen.get())), end)));
   }
 
+  /** Returns the latest generation, or without a request a known one above all of {@code used}. */
+  int above(IntStream used, Deadline end) {
+    int known = highestSeen.get();
+    return used.allMatch(generation -> generation < known) ? known : ask(end);
+  }
+
   /** Fetches once, and once more if there turns out to be a newer generation. */
   <T> T derive(IntFunction<T> ofGeneration, Function<T, List<Outcome>> responses, Deadline end) {
     if (nextQuestion.hasPassed()) {
@@ -53,11 +60,12 @@ final class LatestKeys {
     }
   }
 
-  private int note(List<Outcome> responses) {
+  /** Learns from responses with a key, and returns the latest generation that is known. */
+  int note(List<Outcome> responses) {
     for (Outcome response : responses) {
       highestSeen.accumulateAndGet(Generations.latest(Responses.found(response)), Math::max);
+      nextQuestion = Deadline.in(maxIdle);
     }
-    nextQuestion = Deadline.in(maxIdle);
     return highestSeen.get();
   }
 }

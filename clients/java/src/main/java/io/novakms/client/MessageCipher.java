@@ -14,6 +14,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.function.IntFunction;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 
 /**
  * Encrypts or decrypts the rows of one call. It fetches their keys in batches, and reads each
@@ -66,10 +67,10 @@ final class MessageCipher {
 
   /** Decrypts each row of one page with the format and the generation that it names. */
   List<Supplier<byte[]>> decrypt(List<Row> rows, int minGeneration) {
-    return decrypt(rows, minGeneration, Deadline.in(deadline));
+    return fetchOldKeys(rows, minGeneration, Deadline.in(deadline)).outputs;
   }
 
-  private List<Supplier<byte[]>> decrypt(List<Row> rows, int minGeneration, Deadline end) {
+  private Page fetchOldKeys(List<Row> rows, int minGeneration, Deadline end) {
     Page page = new Page();
     for (Row row : rows) {
       try {
@@ -78,13 +79,17 @@ final class MessageCipher {
         page.outputs.add(failing(e));
       }
     }
-    return page.fetch(end).outputs;
+    return page.fetch(end);
   }
 
   /** Moves each row to the {@code chosen} generation, or else to the latest, unless it is there. */
   List<Supplier<byte[]>> reencrypt(List<Row> rows, int minGeneration, OptionalInt chosen) {
     Deadline end = Deadline.in(deadline);
-    int target = chosen.orElseGet(() -> latest.ask(end));
+    IntStream generations =
+        rows.stream()
+            .filter(row -> isWithin(row, 0, Generations.MAX))
+            .mapToInt(row -> Ciphertexts.generation(row.data()));
+    int target = chosen.orElseGet(() -> latest.above(generations, end));
     // A generation beyond the latest may be damage, which only decryption shows.
     int newest = chosen.isPresent() ? Generations.MAX : target;
     List<Supplier<byte[]>> outputs = new ArrayList<>();
@@ -95,8 +100,9 @@ final class MessageCipher {
       }
       outputs.add(() -> row.data().clone());
     }
-    Iterator<Supplier<byte[]>> opened =
-        decrypt(List.copyOf(old.values()), minGeneration, end).iterator();
+    Page oldKeys = fetchOldKeys(List.copyOf(old.values()), minGeneration, end);
+    latest.note(oldKeys.successes());
+    Iterator<Supplier<byte[]>> opened = oldKeys.outputs.iterator();
     Map<Integer, Row> plain = new LinkedHashMap<>();
     old.forEach(
         (index, row) -> {
@@ -180,6 +186,13 @@ final class MessageCipher {
 
     List<Outcome> responses() {
       return derivations.values().stream().map(results::get).toList();
+    }
+
+    List<Outcome> successes() {
+      return derivations.values().stream()
+          .filter(derivation -> results.failure(derivation).isEmpty())
+          .map(results::get)
+          .toList();
     }
 
     /** Returns the source of a new array with the derived key, followed by any seed. */

@@ -2,6 +2,7 @@ package io.novakms.client;
 
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.EnumMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -32,6 +33,9 @@ final class NodeChoice {
   private static final double FORGIVEN_AFTER = 300;
   private static final double EARLY_DELAY = 0.3;
   private static final int EARLY_BURST = 32;
+  private static final double UNTIMED_READ = 0.3;
+  private static final double MAX_USUAL = 1;
+  private static final double SAMPLE_WEIGHT = 0.25;
 
   private final boolean isOrdered;
   private final DoubleSupplier clock;
@@ -60,6 +64,9 @@ final class NodeChoice {
     private double passedAt = NEVER;
     private double rest;
     private long samples;
+
+    /** Moving averages of the times of whole attempts. */
+    private final Map<Lane, Double> usual = new EnumMap<>(Lane.class);
 
     // The least response times of two periods, so that a short stall does not count.
     private double periodStart = NEVER;
@@ -166,6 +173,18 @@ final class NodeChoice {
     }
   }
 
+  /** Records the time of an attempt that ended its call. */
+  synchronized void took(Node node, Lane lane, double seconds) {
+    Standing standing = nodes.get(node);
+    if (standing != null) {
+      // With a maximum, a node that was slow and then hangs is still left soon.
+      standing.usual.merge(
+          lane,
+          Math.min(seconds, MAX_USUAL),
+          (usual, sample) -> usual + SAMPLE_WEIGHT * (sample - usual));
+    }
+  }
+
   /** Records whether a node has shown that it reaches a majority, as a probe requires. */
   synchronized void probed(Node node, boolean hasPassed) {
     Standing standing = nodes.get(node);
@@ -249,11 +268,14 @@ final class NodeChoice {
   }
 
   /** Returns when an attempt that starts now at {@code node} is overdue. */
-  synchronized double earlyAttemptAt(Node node) {
-    double latency = nodes.containsKey(node) ? nodes.get(node).latency() : UNKNOWN;
+  synchronized double earlyAttemptAt(Node node, Lane lane) {
+    Standing standing = nodes.getOrDefault(node, new Standing(0));
     // A first call is slow at any node, which must not override the app's order.
-    double unmeasured = isOrdered ? EARLY_DELAY : 0;
-    return clock.getAsDouble() + EARLY_DELAY + (latency < UNKNOWN ? 2 * latency : unmeasured);
+    double unmeasured = isOrdered ? EARLY_DELAY / 2 : 0;
+    double latency = standing.latency() < UNKNOWN ? standing.latency() : 0;
+    double untimed = lane == Lane.READ ? UNTIMED_READ : latency > 0 ? 0 : unmeasured;
+    double usual = Math.max(standing.usual.getOrDefault(lane, untimed), latency);
+    return clock.getAsDouble() + EARLY_DELAY + 2 * usual;
   }
 
   /** Returns 0 if an early attempt may start now, or else the time until it may. */

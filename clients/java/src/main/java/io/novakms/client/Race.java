@@ -29,6 +29,7 @@ final class Race implements AutoCloseable {
   private static final double RESPONSE_BYTES_A_SECOND = 64_000;
 
   private final List<Node> nodes;
+  private final Lane lane;
   private final Deadline deadline;
   private final DoubleSupplier clock;
   private final Executor threads;
@@ -45,12 +46,14 @@ final class Race implements AutoCloseable {
    */
   Race(
       List<Node> nodes,
+      Lane lane,
       Deadline deadline,
       Optional<NodeChoice> choice,
       DoubleSupplier clock,
       Executor threads,
       Function<Attempt, JsonNode> ask) {
     this.nodes = nodes;
+    this.lane = lane;
     this.deadline = deadline;
     this.choice = choice;
     this.clock = clock;
@@ -85,7 +88,7 @@ final class Race implements AutoCloseable {
     if (choice.isPresent() && attempts.size() < nodes.size()) {
       // From the first wait on, because a new JVM needs long to prepare its first request.
       if (Double.isNaN(dueAt)) {
-        dueAt = choice.get().earlyAttemptAt(nodes.get(attempts.size() - 1));
+        dueAt = choice.get().earlyAttemptAt(nodes.get(attempts.size() - 1), lane);
       }
       wait = choice.get().takeEarlyAttempt(dueAt);
     }
@@ -140,6 +143,10 @@ final class Race implements AutoCloseable {
 
     boolean isOvertaken() {
       return isOvertaken;
+    }
+
+    double elapsed() {
+      return clock.getAsDouble() - start;
     }
 
     double share() {

@@ -1,26 +1,33 @@
 package io.novakms.client;
 
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Limits the calls that one client has in flight; the others wait in the order of their arrival. A
- * node handles 32 requests of an app at once and issues few nonces to a new caller, so a burst that
- * is sent all at once would mostly be refused.
+ * Limits the calls that one client has in flight in each {@link Lane}; the others wait in the order
+ * of their arrival. A node issues few nonces to a new caller, so a burst that is sent all at once
+ * would mostly be refused.
  */
 final class Slots {
   static final int COUNT = 16;
 
-  private final Semaphore free = new Semaphore(COUNT, true);
+  private final Map<Lane, Semaphore> lanes = new ConcurrentHashMap<>();
 
   /** Returns a slot for one call, which is not yet taken. */
-  Slot forCall() {
-    return new Slot();
+  Slot forCall(Lane lane) {
+    return new Slot(lanes.computeIfAbsent(lane, _ -> new Semaphore(COUNT, true)));
   }
 
   /** One call's place. Not thread-safe. */
-  final class Slot implements AutoCloseable {
+  static final class Slot implements AutoCloseable {
+    private final Semaphore free;
     private boolean isTaken;
+
+    private Slot(Semaphore free) {
+      this.free = free;
+    }
 
     /** Waits until the call may send; returns false at the deadline or on an interrupt. */
     boolean take(Deadline deadline) {

@@ -18,6 +18,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -298,6 +299,41 @@ class AttemptsTest {
     }
 
     assertThat(calls).allSatisfy(call -> assertThat(call.join().updatedAtMs()).isEqualTo(1));
+  }
+
+  @Test
+  void waitingReadsHoldUpNoOtherKindOfCall() throws InterruptedException {
+    Semaphore arrived = new Semaphore(0);
+    CompletableFuture<Void> open = new CompletableFuture<>();
+    AtomicBoolean holds = new AtomicBoolean(true);
+    node.answer =
+        _ ->
+            Json.object()
+                .put("key", "AQ==")
+                .put("path", "p")
+                .put("value", "AQ==")
+                .put("updated_at_ms", 1);
+    node.beforeAnswer =
+        () -> {
+          if (holds.get()) {
+            arrived.release();
+            open.join();
+          }
+        };
+    try {
+      for (int i = 0; i < Slots.COUNT; i++) {
+        Background.call(() -> kms.get("AQ=="));
+      }
+      assertThat(arrived.tryAcquire(Slots.COUNT, 1, TimeUnit.MINUTES)).isTrue();
+      holds.set(false);
+      NovaKms other = kms.within(Duration.ofSeconds(30));
+
+      assertThat(other.derive("p", "", 1)).isEqualTo(ONE);
+      assertThat(other.consistent(false).get("AQ==")).isPresent();
+      assertThat(other.put("AQ==", ONE).updatedAtMs()).isEqualTo(1);
+    } finally {
+      open.complete(null);
+    }
   }
 
   private void loseFirstResponse() {

@@ -146,8 +146,12 @@ class NodeChoiceTest {
       case "order", "reads" ->
           assertThat(choice.order(nodes("abc"), verb.equals("reads"))).isEqualTo(nodes);
       case "probes" -> assertThat(choice.takeProbes()).isEqualTo(nodes);
-      case "early" ->
-          assertThat(choice.earlyAttemptAt(nodes.get(0)) - now).isCloseTo(seconds, within(1e-6));
+      case "read" -> choice.took(nodes.get(0), Lane.READ, seconds);
+      case "early", "overdue" ->
+          assertThat(
+                  choice.earlyAttemptAt(nodes.get(0), verb.equals("early") ? Lane.KEY : Lane.READ)
+                      - now)
+              .isCloseTo(seconds, within(1e-6));
       case "burst" ->
           assertThat(DoubleStream.generate(() -> choice.takeEarlyAttempt(0)).limit(99))
               .filteredOn(wait -> wait == 0)

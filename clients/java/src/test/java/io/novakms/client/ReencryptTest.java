@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.novakms.client.NovaKmsException.InvalidCiphertext;
 import io.novakms.client.NovaKmsException.KeyErased;
 import io.novakms.client.NovaKmsException.Undecided;
+import java.math.BigInteger;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -47,6 +49,27 @@ class ReencryptTest {
 
     assertThat(kms.reencrypt(current, NONE)).isEqualTo(current).isNotSameAs(current);
     assertThat(kms.inGeneration(0).reencrypt(current, NONE)).isEqualTo(current);
+  }
+
+  @Test
+  void oldCiphertextTakesOneRequestForEachOfItsKeys() {
+    FakeCluster cluster = new FakeCluster(new FakeKeys(new byte[32], BigInteger.ONE));
+    List<String> paths = new ArrayList<>();
+    NovaKms counted =
+        new ClusterKms(
+            (request, deadline) -> {
+              paths.add(request.body().orElseThrow().path("path").asString(""));
+              return cluster.ask(request, deadline);
+            },
+            NovaKms.DEADLINE);
+    byte[] old = counted.encrypt(DATA);
+    cluster.rotate();
+    counted.reencrypt(old, NONE);
+    cluster.rotate();
+    paths.clear();
+
+    assertThat(Ciphertexts.generation(counted.reencrypt(old, NONE))).isEqualTo(2);
+    assertThat(paths).hasSize(2).doesNotContain(NodeClient.PROBE_PATH);
   }
 
   @Test

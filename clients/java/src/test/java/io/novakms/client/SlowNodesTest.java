@@ -158,6 +158,38 @@ class SlowNodesTest {
   }
 
   @Test
+  void readOvertakesSoonerAtANodeWhoseReadsWereQuick() {
+    kms.get("k");
+    FakeNode first = nodes.get(0);
+    first.forgetsNonces = true;
+    first.beforeAnswer =
+        () -> {
+          if (Collections.frequency(first.requests, GET) > 2) {
+            now = 0.4;
+            over.join();
+          }
+        };
+
+    assertThat(kms.get("k")).isPresent();
+    assertThat(nodes.get(1).requests).contains(GET + Requests.CONSISTENT);
+  }
+
+  @Test
+  void batchHasTheLaneOfTheOperationThatWaitsMost() {
+    String derive = "{'op':'derive'}";
+    Stream<String> others =
+        Stream.of(
+            "{'op':'sign'}",
+            "{'op':'get','local':true}",
+            "{'op':'get'}",
+            "{'op':'public_key','usage':true}",
+            "{'op':'sign','policy':{'budgets':{}}}");
+
+    assertThat(others.map(other -> Lane.of(batch(derive + "," + other))))
+        .containsExactly(Lane.KEY, Lane.OWN_COPY, Lane.READ, Lane.READ, Lane.CHANGE);
+  }
+
+  @Test
   void batchWithAPlainGetIsAPlainRead() {
     assertThat(batch("{'op':'put'},{'op':'get'}").isPlainRead()).isTrue();
     assertThat(batch("{'op':'put'},{'op':'get','consistent':true}").isPlainRead()).isFalse();
@@ -219,7 +251,14 @@ class SlowNodesTest {
   @Test
   void largeResponseStopsOtherAttemptsAndEarnsLimitedTime() {
     Race race =
-        new Race(listed, Deadline.in(HOUR), Optional.empty(), () -> now, Runnable::run, at -> null);
+        new Race(
+            listed,
+            Lane.READ,
+            Deadline.in(HOUR),
+            Optional.empty(),
+            () -> now,
+            Runnable::run,
+            at -> null);
     Race.Attempt first = race.at(0);
     Race.Attempt second = race.at(1);
 
