@@ -509,6 +509,37 @@ paths:
         "429": {$ref: "#/components/responses/AppTooManyRequests"}
         "500": {$ref: "#/components/responses/AppInternalError"}
         "503": {$ref: "#/components/responses/PersonError"}
+  /apps/{app}/secrets/batch:
+    post:
+      tags: [admins]
+      operationId: secrets.batch
+      summary: Stores several secrets
+      description: >-
+        Each entry has the guarantees and the audit event of `POST /apps/{app}/secrets/set`. The
+        batch is not a transaction.
+      security: [{x-wallet-signature: [], x-wallet-nonce: [], x-wallet-timestamp: []}]
+      parameters: [{$ref: "#/components/parameters/AppInPath"}]
+      requestBody:
+        content:
+          application/json:
+            schema: {$ref: "#/components/schemas/Envelope"}
+            x-sealed-schema: {$ref: "#/components/schemas/SecretBatchRequest"}
+        required: true
+      responses:
+        "200":
+          description: The result, sealed for the key that sent the request.
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/NodeEnvelope"}
+              x-sealed-schema: {$ref: "#/components/schemas/BatchResponse"}
+          headers: *app
+        "400": {$ref: "#/components/responses/PersonError"}
+        "403": {$ref: "#/components/responses/PersonError"}
+        "413": {$ref: "#/components/responses/AppTooLarge"}
+        "415": {$ref: "#/components/responses/AppNotJson"}
+        "429": {$ref: "#/components/responses/AppTooManyRequests"}
+        "500": {$ref: "#/components/responses/AppInternalError"}
+        "503": {$ref: "#/components/responses/PersonError"}
   /console:
     get:
       tags: [public]
@@ -3454,6 +3485,20 @@ components:
         that it names, so a delayed attempt lifts none that was set later.
       type: integer
       minimum: 0
+    SecretBatchRequest:
+      description: Secrets to store. Each name may occur only once.
+      type: object
+      required: [secrets, bound]
+      properties:
+        secrets:
+          description: Each entry has the fields of `SecretRequest`, except `bound`.
+          type: array
+          minItems: 1
+          maxItems: 100
+          items: {type: object, required: [name]}
+        bound:
+          description: The request and its signer.
+          $ref: "#/components/schemas/BoundRequest"
     SecretListRequest:
       description: >-
         One page of the list of secrets.
@@ -3484,6 +3529,9 @@ components:
           items: {type: object, required: [name, version, updated_at_ms]}
         complete:
           description: Whether this node is known to hold every record.
+          type: boolean
+        takes_batches:
+          description: Whether this node has `POST /apps/{app}/secrets/batch`.
           type: boolean
         next:
           description: The `after` of the next page. Absent on the last page.

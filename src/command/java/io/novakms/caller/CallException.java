@@ -3,6 +3,8 @@ package io.novakms.caller;
 import io.novakms.model.Wallet;
 import io.novakms.peer.PeerHttp;
 import io.novakms.tool.RequestIds;
+import java.time.Duration;
+import java.util.Optional;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.MissingNode;
 
@@ -21,6 +23,7 @@ public final class CallException extends RuntimeException {
   private final String code;
   private final transient JsonNode sealed;
   private String requestLabel = "";
+  private Duration retryAfter;
   private boolean isUnsent;
   private boolean provesNotAdmin;
 
@@ -63,10 +66,24 @@ public final class CallException extends RuntimeException {
         null);
   }
 
-  /** Adds the id of the request that {@code response} answers, and returns this exception. */
+  /**
+   * Adds the request's id and the pause that {@code response} names, and returns this exception.
+   */
   CallException in(PeerHttp.Answer response) {
     requestLabel = RequestIds.label(response.head());
+    retryAfter =
+        response
+            .head()
+            .header("Retry-After")
+            .filter(seconds -> seconds.matches("[0-9]{1,9}"))
+            .map(seconds -> Duration.ofSeconds(Long.parseLong(seconds)))
+            .orElse(null);
     return this;
+  }
+
+  /** Returns the pause that the response asked for. */
+  Optional<Duration> retryAfter() {
+    return Optional.ofNullable(retryAfter);
   }
 
   /** Returns the message without the id of this request. */

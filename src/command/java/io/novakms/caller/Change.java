@@ -1,7 +1,9 @@
 package io.novakms.caller;
 
+import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
+import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -15,6 +17,7 @@ import tools.jackson.databind.node.ObjectNode;
  */
 public record Change(String method, String route, ObjectNode body, Read probe) {
   private static final String ONCE = "once";
+  private static final String SECRETS = "secrets";
 
   /** A request that changes nothing. */
   public record Read(String method, String route, Optional<ObjectNode> body) {}
@@ -29,6 +32,13 @@ public record Change(String method, String route, ObjectNode body, Read probe) {
   public static Change ofPerson(String route, ObjectNode body, String readRoute) {
     ObjectNode smallest = JsonNodeFactory.instance.objectNode().put("limit", 1);
     return new Change("POST", route, body, new Read("POST", readRoute, Optional.of(smallest)));
+  }
+
+  /** Returns one change for the {@linkplain #once named} {@code secrets} of a person. */
+  public static Change ofSecrets(String route, List<Change> secrets) {
+    ObjectNode body = JsonNodeFactory.instance.objectNode();
+    body.putArray(SECRETS).addAll(secrets.stream().map(Change::body).toList());
+    return new Change("POST", route, body, secrets.getFirst().probe());
   }
 
   /** Returns this write with a name by which nodes apply it at most once. */
@@ -52,8 +62,10 @@ public record Change(String method, String route, ObjectNode body, Read probe) {
   /** Returns the attempt that follows one with an unknown outcome. */
   Change retried() {
     ObjectNode again = body.deepCopy();
-    if (again.get(ONCE) instanceof ObjectNode once) {
-      once.put("retry", true);
+    for (JsonNode write : again.has(SECRETS) ? again.get(SECRETS) : List.<JsonNode>of(again)) {
+      if (write.get(ONCE) instanceof ObjectNode once) {
+        once.put("retry", true);
+      }
     }
     return withBody(again);
   }

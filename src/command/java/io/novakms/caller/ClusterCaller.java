@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -20,12 +20,10 @@ import tools.jackson.databind.node.ObjectNode;
 /**
  * Calls the nodes of a cluster in turn until one of them gives a final response: a success, or a
  * sealed refusal that another node would repeat. A write must be {@linkplain Change#once named}, so
- * that it takes effect once however often it is sent.
+ * that it takes effect once however often it is sent. {@link Pauses} says how often that is.
  */
 public final class ClusterCaller {
   private static final Duration NODE_TIMEOUT = Duration.ofSeconds(15);
-  private static final int MAX_ROUNDS = 3;
-  private static final Duration PAUSE = Duration.ofSeconds(1);
 
   /** Refusals that depend on one node's view of a rotation, on its channel, or on its front. */
   private static final Set<String> OF_ONE_NODE =
@@ -58,6 +56,11 @@ public final class ClusterCaller {
     this.attestation = attestation;
   }
 
+  /** Begins the next call at a random node, so that a fleet's commands spread over the cluster. */
+  public void startAtRandomNode() {
+    lastServing.set(ThreadLocalRandom.current().nextInt(nodes.size()));
+  }
+
   /** Returns a caller that repeats a request with {@code proof} if a node asks for attestation. */
   public ClusterCaller attesting(Supplier<ObjectNode> proof) {
     return new ClusterCaller(nodes, check, Optional.of(proof));
@@ -79,7 +82,11 @@ public final class ClusterCaller {
    *     did not happen
    */
   public JsonNode change(Change change) {
-    FailedAttempts failed = new FailedAttempts();
+    return change(change, new FailedAttempts());
+  }
+
+  /** As {@link #change(Change)}, after the attempts in {@code failed}, to which it adds its own. */
+  public JsonNode change(Change change, FailedAttempts failed) {
     try {
       return inTurn(
           node -> {
@@ -121,7 +128,8 @@ public final class ClusterCaller {
 
   private JsonNode inTurn(Function<NodeCaller, JsonNode> request) {
     Map<NodeAddress, CallException> failures = new LinkedHashMap<>();
-    for (int round = 1; ; round++) {
+    Pauses pauses = new Pauses(System::nanoTime, Pauses::sleep);
+    do {
       int first = lastServing.get();
       for (int i = 0; i < nodes.size(); i++) {
         int turn = (first + i) % nodes.size();
@@ -138,21 +146,14 @@ public final class ClusterCaller {
           failures.put(node.node(), e);
         }
       }
-      boolean mayPass = failures.values().stream().anyMatch(ClusterCaller::mayPass);
-      if (round == MAX_ROUNDS || !mayPass || !pause()) {
-        throw summary(failures);
-      }
-    }
+    } while (pauses.await(failures.values()));
+    throw summary(failures);
   }
 
   private static boolean isFinal(CallException failure) {
     return !failure.sealed().isMissingNode()
         && !OF_ONE_NODE.contains(failure.code())
         && failure.isRefusal();
-  }
-
-  private static boolean mayPass(CallException failure) {
-    return failure.status() == 429 || failure.status() == 503;
   }
 
   /** Keeps the code of a node that responded, and names every node in the message. */
@@ -166,15 +167,5 @@ public final class ClusterCaller {
                 .map(failure -> failure.getKey() + ": " + failure.getValue().getMessage())
                 .collect(Collectors.joining("; ")))
         .provingNotAdmin(failures.values().stream().anyMatch(CallException::provesNotAdmin));
-  }
-
-  private static boolean pause() {
-    try {
-      TimeUnit.MILLISECONDS.sleep(PAUSE.toMillis());
-      return true;
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      return false;
-    }
   }
 }

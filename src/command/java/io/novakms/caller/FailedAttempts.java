@@ -1,6 +1,7 @@
 package io.novakms.caller;
 
 import java.util.Optional;
+import tools.jackson.databind.JsonNode;
 
 /**
  * The failed attempts of one change. The change is known not to have happened only if every attempt
@@ -14,7 +15,20 @@ public final class FailedAttempts {
     doubtful = doubtful.or(() -> Optional.of(failure).filter(CallException::mayHaveActed));
   }
 
-  boolean mayHaveActed() {
+  /**
+   * Returns the attempts of one write of this batch, whose {@code result} is an error or missing.
+   */
+  public FailedAttempts ofEntry(JsonNode result) {
+    FailedAttempts entry = new FailedAttempts();
+    entry.doubtful = doubtful;
+    if (!result.isMissingNode()) {
+      entry.add(CallException.refused(result.path("status").asInt(500), result, true));
+    }
+    return entry;
+  }
+
+  /** Returns whether an attempt may have been carried out. */
+  public boolean mayHaveActed() {
     return doubtful.isPresent();
   }
 

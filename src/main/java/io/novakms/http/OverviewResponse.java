@@ -49,6 +49,7 @@ public record OverviewResponse(
           new Endpoint("POST", "/kms/batch", "app", "up to 100 operations in one request"),
           new Endpoint("POST", "/apps/<app>/channel", "app admin", "opens a post-quantum channel"),
           new Endpoint("POST", "/apps/<app>/secrets/set", "app admin", "stores a secret"),
+          new Endpoint("POST", "/apps/<app>/secrets/batch", "app admin", "stores several secrets"),
           new Endpoint("POST", "/apps/<app>/secrets/delete", "app admin", "deletes a secret"),
           new Endpoint("POST", "/apps/<app>/secrets/list", "app admin", "the names of the secrets"),
           new Endpoint(

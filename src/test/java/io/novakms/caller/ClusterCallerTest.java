@@ -16,9 +16,11 @@ import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
@@ -189,6 +191,51 @@ class ClusterCallerTest {
     nodes.call("GET", "/kms/data", Optional.empty());
 
     assertThat(attempts).hasValue(1);
+  }
+
+  @Test
+  void callEndsAtOnceIfTheNodeAsksForAPauseBeyondTheDeadline() {
+    AtomicInteger attempts = new AtomicInteger();
+    NodeCaller limited =
+        asApp(
+            (_, _) -> {
+              attempts.incrementAndGet();
+              return new PeerHttp.Answer(
+                  new PeerHttp.Head(429, Map.of("Retry-After", List.of("3600"))), new byte[0]);
+            });
+
+    assertThatThrownBy(() -> list(limited)).hasMessageContaining("429");
+    assertThat(attempts).hasValue(1);
+  }
+
+  @Test
+  void callsThatStartAtRandomReachEveryNode() {
+    Set<NodeAddress> first = new HashSet<>();
+    NodeAddress real = CLUSTER.node();
+    NodeAddress second =
+        new NodeAddress(URI.create("http://down.invalid"), real.wallet(), real.publicKey());
+    ClusterCaller nodes =
+        new ClusterCaller(
+            List.of(asApp(http), NodeCaller.asPerson(second, DevSetup.owner(CLUSTER), http)),
+            node -> {
+              first.add(node);
+              throw new IllegalStateException("nothing is sent");
+            });
+
+    for (int i = 0; i < 64; i++) {
+      nodes.startAtRandomNode();
+      assertThatThrownBy(() -> nodes.call("POST", LIST, EMPTY_BODY)).hasMessage("nothing is sent");
+    }
+
+    assertThat(first).hasSize(2);
+  }
+
+  @Test
+  void everySecretOfARepeatedBatchIsMarkedAsARetry() {
+    Change secret = Change.ofPerson("/set", EMPTY_BODY.orElseThrow(), LIST);
+    Change batch = Change.ofSecrets("/batch", List.of(secret.once(), secret.once()));
+
+    assertThat(batch.retried().body().findValues("retry")).hasSize(2);
   }
 
   @Test

@@ -11,7 +11,6 @@ import io.novakms.auth.ClientAddress;
 import io.novakms.auth.ProofOfPossession;
 import io.novakms.crypto.CryptoProviders;
 import io.novakms.crypto.Eip191;
-import io.novakms.crypto.Sha256;
 import io.novakms.crypto.StrictJson;
 import io.novakms.model.AppId;
 import io.novakms.model.Wallet;
@@ -19,14 +18,9 @@ import io.novakms.peer.PeerStatus;
 import io.novakms.policy.Policy;
 import io.novakms.policy.PolicyVectors;
 import io.novakms.quorum.Members;
-import io.novakms.tee.Envelope;
-import io.novakms.tee.KeystoreTee;
 import io.novakms.tee.Tee;
-import io.novakms.tee.TeeKeys;
-import io.novakms.testing.AuditLines;
 import io.novakms.testing.RawHttp.Answer;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
@@ -34,7 +28,6 @@ import java.util.Set;
 import java.util.logging.Level;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -44,7 +37,7 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /** Requests that people sign with their wallets, built by hand from the specification. */
-class WalletRoutesTest extends ServedApp {
+class WalletRoutesTest extends PersonRequests {
   private static final Tee OPERATOR = person();
   private static final String SET = "/apps/49/secrets/set";
   private static final String LIST = "/apps/49/secrets/list";
@@ -53,7 +46,6 @@ class WalletRoutesTest extends ServedApp {
 
   private final Tee owner = person();
   private final Tee other = person();
-  @AutoClose private final AuditLines audit = new AuditLines();
 
   WalletRoutesTest() {
     super(Map.of("KMS_OPERATORS", OPERATOR.wallet().address(), "KMS_WRITE_TIMEOUT_MS", "1000"));
@@ -517,81 +509,5 @@ class WalletRoutesTest extends ServedApp {
           .isEqualTo(isAllowed ? 200 : 403);
     }
     assertThat(send(owner, "/admin/download", object()).status()).isEqualTo(403);
-  }
-
-  private static Tee person() {
-    CryptoProviders crypto = CryptoProviders.available();
-    return new KeystoreTee(TeeKeys.generate(crypto), crypto);
-  }
-
-  private static ObjectNode secret(String name) {
-    return object().put("name", name).put("value", "aGk=");
-  }
-
-  private static ObjectNode underPolicy(String name) {
-    ObjectNode request = object().put("name", name).put("plaintext", "aHVudGVyMg==");
-    request.putObject("policy").put("policy", 1).putObject("callers").put("min_version", 2);
-    return request;
-  }
-
-  private List<String> storedKeys() {
-    return recordsOf(node.store).keys(APP);
-  }
-
-  private Answer send(Tee person, String route, ObjectNode fields) {
-    String body = seal(person, route, fields);
-    return post(route, sign(person, route, body), body);
-  }
-
-  private ObjectNode bound(Tee person, String route) {
-    return object()
-        .put("method", "POST")
-        .put("route", route)
-        .put("at_ms", time.millis())
-        .put("signer", person.wallet().address());
-  }
-
-  private String seal(Tee person, String route, ObjectNode fields) {
-    return envelope(person, fields.deepCopy().set("bound", bound(person, route)));
-  }
-
-  private String envelope(Tee person, ObjectNode plain) {
-    var sealed = person.encrypt(node.tee.publicKey(), plain.toString());
-    return new Envelope(person.publicKey(), sealed, Envelope.FIELD).toJson().toString();
-  }
-
-  private List<String> sign(Tee person, String route, String body) {
-    String nonce = app.freshNonce();
-    String now = Long.toString(time.millis() / 1000);
-    String wallet = node.tee.wallet().address();
-    String hash = Sha256.hexOf(body.getBytes(UTF_8));
-    String text = String.join(":", "NovaKMS:WalletAuth", nonce, wallet, now, route, hash);
-    return List.of(
-        "x-wallet-signature: " + person.sign(text),
-        "x-wallet-nonce: " + nonce,
-        "x-wallet-timestamp: " + now);
-  }
-
-  private Answer post(String route, List<String> headers, String body) {
-    return http.send("POST", route, new ArrayList<>(headers), body.getBytes(UTF_8));
-  }
-
-  private JsonNode open(Tee person, Answer response) {
-    assertThat(response.status()).as(response.body()).isEqualTo(200);
-    Envelope envelope = Envelope.parse(StrictJson.object(response.body()));
-    return StrictJson.object(person.decrypt(node.tee.publicKey(), envelope.sealed()));
-  }
-
-  private void assertRefusedAndAudited(Answer response, String event) {
-    assertThat(response.status()).as(response.body()).isEqualTo(403);
-    assertThat(audit.last().path("event").asString()).isEqualTo(event);
-    assertThat(audit.last().path("outcome").asString()).isEqualTo("refused");
-  }
-
-  private void assertEvent(String event, String outcome, Tee person) {
-    JsonNode last = audit.last();
-    assertThat(
-            List.of("event", "outcome", "wallet").stream().map(name -> last.path(name).asString()))
-        .containsExactly(event, outcome, person.wallet().address());
   }
 }

@@ -45,7 +45,20 @@ record AppCipher(ClusterCaller nodes, Optional<Policy> policy) {
   /** Decrypts bytes that have a valid header. Returns nothing if they are not authentic. */
   Optional<byte[]> decrypt(
       byte[] ciphertext, String associatedData, Optional<ErasableKey> erasable) {
-    byte[] key = key(derive(CiphertextHeader.of(ciphertext).orElseThrow()), erasable);
+    return decrypt(ciphertext, associatedData, erasable, Optional.empty());
+  }
+
+  /** As above, with a batch's result for the ciphertext's {@link #derivation} if there is one. */
+  Optional<byte[]> decrypt(
+      byte[] ciphertext,
+      String associatedData,
+      Optional<ErasableKey> erasable,
+      Optional<JsonNode> fetched) {
+    CiphertextHeader header = CiphertextHeader.of(ciphertext).orElseThrow();
+    byte[] key =
+        key(
+            fetched.filter(result -> fits(result, header)).orElseGet(() -> derive(header)),
+            erasable);
     try {
       return new ClientCiphertexts(CryptoProviders.quickToLoad())
           .decrypt(key, name(erasable), ciphertext, associatedData.getBytes(UTF_8));
@@ -60,13 +73,18 @@ record AppCipher(ClusterCaller nodes, Optional<Policy> policy) {
     return nodes.call("POST", "/kms/derive", Optional.of(probe)).path("latest_generation").asInt(0);
   }
 
-  private JsonNode derive(CiphertextHeader header) {
+  /** Returns the fields of the request for a message's key. */
+  ObjectNode derivation(CiphertextHeader header) {
     ObjectNode body = Output.object().put("path", header.path());
     body.put("length", Aes256Gcm.KEY_BYTES).put("generation", header.generation());
     policy.ifPresent(callers -> body.set("policy", callers.json()));
+    return body;
+  }
+
+  private JsonNode derive(CiphertextHeader header) {
     JsonNode derived;
     try {
-      derived = nodes.call("POST", "/kms/derive", Optional.of(body));
+      derived = nodes.call("POST", "/kms/derive", Optional.of(derivation(header)));
     } catch (CallException e) {
       if (!e.code().equals("unknown_generation")) {
         throw e;
@@ -79,13 +97,17 @@ record AppCipher(ClusterCaller nodes, Optional<Policy> policy) {
               + ", so it may be damaged or from another cluster. "
               + e.getMessage());
     }
-    String hash = policy.map(callers -> callers.hash().toString()).orElse("");
-    if (!derived.path("policy_hash").asString("").equals(hash)
-        || derived.path("generation").asInt(0) != header.generation()) {
+    if (!fits(derived, header)) {
       throw new CommandException(
           ExitCode.REFUSED, "A node ignored the policy or the generation. Upgrade the nodes");
     }
     return derived;
+  }
+
+  private boolean fits(JsonNode derived, CiphertextHeader header) {
+    String hash = policy.map(callers -> callers.hash().toString()).orElse("");
+    return derived.path("policy_hash").asString("").equals(hash)
+        && derived.path("generation").asInt(0) == header.generation();
   }
 
   private byte[] key(JsonNode derived, Optional<ErasableKey> erasable) {

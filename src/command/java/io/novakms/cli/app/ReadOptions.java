@@ -1,7 +1,9 @@
 package io.novakms.cli.app;
 
+import io.novakms.cli.Output;
 import java.util.Optional;
 import picocli.CommandLine.Option;
+import tools.jackson.databind.node.ObjectNode;
 
 /** The option of the commands that read values, which says what the nodes must confirm. */
 final class ReadOptions {
@@ -17,6 +19,13 @@ final class ReadOptions {
   /** Returns the user's choice; empty for the default. */
   Optional<Boolean> consistent() {
     return Optional.ofNullable(consistent);
+  }
+
+  /** Returns the entry of a batch that reads {@code key}. */
+  ObjectNode entry(String key) {
+    ObjectNode get = Output.object().put("op", "get").put("key", key);
+    consistent().ifPresent(isConsistent -> get.put(isConsistent ? "consistent" : "local", true));
+    return get;
   }
 
   /** Returns the end of a read's query. */

@@ -6,7 +6,6 @@ import io.novakms.cli.CommandException;
 import io.novakms.cli.ExitCode;
 import io.novakms.cli.LauncherPipe;
 import io.novakms.cli.RunnableJar;
-import io.novakms.cli.SideBySide;
 import io.novakms.cli.UserProgram;
 import io.novakms.cli.Wait;
 import io.novakms.cli.keys.JsonFile;
@@ -22,7 +21,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.IExitCodeGenerator;
 import picocli.CommandLine.Mixin;
@@ -99,15 +97,13 @@ public final class RunCommand extends AppCommand implements IExitCodeGenerator {
   /** Reads every secret anew, because one may have been replaced while another was awaited. */
   @Override
   void run(ClusterCaller nodes) {
-    SecretReader reader = new SecretReader(nodes, policy, read, output());
+    nodes.startAtRandomNode();
+    Map<SecretName, byte[]> found =
+        new SecretReader(nodes, policy, read, output()::progress)
+            .read(variables.stream().map(SecretVariable::secret).distinct().toList());
     Set<String> missing = new LinkedHashSet<>();
-    Map<SecretName, Optional<byte[]>> found = new ConcurrentHashMap<>();
-    SideBySide.forEach(
-        variables.stream().map(SecretVariable::secret).distinct().toList(),
-        name -> found.put(name, reader.read(name)));
     for (SecretVariable variable : variables) {
-      found
-          .get(variable.secret())
+      Optional.ofNullable(found.get(variable.secret()))
           .ifPresentOrElse(
               value -> values.put(variable.name(), variable.text(value, launcher.isEmpty())),
               () -> missing.add(variable.secret().text()));

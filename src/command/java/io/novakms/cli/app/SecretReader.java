@@ -6,6 +6,7 @@ import io.novakms.caller.CallException;
 import io.novakms.caller.ClusterCaller;
 import io.novakms.cli.ExitCode;
 import io.novakms.cli.Output;
+import io.novakms.cli.SideBySide;
 import io.novakms.crypto.CiphertextHeader;
 import io.novakms.model.Reason;
 import io.novakms.model.SecretName;
@@ -13,59 +14,120 @@ import io.novakms.policy.Policy;
 import io.novakms.tool.ToolException;
 import java.net.URLEncoder;
 import java.util.Base64;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import tools.jackson.databind.JsonNode;
 
-/** Reads an app's secrets as one of its instances. Safe for use by many threads. */
+/** Reads an app's secrets as one of its instances. */
 final class SecretReader {
   /** How a node refuses a consistent read beside native members. It has no code of its own. */
   private static final String BESIDE_NATIVE = "run a release without conditional writes";
 
   private final ClusterCaller nodes;
+  private final ReadBatches batches;
+  private final AppCipher cipher;
   private final Optional<Policy> policy;
   private final ReadOptions options;
-  private final Output output;
+  private final Consumer<String> progress;
   private final AtomicBoolean takesOwnCopy = new AtomicBoolean();
 
   /** Creates a reader of the secrets that were set with {@code policy}, or without any. */
-  SecretReader(ClusterCaller nodes, Optional<Policy> policy, ReadOptions options, Output output) {
+  SecretReader(
+      ClusterCaller nodes,
+      Optional<Policy> policy,
+      ReadOptions options,
+      Consumer<String> progress) {
     this.nodes = nodes;
+    this.batches = new ReadBatches(nodes);
+    this.cipher = new AppCipher(nodes, policy);
     this.policy = policy;
     this.options = options;
-    this.output = output;
+    this.progress = progress;
   }
 
   /**
-   * Returns a secret's plaintext; empty if a node has proved that it is not set.
+   * Returns the plaintexts, except those of the secrets that a node has proved not to be set.
    *
-   * @throws CallException if the value is unknown, or this instance may not read it
-   * @throws ToolException if the secret was not set with this reader's policy
+   * @throws CallException if a value is unknown, or this instance may not read it
+   * @throws ToolException if a secret was not set with this reader's policy
    */
-  Optional<byte[]> read(SecretName name) {
-    JsonNode found;
+  Map<SecretName, byte[]> read(List<SecretName> names) {
+    Map<SecretName, byte[]> values = stored(names);
+    List<SecretName> present = names.stream().filter(values::containsKey).toList();
+    present.forEach(name -> requireForm(name, values.get(name)));
+    if (policy.isPresent()) {
+      Map<SecretName, JsonNode> keys =
+          batches.send(
+              present,
+              name ->
+                  cipher
+                      .derivation(CiphertextHeader.of(values.get(name)).orElseThrow())
+                      .put("op", "derive"));
+      SideBySide.forEach(
+          present,
+          name ->
+              values.put(
+                  name, decrypt(name, values.get(name), Optional.ofNullable(keys.get(name)))));
+    }
+    return values;
+  }
+
+  private Map<SecretName, byte[]> stored(List<SecretName> names) {
+    Map<SecretName, JsonNode> results =
+        new ConcurrentHashMap<>(batches.send(names, name -> options.entry(name.key())));
+    List<SecretName> copies =
+        names.stream()
+            .filter(name -> results.containsKey(name) && !isFinal(results.get(name)))
+            .toList();
+    results.putAll(batches.send(copies, name -> options.entry(name.key()).put("consistent", true)));
+    SideBySide.forEach(
+        names.stream()
+            .filter(name -> !results.containsKey(name) || !isFinal(results.get(name)))
+            .toList(),
+        name -> results.put(name, single(name, Optional.ofNullable(results.get(name)))));
+
+    Map<SecretName, byte[]> values = new ConcurrentHashMap<>();
+    results.forEach(
+        (name, result) -> {
+          if (!ReadBatches.isAbsence(result)) {
+            values.put(name, Base64.getDecoder().decode(result.required("value").asString("")));
+          }
+        });
+    return values;
+  }
+
+  /** Returns a result like that of a batch, from single requests. */
+  private JsonNode single(SecretName name, Optional<JsonNode> copy) {
     try {
-      found = current(name);
+      return current(name, copy);
     } catch (CallException e) {
       if (ExitCode.of(e) == ExitCode.NOT_FOUND) {
-        return Optional.empty();
+        return Output.object().put("status", e.status());
       }
       throw e;
     }
-    byte[] stored = Base64.getDecoder().decode(found.required("value").asString(""));
-    return Optional.of(plaintext(name, stored));
   }
 
   /**
    * A program keeps its variables for life, so a copy that no majority has confirmed is read again
    * consistently, unless the cluster can't do that.
    */
-  private JsonNode current(SecretName name) {
+  private boolean isFinal(JsonNode result) {
+    return ReadBatches.isAbsence(result)
+        || options.consistent().isPresent()
+        || result.path("fresh").asBoolean(false)
+        || takesOwnCopy.get();
+  }
+
+  private JsonNode current(SecretName name, Optional<JsonNode> copy) {
     String route = "/kms/data?key=" + URLEncoder.encode(name.key(), UTF_8);
-    JsonNode found = nodes.call("GET", route + options.query(), Optional.empty());
-    if (options.consistent().isPresent()
-        || found.path("fresh").asBoolean(false)
-        || takesOwnCopy.get()) {
+    JsonNode found =
+        copy.orElseGet(() -> nodes.call("GET", route + options.query(), Optional.empty()));
+    if (isFinal(found)) {
       return found;
     }
     try {
@@ -73,7 +135,7 @@ final class SecretReader {
     } catch (CallException e) {
       String cause = whyUnconfirmed(e).orElseThrow(() -> e);
       if (!takesOwnCopy.getAndSet(true)) {
-        output.progress("Warning: " + cause + ". Using one node's stored values.");
+        progress.accept("Warning: " + cause + ". Using one node's stored values.");
       }
       return found;
     }
@@ -89,20 +151,20 @@ final class SecretReader {
         : Optional.empty();
   }
 
-  private byte[] plaintext(SecretName name, byte[] stored) {
+  private void requireForm(SecretName name, byte[] stored) {
     boolean isEncrypted = CiphertextHeader.isSecretWithPolicy(stored);
-    if (policy.isEmpty()) {
-      if (isEncrypted) {
-        throw new ToolException(
-            "The secret " + name + " was set with a policy. Name that policy with --policy FILE");
-      }
-      return stored;
+    if (isEncrypted && policy.isEmpty()) {
+      throw new ToolException(
+          "The secret " + name + " was set with a policy. Name that policy with --policy FILE");
     }
-    if (!isEncrypted) {
+    if (!isEncrypted && policy.isPresent()) {
       throw otherPolicy(name);
     }
-    return new AppCipher(nodes, policy)
-        .decrypt(stored, name.key(), Optional.empty())
+  }
+
+  private byte[] decrypt(SecretName name, byte[] stored, Optional<JsonNode> key) {
+    return cipher
+        .decrypt(stored, name.key(), Optional.empty(), key)
         .orElseThrow(() -> otherPolicy(name));
   }
 

@@ -4,7 +4,6 @@ import io.novakms.caller.CallException;
 import io.novakms.cli.CommandException;
 import io.novakms.cli.ExitCode;
 import io.novakms.cli.Output;
-import io.novakms.cli.SideBySide;
 import io.novakms.crypto.LenientJson;
 import io.novakms.model.SecretName;
 import io.novakms.policy.Policy;
@@ -68,10 +67,11 @@ final class ImportCommand extends SecretSubcommand {
   @Override
   protected ExitCode run() {
     Optional<Policy> policy = policyOption.read(input(), output());
-    Map<SecretName, String> values = read();
+    Map<SecretName, byte[]> values = read();
     ObjectNode result = Output.object();
     ArrayNode stored = result.putArray("secrets");
     try (RemoteSecrets secrets = openToStore()) {
+      secrets.startAtRandomNode();
       if (!replaces) {
         requireUnused(values.keySet(), secrets.list());
       }
@@ -81,12 +81,15 @@ final class ImportCommand extends SecretSubcommand {
     return ExitCode.OK;
   }
 
-  private Map<SecretName, String> read() {
+  private Map<SecretName, byte[]> read() {
     List<String> ambiguities = new ArrayList<>();
     byte[] content = input().bytes(file, SetCommand.MAX_VALUE_BYTES);
-    Map<SecretName, String> values = new LinkedHashMap<>();
+    Map<SecretName, byte[]> values = new LinkedHashMap<>();
     SecretsFormat.read(file, Optional.ofNullable(format), content, ambiguities::add)
-        .forEach((name, value) -> values.put(parseName(prefix + name.text()), value));
+        .forEach(
+            (name, value) ->
+                values.put(
+                    parseName(prefix + name.text()), value.getBytes(StandardCharsets.UTF_8)));
     if (isStrict && !ambiguities.isEmpty()) {
       throw new ToolException(
           String.join("\n", ambiguities)
@@ -118,7 +121,7 @@ final class ImportCommand extends SecretSubcommand {
   }
 
   private void store(
-      Map<SecretName, String> values,
+      Map<SecretName, byte[]> values,
       Optional<Policy> policy,
       RemoteSecrets secrets,
       ArrayNode stored) {
@@ -126,12 +129,13 @@ final class ImportCommand extends SecretSubcommand {
     ObjectNode condition = Output.object().put("if_absent", !replaces);
     Map<SecretName, ObjectNode> results = new ConcurrentHashMap<>();
     try {
-      SideBySide.forEach(
-          List.copyOf(values.keySet()),
-          name -> {
-            byte[] value = values.get(name).getBytes(StandardCharsets.UTF_8);
-            results.put(name, secrets.set(name, value, policy, condition));
-            output().progress("Stored " + name + (value.length == 0 ? " (empty)" : ""));
+      secrets.setAll(
+          values,
+          policy,
+          condition,
+          (name, result) -> {
+            results.put(name, result);
+            output().progress("Stored " + name + (values.get(name).length == 0 ? " (empty)" : ""));
           });
       values.keySet().forEach(name -> stored.add(results.get(name)));
     } catch (CallException e) {

@@ -4,13 +4,17 @@ import io.novakms.caller.Change;
 import io.novakms.caller.ClusterCaller;
 import io.novakms.cli.ClusterNodes;
 import io.novakms.cli.Output;
+import io.novakms.cli.SideBySide;
 import io.novakms.crypto.WalletKey;
 import io.novakms.model.AppId;
 import io.novakms.model.SecretName;
 import io.novakms.policy.Policy;
 import java.util.Base64;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.function.BiConsumer;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
@@ -32,6 +36,11 @@ final class RemoteSecrets implements AutoCloseable {
     }
   }
 
+  /** Lets the next call begin at any node. */
+  void startAtRandomNode() {
+    caller.startAtRandomNode();
+  }
+
   /**
    * Stores a secret, and returns its name, version and time.
    *
@@ -39,17 +48,56 @@ final class RemoteSecrets implements AutoCloseable {
    * @param options further fields of the request, such as a condition
    */
   ObjectNode set(SecretName name, byte[] value, Optional<Policy> policy, ObjectNode options) {
+    return shown(caller.change(setting(name, value, policy, options)));
+  }
+
+  /**
+   * Stores several secrets as {@link #set} does, in batches if the node takes them.
+   *
+   * @param onStored gets the result for each stored secret, in any thread
+   */
+  void setAll(
+      Map<SecretName, byte[]> values,
+      Optional<Policy> policy,
+      ObjectNode options,
+      BiConsumer<SecretName, ObjectNode> onStored) {
+    List<SecretName> names = List.copyOf(values.keySet());
+    if (names.size() > 1 && takesBatches()) {
+      new SecretBatches(
+              caller,
+              route("batch"),
+              name -> setting(name, values.get(name), policy, options),
+              (name, response) -> onStored.accept(name, shown(response)))
+          .store(names);
+    } else {
+      SideBySide.forEach(
+          names, name -> onStored.accept(name, set(name, values.get(name), policy, options)));
+    }
+  }
+
+  /** A node can't seal its refusal of an unknown route, which would leave every write in doubt. */
+  private boolean takesBatches() {
+    Optional<ObjectNode> smallest = Optional.of(Output.object().put("limit", 1));
+    return caller.call("POST", route("list"), smallest).path("takes_batches").asBoolean(false);
+  }
+
+  private Change setting(
+      SecretName name, byte[] value, Optional<Policy> policy, ObjectNode options) {
     ObjectNode request = options.deepCopy();
     String encoded = Base64.getEncoder().encodeToString(value);
     policy.ifPresentOrElse(
         given -> request.put("plaintext", encoded).set("policy", given.json()),
         () -> request.put("value", encoded));
-    return write("set", name, request).retain("name", "version", "updated_at_ms", "policy_hash");
+    return write("set", name, request);
+  }
+
+  private static ObjectNode shown(JsonNode response) {
+    return response.asObject().retain("name", "version", "updated_at_ms", "policy_hash");
   }
 
   /** Deletes a secret. */
   ObjectNode delete(SecretName name, ObjectNode options) {
-    return write("delete", name, options).retain("name", "deleted");
+    return caller.change(write("delete", name, options)).asObject().retain("name", "deleted");
   }
 
   /** Returns all pages of the list as one. */
@@ -72,11 +120,10 @@ final class RemoteSecrets implements AutoCloseable {
    * The id makes the write take effect once, whatever the cluster's write concern. {@code once}
    * adds the call's time, by which nodes that have lost a key's history still know that it is new.
    */
-  private ObjectNode write(String operation, SecretName name, ObjectNode fields) {
+  private Change write(String operation, SecretName name, ObjectNode fields) {
     ObjectNode request =
         fields.deepCopy().put("name", name.text()).put("id", UUID.randomUUID().toString());
-    Change change = Change.ofPerson(route(operation), request, route("list"));
-    return (ObjectNode) caller.change(change.once());
+    return Change.ofPerson(route(operation), request, route("list")).once();
   }
 
   private String route(String operation) {

@@ -221,9 +221,9 @@ public class AppData {
     return steps.run(request, beginWrite(request));
   }
 
-  /** As {@link #write}, but a plaintext conflicts with a secret that has a policy. */
-  JsonNode writeSecret(AuthenticatedRequest<AppCaller> request) {
-    return steps.run(request, beginWrite(request, parseWrite(request).asSecret()));
+  /** As {@link #beginWrite}, but a plaintext conflicts with a secret that has a policy. */
+  DataStep beginSecretWrite(AuthenticatedRequest<AppCaller> request) {
+    return beginWrite(request, parseWrite(request).asSecret());
   }
 
   /** Returns the first step of {@link #write}. */

@@ -7,6 +7,7 @@ import io.novakms.metrics.NodeMetrics;
 import io.novakms.metrics.SecretMeters;
 import io.novakms.metrics.SecretMeters.Operation;
 import io.novakms.model.AppId;
+import io.novakms.model.Attempt;
 import io.novakms.model.KmsException;
 import io.novakms.model.KmsException.Kind;
 import io.novakms.model.SecretName;
@@ -14,9 +15,11 @@ import io.novakms.registry.AppCaller;
 import io.novakms.store.DataRecord;
 import jakarta.enterprise.context.Dependent;
 import jakarta.inject.Inject;
+import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Function;
+import java.util.function.Supplier;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.JsonNodeFactory;
@@ -44,25 +47,74 @@ public class AppSecrets {
   }
 
   JsonNode set(AuthenticatedRequest<AppCaller> request) {
-    return underName(request, this::write, Operation.SET);
+    return stored(request, data.steps().run(request, beginWrite(request)));
   }
 
-  private JsonNode write(AuthenticatedRequest<AppCaller> request) {
-    ObjectNode body = (ObjectNode) request.body();
-    if (!SecretUnderPolicy.isRequested(body)) {
-      return data.writeSecret(request);
+  /** Stores the entries of {@code secrets} as {@link #set} does, in shared rounds. */
+  JsonNode setAll(AuthenticatedRequest<AppCaller> request) {
+    List<JsonNode> entries = entries(request.body().path("secrets"));
+    request.countAs(OperationCost.requests(OperationCost.ORDINARY * entries.size()));
+    // The entries have events of their own.
+    request.audit().onlyFailures();
+    return BatchOperations.inTurn(
+        data, request, entries.size(), entries.size(), () -> writeAll(request, entries));
+  }
+
+  private static List<JsonNode> entries(JsonNode secrets) {
+    List<JsonNode> entries = secrets.isArray() ? secrets.valueStream().toList() : List.of();
+    long names = entries.stream().map(AppSecrets::name).distinct().count();
+    if (names == 0 || names > BatchRequest.MAX_OPERATIONS || names < entries.size()) {
+      throw new KmsException(
+          Kind.BAD_REQUEST,
+          "'secrets' must be an array of 1 to "
+              + BatchRequest.MAX_OPERATIONS
+              + " secrets with different names");
     }
-    SecretName name = name(new Fields(body).text("name"));
+    return entries;
+  }
+
+  private JsonNode writeAll(AuthenticatedRequest<AppCaller> request, List<JsonNode> entries) {
+    List<AuthenticatedRequest<AppCaller>> singles =
+        entries.stream()
+            .map(entry -> request.operation(entry, "secret.set", request::reserveTexts))
+            .toList();
+    List<Supplier<DataStep>> writes = new ArrayList<>();
+    singles.forEach(single -> writes.add(() -> beginWrite(single)));
+    Iterator<Attempt<JsonNode>> attempts = data.steps().runAll(request, writes).iterator();
+
+    ObjectNode response = JsonNodeFactory.instance.objectNode();
+    ArrayNode results =
+        response.put("app_id", request.caller().appId().value()).putArray("results");
+    for (AuthenticatedRequest<AppCaller> single : singles) {
+      Attempt<JsonNode> written = attempts.next();
+      results.add(
+          BatchOperations.result(Attempt.of(() -> stored(single, written.get())), single.audit()));
+    }
+    return response;
+  }
+
+  private DataStep beginWrite(AuthenticatedRequest<AppCaller> request) {
+    ObjectNode body = withKey(request);
+    if (!SecretUnderPolicy.isRequested(body)) {
+      return data.beginSecretWrite(request.withBody(body));
+    }
+    SecretName name = name(body);
     request.audit().target(Target.key(name.key()));
     SecretUnderPolicy asked = new SecretUnderPolicy(body);
     String value = asked.value(request.secret(), request.caller(), name, data.maxValueBytes());
-    ObjectNode encrypted = body.objectNode().setAll(body);
-    ObjectNode response = (ObjectNode) data.write(request.withBody(encrypted.put("value", value)));
-    return response.put("policy_hash", asked.policy().hash().toString());
+    return data.beginWrite(request.withBody(body.put("value", value)));
+  }
+
+  private JsonNode stored(AuthenticatedRequest<AppCaller> request, JsonNode written) {
+    ObjectNode body = (ObjectNode) request.body();
+    ObjectNode response = withName(request, written, Operation.SET);
+    return SecretUnderPolicy.isRequested(body)
+        ? response.put("policy_hash", new SecretUnderPolicy(body).policy().hash().toString())
+        : response;
   }
 
   JsonNode delete(AuthenticatedRequest<AppCaller> request) {
-    return underName(request, data::delete, Operation.DELETE);
+    return withName(request, data.delete(request.withBody(withKey(request))), Operation.DELETE);
   }
 
   JsonNode list(AuthenticatedRequest<AppCaller> request) {
@@ -78,7 +130,8 @@ public class AppSecrets {
     request.reserveTexts(keys.stream().mapToLong(key -> key.length() + ENTRY_BYTES).sum());
 
     ObjectNode page = JsonNodeFactory.instance.objectNode().put("app_id", app.value());
-    ArrayNode secrets = page.put("complete", listed.isComplete()).putArray("secrets");
+    page.put("complete", listed.isComplete()).put("takes_batches", true);
+    ArrayNode secrets = page.putArray("secrets");
     for (DataRecord record : data.lists().records(request, keys)) {
       secrets
           .addObject()
@@ -90,21 +143,21 @@ public class AppSecrets {
     return found.size() > count ? page.put("next", nameOf(keys.get(count - 1))) : page;
   }
 
-  /** Runs a request for the secret's key, whatever key the request itself may name. */
-  private JsonNode underName(
-      AuthenticatedRequest<AppCaller> request,
-      Function<AuthenticatedRequest<AppCaller>, JsonNode> operation,
-      Operation counted) {
-    SecretName name = name(new Fields(request.body()).text("name"));
+  /** Returns a copy of the body with the secret's key, whatever key the request may name. */
+  private static ObjectNode withKey(AuthenticatedRequest<AppCaller> request) {
+    String key = name(request.body()).key();
     ObjectNode body = JsonNodeFactory.instance.objectNode().setAll((ObjectNode) request.body());
-    ObjectNode response =
-        (ObjectNode) operation.apply(request.withBody(body.put("key", name.key())));
-    meters.count(counted);
-    response.remove("key");
-    return response.put("name", name.text());
+    return body.put("key", key);
   }
 
-  private static SecretName name(String text) {
+  private ObjectNode withName(
+      AuthenticatedRequest<AppCaller> request, JsonNode response, Operation counted) {
+    meters.count(counted);
+    return ((ObjectNode) response).put("name", name(request.body()).text()).without("key");
+  }
+
+  private static SecretName name(JsonNode body) {
+    String text = new Fields(body).text("name");
     try {
       return new SecretName(text);
     } catch (IllegalArgumentException e) {

@@ -55,6 +55,13 @@ public class AppsResource {
     return answer(request, app, "secret.set", secrets::set);
   }
 
+  /** Stores several secrets. Each succeeds or fails on its own. */
+  @POST
+  @Path("secrets/batch")
+  public Response setSecrets(@Context HttpServletRequest request, @PathParam("app") String app) {
+    return answer(request, app, "batch", secrets::setAll);
+  }
+
   /** Deletes a secret. */
   @POST
   @Path("secrets/delete")

@@ -67,12 +67,25 @@ final class BatchOperations {
    *     room for its writes, or too many requests are waiting. Nothing has changed then
    */
   JsonNode execute(AuthenticatedRequest<AppCaller> request, BatchRequest batch) {
+    return inTurn(
+        data, request, batch.entries().size(), batch.writes(), () -> runAll(request, batch));
+  }
+
+  /** Runs the {@code work} of a batch of any kind, or refuses it as {@link #execute} does. */
+  static JsonNode inTurn(
+      AppData data,
+      AuthenticatedRequest<AppCaller> request,
+      int operations,
+      int writes,
+      Supplier<JsonNode> work) {
     AppId app = request.caller().appId();
-    if (batch.writes() > 0) {
+    // Reserved first, because the result of an executed write must never be dropped.
+    request.reserveTexts((long) RESULT_BYTES * operations);
+    if (writes > 0) {
       request.reserveWait();
     }
     return data.batches()
-        .run(app, batch.writes(), () -> runAll(request, batch))
+        .run(app, writes, work)
         .orElseThrow(
             () ->
                 request.overload(
@@ -81,8 +94,6 @@ final class BatchOperations {
   }
 
   private JsonNode runAll(AuthenticatedRequest<AppCaller> request, BatchRequest batch) {
-    // Reserved first, because the result of an executed write must never be dropped.
-    request.reserveTexts((long) RESULT_BYTES * batch.entries().size());
     ReadAllowance reads = new ReadAllowance(data.maxResponseBytes(), request::reserveTexts);
     List<Single> singles = new ArrayList<>();
     for (BatchRequest.Entry entry : batch.entries()) {
@@ -156,7 +167,8 @@ final class BatchOperations {
     };
   }
 
-  private static ObjectNode result(Attempt<JsonNode> attempt, RequestAudit audit) {
+  /** Returns the result of one operation, and completes its event. */
+  static ObjectNode result(Attempt<JsonNode> attempt, RequestAudit audit) {
     try {
       JsonNode response = attempt.get();
       audit.handled();

@@ -19,7 +19,7 @@ import tools.jackson.databind.JsonNode;
  * its own fields, and fails on its own.
  */
 record BatchRequest(List<Entry> entries) {
-  private static final int MAX_OPERATIONS = 100;
+  static final int MAX_OPERATIONS = 100;
   private static final Set<BatchOperation> ON_STORED_KEYS =
       EnumSet.of(BatchOperation.GET, BatchOperation.PUT, BatchOperation.DELETE);
   private static final Map<String, BatchOperation> BY_WORD =

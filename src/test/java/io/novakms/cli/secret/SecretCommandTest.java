@@ -18,6 +18,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -142,12 +144,14 @@ class SecretCommandTest {
 
   @Test
   void importKeepsASecretThatIsSetWhileItRuns() {
+    String firstBatch =
+        IntStream.range(0, 100).mapToObj(i -> "S" + i + "=1\n").collect(Collectors.joining());
     TestShell shell =
         owner()
-            .piping("A=1\nB=imported")
-            .onProgress("Stored A", () -> run(owner().piping("theirs"), "set", "B").ok());
+            .piping(firstBatch + "B=imported\nC=1")
+            .onProgress("Stored S99", () -> run(owner().piping("theirs"), "set", "B").ok());
 
-    assertThat(run(shell, "import", "-").err()).contains("Stopped after 1 of 2");
+    assertThat(run(shell, "import", "-").err()).contains("Stopped after 101 of 102");
     assertThat(secret("B")).contains("theirs");
   }
 

@@ -1,0 +1,74 @@
+package io.novakms.cli.app;
+
+import io.novakms.caller.CallException;
+import io.novakms.caller.ClusterCaller;
+import io.novakms.cli.Output;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Gatherers;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.MissingNode;
+import tools.jackson.databind.node.ObjectNode;
+
+/**
+ * Sends operations that change nothing in batches. The caller makes a single request for each one
+ * that gets no result, and so has that request's errors and remedies. Not thread-safe.
+ */
+final class ReadBatches {
+  private static final int MAX_OPERATIONS = 100;
+
+  /** How a native node, or one with a low size limit, refuses a batch. */
+  private static final Set<Integer> NO_BATCH = Set.of(404, 405, 413);
+
+  private final ClusterCaller nodes;
+  private boolean areRefused;
+
+  ReadBatches(ClusterCaller nodes) {
+    this.nodes = nodes;
+  }
+
+  /**
+   * Returns the results that are a success or a proven absence.
+   *
+   * @throws CallException if the cluster fails in a way that would also stop single requests
+   */
+  <T> Map<T, JsonNode> send(List<T> items, Function<T, ObjectNode> operation) {
+    Map<T, JsonNode> found = new HashMap<>();
+    for (List<T> part : items.stream().gather(Gatherers.windowFixed(MAX_OPERATIONS)).toList()) {
+      JsonNode results = results(part.stream().map(operation).toList());
+      for (int i = 0; i < part.size(); i++) {
+        JsonNode result = results.path(i);
+        if (result.path("status").asInt(0) == 200 || isAbsence(result)) {
+          found.put(part.get(i), result);
+        }
+      }
+    }
+    return found;
+  }
+
+  /** Returns whether a result of {@link #send} says that its key has no value. */
+  static boolean isAbsence(JsonNode result) {
+    return result.path("status").asInt(0) == 404;
+  }
+
+  private JsonNode results(List<ObjectNode> operations) {
+    if (areRefused || operations.size() == 1) {
+      return MissingNode.getInstance();
+    }
+    ObjectNode batch = Output.object();
+    batch.putArray("operations").addAll(operations);
+    try {
+      return nodes.call("POST", "/kms/batch", Optional.of(batch)).path("results");
+    } catch (CallException e) {
+      if (!NO_BATCH.contains(e.status())) {
+        throw e;
+      }
+      areRefused = true;
+      return MissingNode.getInstance();
+    }
+  }
+}
