@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -32,6 +33,8 @@ public final class ClusterCaller {
   private final List<NodeCaller> nodes;
   private final Consumer<NodeAddress> check;
   private final Optional<Supplier<ObjectNode>> attestation;
+  private final Supplier<Duration> timeLeft;
+  private final Runnable onBusy;
 
   /** Each call begins here, so that a silent node delays only one of a command's calls. */
   private final AtomicInteger lastServing = new AtomicInteger();
@@ -41,19 +44,23 @@ public final class ClusterCaller {
    * CallException}. There must be at least one node.
    */
   public ClusterCaller(List<NodeCaller> nodes, Consumer<NodeAddress> check) {
-    this(nodes, check, Optional.empty());
+    this(nodes, check, Optional.empty(), () -> Pauses.DEADLINE, () -> {});
   }
 
   private ClusterCaller(
       List<NodeCaller> nodes,
       Consumer<NodeAddress> check,
-      Optional<Supplier<ObjectNode>> attestation) {
+      Optional<Supplier<ObjectNode>> attestation,
+      Supplier<Duration> timeLeft,
+      Runnable onBusy) {
     if (nodes.isEmpty()) {
       throw new IllegalArgumentException("a cluster must have at least one node");
     }
     this.nodes = List.copyOf(nodes);
     this.check = check;
     this.attestation = attestation;
+    this.timeLeft = timeLeft;
+    this.onBusy = onBusy;
   }
 
   /** Begins the next call at a random node, so that a fleet's commands spread over the cluster. */
@@ -63,7 +70,24 @@ public final class ClusterCaller {
 
   /** Returns a caller that repeats a request with {@code proof} if a node asks for attestation. */
   public ClusterCaller attesting(Supplier<ObjectNode> proof) {
-    return new ClusterCaller(nodes, check, Optional.of(proof));
+    return new ClusterCaller(nodes, check, Optional.of(proof), timeLeft, onBusy);
+  }
+
+  /** Returns a caller that waits for busy nodes no longer than {@code left} says. */
+  public ClusterCaller within(Supplier<Duration> left) {
+    return new ClusterCaller(nodes, check, attestation, left, onBusy);
+  }
+
+  /** Returns a caller that tells {@code progress} once that it waits for a busy node. */
+  public ClusterCaller reportingTo(Consumer<String> progress) {
+    AtomicBoolean isReported = new AtomicBoolean();
+    Runnable report =
+        () -> {
+          if (!isReported.getAndSet(true)) {
+            progress.accept("Waiting, because a node is busy or limits this caller's rate.");
+          }
+        };
+    return new ClusterCaller(nodes, check, attestation, timeLeft, report);
   }
 
   /**
@@ -128,7 +152,7 @@ public final class ClusterCaller {
 
   private JsonNode inTurn(Function<NodeCaller, JsonNode> request) {
     Map<NodeAddress, CallException> failures = new LinkedHashMap<>();
-    Pauses pauses = new Pauses(System::nanoTime, Pauses::sleep);
+    Pauses pauses = new Pauses(timeLeft.get(), System::nanoTime, Pauses::sleep, onBusy);
     do {
       int first = lastServing.get();
       for (int i = 0; i < nodes.size(); i++) {

@@ -21,14 +21,22 @@ final class Pauses {
 
   private final Ticker ticker;
   private final Predicate<Duration> sleep;
-  private final long start;
+  private final Runnable onBusy;
+  private final long end;
   private int roundsInOutage;
 
-  /** Starts the call's time. {@code sleep} returns false if it was interrupted. */
-  Pauses(Ticker ticker, Predicate<Duration> sleep) {
+  /**
+   * Starts the call's time.
+   *
+   * @param limit the time after which no pause for a busy node may end
+   * @param sleep returns false if it was interrupted
+   * @param onBusy runs before each such pause
+   */
+  Pauses(Duration limit, Ticker ticker, Predicate<Duration> sleep, Runnable onBusy) {
     this.ticker = ticker;
     this.sleep = sleep;
-    this.start = ticker.nanos();
+    this.onBusy = onBusy;
+    this.end = ticker.nanos() + Math.min(limit.toNanos(), DEADLINE.toNanos());
   }
 
   /**
@@ -53,7 +61,11 @@ final class Pauses {
     double spread = ThreadLocalRandom.current().nextDouble(1, MAX_SPREAD);
     Duration pause =
         Duration.ofMillis((long) (Math.max(asked.get().toMillis(), MIN_PAUSE.toMillis()) * spread));
-    return pause.plusNanos(ticker.nanos() - start).compareTo(DEADLINE) < 0 && sleep.test(pause);
+    if (pause.compareTo(Duration.ofNanos(end - ticker.nanos())) >= 0) {
+      return false;
+    }
+    onBusy.run();
+    return sleep.test(pause);
   }
 
   /** Sleeps, and returns false if the thread was interrupted. */

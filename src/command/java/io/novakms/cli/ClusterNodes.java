@@ -170,8 +170,12 @@ public final class ClusterNodes implements AutoCloseable {
             ? new ClusterKeyPin(clusterKey.get(), transport)::require
             : node -> {};
     return new ClusterCaller(
-        select.apply(nodes).stream().map(caller).map(one -> one.withChannels(channels)).toList(),
-        check);
+            select.apply(nodes).stream()
+                .map(caller)
+                .map(one -> one.withChannels(channels))
+                .toList(),
+            check)
+        .reportingTo(new Output(shell, false)::progress);
   }
 
   @Override

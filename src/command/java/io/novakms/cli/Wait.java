@@ -37,6 +37,11 @@ public final class Wait {
     this.output = output;
   }
 
+  /** Returns the time that is left, which is negative after the limit. */
+  public Duration left() {
+    return Duration.ofSeconds(seconds).minusNanos(System.nanoTime() - start);
+  }
+
   /**
    * Reports why an attempt failed, and pauses before the next one.
    *

@@ -14,7 +14,7 @@ import tools.jackson.databind.node.JsonNodeFactory;
 
 class PausesTest {
   private final List<Duration> slept = new ArrayList<>();
-  private final Pauses pauses = new Pauses(() -> elapsed().toNanos(), slept::add);
+  private Pauses pauses = within(Duration.ofDays(1));
 
   @ParameterizedTest
   @CsvSource({
@@ -46,6 +46,19 @@ class PausesTest {
     awaitAll(failure(status, code, asked));
 
     assertThat(slept).hasSize(count);
+  }
+
+  @Test
+  void shorterLimitOfTheCommandCounts() {
+    pauses = within(Duration.ofSeconds(10));
+
+    awaitAll(failure(429, "rate_limited", "6"));
+
+    assertThat(slept).hasSize(1);
+  }
+
+  private Pauses within(Duration limit) {
+    return new Pauses(limit, () -> elapsed().toNanos(), slept::add, () -> {});
   }
 
   private void awaitAll(CallException... failures) {

@@ -7,7 +7,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Gatherers;
 import tools.jackson.databind.JsonNode;
@@ -21,11 +20,8 @@ import tools.jackson.databind.node.ObjectNode;
 final class ReadBatches {
   private static final int MAX_OPERATIONS = 100;
 
-  /** How a native node, or one with a low size limit, refuses a batch. */
-  private static final Set<Integer> NO_BATCH = Set.of(404, 405, 413);
-
   private final ClusterCaller nodes;
-  private boolean areRefused;
+  private boolean haveFailed;
 
   ReadBatches(ClusterCaller nodes) {
     this.nodes = nodes;
@@ -34,7 +30,7 @@ final class ReadBatches {
   /**
    * Returns the results that are a success or a proven absence.
    *
-   * @throws CallException if the cluster fails in a way that would also stop single requests
+   * @throws CallException if a rate limit has outlasted the call's deadline
    */
   <T> Map<T, JsonNode> send(List<T> items, Function<T, ObjectNode> operation) {
     Map<T, JsonNode> found = new HashMap<>();
@@ -56,7 +52,7 @@ final class ReadBatches {
   }
 
   private JsonNode results(List<ObjectNode> operations) {
-    if (areRefused || operations.size() == 1) {
+    if (haveFailed || operations.size() == 1) {
       return MissingNode.getInstance();
     }
     ObjectNode batch = Output.object();
@@ -64,10 +60,11 @@ final class ReadBatches {
     try {
       return nodes.call("POST", "/kms/batch", Optional.of(batch)).path("results");
     } catch (CallException e) {
-      if (!NO_BATCH.contains(e.status())) {
+      if (e.status() == 429) {
         throw e;
       }
-      areRefused = true;
+      // A native node, a low size limit or a slow link may still allow single requests.
+      haveFailed = true;
       return MissingNode.getInstance();
     }
   }

@@ -75,6 +75,7 @@ public final class RunCommand extends AppCommand implements IExitCodeGenerator {
   private List<SecretVariable> variables;
   private Optional<Policy> policy;
   private Optional<LauncherPipe> launcher;
+  private Wait wait;
   private int programStatus;
 
   @Override
@@ -96,7 +97,8 @@ public final class RunCommand extends AppCommand implements IExitCodeGenerator {
 
   /** Reads every secret anew, because one may have been replaced while another was awaited. */
   @Override
-  void run(ClusterCaller nodes) {
+  void run(ClusterCaller cluster) {
+    ClusterCaller nodes = waitSeconds == 0 ? cluster : cluster.within(wait::left);
     nodes.startAtRandomNode();
     Map<SecretName, byte[]> found =
         new SecretReader(nodes, policy, read, output()::progress)
@@ -123,7 +125,7 @@ public final class RunCommand extends AppCommand implements IExitCodeGenerator {
   }
 
   private void awaitValues() {
-    Wait wait = new Wait(waitSeconds, output());
+    wait = new Wait(waitSeconds, output());
     while (true) {
       try {
         callCluster();

@@ -10,7 +10,6 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import tools.jackson.databind.JsonNode;
@@ -25,9 +24,6 @@ final class SecretBatches {
 
   /** This much passes a link of 2 Mbit/s well within the time limit of a request. */
   private static final int MAX_CHARS = 250_000;
-
-  /** How an older node, or one with a low size limit, refuses a batch. */
-  private static final Set<Integer> NO_BATCH = Set.of(404, 405, 413);
 
   private final ClusterCaller caller;
   private final String route;
@@ -96,9 +92,10 @@ final class SecretBatches {
     try {
       return caller.change(Change.ofSecrets(route, writes), attempts).path("results");
     } catch (CallException e) {
-      if (!NO_BATCH.contains(e.status())) {
+      if (e.status() == 429) {
         throw e;
       }
+      // An older node, a low size limit or a slow link may still allow single requests.
       return MissingNode.getInstance();
     }
   }

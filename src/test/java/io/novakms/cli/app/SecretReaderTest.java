@@ -3,6 +3,7 @@ package io.novakms.cli.app;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.novakms.caller.CallException;
 import io.novakms.caller.CallerKeys;
 import io.novakms.caller.ClusterCaller;
 import io.novakms.caller.HttpTransport;
@@ -40,7 +41,7 @@ class SecretReaderTest {
   @AutoClose private final HttpTransport http = new HttpTransport(Optional.empty());
   private final List<String> sent = new CopyOnWriteArrayList<>();
   private DevCluster cluster = CLUSTER;
-  private boolean lacksBatches;
+  private Transport onBatch = http;
 
   @Test
   void hundredSecretsShareARequestAndAMissingOneIsLeftOut() {
@@ -66,10 +67,21 @@ class SecretReaderTest {
   @Test
   void nodeWithoutBatchesIsAskedForOneOnlyOnce() {
     List<SecretName> names = imported("C", 102);
-    lacksBatches = true;
+    onBatch = (_, _) -> new PeerHttp.Answer(new PeerHttp.Head(404, Map.of()), new byte[0]);
 
     assertOwnNames(read(names, Optional.empty()), names);
     assertThat(sent).hasSize(103).containsOnlyOnce(BATCH);
+  }
+
+  @Test
+  void secretsAreReadAloneIfTheirBatchGetsNoResponse() {
+    List<SecretName> names = imported("F", 2);
+    onBatch =
+        (_, _) -> {
+          throw CallException.noResponse("timed out", null);
+        };
+
+    assertOwnNames(read(names, Optional.empty()), names);
   }
 
   @Test
@@ -118,9 +130,7 @@ class SecretReaderTest {
           if (path.startsWith("/kms/")) {
             sent.add(path);
           }
-          return lacksBatches && path.equals(BATCH)
-              ? new PeerHttp.Answer(new PeerHttp.Head(404, Map.of()), new byte[0])
-              : http.send(request, limit);
+          return (path.equals(BATCH) ? onBatch : http).send(request, limit);
         };
     CallerKeys keys = new CallerKeys(cluster.apps().get(0).keys(), CryptoProviders.available());
     NodeCaller node = NodeCaller.asApp(cluster.node(), keys, recording);

@@ -159,8 +159,11 @@ class SlowNodesTest {
 
   @Test
   void readOvertakesSoonerAtANodeWhoseReadsWereQuick() {
-    kms.get("k");
     FakeNode first = nodes.get(0);
+    // A fresh result gives the node no latency, which would be measured by the real clock.
+    first.answer =
+        _ -> json("{'key':'k','value':'dg==','updated_at_ms':1,'version':'1','fresh':true}");
+    kms.get("k");
     first.forgetsNonces = true;
     first.beforeAnswer =
         () -> {
