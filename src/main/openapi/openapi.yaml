@@ -293,7 +293,7 @@ paths:
       description: >-
         Nodes then refuse to derive or sign under the name and `<name>:…` with 403 `key_disabled`.
         The routes of locks admit the app's admins, its owner and operators, and are safe to repeat.
-        They get 409 `upgrade_pending` until every member runs 2.0.0.
+        They get 409 `upgrade_pending` while a member is or may be native.
       security: [{x-wallet-signature: [], x-wallet-nonce: [], x-wallet-timestamp: []}]
       parameters: [{$ref: "#/components/parameters/AppInPath"}]
       requestBody:
@@ -3719,6 +3719,7 @@ components:
           description: >-
             Whether the answer is to tell the `epoch`
           type: boolean
+        asks_position: {description: Asks for `heard`, type: boolean}
         process: {$ref: "#/components/schemas/ProcessStatement", description: The sender}
         membership_digest:
           $ref: "#/components/schemas/MembershipDigest"
@@ -3736,6 +3737,7 @@ components:
           description: Which incarnation of this node's memory has them; where it was asked for
           type: string
           format: uuid
+        heard: {description: The last known position of the sender's journal, type: string}
         life:
           description: The incarnation of this node that has them; where the sender told its own
           type: integer
@@ -5438,6 +5440,7 @@ components:
           description: Which incarnation of this node's memory they are of
           type: string
           format: uuid
+        heard: {description: The last known position of the sender's journal, type: string}
         life:
           description: The incarnation of this node that has them; where the sender told its own
           type: integer

@@ -3,6 +3,8 @@ package io.novakms.journal;
 import io.novakms.journal.ClaimEntry.Kind;
 import io.novakms.journal.JournalException.Problem;
 import io.novakms.model.AppId;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -32,6 +34,9 @@ public final class ClaimLog {
   public interface Keeper {
     /** Gives {@code to} the entries that describe a key now, while the key can't change. */
     void describe(AppId app, String key, Consumer<ClaimEntry> to);
+
+    /** Gives {@code to} the entries that describe all keys. */
+    void describeAll(Consumer<ClaimEntry> to);
 
     /** Returns about how many bytes the entries of all keys take. */
     long bytes();
@@ -108,6 +113,25 @@ public final class ClaimLog {
     }
   }
 
+  /** Returns the entries that apply now. The journal must have failed, so that none can change. */
+  List<ClaimEntry> snapshot() {
+    List<ClaimEntry> entries = new ArrayList<>();
+    if (state instanceof Following(Keeper memory)) {
+      memory.describeAll(entries::add);
+      synchronized (this) {
+        standing.ifPresent(entries::add);
+      }
+    }
+    return entries;
+  }
+
+  /** Takes the place of {@code failed}, whose {@link #snapshot} this journal has loaded. */
+  void replace(ClaimLog failed) {
+    if (failed.state instanceof Following(Keeper memory)) {
+      resume(memory);
+    }
+  }
+
   /** Declares all entries void, and refuses further changes, because another journal follows. */
   synchronized void end() {
     if (!(state instanceof Unused)) {
@@ -131,11 +155,16 @@ public final class ClaimLog {
       case Orphaned _ -> throw new JournalException(Problem.BUSY, null);
       case Following _ -> {
         ClaimEntry entry = change.get();
+        boolean isStanding = entry.kind() == Kind.STANDING;
         try {
-          CompletableFuture<Void> durable = appender.append(entry, false);
-          standing = entry.kind() == Kind.STANDING ? Optional.of(entry) : standing;
+          CompletableFuture<Void> durable = appender.append(entry, isStanding);
+          standing = isStanding ? Optional.of(entry) : standing;
           yield Optional.of(durable);
         } catch (JournalException e) {
+          if (standing.isPresent() && e.problem() != Problem.TOO_LARGE) {
+            // A restart relies on these entries, so the member does not vote until there is room.
+            throw e;
+          }
           suspendIfFull(e);
           yield append(change);
         }
@@ -143,7 +172,7 @@ public final class ClaimLog {
     };
   }
 
-  /** Reads and refusals must still be decided on a full disk, so the member votes from memory. */
+  /** Lets a member whose claims do not fit into the journal keep them in memory. */
   private void suspendIfFull(JournalException refusal) {
     if (!NO_ROOM.contains(refusal.problem())) {
       throw refusal;

@@ -9,6 +9,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.List;
 
 /**
  * Writes a whole journal from memory into one sealed segment, which releases all earlier ones. The
@@ -43,6 +44,12 @@ final class JournalCopy implements Closeable {
     // A store that was set aside looks empty.
     store.requireOpen();
     flush();
+  }
+
+  void addClaims(List<ClaimEntry> entries) throws IOException {
+    for (ClaimEntry entry : entries) {
+      add(FrameKind.ENTRY, EntryCodec.encode(entry));
+    }
   }
 
   void addIncarnation(IncarnationMark mark) throws IOException {

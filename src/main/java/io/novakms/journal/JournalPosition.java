@@ -38,6 +38,11 @@ public record JournalPosition(long incarnation, int generation, long segment, lo
     return ORDER.compare(this, other) < 0;
   }
 
+  /** Returns whether this is {@code other}, or a later position of the same incarnation. */
+  boolean continues(JournalPosition other) {
+    return incarnation == other.incarnation && !isBefore(other);
+  }
+
   /** Returns the four numbers in decimal, separated by slashes. */
   @Override
   public String toString() {

@@ -135,6 +135,7 @@ final class JournalReplacement {
     long next = number == 0 ? firstNumber(files) : number;
     try (JournalCopy copy = new JournalCopy(files, next)) {
       copy.addRecords(parts.store());
+      copy.addClaims(broken.claims().snapshot());
       // Not earlier: a node whose disk stays broken can still confirm absences in its incarnation.
       if (isForeign || broken.position().filter(at -> at.segment() < next).isEmpty()) {
         parts.endIncarnation().run();
@@ -148,7 +149,9 @@ final class JournalReplacement {
       number = next;
       copy.commit();
     }
-    return Journal.open(parts.setup(), files, lock, change -> {});
+    Journal healed = Journal.open(parts.setup(), files, lock, change -> {});
+    healed.claims().replace(broken.claims());
+    return healed;
   }
 
   private long firstNumber(SegmentFiles files) throws IOException {

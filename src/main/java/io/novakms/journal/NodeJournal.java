@@ -20,6 +20,7 @@ import io.novakms.store.DataStore;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
@@ -172,6 +173,27 @@ public final class NodeJournal {
       Thread.currentThread().interrupt();
       return loading(opening);
     }
+  }
+
+  /**
+   * Checks this wallet's journal under {@code secret}, which must not be open, and uses nothing in
+   * it. Takes as long as reading it once, and then requests a tick.
+   *
+   * @return whether it is intact, and reaches each of {@code positions} in the same incarnation
+   */
+  public CompletableFuture<Boolean> reaches(MasterSecret secret, List<JournalPosition> positions) {
+    SegmentFiles files = new SegmentFiles(setup, self.get(), secret);
+    CompletableFuture<Boolean> result =
+        CompletableFuture.supplyAsync(
+                () ->
+                    Journal.whileClosed(setup, () -> SegmentHistory.of(files).found())
+                        .map(FoundJournals.Found::position)
+                        .filter(end -> positions.stream().allMatch(end::continues))
+                        .isPresent(),
+                setup.executor())
+            .exceptionally(_ -> false);
+    result.thenRun(opened);
+    return result;
   }
 
   /**

@@ -208,7 +208,8 @@ public final class KeyLocks {
 
   /** Returns why this node refuses a new lock, however many members take part. */
   public Optional<Refusal> obstacle(VerifiedSecret secret) {
-    Set<Wallet> lacking = records.isStarted(secret) ? members.unable() : members.notStating();
+    Set<Wallet> lacking =
+        records.isStarted(secret) ? members.unable() : members.possiblyUnable(members.notStating());
     // The first lock would cut off members that can't enforce it, which no app's admin may do.
     if (lacking.isEmpty() || !lockedApps(secret).isEmpty()) {
       return Optional.empty();

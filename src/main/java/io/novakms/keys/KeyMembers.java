@@ -5,6 +5,7 @@ import io.novakms.message.DeltaResponse;
 import io.novakms.message.RecordData;
 import io.novakms.model.Wallet;
 import io.novakms.peer.Peer;
+import io.novakms.peer.PeerKind;
 import io.novakms.peer.PeerKinds;
 import io.novakms.peer.PeerSet;
 import io.novakms.quorum.Roster;
@@ -32,15 +33,25 @@ public final class KeyMembers {
   private final PeerKinds kinds;
   private final NativeMembers natives;
   private final Duration timeout;
+  private final boolean admitsNatives;
 
-  /** Creates an instance that waits {@code timeout} for the members' responses. */
+  /**
+   * Creates an instance that waits {@code timeout} for the members' responses.
+   *
+   * @param admitsNatives whether the settings are those of a cluster with native members
+   */
   public KeyMembers(
-      SyncContext context, Supplier<PeerSet> members, PeerKinds kinds, Duration timeout) {
+      SyncContext context,
+      Supplier<PeerSet> members,
+      PeerKinds kinds,
+      Duration timeout,
+      boolean admitsNatives) {
     this.context = context;
     this.members = members;
     this.kinds = kinds;
     this.natives = new NativeMembers(kinds::of);
     this.timeout = timeout;
+    this.admitsNatives = admitsNatives;
   }
 
   /** Returns the members that are known to be native. */
@@ -51,6 +62,19 @@ public final class KeyMembers {
   /** Returns the members of {@link #unable}, and those whose release is unknown. */
   Set<Wallet> notStating() {
     return kinds.notStating(members.get(), SINCE_PROTOCOL);
+  }
+
+  /** Returns those of {@code wallets} that may be unable to enforce a lock. */
+  Set<Wallet> possiblyUnable(Set<Wallet> wallets) {
+    PeerSet now = members.get();
+    Set<Wallet> doubtful = new TreeSet<>(wallets);
+    doubtful.removeIf(wallet -> now.peer(wallet).filter(this::isAble).isPresent());
+    return doubtful;
+  }
+
+  private boolean isAble(Peer peer) {
+    return kinds.hasStated(peer, SINCE_PROTOCOL)
+        || !admitsNatives && kinds.of(peer) == PeerKind.UNKNOWN;
   }
 
   /**

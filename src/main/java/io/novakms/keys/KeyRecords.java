@@ -28,8 +28,8 @@ import java.util.function.Function;
 /**
  * Reads and changes the key records (docs/design/keys.md). Each is a register that changes
  * atomically across the cluster, and is encrypted under a key that no app can derive. None is
- * written before the <em>start</em>, at which every member ran a release that keeps them. Safe for
- * use by many threads.
+ * written before the <em>start</em>, at which every member was known to run a release that keeps
+ * them. Safe for use by many threads.
  */
 public final class KeyRecords {
   /** The maximum length of a record's value. */
@@ -108,7 +108,7 @@ public final class KeyRecords {
     if (isStarted(secret)) {
       return;
     }
-    Set<Wallet> pending = members.await(members.confirm(secret, List.of()));
+    Set<Wallet> pending = members.possiblyUnable(members.await(members.confirm(secret, List.of())));
     if (!pending.isEmpty()) {
       throw new KmsException(
           Kind.CONFLICT,

@@ -2,6 +2,7 @@ package io.novakms.node;
 
 import io.novakms.diagnostics.LogContext;
 import io.novakms.disk.NodeFiles;
+import io.novakms.journal.JournalPosition;
 import io.novakms.journal.NodeJournal;
 import io.novakms.model.Majority;
 import io.novakms.model.NotReady;
@@ -17,6 +18,7 @@ import io.novakms.quorum.Members;
 import io.novakms.registry.Member;
 import io.novakms.secret.VerifiedSecret;
 import io.novakms.store.DataStore;
+import io.novakms.sync.CaughtUpPoll.Confirmation;
 import io.novakms.sync.snapshot.SnapshotPull;
 import java.lang.System.Logger.Level;
 import java.time.Clock;
@@ -25,8 +27,9 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
 import java.util.function.Function;
-import java.util.function.ToLongBiFunction;
 import java.util.stream.Stream;
 
 /**
@@ -40,7 +43,7 @@ import java.util.stream.Stream;
  *   <li>It starts with a journal that is older than that: the node may have run without it
  *       meanwhile. So it is with one of a former wallet, once this one is registered. The journal
  *       is set aside where so many others report that they hold everything that a majority
- *       acknowledged.
+ *       acknowledged, unless it reaches the position that each of them remembers for it.
  * </ul>
  *
  * <p>The node begins empty then, and stays closed until it has a snapshot, also over a restart.
@@ -75,6 +78,9 @@ public final class StaleData {
   private boolean hasServed;
   private boolean isAbsenceNoted;
 
+  /** The check of an old journal; null unless one has begun and awaits its decision. */
+  private CompletableFuture<Boolean> isLatest;
+
   /**
    * What the decision is about.
    *
@@ -83,8 +89,8 @@ public final class StaleData {
    * @param pull gets the data of the others
    * @param catchUp knows of which members an operator said that what they held is lost
    * @param probes the last status of a peer; empty where none came yet
-   * @param confirmations returns how many of the given peers confirm, in sealed responses, that
-   *     they have caught up
+   * @param confirmations asks the given peers to confirm, in sealed responses, that they have
+   *     caught up
    */
   public record Parts(
       DataStore store,
@@ -92,7 +98,7 @@ public final class StaleData {
       SnapshotPull pull,
       CatchUp catchUp,
       Function<Wallet, Optional<Probe>> probes,
-      ToLongBiFunction<VerifiedSecret, List<Peer>> confirmations) {}
+      BiFunction<VerifiedSecret, List<Peer>, List<Confirmation>> confirmations) {}
 
   /**
    * What is known of the node's membership before its first tick.
@@ -216,13 +222,38 @@ public final class StaleData {
 
   private Optional<NotReady> withOldJournal(VerifiedSecret secret, PeerSet members) {
     String age = "the journal was last used at " + Instant.ofEpochMilli(last.usedMs());
+    if (isLatest != null) {
+      return afterScan(secret, age);
+    }
     PeerReports others = reported(members);
     if (!others.areAsked()) {
       return awaiting(age + ": this node first asks whether the other members have caught up");
     }
-    return areEnoughCaughtUp(others)
-        ? unconfirmed(secret, others, age).or(() -> beginEmpty(secret, age))
-        : keep(age + "; it is read anyway, because too few other members have caught up");
+    if (!areEnoughCaughtUp(others)) {
+      return keep(age + "; it is read anyway, because too few other members have caught up");
+    }
+    List<Confirmation> confirmed = parts.confirmations().apply(secret, others.caughtUp(askable()));
+    if (confirmed.size() < needed(askable())) {
+      return awaitingConfirmations(age);
+    }
+    List<JournalPosition> heard = confirmed.stream().flatMap(one -> one.heard().stream()).toList();
+    if (parts.journal().isEmpty() || heard.size() < confirmed.size()) {
+      return beginEmpty(secret, age);
+    }
+    isLatest = parts.journal().get().reaches(secret.secret(), heard);
+    return afterScan(secret, age);
+  }
+
+  /** The confirmations from before the scan decide, even if their members have gone since. */
+  private Optional<NotReady> afterScan(VerifiedSecret secret, String age) {
+    if (!isLatest.isDone()) {
+      return Optional.of(new NotReady(Reason.JOURNAL_LOADING, age + ": this node checks it"));
+    }
+    boolean isKept = isLatest.resultNow();
+    isLatest = null;
+    return isKept
+        ? keep(age + "; it is read, because it has all that this node has acknowledged")
+        : beginEmpty(secret, age);
   }
 
   /**
@@ -298,10 +329,14 @@ public final class StaleData {
   /** A front can forge a status, so no data is set aside before sealed responses confirm it. */
   private Optional<NotReady> unconfirmed(
       VerifiedSecret secret, List<Peer> claimants, int needed, String why) {
-    return parts.confirmations().applyAsLong(secret, claimants) >= needed
+    return parts.confirmations().apply(secret, claimants).size() >= needed
         ? Optional.empty()
-        : awaiting(
-            why + ": this node waits for the other members to confirm that they have caught up");
+        : awaitingConfirmations(why);
+  }
+
+  private static Optional<NotReady> awaitingConfirmations(String why) {
+    return awaiting(
+        why + ": this node waits for the other members to confirm that they have caught up");
   }
 
   private Optional<NotReady> beginEmpty(VerifiedSecret secret, String why) {

@@ -98,7 +98,13 @@ final class KeyGraph {
     Duration timeout = node.config.writes().timeout();
     LedgerRegisters registers =
         new LedgerRegisters(quorum.keptClaims, quorum.writes, node.files.hasDirectory(), timeout);
-    this.members = new KeyMembers(membership.context, node.members::current, peers.kinds, timeout);
+    this.members =
+        new KeyMembers(
+            membership.context,
+            node.members::current,
+            peers.kinds,
+            timeout,
+            !node.config.secret().requiresHybrid());
     this.records = new KeyRecords(storage.store, registers, storage.values, members);
     this.locks = new KeyLocks(records, members, storage.store.clock());
     this.displaced = new DisplacedLocks(records, locks);

@@ -2,7 +2,10 @@ package io.novakms.wiring;
 
 import io.novakms.config.KmsConfig;
 import io.novakms.journal.NodeJournal;
+import io.novakms.model.Wallet;
 import io.novakms.model.WriteConcern;
+import io.novakms.peer.PeerSet;
+import io.novakms.quorum.CatchUp;
 import io.novakms.store.DataStore;
 import io.novakms.sync.ClaimedKeys;
 import io.novakms.sync.SyncContext;
@@ -19,6 +22,7 @@ import io.novakms.sync.read.ReadParts;
 import jakarta.enterprise.inject.Produces;
 import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
+import java.util.Set;
 import java.util.function.Predicate;
 
 /**
@@ -58,7 +62,7 @@ final class QuorumGraph {
             membership.journals,
             store.clock(),
             node.world.random(),
-            durability(node, storage, peers, processes));
+            durability(node, storage, peers, processes, membership.catchUp));
     this.keptClaims = new Claims(context, store, replication.intake, push, around, node.config);
     this.claimed = new ClaimedWrites(keptClaims, decided, node.files.hasDirectory(), settings);
     this.claims = claimed;
@@ -94,7 +98,11 @@ final class QuorumGraph {
 
   /** An enclave journals no claims, because its host can present an old journal. */
   private static Claims.Durability durability(
-      LocalGraph node, StorageGraph storage, PeerGraph peers, ProcessGraph processes) {
+      LocalGraph node,
+      StorageGraph storage,
+      PeerGraph peers,
+      ProcessGraph processes,
+      CatchUp catchUp) {
     if (storage.journal.isEmpty() || node.config.inEnclave()) {
       return Claims.Durability.none(node.scheduler);
     }
@@ -104,7 +112,11 @@ final class QuorumGraph {
           if (hasEntries) {
             peers.kinds.assumeAllStated(Claims.JOURNAL_SINCE_PROTOCOL);
           }
-          return peers.kinds.haveAllStated(node.members.current(), Claims.JOURNAL_SINCE_PROTOCOL);
+          // A member whose data an operator has given up may never state anything.
+          PeerSet members = node.members.current();
+          Set<Wallet> awaited = members.wallets();
+          awaited.removeIf(catchUp::isGivenUp);
+          return peers.kinds.haveAllStated(members.only(awaited), Claims.JOURNAL_SINCE_PROTOCOL);
         };
     return new Claims.Durability(
         storage.log, mayWrite, processes.fence::isIntroduced, journal::isUnusable);

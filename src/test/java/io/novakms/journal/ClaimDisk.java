@@ -59,6 +59,15 @@ public final class ClaimDisk {
     log = new ClaimLog(read(entries.size()), this::append);
   }
 
+  /** Replaces the journal with a copy from memory, as after a failed write. */
+  public void heal() {
+    ClaimLog failed = log;
+    entries.clear();
+    failed.snapshot().forEach(entry -> entries.add(EntryCodec.encode(entry)));
+    restart(0);
+    log.replace(failed);
+  }
+
   /** Returns what a start would load that finds only the durable entries. */
   public LoadedClaims durable() {
     return read(entries.size() - unsynced.size());

@@ -27,6 +27,11 @@ class ClaimEntriesTest {
         }
 
         @Override
+        public void describeAll(Consumer<ClaimEntry> to) {
+          to.accept(ACCEPTED);
+        }
+
+        @Override
         public long bytes() {
           return 0;
         }

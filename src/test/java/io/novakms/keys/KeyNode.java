@@ -29,7 +29,7 @@ public final class KeyNode {
     this.node = node;
     wallet = node.wallet;
     context = node.readParts.context();
-    members = new KeyMembers(context, this::peers, kinds, ClaimCluster.TIMEOUT);
+    members = new KeyMembers(context, this::peers, kinds, ClaimCluster.TIMEOUT, true);
     records = new KeyRecords(node.store, node.registers, Replica.VALUES, members);
   }
 

@@ -68,6 +68,15 @@ class KeyRecordsTest {
   }
 
   @Test
+  void updateDoesNotWaitForAMemberThatHasStatedItsNumberAndIsDown() {
+    c.node.isReachable = false;
+
+    records.update(SECRET, NAME, SET);
+
+    assertThat(records.isStarted(SECRET)).isTrue();
+  }
+
+  @Test
   void firstUpdateRecordsTheStartAndLaterOnesNeedOnlyAMajority() {
     records.update(SECRET, NAME, SET);
     assertThat(records.local(SECRET, KeyRecordName.STARTED)).isPresent();

@@ -20,6 +20,7 @@ import io.novakms.registry.Instance;
 import io.novakms.registry.Member;
 import io.novakms.secret.SecretStatus.Origin;
 import io.novakms.store.TestStores;
+import io.novakms.sync.CaughtUpPoll.Confirmation;
 import io.novakms.sync.FakeNetwork;
 import io.novakms.sync.Replica;
 import io.novakms.sync.TestCluster;
@@ -30,6 +31,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -472,7 +474,9 @@ class StaleDataTest {
         c.pull,
         c.catchUp,
         this::probe,
-        (secret, peers) -> areStatusesForged ? 0 : peers.size());
+        (secret, peers) ->
+            Collections.nCopies(
+                areStatusesForged ? 0 : peers.size(), new Confirmation(Optional.empty())));
   }
 
   private Optional<Probe> probe(Wallet peer) {

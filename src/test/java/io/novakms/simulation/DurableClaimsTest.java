@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.novakms.journal.JournalStatus.State;
 import io.novakms.journal.NodeJournal;
+import io.novakms.journal.RewriteState;
 import io.novakms.model.Reason;
 import io.novakms.sync.claim.TestClaims;
 import io.novakms.testing.Payments;
@@ -12,6 +13,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
@@ -157,8 +159,15 @@ class DurableClaimsTest {
     start(Map.of());
     c.kill();
     b.disk().failNext("sync journal-.*");
-    cluster.put(a, "fails", "v", false);
-    cluster.pass(TWO_TICKS);
+    b.delays().slow("write journal-.*", Duration.ofMillis(200));
+    String failed = b.disk().segments().getFirst();
+    cluster
+        .nodes()
+        .begin(
+            cluster.app().process(), Duration.ZERO, () -> cluster.sendPut(a, "fails", "v", false));
+    passUntil(() -> !b.disk().segments().contains(failed));
+    b.cutPower();
+    b.delays().end();
 
     restart(List.of(b));
 
@@ -168,7 +177,17 @@ class DurableClaimsTest {
   @Test
   void claimsAreInTheJournalOfARotatedSecret() {
     start(Map.of());
-    new Rotator(cluster).rotate(a);
+    Rotator rotator = new Rotator(cluster);
+    rotator.prepare(a);
+    b.delays().slow("write journal-.*", Duration.ofMillis(200));
+    cluster.nodes().chain().resetHash();
+    NodeJournal journal = b.node().journal().orElseThrow();
+    passUntil(
+        () ->
+            journal.position().filter(at -> at.generation() == 1).isPresent()
+                && journal.rewriteState() == RewriteState.COMPLETE);
+    b.cutPower();
+    b.delays().end();
     cluster.pass(Rotator.NOTICE);
     c.kill();
 
@@ -190,25 +209,29 @@ class DurableClaimsTest {
   }
 
   @Test
-  void refusalIsDecidedOnAFullDisk() {
+  void claimsWorkAfterARestartThatEndsAFullDisk() {
     start(SOON_COMPACTED);
-    ok(cluster.put(a, "taken", "v", false));
-    c.kill();
     fillDisk(b);
+    ok(cluster.put(a, "taken", "v", true));
+    c.kill();
+    b.kill();
+    b.disk().setFull(false);
 
-    assertThat(cluster.put(a, "taken", "w", true).status()).isEqualTo(409);
+    restart(List.of(b));
+
+    assertThat(cluster.put(b, "taken", "w", true).status()).isEqualTo(409);
+    assertClaimsWork();
   }
 
   @Test
   void memberWithADamagedJournalDoesNotHoldUpOneThatCopiesClaims() {
     start(SOON_COMPACTED);
-    fillDisk(b);
-    ok(cluster.put(a, "voids the entries", "v", true));
     c.stop(() -> {});
     cluster.pass(TWO_TICKS);
     c.disk().segments().forEach(segment -> c.disk().flip(segment, 20));
     b.kill();
-    b.disk().setFull(false);
+    // Beyond the retention, it begins an incarnation that has to copy the claims.
+    cluster.pass(Duration.ofMinutes(1));
 
     b.start();
     cluster.pass(TWO_TICKS);
@@ -246,7 +269,6 @@ class DurableClaimsTest {
     a = cluster.machines().get(0);
     b = cluster.machines().get(1);
     c = cluster.machines().get(2);
-    // The first lock needs every member.
     cluster.pass(TWO_TICKS.multipliedBy(3));
   }
 
@@ -269,6 +291,14 @@ class DurableClaimsTest {
 
   private static long syncs(Machine node) {
     return node.node().journal().orElseThrow().status().orElseThrow().syncs();
+  }
+
+  /** Stops within 10 ms of the moment at which {@code condition} holds. */
+  private void passUntil(BooleanSupplier condition) {
+    for (int step = 0; step < 20_000 && !condition.getAsBoolean(); step++) {
+      cluster.pass(Duration.ofMillis(10));
+    }
+    assertThat(condition.getAsBoolean()).isTrue();
   }
 
   private void fillDisk(Machine node) {

@@ -57,8 +57,47 @@ class LocksBesideNativeMembersTest {
     node(0).kill();
     node(0).start();
     cluster.pass(MINUTE);
-    // A restarted member takes part in claims only once it has heard from both others.
-    assertThat(owner.disable(node(0), "agent").code()).isEqualTo("undecided");
+    ok(owner.disable(node(0), "agent"));
+  }
+
+  @Test
+  void silentMemberDoesNotPreventTheFirstLockOfANewCluster() {
+    Machine absent = startBesideAnAbsentMember(Map.of());
+    assertThat(cluster.status(node(0)).at("/node/verdict").toString())
+        .doesNotContain("upgrade_pending");
+
+    Reply locked = owner.disable(node(0), "agent");
+
+    ok(locked);
+    assertThat(LockCalls.pending(locked)).containsExactly(absent.wallet().toString());
+    assertThat(owner.use(node(1), "/kms/derive", LockCalls.object().put("path", "agent")).code())
+        .isEqualTo("key_disabled");
+  }
+
+  @Test
+  void silentMemberPreventsTheFirstLockIfTheSettingsAdmitNativeOnes() {
+    Machine absent = startBesideAnAbsentMember(SimulatedSettings.ANY_KEY);
+
+    Reply refused = owner.disable(node(0), "agent");
+
+    assertThat(refused.code()).isEqualTo("upgrade_pending");
+    assertThat(refused.message()).contains(absent.wallet().toString());
+  }
+
+  private Machine startBesideAnAbsentMember(Map<String, String> settings) {
+    start(0, settings);
+    List<Machine> running = List.of(cluster.add(), cluster.add());
+    Machine absent = cluster.add();
+    cluster.pass(MINUTE);
+    cluster.machines().forEach(Machine::start);
+    cluster.nodes().becomes(() -> node(0).offeredSecret().isPresent());
+    absent.kill();
+    cluster.nodes().becomes(() -> running.stream().allMatch(Machine::isOpen));
+    // The second member began empty, so it needs either the third one or this declaration.
+    new Remedies(cluster).lost(node(1), absent.wallet().toString());
+    cluster.pass(MINUTE);
+    assertThat(running).allMatch(node -> keyRecords(node).isEmpty());
+    return absent;
   }
 
   @Test

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -18,7 +19,8 @@ class NamedRemedyTest {
   private enum Restart {
     WITH_A_NEW_WALLET,
     WITHOUT_A_JOURNAL,
-    WITH_AN_EMPTY_DISK
+    WITH_AN_EMPTY_DISK,
+    LONG_AFTER_A_CRASH
   }
 
   @AutoClose private ChangingCluster cluster;
@@ -28,7 +30,8 @@ class NamedRemedyTest {
   void namedCommandEndsTheWait(Restart restart) {
     String directory = restart == Restart.WITHOUT_A_JOURNAL ? "none" : "/data";
     cluster =
-        new ChangingCluster(16, 3, Map.of("KMS_DATA_DIR", directory, "KMS_EMPTY_START", "ask"));
+        new ChangingCluster(
+            16, 3, Map.of("KMS_DATA_DIR", directory, "TOMBSTONE_RETENTION_MS", "240000"));
     Machine healthy = cluster.machines().get(0);
     Machine restarted = cluster.machines().get(1);
     Machine dead = cluster.machines().get(2);
@@ -38,6 +41,7 @@ class NamedRemedyTest {
     switch (restart) {
       case WITH_A_NEW_WALLET -> cluster.renewWallet(restarted);
       case WITH_AN_EMPTY_DISK -> restarted.disk().removeAll();
+      case LONG_AFTER_A_CRASH -> cluster.pass(Duration.ofMinutes(5));
       case WITHOUT_A_JOURNAL -> {}
     }
     restarted.start();
@@ -46,11 +50,7 @@ class NamedRemedyTest {
     String lost = isLoss ? "self" : dead.wallet().toString();
     String command = "'nova-kms node lost " + lost + (isLoss ? "'" : " --node " + restarted.url());
 
-    for (Machine node : List.of(healthy, restarted)) {
-      assertThat(cluster.get(node, "old", false).message()).contains(command);
-      assertThat(cluster.put(node, "claimed", "v", true).message()).contains(command);
-      assertThat(cluster.status(node).at("/node/verdict/reads").toString()).contains(command);
-    }
+    List.of(healthy, restarted).forEach(node -> assertNamed(node, command));
     new Remedies(cluster).lost(restarted, lost);
     cluster.pass(Duration.ofSeconds(30));
 
@@ -58,5 +58,36 @@ class NamedRemedyTest {
       ok(cluster.get(node, "old", false));
       ok(cluster.put(node, "at-" + node.name(), "v", true));
     }
+  }
+
+  @Test
+  void namedCommandsEndTheWaitAfterARotationThatWasInterrupted() {
+    cluster = new ChangingCluster(16, 3, Map.of());
+    Machine healthy = cluster.machines().get(0);
+    Machine restarted = cluster.machines().get(1);
+    Machine dead = cluster.machines().get(2);
+    Rotator rotator = new Rotator(cluster);
+    rotator.prepare(healthy);
+    restarted.kill();
+    rotator.reset();
+    cluster.pass(Rotator.NOTICE);
+    dead.kill();
+    restarted.start();
+    cluster.pass(Duration.ofMinutes(1));
+
+    assertNamed(healthy, "'nova-kms node read-older-journal --node " + restarted.url());
+    new Remedies(cluster).readOlderJournal(restarted);
+    cluster.pass(Duration.ofMinutes(1));
+    assertNamed(healthy, "'nova-kms node lost " + dead.wallet() + " --node " + restarted.url());
+    new Remedies(cluster).lost(restarted, dead.wallet().toString());
+    cluster.pass(Duration.ofSeconds(30));
+
+    ok(cluster.put(healthy, "claimed", "v", true));
+  }
+
+  private void assertNamed(Machine node, String command) {
+    assertThat(cluster.get(node, "old", false).message()).contains(command);
+    assertThat(cluster.put(node, "claimed", "v", true).message()).contains(command);
+    assertThat(cluster.status(node).at("/node/verdict/reads").toString()).contains(command);
   }
 }

@@ -4,6 +4,7 @@ import static io.novakms.simulation.DataCalls.ok;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.novakms.journal.Forgery;
+import io.novakms.model.Reason;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -108,18 +109,79 @@ class WholeJournalTest {
     assertServed();
   }
 
-  @Test
-  void oldImageOfARunningMachineDoesNotVote() {
+  /** A and B see the same as after a crash of A, so such a member can't be allowed to vote. */
+  @ParameterizedTest(name = "the other member kept running: {0}")
+  @ValueSource(booleans = {false, true})
+  void oldImageOfARunningMachineDoesNotVote(boolean isOnlyCutOff) {
+    if (isOnlyCutOff) {
+      cluster.isolate(List.of(b));
+    } else {
+      b.stop(() -> {});
+    }
+    pass(TICK_SECONDS);
     Machine image = a.copy(9);
-    stopForLong(b);
+    pass(RETENTION_SECONDS + 60);
     ok(cluster.put(c, "late", "v", false));
     List.of(a, c).forEach(Machine::kill);
     a.restoreFrom(image);
+    cluster.reconnect();
 
-    open(a, b);
+    open(isOnlyCutOff ? new Machine[] {a} : new Machine[] {a, b});
     pass(2 * TICK_SECONDS);
 
     assertThat(cluster.get(b, "late", false).status()).isEqualTo(503);
+  }
+
+  @Test
+  void memberThroughoutKeepsItsJournalAndCountsIfAnotherDiesAtItsReturn() {
+    ok(cluster.put(a, "deleted", "v", false));
+    pass(TICK_SECONDS);
+    b.stop(() -> {});
+    deleteForLong("deleted");
+
+    b.start();
+    while (b.node().journal().orElseThrow().position().isEmpty()) {
+      cluster.pass(Duration.ofMillis(1));
+    }
+    c.kill();
+    cluster.nodes().becomes(b::isOpen);
+
+    assertServed();
+    assertThat(isSetAside(b)).isFalse();
+    assertThat(cluster.get(b, "deleted", false).status()).isEqualTo(404);
+  }
+
+  @ParameterizedTest(name = "an old copy, and not a deactivated member: {0}")
+  @ValueSource(booleans = {false, true})
+  void journalThatMissedAForgottenDeletionIsSetAside(boolean isOldCopy) {
+    ok(cluster.put(a, "deleted", "v", false));
+    pass(TICK_SECONDS);
+    b.stop(() -> {});
+    pass(TICK_SECONDS);
+    Machine image = b.copy(9);
+    if (isOldCopy) {
+      open(b);
+    } else {
+      cluster.remove(b);
+    }
+    deleteForLong("deleted");
+    assertThat(a.allRecords()).noneMatch(change -> change.record().key().equals("deleted"));
+    if (isOldCopy) {
+      b.kill();
+      b.restoreFrom(image);
+    } else {
+      cluster.nodes().chain().comeBack(b.wallet());
+      pass(2 * TICK_SECONDS);
+    }
+
+    if (isOldCopy) {
+      startAndLoseAMemberDuringTheScan();
+    }
+    open(isOldCopy ? c : b);
+    pass(4 * TICK_SECONDS);
+
+    assertThat(isSetAside(b)).isTrue();
+    assertThat(cluster.get(a, "deleted", false).status()).isEqualTo(404);
   }
 
   @Test
@@ -131,7 +193,7 @@ class WholeJournalTest {
     open(c);
     pass(4 * TICK_SECONDS);
 
-    assertThat(c.disk().files()).noneMatch(name -> name.startsWith("former-"));
+    assertThat(isSetAside(c)).isFalse();
     assertThat(cluster.isSettled()).isTrue();
   }
 
@@ -150,10 +212,7 @@ class WholeJournalTest {
     List.of(a, b).forEach(Machine::cutPower);
     open(a, b);
 
-    assertReadsAndPlainWrites();
-    // No running member has heard C state its release, so none has journaled its claims.
-    assertThat(cluster.put(a, "claimed", "v", true).message())
-        .contains("'nova-kms node lost " + c.wallet() + " --node " + b.url());
+    assertServed();
   }
 
   @Test
@@ -198,6 +257,29 @@ class WholeJournalTest {
     pass(RETENTION_SECONDS + 60);
   }
 
+  private void startAndLoseAMemberDuringTheScan() {
+    b.delays().slow("read journal-.*", Duration.ofSeconds(5));
+    b.start();
+    cluster.nodes().becomes(() -> b.isClosedFor(Reason.JOURNAL_LOADING));
+    c.kill();
+    pass(2 * TICK_SECONDS);
+    b.delays().end();
+    pass(2 * TICK_SECONDS);
+  }
+
+  private void deleteForLong(String key) {
+    AppClient app = cluster.app();
+    ok(
+        cluster
+            .nodes()
+            .within(app.process(), () -> app.call(a, "DELETE", "/kms/data", DataCalls.key(key))));
+    pass(2 * RETENTION_SECONDS);
+  }
+
+  private static boolean isSetAside(Machine node) {
+    return node.disk().files().stream().anyMatch(name -> name.startsWith("former-"));
+  }
+
   private void loseDisk(Machine node) {
     if (node.isRunning()) {
       node.kill();
@@ -208,16 +290,10 @@ class WholeJournalTest {
   }
 
   private void assertServed() {
-    assertReadsAndPlainWrites();
-    for (Machine node : List.of(a, b)) {
-      ok(cluster.put(node, "claim-" + ++claims, "v", true));
-    }
-  }
-
-  private void assertReadsAndPlainWrites() {
     pass(2 * TICK_SECONDS);
     for (Machine node : List.of(a, b)) {
       ok(cluster.put(node, "plain", "v", false));
+      ok(cluster.put(node, "claim-" + ++claims, "v", true));
       ok(cluster.get(node, "old", false));
       assertThat(cluster.get(node, "never", false).status()).isEqualTo(404);
       assertThat(cluster.getOwn(node, "never").status()).isEqualTo(404);

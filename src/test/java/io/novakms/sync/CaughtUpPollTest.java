@@ -39,6 +39,7 @@ class CaughtUpPollTest {
                 CompletableFuture.completedFuture(StrictJson.object(response)));
     return new CaughtUpPoll(
             transport, () -> Members.wallet(1), new EventLoop(), Duration.ofSeconds(10))
-        .confirmations(TestSecrets.verified(1), List.of(peer));
+        .confirmations(TestSecrets.verified(1), List.of(peer))
+        .size();
   }
 }

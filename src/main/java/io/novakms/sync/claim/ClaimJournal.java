@@ -76,6 +76,13 @@ final class ClaimJournal implements ClaimLog.Keeper {
     Copy(ClaimLog log) {
       this.log = log;
     }
+
+    static Copy filled(ClaimLog log, Standing standing) {
+      Copy filled = new Copy(log);
+      filled.isFilled = true;
+      filled.standing = standing;
+      return filled;
+    }
   }
 
   /**
@@ -110,10 +117,14 @@ final class ClaimJournal implements ClaimLog.Keeper {
   synchronized CompletableFuture<Void> keep(VerifiedSecret secret) {
     RecordsUnderSecret stored = member.current(secret);
     ClaimLog log = memory.writer.log();
-    if (log != lastOpened) {
+    if (log != lastOpened && log.isFollowing()) {
+      // A healed journal has taken the entries over.
+      copy =
+          copy.filter(failed -> failed.isFilled).map(failed -> Copy.filled(log, failed.standing));
+    } else if (log != lastOpened) {
       restore(log, stored, lastOpened == null);
-      lastOpened = log;
     }
+    lastOpened = log;
     copy = copy.filter(open -> open.log == log && log.isFollowing());
     if (mayWrite.test(log.loaded().hadAny()) && copy.isEmpty()) {
       log.begin(this);
@@ -153,9 +164,7 @@ final class ClaimJournal implements ClaimLog.Keeper {
       member.traces.inherit(former.sinceMs());
       log.resume(this);
       recovery.restored(former.incarnation(), former.membership());
-      copy = Optional.of(new Copy(log));
-      copy.get().isFilled = true;
-      copy.get().standing = former;
+      copy = Optional.of(Copy.filled(log, former));
     }
   }
 
@@ -235,6 +244,13 @@ final class ClaimJournal implements ClaimLog.Keeper {
             to.accept(ClaimCodec.ids(recordKey, ids));
           }
         });
+  }
+
+  @Override
+  public void describeAll(Consumer<ClaimEntry> to) {
+    memory.after(Optional.empty(), Integer.MAX_VALUE).stream()
+        .map(Map.Entry::getKey)
+        .forEach(key -> describe(key.app(), key.key(), to));
   }
 
   @Override

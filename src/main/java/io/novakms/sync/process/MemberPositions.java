@@ -117,6 +117,16 @@ public final class MemberPositions {
         .map(last -> new Objection(statement.id(), last));
   }
 
+  /**
+   * Returns a position that covers everything which {@code member} has acknowledged to this node;
+   * empty if it has been out of the registry since, or has run without that journal.
+   */
+  synchronized Optional<JournalPosition> latest(Wallet member) {
+    return Optional.ofNullable(heard.get(member))
+        .map(Heard::position)
+        .filter(at -> at.incarnation() == incarnations.others().of(member));
+  }
+
   /** Returns the objection that {@code member} is not known to have read. */
   synchronized Optional<Objection> objection(Wallet member) {
     return Optional.ofNullable(objections.get(member));
@@ -214,9 +224,9 @@ public final class MemberPositions {
   }
 
   private synchronized String text(PeerSet members) {
-    heard.keySet().removeIf(wallet -> !members.mayBePeer(wallet));
+    boolean hasAnyLeft = heard.keySet().removeIf(wallet -> !members.mayBePeer(wallet));
     objections.keySet().retainAll(heard.keySet());
-    if (heard.isEmpty()) {
+    if (heard.isEmpty() && !hasAnyLeft) {
       return "";
     }
     // After a restart, this node must raise an unread objection again.

@@ -23,6 +23,7 @@ import io.novakms.peer.PeerException.Fault;
 import io.novakms.peer.PeerSet;
 import io.novakms.peer.PeerTransport;
 import io.novakms.peer.ProcessProbe;
+import io.novakms.sync.CaughtUpPoll;
 import io.novakms.sync.SyncHandler;
 import io.novakms.sync.SyncRequest;
 import java.time.Duration;
@@ -104,7 +105,7 @@ public final class ProcessFence extends AmendingTransport {
       Optional<ProcessStatement> sender = ProcessStatement.of(request.inner());
       Optional<Peer> peer = parts.peers().get().peer(request.caller());
       if (sender.isEmpty() || peer.isEmpty()) {
-        return answer(handler, request);
+        return withHeardPosition(answer(handler, request), request);
       }
       Verdict verdict = judge(peer.get(), sender.get(), request.secret().syncMac());
       positions.useSecret(request.secret().secret().firstHash());
@@ -129,6 +130,16 @@ public final class ProcessFence extends AmendingTransport {
       }
       return response;
     };
+  }
+
+  /** Answers a {@link CaughtUpPoll}, which names no process because its journal is still unread. */
+  private ObjectNode withHeardPosition(ObjectNode response, SyncRequest request) {
+    if (request.inner().path(CaughtUpPoll.ASKS_POSITION).booleanValue(false)) {
+      positions
+          .latest(request.caller())
+          .ifPresent(at -> response.put(CaughtUpPoll.HEARD, at.toString()));
+    }
+    return response;
   }
 
   private ObjectNode answer(SyncHandler handler, SyncRequest request) {

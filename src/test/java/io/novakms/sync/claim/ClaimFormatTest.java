@@ -103,6 +103,11 @@ class ClaimFormatTest {
     }
 
     @Override
+    public void describeAll(Consumer<ClaimEntry> to) {
+      throw new IllegalStateException("nothing is healed");
+    }
+
+    @Override
     public long bytes() {
       return 0;
     }

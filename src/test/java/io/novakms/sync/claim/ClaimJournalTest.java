@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.novakms.journal.ClaimDisk;
+import io.novakms.journal.JournalException;
 import io.novakms.journal.JournalException.Problem;
 import io.novakms.message.Ballot;
 import io.novakms.message.RecentWrites;
@@ -271,17 +272,41 @@ class ClaimJournalTest {
   }
 
   @Test
-  void memberWithAFullDiskVotesOnceItsEntriesAreVoid() {
+  void memberWithAFullDiskDoesNotVoteAndKeepsItsEntries() {
     keep();
     disk.refuse(Optional.of(Problem.FULL));
 
-    assertThat(memory.writer.run(this::vote).durable()).isNotDone();
+    assertThatThrownBy(this::vote).isInstanceOf(JournalException.class);
 
-    assertThat(memory.of(KEY).accepted()).isEqualTo(proposal);
+    assertThat(memory.isEmpty()).isTrue();
+    restart();
+    assertThat(hasAllClaims()).isTrue();
+  }
+
+  @Test
+  void memberVotesFromMemoryUntilItsEntriesFindRoom() {
+    disk.refuse(Optional.of(Problem.FULL));
     keep();
+
+    vote();
+
     assertThat(disk.durable().standing()).isEmpty();
     disk.refuse(Optional.empty());
     keep();
+    restart();
+    assertThat(hasAllClaims()).isTrue();
+    assertThat(memory.of(KEY).accepted()).isEqualTo(proposal);
+  }
+
+  @Test
+  void healedJournalHasAllClaimsAndIsContinued() {
+    keep();
+    vote();
+
+    disk.heal();
+    journal.keep(SECRET);
+
+    assertThat(disk.unsynced()).isZero();
     restart();
     assertThat(hasAllClaims()).isTrue();
     assertThat(memory.of(KEY).accepted()).isEqualTo(proposal);

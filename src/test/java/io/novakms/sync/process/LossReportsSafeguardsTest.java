@@ -127,6 +127,16 @@ class LossReportsSafeguardsTest {
   }
 
   @Test
+  void positionOfTheLastMemberToLeaveStaysForgottenAfterARestart() {
+    positions.save(MEMBERS);
+    positions.save(Members.peers());
+
+    restart();
+
+    assertThat(warningsToAnOldCopy()).isEmpty();
+  }
+
+  @Test
   void positionsCountOnlyUnderTheirSecret() {
     positions.save(MEMBERS);
     restart();

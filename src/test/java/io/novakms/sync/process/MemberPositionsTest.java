@@ -9,6 +9,8 @@ import io.novakms.journal.JournalPosition;
 import io.novakms.model.Wallet;
 import io.novakms.peer.ProcessProbe;
 import io.novakms.peer.UrlPolicy;
+import io.novakms.quorum.IncarnationView;
+import io.novakms.quorum.Incarnations;
 import io.novakms.quorum.KnownIncarnations;
 import io.novakms.testing.ManualTime;
 import io.novakms.testing.MemoryTrust;
@@ -128,6 +130,17 @@ class MemberPositionsTest {
     positions.objected(MEMBER, old);
 
     assertThat(objectsToAStartFrom(COPY)).isFalse();
+  }
+
+  @Test
+  void statesNoPositionOfAMemberThatHasRunWithoutItsJournalSince() {
+    positions.accept(MEMBER, statement());
+    incarnations.learn(new IncarnationView(MEMBER, LATER.incarnation(), Incarnations.NONE));
+    assertThat(positions.latest(MEMBER)).contains(LATER);
+
+    incarnations.learn(new IncarnationView(MEMBER, LATER.incarnation() + 1, Incarnations.NONE));
+
+    assertThat(positions.latest(MEMBER)).isEmpty();
   }
 
   private void read(JournalPosition position) {
